@@ -13,7 +13,7 @@ import {
   type ClusterOptions,
   type TestMember,
   type TestCluster,
-  optionsOf,
+  masterOptionsForRank,
   type MemberHost,
   enterCluster,
   addMember,
@@ -73,12 +73,12 @@ const simulatedHost = (
 
 const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
   const { masters, clients = 1, seed = 'testing', faults = {}, memberOf = () => ({}) } = options;
-  const finished = deferred();
+  const closeRequested = deferred();
   const started = deferred<TestCluster>();
   const running = simulate({ seed, clients, faults }, async (world) => {
     for (const [name, content] of Object.entries(options.inputs ?? {}))
       world.files.put(`input/${name}`, Buffer.from(content));
-    const watch = new DeadlockWatch(world, optionsOf(options, 0));
+    const watch = new DeadlockWatch(world, masterOptionsForRank(options, 0));
     const channels: { end(why: string): void }[] = [];
     // A test may kill all members, and add new ones that resume their work.
     let mayRestart = false;
@@ -90,7 +90,11 @@ const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
         channel.end('killed');
       };
       const host = { ...simulatedHost(world, master, onKilled), watcher: watch.watch(rank) };
-      const { channel, entered } = enterCluster(host, optionsOf(options, rank), memberOf(rank));
+      const { channel, entered } = enterCluster(
+        host,
+        masterOptionsForRank(options, rank),
+        memberOf(rank),
+      );
       channels.push(channel);
       return Object.assign(await entered, {
         kill: () => {
@@ -111,7 +115,7 @@ const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
       },
       sleep: (ms) => (isOver ? Promise.resolve() : world.sleep(ms)),
       close: async () => {
-        finished.resolve();
+        closeRequested.resolve();
         await running;
       },
     });
@@ -119,9 +123,9 @@ const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
     // Close the channels explicitly, because the simulation ends before it delivers the last
     // agent's exit.
     const ended = allEnded(members).then(() =>
-      mayRestart ? finished.promise : endChannels('all members have ended'),
+      mayRestart ? closeRequested.promise : endChannels('all members have ended'),
     );
-    const deadlock = await Promise.race([finished.promise, ended, watch.found()]);
+    const deadlock = await Promise.race([closeRequested.promise, ended, watch.found()]);
     isOver = true;
     if (deadlock === undefined) return;
     endChannels(deadlock);

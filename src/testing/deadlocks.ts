@@ -116,7 +116,8 @@ export class DeadlockWatch {
         const isLimited = signal !== undefined || 'deadlineMs' in request;
         if (text !== null && 'id' in request) open.set(request.id, { text, isLimited });
         if (request.type === 'unlock') held.delete(request.lock);
-        if (request.type === 'serve') this.allow(PROCEDURE_ATTEMPTS * (request.deadlineMs ?? 0));
+        if (request.type === 'serve')
+          this.extendLongestTimeout(PROCEDURE_ATTEMPTS * (request.deadlineMs ?? 0));
         this.noteActivity();
       },
       message: (message) => {
@@ -176,7 +177,9 @@ export class DeadlockWatch {
       now < Math.max(scheduler.scriptedUntilMs, partition?.untilMs ?? 0)
     )
       this.noteActivity();
-    this.allow(Math.max(negativeEntryMs, ...Object.values(visibility).map(({ maxMs }) => maxMs)));
+    this.extendLongestTimeout(
+      Math.max(negativeEntryMs, ...Object.values(visibility).map(({ maxMs }) => maxMs)),
+    );
     return this.isLongAgo(this.lastActivity);
   }
 
@@ -187,7 +190,7 @@ export class DeadlockWatch {
     );
   }
 
-  private allow(timeoutMs: number): void {
+  private extendLongestTimeout(timeoutMs: number): void {
     this.longestTimeoutMs = Math.max(this.longestTimeoutMs, timeoutMs);
   }
 

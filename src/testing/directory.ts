@@ -10,7 +10,7 @@ import { handledElsewhere } from '../base/errors/expected-failures.ts';
 import {
   addMember,
   enterCluster,
-  optionsOf,
+  masterOptionsForRank,
   type ClusterOptions,
   type MemberHost,
   type TestCluster,
@@ -47,7 +47,7 @@ export const startInDirectory = async (
   const channels: { close(): void }[] = [];
   const ends: Promise<unknown>[] = [];
   const start = async (rank: number): Promise<TestMember> => {
-    const master = optionsOf(options, rank);
+    const master = masterOptionsForRank(options, rank);
     // Bind delivery to the current async context. As with a real pipe, a message must not carry its
     // sender's context, such as the locks that the sender holds.
     const deliver = AsyncResource.bind((action: () => void) => void setImmediate(action));

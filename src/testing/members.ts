@@ -69,7 +69,7 @@ export interface TestCluster<P = any> {
 }
 
 /** Returns the master options for the member with this rank. */
-export const optionsOf = (options: ClusterOptions, rank: number): MasterOptions =>
+export const masterOptionsForRank = (options: ClusterOptions, rank: number): MasterOptions =>
   masterOptionsOf({
     run: 'testing',
     workers: 64,
@@ -106,10 +106,10 @@ export const enterCluster = (
 ): { channel: DirectChannel; entered: Promise<Cluster> } => {
   const run = (pool: WorkerPool, control: MasterControl): Promise<MasterOutcome> =>
     host.run(async () => runMaster(options, await host.ports(pool), control));
-  const never = new AbortController().signal;
+  const neverAborted = new AbortController().signal;
   const { clock, writeFile } = host;
   const world = { clock, writeFile, version: 'testing', pid: 1, workers: options.workers, run };
-  const channel = new DirectChannel(host, { ...world, leave: never, now: never });
+  const channel = new DirectChannel(host, { ...world, leave: neverAborted, now: neverAborted });
   return { channel, entered: Cluster.enter(channel, host.files, member) };
 };
 

@@ -15,7 +15,7 @@ import {
   credentialOf,
   isVerified,
   keyFingerprint,
-  mayUse,
+  mayUseMailbox,
   parseCredential,
   signEnvelope,
   VERIFIER,
@@ -212,11 +212,11 @@ test("a caller that uses another master's mailbox is rejected with TOOWEAK, even
     status: AUTH.TOOWEAK,
   });
   const principal = (id: string) => ({ flavor: 1, id, groups: [] });
-  assert.ok(mayUse(principal('rank-1'), 'rank-1'));
-  assert.ok(mayUse(principal('tool'), 'tool'));
-  assert.ok(mayUse(principal('anna@host'), 'tool'));
-  assert.ok(!mayUse(principal('tool'), 'rank-1'));
-  assert.ok(!mayUse(principal('rank-1'), 'tool'), 'nobody calls himself like a master');
+  assert.ok(mayUseMailbox(principal('rank-1'), 'rank-1'));
+  assert.ok(mayUseMailbox(principal('tool'), 'tool'));
+  assert.ok(mayUseMailbox(principal('anna@host'), 'tool'));
+  assert.ok(!mayUseMailbox(principal('tool'), 'rank-1'));
+  assert.ok(!mayUseMailbox(principal('rank-1'), 'tool'), 'nobody calls himself like a master');
 });
 
 test('authentication checks the credential first, then the signature, then the mailbox', () => {

@@ -25,10 +25,10 @@ const worldOf = ({ hasCalls = false, lookMs = 0 } = {}) => {
       nudge: () => void (world.nudges += 1),
       close: () => {},
     },
-    look: () => {
+    readRegisters: () => {
       world.looks.push(world.now);
       world.now += lookMs;
-      if (world.looks.length === world.newsAt) waiting.note();
+      if (world.looks.length === world.newsAt) waiting.noteNewMail();
     },
     isClosed: () => false,
     hasCalls: () => hasCalls,
@@ -37,7 +37,7 @@ const worldOf = ({ hasCalls = false, lookMs = 0 } = {}) => {
   });
   const write = (durationMs: number): void => {
     world.now += durationMs;
-    waiting.wrote(world.now - durationMs);
+    waiting.noteWrite(world.now - durationMs);
   };
   return { world, hooks, waiting, write };
 };
@@ -105,7 +105,7 @@ test('an incoming message wakes every waiter', async () => {
 
 test('a message that is announced but not yet visible is polled again within 50 ms', async () => {
   const { world, waiting } = worldOf();
-  waiting.miss();
+  waiting.noteMissingFile();
   await waiting.until(10_000);
   assert.ok(world.now <= 50, `after ${world.now} ms`);
 });

@@ -10,7 +10,7 @@ import {
   RPC_VERSION,
   sealCall,
 } from '../../src/coordinator/rpc/rules/envelope.ts';
-import { headerRefused } from '../../src/coordinator/rpc/rules/replier/answers.ts';
+import { refuseInHeader } from '../../src/coordinator/rpc/rules/replier/answers.ts';
 import { endClients } from '../../src/coordinator/rpc/rules/replier/clients.ts';
 import {
   FREE_SLOT,
@@ -96,7 +96,7 @@ const inSession = (hook: (request: InSession) => AdmissionDecision | void): Wrap
       running: state.live.get(header.session)?.runs.get(header.slot),
       refuse: (status) => ({
         kind: 'answer',
-        answer: headerRefused(state, { ...call, name }, header, status),
+        answer: refuseInHeader(state, { ...call, name }, header, status),
       }),
       changeSlot: (change) => {
         const record = entry.slots[header.slot];
@@ -353,7 +353,9 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
   },
   {
     bug: 'server downtime counts towards the expiry of client leases',
-    wrapped: { restarted: (recovered, rules) => replier.restarted(recovered, rules, 0) },
+    wrapped: {
+      stateAfterRestart: (recovered, rules) => replier.stateAfterRestart(recovered, rules, 0),
+    },
     fails: ['LSE-CLOCK'],
   },
   {

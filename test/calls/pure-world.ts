@@ -114,7 +114,7 @@ export class PureWorld implements RowWorld {
 
   #start(): ReplierState {
     this.#life += 1;
-    const { applyChanges, emptyTable, restarted } = this.#functions;
+    const { applyChanges, emptyTable, stateAfterRestart: restarted } = this.#functions;
     const table = emptyTable(this.#life);
     if (this.options.persistent)
       for (const changes of structuredClone(this.#commits))
@@ -222,7 +222,7 @@ export class PureWorld implements RowWorld {
     } catch (error) {
       if (life !== this.#life || error instanceof assert.AssertionError) return;
       mail.attempts += 1;
-      if (run.isOutside) {
+      if (run.hasStartedOutsideStep) {
         const answer = markInDoubt(this.#state, run);
         if (answer !== null) this.#publish(answer);
         return;

@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { FLOCK_ERRNOS } from '../../src/host/fs/locks/flock.ts';
+import { FLOCK_ERRNO_EXPLANATIONS } from '../../src/host/fs/locks/flock.ts';
 import type { LockOutcome } from '../../src/base/ports/locks.ts';
 import { drive, valueOf } from '../support/drive.ts';
 import { temporaryDirectory } from '../support/fs.ts';
@@ -29,11 +29,11 @@ describe('flock faults', { skip: shimMissing }, () => {
       const [outcome] = lock(test, [`flock fail ${errno} * a.lock`]);
       assert.ok(outcome?.kind === 'failed');
       assert.equal(outcome.errno, errno);
-      assert.equal(outcome.text, `flock failed with ${errno}: ${FLOCK_ERRNOS[errno]}`);
+      assert.equal(outcome.text, `flock failed with ${errno}: ${FLOCK_ERRNO_EXPLANATIONS[errno]}`);
     });
 
   it('each flock errno has a distinct message', () => {
-    const texts = Object.values(FLOCK_ERRNOS);
+    const texts = Object.values(FLOCK_ERRNO_EXPLANATIONS);
     assert.equal(new Set(texts).size, texts.length);
   });
 

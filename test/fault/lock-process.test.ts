@@ -8,7 +8,7 @@ import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it, type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { FLOCK_ERRNOS } from '../../src/host/fs/locks/flock.ts';
+import { FLOCK_ERRNO_EXPLANATIONS } from '../../src/host/fs/locks/flock.ts';
 import { LockProcess } from '../../src/host/fs/locks/lock-process.ts';
 import { FileLocks } from '../../src/host/fs/locks/locks.ts';
 import type { LockDescriptor, LockOutcome } from '../../src/base/ports/locks.ts';
@@ -175,7 +175,7 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
       assert.deepEqual(await lock.tryExclusive(), {
         kind: 'failed',
         errno,
-        text: `flock failed with ${errno}: ${FLOCK_ERRNOS[errno]}`,
+        text: `flock failed with ${errno}: ${FLOCK_ERRNO_EXPLANATIONS[errno]}`,
       });
       await lock.close();
     });

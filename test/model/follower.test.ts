@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { selectColumns } from '../../src/frontends/cli/commands/results-columns.ts';
 import { csvText } from '../support/results-text.ts';
-import { findResults, mentionOf } from '../../src/jobs/reader/results/item-query.ts';
+import { findResults, requiredSubstringOf } from '../../src/jobs/reader/results/item-query.ts';
 import type { ItemResult } from '../../src/jobs/reader/results/item-result.ts';
 import { listingOfJob } from '../../src/jobs/reader/results/job-listing.ts';
 import { ListingBuilder, statusesOf } from '../../src/jobs/reader/results/listing.ts';
@@ -208,7 +208,7 @@ const checkListing = async (history: JobHistory, output: string): Promise<void> 
     const listing = await listingOfJob(job, {
       ...place,
       unfinished: true,
-      mentioning: [mentionOf(query)],
+      mentioning: [requiredSubstringOf(query)],
     });
     const keysIn = (rows: Iterable<ItemResult>) =>
       findResults(byKey(rows), query).map(({ item }) => item);

@@ -18,7 +18,7 @@ import type { Lease } from '../../src/base/records/items/item.ts';
 import type { Ledger } from '../../src/runner/ledger/ledger.ts';
 import { readLedger } from '../../src/runner/ledger/reader.ts';
 import { checkState } from '../../src/runner/ledger/rules/invariants.ts';
-import { difference } from '../../src/runner/ledger/rules/snapshot.ts';
+import { describeDifference } from '../../src/runner/ledger/rules/snapshot.ts';
 import {
   EPOCH,
   ORIGIN,
@@ -212,7 +212,7 @@ class Course {
       // A stale listing may leave the reader behind the member, but at the same position their
       // states must match.
       if (state.number !== one.ledger.positions()[shard]) continue;
-      assert.equal(difference(one.ledger.states()[shard] ?? state, state), null);
+      assert.equal(describeDifference(one.ledger.states()[shard] ?? state, state), null);
     }
   }
 

@@ -12,7 +12,7 @@ import { outsideLogs } from '../../src/runner/ledger/leases.ts';
 import { readLedger, recoverShards } from '../../src/runner/ledger/reader.ts';
 import { checkState } from '../../src/runner/ledger/rules/invariants.ts';
 import { shardOf, type ShardState } from '../../src/runner/ledger/rules/ledger.ts';
-import { countsOf, firstOpenIn } from '../../src/runner/ledger/rules/counts.ts';
+import { countsOf, firstUnfinishedPosition } from '../../src/runner/ledger/rules/counts.ts';
 import { Selector } from '../../src/runner/ledger/selection/selector.ts';
 import { silentLog } from '../../src/base/ports/log.ts';
 import { inputIdentityOf } from '../../src/base/records/items/item-input.ts';
@@ -79,7 +79,7 @@ const assertStates = ({ replays }: History, states: readonly ShardState[]): void
       .flatMap((group) => replay.keysIn(group))
       .map((item) => numberIn(replay.items.get(item)?.parameters)),
   );
-  assert.equal(firstOpenIn(states), Math.min(...places));
+  assert.equal(firstUnfinishedPosition(states), Math.min(...places));
 };
 
 const assertFailures = async (

@@ -16,7 +16,7 @@ import {
   type ShardState,
 } from '../../src/runner/ledger/rules/ledger.ts';
 import {
-  prepare,
+  prepareTransaction,
   type LedgerOutcome,
   type LedgerRequest,
 } from '../../src/runner/ledger/rules/requests.ts';
@@ -93,7 +93,9 @@ const advance = (search: Search, global: Global, index: number): Global | null =
   if (writer.prepared === null) {
     const state = replay(global.log, writer.read);
     const incarnation = incarnationOf(index);
-    const prepared = prepare(state, { incarnation, ...view }, [instruction(writer.held)]);
+    const prepared = prepareTransaction(state, { incarnation, ...view }, [
+      instruction(writer.held),
+    ]);
     if (!prepared.ok)
       return { ...global, writers: replace(global.writers, index, { evicted: true }) };
     const [outcome] = prepared.outcomes;

@@ -8,7 +8,7 @@ import { sealRecord, openRecord } from '../../src/base/records/envelope.ts';
 import { TRANSACTION } from '../../src/base/records/record-kinds.ts';
 import { checkState } from '../../src/runner/ledger/rules/invariants.ts';
 import { applyTransaction, emptyShard } from '../../src/runner/ledger/rules/ledger.ts';
-import { prepare, type LedgerRequest } from '../../src/runner/ledger/rules/requests.ts';
+import { prepareTransaction, type LedgerRequest } from '../../src/runner/ledger/rules/requests.ts';
 import { checkStep, imageOf } from '../support/ledger-steps.ts';
 import { incarnationOf, itemOf, newItem, someResult } from '../support/ledger-world.ts';
 
@@ -165,7 +165,7 @@ class Runner {
     const prior = imageOf(this.state);
     const incarnation = incarnationOf(index);
     const writer = { incarnation, view: this.view, members: this.members.map(incarnationOf) };
-    const prepared = prepare(this.state, writer, requests);
+    const prepared = prepareTransaction(this.state, writer, requests);
     assert.ok(prepared.ok);
     if (prepared.operations[0]?.kind === 'view') this.reference.enter(new Set(this.members));
     for (const outcome of prepared.outcomes) judge(outcome);

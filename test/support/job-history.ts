@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
 import type { RealDirectory } from '../../src/host/fs/directory.ts';
-import { findJobOver, type JobPorts, type JobReader } from '../../src/jobs/reader/open.ts';
+import { findJobWithPorts, type JobPorts, type JobReader } from '../../src/jobs/reader/open.ts';
 import { completionsOf, type CompletionRecord } from '../../src/runner/ledger/completions.ts';
 import type { Ledger } from '../../src/runner/ledger/ledger.ts';
 import {
@@ -136,7 +136,7 @@ export class JobHistory {
 
   /** Opens the job for reading, as if none of its masters were alive. */
   async reader(root: string): Promise<JobReader> {
-    const job = await findJobOver(this.ports(root));
+    const job = await findJobWithPorts(this.ports(root));
     assert.ok(job !== null);
     return Object.assign(job, { members: async () => ({ members: [] }) });
   }

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { doneState } from '../../src/runner/ledger/rules/item-table.ts';
 import { Draft, type ShardState } from '../../src/runner/ledger/rules/ledger.ts';
 import { priorityOf } from '../../src/runner/ledger/rules/order.ts';
-import { inSelection } from '../../src/runner/ledger/rules/selection.ts';
+import { withSelection } from '../../src/runner/ledger/rules/selection.ts';
 import { inputIdentityOf } from '../../src/base/records/items/item-input.ts';
 import { nameDigest } from '../../src/base/records/items/item-key.ts';
 import type { ItemState, Operation, OperationOf } from '../../src/base/records/items/item.ts';
@@ -112,7 +112,7 @@ export class Replay {
     for (const [item, state] of this.items) {
       const { phase, grants, record, round: revision, selection = 0 } = state;
       const kept =
-        phase === 'done' ? inSelection(doneState(grants, record, revision), selection) : state;
+        phase === 'done' ? withSelection(doneState(grants, record, revision), selection) : state;
       assert.deepEqual(shard.items.get(item), kept);
     }
     assert.equal(shard.items.size, this.items.size);

@@ -70,7 +70,7 @@ export class ListingMail implements ReplierMail {
 
   announced(): readonly Announcement[] {
     const { mail, noise } = this.folders.list();
-    this.noise.take(noise);
+    this.noise.quarantine(noise);
     return mail.map((each) =>
       each.kind === 'refusal'
         ? { ...each, name: this.calls.get(`${each.from} ${each.name}`) ?? each.name }

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { auditDirectory } from '../../src/jobs/reader/audit.ts';
-import { findJobOver } from '../../src/jobs/reader/open.ts';
+import { findJobWithPorts } from '../../src/jobs/reader/open.ts';
 import type { MasterOptions } from '../../src/runner/master/options.ts';
 import type { CorpusPort } from '../../src/base/ports/corpus.ts';
 import type { SharedDirectory } from '../../src/base/ports/directory.ts';
@@ -175,7 +175,7 @@ export class SteeredJob {
   /** Reproduces what src/frontends/cli/steering does after validating the command line. */
   private async steer(given: SimulatedPorts, intent: Intent, timeoutMs: number): Promise<number> {
     const unknown = { isMissing: () => false, isStopped: () => false, clockLeadMs: () => null };
-    const job = await findJobOver({ ...given, ...unknown });
+    const job = await findJobWithPorts({ ...given, ...unknown });
     const ports = job?.ports ?? given;
     const { record } = await this.store(ports, job?.view.epoch ?? null, intent);
     const timeout = new AbortController();

@@ -3,7 +3,7 @@ import type { ResultColumn } from '../../src/frontends/cli/commands/results-colu
 import {
   csvFormat,
   jsonFormat,
-  linesFormat,
+  tabSeparatedFormat,
   tableFormat,
   type RowFormat,
 } from '../../src/frontends/cli/commands/results-text.ts';
@@ -31,7 +31,7 @@ export const jsonLines = (rows: Rows, columns: Columns): string[] =>
   render(jsonFormat(columns), rows);
 
 export const linesText = (rows: Rows, columns: Columns): string[] =>
-  render(linesFormat(columns), rows);
+  render(tabSeparatedFormat(columns), rows);
 
 export const tableText = (
   rows: Rows,

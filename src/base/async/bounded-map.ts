@@ -18,11 +18,11 @@ export class BoundedMap<Value> extends Map<string, Value> {
   }
 
   /**
-   * Returns the key's value, computing it with `find` if it is missing. The entry then counts as
+   * Returns the key's value, computing it with `compute` if it is missing. The entry then counts as
    * the newest.
    */
-  getOrCompute(key: string, find: () => Value): Value {
-    const value = this.get(key) ?? find();
+  getOrCompute(key: string, compute: () => Value): Value {
+    const value = this.get(key) ?? compute();
     this.set(key, value);
     return value;
   }

@@ -36,13 +36,13 @@ export const describe = (error: unknown): string =>
 
 /**
  * Runs an operation that may hang, and throws at the deadline. `what` names the operation in the
- * error message. If the operation succeeds after the deadline, its result is passed to `late` for
- * cleanup, such as closing a descriptor.
+ * error message. If the operation succeeds after the deadline, its result is passed to
+ * `cleanUpLateResult` for cleanup, such as closing a descriptor.
  */
 export type Bounded = <T>(
   what: string,
   operation: () => Promise<T>,
-  late?: (value: T) => Promise<unknown>,
+  cleanUpLateResult?: (value: T) => Promise<unknown>,
 ) => Promise<T>;
 
 /**
@@ -52,11 +52,11 @@ export type Bounded = <T>(
 export const FAIR_FRACTION = 0.25;
 
 /**
- * The message for an operation that timed out. `isFair` is true if the operation had enough time
- * (see `FAIR_FRACTION`), in which case the message reports a hang rather than a late start.
+ * The message for an operation that timed out. `hadEnoughTime` is true if the operation had enough
+ * time (see `FAIR_FRACTION`), in which case the message reports a hang rather than a late start.
  */
-export const operationTimeoutMessage = (what: string, isFair: boolean): string =>
-  isFair ? `${what} ${NOT_RETURNED}` : `${what} ${BEGAN_LATE}`;
+export const operationTimeoutMessage = (what: string, hadEnoughTime: boolean): string =>
+  hadEnoughTime ? `${what} ${NOT_RETURNED}` : `${what} ${BEGAN_LATE}`;
 
 const EXPIRED: unique symbol = Symbol('expired');
 
@@ -88,8 +88,8 @@ const sleepInTwoParts = async (clock: Clock, ms: number, signal: AbortSignal): P
  */
 export const boundedBy =
   (clock: Clock, untilMs: number, fairMs = 0, onLateError = ignoreFailure): Bounded =>
-  async (what, operation, late) => {
-    const isFair = clock.now() + fairMs <= untilMs;
+  async (what, operation, cleanUpLateResult) => {
+    const hadEnoughTime = clock.now() + fairMs <= untilMs;
     const running = operation();
     let pending = true;
     const settled = (): void => void (pending = false);
@@ -100,10 +100,10 @@ export const boundedBy =
     try {
       const remainingMs = Math.max(1, untilMs - clock.now());
       const expiry = sleepInTwoParts(clock, remainingMs, timer.signal).then(() => EXPIRED);
-      const first = await Promise.race([running, expiry]);
-      if (first !== EXPIRED) return first as Awaited<typeof running>;
-      running.then(late).catch(onLateError);
-      throw new FlockstepError('E_LOCK', operationTimeoutMessage(what, isFair));
+      const winner = await Promise.race([running, expiry]);
+      if (winner !== EXPIRED) return winner as Awaited<typeof running>;
+      running.then(cleanUpLateResult).catch(onLateError);
+      throw new FlockstepError('E_LOCK', operationTimeoutMessage(what, hadEnoughTime));
     } finally {
       // Pass a reason, because `abort()` would otherwise construct an exception with a stack trace,
       // which is slow.

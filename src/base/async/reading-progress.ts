@@ -13,14 +13,14 @@ export interface ReadingListener {
 
 export const readingProgress: { listener: ReadingListener | null } = { listener: null };
 
-const ITEMS_PER_NOTE = 256;
+const ITEMS_PER_REPORT = 256;
 
 /**
  * Reports the progress of a pass at intervals. Call this for each item, with the number of items
  * processed so far as `count`.
  */
 export const noteItem = (action: string, count: number, total?: number): void => {
-  if (count % ITEMS_PER_NOTE === 0) readingProgress.listener?.onItems(action, count, total);
+  if (count % ITEMS_PER_REPORT === 0) readingProgress.listener?.onItems(action, count, total);
 };
 
 export function* withProgress<T>(action: string, items: Iterable<T>): Generator<T> {

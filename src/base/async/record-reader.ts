@@ -123,19 +123,19 @@ const pollRecord = async <T extends { digest: string }>(
   { directory, clock }: ReadPorts,
   path: string,
   kind: RecordKind<T>,
-  about: RecordWaitOptions & { readonly isRemovable: boolean },
+  options: RecordWaitOptions & { readonly isRemovable: boolean },
 ): Promise<T | null> => {
-  const { isRemovable, meanwhile, absentMs = VISIBILITY_TIMEOUT_MS } = about;
+  const { isRemovable, meanwhile, absentMs = VISIBILITY_TIMEOUT_MS } = options;
   const sinceMs = clock.now();
   const slash = path.lastIndexOf('/');
   for (;;) {
     const opened = await withRetry(directory, () =>
-      readRecordOnce(directory, path, kind, about.maxBytes),
+      readRecordOnce(directory, path, kind, options.maxBytes),
     );
     if (opened.ok) return opened.value;
     const fault = decodeRecordFault(opened.reason);
-    const isLate = fault === 'absent' || fault === 'empty';
-    const timeoutMs = isLate ? absentMs : DAMAGE_TIMEOUT_MS;
+    const mayBeDelayed = fault === 'absent' || fault === 'empty';
+    const timeoutMs = mayBeDelayed ? absentMs : DAMAGE_TIMEOUT_MS;
     if (clock.now() - sinceMs >= timeoutMs) throw damagedRecord(directory, path, opened.reason);
     meanwhile?.();
     await clock.sleep(RETRY_MS);

@@ -22,7 +22,7 @@ import {
   isProgrammingError,
   hasCode,
 } from '../errors/errors.ts';
-import { isMomentary, mayBeTransient, decideRetry } from '../errors/file-failure.ts';
+import { isServerErrno, mayBeTransient, decideRetry } from '../errors/file-failure.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { CorpusPort } from '../ports/corpus.ts';
 import type { SharedDirectory } from '../ports/directory.ts';
@@ -42,7 +42,7 @@ const SLOW_CALL_MS = 5_000;
  * Methods that are never logged as slow. They read all of a command's output, so a long call does
  * not indicate a hung file system.
  */
-const UNBOUNDED_METHODS: ReadonlySet<string> = new Set<keyof CorpusPort>([
+const LONG_RUNNING_METHODS: ReadonlySet<string> = new Set<keyof CorpusPort>([
   'inventory',
   'spooled',
   'seal',
@@ -113,7 +113,7 @@ export const retryProofStep = <T>(
   const untilMs = (clock.now() + deadlineMs) / 2;
   return retryLoop(step, (error, failures) => {
     const isBrief = failures <= BRIEF_RETRIES && mayBeTransient(storeErrnoOf(error));
-    if (!isBrief && !(isMomentary(storeErrno(error)) && clock.now() < untilMs)) throw error;
+    if (!isBrief && !(isServerErrno(storeErrno(error)) && clock.now() < untilMs)) throw error;
     return clock.sleep(BRIEF_DELAY_MS * 2 ** (isBrief ? failures - 1 : 1));
   });
 };
@@ -177,14 +177,14 @@ export class RetryPolicy {
    * for `logSlowCalls`.
    */
   call(method: string, path: string, invoke: () => unknown): unknown {
-    let first: unknown = retryAtOnce(invoke);
-    if (!types.isPromise(first)) return first;
+    let firstTry: unknown = retryAtOnce(invoke);
+    if (!types.isPromise(firstTry)) return firstTry;
     const result = this.retry(() => {
-      const current = first ?? invoke();
-      first = null;
+      const current = firstTry ?? invoke();
+      firstTry = null;
       return current;
     });
-    if (UNBOUNDED_METHODS.has(method)) return result;
+    if (LONG_RUNNING_METHODS.has(method)) return result;
     const running = { method, path, sinceMs: this.clock.now() };
     this.#running.add(running);
     const forget = (): void => void this.#running.delete(running);
@@ -344,7 +344,7 @@ export const retryOutcome = async <T>(
       delete last.failed;
       const outcome = await step();
       const errno = errnoIn(outcome);
-      if (errno === null || !isMomentary(errno)) return outcome;
+      if (errno === null || !isServerErrno(errno)) return outcome;
       last.failed = { outcome };
       throw new FlockstepError('E_STORE', errno, { details: { errno } });
     });
@@ -354,7 +354,9 @@ export const retryOutcome = async <T>(
   }
 };
 
-/** Applies the policy of a port to a synchronous read that is polled: the next poll is the retry. */
+/**
+ * Applies the policy of a port to a synchronous read that is polled: the next poll is the retry.
+ */
 export class PolledRead {
   readonly #policy: RetryPolicy | null;
   #failingSinceMs: number | null = null;

@@ -49,13 +49,13 @@ export const sleepExcludingOutages = async (
 
 /**
  * Exponential backoff. Each call of the returned function yields the next delay, starting at
- * `firstMs` and doubling up to `mostMs`.
+ * `firstMs` and doubling up to `maxMs`.
  */
-export const doublingPauses = (firstMs: number, mostMs: number): (() => number) => {
+export const doublingPauses = (firstMs: number, maxMs: number): (() => number) => {
   let nextMs = firstMs;
   return () => {
     const pauseMs = nextMs;
-    nextMs = Math.min(2 * nextMs, mostMs);
+    nextMs = Math.min(2 * nextMs, maxMs);
     return pauseMs;
   };
 };

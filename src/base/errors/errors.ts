@@ -345,8 +345,8 @@ export interface DeclaredDetails {
 export type ErrorDetails = DeclaredDetails & Readonly<Record<string, unknown>>;
 
 /**
- * The error that the library throws. Test for it with `isFlockstepError`, and match on `code`, not on
- * the message.
+ * The error that the library throws. Test for it with `isFlockstepError`, and match on `code`, not
+ * on the message.
  *
  * @example
  * ```ts
@@ -506,6 +506,6 @@ export const asStoreError =
  */
 export const wrapFileError = (error: unknown): unknown => {
   const { syscall, path = 'a file' } = (error ?? {}) as NodeJS.ErrnoException;
-  const isOfFile = typeof syscall === 'string' && !/^(spawn|kill)/.test(syscall);
-  return isOfFile ? storeError(syscall, path, error) : error;
+  const isFileError = typeof syscall === 'string' && !/^(spawn|kill)/.test(syscall);
+  return isFileError ? storeError(syscall, path, error) : error;
 };

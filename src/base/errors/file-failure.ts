@@ -42,7 +42,7 @@ const SERVER_ERRNOS = [
   'ENETRESET',
   'ENETUNREACH',
 ];
-const MOMENTARY: ReadonlySet<string> = new Set(SERVER_ERRNOS);
+const SERVER_ERRNO_SET: ReadonlySet<string> = new Set(SERVER_ERRNOS);
 /** The server errors, plus errors that are usually permanent but are still worth retrying. */
 const TRANSIENT: ReadonlySet<string> = new Set([
   ...SERVER_ERRNOS,
@@ -62,16 +62,16 @@ const TRANSIENT: ReadonlySet<string> = new Set([
  */
 const FAILURES_MIN = 5;
 
-export const isMomentary = (errno: string | null): boolean =>
-  errno !== null && MOMENTARY.has(errno);
+export const isServerErrno = (errno: string | null): boolean =>
+  errno !== null && SERVER_ERRNO_SET.has(errno);
 
 /** Extracts the errnos from a message formatted by `storeError` or by Node. */
 const errnosIn = (text: string): string[] =>
   [...text.matchAll(/: (E[A-Z]+)(?: \(|: )/g)].map(([, errno = '']) => errno);
 
 /** The first server or connection errno in a message, or null. */
-export const momentaryErrnoIn = (text: string): string | null =>
-  errnosIn(text).find(isMomentary) ?? null;
+export const serverErrnoIn = (text: string): string | null =>
+  errnosIn(text).find(isServerErrno) ?? null;
 
 /**
  * Whether a message reports a full disk. A proof that failed for this reason is no evidence against
@@ -86,10 +86,10 @@ export const mayBeTransient = (errno: string | null): boolean =>
 /**
  * Whether the errno indicates a problem with the host or server, rather than with the file itself.
  */
-export const isOfFileSystem = (errno: string): boolean =>
+export const isFileSystemFault = (errno: string): boolean =>
   TRANSIENT.has(errno) && errno !== 'EACCES' && errno !== 'EPERM';
 
-export interface Failing {
+export interface FailureStreak {
   /** Consecutive failures. */
   readonly failures: number;
   /** The time since the first failed attempt began. */
@@ -97,8 +97,9 @@ export interface Failing {
   readonly memberTtlMs: number;
 }
 
-export const lastsTooLong = ({ failures, lastedMs, memberTtlMs }: Failing): boolean =>
+export const lastsTooLong = ({ failures, lastedMs, memberTtlMs }: FailureStreak): boolean =>
   failures >= FAILURES_MIN && lastedMs >= memberTtlMs * RETRY_SHARE_OF_TTL;
 
-export const decideRetry = (failing: Failing & { readonly errno: string | null }): RetryDecision =>
-  mayBeTransient(failing.errno) && !lastsTooLong(failing) ? 'again' : 'give-up';
+export const decideRetry = (
+  streak: FailureStreak & { readonly errno: string | null },
+): RetryDecision => (mayBeTransient(streak.errno) && !lastsTooLong(streak) ? 'again' : 'give-up');

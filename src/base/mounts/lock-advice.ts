@@ -20,7 +20,7 @@ const PROBES: Readonly<Record<LockKind, { local: string; peer: string; all: RegE
 };
 
 /** Diagnoses that mean that neither flock nor fcntl locks work across hosts. */
-const BOTH_LOCAL: readonly DiagnosisCode[] = [
+const NO_SHARED_LOCKS: readonly DiagnosisCode[] = [
   'nfs-nolock',
   'smb-nobrl',
   'lustre-localflock',
@@ -29,7 +29,7 @@ const BOTH_LOCAL: readonly DiagnosisCode[] = [
   'beegfs-locks',
 ];
 /** Diagnoses that mean that flock does not work across hosts, although fcntl locks may. */
-const FLOCK_LOCAL: readonly DiagnosisCode[] = [
+const NO_SHARED_FLOCK: readonly DiagnosisCode[] = [
   'nfs-local-lock',
   'moosefs-no-bsd-locks',
   'gpfs-locks',
@@ -40,7 +40,7 @@ const FLOCK_LOCAL: readonly DiagnosisCode[] = [
  * fcntl.
  */
 export const LEADS_TO_FCNTL: ReadonlySet<DiagnosisCode> = new Set<DiagnosisCode>([
-  ...FLOCK_LOCAL,
+  ...NO_SHARED_FLOCK,
   'lock-unsupported',
   'lock-no-service',
   'lock-granted-twice',
@@ -49,14 +49,14 @@ export const LEADS_TO_FCNTL: ReadonlySet<DiagnosisCode> = new Set<DiagnosisCode>
 ]);
 
 /** Whether a diagnosis is about flock or fcntl locks, and so does not affect `--lock names`. */
-const isOfKernelLocks = (code: DiagnosisCode): boolean =>
-  /^(peer-)?lock-/.test(code) || BOTH_LOCAL.includes(code) || FLOCK_LOCAL.includes(code);
+const concernsKernelLocks = (code: DiagnosisCode): boolean =>
+  /^(peer-)?lock-/.test(code) || NO_SHARED_LOCKS.includes(code) || NO_SHARED_FLOCK.includes(code);
 
 /** Whether a diagnosis from the mount table says that this lock type does not span hosts. */
 const isLocalByMount = (kind: LockKind, { code, detail }: Diagnosis): boolean => {
   if (kind === 'names') return false;
-  if (BOTH_LOCAL.includes(code) || detail === 'local_lock=all') return true;
-  return kind === 'flock' && FLOCK_LOCAL.includes(code);
+  if (NO_SHARED_LOCKS.includes(code) || detail === 'local_lock=all') return true;
+  return kind === 'flock' && NO_SHARED_FLOCK.includes(code);
 };
 
 /**
@@ -77,16 +77,16 @@ const hasPassed = ({ readings }: ExaminedMount, probe: string): boolean =>
   readings.some((reading) => reading.probe === probe && reading.outcome === 'passed');
 
 /** Whether a probe from a second client has shown that this lock type is exclusive. */
-export const isShownByPeer = (examined: ExaminedMount, kind: LockKind): boolean =>
+export const isConfirmedByPeer = (examined: ExaminedMount, kind: LockKind): boolean =>
   hasPassed(examined, PROBES[kind].peer) &&
   !examined.diagnoses.some(({ code }) => code === 'peer-same-client');
 
-const works = (examined: ExaminedMount, kind: LockKind): boolean => {
+const lockWorks = (examined: ExaminedMount, kind: LockKind): boolean => {
   const { local, all } = PROBES[kind];
   const { readings, diagnoses } = examined;
   if (readings.some(({ probe, outcome }) => outcome === 'failed' && all.test(probe))) return false;
   if (!hasPassed(examined, local)) return false;
-  return isShownByPeer(examined, kind) || !diagnoses.some((each) => isLocalByMount(kind, each));
+  return isConfirmedByPeer(examined, kind) || !diagnoses.some((each) => isLocalByMount(kind, each));
 };
 
 /**
@@ -95,14 +95,14 @@ const works = (examined: ExaminedMount, kind: LockKind): boolean => {
  */
 export const lockToUse = (examined: ExaminedMount): LockKind | null => {
   const isUnusable = examined.diagnoses.some(
-    ({ code }) => severityOf(code) === 'unusable' && !isOfKernelLocks(code),
+    ({ code }) => severityOf(code) === 'unusable' && !concernsKernelLocks(code),
   );
-  return isUnusable ? null : (LOCK_KINDS.find((kind) => works(examined, kind)) ?? null);
+  return isUnusable ? null : (LOCK_KINDS.find((kind) => lockWorks(examined, kind)) ?? null);
 };
 
 /** Whether the kernel's locks are the only reason why this mount cannot run a job across hosts. */
 export const lacksOnlyLocks = (diagnoses: readonly { code: string; severity: string }[]): boolean =>
   diagnoses.every(
     ({ code, severity }) =>
-      severity === 'note' || severity === 'remark' || isOfKernelLocks(code as DiagnosisCode),
+      severity === 'note' || severity === 'remark' || concernsKernelLocks(code as DiagnosisCode),
   );

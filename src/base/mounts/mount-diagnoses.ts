@@ -1,5 +1,6 @@
 /**
- * Derives diagnoses from a mount's type, source and options, and the likely cause of a failed proof.
+ * Derives diagnoses from a mount's type, source and options, and the likely cause of a failed
+ * proof.
  *
  * This is only diagnosis: the proof alone decides whether a lock is trusted. An option may be in
  * force although it is not listed, because FUSE daemons do not report theirs to the kernel.
@@ -28,14 +29,14 @@ export const mountOptionOf = (options: string, name: string): string | null => {
   return found;
 };
 
-type Reader = (mount: MountDescription) => readonly Diagnosis[];
+type Diagnoser = (mount: MountDescription) => readonly Diagnosis[];
 
 const when = (condition: boolean, code: DiagnosisCode, detail: string): Diagnosis[] =>
   condition ? [{ code, detail }] : [];
 
 /** For a file system whose type alone implies the diagnosis `code`, whatever its options. */
 const always =
-  (code: DiagnosisCode): Reader =>
+  (code: DiagnosisCode): Diagnoser =>
   ({ type, source }) => [{ code, detail: source === '' ? type : `${type} ${source}` }];
 
 /**
@@ -47,29 +48,30 @@ const nfsVersion = ({ type, options }: MountDescription): number => {
   return value === null ? (type === 'nfs4' ? 4 : 3) : Number.parseFloat(value);
 };
 
-const nfs: Reader = (mount) => {
+const nfs: Diagnoser = (mount) => {
   const { options } = mount;
   const has = (name: string): boolean => mountOptionOf(options, name) !== null;
-  const isOld = nfsVersion(mount) < 4;
+  const isBeforeV4 = nfsVersion(mount) < 4;
   const localLock = mountOptionOf(options, 'local_lock');
   const isLocal = localLock === 'flock' || localLock === 'all';
   const lookup = mountOptionOf(options, 'lookupcache');
   // The kernel lists actimeo=0 as these four options.
-  const times = ['acregmin', 'acregmax', 'acdirmin', 'acdirmax'];
-  const isUncached = has('noac') || times.every((name) => mountOptionOf(options, name) === '0');
-  const keepsNames = lookup === null || lookup === 'all';
+  const cacheTimeOptions = ['acregmin', 'acregmax', 'acdirmin', 'acdirmax'];
+  const isUncached =
+    has('noac') || cacheTimeOptions.every((name) => mountOptionOf(options, name) === '0');
+  const cachesFailedLookups = lookup === null || lookup === 'all';
   return [
-    ...when(isOld && has('nolock'), 'nfs-nolock', 'nolock'),
+    ...when(isBeforeV4 && has('nolock'), 'nfs-nolock', 'nolock'),
     ...when(isLocal && !has('nolock'), 'nfs-local-lock', `local_lock=${localLock}`),
-    ...when(isOld, 'nfs-v3', `vers=${nfsVersion(mount)}`),
+    ...when(isBeforeV4, 'nfs-v3', `vers=${nfsVersion(mount)}`),
     ...when(has('soft') || has('softerr'), 'nfs-soft', has('softerr') ? 'softerr' : 'soft'),
     ...when(has('nocto'), 'nfs-nocto', 'nocto'),
     ...when(isUncached, 'nfs-noac', has('noac') ? 'noac' : 'actimeo=0'),
-    ...when(!isUncached && keepsNames, 'nfs-names-cached', 'lookupcache=all, the default'),
+    ...when(!isUncached && cachesFailedLookups, 'nfs-names-cached', 'lookupcache=all, the default'),
   ];
 };
 
-const smb: Reader = ({ options }) => {
+const smb: Diagnoser = ({ options }) => {
   const version = mountOptionOf(options, 'vers') ?? '';
   // Whether new hard links may be briefly unusable. An SMB client caches a file under a lease (a
   // caching grant from the server) that is tied to one path, and by default retains the lease for a
@@ -85,7 +87,7 @@ const smb: Reader = ({ options }) => {
   ];
 };
 
-const lustre: Reader = ({ options }) => {
+const lustre: Diagnoser = ({ options }) => {
   const isLocal = mountOptionOf(options, 'localflock') !== null;
   const isGlobal = mountOptionOf(options, 'flock') !== null;
   return [
@@ -94,17 +96,17 @@ const lustre: Reader = ({ options }) => {
   ];
 };
 
-const cluster: Reader = ({ options }) => {
-  const isAlone = mountOptionOf(options, 'lockproto') === 'lock_nolock';
-  const detail = isAlone ? 'lockproto=lock_nolock' : 'localflocks';
+const gfs2OrOcfs2: Diagnoser = ({ options }) => {
+  const hasNoLockProtocol = mountOptionOf(options, 'lockproto') === 'lock_nolock';
+  const detail = hasNoLockProtocol ? 'lockproto=lock_nolock' : 'localflocks';
   return when(
-    isAlone || mountOptionOf(options, 'localflocks') !== null,
+    hasNoLockProtocol || mountOptionOf(options, 'localflocks') !== null,
     'cluster-localflocks',
     detail,
   );
 };
 
-const moosefs: Reader = ({ options }) => {
+const moosefs: Diagnoser = ({ options }) => {
   const value = mountOptionOf(options, 'mfsnobsdlocks');
   return [
     ...when(value !== null && value !== '0', 'moosefs-no-bsd-locks', 'mfsnobsdlocks'),
@@ -113,39 +115,42 @@ const moosefs: Reader = ({ options }) => {
 };
 
 /** WSL also mounts Windows drives as 9p. They are recognised by 'drvfs' or by a drive letter. */
-const plan9: Reader = (mount) =>
+const plan9: Diagnoser = (mount) =>
   /drvfs/.test(`${mount.source},${mount.options}`) || /^[A-Za-z]:/.test(mount.source)
     ? always('wsl-drive')(mount)
     : always('plan9-locks')(mount);
 
-const rows = (types: string, reader: Reader): (readonly [string, Reader])[] =>
-  types.split(' ').map((type) => [type, reader]);
+const entriesForTypes = (types: string, diagnoser: Diagnoser): (readonly [string, Diagnoser])[] =>
+  types.split(' ').map((type) => [type, diagnoser]);
 
 /** The key is the file system's type. A FUSE type is 'fuse.' and a subtype. */
-const READERS: ReadonlyMap<string, Reader> = new Map([
-  ...rows('nfs nfs4', nfs),
-  ...rows('cifs smb3 smb2', smb),
-  ...rows('lustre', lustre),
-  ...rows('gfs2 ocfs2', cluster),
-  ...rows('gpfs', always('gpfs-locks')),
-  ...rows('beegfs', always('beegfs-locks')),
-  ...rows('fuse.mfs fuse.moosefs fuse.mfsmount', moosefs),
-  ...rows('fuse.glusterfs glusterfs', always('gluster-cache')),
-  ...rows('ceph fuse.ceph fuse.ceph-fuse', always('ceph-late')),
-  ...rows('afs fuse.afs', always('afs-locks')),
-  ...rows('overlay fuse.fuse-overlayfs aufs', always('overlay')),
-  ...rows('tmpfs ramfs devtmpfs hugetlbfs', always('memory-file-system')),
-  ...rows(
+const DIAGNOSERS: ReadonlyMap<string, Diagnoser> = new Map([
+  ...entriesForTypes('nfs nfs4', nfs),
+  ...entriesForTypes('cifs smb3 smb2', smb),
+  ...entriesForTypes('lustre', lustre),
+  ...entriesForTypes('gfs2 ocfs2', gfs2OrOcfs2),
+  ...entriesForTypes('gpfs', always('gpfs-locks')),
+  ...entriesForTypes('beegfs', always('beegfs-locks')),
+  ...entriesForTypes('fuse.mfs fuse.moosefs fuse.mfsmount', moosefs),
+  ...entriesForTypes('fuse.glusterfs glusterfs', always('gluster-cache')),
+  ...entriesForTypes('ceph fuse.ceph fuse.ceph-fuse', always('ceph-late')),
+  ...entriesForTypes('afs fuse.afs', always('afs-locks')),
+  ...entriesForTypes('overlay fuse.fuse-overlayfs aufs', always('overlay')),
+  ...entriesForTypes('tmpfs ramfs devtmpfs hugetlbfs', always('memory-file-system')),
+  ...entriesForTypes(
     'ext2 ext3 ext4 xfs btrfs zfs f2fs jfs nilfs2 reiserfs bcachefs vfat exfat ntfs ntfs3 fuseblk hfsplus',
     always('local-file-system'),
   ),
-  ...rows('drvfs lxfs wslfs', always('wsl-drive')),
-  ...rows('9p', plan9),
-  ...rows('vboxsf vmhgfs prl_fs fuse.vmhgfs-fuse fuse.prl_fsd', always('vm-shared-folder')),
+  ...entriesForTypes('drvfs lxfs wslfs', always('wsl-drive')),
+  ...entriesForTypes('9p', plan9),
+  ...entriesForTypes(
+    'vboxsf vmhgfs prl_fs fuse.vmhgfs-fuse fuse.prl_fsd',
+    always('vm-shared-folder'),
+  ),
 ]);
 
 /** MooseFS may have the bare type "fuse", and is then recognised by its source or options. */
-const kindOf = ({ type, source, options }: MountDescription): string =>
+const effectiveTypeOf = ({ type, source, options }: MountDescription): string =>
   type === 'fuse' && (source.startsWith('mfs#') || mountOptionOf(options, 'mfsmaster') !== null)
     ? 'fuse.mfs'
     : type;
@@ -154,7 +159,7 @@ const kindOf = ({ type, source, options }: MountDescription): string =>
 const LOCAL_LOCK_FUSE_TYPES =
   /^(fuse|virtiofs|fuse\.(bindfs|mergerfs|sshfs|unionfs|rclone|s3fs|gcsfuse|goofys|encfs|gocryptfs|portal|virtiofs))$/;
 
-const general: Reader = ({ options }) => [
+const anyFileSystem: Diagnoser = ({ options }) => [
   ...when(mountOptionOf(options, 'ro') !== null, 'mount-read-only', 'ro'),
   ...when(mountOptionOf(options, 'noexec') !== null, 'mount-noexec', 'noexec'),
 ];
@@ -168,16 +173,17 @@ export const isFuse = (type: string): boolean => type === 'virtiofs' || /^fuse(\
 export const mountDiagnoses = (mount: MountDescription): Diagnosis[] => {
   if (mount.type === 'unknown' || mount.type === '')
     return [{ code: 'mount-unknown', detail: 'no matching entry in /proc/self/mountinfo' }];
-  const reader =
-    READERS.get(kindOf(mount)) ?? (isFuse(mount.type) ? null : always('unknown-file-system'));
-  return [...(reader?.(mount) ?? []), ...general(mount)];
+  const diagnoser =
+    DIAGNOSERS.get(effectiveTypeOf(mount)) ??
+    (isFuse(mount.type) ? null : always('unknown-file-system'));
+  return [...(diagnoser?.(mount) ?? []), ...anyFileSystem(mount)];
 };
 
 /** The protocol version in a mount's options, such as "4.2" or "3.1.1"; '' if there is none. */
 export const versionOf = (mount: MountDescription): string =>
   mountOptionOf(mount.options, 'vers') ?? mountOptionOf(mount.options, 'nfsvers') ?? '';
 
-const MATTERS: ReadonlySet<string> = new Set(
+const RELEVANT_OPTIONS: ReadonlySet<string> = new Set(
   [
     'ro noexec sync errors size nr_inodes',
     'vers nfsvers proto hard soft softerr timeo lock nolock local_lock nocto noac actimeo acregmin acregmax',
@@ -190,17 +196,17 @@ const MATTERS: ReadonlySet<string> = new Set(
 
 /** The options that affect sharing, in the mount's order. */
 export const optionsThatMatter = ({ options }: MountDescription): string[] =>
-  options.split(',').filter((option) => MATTERS.has(option.split('=')[0] ?? ''));
+  options.split(',').filter((option) => RELEVANT_OPTIONS.has(option.split('=')[0] ?? ''));
 
 /**
  * The likely cause of a failed proof on this mount, or null. A definite cause takes precedence over
  * a guess based on the file system's type.
  */
-const likelyOfMount = (mount: MountDescription): Diagnosis | null => {
+const likelyCauseOnMount = (mount: MountDescription): Diagnosis | null => {
   const found = mountDiagnoses(mount);
   const unsuitable = found.find(({ code }) => ['unusable', 'unfit'].includes(severityOf(code)));
   if (unsuitable !== undefined) return unsuitable;
-  if (LOCAL_LOCK_FUSE_TYPES.test(kindOf(mount)))
+  if (LOCAL_LOCK_FUSE_TYPES.test(effectiveTypeOf(mount)))
     return { code: 'fuse-locks', detail: `${mount.type} ${mount.source}`.trim() };
   return found.find(({ code }) => /^(gpfs|beegfs|plan9|afs)-locks$/.test(code)) ?? null;
 };
@@ -236,12 +242,12 @@ export const suspicionOf = (
   const hosts = new Set([...facts.values()].map(({ host }) => host));
   const byRank = [...facts].toSorted(([a], [b]) => a - b);
   const suspects = byRank.flatMap(([rank, { host, mount }]) => {
-    const found = likelyOfMount(mount);
-    if (found === null || (hosts.size < 2 && OF_ONE_HOST.has(found.code))) return [];
+    const found = likelyCauseOnMount(mount);
+    if (found === null || (hosts.size < 2 && SINGLE_HOST_DIAGNOSES.has(found.code))) return [];
     return [{ code: found.code, mount: { rank, host, detail: found.detail } }];
   });
   // An explicit mount option is stronger evidence than the file system's type.
-  const byOption = suspects.find(({ code }) => !OF_KIND.has(code));
+  const byOption = suspects.find(({ code }) => !DIAGNOSES_BY_TYPE.has(code));
   if (byOption !== undefined) return byOption;
   const code = DIAGNOSIS_OF_FAILURE[kind];
   if (code !== undefined) return { code };
@@ -279,14 +285,14 @@ export const explainIsolation = (mount: MountDescription): string | null => {
 /**
  * File systems of a single host. They explain a failure only if the masters run on several hosts.
  */
-const OF_ONE_HOST: ReadonlySet<DiagnosisCode> = new Set<DiagnosisCode>([
+const SINGLE_HOST_DIAGNOSES: ReadonlySet<DiagnosisCode> = new Set<DiagnosisCode>([
   'local-file-system',
   'memory-file-system',
   'overlay',
 ]);
 /** Diagnoses that follow from a file system's type, not from a mount option. */
-const OF_KIND: ReadonlySet<DiagnosisCode> = new Set<DiagnosisCode>([
-  ...OF_ONE_HOST,
+const DIAGNOSES_BY_TYPE: ReadonlySet<DiagnosisCode> = new Set<DiagnosisCode>([
+  ...SINGLE_HOST_DIAGNOSES,
   'wsl-drive',
   'vm-shared-folder',
   'fuse-locks',

@@ -52,7 +52,7 @@ export interface Batch {
 }
 
 /** The reason why the files could not be measured. */
-export interface Unmeasured {
+export interface MeasurementFailure {
   readonly failed: string;
   /** Set if the host caused the failure. See `CommandResult.isOfHost`. */
   readonly isOfHost?: true;
@@ -62,7 +62,7 @@ export interface Unmeasured {
  * The files that crashed the sanitizer build (the build of the target given with
  * `--sanitizer-build`). The key is the file's path.
  */
-export type Sanitized = ReadonlyMap<string, SanitizerCrash>;
+export type SanitizerCrashes = ReadonlyMap<string, SanitizerCrash>;
 
 /**
  * The result of `copyInput`: the path of the copy, or the reason why it could not be made. If
@@ -76,7 +76,9 @@ export type IsKnown = (content: string) => boolean;
 export interface ChildrenPort {
   /** The path of a batch's {out} directory. Does not create it. */
   outOf(batch: string): string;
-  /** Copies the file `path` for the executor, which may change it. The copy lasts until `remove`. */
+  /**
+   * Copies the file `path` for the executor, which may change it. The copy lasts until `remove`.
+   */
   copyInput?(batch: string, path: string): Promise<CopiedInput>;
   /**
    * Creates {out}, and adds the settings that the executor needs to `assignment`, which describes
@@ -87,15 +89,22 @@ export interface ChildrenPort {
    * Measures the coverage of the files in {out}. If the executor's `input` is given, it is measured
    * first, using its original content in case the executor has modified it.
    */
-  collect(batch: string, input: LocalFile | null, isKnown: IsKnown): Promise<Batch | Unmeasured>;
+  collect(
+    batch: string,
+    input: LocalFile | null,
+    isKnown: IsKnown,
+  ): Promise<Batch | MeasurementFailure>;
   /** Measures copies of files from outside {out}. */
   measure(
     batch: string,
     files: readonly LocalFile[],
     isKnown: IsKnown,
-  ): Promise<Batch | Unmeasured>;
+  ): Promise<Batch | MeasurementFailure>;
   /** Runs the sanitizer build on files of the measured batch. */
-  sanitize?(batch: string, files: readonly LocalFile[]): Promise<Sanitized | Unmeasured>;
+  sanitize?(
+    batch: string,
+    files: readonly LocalFile[],
+  ): Promise<SanitizerCrashes | MeasurementFailure>;
   remove(batch: string): Promise<void>;
   /**
    * Aborts the running measurements, and makes all later ones fail. If `batch` is given, aborts

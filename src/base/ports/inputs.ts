@@ -138,7 +138,7 @@ export interface ScanShare extends Share {
   readonly persist?: <T>(step: () => Promise<T>) => Promise<T>;
 }
 
-export interface OpenedItem {
+export interface ItemToOpen {
   /** SHA-256 of the content. */
   readonly id: string;
   readonly name: string | null;
@@ -160,7 +160,9 @@ export interface OpenedItem {
   readonly inode?: string | undefined;
   /** See `FoundInput.unhashed`. */
   readonly unhashed?: true | undefined;
-  /** The item's parameters. If the item is a file with values, one of them holds the file's name. */
+  /**
+   * The item's parameters. If the item is a file with values, one of them holds the file's name.
+   */
   readonly parameters?: Parameters | undefined;
 }
 
@@ -178,7 +180,10 @@ export interface KnownVersion {
   readonly id: string;
   /** The item is done, and this run does not repeat it. */
   readonly isFinished: boolean;
-  /** The file still has the size and time that the item recorded, so `id` is used without reading it. */
+  /**
+   * The file still has the size and time that the item recorded, so `id` is used without reading
+   * it.
+   */
   readonly isUnchanged: boolean;
   /** The number of the last selection that included the item. */
   readonly selection: number;
@@ -221,7 +226,7 @@ export type OpenedContent =
  * The files that were prepared for an attempt of a pipeline step, or the reason (`refusal`) why
  * they could not be.
  */
-export type LaidOut =
+export type LayoutOutcome =
   | {
       /** The directory that `{}` expands to, for an item with `from`. */
       readonly path?: string;
@@ -280,10 +285,10 @@ export interface ResultsToLayOut {
 export interface EnteredStep {
   /** The job information to pass on to the scan of ordinary input files. */
   readonly job: EnteredJob | null;
-  /** Scans the step's inputs. `own` scans the job's own files or values. */
+  /** Scans the step's inputs. `scanOwnInputs` scans the job's own files or values. */
   scan(
     share: ScanShare,
-    own: (share: ScanShare) => AsyncIterable<ScanEntry>,
+    scanOwnInputs: (share: ScanShare) => AsyncIterable<ScanEntry>,
   ): AsyncIterable<ScanEntry>;
   /**
    * Returns the input with a key that also depends on the shared `--with` inputs, so that a change
@@ -292,13 +297,13 @@ export interface EnteredStep {
   withKey(input: FoundInput): Promise<FoundInput>;
   /**
    * Places the files of an item's upstream results, if it has any, in their directory, and prepares
-   * `--with`. Stops early once `isOver` returns true.
+   * `--with`. Stops early once `isCancelled` returns true.
    */
   layOut(
     item: string,
     results: ResultsToLayOut | undefined,
-    isOver: () => boolean,
-  ): Promise<LaidOut>;
+    isCancelled: () => boolean,
+  ): Promise<LayoutOutcome>;
 }
 
 /** An attempt that is about to start, with the values of its placeholders on this host. */
@@ -313,7 +318,7 @@ export interface StartingAttempt extends Lease {
 }
 
 /** The declared paths that a command created, or the reason why its attempt failed. */
-export type Made =
+export type MadeOutcome =
   /** `notice` warns that the paths may contain leftovers from before the command. */
   { readonly made: MadePath[]; readonly notice?: string } | { readonly failure: string };
 
@@ -322,7 +327,7 @@ export type Made =
  * A command that was terminated at a time or memory limit (`isAtLimit`), which `--accept-exit` can
  * count as success, is not required to have created its paths.
  */
-export type FindMade = (isAtLimit: boolean) => Promise<Made>;
+export type FindMade = (isAtLimit: boolean) => Promise<MadeOutcome>;
 
 /**
  * The result of `InputPort.prepareDeclared`: the callbacks to use after the command and an optional
@@ -357,7 +362,7 @@ export interface AttemptControl {
  * if it may. `wasAttempted` is true if the ledger shows an earlier attempt that declared the path
  * or a directory above it.
  */
-export type ConflictOf = (declared: {
+export type FindConflict = (declared: {
   readonly template: string;
   readonly path: string;
 }) => Promise<
@@ -461,9 +466,12 @@ export interface OutputChanges {
   /**
    * What happened to the path between the job's last attempt and this run, or null if nothing did.
    * A path that no longer exists counts as 'removed' if its directory changed during that time, and
-   * otherwise as 'missing'. With `looksInside`, a change to a file below the path also counts.
+   * otherwise as 'missing'. With `includesContents`, a change to a file below the path also counts.
    */
-  changeOf(name: string, looksInside?: boolean): Promise<'changed' | 'removed' | 'missing' | null>;
+  changeOf(
+    name: string,
+    includesContents?: boolean,
+  ): Promise<'changed' | 'removed' | 'missing' | null>;
   /** Whether the file was last modified after the job started. */
   isYoungerThanJob(name: string): Promise<boolean>;
 }
@@ -518,15 +526,15 @@ export interface InputPort {
    */
   findAppeared?(): Promise<AppearedFiles | null>;
   /** Finds an item's content on this host and checks that it still matches `id`. */
-  open(item: OpenedItem): Promise<OpenedContent>;
+  open(item: ItemToOpen): Promise<OpenedContent>;
   /**
    * Creates the input directory of an item with `from` in the attempt's stage, and prepares
-   * `--with`. Stops early once `isOver` returns true.
+   * `--with`. Stops early once `isCancelled` returns true.
    */
   layOut?(
     attempt: { readonly item: string; readonly token: number; readonly from?: UpstreamResults },
-    isOver: () => boolean,
-  ): Promise<LaidOut>;
+    isCancelled: () => boolean,
+  ): Promise<LayoutOutcome>;
   /** Copies a stored file into the attempt's stage, and returns the path of the copy. */
   copyToStage?(
     attempt: { readonly item: string; readonly token: number },
@@ -538,7 +546,7 @@ export interface InputPort {
    */
   prepareDeclared?(
     attempt: StartingAttempt,
-    conflictOf?: ConflictOf,
+    conflictOf?: FindConflict,
     control?: AttemptControl,
   ): Promise<PreparedPaths | null>;
   /**
@@ -577,7 +585,7 @@ export interface FilesOfCommand {
 }
 
 /** A file in the same directory as one of the command's scripts. */
-export interface Neighbour {
+export interface FileBesideScript {
   /** The file's path. */
   readonly name: string;
   /** The script that the file is next to. */
@@ -588,7 +596,7 @@ export interface Neighbour {
 }
 
 /** Compares the paths that attempts have recorded with the files as they are now. */
-export interface PathsNow {
+export interface PathComparisonPort {
   /**
    * Returns those of the recorded paths that have changed. If one of them is a directory that has
    * gained a file, the result also includes an entry for that file, with the recorded state
@@ -616,9 +624,9 @@ export interface DependenciesPort {
   beginCommand(): Promise<() => Promise<Program[]>>;
   /**
    * Starts tracking the files that an attempt's command refers to, and the paths in `editedOutput`
-   * (see `LaidOut.edited`). Await this before the command starts, which also gives tiered storage
-   * time to bring archived files back online. Returns null if the worker tracks file accesses
-   * itself.
+   * (see `LayoutOutcome.edited`). Await this before the command starts, which also gives tiered
+   * storage time to bring archived files back online. Returns null if the worker tracks file
+   * accesses itself.
    */
   beginFiles(
     item: Lease & { readonly id: string; readonly path: string },
@@ -633,9 +641,9 @@ export interface DependenciesPort {
    * Files next to the command's scripts, which the scripts may read although the command line does
    * not name them.
    */
-  besideScripts?(): Promise<Neighbour[]>;
+  besideScripts?(): Promise<FileBesideScript[]>;
   /** Starts a comparison of recorded paths with the current files. */
-  compare(): PathsNow;
+  compare(): PathComparisonPort;
   /** Inspects the paths that the command line names for these items. */
   findPaths?(items: readonly ListedValues[]): Promise<FoundPath[]>;
   /** The files that these items' scripts redirect output to. Does not access the files. */

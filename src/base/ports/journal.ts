@@ -83,9 +83,9 @@ export interface JournalFiles {
    * Creates a generation's record, exclusively and durably. Returns false if another process has
    * already created it.
    */
-  createLife(life: number, bytes: Uint8Array): Promise<boolean>;
+  createLife(generation: number, bytes: Uint8Array): Promise<boolean>;
   /** Never throws. */
-  removeLife(life: number): Promise<void>;
+  removeLife(generation: number): Promise<void>;
   /** Returns null if the segment was removed. */
   read(segment: SegmentName): Uint8Array | null;
   /** Creates an empty file under a temporary name. */
@@ -94,5 +94,5 @@ export interface JournalFiles {
   syncNames(): Promise<void>;
   remove(segment: SegmentName): Promise<void>;
   /** Appends to a file for diagnosis. Only the last few such files are kept. */
-  setAside(life: number, bytes: Uint8Array): Promise<void>;
+  setAside(generation: number, bytes: Uint8Array): Promise<void>;
 }

@@ -81,17 +81,17 @@ export interface LockPort {
 }
 
 /**
- * Wraps a `LockPort` so that each file is opened with the lock type that `kindNow` returns at that
- * moment.
+ * Wraps a `LockPort` so that each file is opened with the lock type that `currentKind` returns at
+ * that moment.
  */
-export const locksOfKind = (locks: LockPort, kindNow: () => LockKind): LockPort => ({
-  open: (path, options) => locks.open(path, { ...options, kind: kindNow() }),
-  anchor: (path) => locks.anchor(path, kindNow()),
+export const locksOfKind = (locks: LockPort, currentKind: () => LockKind): LockPort => ({
+  open: (path, options) => locks.open(path, { ...options, kind: currentKind() }),
+  anchor: (path) => locks.anchor(path, currentKind()),
   close: () => locks.close?.(),
 });
 
 /** The identity of one of a job's roots (its coordination and output directories) at one moment. */
-export interface RootSight extends FileIdentity {
+export interface RootObservation extends FileIdentity {
   /** The type, source and options of the directory's mount, if they are known. */
   readonly mount?: string;
 }
@@ -106,5 +106,5 @@ export interface RootObserver {
    * root' for the output directory.
    */
   readonly label: string;
-  observe(): Promise<RootSight>;
+  observe(): Promise<RootObservation>;
 }

@@ -100,30 +100,30 @@ export interface ResultPort {
   spooled?(item: string, token: number): Promise<SpooledStreams>;
   /**
    * Stores the staged files durably in `files/`, before the commit. Also writes and syncs the
-   * result record, unless `isHeld` is true, meaning that the ledger will hold it inline. `value` is
-   * the parsed form of `record`, if the caller already has it.
+   * result record, unless `isInline` is true, meaning that the ledger will hold it inline. `value`
+   * is the parsed form of `record`, if the caller already has it.
    */
   seal(
     item: string,
     token: number,
     files: readonly OutputFile[],
     record: Uint8Array,
-    isHeld?: boolean,
+    isInline?: boolean,
     value?: Result,
   ): Promise<void>;
   /** Like `seal`, for a record whose files are stored already. False if one of them is damaged. */
-  sealStored?(record: Uint8Array, value: Result, isHeld: boolean): Promise<boolean>;
+  sealStored?(record: Uint8Array, value: Result, isInline: boolean): Promise<boolean>;
   /**
    * Moves a stage created by an earlier release to its current path, so that its result can be
    * published.
    */
   upgradeStage?(item: string, token: number): Promise<void>;
   /**
-   * Publishes the record of a sealed result. Pass the record as `held` if it is stored inline in
-   * the ledger; otherwise it is read from the stage. If another master sealed the result, its files
-   * are checked first, and any that are still only in the stage are stored. An existing result from
-   * an earlier token or another job moves to `history/`. A caller that built the record passes it
-   * as `value`, to avoid parsing it again.
+   * Publishes the record of a sealed result. Pass the record as `inlineRecord` if it is stored
+   * inline in the ledger; otherwise it is read from the stage. If another master sealed the result,
+   * its files are checked first, and any that are still only in the stage are stored. An existing
+   * result from an earlier token or another job moves to `history/`. A caller that built the record
+   * passes it as `value`, to avoid parsing it again.
    *
    * Any master may repeat this call. It returns 'published' on success or if exactly this result is
    * already visible, 'duplicate' if a later attempt's result is visible, and 'missing' if neither
@@ -133,12 +133,14 @@ export interface ResultPort {
     item: string,
     token: number,
     recordSha256: string,
-    held?: Uint8Array,
+    inlineRecord?: Uint8Array,
     value?: Result,
   ): Promise<'published' | 'duplicate' | 'missing'>;
   /** Resolves when everything that this master has published so far is durable. */
   settle(): Promise<void>;
-  /** Syncs the output and files of a failed item's last attempt, and durably publishes its record. */
+  /**
+   * Syncs the output and files of a failed item's last attempt, and durably publishes its record.
+   */
   publishFailure?(item: string, token: number, record: Uint8Array): Promise<void>;
   /**
    * Durably withdraws any result or failure that the item has from an earlier token or another job.

@@ -13,8 +13,10 @@ export interface SourceCatalog {
 }
 
 /** A catalog that is not persisted. Used for previews and for inputs outside any job. */
-export const catalogInMemory = (first: KnownSources = { roots: [], tables: [] }): SourceCatalog => {
-  let known = first;
+export const catalogInMemory = (
+  initial: KnownSources = { roots: [], tables: [] },
+): SourceCatalog => {
+  let known = initial;
   return {
     update: (change) => {
       known = change(known);

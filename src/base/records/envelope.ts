@@ -93,7 +93,7 @@ export function assertValid<T>(record: unknown, kind: RecordKind<T>): asserts re
 /** The prefix of the rejection reason for a record with an unknown version. */
 const UNKNOWN_VERSION_PREFIX = 'unknown version';
 
-const unknownVersion = (schema: unknown, kind: { readonly schema: string }): string => {
+const unknownVersionReason = (schema: unknown, kind: { readonly schema: string }): string => {
   const found =
     typeof schema === 'string'
       ? JSON.stringify(schema.slice(0, 80))
@@ -135,8 +135,10 @@ export const isUnknownFormat = (reason: string): boolean => {
 /** The capabilities that an undamaged record requires. */
 const requiredBy = (parsed: { requires?: unknown; digest?: unknown }, text: string): string[] => {
   const { digest: _, ...body } = parsed;
-  const isRequiring = Array.isArray(body.requires) && sealText(body) === text;
-  return isRequiring ? (body.requires as unknown[]).filter((name) => typeof name === 'string') : [];
+  const isIntactWithRequires = Array.isArray(body.requires) && sealText(body) === text;
+  return isIntactWithRequires
+    ? (body.requires as unknown[]).filter((name) => typeof name === 'string')
+    : [];
 };
 
 /**
@@ -155,10 +157,10 @@ export const parseSealedRecord = <T extends { digest: string }>(
   if (typeof parsed !== 'object' || parsed === null) return { ok: false, reason: 'not an object' };
   const schema = (parsed as { schema?: unknown }).schema;
   if (schema !== kind.schema && !readableVersions(kind).includes(schema as string))
-    return { ok: false, reason: unknownVersion(schema, kind) };
-  const again = source === undefined ? tryStringifyJson(parsed) : text;
-  if (again === null) return { ok: false, reason: 'nested too deep' };
-  if (again !== text)
+    return { ok: false, reason: unknownVersionReason(schema, kind) };
+  const reserialized = source === undefined ? tryStringifyJson(parsed) : text;
+  if (reserialized === null) return { ok: false, reason: 'nested too deep' };
+  if (reserialized !== text)
     return { ok: false, reason: 'not canonical (duplicate key, white space or number format)' };
   if (!kind.is(parsed)) {
     const required = requiredBy(parsed, text);
@@ -166,10 +168,10 @@ export const parseSealedRecord = <T extends { digest: string }>(
       required.length > 0 ? missingCapabilityReason(required) : `malformed: ${kind.why()}`;
     return { ok: false, reason };
   }
-  const marker = text.lastIndexOf(',"digest":"');
-  if (marker < 0 || marker + 11 + 64 + 2 !== text.length)
+  const digestKeyOffset = text.lastIndexOf(',"digest":"');
+  if (digestKeyOffset < 0 || digestKeyOffset + 11 + 64 + 2 !== text.length)
     return { ok: false, reason: 'digest is not the last key' };
-  if (digestOf(`${text.slice(0, marker)}}`) !== parsed.digest)
+  if (digestOf(`${text.slice(0, digestKeyOffset)}}`) !== parsed.digest)
     return { ok: false, reason: 'digest does not match the content' };
   return { ok: true, value: parsed, digest: parsed.digest };
 };

@@ -4,7 +4,7 @@
  */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-export const withoutVariables = (environment: Environment, ...names: RegExp[]): Environment =>
+export const withoutVariables = (environment: Environment, ...patterns: RegExp[]): Environment =>
   Object.fromEntries(
-    Object.entries(environment).filter(([name]) => !names.some((each) => each.test(name))),
+    Object.entries(environment).filter(([name]) => !patterns.some((each) => each.test(name))),
   );

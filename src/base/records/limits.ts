@@ -170,7 +170,7 @@ export const REQUEST_RECORD_BYTES_MAX = 80 * 1024 * 1024;
  * The longest path and file name that Linux accepts: PATH_MAX without its final NUL, and NAME_MAX.
  */
 export const HOST_PATH_BYTES_MAX = 4095;
-export const HOST_NAME_BYTES_MAX = 255;
+export const FILE_NAME_BYTES_MAX = 255;
 
 /**
  * A directory named in a command is checked for changes only if its tree has at most this many

@@ -70,7 +70,7 @@ export interface ParsedIndex {
   readonly gaps: readonly ByteRange[];
 }
 
-const parseLine = (text: string | null): LogIndex | null => {
+const parseIndexLine = (text: string | null): LogIndex | null => {
   const value = parseJson(text ?? '');
   return isLogIndex(value) ? value : null;
 };
@@ -94,7 +94,7 @@ const parseRelevantLine = (
 ): Omit<LogIndex, 'schema'> | null => {
   const plain = text === null || text.includes(mention) ? null : PLAIN_LINE.exec(text);
   return plain === null
-    ? parseLine(text)
+    ? parseIndexLine(text)
     : { from: Number(plain[1]), to: Number(plain[2]), items: [] };
 };
 
@@ -120,13 +120,13 @@ export const parseIndex = (
 ): ParsedIndex => {
   const items = new Map<string, IndexedItem>();
   const gaps: ByteRange[] = [];
-  let covered = 0;
+  let coveredUpTo = 0;
   for (const { text } of lines) {
     const part = parseRelevantLine(text, mention);
-    if (part === null || part.from < covered) continue;
+    if (part === null || part.from < coveredUpTo) continue;
     const { from } = part;
-    if (from > covered) gaps.push({ from: covered, to: from });
-    covered = part.to;
+    if (from > coveredUpTo) gaps.push({ from: coveredUpTo, to: from });
+    coveredUpTo = part.to;
     for (const { item, name, at, leftoversKilled } of part.items) {
       if (!isWanted(item, name ?? null)) continue;
       const known = items.get(item) ?? { name: null, ranges: [], leftoversKilled: [] };
@@ -137,5 +137,5 @@ export const parseIndex = (
         known.ranges.push({ from: from + (at[pair] ?? 0), to: from + (at[pair + 1] ?? 0) });
     }
   }
-  return { items, gaps: [...gaps, { from: covered, to: Infinity }] };
+  return { items, gaps: [...gaps, { from: coveredUpTo, to: Infinity }] };
 };

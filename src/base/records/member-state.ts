@@ -2,7 +2,7 @@
  * Helpers shared by the writer and readers of a group member's state file (`layout.memberState`).
  */
 
-const NAME = /^([0-9a-f]{32})\.([1-9][0-9]{0,15})\.json$/;
+const STATE_FILE_NAME = /^([0-9a-f]{32})\.([1-9][0-9]{0,15})\.json$/;
 
 /**
  * Splits a file name into the member's ID and the state's sequence number. Returns null if `name`
@@ -11,7 +11,7 @@ const NAME = /^([0-9a-f]{32})\.([1-9][0-9]{0,15})\.json$/;
 export const parseStateFileName = (
   name: string,
 ): { readonly id: string; readonly number: number } | null => {
-  const [, id, number] = NAME.exec(name) ?? [];
+  const [, id, number] = STATE_FILE_NAME.exec(name) ?? [];
   return id === undefined ? null : { id, number: Number(number) };
 };
 

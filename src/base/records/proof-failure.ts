@@ -3,7 +3,7 @@
  * into typed facts. Masters exchange and store a failure only as text, possibly across releases. No
  * other module inspects that text.
  */
-import { isFullDisk, momentaryErrnoIn } from '../errors/file-failure.ts';
+import { isFullDisk, serverErrnoIn } from '../errors/file-failure.ts';
 import { KERNEL_KINDS } from './lock-kinds.ts';
 import { LOCK_TEXTS, lockCallFailed, lockHangs } from './lock-texts.ts';
 import { BEGAN_LATE, NOT_RETURNED, TIMED_OUT } from './timeout-texts.ts';
@@ -15,7 +15,10 @@ export type FailureKind =
   | 'file-call-hung'
   /** A call on a lock file was still running at the deadline. */
   | 'lock-call-hung'
-  /** The client has no connection to its server, and fails calls instead of blocking, as GlusterFS does. */
+  /**
+   * The client has no connection to its server, and fails calls instead of blocking, as GlusterFS
+   * does.
+   */
   | 'disconnected'
   /** Two processes held the same lock. */
   | 'granted-twice'
@@ -88,7 +91,7 @@ const kindOf = (text: string): FailureKind => {
   const hangs = [`${lockFile} ${NOT_RETURNED}`, serviceHangs, ...KERNEL_KINDS.map(lockHangs)];
   if (includesAny(text, ...hangs)) return 'lock-call-hung';
   if (text.endsWith(NOT_RETURNED)) return 'file-call-hung';
-  if (momentaryErrnoIn(text) === 'ENOTCONN') return 'disconnected';
+  if (serverErrnoIn(text) === 'ENOTCONN') return 'disconnected';
   return includesAny(text, processEnded, LOCK_TEXTS.processGone) ? 'lock-process-lost' : 'other';
 };
 

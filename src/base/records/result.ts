@@ -53,7 +53,7 @@ export interface Execution {
   readonly directories?: Result['directories'];
 }
 
-const STRICT = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+const STRICT_UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** Returns text if the bytes are valid UTF-8, and otherwise base64. */
 export const textOrBase64 = (
@@ -61,14 +61,14 @@ export const textOrBase64 = (
 ):
   | { readonly text: string; readonly base64: null }
   | { readonly text: null; readonly base64: string } => {
-  const text = unlessFailing(() => STRICT.decode(bytes));
+  const text = unlessFailing(() => STRICT_UTF8.decode(bytes));
   return text === null
     ? { text, base64: Buffer.from(bytes).toString('base64') }
     : { text, base64: null };
 };
 
 /** Length of the longest prefix of `bytes` that does not end inside a UTF-8 sequence. */
-export const wholeCharacters = (bytes: Uint8Array): number => {
+export const wholeCharactersLength = (bytes: Uint8Array): number => {
   for (let back = 1; back <= 3 && back <= bytes.length; back++) {
     const byte = bytes[bytes.length - back] as number;
     if ((byte & 0b1100_0000) === 0b1000_0000) continue;
@@ -93,8 +93,8 @@ export interface ContentName {
  */
 const decodeStoredOutput = (base64: string, isCut: boolean): ReturnType<typeof textOrBase64> => {
   const kept = Buffer.from(base64, 'base64');
-  const isBeginning = isCut && tailOf(kept) === null;
-  return textOrBase64(isBeginning ? kept.subarray(0, wholeCharacters(kept)) : kept);
+  const endsAtCut = isCut && tailOf(kept) === null;
+  return textOrBase64(endsAtCut ? kept.subarray(0, wholeCharactersLength(kept)) : kept);
 };
 
 /** Copies the `keys` that are defined in `attempt` into `picked`, and returns `picked`. */

@@ -5,12 +5,13 @@
 import { hash } from 'node:crypto';
 import { tidyPath } from '../strings/paths.ts';
 
-const OF_PATH = /^_path_[0-9a-f]{16}$/;
+const DERIVED_NAME = /^_path_[0-9a-f]{16}$/;
 
 export const nameOfPath = (path: string): string =>
   `_path_${hash('sha256', tidyPath(path)).slice(0, 16)}`;
 
 /** Whether the name was derived from a path, because the user gave none. */
-export const isUnnamed = (name: string): boolean => OF_PATH.test(name);
+export const isUnnamed = (name: string): boolean => DERIVED_NAME.test(name);
 
-export const withText = (name: string): string => (isUnnamed(name) ? '--with' : `--with ${name}`);
+export const describeWithOption = (name: string): string =>
+  isUnnamed(name) ? '--with' : `--with ${name}`;

@@ -1,6 +1,6 @@
 /** Finds the word that a user most likely meant. */
 
-const distance = (a: string, b: string): number => {
+const editDistance = (a: string, b: string): number => {
   let previous = Array.from({ length: b.length + 1 }, (_, index) => index);
   for (let row = 1; row <= a.length; row += 1) {
     const current = [row];
@@ -23,11 +23,11 @@ const distance = (a: string, b: string): number => {
  */
 export const closestWord = (typed: string, words: Iterable<string>): string | null => {
   let closest: string | null = null;
-  let least = Infinity;
+  let leastDistance = Infinity;
   for (const word of words) {
-    if (Math.abs(word.length - typed.length) >= least) continue;
-    const found = distance(word, typed);
-    if (found < least) [closest, least] = [word, found];
+    if (Math.abs(word.length - typed.length) >= leastDistance) continue;
+    const found = editDistance(word, typed);
+    if (found < leastDistance) [closest, leastDistance] = [word, found];
   }
   return closest;
 };

@@ -35,9 +35,9 @@ export const shrinkColumns = (widths: readonly number[], room: number): number[]
   while (total() > room) {
     const widest = Math.max(...fitting);
     if (widest <= WIDTH_MIN) break;
-    const next = Math.max(WIDTH_MIN, ...fitting.filter((width) => width < widest));
-    const among = fitting.filter((width) => width === widest).length;
-    const width = Math.max(next, widest - Math.ceil((total() - room) / among));
+    const secondWidest = Math.max(WIDTH_MIN, ...fitting.filter((width) => width < widest));
+    const widestCount = fitting.filter((width) => width === widest).length;
+    const width = Math.max(secondWidest, widest - Math.ceil((total() - room) / widestCount));
     for (const [index, each] of fitting.entries()) if (each === widest) fitting[index] = width;
   }
   return fitting;

@@ -30,7 +30,7 @@ export const lastLine = (text: string, charactersMax = LINE_CHARACTERS_MAX): str
  * Appends `suffix` to `text`. If the result would exceed TEXT_CHARACTERS_MAX, `text` is truncated
  * to make room.
  */
-export const boundedWith = (text: string, suffix: string): string => {
+export const boundedWithSuffix = (text: string, suffix: string): string => {
   const whole = boundedText(text) + suffix;
   if (whole.length <= TEXT_CHARACTERS_MAX) return boundedText(whole);
   const room = Math.max(0, TEXT_CHARACTERS_MAX - suffix.length - 1);
@@ -87,12 +87,12 @@ export const MEMORY_REMEDY =
 
 /**
  * The message for a batch job that exceeded its memory limit. It must end with MEMORY_REMEDY: the
- * status JSON has no separate field for this cause, so `isOutOfMemoryEnd` recognizes it by that
+ * status JSON has no separate field for this cause, so `isOutOfMemoryMessage` recognizes it by that
  * suffix.
  */
-export const outOfMemoryEnd = (id: string, system: string): string =>
+export const outOfMemoryMessage = (id: string, system: string): string =>
   `batch job ${id} exceeded its memory limit in ${system}; ${MEMORY_REMEDY}`;
 
-export const isOutOfMemoryEnd = (lastEnd: string): boolean => lastEnd.endsWith(MEMORY_REMEDY);
+export const isOutOfMemoryMessage = (message: string): boolean => message.endsWith(MEMORY_REMEDY);
 
 export const withoutMemoryRemedy = (text: string): string => text.replace(`; ${MEMORY_REMEDY}`, '');

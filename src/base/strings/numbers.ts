@@ -15,11 +15,15 @@ export const shortNumber = (text: string, width: number): string | null => {
   if (text.length <= width) return text;
   const kept = text.slice(0, width - 1);
   const digits = whole + fraction;
-  const first = digits.search(/[1-9]/);
+  const firstSignificant = digits.search(/[1-9]/);
   const showsMagnitude = power === undefined && /\.\d/.test(kept) && /[1-9]\.?\d/.test(kept);
-  if (showsMagnitude || first < 0) return `${kept}…`;
-  const exponent = `e${whole.length - first - 1 + Number(power ?? 0)}`;
-  const mantissa = `${sign}${digits[first]}.${digits.slice(first + 1)}`.replace(/\.?0*$/, '');
+  if (showsMagnitude || firstSignificant < 0) return `${kept}…`;
+  const exponent = `e${whole.length - firstSignificant - 1 + Number(power ?? 0)}`;
+  const mantissa =
+    `${sign}${digits[firstSignificant]}.${digits.slice(firstSignificant + 1)}`.replace(
+      /\.?0*$/,
+      '',
+    );
   const room = width - exponent.length;
   if (mantissa.length <= room) return mantissa + exponent;
   const cut = mantissa.slice(0, Math.max(0, room - 1)).replace(/\.$/, '');

@@ -68,9 +68,9 @@ export const formatRemainingCount = (count: number, isIncomplete = false): strin
 
 const NAMES_SHOWN = 3;
 
-export const fewNames = (names: readonly string[]): string =>
+export const listFirstNames = (names: readonly string[]): string =>
   printable(names.slice(0, NAMES_SHOWN).join(', ')) +
   (names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : '');
 
-export const sentence = (text: string): string =>
+export const toSentence = (text: string): string =>
   `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;

@@ -8,7 +8,7 @@ import type { Parameters } from '../records/items/item.ts';
 /** Matches the text inside a basename placeholder, which ends in `/` or `/.` but not in `//`. */
 const BASE_NAME = /(?<!\/)\/\.?$/;
 
-const trimmed = (path: string): string => path.replace(/(?<=[^/])\/+$/, '');
+const withoutTrailingSlashes = (path: string): string => path.replace(/(?<=[^/])\/+$/, '');
 
 /**
  * Returns the values to use when expanding `{word}`, with trailing slashes removed if it is a
@@ -19,6 +19,13 @@ export const forBaseName = <Values extends { path: string; parameters?: Paramete
   values: Values,
 ): Values => {
   if (!BASE_NAME.test(word)) return values;
-  const parameters = values.parameters?.map((each) => ({ ...each, value: trimmed(each.value) }));
-  return { ...values, path: trimmed(values.path), ...(parameters && { parameters }) };
+  const parameters = values.parameters?.map((each) => ({
+    ...each,
+    value: withoutTrailingSlashes(each.value),
+  }));
+  return {
+    ...values,
+    path: withoutTrailingSlashes(values.path),
+    ...(parameters && { parameters }),
+  };
 };

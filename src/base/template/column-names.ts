@@ -36,9 +36,12 @@ const ASSIGNMENT = /(?:^|[;&({]|\b(?:do|then|export|local|my)\b) *\$?(\w+) *=|\b
 /** The variables that a command reads, and does not set itself. */
 export const variablesReadBy = (command: readonly string[]): string[] =>
   command.flatMap((argument) => {
-    const own = Array.from(argument.matchAll(ASSIGNMENT), ([, name, ofLoop]) => name ?? ofLoop);
+    const assigned = Array.from(
+      argument.matchAll(ASSIGNMENT),
+      ([, name, loopVariable]) => name ?? loopVariable,
+    );
     const read = Array.from(argument.matchAll(VARIABLE), ([, name = '']) => name);
-    return read.filter((name) => !own.includes(name));
+    return read.filter((name) => !assigned.includes(name));
   });
 
 /**

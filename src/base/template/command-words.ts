@@ -1,4 +1,6 @@
-/** Lists the words and values of an item's command that may be paths, and the paths that it writes. */
+/**
+ * Lists the words and values of an item's command that may be paths, and the paths that it writes.
+ */
 import type { Environment } from '../records/environment.ts';
 import { valuesOf, itemVariablesOf } from '../records/items/values.ts';
 import { declaredPathsOf } from './declared-paths.ts';
@@ -61,11 +63,11 @@ const roleOf = ({ words }: ScriptCommand, at: number): PathCandidate['role'] => 
 };
 
 /** Lists the words of a command that may be paths. `index` is the command's number in `place`. */
-const readBy = (command: ScriptCommand, index: number): PathCandidate[] => {
+const pathCandidatesOf = (command: ScriptCommand, index: number): PathCandidate[] => {
   const scripts = new Set(scriptsIn(command.words).map((script) => script.index));
   return [...command.words, ...command.reads].flatMap((word, at): PathCandidate[] => {
-    const isOfLoop = command.words[0] === 'for' && at < 3;
-    if (scripts.has(at) || isOfLoop) return [];
+    const isLoopHeader = command.words[0] === 'for' && at < 3;
+    if (scripts.has(at) || isLoopHeader) return [];
     const place = `${index}.${at}`;
     if (at === 0 && PROGRAM_NAME.test(word)) return [{ text: word, place, role: 'program' }];
     const isPath = at === 0 ? /^[^=]*\//.test(word) : !word.startsWith('-');
@@ -110,8 +112,13 @@ export const wordsFinder = (
   const declared = declaredPathsOf(source);
   return (values: ItemValues): CommandWords | null => {
     const path = values.from === undefined ? values.path : ATTEMPT_DIRECTORY_STUB;
-    const all = { ...values, path, out: ATTEMPT_DIRECTORY_STUB, scratch: ATTEMPT_DIRECTORY_STUB };
-    const expansion = expand(all);
+    const stubbedValues = {
+      ...values,
+      path,
+      out: ATTEMPT_DIRECTORY_STUB,
+      scratch: ATTEMPT_DIRECTORY_STUB,
+    };
+    const expansion = expand(stubbedValues);
     if ('refusal' in expansion || isResident(expansion.argv)) return null;
     const { argv, directory = '.' } = expansion;
     // Inherit through the prototype, because copying the environment for each item would cost more
@@ -140,11 +147,13 @@ export const wordsFinder = (
       role: 'value',
     }));
     if (directory !== '.') words.push({ text: directory, place: 'workdir' });
-    const isNamed = (text: string): boolean => text !== '';
-    const paths = declared(all).filter((each) => isNamed(each.path));
+    const isNonEmpty = (text: string): boolean => text !== '';
+    const paths = declared(stubbedValues).filter((each) => isNonEmpty(each.path));
     return {
-      words: [...words, ...commands.flatMap(readBy)].filter(({ text }) => isNamed(text)),
-      written: commands.flatMap(writtenBy).filter(isNamed),
+      words: [...words, ...commands.flatMap(pathCandidatesOf)].filter(({ text }) =>
+        isNonEmpty(text),
+      ),
+      written: commands.flatMap(writtenBy).filter(isNonEmpty),
       replaced: commands.some(isGuard) ? [] : commands.flatMap(replacedBy),
       declared: paths.map((each) => each.path),
       common: paths.filter(({ kind }) => kind === 'common').map((each) => each.path),

@@ -8,7 +8,7 @@ import { replacementOf, expandArgument, withSource, type CommandValues } from '.
 import { parseMakes, placeholdersIn, type Argument, type CommandSource } from './template.ts';
 import { inputFileOf } from '../records/items/values.ts';
 import { isAtOrBelow, tidyPath } from '../strings/paths.ts';
-import { below } from './working-directory.ts';
+import { resolveVerbatim } from './working-directory.ts';
 
 export interface DeclaredPath {
   /** The value of `--makes`. */
@@ -28,7 +28,7 @@ export interface DeclaredPath {
    * One of the item's values, such as '' or `..`, makes the path point somewhere unintended. For
    * example, `out/{}` becomes the whole of `out` if the value is empty.
    */
-  readonly isAstray?: true;
+  readonly isMisplacedByValue?: true;
   /** All placeholders expanded to empty strings, as when `data{suffix}` becomes `data`. */
   readonly lacksValues?: true;
   /**
@@ -45,9 +45,9 @@ export type DeclaredPaths = (values: CommandValues) => DeclaredPath[];
  * again, so that the stored path stays valid when the project moves.
  */
 const normalizeDeclaredPath = (text: string, template: string, here?: string): string => {
-  const isMadeAbsolute =
+  const wasMadeAbsolute =
     here !== undefined && !template.startsWith('/') && text.startsWith(`${here}/`);
-  return tidyPath(isMadeAbsolute ? `.${text.slice(here.length)}` : text);
+  return tidyPath(wasMadeAbsolute ? `.${text.slice(here.length)}` : text);
 };
 
 /**
@@ -59,10 +59,10 @@ const validateDeclaredPath = (
   values: CommandValues,
   here?: string,
 ): string | null => {
-  const slots = placeholdersIn([parts]);
-  const unknown = slots.find(({ word }) => replacementOf(word, values) === undefined);
+  const placeholders = placeholdersIn([parts]);
+  const unknown = placeholders.find(({ word }) => replacementOf(word, values) === undefined);
   if (unknown !== undefined) return `${unknown.text} is not a placeholder or a column of this item`;
-  if (values.from !== undefined && slots.some(({ word }) => word === ''))
+  if (values.from !== undefined && placeholders.some(({ word }) => word === ''))
     return 'with --from, {} is a temporary path that is removed after the command';
   if (path === '') return 'this expands to an empty path';
   const isShared = Object.values(values.shared ?? {}).some(
@@ -79,7 +79,7 @@ const countOfParents = (path: string): number => path.split('/').filter((it) => 
  * Whether a value moves the path out of its intended location. For example, `out/{}` is the whole
  * of `out` for an empty value, and is outside `out` for `../data`.
  */
-const isAstray = (parts: Argument, values: CommandValues, template: string): boolean => {
+const isMisplacedByValue = (parts: Argument, values: CommandValues, template: string): boolean => {
   // A path component that is empty, `.` or `..` is a problem only if a value produced it. To
   // recognize such components after expansion, append a NUL to each substituted value. The
   // exception is `{//}` in a template like `{//}/x.out`: it legitimately expands to `.`, and then
@@ -87,15 +87,15 @@ const isAstray = (parts: Argument, values: CommandValues, template: string): boo
   const marked = parts.map((part, at) => {
     if (typeof part === 'string') return part;
     const text = tidyPath(expandArgument([part], values));
-    const isInner =
+    const isLeadingDirectory =
       part.word.endsWith('//') && /[^/]/.test(expandArgument(parts.slice(at + 1), values));
-    return text === '.' && isInner ? text : `${text}\0`;
+    return text === '.' && isLeadingDirectory ? text : `${text}\0`;
   });
   const text = marked.join('');
-  const beginsFixed = typeof parts.find((part) => part !== '') === 'string';
+  const beginsWithLiteral = typeof parts.find((part) => part !== '') === 'string';
   return (
     text.split('/').some((it) => it.includes('\0') && /^\.{0,2}$/.test(it.replaceAll('\0', ''))) ||
-    (beginsFixed && countOfParents(text) > countOfParents(template))
+    (beginsWithLiteral && countOfParents(text) > countOfParents(template))
   );
 };
 
@@ -123,7 +123,7 @@ export const declaredPathsOf = (
         path,
         kind,
         ...(isOwn && words.length === 0 && { isFixed: true }),
-        ...(isAstray(parts, values, template) && { isAstray: true }),
+        ...(isMisplacedByValue(parts, values, template) && { isMisplacedByValue: true }),
         ...(words.length > 0 &&
           words.every((word) => replacementOf(word, values)?.join('') === '') && {
             lacksValues: true,
@@ -168,7 +168,9 @@ export type KnownItem = Pick<CommandValues, 'id' | 'name' | 'origin' | 'paramete
  * `lists/all` may mean `lists/a.txt` or `./a.txt`. A template that uses the input's path therefore
  * yields one path per possibility, most likely first.
  */
-export const declaredOfItems = (declared: Declarations): ((item: KnownItem) => DeclaredPath[]) => {
+export const makesExpanderForItems = (
+  declared: Declarations,
+): ((item: KnownItem) => DeclaredPath[]) => {
   const { input, items } = declared;
   const source = sourceOf(declared);
   const expand = declaredPathsOf(source);
@@ -181,7 +183,7 @@ export const declaredOfItems = (declared: Declarations): ((item: KnownItem) => D
     const name = inputFileOf(item.parameters)?.value ?? item.name ?? item.id;
     const from = item.from ?? (items === 'results' ? [] : undefined);
     return bases.flatMap((base) =>
-      expand({ ...item, from, out: '/dev/null', path: below(base, name) }),
+      expand({ ...item, from, out: '/dev/null', path: resolveVerbatim(base, name) }),
     );
   };
 };
@@ -208,12 +210,12 @@ export const currentDeclarations = (
  * Returns a function that expands the job's current `--makes` values for the item of a stored
  * attempt. Returns null if the latest revision has no `--makes`.
  */
-export const declaredByAttempts = (
+export const makesExpanderForAttempts = (
   revisions: readonly { readonly declared?: Declarations }[],
 ): ((result: AttemptResult, item?: string) => DeclaredPath[]) | null => {
   const declared = currentDeclarations(revisions);
   if (declared === undefined) return null;
-  const expand = declaredOfItems(declared);
+  const expand = makesExpanderForItems(declared);
   return ({ content, name = null, origin, parameters = [] }, item = '') =>
     expand({ id: content ?? item, name, origin, parameters }).filter(
       ({ refusal }) => refusal === undefined,

@@ -42,7 +42,7 @@ import { bytesOfText, escapeRawBytes, hasRawBytes } from '../strings/bytes.ts';
 import { forBaseName } from './base-names.ts';
 import { namesUsedBy, whyAmbiguous } from './column-names.ts';
 import { possiblePlaceholders } from './other-languages.ts';
-import { below, continuesPath, isRelativePath } from './working-directory.ts';
+import { resolveVerbatim, continuesPath, isRelativePath } from './working-directory.ts';
 import {
   parseCommand,
   parseMakes,
@@ -97,7 +97,7 @@ export interface CommandValues {
 }
 
 /** Splits a placeholder into a parameter name and a suffix such as `/.`. */
-const PART = /^(.*?)(\/\/|\/\.|\/|\.)$/s;
+const MODIFIER_SUFFIX = /^(.*?)(\/\/|\/\.|\/|\.)$/s;
 
 const withoutExtension = (path: string): string => path.replace(/\.[^/.]*$/, '');
 const directoryOf = (path: string): string => {
@@ -106,7 +106,7 @@ const directoryOf = (path: string): string => {
   return found[1] === '' ? '/' : (found[1] as string);
 };
 
-const PARTS: Readonly<Record<string, (text: string) => string>> = {
+const MODIFIERS: Readonly<Record<string, (text: string) => string>> = {
   '/': baseName,
   '//': directoryOf,
   '.': withoutExtension,
@@ -121,7 +121,7 @@ const hasPath = ({ parameters, from }: CommandValues): boolean =>
   from !== undefined || inputFileOf(parameters) !== undefined;
 
 /** The replacement of `{}`. */
-const textsOf = (values: CommandValues): readonly string[] => {
+const emptyBracesReplacement = (values: CommandValues): readonly string[] => {
   const columns = hasPath(values) ? [] : valuesOf(values.parameters);
   return columns.length === 0 ? [values.path] : columns.map(({ value }) => value);
 };
@@ -130,11 +130,11 @@ const textsOf = (values: CommandValues): readonly string[] => {
  * The arguments appended to a command without placeholders: `{}`, then any values combined with the
  * input file.
  */
-const appendedOf = (values: CommandValues): readonly string[] => {
+const appendedArguments = (values: CommandValues): readonly string[] => {
   const file = inputFileOf(values.parameters);
-  const further =
+  const combinedValues =
     file === undefined ? [] : valuesOf(values.parameters).filter((each) => each !== file);
-  return [...textsOf(values), ...further.map(({ value }) => value)];
+  return [...emptyBracesReplacement(values), ...combinedValues.map(({ value }) => value)];
 };
 
 const isShared = ({ shared }: CommandValues, name: string): boolean =>
@@ -158,8 +158,10 @@ const relativeOf = (values: CommandValues): string | undefined => {
   const { name = null, origin, inputPrefixes, from, parameters } = values;
   const file = inputFileOf(parameters);
   if (file !== undefined) return relativePathOf({ ...file, name: file.value, inputPrefixes });
-  const isValues = (inputPrefixes ?? from) === undefined && valuesOf(parameters).length > 0;
-  return name === null || isValues ? undefined : relativePathOf({ name, origin, inputPrefixes });
+  const hasOnlyValues = (inputPrefixes ?? from) === undefined && valuesOf(parameters).length > 0;
+  return name === null || hasOnlyValues
+    ? undefined
+    : relativePathOf({ name, origin, inputPrefixes });
 };
 
 /** The replacement of `{word}`, or undefined if that is not a placeholder. */
@@ -167,7 +169,7 @@ export const replacementOf = (
   word: string,
   values: CommandValues,
 ): readonly string[] | undefined => {
-  if (word === '') return textsOf(values);
+  if (word === '') return emptyBracesReplacement(values);
   if (word === 'out') return [values.out ?? ''];
   if (word === 'scratch' && typeof values.scratch === 'string') return [values.scratch];
   const parameter = parameterOf(values, word);
@@ -177,21 +179,23 @@ export const replacementOf = (
     const path = relativeOf(values);
     return path === undefined ? undefined : [word === 'rel' ? path : withoutExtension(path)];
   }
-  const [, whole = '', part = ''] = PART.exec(word) ?? [];
-  const cut = PARTS[part];
-  if (cut === undefined) return undefined;
+  const [, whole = '', part = ''] = MODIFIER_SUFFIX.exec(word) ?? [];
+  const applyModifier = MODIFIERS[part];
+  if (applyModifier === undefined) return undefined;
   if (whole !== '') {
     const text = parameterOf(values, whole);
-    return text === undefined ? undefined : [cut(text)];
+    return text === undefined ? undefined : [applyModifier(text)];
   }
   const { adopted = false, stored = false, name = null } = values;
   const isCopy = (adopted || stored || values.from !== undefined) && name !== null;
-  if (isCopy) return [cut(inputFileOf(values.parameters)?.value ?? name)];
-  return textsOf({ ...values, path: values.original ?? values.path }).map(cut);
+  if (isCopy) return [applyModifier(inputFileOf(values.parameters)?.value ?? name)];
+  return emptyBracesReplacement({ ...values, path: values.original ?? values.path }).map(
+    applyModifier,
+  );
 };
 
 /** Returns null if `command` can be expanded, and otherwise a message for the user. */
-export const whyNotCommand = (command: readonly string[]): string | null => {
+export const whyInvalidCommand = (command: readonly string[]): string | null => {
   if (command.length === 0) return 'no command given: put it after `--`';
   if (command[0] === '') return 'the first word of the command is empty; it must name a program';
   const withNul = command.findIndex((argument) => argument.includes('\0'));
@@ -203,9 +207,9 @@ export const programVaries = (source: CommandSource): boolean =>
   placeholdersIn(parseCommand(source).slice(0, 1)).length > 0;
 
 /** True if the command has the placeholder `{word}`. */
-const uses = (source: CommandSource, word: string): boolean =>
+const usesPlaceholder = (source: CommandSource, word: string): boolean =>
   placeholdersIn([...parseCommand(source), ...parseWorkdir(source), ...parseMakes(source)]).some(
-    (slot) => slot.word === word,
+    (placeholder) => placeholder.word === word,
   );
 
 const mentions = ({ command }: CommandSource, variable: RegExp): boolean =>
@@ -216,27 +220,29 @@ const mentions = ({ command }: CommandSource, variable: RegExp): boolean =>
  * requests the directory by mentioning FLOCKSTEP_OUT.
  */
 export const usesOut = (source: CommandSource): boolean =>
-  source.placeholder === undefined ? uses(source, 'out') : mentions(source, /\bFLOCKSTEP_OUT\b/);
+  source.placeholder === undefined
+    ? usesPlaceholder(source, 'out')
+    : mentions(source, /\bFLOCKSTEP_OUT\b/);
 
 /** True if the command uses the digest of its input, by placeholder or by variable. */
 export const usesId = (source: CommandSource): boolean =>
-  uses(source, 'id') || mentions(source, /\bFLOCKSTEP_ITEM\b/);
+  usesPlaceholder(source, 'id') || mentions(source, /\bFLOCKSTEP_ITEM\b/);
 
 /**
  * True if the command uses `{#}`, the input's position, which is available only as a placeholder.
  */
-export const usesNumber = (source: CommandSource): boolean => uses(source, '#');
+export const usesNumber = (source: CommandSource): boolean => usesPlaceholder(source, '#');
 
 /**
  * True if the command uses the directory part of its input's path, which is not preserved when the
  * input is copied.
  */
 export const usesDirectory = (source: CommandSource): boolean =>
-  uses(source, '//') || uses(source, '.');
+  usesPlaceholder(source, '//') || usesPlaceholder(source, '.');
 
 /** True if the command uses its scratch directory, by placeholder or by variable. */
 export const usesScratch = (source: CommandSource): boolean =>
-  uses(source, 'scratch') || mentions(source, /\bFLOCKSTEP_SCRATCH\b/);
+  usesPlaceholder(source, 'scratch') || mentions(source, /\bFLOCKSTEP_SCRATCH\b/);
 
 /** These placeholders always mean directories, even if a column has the same name. */
 const DIRECTORIES: readonly string[] = ['out', 'scratch'];
@@ -267,7 +273,7 @@ export const suspectPlaceholders = (
 
 const VALUE_BYTES_SHOWN = 80;
 
-const safeForm = (placeholder: string): string =>
+const passAsArgumentAdvice = (placeholder: string): string =>
   `pass it as an argument: sh -c '… "$1" …' sh ${placeholder}`;
 
 /**
@@ -284,9 +290,9 @@ export type Expansion =
  */
 const isValue = ({ word }: Placeholder, values: CommandValues): boolean =>
   !DIRECTORIES.includes(word) &&
-  !isShared(values, PART.exec(word)?.[1] ?? word) &&
+  !isShared(values, MODIFIER_SUFFIX.exec(word)?.[1] ?? word) &&
   (!/^rel\.?$/.test(word) || parameterOf(values, 'rel') !== undefined) &&
-  (!hasPath(values) || (word !== '' && !Object.hasOwn(PARTS, word))) &&
+  (!hasPath(values) || (word !== '' && !Object.hasOwn(MODIFIERS, word))) &&
   valuesOf(values.parameters).length > 0;
 
 /** Whether a value is the path of an existing file. */
@@ -297,7 +303,7 @@ export type NamesFile = (value: string) => boolean;
  * value of x.
  */
 const wholeValuesOf = (word: string, values: CommandValues): readonly string[] => {
-  const whole = parameterOf(values, word) === undefined ? PART.exec(word)?.[1] : word;
+  const whole = parameterOf(values, word) === undefined ? MODIFIER_SUFFIX.exec(word)?.[1] : word;
   return replacementOf(whole ?? word, values) ?? [];
 };
 
@@ -305,16 +311,16 @@ const wholeValuesOf = (word: string, values: CommandValues): readonly string[] =
  * Joins the replacements of a placeholder in a shell script, quoting the paths. If a path cannot be
  * inserted safely, returns the restriction that it violates.
  */
-const inScript = (
+const joinForScript = (
   texts: readonly string[],
-  slot: Placeholder,
+  placeholder: Placeholder,
   context: ShellContext,
   isPath: (at: number) => boolean,
 ): string | ShellRestriction => {
   const words: string[] = [];
   for (const [at, text] of texts.entries()) {
     const asPath =
-      findViolatedRestriction(text, context) ?? quoteForContext(text, context) ?? slot.text;
+      findViolatedRestriction(text, context) ?? quoteForContext(text, context) ?? placeholder.text;
     // `isPath` may query the file server, so skip it in the common case that the text needs no
     // quotes.
     const word = asPath === text || isPath(at) ? asPath : text;
@@ -334,7 +340,7 @@ export const withAbsolutePaths = (
   namesFile: NamesFile,
 ): CommandValues => {
   const absolute = (text: string): string =>
-    isRelativePath(text, namesFile) ? below(here, text) : text;
+    isRelativePath(text, namesFile) ? resolveVerbatim(here, text) : text;
   const parameters = values.parameters?.map((each) =>
     each.origin === undefined ? { ...each, value: absolute(each.value) } : each,
   );
@@ -356,7 +362,7 @@ export const expandArgument = (parts: Argument, values: CommandValues): string =
  * such as `/.`. The working directory then identifies the item, so `{}` is not appended to a
  * command that has no placeholders.
  */
-const namesItem = (parts: Argument, { parameters }: CommandValues): boolean =>
+const identifiesItem = (parts: Argument, { parameters }: CommandValues): boolean =>
   placeholdersIn([parts]).some(
     ({ word }) => word === '' || valuesOf(parameters).some(({ name }) => name === word),
   );
@@ -372,7 +378,10 @@ const inDirectory = (
 ): Expansion =>
   directory === ''
     ? { refusal: 'not run: its --workdir is empty' }
-    : { argv: [program.includes('/') ? below(here, program) : program, ...rest], directory };
+    : {
+        argv: [program.includes('/') ? resolveVerbatim(here, program) : program, ...rest],
+        directory,
+      };
 
 /** Adds the job-wide `--with` paths and input prefixes to an item's values. */
 export const withSource = (
@@ -400,7 +409,7 @@ export const commandExpander = (
     const typed = withSource(given, source);
     const absolute = workdir === undefined ? typed : withAbsolutePaths(typed, here, namesFile);
     const argv: string[] = [];
-    let isNamed = workdir !== undefined && namesItem(workdir, typed);
+    let hasPlaceholder = workdir !== undefined && identifiesItem(workdir, typed);
     for (const parts of parsed) {
       let words = [''];
       for (const part of parts) {
@@ -411,7 +420,7 @@ export const commandExpander = (
         const staysTyped = absolute === typed || isScript || continuesPath(words[0] ?? '');
         const values = staysTyped ? typed : absolute;
         const texts = typeof part === 'string' ? undefined : replacementOf(part.word, values);
-        isNamed ||= texts !== undefined;
+        hasPlaceholder ||= texts !== undefined;
         if (typeof part === 'string') words[0] += part;
         else if (texts === undefined) words[0] += part.text;
         else if (part.context !== null && (parts.length > 1 || !isValue(part, values))) {
@@ -420,7 +429,7 @@ export const commandExpander = (
             const whole = wholeValuesOf(part.word, typed)[at] ?? '';
             return (!staysTyped && isRelativePath(whole, namesFile)) || namesFile(whole);
           };
-          const text = inScript(texts, part, part.context, isPath);
+          const text = joinForScript(texts, part, part.context, isPath);
           if (typeof text !== 'string') return { refusal: refusalOf(part, text) };
           words[0] += text;
         } else if (parts.length === 1) words = [...texts];
@@ -428,14 +437,17 @@ export const commandExpander = (
       }
       argv.push(...words);
     }
-    if (!isNamed) argv.push(...appendedOf(absolute));
+    if (!hasPlaceholder) argv.push(...appendedArguments(absolute));
     return workdir === undefined
       ? { argv }
       : inDirectory(argv, expandArgument(workdir, typed), here);
   };
 };
 
-const refusalOf = ({ text }: Placeholder, { where, remedy = safeForm }: ShellRestriction): string =>
+const refusalOf = (
+  { text }: Placeholder,
+  { where, remedy = passAsArgumentAdvice }: ShellRestriction,
+): string =>
   `not run: ${text} appears ${where}, and this path cannot be quoted there; ${remedy(text)}`;
 
 /** Matches `day one.txt`, but neither `-o a.out` nor `a.c b.c`. */
@@ -467,8 +479,8 @@ export const shellSyntaxWarner = (
 ): ((parameters: Parameters) => void) => {
   // Skip scripts that consist of a single placeholder, as in `sh -c {}`: there the value is meant
   // to be code.
-  const partial = parseCommand(source).filter((parts) => parts.length > 1);
-  let slots = partial.flatMap((parts) =>
+  const mixedArguments = parseCommand(source).filter((parts) => parts.length > 1);
+  let placeholders = mixedArguments.flatMap((parts) =>
     parts.flatMap((part, at) =>
       typeof part === 'string' || part.context === null
         ? []
@@ -477,7 +489,7 @@ export const shellSyntaxWarner = (
   );
   return (parameters) => {
     const values = { path: '', id: '', out: '', parameters, from };
-    for (const { text, word, context, isName } of slots)
+    for (const { text, word, context, isName } of placeholders)
       for (const [at, value] of (replacementOf(word, values) ?? []).entries()) {
         const isCode = holdsSyntax(value, context);
         const isSplit =
@@ -488,10 +500,10 @@ export const shellSyntaxWarner = (
         const shown = truncateToJsonBytes(escapeRawBytes(value), VALUE_BYTES_SHOWN, 'beginning');
         const reading = isCode ? 'code' : 'several words';
         warn(
-          `the shell reads the value ${shown} of ${text} as ${reading}; to use it literally, ${safeForm(text)}`,
+          `the shell reads the value ${shown} of ${text} as ${reading}; to use it literally, ${passAsArgumentAdvice(text)}`,
           { overridesQuiet: isSplit },
         );
-        slots = [];
+        placeholders = [];
         return;
       }
   };
@@ -514,7 +526,7 @@ const shellWord = (word: string): string => {
 export const shellLine = (argv: readonly string[]): string => argv.map(shellWord).join(' ');
 
 /** Prefixes a shell line with commands that create and enter its working directory. */
-export const lineIn = (directory: string | undefined, line: string): string => {
+export const shellLineInDirectory = (directory: string | undefined, line: string): string => {
   if (directory === undefined) return line;
   const path = shellWord(directory);
   return `(mkdir -p ${path} && cd ${path} && ${line})`;

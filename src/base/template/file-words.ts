@@ -30,9 +30,9 @@ const CONTENTLESS_PATH = /^\/(?:$|dev\/(?:null|zero|u?random|tty|std(?:in|out|er
  */
 const LIKE_PATH = /^(?!.*[\s:*?$\\])(?:.*[^/.]\.[a-z]\w*$|(?!\.\/).*\/)/i;
 /** A dummy for each of an item's values, used to find the words that do not depend on the item. */
-const ANY_VALUE = 'flockstep-value';
+const DUMMY_VALUE = 'flockstep-value';
 /** Matches the parts of a word that depend on the item or on a shell expansion. */
-const UNKNOWN_TEXT = new RegExp(`${ANY_VALUE}|${EXPANDED}`);
+const UNKNOWN_TEXT = new RegExp(`${DUMMY_VALUE}|${EXPANDED}`);
 
 /** A reason, evident from the command line alone, why an attempt need not record a path. */
 export type Exemption =
@@ -120,32 +120,35 @@ type Writes = Readonly<Record<'written' | 'declared' | 'common', readonly string
 /**
  * Returns the name under which a path is recorded. flockstep itself makes paths absolute when they
  * come from the input or when --workdir is used. Those inside the working directory are made
- * relative again, so that the records stay valid if the project moves. `isOfInput` means that the
- * word may have been derived from the input's path.
+ * relative again, so that the records stay valid if the project moves. `hasInputPath` means that
+ * the word may have been derived from the input's path.
  */
-const nameOf = ({ source, here }: CommandContext, word: string, isOfInput = false): string => {
-  const isMadeAbsolute = (isOfInput || source.workdir !== undefined) && word.startsWith(`${here}/`);
-  return tidyPath(isMadeAbsolute ? `.${word.slice(here.length)}` : word);
+const nameOf = ({ source, here }: CommandContext, word: string, hasInputPath = false): string => {
+  const wasMadeAbsolute =
+    (hasInputPath || source.workdir !== undefined) && word.startsWith(`${here}/`);
+  return tidyPath(wasMadeAbsolute ? `.${word.slice(here.length)}` : word);
 };
 
 const templateOf = (
-  line: CommandContext,
+  context: CommandContext,
   environment: Environment,
   { parameters, from }: ItemValues,
 ): Template => {
-  const any = parameters?.map(({ name }) => ({ name, value: ANY_VALUE }));
-  const values = { id: ANY_VALUE, path: ANY_VALUE, name: ANY_VALUE, from };
-  const find = wordsFinder(line.source, environment, () => false);
+  const dummyParameters = parameters?.map(({ name }) => ({ name, value: DUMMY_VALUE }));
+  const values = { id: DUMMY_VALUE, path: DUMMY_VALUE, name: DUMMY_VALUE, from };
+  const find = wordsFinder(context.source, environment, () => false);
   const {
     words = [],
     written = [],
     declared = [],
-  } = find({ ...values, ...(any && { parameters: any }) }) ?? {};
-  const texts = [...line.further, ...words.map(({ text }) => text)];
+  } = find({ ...values, ...(dummyParameters && { parameters: dummyParameters }) }) ?? {};
+  const texts = [...context.further, ...words.map(({ text }) => text)];
   return {
-    constants: new Set(texts.map((text) => nameOf(line, text))),
-    resolved: new Map([...texts, ...written].map((text) => [text, resolve(line.here, text)])),
-    targets: [...written, ...declared].map((text) => resolve(line.here, text).split(UNKNOWN_TEXT)),
+    constants: new Set(texts.map((text) => nameOf(context, text))),
+    resolved: new Map([...texts, ...written].map((text) => [text, resolve(context.here, text)])),
+    targets: [...written, ...declared].map((text) =>
+      resolve(context.here, text).split(UNKNOWN_TEXT),
+    ),
   };
 };
 
@@ -165,35 +168,35 @@ const exemptionOf = (
 };
 
 const pathsOf = (
-  line: CommandContext,
+  context: CommandContext,
   { constants, resolved, targets }: Template,
   values: ItemValues,
   found: CommandWords,
 ): NamedPath[] => {
-  const absolute = (text: string): string => resolved.get(text) ?? resolve(line.here, text);
+  const absolute = (text: string): string => resolved.get(text) ?? resolve(context.here, text);
   const writes = {
     written: found.written.map(absolute),
     declared: found.declared.map(absolute),
     common: found.common.map(absolute),
   };
   const allWrites = [...new Set([...writes.written, ...writes.declared])];
-  const isOfInput = values.from === undefined && textOfValues(values.parameters) === null;
-  const inputFile = isOfInput && values.isDirectory !== true ? absolute(values.path) : null;
+  const hasInputPath = values.from === undefined && textOfValues(values.parameters) === null;
+  const inputFile = hasInputPath && values.isDirectory !== true ? absolute(values.path) : null;
   const words: PathCandidate[] = [
-    ...(isOfInput ? [{ text: values.path, place: '{}', role: 'read' } as const] : []),
+    ...(hasInputPath ? [{ text: values.path, place: '{}', role: 'read' } as const] : []),
     ...found.words,
-    ...line.further.map((text) => ({ text, place: '' })),
+    ...context.further.map((text) => ({ text, place: '' })),
     ...[...found.declared, ...found.written].map((text) => ({ text, place: 'output' })),
   ];
   const pathsWith = (wanted: PathCandidate['role']): Set<string> =>
     new Set(words.filter(({ role }) => role === wanted).map(({ text }) => absolute(text)));
-  const [read, ofValues] = [pathsWith('read'), pathsWith('value')];
+  const [read, valuePaths] = [pathsWith('read'), pathsWith('value')];
   const paths = new Map<string, NamedPath>();
   const searched: NamedPath[] = [];
   for (const { text, place, role } of words) {
-    const plainName = nameOf(line, text);
+    const plainName = nameOf(context, text);
     const isConstant = constants.has(plainName);
-    const name = isOfInput && !isConstant ? nameOf(line, text, true) : plainName;
+    const name = hasInputPath && !isConstant ? nameOf(context, text, true) : plainName;
     if (role === 'program') {
       if (!isConstant)
         searched.push({ name, place, isLikePath: false, outputs: [], exemption: 'searched' });
@@ -210,16 +213,17 @@ const pathsOf = (
       .filter((each) => each.startsWith(`${path}/`))
       .map((each) => each.slice(path.length + 1));
     const holdsOutputs = isConstant && outputs.length > 0;
-    const isOnlyMade = (): boolean =>
+    const isOnlyMkdirTarget = (): boolean =>
       words.every((each) => each.role === 'mkdir' || absolute(each.text) !== path);
-    const ofLine = path === inputFile ? 'input' : exemptionOf(line, path, writes);
-    const exemption = ofLine ?? (holdsOutputs && isOnlyMade() ? 'written' : undefined);
+    const directExemption = path === inputFile ? 'input' : exemptionOf(context, path, writes);
+    const exemption =
+      directExemption ?? (holdsOutputs && isOnlyMkdirTarget() ? 'written' : undefined);
     paths.set(path, {
       name,
       ...(!isConstant && { place }),
       isLikePath: LIKE_PATH.test(text) || place.endsWith('.0'),
       isRead: read.has(path),
-      isValue: ofValues.has(path),
+      isValue: valuePaths.has(path),
       isWritten: writes.written.some((each) => isAtOrBelow(path, each)),
       isReplaced: found.replaced.some((each) => absolute(each) === path),
       outputs,
@@ -241,13 +245,14 @@ export const fileWordsOf = (
   namesFile: NamesFile,
   further: readonly string[] = [],
 ): FileWords => {
-  const line = { source, here, further };
+  const context = { source, here, further };
   const find = wordsFinder(source, environment, namesFile);
   let template: Template | undefined;
   return (values) => {
     const found = find(values);
     return (
-      found && pathsOf(line, (template ??= templateOf(line, environment, values)), values, found)
+      found &&
+      pathsOf(context, (template ??= templateOf(context, environment, values)), values, found)
     );
   };
 };

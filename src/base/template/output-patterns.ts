@@ -15,7 +15,7 @@ export type OutputPattern = readonly string[];
  * schemas/shared.json.
  */
 const PATTERNS_MAX = 64;
-const ALL: OutputPattern = ['', ''];
+const MATCH_ALL: OutputPattern = ['', ''];
 
 const escaped = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`);
 
@@ -50,8 +50,8 @@ export const patternsFor = (
     else if (rest.length > 0) suffixPatterns.push(['', ...rest]);
   const patterns = new Set(
     outputs.map(
-      (output) => [...inside, ...suffixPatterns].find((it) => matcherOf([it])(output)) ?? ALL,
+      (output) => [...inside, ...suffixPatterns].find((it) => matcherOf([it])(output)) ?? MATCH_ALL,
     ),
   );
-  return patterns.size > PATTERNS_MAX ? [ALL] : [...patterns];
+  return patterns.size > PATTERNS_MAX ? [MATCH_ALL] : [...patterns];
 };

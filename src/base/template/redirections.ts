@@ -32,7 +32,7 @@ export const targetsOfAll = (items: readonly ItemValues[], wordsOf: FileWords): 
  * Returns a warning if several items overwrite the same file, or null. Paths declared with
  * `--makes` are skipped, because there such a conflict is already an error.
  */
-export const sharedTargetText = (targets: readonly RedirectTarget[]): string | null => {
+export const sharedTargetWarning = (targets: readonly RedirectTarget[]): string | null => {
   const seen = new Set<string>();
   for (const { name, isReplaced, isDeclared } of targets) {
     if (!isReplaced || isDeclared) continue;

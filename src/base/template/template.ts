@@ -66,7 +66,11 @@ const split = (argument: string, placeholder: string | undefined): Argument => {
   return parts;
 };
 
-const inScript = (parts: Argument, shell: string, { placeholder }: CommandSource): Argument => {
+const withShellContexts = (
+  parts: Argument,
+  shell: string,
+  { placeholder }: CommandSource,
+): Argument => {
   const masked = parts.map((part) => {
     if (typeof part === 'string') return part;
     // Braces that contain a comma are a shell brace expansion.
@@ -91,7 +95,7 @@ export const parseCommand = (source: CommandSource): Argument[] => {
   return command.map((argument, index) => {
     const parts = split(argument, placeholder).filter((part) => part !== '');
     const shell = shells.get(index);
-    return shell === undefined ? parts : inScript(parts, shell, source);
+    return shell === undefined ? parts : withShellContexts(parts, shell, source);
   });
 };
 

@@ -2,12 +2,12 @@
  * Builds the notice shown when `:::` values are combined with other inputs, but the command has no
  * placeholder for those values.
  */
-import { FILE } from '../records/items/values.ts';
+import { FILE_COLUMN } from '../records/items/values.ts';
 import { commandExpander } from './expansion.ts';
 import { textsWithColumns, type CommandSource } from './template.ts';
 
 /** Describes items that combine `:::` values with other inputs. */
-export interface Multiplied {
+export interface Combination {
   /** What the values are combined with: input files, the results of `--from`, or other values. */
   readonly others: 'files' | 'results' | 'values';
   /** The names of all the items' columns. */
@@ -25,7 +25,7 @@ export const HOW_TO_PASS =
  */
 const markOf = (column: string): string => `\0${column}\0`;
 
-const isNamed = (source: CommandSource, column: string, { others }: Multiplied): boolean => {
+const isReferenced = (source: CommandSource, column: string, { others }: Combination): boolean => {
   const text = textsWithColumns(source).join(' ');
   // With --from, the `:::` columns are numbered after those of the upstream job. That job may not
   // have started yet, so the actual number is unknown, and any numbered placeholder is accepted.
@@ -41,13 +41,13 @@ const isNamed = (source: CommandSource, column: string, { others }: Multiplied):
  */
 export const noticeOfUnnamed = (
   source: CommandSource,
-  multiplied: Multiplied,
+  combination: Combination,
 ): { text: string; isPassed: boolean } | null => {
-  const { others, columns, added } = multiplied;
-  const column = added.find((each) => !isNamed(source, each, multiplied));
+  const { others, columns, added } = combination;
+  const column = added.find((each) => !isReferenced(source, each, combination));
   if (column === undefined || source.command.length === 0) return null;
   const parameters = [
-    ...(others === 'files' ? [{ name: FILE, value: '', origin: '' }] : []),
+    ...(others === 'files' ? [{ name: FILE_COLUMN, value: '', origin: '' }] : []),
     ...columns.map((name) => ({ name, value: markOf(name) })),
   ];
   const from = others === 'results' ? [] : undefined;
@@ -62,15 +62,15 @@ export const noticeOfUnnamed = (
   const isPassed = 'argv' in expansion && expansion.argv.join().includes(markOf(column));
   const isNumbered = /^\d+$/.test(column);
   const missing = others === 'results' && isNumbered ? 'placeholder' : `{${column}}`;
-  const lack = `the command has no ${missing} for the values of :::`;
+  const problem = `the command has no ${missing} for the values of :::`;
   // The `:::` may have been meant for a script that passes its arguments to GNU parallel.
-  const other = others === 'results' || !isNumbered ? '' : `; ${HOW_TO_PASS}`;
+  const advice = others === 'results' || !isNumbered ? '' : `; ${HOW_TO_PASS}`;
   if (isPassed) {
     const before = others === 'files' ? 'the path' : 'the other values of the item';
-    return { text: `${lack}, so they are passed after ${before}${other}`, isPassed };
+    return { text: `${problem}, so they are passed after ${before}${advice}`, isPassed };
   }
   const how = isNumbered
     ? 'does not receive the value'
     : `receives the value only as the environment variable ${column}`;
-  return { text: `${lack}, so it runs once per value, but ${how}${other}`, isPassed };
+  return { text: `${problem}, so it runs once per value, but ${how}${advice}`, isPassed };
 };

@@ -12,7 +12,7 @@ const PARTIAL_PATH = /(?:\/|(?<![\w.-])[\w.][\w.-]*)$/;
  * Resolves `path` against `directory`. Unlike `resolve`, it preserves `..` and a trailing slash,
  * both of which can affect the path's meaning.
  */
-export const below = (directory: string, path: string): string =>
+export const resolveVerbatim = (directory: string, path: string): string =>
   isAbsolute(path) ? path : `${directory.replace(/\/+$/, '')}/${path.replace(/^(?:\.\/+)+/, '')}`;
 
 /**

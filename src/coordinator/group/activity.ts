@@ -48,7 +48,7 @@ export interface LongWait {
 }
 
 /** A wait appears in the member's state file only once it has lasted this long. */
-export const LASTING_MS = 2_000;
+export const LONG_WAIT_MS = 2_000;
 /**
  * The program counts as computing above this fraction of one CPU. An idle program uses far less.
  */
@@ -57,7 +57,7 @@ const COMPUTING_SHARE = 0.05;
  * A receive that starts within this time after the program abandoned the previous receive counts as
  * a retry. A program that does real work in between takes longer.
  */
-const REPEAT_MS = 50;
+const RETRY_GAP_MS = 50;
 /**
  * A poll is a probe that finds no message, or a receive that the program abandons. Polls that are
  * further apart than this do not count as one continuous wait.
@@ -77,7 +77,7 @@ export class ProgramActivity {
   private readonly program: ProgramObserver;
   private readonly locks: HeldLocks;
   /** The start time of each pending operation, oldest first. */
-  private readonly open = new Map<GroupOperation, number>();
+  private readonly pending = new Map<GroupOperation, number>();
   /** The messages that the program keeps polling for without success. */
   private readonly polls = new Map<string, LongWait & { readonly lastMs: number }>();
   /** When the program was last active. `idleMs` counts from here. */
@@ -86,7 +86,7 @@ export class ProgramActivity {
   private workedAtMs: number;
   /** When the program last abandoned a receive. */
   private gaveUpAtMs = Number.NEGATIVE_INFINITY;
-  private sampled: { readonly atMs: number; readonly usedMs: number } | null = null;
+  private lastSample: { readonly atMs: number; readonly usedMs: number } | null = null;
 
   constructor(clock: Clock, program: ProgramObserver, locks: HeldLocks) {
     this.clock = clock;
@@ -98,7 +98,7 @@ export class ProgramActivity {
 
   /** How long the program has been idle. */
   get idleMs(): number {
-    const isWaiting = this.open.size > 0 || this.program.awaitsItem();
+    const isWaiting = this.pending.size > 0 || this.program.awaitsItem();
     const isBusy = this.isComputing || this.program.isServing() || this.hasWorkingHolder;
     return isWaiting && !isBusy ? this.clock.now() - this.activeAtMs : 0;
   }
@@ -110,7 +110,7 @@ export class ProgramActivity {
    */
   private get hasWorkingHolder(): boolean {
     const blocked = new Set<number>();
-    for (const request of this.open.keys()) {
+    for (const request of this.pending.keys()) {
       if (request.type !== 'lock') return false;
       // `inside` lists the locks that the waiting task already holds.
       for (const id of request.inside ?? []) blocked.add(id);
@@ -128,22 +128,22 @@ export class ProgramActivity {
 
   /**
    * When the program became idle while waiting for an item. Null if it is not waiting for one, or
-   * has been idle for less than `LASTING_MS`.
+   * has been idle for less than `LONG_WAIT_MS`.
    */
   get claimSinceMs(): number | null {
-    return this.program.awaitsItem() && this.idleMs >= LASTING_MS ? this.activeAtMs : null;
+    return this.program.awaitsItem() && this.idleMs >= LONG_WAIT_MS ? this.activeAtMs : null;
   }
 
   /**
-   * The operations and polling loops that have lasted at least `LASTING_MS`. A polling loop is
+   * The operations and polling loops that have lasted at least `LONG_WAIT_MS`. A polling loop is
    * reported as a probe.
    */
-  get lasting(): LongWait[] {
+  get longWaits(): LongWait[] {
     const nowMs = this.clock.now();
-    const open = Array.from(this.open, ([request, sinceMs]) => ({ request, sinceMs }));
+    const operations = Array.from(this.pending, ([request, sinceMs]) => ({ request, sinceMs }));
     return [
-      ...open.filter(({ sinceMs }) => nowMs - sinceMs >= LASTING_MS),
-      ...[...this.polls.values()].filter(({ sinceMs, lastMs }) => lastMs - sinceMs >= LASTING_MS),
+      ...operations.filter(({ sinceMs }) => nowMs - sinceMs >= LONG_WAIT_MS),
+      ...[...this.polls.values()].filter(({ sinceMs, lastMs }) => lastMs - sinceMs >= LONG_WAIT_MS),
     ];
   }
 
@@ -155,9 +155,9 @@ export class ProgramActivity {
   begin(request: GroupOperation): void {
     const nowMs = this.clock.now();
     if (request.type !== 'receive' && request.type !== 'probe') this.noteActive();
-    else if (request.type === 'probe' || nowMs - this.gaveUpAtMs > REPEAT_MS)
+    else if (request.type === 'probe' || nowMs - this.gaveUpAtMs > RETRY_GAP_MS)
       this.activeAtMs = nowMs;
-    this.open.set(request, nowMs);
+    this.pending.set(request, nowMs);
   }
 
   /**
@@ -166,8 +166,8 @@ export class ProgramActivity {
    */
   end(request: GroupOperation, isUnsuccessful: boolean): void {
     const nowMs = this.clock.now();
-    const beganMs = this.open.get(request) ?? nowMs;
-    this.open.delete(request);
+    const beganMs = this.pending.get(request) ?? nowMs;
+    this.pending.delete(request);
     if (request.type !== 'receive' && request.type !== 'probe') return this.noteActive();
     if (!isUnsuccessful) {
       this.polls.clear();
@@ -188,8 +188,8 @@ export class ProgramActivity {
     for (const [key, { lastMs }] of this.polls)
       if (nowMs - lastMs > POLL_GAP_MS) this.polls.delete(key);
     const use = this.program.processUse();
-    const before = this.sampled;
-    this.sampled = use && { atMs: nowMs, usedMs: use.usedMs };
+    const before = this.lastSample;
+    this.lastSample = use && { atMs: nowMs, usedMs: use.usedMs };
     this.isStopped = use?.isStopped === true;
     this.isComputing =
       use !== null &&

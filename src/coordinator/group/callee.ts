@@ -26,7 +26,11 @@ export const CALL = 'flockstep.call';
  */
 const ATTEMPTS_MAX = 3;
 
-const failure = (outcome: MemberReply['outcome'], status: string, text: string): MemberReply => ({
+const failureReply = (
+  outcome: MemberReply['outcome'],
+  status: string,
+  text: string,
+): MemberReply => ({
   outcome,
   status,
   text: boundedText(text),
@@ -53,7 +57,7 @@ export class Callee {
     // Turn exceptions into error replies. Otherwise the RPC layer would run the call again.
     this.procedure = defineRepeatableProcedure(CALL, MEMBER_CALL, (call, callContext) =>
       this.answer(call, callContext).catch((error: unknown) =>
-        failure('replied', 'SERVERFAULT', messageOf(error)),
+        failureReply('replied', 'SERVERFAULT', messageOf(error)),
       ),
     );
   }
@@ -94,11 +98,11 @@ export class Callee {
       );
     const declared = agent.served.procedures.get(procedure);
     if (declared === undefined)
-      return failure('replied', 'OP_ILLEGAL', `no such procedure: ${procedure}`);
+      return failureReply('replied', 'OP_ILLEGAL', `no such procedure: ${procedure}`);
     const from = `rank-${rosters.current.ids.indexOf(call.from)}`;
     const { json, packed } = await store.deliver(value);
     const args = (json ?? {}) as ProcedureRequest['arguments'];
-    const question = {
+    const request = {
       procedure,
       arguments: args,
       from,
@@ -106,21 +110,23 @@ export class Callee {
       ...(packed && { packed }),
     };
     const ask = (more: Partial<ProcedureRequest>): Promise<Response | null> =>
-      this.ask(declared, { ...question, ...more }, call.signal);
+      this.ask(declared, { ...request, ...more }, call.signal);
     const askUnlessLeaving: typeof ask = (more) =>
       this.admission.isClosed ? Promise.resolve(null) : ask(more);
     const { effect } = declared;
-    const ended =
+    const responseOrResult =
       effect === 'journal' || effect === 'marked'
         ? ((await this.stateful.run(declared, call.mark, askUnlessLeaving)) ?? CALLEE_LEFT)
         : await ask({});
-    if (ended === null)
-      return failure(
+    if (responseOrResult === null)
+      return failureReply(
         'unknown',
         '',
         `${procedure} did not return in time, or the called member left`,
       );
-    return 'kind' in ended ? this.replyOfResult(ended) : this.replyOfResponse(ended);
+    return 'kind' in responseOrResult
+      ? this.replyOfResult(responseOrResult)
+      : this.replyOfResponse(responseOrResult);
   }
 
   /**
@@ -130,16 +136,16 @@ export class Callee {
    */
   private async ask(
     { procedure, effect, deadlineMs }: DeclaredProcedure,
-    question: ProcedureRequest,
+    request: ProcedureRequest,
     leaving: AbortSignal,
   ): Promise<Response | null> {
-    if (deadlineMs === undefined) return this.context.agent.served.ask(question, leaving);
+    if (deadlineMs === undefined) return this.context.agent.served.ask(request, leaving);
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
-      const over = new AbortController();
-      const stop = (): void => over.abort('ended');
+      const attemptEnded = new AbortController();
+      const stop = (): void => attemptEnded.abort('ended');
       leaving.addEventListener('abort', stop);
-      void this.context.clock.sleep(deadlineMs, over.signal).then(stop);
-      const response = await this.context.agent.served.ask(question, over.signal);
+      void this.context.clock.sleep(deadlineMs, attemptEnded.signal).then(stop);
+      const response = await this.context.agent.served.ask(request, attemptEnded.signal);
       leaving.removeEventListener('abort', stop);
       stop();
       const isLeaving = leaving.aborted || this.admission.isClosed;
@@ -159,14 +165,17 @@ export class Callee {
     const hasValue = ok || result !== undefined || packed !== undefined;
     const value = hasValue ? await this.context.store.carry({ json: result ?? {}, packed }) : null;
     if (ok) return { outcome: 'replied', status: 'OK', text: '', value };
-    return { ...failure('replied', thrown ? 'SERVERFAULT' : 'REFUSED_BY_PROCEDURE', text), value };
+    return {
+      ...failureReply('replied', thrown ? 'SERVERFAULT' : 'REFUSED_BY_PROCEDURE', text),
+      value,
+    };
   }
 
   private async replyOfResult(result: CallResult): Promise<MemberReply> {
-    if (result.kind === 'unknown') return failure('unknown', '', result.text);
-    if (result.kind === 'refused') return failure('refused', result.status, result.text);
+    if (result.kind === 'unknown') return failureReply('unknown', '', result.text);
+    if (result.kind === 'refused') return failureReply('refused', result.status, result.text);
     const value = result.result && (await this.context.store.carry({ json: result.result }));
     if (result.ok) return { outcome: 'replied', status: 'OK', text: '', value };
-    return { ...failure('replied', result.status, result.text), value };
+    return { ...failureReply('replied', result.status, result.text), value };
   }
 }

@@ -12,7 +12,7 @@ import type { GroupContext } from './context.ts';
 type Answer = AgentMessageOf<'answer'>;
 type Call = AgentRequestOf<'call'>;
 
-const FIXED_IDS = 'ranks can change, so call the member by its id instead';
+const USE_ID_ADVICE = 'ranks can change, so call the member by its id instead';
 
 const failedAnswer = (id: number, call: Exclude<CallResult, { ok: true }>): Answer => {
   const status = call.kind === 'unknown' ? '' : call.status;
@@ -47,7 +47,7 @@ export class Caller {
     const given = { json: request.arguments, packed: request.packed };
     let member: string;
     try {
-      member = rosters.resolveRecipient(procedure, peer, { notifiedView }, FIXED_IDS);
+      member = rosters.resolveRecipient(procedure, peer, { notifiedView }, USE_ID_ADVICE);
     } catch (error) {
       store.discard([given]);
       if (!hasCode(error, 'E_EXCHANGE')) throw error;

@@ -17,7 +17,7 @@ import type { LineValue } from '../wire/values/transfer.ts';
 import {
   groupFailure,
   ignoreRequestFailure,
-  noSuchRank,
+  noSuchRankText,
   type OperationWait,
 } from '../wire/wait.ts';
 import { Condition } from '../../base/async/waiting.ts';
@@ -33,7 +33,7 @@ import type {
   KnownRoundState,
   RoundOutcome,
   Part,
-  Regrouping,
+  RecoveryResult,
   RootRequest,
 } from './round-coordinator.ts';
 import { CARRIED_BYTES_MAX } from './value-store.ts';
@@ -42,7 +42,7 @@ type Exchange = AgentRequestOf<'exchange'>;
 type Exchanged = AgentMessageOf<'exchanged'>;
 type Recovered = AgentMessageOf<'recovered'>;
 /** The result of a recovery, with the view in which it completed and its round number. */
-type Meeting = Regrouping & Pick<RoundOutcome, 'view' | 'number'>;
+type RecoveryOutcome = RecoveryResult & Pick<RoundOutcome, 'view' | 'number'>;
 
 /** This member's position in the sequence of rounds. Root uses it to match up contributions. */
 interface Progress {
@@ -103,7 +103,7 @@ const checkRoot = ({ kind, root, shares }: Exchange, size: number, rank: number)
   if (root === undefined) return;
   if (!['broadcast', 'gather', 'scatter'].includes(kind))
     refuseUsage(`${kind} does not take a root rank`);
-  if (root >= size) refuseUsage(`${kind}: ${noSuchRank(root, size)}`);
+  if (root >= size) refuseUsage(`${kind}: ${noSuchRankText(root, size)}`);
   if (kind === 'scatter' && root === rank && shares?.length !== size)
     refuseUsage(
       `scatter needs one value for each of the ${size} members, not ${shares?.length ?? 0}`,
@@ -116,12 +116,12 @@ export class Collectives {
   private readonly delivery: Delivery;
   private readonly queue = new SerialQueue();
   /** Notified whenever the program requests an operation. */
-  private readonly asked = new Condition();
+  private readonly operationRequested = new Condition();
   private readonly progress: Progress = { last: null, attempt: null, hasMissed: null };
   private readonly expectation: Expectation = { firstView: null, notifiedView: 0, agreed: null };
   private state = READY;
   /** How many operations wait behind the running one. */
-  private queued = 0;
+  private queuedCount = 0;
   /** The operation, if any, whose result must be delivered even if its deadline passes. */
   private committed: OperationWait | null = null;
   /**
@@ -133,7 +133,7 @@ export class Collectives {
    * The result of a recovery that completed just as the program stopped waiting for it. The
    * program's next `recover` returns this result instead of starting another recovery.
    */
-  private undeliveredRecovery: Meeting | null = null;
+  private undeliveredRecovery: RecoveryOutcome | null = null;
 
   constructor(context: GroupContext, root: RootRequests, delivery: Delivery) {
     this.context = context;
@@ -151,7 +151,7 @@ export class Collectives {
    * The members as of the last operation that the program completed, or else those of its first
    * view.
    */
-  get former(): Roster {
+  get agreedRoster(): Roster {
     return this.expectation.agreed ?? this.context.rosters.at(this.expectation.firstView ?? 0);
   }
 
@@ -195,17 +195,17 @@ export class Collectives {
     };
     if (wait.signal.aborted) giveUp();
     wait.signal.addEventListener('abort', giveUp, { once: true });
-    this.queued += 1;
-    this.asked.notifyAll();
+    this.queuedCount += 1;
+    this.operationRequested.notifyAll();
     void this.queue.run(async () => {
-      this.queued -= 1;
+      this.queuedCount -= 1;
       try {
         await task(answer);
       } catch (error) {
         answer.reject(error);
         // An error while reporting the fault to root can be ignored: the others learn of the fault
         // when this member recovers or leaves.
-        await this.giveUp(error).catch(ignoreRequestFailure);
+        await this.reportFault(error).catch(ignoreRequestFailure);
       }
     });
     return answer.promise;
@@ -246,7 +246,7 @@ export class Collectives {
       answer.reject(error);
       return this.refuseRound(kind, expected, error);
     }
-    const reply = (await this.give(part, expected, wait.signal)) ?? (await this.withdraw());
+    const reply = (await this.contribute(part, expected, wait.signal)) ?? (await this.withdraw());
     if (reply.state === 'done')
       return this.deliver(request.id, reply.outcome, expected, wait, answer);
     for (const value of part.values) void store.release(value);
@@ -293,7 +293,7 @@ export class Collectives {
     if (!(await this.lingerBeforeReport()))
       return this.apply({ type: 'failed', fault: this.ownFault(error) });
     const refused = boundedText(messageOf(error));
-    const reply = await this.give({ kind, root: null, values: [], refused }, expected);
+    const reply = await this.contribute({ kind, root: null, values: [], refused }, expected);
     if (reply?.state === 'done') this.recordOutcome(reply.outcome);
     else if (reply?.state === 'fault') this.apply({ type: 'reported', fault: reply.fault });
     else throw error;
@@ -303,15 +303,19 @@ export class Collectives {
    * Sends this member's contribution to root, and waits for the reply. Returns null if `signal`
    * aborts first.
    */
-  private give(part: Part, expected: Roster, signal?: AbortSignal): Promise<GroupReply | null> {
+  private contribute(
+    part: Part,
+    expected: Roster,
+    signal?: AbortSignal,
+  ): Promise<GroupReply | null> {
     const { attempt } = this.progress;
-    const give = (): RootRequest => ({
+    const buildRequest = (): RootRequest => ({
       type: 'give',
-      position: this.position(expected),
+      position: this.nextPosition(expected),
       attempt,
       part,
     });
-    return this.root.ask(give, signal);
+    return this.root.ask(buildRequest, signal);
   }
 
   /** Delivers the round's values to the program, and waits until it has read them. */
@@ -359,11 +363,11 @@ export class Collectives {
     wait.signal.throwIfAborted();
     const { survivors, former, view, number } = this.undeliveredRecovery;
     this.undeliveredRecovery = null;
-    const flags = survivors.map((survivor) => survivor.hasMissed);
-    if (flags.includes(true) && flags.includes(false)) {
+    const missedByRank = survivors.map((survivor) => survivor.hasMissed);
+    if (missedByRank.includes(true) && missedByRank.includes(false)) {
       const text =
-        `member ${flags.indexOf(true)} missed the result of a collective that member ` +
-        `${flags.indexOf(false)} completed`;
+        `member ${missedByRank.indexOf(true)} missed the result of a collective that member ` +
+        `${missedByRank.indexOf(false)} completed`;
       this.apply({ type: 'diverged', fault: { reason: 'broken', text } });
       const remedy = 'call recover() again, then have all members continue from one member’s state';
       return answer.reject(groupFailure('mismatch', `recover: ${text}; ${remedy}`));
@@ -379,11 +383,11 @@ export class Collectives {
    * from the recovery, and throws once root confirms. If the recovery has already completed by
    * then, returns its outcome instead.
    */
-  private async awaitRecovery({ signal }: OperationWait): Promise<Meeting> {
+  private async awaitRecovery({ signal }: OperationWait): Promise<RecoveryOutcome> {
     const { rosters } = this.context;
     const request = (): RootRequest => ({
       type: 'recover',
-      position: this.position(),
+      position: this.nextPosition(),
       hasMissed: this.progress.hasMissed,
     });
     for (;;) {
@@ -400,7 +404,7 @@ export class Collectives {
       if (this.progress.hasMissed) continue;
       const size = rosters.at(outcome.view).ids.length;
       const { view, number } = outcome;
-      return { ...((await this.readOutcome(outcome, size)) as Regrouping), view, number };
+      return { ...((await this.readOutcome(outcome, size)) as RecoveryResult), view, number };
     }
   }
 
@@ -411,7 +415,7 @@ export class Collectives {
   private regroup(
     members: string[],
     view: number,
-    former: Regrouping['former'],
+    former: RecoveryResult['former'],
   ): Recovered['group'] {
     const { rosters } = this.context;
     const { ids, hosts } = this.expectation.agreed ?? former;
@@ -444,7 +448,7 @@ export class Collectives {
   /**
    * Records an error as this member's fault, and reports it to root unless this member is leaving.
    */
-  private async giveUp(error: unknown): Promise<void> {
+  private async reportFault(error: unknown): Promise<void> {
     const fault = this.state.fault ?? this.ownFault(error);
     this.apply({ type: 'failed', fault });
     if (!(await this.lingerBeforeReport())) return;
@@ -457,8 +461,9 @@ export class Collectives {
    * which case its failure need not be reported.
    */
   private async lingerBeforeReport(): Promise<boolean> {
-    if (this.queued === 0) await this.asked.waitUpTo(this.context.clock, LINGER_MS);
-    return this.queued > 0 || !this.context.agent.isLeaving();
+    if (this.queuedCount === 0)
+      await this.operationRequested.waitUpTo(this.context.clock, LINGER_MS);
+    return this.queuedCount > 0 || !this.context.agent.isLeaving();
   }
 
   // --- Requests to root ---
@@ -475,7 +480,7 @@ export class Collectives {
    * Describes where this member is in the sequence of rounds, for a new request to root. Each call
    * uses up a serial number.
    */
-  private position(roster = this.context.rosters.current): Position {
+  private nextPosition(roster = this.context.rosters.current): Position {
     const { current, view } = this.context.rosters;
     this.serial += 1;
     return {
@@ -494,7 +499,7 @@ export class Collectives {
   private async withdraw(fault: Fault | null = null): Promise<GroupReply> {
     const reply = await this.root.ask(() => ({
       type: 'withdraw',
-      position: this.position(),
+      position: this.nextPosition(),
       fault,
     }));
     return reply ?? { state: 'withdrawn' };

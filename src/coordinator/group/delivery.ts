@@ -73,12 +73,12 @@ export class Delivery {
     const { parts, roster, signal } = completed;
     const rank = roster.ids.indexOf(rosters.ownId);
     if (isReducedOnce(parts))
-      return rank === 0 ? this.askForResult(completed) : this.deliverResult(completed);
+      return rank === 0 ? this.reduceForAll(completed) : this.deliverReduced(completed);
     try {
       signal.throwIfAborted();
       const values = await this.prepare(parts.map((_, writer) => valueFor(parts, rank, writer)));
       signal.throwIfAborted();
-      await this.pass(values, completed.answer);
+      await this.sendToProgram(values, completed.answer);
     } finally {
       for (const { value, readers } of filesToRelease(parts, rank))
         void store.release(value, readers);
@@ -90,13 +90,13 @@ export class Delivery {
    * the inputs, and publishes the result. If that fails, publishes null, so that the other members
    * reduce the inputs themselves.
    */
-  private async askForResult({ round, parts, signal, answer }: CompletedRound): Promise<void> {
+  private async reduceForAll({ round, parts, signal, answer }: CompletedRound): Promise<void> {
     let result: Carried | null = null;
     try {
       signal.throwIfAborted();
       const values = await this.prepare(reductionInputs(parts));
       signal.throwIfAborted();
-      const receipt = await this.pass(values, (fields) =>
+      const receipt = await this.sendToProgram(values, (fields) =>
         answer({ ...fields, reduction: 'wanted' }),
       );
       result = await this.context.store.carryResult(receipt);
@@ -112,16 +112,17 @@ export class Delivery {
    * Instead, this member stops waiting for rank 0 and delivers the inputs, for its own program to
    * reduce.
    */
-  private async deliverResult(completed: CompletedRound): Promise<void> {
+  private async deliverReduced(completed: CompletedRound): Promise<void> {
     const { parts, roster, signal, answer } = completed;
     let result: Carried | null = null;
     try {
       signal.throwIfAborted();
       completed.commit();
       result = await this.reductions.fetch(roster.ids[0] ?? '', completed, signal);
-      if (result === null) await this.pass(await this.prepare(reductionInputs(parts)), answer);
+      if (result === null)
+        await this.sendToProgram(await this.prepare(reductionInputs(parts)), answer);
       else
-        await this.pass(await this.prepare([result]), (fields) =>
+        await this.sendToProgram(await this.prepare([result]), (fields) =>
           answer({ ...fields, reduction: 'done' }),
         );
     } finally {
@@ -148,7 +149,7 @@ export class Delivery {
    * Sends the values to the program, and waits for its receipt, which confirms that it has read
    * them.
    */
-  private async pass(
+  private async sendToProgram(
     values: LineValue[],
     answer: (answer: CollectiveAnswer) => void,
   ): Promise<Receipt> {

@@ -25,7 +25,7 @@ import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failure
  */
 export type Departure = 'finished' | 'left' | 'lost';
 
-const NAME = /^(.*)\.(finished|left)$/;
+const DEPARTURE_FILE_NAME = /^(.*)\.(finished|left)$/;
 /**
  * The size limit of a departure file. It fits the longest list of accepted calls that the schema
  * allows.
@@ -104,7 +104,7 @@ export class Departures {
     const unknown = ids.filter((id) => !this.known.has(id) && !this.listedFor.has(id));
     for (const id of unknown) this.listedFor.add(id);
     if (unknown.length > 0)
-      this.note(unlessFailing(() => this.directory.listFresh(layout.payloads)));
+      this.recordListing(unlessFailing(() => this.directory.listFresh(layout.payloads)));
   }
 
   /**
@@ -133,15 +133,15 @@ export class Departures {
   private async read(): Promise<void> {
     const { directory } = this;
     try {
-      this.note(await withRetry(directory, () => directory.listFresh(layout.payloads)));
+      this.recordListing(await withRetry(directory, () => directory.listFresh(layout.payloads)));
     } catch (error) {
       ignoreFailure(error);
     }
   }
 
-  private note(names: readonly string[] | null): void {
+  private recordListing(names: readonly string[] | null): void {
     for (const name of names ?? []) {
-      const [, id, departure] = NAME.exec(name) ?? [];
+      const [, id, departure] = DEPARTURE_FILE_NAME.exec(name) ?? [];
       if (id !== undefined) this.known.set(id, departure as Departure);
     }
   }

@@ -28,7 +28,7 @@ import { Reductions } from './reductions.ts';
 import { RootAnswers } from './root-answers.ts';
 import { RootRequests } from './root-requests.ts';
 import { Rosters } from './rosters.ts';
-import { GROUP, RoundCoordinator } from './round-coordinator.ts';
+import { GROUP_PROCEDURE, RoundCoordinator } from './round-coordinator.ts';
 import { SenderLiveness } from './senders.ts';
 import { StateFile } from './state-file.ts';
 import { ValueStore } from './value-store.ts';
@@ -47,7 +47,7 @@ export class Group implements GroupContext {
   readonly procedures: readonly Procedure[];
   readonly collectives: Collectives;
   private readonly roundCoordinator: RoundCoordinator;
-  private readonly answers: RootAnswers;
+  private readonly rootAnswers: RootAnswers;
   readonly inbox: MessageInbox;
   private readonly outbox: MessageOutbox;
   private readonly caller: Caller;
@@ -68,15 +68,15 @@ export class Group implements GroupContext {
     this.locks = new NamedLocks(this);
     this.activity = new ProgramActivity(clock, agent.program, this.locks);
     const reductions = new Reductions(this);
-    const requests = new RootRequests(this, (request) => this.answers.answerOwn(request));
+    const requests = new RootRequests(this, (request) => this.rootAnswers.answerOwn(request));
     this.collectives = new Collectives(this, requests, new Delivery(this, reductions));
     this.roundCoordinator = new RoundCoordinator(this, this.collectives);
-    this.answers = new RootAnswers(this, this.roundCoordinator);
+    this.rootAnswers = new RootAnswers(this, this.roundCoordinator);
     link.calls.setBulletinReader({
-      collect: () => requests.collect() || this.answers.collect(),
+      collect: () => requests.collect() || this.rootAnswers.collect(),
       isWaiting: () => requests.isWaiting,
-      isServing: () => this.answers.isServing,
-      hasUnreadAnswers: () => this.answers.hasUnreadAnswers,
+      isServing: () => this.rootAnswers.isServing,
+      hasUnreadAnswers: () => this.rootAnswers.hasUnreadAnswers,
     });
     const senders = new SenderLiveness(this);
     this.idle = new IdleMembers(this);
@@ -85,7 +85,7 @@ export class Group implements GroupContext {
     this.caller = new Caller(this);
     this.callee = new Callee(this);
     this.procedures = [
-      defineRepeatableProcedure(GROUP, GROUP_REQUEST, (request, { from, signal }) =>
+      defineRepeatableProcedure(GROUP_PROCEDURE, GROUP_REQUEST, (request, { from, signal }) =>
         this.roundCoordinator.answer(request, from, signal),
       ),
       reductions.procedure,
@@ -102,7 +102,7 @@ export class Group implements GroupContext {
   enter(view: View): void {
     this.rosters.enter(view);
     this.roundCoordinator.onView();
-    this.answers.onView();
+    this.rootAnswers.onView();
     this.inbox.onView();
     this.outbox.onView();
     this.caller.onView();

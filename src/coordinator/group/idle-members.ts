@@ -24,7 +24,7 @@ export class IdleMembers {
    * A member that was busy at the last check. As long as it stays busy, the others need not be
    * queried.
    */
-  private busy: string | undefined;
+  private busyMember: string | undefined;
 
   constructor(context: GroupContext) {
     this.context = context;
@@ -48,17 +48,22 @@ export class IdleMembers {
     const { rosters, clock, activity } = this.context;
     const { current, ownId } = rosters;
     if (activity.idleMs < ALL_IDLE_MS) return false;
-    if (this.busy !== undefined && rosters.has(this.busy))
-      if ((await this.queryIdleMs(this.busy, isPollIdle(this.busy))) < ALL_IDLE_MS) return false;
+    if (this.busyMember !== undefined && rosters.has(this.busyMember))
+      if ((await this.queryIdleMs(this.busyMember, isPollIdle(this.busyMember))) < ALL_IDLE_MS)
+        return false;
     const others = current.ids.filter((id) => id !== ownId);
     const sinceMs = clock.now();
     const answers = await Promise.all(others.map((id) => this.queryIdleMs(id, isPollIdle(id))));
     // Each member answers at a different moment during the query. Requiring `ALL_IDLE_MS` plus the
     // duration of the query ensures that all members were idle at the same time for at least
     // `ALL_IDLE_MS`.
-    const leastMs = ALL_IDLE_MS + clock.now() - sinceMs;
-    this.busy = others.find((_, index) => (answers[index] ?? 0) < leastMs);
-    return this.busy === undefined && activity.idleMs >= leastMs && current === rosters.current;
+    const requiredIdleMs = ALL_IDLE_MS + clock.now() - sinceMs;
+    this.busyMember = others.find((_, index) => (answers[index] ?? 0) < requiredIdleMs);
+    return (
+      this.busyMember === undefined &&
+      activity.idleMs >= requiredIdleMs &&
+      current === rosters.current
+    );
   }
 
   /**

@@ -33,7 +33,7 @@ const SENDER_QUOTA = { messages: 1024, bytes: 8 * 1024 * 1024 };
  * The longest that a sender's call blocks on a full inbox before the message is refused. Without a
  * limit, a send that the program has abandoned would occupy its RPC slot indefinitely.
  */
-const HELD_MS_MAX = 1_000;
+const FULL_INBOX_WAIT_MS_MAX = 1_000;
 /** How many combinations of sender and tag `unreceived` reports. */
 const UNRECEIVED_SHOWN = 3;
 
@@ -50,7 +50,7 @@ interface StoredMessage {
    * The number of the first recovery after this message was sent, or Infinity if there has been
    * none.
    */
-  oldSince: number;
+  oldSinceRecovery: number;
 }
 
 /** Selects the messages that a receive or probe accepts. */
@@ -90,7 +90,7 @@ export class MessageInbox {
   private readonly idle: IdleMembers;
   private readonly stored: StoredMessage[] = [];
   private readonly senderStates = new Map<string, SenderState>();
-  private readonly receivers = new Map<Filter, Deferred<StoredMessage>>();
+  private readonly pendingReceives = new Map<Filter, Deferred<StoredMessage>>();
   private readonly roomMade = new Condition();
   /** The number of the latest recovery for which old messages have been marked. */
   private markedRecovery = 0;
@@ -107,8 +107,8 @@ export class MessageInbox {
       })),
       defineRepeatableProcedure(MESSAGES, GROUP_MESSAGES, async ({ messages }, { from }) => {
         const origin = this.originOf(from);
-        const refused = messages.findIndex((message) => !this.tryAccept(message, origin));
-        return { accepted: refused < 0 ? messages.length : refused };
+        const firstRefused = messages.findIndex((message) => !this.tryAccept(message, origin));
+        return { accepted: firstRefused < 0 ? messages.length : firstRefused };
       }),
     ];
   }
@@ -116,8 +116,8 @@ export class MessageInbox {
   /** The number of unreceived messages for each of the first few combinations of sender and tag. */
   get unreceived(): MemberState['unreceived'] {
     const kinds = new Map<string, MemberState['unreceived'][number]>();
-    for (const { sender, tag, oldSince } of this.stored) {
-      if (oldSince < Infinity) continue;
+    for (const { sender, tag, oldSinceRecovery } of this.stored) {
+      if (oldSinceRecovery < Infinity) continue;
       const { count = 0 } = kinds.get(`${sender} ${tag}`) ?? {};
       kinds.set(`${sender} ${tag}`, { sender, tag, count: count + 1 });
     }
@@ -127,14 +127,14 @@ export class MessageInbox {
   onView(): void {
     const { rosters } = this.context;
     for (const id of this.senderStates.keys()) if (!rosters.has(id)) this.senderStates.delete(id);
-    for (const filter of this.receivers.keys()) void this.failIfUnsatisfiable(filter);
+    for (const filter of this.pendingReceives.keys()) void this.failIfUnsatisfiable(filter);
   }
 
   private onRecovery(): void {
     const { number } = this.context.recoveries.last;
     if (number > this.markedRecovery) for (const message of this.stored) this.markIfOld(message);
     this.markedRecovery = number;
-    for (const filter of this.receivers.keys()) void this.failIfUnsatisfiable(filter);
+    for (const filter of this.pendingReceives.keys()) void this.failIfUnsatisfiable(filter);
   }
 
   /**
@@ -147,7 +147,7 @@ export class MessageInbox {
     const { number, members } = recoveries.last;
     const senderPredatesRecovery = members.includes(message.sender) || !rosters.has(message.sender);
     if (senderPredatesRecovery && message.recovery < number)
-      message.oldSince = Math.min(message.oldSince, number);
+      message.oldSinceRecovery = Math.min(message.oldSinceRecovery, number);
   }
 
   async receive(
@@ -213,7 +213,7 @@ export class MessageInbox {
 
   private matches(filter: Filter, message: StoredMessage): boolean {
     const { from, tag = message.tag } = filter;
-    if (tag !== message.tag || filter.recovery >= message.oldSince) return false;
+    if (tag !== message.tag || filter.recovery >= message.oldSinceRecovery) return false;
     if (typeof from === 'string') return from === message.sender;
     const rank = this.rankOf(message, filter);
     return rank !== null && (from ?? rank) === rank;
@@ -244,7 +244,7 @@ export class MessageInbox {
     const arrival = deferred<StoredMessage>();
     const giveUp = (): void => this.fail(filter, () => wait.signal.reason as Error);
     wait.signal.addEventListener('abort', giveUp, { once: true });
-    this.receivers.set(filter, arrival);
+    this.pendingReceives.set(filter, arrival);
     this.roomMade.notifyAll();
     void this.failIfUnsatisfiable(filter);
     return arrival.promise;
@@ -256,8 +256,8 @@ export class MessageInbox {
    */
   private fail(filter: Filter, failure: LazyError | null): void {
     if (failure === null) return;
-    this.receivers.get(filter)?.reject(failure());
-    this.receivers.delete(filter);
+    this.pendingReceives.get(filter)?.reject(failure());
+    this.pendingReceives.delete(filter);
   }
 
   private async failIfUnsatisfiable(filter: Filter): Promise<void> {
@@ -270,7 +270,7 @@ export class MessageInbox {
    * is idle. Does nothing if the membership has never changed.
    */
   private async failOnceAllAreIdle(): Promise<void> {
-    const { senders, receivers } = this;
+    const { senders, pendingReceives } = this;
     const { rosters, clock } = this.context;
     const mayFail = (filter: Filter): boolean => senders.failureIfAllIdle(filter) !== null;
     // A member that polls for messages may be working on a task between polls. It counts as idle
@@ -280,9 +280,10 @@ export class MessageInbox {
     this.isWatchingIdle = true;
     do {
       await clock.sleep(IDLE_CHECK_MS);
-      if ([...receivers.keys()].some(mayFail) && (await this.idle.areAllIdle(hasAnswered)))
-        for (const filter of receivers.keys()) this.fail(filter, senders.failureIfAllIdle(filter));
-    } while (receivers.size > 0);
+      if ([...pendingReceives.keys()].some(mayFail) && (await this.idle.areAllIdle(hasAnswered)))
+        for (const filter of pendingReceives.keys())
+          this.fail(filter, senders.failureIfAllIdle(filter));
+    } while (pendingReceives.size > 0);
     this.isWatchingIdle = false;
   }
 
@@ -296,7 +297,7 @@ export class MessageInbox {
     this.dropOld(origin.sender);
     // `roomMade` also fires when space is freed for other senders, so keep waiting until this
     // message fits or the time is up.
-    const untilMs = clock.now() + HELD_MS_MAX;
+    const untilMs = clock.now() + FULL_INBOX_WAIT_MS_MAX;
     while (!this.tryAccept(message, origin)) {
       if (clock.now() >= untilMs) return false;
       await this.roomMade.waitUpTo(clock, Math.ceil(untilMs - clock.now()));
@@ -307,7 +308,7 @@ export class MessageInbox {
   /** Like `accept`, but does not wait. A duplicate is acknowledged without being stored again. */
   private tryAccept({ sequence, ...sent }: GroupMessage, { sender, rank, state }: Origin): boolean {
     if (sequence <= state.sequence) return true;
-    if (!this.tryPlace({ ...sent, sender, rank, oldSince: Infinity }, state)) return false;
+    if (!this.tryPlace({ ...sent, sender, rank, oldSinceRecovery: Infinity }, state)) return false;
     state.sequence = sequence;
     this.senders.noteArrived(sender);
     return true;
@@ -326,7 +327,11 @@ export class MessageInbox {
    */
   private dropOld(sender: string): void {
     for (const message of this.stored) {
-      if (message.sender !== sender || message.oldSince === Infinity || message.value === null)
+      if (
+        message.sender !== sender ||
+        message.oldSinceRecovery === Infinity ||
+        message.value === null
+      )
         continue;
       this.freeRoom(message);
       void this.context.store.release(message.value);
@@ -343,9 +348,9 @@ export class MessageInbox {
     state: SenderState,
   ): boolean {
     this.markIfOld(message);
-    for (const [filter, arrival] of this.receivers) {
+    for (const [filter, arrival] of this.pendingReceives) {
       if (!this.matches(filter, message)) continue;
-      this.receivers.delete(filter);
+      this.pendingReceives.delete(filter);
       arrival.resolve(message);
       return true;
     }

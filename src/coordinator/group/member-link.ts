@@ -37,14 +37,14 @@ export interface MemberHooks {
 }
 
 /** The state of a master that has just entered its first view. */
-type Start = ViewMembership & {
+type MasterStart = ViewMembership & {
   readonly ports: MemberPorts;
   readonly control: { readonly member?: MemberHooks };
 };
 
 /** Sets up the link. Returns null if this master is not an agent. */
 export const linkMember = (
-  start: Start,
+  start: MasterStart,
   shared: Pick<MemberCallContext, 'mayAct' | 'tally' | 'partners'>,
 ): MemberCallService | null => {
   const { control, ports, view, incarnation, own, peers, observation, options } = start;

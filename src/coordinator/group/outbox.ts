@@ -10,7 +10,8 @@ import type { GroupContext } from './context.ts';
 import { SendQueue } from './send-queue.ts';
 import { recoveringFailure, type SenderLiveness } from './senders.ts';
 
-const FIXED_RANKS = 'to keep ranks fixed when members join or leave, send through a communicator()';
+const FIXED_RANKS_ADVICE =
+  'to keep ranks fixed when members join or leave, send through a communicator()';
 
 export class MessageOutbox {
   private readonly context: GroupContext;
@@ -36,11 +37,11 @@ export class MessageOutbox {
       request.to ??
       refuseUsage('send: the request needs a `to` or `member` field');
     const given = { json: request.data, packed: request.packed };
-    const what = `message to ${to}`;
+    const operation = `message to ${to}`;
     const known = rosters.forRequest(view);
     let id: string;
     try {
-      id = rosters.resolveRecipient(what, to, { view }, FIXED_RANKS);
+      id = rosters.resolveRecipient(operation, to, { view }, FIXED_RANKS_ADVICE);
     } catch (error) {
       store.discard([given]);
       ignoreFailure(error);
@@ -54,11 +55,11 @@ export class MessageOutbox {
     this.queues.set(id, queue);
     const { signal } = wait;
     const sent = queue.add({ recovery: recoveries.last.number, tag, given, signal });
-    const end = await unlessAborted(sent, signal);
-    if (end === 'accepted') return;
-    if (end === 'recovering') throw recoveringFailure(what, rosters.current, id);
+    const outcome = await unlessAborted(sent, signal);
+    if (outcome === 'accepted') return;
+    if (outcome === 'recovering') throw recoveringFailure(operation, rosters.current, id);
     signal.throwIfAborted();
     const ranks = { roster: known, isFixed: view !== undefined };
-    throw rosters.lossFailure(what, ranks, id, rosters.describeDeparture(id));
+    throw rosters.lossFailure(operation, ranks, id, rosters.describeDeparture(id));
   }
 }

@@ -21,11 +21,11 @@ export class Recoveries {
    */
   private lastOutcomeNumber = 0;
   /** How many `recover` requests of this member's program are pending. */
-  private ownRequests = 0;
+  private pendingOwnRequests = 0;
 
   /** Whether member `id` is blocked in a recovery that this member has not yet joined. */
   isAwaitedBy(id: string): boolean {
-    return this.ownRequests === 0 && this.waiting.includes(id);
+    return this.pendingOwnRequests === 0 && this.waiting.includes(id);
   }
 
   /**
@@ -53,9 +53,9 @@ export class Recoveries {
 
   /** Counts this member as recovering until `request` settles. */
   during<T>(request: Promise<T>): Promise<T> {
-    this.ownRequests += 1;
+    this.pendingOwnRequests += 1;
     return request.finally(() => {
-      this.ownRequests -= 1;
+      this.pendingOwnRequests -= 1;
       this.onChange();
     });
   }

@@ -18,7 +18,7 @@ import type { Carried } from './value-store.ts';
 /** One member's contribution to a collective. */
 type Part = Extract<GroupRequest, { type: 'give' }>['part'];
 
-const REDUCTION = 'flockstep.reduction';
+const REDUCTION_PROCEDURE = 'flockstep.reduction';
 /**
  * The smallest group that uses this optimization. With only two members, fetching rank 0's result
  * costs more than reading the other member's value and reducing it locally.
@@ -80,7 +80,7 @@ export class Reductions {
   constructor(context: GroupContext) {
     this.context = context;
     this.procedure = defineRepeatableProcedure(
-      REDUCTION,
+      REDUCTION_PROCEDURE,
       GROUP_REDUCTION,
       async ({ round }, { signal }) => {
         while (this.last.round < round && !signal.aborted) await this.published.wait(signal);
@@ -116,7 +116,7 @@ export class Reductions {
     );
     const deadlineMs = TIMEOUT.leastMs + bytes / TIMEOUT.bytesPerMs;
     const options = { guarded: true, signal, deadlineMs };
-    const answer = await this.context.link.calls.call(id, REDUCTION, { round }, options);
+    const answer = await this.context.link.calls.call(id, REDUCTION_PROCEDURE, { round }, options);
     if (answer.kind !== 'replied' || !answer.ok || !GROUP_REDUCTION.is(answer.result)) return null;
     return answer.result.value ?? null;
   }

@@ -9,7 +9,7 @@ import type { GroupAnswers } from '../../base/records/generated/group-answers.ts
 import type { GroupReply } from '../../base/records/generated/group-reply.ts';
 import { GROUP_REQUEST } from '../../base/records/generated/group-request.ts';
 import type { GroupContext } from './context.ts';
-import { answersOf, type Answered } from './round-answers.ts';
+import { packAnswers, type AnsweredRequest } from './round-answers.ts';
 import type { RoundCoordinator, RootRequest } from './round-coordinator.ts';
 
 /** An empty bulletin, which signals to the members that this root supports bulletins. */
@@ -26,7 +26,8 @@ interface Entry {
 }
 
 /** Whether the request has an answer that its member has yet to pick up. */
-const isDue = (entry: Entry): entry is Entry & Answered => entry.isShown && entry.reply !== null;
+const hasUnreadAnswer = (entry: Entry): entry is Entry & AnsweredRequest =>
+  entry.isShown && entry.reply !== null;
 
 export class RootAnswers {
   private readonly context: GroupContext;
@@ -38,7 +39,7 @@ export class RootAnswers {
    * The requests whose answers are currently in root's bulletin. Null until this member is root.
    */
   private published: ReadonlySet<Entry> | null = null;
-  private isScheduled = false;
+  private isPublishScheduled = false;
 
   constructor(context: GroupContext, roundCoordinator: RoundCoordinator) {
     this.context = context;
@@ -52,7 +53,7 @@ export class RootAnswers {
   }
 
   get hasUnreadAnswers(): boolean {
-    return [...this.entries.values()].some(isDue);
+    return [...this.entries.values()].some(hasUnreadAnswer);
   }
 
   onView(): void {
@@ -90,14 +91,14 @@ export class RootAnswers {
   /** Picks up one member's request. Returns true if a request was posted or removed. */
   private collectFrom(from: string): boolean {
     const { calls } = this.context.link;
-    const shown = calls.bulletins.read(from, GROUP_REQUEST);
-    const request = shown !== null && 'position' in shown ? shown : null;
+    const bulletin = calls.bulletins.read(from, GROUP_REQUEST);
+    const request = bulletin !== null && 'position' in bulletin ? bulletin : null;
     const known = this.entries.get(from);
     const knownSerial = known?.request.position.serial ?? 0;
-    const wasShown = known?.isShown;
+    const wasPosted = known?.isShown;
     if (known !== undefined) known.isShown = request?.position.serial === knownSerial;
     if (request === null || request.position.serial <= knownSerial || calls.isClosed)
-      return known?.isShown !== wasShown;
+      return known?.isShown !== wasPosted;
     const entry: Entry = { from, request, reply: null, isShown: true };
     this.entries.set(from, entry);
     void this.roundCoordinator.answer(request, from).then((reply) => {
@@ -112,10 +113,10 @@ export class RootAnswers {
    * bulletin.
    */
   private publishSoon(): void {
-    if (this.isScheduled) return;
-    this.isScheduled = true;
+    if (this.isPublishScheduled) return;
+    this.isPublishScheduled = true;
     queueMicrotask(() => {
-      this.isScheduled = false;
+      this.isPublishScheduled = false;
       this.publish();
     });
   }
@@ -124,11 +125,11 @@ export class RootAnswers {
     const { calls } = this.context.link;
     const { published } = this;
     if (published === null || !calls.mayAnswer) return;
-    const due = [...this.entries.values()].filter(isDue);
+    const due = [...this.entries.values()].filter(hasUnreadAnswer);
     if (due.length === 0 && published.size > 0) this.clear();
     if (due.every((entry) => published.has(entry))) return;
     this.published = new Set(due);
-    calls.bulletins.post(answersOf(due));
+    calls.bulletins.post(packAnswers(due));
     // Keep polling fast, because the next requests are likely to follow soon.
     calls.answeredAfter(0);
   }

@@ -7,8 +7,8 @@ import { deferred, type Deferred } from '../../base/async/queues.ts';
 import { GROUP_ANSWERS } from '../../base/records/generated/group-answers.ts';
 import type { GroupReply } from '../../base/records/generated/group-reply.ts';
 import { callMember, type GroupContext } from './context.ts';
-import { replyIn } from './round-answers.ts';
-import { GROUP, parseGroupReply, type RootRequest } from './round-coordinator.ts';
+import { findReply } from './round-answers.ts';
+import { GROUP_PROCEDURE, parseGroupReply, type RootRequest } from './round-coordinator.ts';
 
 /** Answers a request locally, for use when this member is itself root. */
 type AnswerOwn = (request: RootRequest) => Promise<GroupReply>;
@@ -46,7 +46,7 @@ export class RootRequests {
       const root = context.rosters.rootId;
       let result = await this.askWithoutCall(root, request(), signal);
       if (result === null && !isAborted())
-        result = await callMember(context, root, GROUP, request(), signal);
+        result = await callMember(context, root, GROUP_PROCEDURE, request(), signal);
       const reply = result === null ? null : parseGroupReply(result);
       if (reply !== null && reply.state !== 'again') return reply;
     }
@@ -66,7 +66,7 @@ export class RootRequests {
     // lose the answer: a root that is leaving answers no calls, and deletes the file once this
     // member removes its posted request.
     if (link.calls.bulletins.mayAppear(root)) return false;
-    const reply = answers && replyIn(answers, request, rosters);
+    const reply = answers && findReply(answers, request, rosters);
     if (answers !== null && reply === null) return false;
     this.pending = null;
     answer.resolve(reply);

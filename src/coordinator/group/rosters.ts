@@ -9,7 +9,7 @@ import { rankOfEndpoint } from '../rpc/index.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { refuseUsage, type FlockstepError } from '../../base/errors/errors.ts';
 import type { View } from '../../base/records/record-kinds.ts';
-import { groupFailure, noSuchRank } from '../wire/wait.ts';
+import { groupFailure, noSuchRankText } from '../wire/wait.ts';
 import { Condition } from '../../base/async/waiting.ts';
 import type { Departures } from './departures.ts';
 
@@ -31,11 +31,11 @@ export interface Roster {
 /** Builds a view's roster. Returns the previous roster, `before`, if the members are the same. */
 const rosterOf = ({ view, members }: View, before?: Roster): Roster => {
   const ids = members.map(({ incarnation }) => incarnation);
-  const hasGrown = before?.ids.every((id, rank) => id === ids[rank]) === true;
-  if (hasGrown && before.ids.length === ids.length) return before;
+  const keepsRanks = before?.ids.every((id, rank) => id === ids[rank]) === true;
+  if (keepsRanks && before.ids.length === ids.length) return before;
   const hosts = members.map(({ host }) => host);
   const digest = contentDigest(Buffer.from(ids.join()));
-  const roster: Roster = { view, ids, hosts, digest, growth: hasGrown ? before.growth : {} };
+  const roster: Roster = { view, ids, hosts, digest, growth: keepsRanks ? before.growth : {} };
   roster.growth.latest = roster;
   return roster;
 };
@@ -148,20 +148,24 @@ export class Rosters {
 
   /**
    * Builds the error that describes how the membership has changed since `known`, and marks the
-   * program as notified of the new ranks. `what` names the failed operation at the start of the
-   * message, and `remedy` is advice to append.
+   * program as notified of the new ranks. `operation` names the failed operation at the start of
+   * the message, and `remedy` is advice to append.
    */
-  viewFailure(what: string, known: Roster, remedy = ''): FlockstepError {
+  viewFailure(operation: string, known: Roster, remedy = ''): FlockstepError {
     this.markNotified();
     const gone = known.ids.filter((id) => !this.has(id));
     const { length } = this.current.ids;
-    const first = gone.slice(0, 3).map((id) => describeRosterMember(known, id));
-    const names = `${first.join(', ')}${gone.length > 3 ? ' and others' : ''}`;
+    const firstNames = gone.slice(0, 3).map((id) => describeRosterMember(known, id));
+    const names = `${firstNames.join(', ')}${gone.length > 3 ? ' and others' : ''}`;
     const hasJoined = this.current.ids.some((id) => !known.ids.includes(id));
-    const unnamed = hasJoined ? 'a member has joined' : 'the members have changed';
-    const change = gone.length === 0 ? unnamed : `${names} ${this.describeDeparture(...gone)}`;
-    const now = `this member now has rank ${this.rank} of ${length}`;
-    return groupFailure('view', `${what}: ${change}, and ${now}${remedy && `; ${remedy}`}`);
+    const changeWithoutLoss = hasJoined ? 'a member has joined' : 'the members have changed';
+    const change =
+      gone.length === 0 ? changeWithoutLoss : `${names} ${this.describeDeparture(...gone)}`;
+    const newRankText = `this member now has rank ${this.rank} of ${length}`;
+    return groupFailure(
+      'view',
+      `${operation}: ${change}, and ${newRankText}${remedy && `; ${remedy}`}`,
+    );
   }
 
   /**
@@ -170,16 +174,16 @@ export class Rosters {
    * communicator and do not shift, so the message omits this member's new rank.
    */
   lossFailure(
-    what: string,
+    operation: string,
     ranks: { roster: Roster; isFixed: boolean },
     id: string,
     how: string,
   ): FlockstepError {
     this.markNotified();
-    const now = `; this member now has rank ${this.rank} of ${this.current.ids.length}`;
+    const newRankText = `; this member now has rank ${this.rank} of ${this.current.ids.length}`;
     return groupFailure(
       'view',
-      `${what}: ${describeRosterMember(ranks.roster, id)} ${how}${ranks.isFixed ? '' : now}`,
+      `${operation}: ${describeRosterMember(ranks.roster, id)} ${how}${ranks.isFixed ? '' : newRankText}`,
     );
   }
 
@@ -204,30 +208,31 @@ export class Rosters {
    * E_USAGE if there is no such rank.
    */
   resolveRecipient(
-    what: string,
-    given: number | string,
+    operation: string,
+    recipient: number | string,
     ranks: { readonly view?: number | undefined; readonly notifiedView?: number | undefined },
     remedyForShift: string,
   ): string {
-    const peer = rankOf(given);
+    const peer = rankOf(recipient);
     const known = ranks.view === undefined ? this.known(ranks.notifiedView) : this.at(ranks.view);
     if (typeof peer === 'string') {
       if (!this.has(peer))
-        throw groupFailure('view', `${what}: member ${peer} ${this.describeDeparture(peer)}`);
+        throw groupFailure('view', `${operation}: member ${peer} ${this.describeDeparture(peer)}`);
       return peer;
     }
-    const successor = ranks.view === undefined ? this.current.ids[peer] : undefined;
-    const id = known.ids[peer] ?? successor;
-    if (id === undefined) return refuseUsage(`${what}: ${noSuchRank(peer, known.ids.length)}`);
+    const currentHolder = ranks.view === undefined ? this.current.ids[peer] : undefined;
+    const id = known.ids[peer] ?? currentHolder;
+    if (id === undefined)
+      return refuseUsage(`${operation}: ${noSuchRankText(peer, known.ids.length)}`);
     if (!this.has(id) && ranks.view !== undefined)
       throw this.lossFailure(
-        what,
+        operation,
         { roster: known, isFixed: true },
         id,
         this.describeDeparture(id),
       );
-    if (!this.has(id) || (successor ?? id) !== id)
-      throw this.viewFailure(what, known, remedyForShift);
+    if (!this.has(id) || (currentHolder ?? id) !== id)
+      throw this.viewFailure(operation, known, remedyForShift);
     return id;
   }
 }

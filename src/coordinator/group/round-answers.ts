@@ -6,7 +6,7 @@ import type { GroupAnswers } from '../../base/records/generated/group-answers.ts
 import type { GroupReply } from '../../base/records/generated/group-reply.ts';
 import { isUnseenOutcome, type RoundOutcome, type RootRequest } from './round-coordinator.ts';
 
-export interface Answered {
+export interface AnsweredRequest {
   readonly from: string;
   readonly request: RootRequest;
   readonly reply: GroupReply;
@@ -22,7 +22,7 @@ const takesOutcome = (request: RootRequest): boolean => request.type !== 'withdr
  * Builds root's bulletin. Members whose collective completed share a single copy of its outcome.
  * Any other reply is listed once, with the id and request serial number of each recipient.
  */
-export const answersOf = (answered: readonly Answered[]): GroupAnswers => {
+export const packAnswers = (answered: readonly AnsweredRequest[]): GroupAnswers => {
   let outcome: RoundOutcome | null = null;
   const replies = new Map<string, GroupAnswers['replies'][number]>();
   for (const { from, request, reply } of answered) {
@@ -42,7 +42,7 @@ export const answersOf = (answered: readonly Answered[]): GroupAnswers => {
  * The reply to a member's request, or null if there is none yet. `view` is the member's current
  * view.
  */
-export const replyIn = (
+export const findReply = (
   { outcome, replies }: GroupAnswers,
   request: RootRequest,
   { ownId, view }: { readonly ownId: string; readonly view: number },

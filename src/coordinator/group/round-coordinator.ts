@@ -20,14 +20,14 @@ import { callMember, type GroupContext } from './context.ts';
 import { withoutUnusedReducers } from './reductions.ts';
 import { describeRosterMember, type Roster } from './rosters.ts';
 
-export const GROUP = 'flockstep.group';
+export const GROUP_PROCEDURE = 'flockstep.group';
 /** The pause after root has failed to take over or to store an outcome. */
 const RETRY_MS = 1_000;
 /**
  * After a member calls `recover`, root waits this long before it notifies the members that have
  * not. If they all join the recovery in the meantime, no notice is sent.
  */
-const NOTICE_MS = 200;
+const RECOVERY_NOTICE_DELAY_MS = 200;
 
 export type RoundOutcome = Extract<GroupReply, { state: 'done' }>['outcome'];
 export type Fault = Extract<GroupReply, { state: 'fault' }>['fault'];
@@ -38,7 +38,7 @@ export type KnownRoundState = Extract<GroupReply, { state: 'known' }>;
  * that have failed for that member since the last outcome, or null if none of its rounds has ended
  * yet.
  */
-type Give = Extract<GroupRequest, { type: 'give' }>;
+type Contribution = Extract<GroupRequest, { type: 'give' }>;
 type Recover = Extract<GroupRequest, { type: 'recover' }>;
 /**
  * A request from a member to root. The other two types go from root to a member: `ask` fetches its
@@ -49,7 +49,7 @@ export type RootRequest = Exclude<GroupRequest, { type: 'ask' | 'recovering' }>;
  * A contribution: the kind of collective, its root rank and the member's values. `refused` is set
  * if the member could not take part, and gives the reason.
  */
-export type Part = Give['part'];
+export type Part = Contribution['part'];
 
 interface Survivor {
   readonly id: string;
@@ -61,7 +61,7 @@ interface Survivor {
 }
 
 /** The result of a recovery, which root sends to all members. */
-export interface Regrouping {
+export interface RecoveryResult {
   /** Indexed by rank. */
   readonly survivors: readonly Survivor[];
   /**
@@ -75,7 +75,7 @@ export interface Regrouping {
 interface OwnSide {
   readonly knowledge: KnownRoundState;
   /** The members as last seen by root's program. */
-  readonly former: Roster;
+  readonly agreedRoster: Roster;
 }
 
 /**
@@ -91,7 +91,7 @@ export const parseGroupReply = (result: object): GroupReply => {
   if (!isGroupReply(result))
     throw groupFailure(
       'unknown',
-      `another member sent an invalid reply to an internal call (${GROUP})`,
+      `another member sent an invalid reply to an internal call (${GROUP_PROCEDURE})`,
     );
   return result;
 };
@@ -104,7 +104,7 @@ export const parseGroupReply = (result: object): GroupReply => {
 export const isUnseenOutcome = ({ after, firstView }: Position, outcome: RoundOutcome): boolean =>
   outcome.number > after && outcome.view >= firstView;
 
-const describe = ({ kind, root }: Part): string =>
+const describeCollective = ({ kind, root }: Part): string =>
   root === null ? kind : `${kind} with root ${root}`;
 
 /** Client libraries of release 0.1.0 may omit the root rank. An omitted root matches any other. */
@@ -112,8 +112,11 @@ const areAlike = (a: Part, b: Part): boolean =>
   a.kind === b.kind && (a.root ?? b.root) === (b.root ?? a.root);
 
 /** Returns the reason why these contributions are incompatible, or null if they match. */
-const faultOf = (roster: Roster, gives: ReadonlyMap<string, Give>): Fault | null => {
-  const parts = [...gives].map(([id, { part }]) => ({ id, part }));
+const findFault = (
+  roster: Roster,
+  contributions: ReadonlyMap<string, Contribution>,
+): Fault | null => {
+  const parts = [...contributions].map(([id, { part }]) => ({ id, part }));
   const refusing = parts.find(({ part }) => part.refused !== undefined);
   if (refusing !== undefined) {
     if (parts.every(({ part }) => part.refused !== undefined)) return null;
@@ -125,7 +128,7 @@ const faultOf = (roster: Roster, gives: ReadonlyMap<string, Give>): Fault | null
   const other = parts.find(({ part }) => !areAlike(first?.part ?? part, part));
   if (first === undefined || other === undefined) return null;
   const [one, another] = [first, other].map(
-    ({ id, part }) => `${describeRosterMember(roster, id)} began ${describe(part)}`,
+    ({ id, part }) => `${describeRosterMember(roster, id)} began ${describeCollective(part)}`,
   );
   return { reason: 'mismatch', text: boundedText(`${one}, and ${another}`) };
 };
@@ -134,7 +137,7 @@ export class RoundCoordinator {
   private readonly context: GroupContext;
   private readonly own: OwnSide;
   private readonly changed = new Condition();
-  private readonly gives = new Map<string, Give>();
+  private readonly contributions = new Map<string, Contribution>();
   private readonly recoveries = new Map<string, Recover>();
   /**
    * The serial number of each member's latest request. It supersedes any older request that is
@@ -148,10 +151,10 @@ export class RoundCoordinator {
    */
   private readonly expected = new Set<string>();
   private roster: Roster;
-  private last: RoundOutcome | null = null;
+  private lastOutcome: RoundOutcome | null = null;
   private fault: Fault | null = null;
   /** The highest number of failed rounds that any member has reported since the last outcome. */
-  private attempt = 0;
+  private failedRounds = 0;
   /** True once this member, as root, knows the last outcome and fault of every member. */
   private hasTakenOver: boolean;
   /**
@@ -159,8 +162,8 @@ export class RoundCoordinator {
    * meantime.
    */
   private isBusy = false;
-  /** True while `noticeSoon` is waiting to send its notice. */
-  private isNoticeDue = false;
+  /** True while `announceRecoverySoon` is waiting to send its notice. */
+  private isNoticeScheduled = false;
 
   constructor(context: GroupContext, own: OwnSide) {
     this.context = context;
@@ -173,7 +176,7 @@ export class RoundCoordinator {
     const { rosters } = this.context;
     if (rosters.current !== this.roster) {
       this.roster = rosters.current;
-      this.gives.clear();
+      this.contributions.clear();
       this.recoveries.clear();
       for (const id of this.serials.keys()) if (!rosters.has(id)) this.serials.delete(id);
       for (const id of this.expected) if (!rosters.has(id)) this.expected.delete(id);
@@ -218,12 +221,12 @@ export class RoundCoordinator {
   private decide(request: RootRequest, from: string): GroupReply | null {
     const { position } = request;
     if (request.type === 'withdraw') {
-      this.gives.delete(from);
+      this.contributions.delete(from);
       this.recoveries.delete(from);
       if (request.fault !== null) this.fail(request.fault);
     }
-    if (this.last !== null && isUnseenOutcome(position, this.last))
-      return { state: 'done', outcome: this.last };
+    if (this.lastOutcome !== null && isUnseenOutcome(position, this.lastOutcome))
+      return { state: 'done', outcome: this.lastOutcome };
     if (request.type === 'withdraw') return { state: 'withdrawn' };
     if (position.members !== this.roster.digest)
       return { state: 'view', view: this.context.rosters.view };
@@ -234,25 +237,26 @@ export class RoundCoordinator {
    * Records a contribution, and completes the round if it is the last one missing. Returns null if
    * the member must wait for the outcome.
    */
-  private give(give: Give, from: string): GroupReply | null {
+  private give(give: Contribution, from: string): GroupReply | null {
     if (this.fault !== null) return { state: 'fault', fault: this.fault };
     if ((give.attempt ?? 0) > 0) this.noteExpected(give.position);
-    const attempt = give.attempt ?? (this.expected.has(from) ? 0 : this.attempt);
-    if (attempt < this.attempt) return { state: 'view', view: this.context.rosters.view };
-    if (attempt > this.attempt) {
-      this.attempt = attempt;
-      for (const [id, each] of this.gives) if (each.attempt !== null) this.gives.delete(id);
+    const attempt = give.attempt ?? (this.expected.has(from) ? 0 : this.failedRounds);
+    if (attempt < this.failedRounds) return { state: 'view', view: this.context.rosters.view };
+    if (attempt > this.failedRounds) {
+      this.failedRounds = attempt;
+      for (const [id, each] of this.contributions)
+        if (each.attempt !== null) this.contributions.delete(id);
       this.changed.notifyAll();
     }
-    if (this.gives.get(from) === give) return null;
-    this.gives.set(from, give);
-    const fault = faultOf(this.roster, this.gives);
+    if (this.contributions.get(from) === give) return null;
+    this.contributions.set(from, give);
+    const fault = findFault(this.roster, this.contributions);
     if (fault !== null) {
       this.fail(fault);
       return { state: 'fault', fault };
     }
-    if (this.gives.size === this.roster.ids.length) {
-      const parts = this.roster.ids.flatMap((id) => this.gives.get(id)?.part ?? []);
+    if (this.contributions.size === this.roster.ids.length) {
+      const parts = this.roster.ids.flatMap((id) => this.contributions.get(id)?.part ?? []);
       if (give.part.refused !== undefined) this.complete('refused', null);
       else this.complete('values', parts.every(isPlainBarrier) ? [] : withoutUnusedReducers(parts));
     }
@@ -268,8 +272,8 @@ export class RoundCoordinator {
   private noteExpected({ firstView }: Position): void {
     for (const id of this.context.rosters.at(firstView).ids) {
       this.expected.add(id);
-      if (this.gives.get(id)?.attempt !== null) continue;
-      this.gives.delete(id);
+      if (this.contributions.get(id)?.attempt !== null) continue;
+      this.contributions.delete(id);
       this.changed.notifyAll();
     }
   }
@@ -283,40 +287,45 @@ export class RoundCoordinator {
       reason: 'broken',
       text: boundedText(`${describeRosterMember(this.roster, from)} is recovering`),
     });
-    if (!this.recoveries.has(from)) void this.noticeSoon();
+    if (!this.recoveries.has(from)) void this.announceRecoverySoon();
     this.recoveries.set(from, recover);
     if (this.recoveries.size === this.roster.ids.length) {
       const survivors = this.roster.ids.map((id): Survivor => ({
         id,
         hasMissed: this.recoveries.get(id)?.hasMissed ?? null,
       }));
-      const { ids, hosts } = this.own.former;
-      this.complete('recovery', { survivors, former: { ids, hosts } } satisfies Regrouping);
+      const { ids, hosts } = this.own.agreedRoster;
+      this.complete('recovery', { survivors, former: { ids, hosts } } satisfies RecoveryResult);
     }
     return null;
   }
 
   /**
-   * After `NOTICE_MS`, sends the list of recovering members to all others, which may be waiting for
-   * a message from one of them.
+   * After `RECOVERY_NOTICE_DELAY_MS`, sends the list of recovering members to all others, which may
+   * be waiting for a message from one of them.
    */
-  private async noticeSoon(): Promise<void> {
-    if (this.isNoticeDue) return;
-    this.isNoticeDue = true;
+  private async announceRecoverySoon(): Promise<void> {
+    if (this.isNoticeScheduled) return;
+    this.isNoticeScheduled = true;
     const { clock, link } = this.context;
-    await clock.sleep(NOTICE_MS);
-    this.isNoticeDue = false;
+    await clock.sleep(RECOVERY_NOTICE_DELAY_MS);
+    this.isNoticeScheduled = false;
     const members = [...this.recoveries.keys()];
     if (members.length === 0) return;
-    const notice: GroupRequest = { type: 'recovering', after: this.last?.number ?? 0, members };
+    const notice: GroupRequest = {
+      type: 'recovering',
+      after: this.lastOutcome?.number ?? 0,
+      members,
+    };
     for (const id of this.roster.ids)
-      if (!this.recoveries.has(id)) void link.calls.call(id, GROUP, notice, { guarded: true });
+      if (!this.recoveries.has(id))
+        void link.calls.call(id, GROUP_PROCEDURE, notice, { guarded: true });
   }
 
   private fail(fault: Fault): void {
     if (this.fault !== null) return;
     this.fault = fault;
-    this.gives.clear();
+    this.contributions.clear();
     this.changed.notifyAll();
   }
 
@@ -324,12 +333,12 @@ export class RoundCoordinator {
   private complete(kind: RoundOutcome['kind'], json: unknown): void {
     const { rosters, store } = this.context;
     const { view } = rosters;
-    this.gives.clear();
+    this.contributions.clear();
     this.recoveries.clear();
     this.whileBusy(async () => {
       const value = await store.carry({ json });
-      this.last = { number: (this.last?.number ?? 0) + 1, view, kind, value };
-      this.attempt = 0;
+      this.lastOutcome = { number: (this.lastOutcome?.number ?? 0) + 1, view, kind, value };
+      this.failedRounds = 0;
       if (kind === 'recovery') this.fault = null;
     });
   }
@@ -351,23 +360,23 @@ export class RoundCoordinator {
 
   /** Adopts the newest outcome that any member has received, and any unresolved fault. */
   private async takeOver(): Promise<void> {
-    const answers = await Promise.all(this.roster.ids.map((id) => this.ask(id)));
+    const answers = await Promise.all(this.roster.ids.map((id) => this.fetchRoundState(id)));
     const known = answers.filter((answer) => answer !== null);
     for (const { last } of known)
-      if (last !== null && last.number > (this.last?.number ?? 0)) this.last = last;
+      if (last !== null && last.number > (this.lastOutcome?.number ?? 0)) this.lastOutcome = last;
     // A recovery clears all faults, so ignore a fault reported by a member that has not yet
     // received the last recovery.
-    const counts = ({ last }: KnownRoundState): boolean =>
-      this.last?.kind !== 'recovery' || last?.number === this.last.number;
-    this.fault ??= known.find((each) => each.fault !== null && counts(each))?.fault ?? null;
+    const isFaultCurrent = ({ last }: KnownRoundState): boolean =>
+      this.lastOutcome?.kind !== 'recovery' || last?.number === this.lastOutcome.number;
+    this.fault ??= known.find((each) => each.fault !== null && isFaultCurrent(each))?.fault ?? null;
     this.hasTakenOver = true;
   }
 
   /** Fetches a member's last outcome and fault. Returns null if the member is gone. */
-  private async ask(id: string): Promise<KnownRoundState | null> {
+  private async fetchRoundState(id: string): Promise<KnownRoundState | null> {
     const args = { type: 'ask', view: this.context.rosters.view };
     for (;;) {
-      const result = await callMember(this.context, id, GROUP, args);
+      const result = await callMember(this.context, id, GROUP_PROCEDURE, args);
       if (result === null) return null;
       const reply = parseGroupReply(result);
       if (reply.state === 'known') return reply;

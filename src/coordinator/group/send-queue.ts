@@ -13,7 +13,7 @@ import { carriedBytes } from './value-store.ts';
 /**
  * These limits keep a batch, including message headers, below the maximum request size of 256 KiB.
  */
-const BATCH = { messages: 256, valueBytes: 192 * 1024 };
+const BATCH_LIMITS = { messages: 256, valueBytes: 192 * 1024 };
 
 export interface OutgoingGroupMessage extends Pick<GroupMessage, 'recovery' | 'tag'> {
   /** The message's value, as the program supplied it. */
@@ -30,12 +30,12 @@ export interface OutgoingGroupMessage extends Pick<GroupMessage, 'recovery' | 't
 export type SendOutcome = 'accepted' | 'recovering' | 'dropped';
 
 /** A queued message that has no sequence number yet. */
-interface Waiting extends OutgoingGroupMessage {
+interface QueuedMessage extends OutgoingGroupMessage {
   readonly end: Deferred<SendOutcome>;
 }
 
 /** A message that has its sequence number and is ready to be sent. */
-interface Numbered extends Waiting {
+interface NumberedMessage extends QueuedMessage {
   readonly message: GroupMessage;
   readonly bytes: number;
   /**
@@ -48,13 +48,13 @@ interface Numbered extends Waiting {
 
 export class SendQueue {
   private readonly context: GroupContext;
-  private readonly id: string;
-  private readonly waiting: Waiting[] = [];
+  private readonly receiverId: string;
+  private readonly waiting: QueuedMessage[] = [];
   /**
    * The messages at the head of the queue, which have been given sequence numbers. A resent message
    * keeps its number.
    */
-  private numbered: Numbered[] = [];
+  private numbered: NumberedMessage[] = [];
   private lastSequence = 0;
   private isSending = false;
   /**
@@ -63,9 +63,9 @@ export class SendQueue {
    */
   private takesBatches = true;
 
-  constructor(context: GroupContext, id: string) {
+  constructor(context: GroupContext, receiverId: string) {
     this.context = context;
-    this.id = id;
+    this.receiverId = receiverId;
   }
 
   /** Rejects if the value cannot be stored, or if it is unknown whether the message has arrived. */
@@ -89,7 +89,7 @@ export class SendQueue {
   }
 
   private async assignSequenceNumbers(): Promise<void> {
-    while (this.numbered.length < BATCH.messages) {
+    while (this.numbered.length < BATCH_LIMITS.messages) {
       const next = this.waiting.shift();
       if (next === undefined) return;
       const { recovery, tag, given, end } = next;
@@ -107,14 +107,14 @@ export class SendQueue {
   }
 
   private dropUndeliverable(): void {
-    const isGone = !this.context.rosters.has(this.id);
+    const isGone = !this.context.rosters.has(this.receiverId);
     const undeliverable = this.numbered.filter(({ signal }) => isGone || signal.aborted);
     this.settle(undeliverable, 'dropped');
   }
 
-  private nextBatch(): Numbered[] {
+  private nextBatch(): NumberedMessage[] {
     let bytes = 0;
-    return this.numbered.filter((each) => (bytes += each.bytes) <= BATCH.valueBytes);
+    return this.numbered.filter((each) => (bytes += each.bytes) <= BATCH_LIMITS.valueBytes);
   }
 
   /**
@@ -125,10 +125,10 @@ export class SendQueue {
    * for room. A waiting batch could otherwise deliver a message that the program had cancelled in
    * the meantime.
    */
-  private async sendBatch(batch: readonly Numbered[]): Promise<boolean> {
+  private async sendBatch(batch: readonly NumberedMessage[]): Promise<boolean> {
     const args = { messages: batch.map(({ message }) => message) };
     try {
-      const result = await callMember(this.context, this.id, MESSAGES, args);
+      const result = await callMember(this.context, this.receiverId, MESSAGES, args);
       const { accepted = 0 }: { accepted?: number } = result ?? {};
       this.settle(batch.slice(0, accepted), 'accepted');
       return accepted === batch.length;
@@ -150,11 +150,18 @@ export class SendQueue {
     const [first] = this.numbered;
     if (first === undefined) return;
     try {
-      const result = await callMember(this.context, this.id, MESSAGE, first.message, first.signal);
+      const result = await callMember(
+        this.context,
+        this.receiverId,
+        MESSAGE,
+        first.message,
+        first.signal,
+      );
       if (result === null) first.mayHaveArrived = true;
       else if ('isAccepted' in result && result.isAccepted === true)
         this.settle([first], 'accepted');
-      else if (this.context.recoveries.isAwaitedBy(this.id)) this.settle([first], 'recovering');
+      else if (this.context.recoveries.isAwaitedBy(this.receiverId))
+        this.settle([first], 'recovering');
     } catch (error) {
       this.numbered.shift();
       first.end.reject(error);
@@ -165,13 +172,14 @@ export class SendQueue {
    * Removes messages from the queue and reports their outcome. Also removes the files of their
    * values, unless the receiver may still read them.
    */
-  private settle(messages: readonly Numbered[], end: SendOutcome): void {
+  private settle(messages: readonly NumberedMessage[], end: SendOutcome): void {
     const { rosters, store } = this.context;
     const settled = new Set(messages);
     this.numbered = this.numbered.filter((each) => !settled.has(each));
     for (const each of messages) {
-      const isNeeded = end === 'accepted' || (each.mayHaveArrived === true && rosters.has(this.id));
-      if (!isNeeded) void store.release(each.message.value);
+      const mayBeRead =
+        end === 'accepted' || (each.mayHaveArrived === true && rosters.has(this.receiverId));
+      if (!mayBeRead) void store.release(each.message.value);
       each.end.resolve(end);
     }
   }

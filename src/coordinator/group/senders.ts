@@ -7,7 +7,7 @@
  * once all members are idle.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
-import { groupFailure, noSuchRank } from '../wire/wait.ts';
+import { groupFailure, noSuchRankText } from '../wire/wait.ts';
 import type { GroupContext } from './context.ts';
 import type { Departure } from './departures.ts';
 import { ALL_IDLE_MS } from './idle-members.ts';
@@ -30,18 +30,18 @@ export interface MessageSelector {
  */
 export type LazyError = () => Error;
 
-const NEW_COMMUNICATOR = 'create a new communicator to continue with the current members';
+const NEW_COMMUNICATOR_ADVICE = 'create a new communicator to continue with the current members';
 
-export const recoveringFailure = (what: string, roster: Roster, id: string): Error =>
+export const recoveringFailure = (operation: string, roster: Roster, id: string): Error =>
   groupFailure(
     'broken',
-    `${what}: ${describeRosterMember(roster, id)} is recovering; call recover() too`,
+    `${operation}: ${describeRosterMember(roster, id)} is recovering; call recover() too`,
   );
 
 export class SenderLiveness {
   private readonly context: GroupContext;
   /** The members that have not replied since this member last sent them a message. */
-  private readonly owing = new Set<string>();
+  private readonly owingReply = new Set<string>();
   /**
    * The combinations of departed sender and tag for which the program has probed since the last
    * `forgetProbes`. Probing the same combination again fails, because the program is then polling
@@ -54,15 +54,15 @@ export class SenderLiveness {
   }
 
   owesReply(id: string): boolean {
-    return this.owing.has(id);
+    return this.owingReply.has(id);
   }
 
   noteSent(id: string): void {
-    this.owing.add(id);
+    this.owingReply.add(id);
   }
 
   noteArrived(id: string): void {
-    this.owing.delete(id);
+    this.owingReply.delete(id);
   }
 
   /** Called when the program receives a message, or probes for one that may still arrive. */
@@ -74,16 +74,16 @@ export class SenderLiveness {
   async failureOfReceive(wanted: MessageSelector): Promise<LazyError | null> {
     const { rosters } = this.context;
     const { roster, from } = wanted;
-    if (from !== undefined) return this.failureOfOne('receive', wanted, from);
+    if (from !== undefined) return this.failureOfSender('receive', wanted, from);
     if (roster !== rosters.current) {
       if (!rosters.current.ids.every((id) => roster.ids.includes(id)))
-        return () => rosters.viewFailure('receive', roster, NEW_COMMUNICATOR);
-      const loss = await this.lossIn('receive', wanted, ['left', 'lost']);
+        return () => rosters.viewFailure('receive', roster, NEW_COMMUNICATOR_ADVICE);
+      const loss = await this.failureIfDeparted('receive', wanted, ['left', 'lost']);
       if (loss !== null) return loss;
       if (rosters.current.ids.length === 1)
-        return () => this.nobodyLeft('all other members have finished');
+        return () => this.noSenderError('all other members have finished');
     }
-    return this.recoveryAmong('receive', roster, roster.ids);
+    return this.failureIfRecovering('receive', roster, roster.ids);
   }
 
   /**
@@ -98,17 +98,17 @@ export class SenderLiveness {
     const id = from === undefined ? undefined : rosters.idOf(from, roster);
     if (id !== undefined && !rosters.has(id) && (await rosters.departures.of(id)) !== 'lost') {
       const key = `${id} ${tag}`;
-      if (this.probesForDeparted.has(key)) return this.failureOfOne('probe', wanted, id);
+      if (this.probesForDeparted.has(key)) return this.failureOfSender('probe', wanted, id);
       this.probesForDeparted.add(key);
       return null;
     }
     this.forgetProbes();
     if (from === undefined) {
-      const loss = await this.lossIn('probe', wanted, ['lost']);
-      return loss ?? this.recoveryAmong('probe', roster, roster.ids);
+      const loss = await this.failureIfDeparted('probe', wanted, ['lost']);
+      return loss ?? this.failureIfRecovering('probe', roster, roster.ids);
     }
     // Without a communicator, an unknown rank may belong to a member that has not joined yet.
-    return id === undefined && !isFixed ? null : this.failureOfOne('probe', wanted, from);
+    return id === undefined && !isFixed ? null : this.failureOfSender('probe', wanted, from);
   }
 
   /**
@@ -117,18 +117,18 @@ export class SenderLiveness {
    */
   failureIfAllIdle({ roster, from }: MessageSelector): LazyError | null {
     if (from !== undefined) return null;
-    const owing = this.goneFrom(roster).find((id) => this.owing.has(id));
+    const owing = this.departedMembers(roster).find((id) => this.owingReply.has(id));
     if (owing === undefined) return null;
     return () =>
-      this.nobodyLeft(
+      this.noSenderError(
         `${describeRosterMember(roster, owing)} has finished without answering the last message sent to it, ` +
           `and all other members have been waiting for ${ALL_IDLE_MS / 1000} s`,
       );
   }
 
   /** The error for a receive or probe from one sender, or null if it may still send a message. */
-  private failureOfOne(
-    what: string,
+  private failureOfSender(
+    operation: string,
     wanted: MessageSelector,
     from: number | string,
   ): LazyError | null {
@@ -136,44 +136,53 @@ export class SenderLiveness {
     const { roster, isFixed, tag } = wanted;
     const id = rosters.idOf(from, roster);
     if (id === undefined) {
-      const text = `${what}: ${noSuchRank(from, roster.ids.length)}`;
+      const text = `${operation}: ${noSuchRankText(from, roster.ids.length)}`;
       return () => (isFixed ? new FlockstepError('E_USAGE', text) : groupFailure('view', text));
     }
-    if (rosters.has(id)) return this.recoveryAmong(what, roster, [id]);
-    const rest = `there is no pending message from it${tag === undefined ? '' : ` with tag ${tag}`}`;
+    if (rosters.has(id)) return this.failureIfRecovering(operation, roster, [id]);
+    const noMessageText = `there is no pending message from it${tag === undefined ? '' : ` with tag ${tag}`}`;
     return () =>
-      rosters.lossFailure(what, wanted, id, `${rosters.describeDeparture(id)}, and ${rest}`);
+      rosters.lossFailure(
+        operation,
+        wanted,
+        id,
+        `${rosters.describeDeparture(id)}, and ${noMessageText}`,
+      );
   }
 
-  private goneFrom(roster: Roster): string[] {
+  private departedMembers(roster: Roster): string[] {
     const { rosters } = this.context;
     return roster === rosters.current ? [] : roster.ids.filter((id) => !rosters.has(id));
   }
 
   /**
    * The error to report if a member of `wanted.roster` has departed in one of the ways listed in
-   * `losses`, or null if none has.
+   * `fatalDepartures`, or null if none has.
    */
-  private async lossIn(
-    what: string,
+  private async failureIfDeparted(
+    operation: string,
     wanted: MessageSelector,
-    losses: readonly Departure[],
+    fatalDepartures: readonly Departure[],
   ): Promise<LazyError | null> {
-    const gone = this.goneFrom(wanted.roster);
+    const gone = this.departedMembers(wanted.roster);
     const departures = await Promise.all(gone.map((id) => this.context.rosters.departures.of(id)));
-    const lost = gone[departures.findIndex((departure) => losses.includes(departure))];
+    const lost = gone[departures.findIndex((departure) => fatalDepartures.includes(departure))];
     if (lost === undefined) return null;
-    const how = `is gone without calling leave(), so its work may be incomplete; ${NEW_COMMUNICATOR}`;
-    return () => this.context.rosters.lossFailure(what, wanted, lost, how);
+    const how = `is gone without calling leave(), so its work may be incomplete; ${NEW_COMMUNICATOR_ADVICE}`;
+    return () => this.context.rosters.lossFailure(operation, wanted, lost, how);
   }
 
   /** The error to report if one of `ids` is blocked in a recovery, or null if none is. */
-  private recoveryAmong(what: string, roster: Roster, ids: readonly string[]): LazyError | null {
+  private failureIfRecovering(
+    operation: string,
+    roster: Roster,
+    ids: readonly string[],
+  ): LazyError | null {
     const recovering = ids.find((id) => this.context.recoveries.isAwaitedBy(id));
-    return recovering === undefined ? null : () => recoveringFailure(what, roster, recovering);
+    return recovering === undefined ? null : () => recoveringFailure(operation, roster, recovering);
   }
 
-  private nobodyLeft(why: string): Error {
+  private noSenderError(why: string): Error {
     this.context.rosters.markNotified();
     return groupFailure('view', `receive: no message can arrive, because ${why}`);
   }

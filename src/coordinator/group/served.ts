@@ -61,7 +61,7 @@ export class ServedProcedures {
    * Forwards a request to the program. Resolves to its response, or to null if `signal` aborts
    * first.
    */
-  async ask(question: ProcedureRequest, signal: AbortSignal): Promise<Response | null> {
+  async ask(procedureRequest: ProcedureRequest, signal: AbortSignal): Promise<Response | null> {
     if (signal.aborted) return null;
     this.lastId += 1;
     const id = this.lastId;
@@ -74,9 +74,9 @@ export class ServedProcedures {
       };
     const response = deferred<Response | null>();
     const stop = (): void => response.resolve(null);
-    this.openRequests.set(id, { step: question.step, response });
+    this.openRequests.set(id, { step: procedureRequest.step, response });
     signal.addEventListener('abort', stop, { once: true });
-    this.send({ type: 'request', id, ...question } as AgentMessage);
+    this.send({ type: 'request', id, ...procedureRequest } as AgentMessage);
     try {
       return await response.promise;
     } finally {

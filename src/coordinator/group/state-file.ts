@@ -14,7 +14,7 @@ import { layout } from '../../base/records/layout.ts';
 import { isRound, parseStateFileName } from '../../base/records/member-state.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import type { Iterations } from './iterate/iterations.ts';
-import { LASTING_MS, type GroupOperation, type LongWait } from './activity.ts';
+import { LONG_WAIT_MS, type GroupOperation, type LongWait } from './activity.ts';
 import type { GroupContext } from './context.ts';
 import type { MessageInbox } from './inbox.ts';
 import type { NamedLocks } from './locks/named-locks.ts';
@@ -63,7 +63,7 @@ const waitOf = (rosters: Rosters, { request, sinceMs }: LongWait): OpenWait => {
  * Merges waits of the same type into one entry. The name and tag are kept only if all the waits
  * share them.
  */
-const merged = (first: OpenWait, others: readonly OpenWait[]): OpenWait => {
+const mergeWaits = (first: OpenWait, others: readonly OpenWait[]): OpenWait => {
   const { name, tag, ...rest } = first;
   return {
     ...rest,
@@ -78,7 +78,7 @@ const merged = (first: OpenWait, others: readonly OpenWait[]): OpenWait => {
  * Condenses the waits for the state file. Waits of the same type are merged, except that waits for
  * different locks stay apart, as do waits with and without a specific partner.
  */
-const summaryOf = (waits: readonly OpenWait[]): OpenWait[] => {
+const summarizeWaits = (waits: readonly OpenWait[]): OpenWait[] => {
   const alike = new Map<string, { first: OpenWait; others: OpenWait[] }>();
   for (const wait of waits.toSorted((a, b) => a.sinceMs - b.sinceMs)) {
     // Collectives run one at a time, so only the oldest is actually waiting for other members.
@@ -87,7 +87,7 @@ const summaryOf = (waits: readonly OpenWait[]): OpenWait[] => {
     if (known === undefined) alike.set(key, { first: wait, others: [] });
     else if (!isRound(wait)) known.others.push(wait);
   }
-  const summary = Array.from(alike.values(), ({ first, others }) => merged(first, others));
+  const summary = Array.from(alike.values(), ({ first, others }) => mergeWaits(first, others));
   const unlisted = new Set(summary.filter(({ type }) => type === 'lock').slice(LOCKS_LISTED_MAX));
   return summary.filter((wait) => !unlisted.has(wait));
 };
@@ -96,20 +96,20 @@ type Context = GroupContext & { inbox: MessageInbox; iterations: Iterations; loc
 
 export class StateFile {
   private readonly context: Context;
-  private readonly own: Pick<MemberState, 'host' | 'pid'>;
+  private readonly processInfo: Pick<MemberState, 'host' | 'pid'>;
   private readonly closed = new AbortController();
   private readonly running: Promise<void>;
   /** The members that had a state file when this one joined. */
   private earlierMembers: readonly string[] = [];
   /** The sequence number in the name of this member's latest state file. */
-  private number = 0;
+  private fileNumber = 0;
   /** The latest file that was written, and its state, for detecting changes. */
   private written: { readonly path: string; readonly content: string } | null = null;
 
   constructor(context: Context, view: View) {
     const { host = '', pid = 0 } = view.members[context.rosters.rank] ?? {};
     this.context = context;
-    this.own = { host, pid };
+    this.processInfo = { host, pid };
     this.running = this.run();
   }
 
@@ -139,10 +139,10 @@ export class StateFile {
     if (lost.length > 0) await this.removeStatesOf((id) => lost.includes(id));
   }
 
-  private async removeStatesOf(isOver: (id: string) => boolean): Promise<void> {
+  private async removeStatesOf(isObsolete: (id: string) => boolean): Promise<void> {
     const { epoch } = this.context.link;
     for (const { id, number } of this.listStates())
-      if (isOver(id)) await this.remove(layout.memberState(epoch, id, number));
+      if (isObsolete(id)) await this.remove(layout.memberState(epoch, id, number));
   }
 
   private listStates(): { readonly id: string; readonly number: number }[] {
@@ -174,7 +174,7 @@ export class StateFile {
 
   private async publish(): Promise<void> {
     const { link, clock } = this.context;
-    const { locks, ...state } = this.state();
+    const { locks, ...state } = this.sampleState();
     const content = JSON.stringify([state, locks]);
     if (content === this.written?.content) return;
     const record: MemberState = {
@@ -194,8 +194,8 @@ export class StateFile {
       }),
     };
     if (this.written === null) await link.directory.makeDirectory(layout.memberStates(link.epoch));
-    this.number += 1;
-    const path = layout.memberState(link.epoch, link.id, this.number);
+    this.fileNumber += 1;
+    const path = layout.memberState(link.epoch, link.id, this.fileNumber);
     const bytes = Buffer.from(`${JSON.stringify(record)}\n`);
     try {
       await link.directory.createOnce(path, bytes, { durable: false, alone: true });
@@ -212,24 +212,24 @@ export class StateFile {
     return this.context.link.directory.remove(path).catch(ignoreFailure);
   }
 
-  private state(): State {
+  private sampleState(): State {
     const { rosters, activity, inbox, iterations, locks } = this.context;
-    const { lasting, claimSinceMs, idleMs, isStopped } = activity;
-    const waits = lasting.map((each) => waitOf(rosters, each));
+    const { longWaits, claimSinceMs, idleMs, isStopped } = activity;
+    const waits = longWaits.map((each) => waitOf(rosters, each));
     if (claimSinceMs !== null)
       waits.push({ type: 'claim', members: [], count: 1, sinceMs: claimSinceMs });
-    const isWaiting = idleMs >= LASTING_MS && waits.length > 0;
-    const [roster = rosters.known()] = lasting.flatMap(({ request }) =>
+    const isWaiting = idleMs >= LONG_WAIT_MS && waits.length > 0;
+    const [roster = rosters.known()] = longWaits.flatMap(({ request }) =>
       request.type === 'send' || request.type === 'receive' || request.type === 'probe'
         ? rosters.forRequest(request.view)
         : [],
     );
     const iteration = iterations.progress;
     return {
-      ...this.own,
+      ...this.processInfo,
       rank: roster.ids.indexOf(rosters.ownId),
       program: isStopped ? 'stopped' : isWaiting ? 'waits' : 'computes',
-      waits: summaryOf(waits),
+      waits: summarizeWaits(waits),
       locks: locks.held.slice(0, LOCKS_LISTED_MAX),
       unreceived: isWaiting ? inbox.unreceived : [],
       ...(iteration && { iteration }),

@@ -22,8 +22,10 @@ const STATE_BYTES_MAX = 1_000_000;
 /** How long a leaving member waits for running calls, so that their callers learn the outcome. */
 const DRAIN_MS = 5_000;
 
-/** Forwards one step of a call to the program. `more` holds the fields specific to that step. */
-type Ask = (more: Partial<ProcedureRequest>) => Promise<Response | null>;
+/**
+ * Forwards one step of a call to the program. `stepFields` holds the fields specific to that step.
+ */
+type Ask = (stepFields: Partial<ProcedureRequest>) => Promise<Response | null>;
 /**
  * The program's response, or the result of a failed commit. Null if the call was aborted before its
  * commit, and so had no effect.
@@ -46,7 +48,7 @@ export class StatefulProcedures {
    * Serializes the calls to each `journal` procedure, because each call reads the state that the
    * previous one wrote.
    */
-  private readonly byName = new SerialQueue();
+  private readonly procedureQueues = new SerialQueue();
   private readonly closing = new AbortController();
   private tenure: Tenure | null = null;
 
@@ -73,7 +75,7 @@ export class StatefulProcedures {
     };
     const prepare = async (): Promise<StatefulCallOutcome> =>
       this.commit(state, 'effect', { procedure, mark }, await ask({ step: 'prepare', mark }));
-    const ended = effect === 'journal' ? this.byName.run(decide, procedure) : prepare();
+    const ended = effect === 'journal' ? this.procedureQueues.run(decide, procedure) : prepare();
     running.add(ended);
     return ended.finally(() => running.delete(ended));
   }

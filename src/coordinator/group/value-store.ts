@@ -58,7 +58,7 @@ const UNPACKED_BYTES_MAX = 4 * 1024 * 1024;
  */
 const HASHED_PART_BYTES = 1024 * 1024;
 /** The part of a client's value file name that follows `ValueStore.prefix`. */
-const CLIENT_NAME = /^[0-9]{1,16}\.value$/;
+const CLIENT_FILE_SUFFIX = /^[0-9]{1,16}\.value$/;
 /** The range of polling intervals while waiting for a file to become visible. */
 const POLL = { leastMs: 5, mostMs: 500 };
 
@@ -223,7 +223,7 @@ export class ValueStore {
   /** Removes the files that a client has written for a request that was never sent. */
   discard(values: readonly LineValue[]): void {
     for (const { packed } of values)
-      if (packed !== undefined && 'path' in packed && this.isOwn(packed.path))
+      if (packed !== undefined && 'path' in packed && this.isClientFile(packed.path))
         void this.release(this.fileOf(packed));
   }
 
@@ -241,11 +241,11 @@ export class ValueStore {
     const files = values.flatMap((value) => ('file' in value ? value.file : []));
     const [file] = files;
     if (file === undefined) return Promise.resolve();
-    const count = readers > 1 ? readers : 0;
-    const markers = Array.from({ length: count }, (_, index) => `${file}.${index + 1}`);
+    const markerCount = readers > 1 ? readers : 0;
+    const markers = Array.from({ length: markerCount }, (_, index) => `${file}.${index + 1}`);
     return this.releases.run(async () => {
       try {
-        if (count > 0 && (await this.addMarker(file)) < count) return;
+        if (markerCount > 0 && (await this.addMarker(file)) < markerCount) return;
         await Promise.all(
           [...files, ...markers].map((name) => this.directory.remove(pathOf(name))),
         );
@@ -278,13 +278,13 @@ export class ValueStore {
     }
   }
 
-  private isOwn(path: string): boolean {
-    return path.startsWith(this.prefix) && CLIENT_NAME.test(path.slice(this.prefix.length));
+  private isClientFile(path: string): boolean {
+    return path.startsWith(this.prefix) && CLIENT_FILE_SUFFIX.test(path.slice(this.prefix.length));
   }
 
   private fileOf(packed: Extract<Packed, { path: string }>): ValueFile {
     const { path, bytes } = packed;
-    if (!this.isOwn(path)) refuseUsage(`a value file must be named ${this.prefix}N.value`);
+    if (!this.isClientFile(path)) refuseUsage(`a value file must be named ${this.prefix}N.value`);
     const checksum = 'sha256' in packed ? { sha256: packed.sha256 } : { crc32: packed.crc32 };
     return { file: `${this.id}.${path.slice(this.prefix.length)}`, bytes, ...checksum };
   }
@@ -322,13 +322,13 @@ export class ValueStore {
     const { directory, clock } = this;
     const sinceMs = clock.now();
     for (;;) {
-      const end = await this.readPart(path, bytes, bytes - 1, 1);
-      if (end?.length === 1) return;
+      const lastByte = await this.readPart(path, bytes, bytes - 1, 1);
+      if (lastByte?.length === 1) return;
       const waitedMs = clock.now() - sinceMs;
       if (waitedMs >= VISIBILITY_TIMEOUT_MS)
         throw new FlockstepError(
           'E_RECORD',
-          `the file that stores a shared value is ${end ? 'truncated' : 'missing'}: ${directory.hostPath(path)}`,
+          `the file that stores a shared value is ${lastByte ? 'truncated' : 'missing'}: ${directory.hostPath(path)}`,
         );
       await clock.sleep(nextPollMs(waitedMs, POLL));
       // Listing the directory invalidates a cached "file not found" result.

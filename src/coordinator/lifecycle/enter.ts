@@ -20,7 +20,7 @@ import {
 } from '../../base/records/limits.ts';
 import { explainIsolation } from '../../base/mounts/mount-diagnoses.ts';
 import { newFrameState } from '../members/rules/register.ts';
-import { boundedWith } from '../../base/strings/error-text.ts';
+import { boundedWithSuffix } from '../../base/strings/error-text.ts';
 import { WriteModeControl } from '../members/write-mode.ts';
 import { Lifetime } from '../../base/async/lifetime.ts';
 import { readLockKindOfView, probeAtStart, type LocalLock } from '../proof/lock-kind.ts';
@@ -143,18 +143,18 @@ export const enterView = async <O extends MembershipOptions, P extends ControlPo
 
 /**
  * Creates the register readers for a view's peers. Peers in `known` keep their existing readers and
- * timers. The peers are also passed to `carrierControl`, which chooses this master's write mode.
+ * timers. The peers are also passed to `writeModeControl`, which chooses this master's write mode.
  */
 export const followPeers = (
   { directory, clock, incarnation }: ControlPorts,
-  { carrierControl }: OwnRegister,
+  { writeModeControl }: OwnRegister,
   view: View,
   known?: Peers,
 ): Peers => {
   const registerOf = (peer: string): PeerRegister =>
-    known?.of(peer) ?? new PeerRegister(directory, clock, peer, carrierControl);
+    known?.of(peer) ?? new PeerRegister(directory, clock, peer, writeModeControl);
   const peers = peersOf(view, incarnation, registerOf);
-  carrierControl?.follow(peers);
+  writeModeControl?.follow(peers);
   return peers;
 };
 
@@ -194,7 +194,7 @@ const withMountHint = (
   if (!hasCode(error, 'E_RENDEZVOUS') || identity === null) return error;
   const why = explainIsolation(identity.mount);
   if (why === null) return error;
-  return new FlockstepError(code, boundedWith(error.message, `; ${why}`), { cause: error });
+  return new FlockstepError(code, boundedWithSuffix(error.message, `; ${why}`), { cause: error });
 };
 
 export const isAskedToStop = ({ drain, now, leave }: LifecycleControl): boolean =>
@@ -205,7 +205,7 @@ export const isAskedToStop = ({ drain, now, leave }: LifecycleControl): boolean 
  * them finish and clean up, but takes effect immediately during a file server outage, which could
  * block them indefinitely.
  */
-const unlessStoppedInOutage = async (
+const awaitLocalProbes = async (
   { ports, control }: EntryContext,
   probing: Promise<LocalLock>,
 ): Promise<LocalLock> => {
@@ -223,8 +223,8 @@ const unlessStoppedInOutage = async (
  */
 const probeLocally = async (entry: EntryContext): Promise<LocalLock> => {
   const { options, ports, control } = entry;
-  const probing = probeAtStart(ports, options.lock ?? 'auto', () => joinsByNames(entry));
-  const local = await unlessStoppedInOutage(entry, probing);
+  const probing = probeAtStart(ports, options.lock ?? 'auto', () => joinsViewWithNameLocks(entry));
+  const local = await awaitLocalProbes(entry, probing);
   // A signal sent to the process group may have killed the probe processes. That must not be
   // reported as a problem with the mount.
   if (isAskedToStop(control)) throw stoppedEarly();
@@ -237,7 +237,7 @@ const probeLocally = async (entry: EntryContext): Promise<LocalLock> => {
 };
 
 /** Whether this master is a joiner and the latest view uses `--lock names`. */
-const joinsByNames = async ({ options, ports }: EntryContext): Promise<boolean> => {
+const joinsViewWithNameLocks = async ({ options, ports }: EntryContext): Promise<boolean> => {
   if (options.join === undefined) return false;
   const view = await latestView(ports);
   return view !== null && readLockKindOfView(ports.directory, view) === 'names';

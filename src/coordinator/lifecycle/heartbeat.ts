@@ -22,9 +22,9 @@ const SLOW_HEARTBEAT_STATES: ReadonlySet<string> = new Set(['running', 'draining
  * file for each write. It must also have no pending change to the state file's `carrier` field,
  * through which masters agree on that write mode [P-16].
  */
-const mayBackOff = ({ current, carrierControl }: OwnRegister): boolean => {
+const mayBackOff = ({ current, writeModeControl }: OwnRegister): boolean => {
   if (current.lifecycle !== 'qualifying' || current.carrier.uses !== 'in-place') return false;
-  const next = carrierControl?.next() ?? current.carrier;
+  const next = writeModeControl?.next() ?? current.carrier;
   return next.uses === current.carrier.uses && next.sees === current.carrier.sees;
 };
 
@@ -39,7 +39,7 @@ export const runHeartbeat = async (
   signal: AbortSignal,
 ): Promise<void> => {
   const { clock } = ports;
-  let seen = own.current;
+  let previousState = own.current;
   let messageAtMs = clock.now();
   let beatAtMs = messageAtMs;
   while (!signal.aborted) {
@@ -54,8 +54,9 @@ export const runHeartbeat = async (
     const { contribution, decision } = own.current;
     // These two fields hold the messages: a master's contribution to a barrier, and root's decision
     // on it.
-    if (contribution !== seen.contribution || decision !== seen.decision) messageAtMs = now;
-    seen = own.current;
+    if (contribution !== previousState.contribution || decision !== previousState.decision)
+      messageAtMs = now;
+    previousState = own.current;
     // Waiting as long again as from the message to the last beat is what doubles the interval.
     const isRepeatDue = now > messageAtMs && now - beatAtMs >= beatAtMs - messageAtMs;
     const isSlowBeatDue = now + beatMs - beatAtMs > intervals.beatMs;

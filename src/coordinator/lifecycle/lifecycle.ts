@@ -13,9 +13,9 @@ import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import {
   initialState,
   holdsWork,
-  lifecycleOf,
+  publishedStateOf,
   stepMaster,
-  stopOf,
+  jobStopOf,
   type LifecycleEvent,
   type LifecycleState,
   type StopRequest,
@@ -51,7 +51,7 @@ export class MasterLifecycle {
   readonly work: MemberWork;
   /** True once this master has proved the lock and opened the job in any view. */
   hasBegun = false;
-  readonly past = new PastMembers();
+  readonly pastMembers = new PastMembers();
   readonly callTally = new CallTally();
   /**
    * Tracks the peers with which this master exchanges calls. Null unless its program makes or
@@ -162,8 +162,8 @@ export class MasterLifecycle {
   /** Writes the lifecycle state and the stop request to the register if either has changed. */
   private publishState(): void {
     const { own } = this.firstMembership;
-    const lifecycle = lifecycleOf(this.current) ?? own.current.lifecycle;
-    const kind = stopOf(this.current);
+    const lifecycle = publishedStateOf(this.current) ?? own.current.lifecycle;
+    const kind = jobStopOf(this.current);
     const stop = kind === null ? null : { kind };
     if (own.current.lifecycle === lifecycle && own.current.stop?.kind === stop?.kind) return;
     own.publish({ lifecycle, stop });
@@ -312,9 +312,9 @@ export class MasterLifecycle {
       this.firstMembership.own.checkSilence();
       beforeCheck();
       this.checkStopRequest();
-      const isOver = isAllowed();
+      const mayProceed = isAllowed();
       if (this.failure.error !== null) throw this.failure.error;
-      if (isOver) return;
+      if (mayProceed) return;
       await this.changed.wait();
     }
   }

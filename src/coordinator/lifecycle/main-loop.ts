@@ -11,7 +11,7 @@ import type { MasterLifecycle } from './lifecycle.ts';
 import type { QuiescenceProof } from '../members/events.ts';
 import { HEARTBEAT_MS } from '../../base/records/limits.ts';
 import type { View } from '../../base/records/record-kinds.ts';
-import { isLeaving, stopOf, type StopRequest } from './rules/lifecycle.ts';
+import { isLeaving, jobStopOf, type StopRequest } from './rules/lifecycle.ts';
 import { allLeave } from '../members/rules/view-change.ts';
 import { PollBackoff, largeViewPollMsOf, memberIntervalsOf } from '../members/intervals.ts';
 import { wakeRoot, wakeupPath } from '../members/wakeup-file.ts';
@@ -26,17 +26,17 @@ import { pollIntervalFor } from './rules/polling.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** Tolerance for a timer that fires early. */
-const EARLY_MS = 10;
+const TIMER_TOLERANCE_MS = 10;
 /**
  * Root's longest sleep. It bounds how long root takes to notice join requests, and the wake-up
  * files with which members ask for its attention.
  */
-const LISTING_MS = 1_500;
+const ROOT_SLEEP_MS_MAX = 1_500;
 /**
  * The minimum time between wake-ups while calls are in progress. Every call rewrites a register,
  * which could otherwise wake the loop continuously.
  */
-const CALL_TURN_MS_MIN = 5;
+const CALL_WAKEUP_GAP_MS_MIN = 5;
 /**
  * For this long after an iteration, a wake-up caused only by RPC traffic does not start another
  * iteration.
@@ -81,9 +81,9 @@ export class MainLoop {
    * Determines whether anything other than RPC traffic has changed since this iteration read the
    * registers. Null for a master that does not use calls.
    */
-  private news: WakeupFilter | null = null;
+  private wakeupFilter: WakeupFilter | null = null;
   /** Settles once this member's latest wake-up file has been created. */
-  private waking: Promise<void> | null = null;
+  private wakeupFileCreation: Promise<void> | null = null;
 
   constructor(context: LoopContext) {
     const { membership, work } = context;
@@ -94,7 +94,7 @@ export class MainLoop {
 
   /** True if joiners may be admitted: no ballot is open and the job is not stopping [P-191]. */
   get mayJoin(): boolean {
-    return !this.quiescence.prepared && stopOf(this.context.lifecycle.state) === null;
+    return !this.quiescence.isInBallot && jobStopOf(this.context.lifecycle.state) === null;
   }
 
   /** Discards an open quiescence ballot when the view ends. */
@@ -142,21 +142,21 @@ export class MainLoop {
     const now = clock.now();
     this.updateBackoff(now);
     const { peers, options, rank } = membership;
-    const mostMs = rank === 0 ? LISTING_MS : memberIntervalsOf(membership).pollMs;
-    const expectedMs = [peers.nextLossMs(now, options.memberTtlMs) + 1, renewal?.dueAtMs ?? 0];
+    const mostMs = rank === 0 ? ROOT_SLEEP_MS_MAX : memberIntervalsOf(membership).pollMs;
+    const wakeTimesMs = [peers.nextLossMs(now, options.memberTtlMs) + 1, renewal?.dueAtMs ?? 0];
     // When idle, the RPC layer polls once per heartbeat. Wake just after that poll, so that this
     // loop can reuse its result.
     const polledAt = lifecycle.partners?.unnotified.map((register) => register.polledAt) ?? [];
-    expectedMs.push(Math.min(...polledAt) + HEARTBEAT_MS + EARLY_MS);
+    wakeTimesMs.push(Math.min(...polledAt) + HEARTBEAT_MS + TIMER_TOLERANCE_MS);
     const untilMs = Math.min(
       now + Math.min(this.pollIntervalMs(now), mostMs),
-      ...expectedMs.filter((atMs) => atMs > now),
+      ...wakeTimesMs.filter((atMs) => atMs > now),
     );
     const rpcOnlyUntilMs = Math.min(untilMs, now + RPC_ONLY_MS);
     for (;;) {
-      await wakeup.idle(untilMs, hasCalls() ? CALL_TURN_MS_MIN : 0);
+      await wakeup.idle(untilMs, hasCalls() ? CALL_WAKEUP_GAP_MS_MIN : 0);
       const isDue = clock.now() >= rpcOnlyUntilMs || lifecycle.failure.error !== null;
-      if (isDue || !hasCalls() || this.news?.findsOnlyRpcTraffic() !== true) break;
+      if (isDue || !hasCalls() || this.wakeupFilter?.findsOnlyRpcTraffic() !== true) break;
       this.context.pollCalls();
     }
     this.isWoken = clock.now() < untilMs;
@@ -177,8 +177,8 @@ export class MainLoop {
     const { membership, lifecycle, hasCalls, change } = this.context;
     return (
       lifecycle.state.stage !== 'working' ||
-      stopOf(lifecycle.state) !== null ||
-      this.quiescence.prepared ||
+      jobStopOf(lifecycle.state) !== null ||
+      this.quiescence.isInBallot ||
       change?.isPending === true ||
       change?.expectsNews === true ||
       membership.control.calls !== undefined ||
@@ -229,13 +229,13 @@ export class MainLoop {
       // The RPC layer polls the same registers, so skip those that it has read recently.
       const sinceMs = isEarlyPoll ? now : now - HEARTBEAT_MS;
       await partners.readDue(sinceMs, (register) => register.poll());
-      this.news = new WakeupFilter(partners, ports.wakeup);
+      this.wakeupFilter = new WakeupFilter(partners, ports.wakeup);
       partners.beatIfDue();
       const rootSilentMs = Math.min(silentMs, ROOT_SILENT_MS);
       peers.pollWithoutRoot(now, { silentMs, all, rootSilentMs });
       return this.work.onRegistersRead();
     }
-    const isDue = now - this.polledAtMs >= this.pollIntervalMs(now) - EARLY_MS;
+    const isDue = now - this.polledAtMs >= this.pollIntervalMs(now) - TIMER_TOLERANCE_MS;
     if (!isDue && !isEarlyPoll) return;
     this.polledAtMs = now;
     await prefetchRegisters(ports, peers.due(now, silentMs));
@@ -258,25 +258,31 @@ export class MainLoop {
   private updateBackoff(now: number): void {
     const { lifecycle, membership, change } = this.context;
     const root = membership.peers.root?.frame ?? null;
-    const news = JSON.stringify([
+    const observedState = JSON.stringify([
       this.work.polling.key(),
       lifecycle.state.stage,
       lifecycle.state.stopRequest,
-      this.quiescence.prepared,
+      this.quiescence.isInBallot,
       root?.lifecycle,
       root?.view,
       this.isWaitingForPeers,
     ]);
-    const isAfterSilence = this.backoff.note(now, news, change?.expectsNews === true);
+    const isAfterSilence = this.backoff.recordPoll(
+      now,
+      observedState,
+      change?.expectsNews === true,
+    );
     const { rank, ports, view, incarnation } = membership;
     if (rank !== 0 && isAfterSilence && (this.isWaitingForPeers || this.hasIdleWorkers))
-      this.waking = wakeRoot(ports.directory, view.run, incarnation).catch(ignoreFailure);
+      this.wakeupFileCreation = wakeRoot(ports.directory, view.run, incarnation).catch(
+        ignoreFailure,
+      );
   }
 
   /** Removes this member's wake-up file, because root may have exited without removing it. */
   async removeWakeupFile(): Promise<void> {
-    if (this.waking === null) return;
-    await this.waking;
+    if (this.wakeupFileCreation === null) return;
+    await this.wakeupFileCreation;
     const { ports, view, incarnation } = this.context.membership;
     await ports.directory.remove(wakeupPath(view.run, incarnation));
   }
@@ -289,7 +295,7 @@ export class MainLoop {
   vote(): { idle: boolean; prepared: boolean; positions: number[]; ledger: string } {
     return {
       idle: this.isIdle,
-      prepared: this.quiescence.prepared,
+      prepared: this.quiescence.isInBallot,
       positions: [...this.work.ballot.positions()],
       ledger: this.work.ballot.ledger(),
     };
@@ -302,8 +308,8 @@ export class MainLoop {
   private isDrained(): boolean {
     const { membership, lifecycle, renewal } = this.context;
     const { peers } = membership;
-    if (stopOf(lifecycle.state) === null || !this.work.isDrained) return false;
-    if (this.quiescence.prepared || renewal?.inFlight === true) return false;
+    if (jobStopOf(lifecycle.state) === null || !this.work.isDrained) return false;
+    if (this.quiescence.isInBallot || renewal?.inFlight === true) return false;
     if (membership.rank !== 0) {
       const root = peers.frame(0);
       // Follow root only if it is exiting because the whole job was asked to stop. If root exits
@@ -324,12 +330,13 @@ export class MainLoop {
   private stepQuiescence(): QuiescenceProof | null {
     const { membership, lifecycle, renewal, change } = this.context;
     if (lifecycle.state.stage !== 'working' || renewal?.inFlight === true) return null;
-    const isAskedInStop =
-      membership.rank !== 0 && stopOf(lifecycle.state) !== null && this.work.mayEndInStop;
-    const isAwaited = stopOf(lifecycle.state) !== null || change?.isPending === true;
+    const mayVoteWhileStopping =
+      membership.rank !== 0 && jobStopOf(lifecycle.state) !== null && this.work.mayEndInStop;
+    const isStopOrChangePending = jobStopOf(lifecycle.state) !== null || change?.isPending === true;
     if (this.isLastBallotDue && this.isDrained())
       this.lastBallotAtMs ??= membership.ports.clock.now();
-    else if (isAwaited && !this.quiescence.prepared && !isAskedInStop) return null;
+    else if (isStopOrChangePending && !this.quiescence.isInBallot && !mayVoteWhileStopping)
+      return null;
     return this.quiescence.step();
   }
 
@@ -352,15 +359,15 @@ export class MainLoop {
   private renew(): void {
     const { renewal, membership, lifecycle } = this.context;
     if (renewal === null || lifecycle.state.stage !== 'working') return;
-    if (membership.rank !== 0 && this.quiescence.prepared) return;
-    renewal.poll(!this.quiescence.prepared);
+    if (membership.rank !== 0 && this.quiescence.isInBallot) return;
+    renewal.poll(!this.quiescence.isInBallot);
   }
 
   /** Applies stop requests from this master's signals and from the peers' registers [P-81]. */
   private applyStopRequests(): void {
     const { lifecycle, membership } = this.context;
     lifecycle.dispatch({ kind: 'stop-requested', stopRequest: this.stopRequest() });
-    if (stopOf(lifecycle.state) === null) return;
+    if (jobStopOf(lifecycle.state) === null) return;
     if (this.lastBallotAtMs === null || this.isLastBallotOverdue) this.quiescence.cancel();
     // While the job drains, an immediate stop of this master kills only its own commands.
     if (!membership.control.now.aborted || this.hasKilledCommands) return;
@@ -378,18 +385,18 @@ export class MainLoop {
     const { control, peers, ports } = membership;
     const stops = peers.ranks.map((rank) => peers.get(rank).frame?.stop?.kind);
     if (stops.includes('now')) return 'now';
-    const leaves = control.leave?.aborted === true;
+    const isAskedToLeave = control.leave?.aborted === true;
     // A request to leave stops the whole job if membership is fixed or all members are leaving
     // [P-179].
-    const isEnd =
-      leaves &&
+    const doesLeaveEndJob =
+      isAskedToLeave &&
       (change === null ||
         (isLeaving(lifecycle.state) && allLeave(change.members(ports.clock.now()))));
-    const isMeantForAll = !leaves || isEnd || control.drain.aborted;
+    const isMeantForAll = !isAskedToLeave || doesLeaveEndJob || control.drain.aborted;
     if (control.now.aborted && isMeantForAll) return 'now';
-    const isStopped = stopOf(lifecycle.state) !== null || stops.includes('drain');
-    if (isEnd || control.drain.aborted || isStopped) return 'drain';
-    if (!leaves) return 'none';
+    const isStopped = jobStopOf(lifecycle.state) !== null || stops.includes('drain');
+    if (doesLeaveEndJob || control.drain.aborted || isStopped) return 'drain';
+    if (!isAskedToLeave) return 'none';
     return control.now.aborted ? 'leave-now' : 'leave';
   }
 }

@@ -16,10 +16,10 @@ export class TimeUp {
 }
 
 /** The signals that ask a master to leave or the job to stop. */
-type Requests = Partial<Pick<MemberControl, 'leave' | 'drain'>>;
+type StopSignals = Partial<Pick<MemberControl, 'leave' | 'drain'>>;
 
 /** Describes the time limit that made this master leave, or returns null if none did. */
-export const timeLimitReason = ({ leave, drain }: Requests): string | null =>
+export const timeLimitReason = ({ leave, drain }: StopSignals): string | null =>
   [leave?.reason, drain?.reason].find((reason) => reason instanceof TimeUp)?.why || null;
 
 /**
@@ -28,7 +28,7 @@ export const timeLimitReason = ({ leave, drain }: Requests): string | null =>
  */
 export const outcomeErrorOf = (
   { code, message, details: { stoppedBefore } }: FlockstepError,
-  control: Requests,
+  control: StopSignals,
 ): MasterOutcome['error'] => {
   const why = timeLimitReason(control);
   if (code !== 'E_INTERRUPTED' || why === null) return { code, message };
@@ -42,7 +42,7 @@ export const isConfirmedEviction = ({ code, details }: FlockstepError): boolean 
 
 export const failedMasterOutcome = (
   error: FlockstepError,
-  control: Requests,
+  control: StopSignals,
 ): Omit<MasterOutcome, 'rank' | 'summary'> => ({
   exitCode: error.exitCode,
   error: outcomeErrorOf(error, control),
@@ -79,25 +79,25 @@ export const finalReportOf = (
   proof: QuiescenceProof | null,
 ): RunSummary => {
   const { view, options, resumed } = membership;
-  const qualification = prover.latest;
+  const latestProof = prover.latest;
   const renewals = prover.ownTotals?.metrics ?? null;
   // A failed renewal invalidates all earlier proofs.
-  const lost = renewals !== null && renewals.failures > 0 ? renewals : null;
+  const failedRenewals = renewals !== null && renewals.failures > 0 ? renewals : null;
   return {
     epoch: view.epoch,
     run: options.run,
     view: view.view,
     resumed,
     masters: view.members.length,
-    clients: qualification?.clients ?? 0,
+    clients: latestProof?.clients ?? 0,
     syntheticTopology:
-      (qualification?.syntheticTopology ?? false) ||
+      (latestProof?.syntheticTopology ?? false) ||
       membership.observation.identity?.synthetic === true,
-    verified: lost === null && qualification?.verified === true,
-    ...(qualification?.lock === undefined ? {} : { lock: qualification.lock }),
-    generation: lost?.generation ?? String(qualification?.generation ?? 0n),
-    transcript: lost === null ? (qualification?.transcript ?? '') : '',
-    scope: lost === null ? (qualification?.scope ?? '') : 'none',
+    verified: failedRenewals === null && latestProof?.verified === true,
+    ...(latestProof?.lock === undefined ? {} : { lock: latestProof.lock }),
+    generation: failedRenewals?.generation ?? String(latestProof?.generation ?? 0n),
+    transcript: failedRenewals === null ? (latestProof?.transcript ?? '') : '',
+    scope: failedRenewals === null ? (latestProof?.scope ?? '') : 'none',
     ...work,
     quiescence: proof,
     renewals,

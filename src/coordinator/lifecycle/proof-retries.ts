@@ -4,7 +4,7 @@
  * when the member is evicted.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
-import { boundedWith, formatCompactDuration } from '../../base/strings/error-text.ts';
+import { boundedWithSuffix, formatCompactDuration } from '../../base/strings/error-text.ts';
 
 /**
  * If the master is configured not to wait out outages, the retries may take this many times the
@@ -32,7 +32,7 @@ export class ProofRetries {
     // not evicted after all. The error for that case therefore has the code E_CONTROL instead.
     const code = cause.code === 'E_EVICTED' ? 'E_CONTROL' : cause.code;
     const suffix = `; no proof succeeded within --outage-timeout (${formatCompactDuration(timeoutMs)})`;
-    const failure = new FlockstepError(code, boundedWith(cause.message, suffix), { cause });
+    const failure = new FlockstepError(code, boundedWithSuffix(cause.message, suffix), { cause });
     return new ProofRetries(timeoutMs, failure);
   }
 

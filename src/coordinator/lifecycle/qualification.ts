@@ -170,7 +170,7 @@ class QualificationRun {
     const { renewal } = prover;
     if (renewal === null) return;
     const monitor = new ViewMonitor(membership);
-    monitor.restart();
+    monitor.restartSilenceTimers();
     while (renewal.generation < BigInt(this.renewals)) {
       peers.pollWatched();
       await monitor.check();
@@ -208,7 +208,7 @@ class QualificationRun {
   private async fail(): Promise<QualificationOutcome> {
     const { membership, failure, prover } = this;
     const { own, ports } = membership;
-    const error = prover.nameCause(this.reportedError(failure.error));
+    const error = prover.addCauseToError(this.reportedError(failure.error));
     const { failedGeneration } = prover;
     publishFailure(own, error, failedGeneration, 'stopping');
     await prover.settled();
@@ -233,9 +233,9 @@ class QualificationRun {
     const { membership, prover, generations } = this;
     const { rank, view, resumed } = membership;
     const result = prover.latest;
-    const unverified = result?.verified === true ? 0 : 1;
+    const exitCodeWithoutError = result?.verified === true ? 0 : 1;
     return {
-      exitCode: error === null ? unverified : error.exitCode,
+      exitCode: error === null ? exitCodeWithoutError : error.exitCode,
       error: error === null ? null : { code: error.code, message: error.message },
       rank,
       summary: result && {

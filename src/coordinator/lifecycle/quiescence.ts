@@ -5,11 +5,11 @@
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import {
-  openPeerGate,
+  INITIAL_PEER_STATE,
   stepPeer,
   stepRoot,
-  type PeerGate,
-  type RootGate,
+  type PeerBallotState,
+  type RootBallotState,
   type OwnState,
 } from './rules/quiescence.ts';
 import type { QuiescenceProof } from '../members/events.ts';
@@ -36,8 +36,8 @@ export class Quiescence {
    * Root's state in the protocol. Like `peer`, it is `open` (open for work) while there is no
    * ballot.
    */
-  private root: RootGate = { state: 'open' };
-  private peer: PeerGate = openPeerGate;
+  private root: RootBallotState = { state: 'open' };
+  private peer: PeerBallotState = INITIAL_PEER_STATE;
 
   constructor(context: QuiescenceContext) {
     this.context = context;
@@ -47,7 +47,7 @@ export class Quiescence {
    * True while this master is taking part in a ballot. No renewal may start and no input may be
    * added in that time.
    */
-  get prepared(): boolean {
+  get isInBallot(): boolean {
     return this.root.state !== 'open' || this.peer.state !== 'open';
   }
 
@@ -61,9 +61,9 @@ export class Quiescence {
 
   /** Discards the ballot of a view that has ended [P-176]. */
   release(): void {
-    if (!this.prepared) return;
+    if (!this.isInBallot) return;
     this.root = { state: 'open' };
-    this.peer = openPeerGate;
+    this.peer = INITIAL_PEER_STATE;
     this.context.setFrozen(false);
   }
 
@@ -75,8 +75,8 @@ export class Quiescence {
     const idle = this.context.idle();
     // Fast path: a busy master with no ballot to answer has nothing to do. Root publishes its
     // ballot in the `probe` field.
-    const asked = this.context.rank !== 0 && this.context.peers.frame(0)?.probe !== null;
-    if (!idle && !this.prepared && !asked) return null;
+    const hasRootBallot = this.context.rank !== 0 && this.context.peers.frame(0)?.probe !== null;
+    if (!idle && !this.isInBallot && !hasRootBallot) return null;
     const self: OwnState = { idle, ledger: this.context.ledger() };
     return this.context.rank === 0 ? this.stepAsRoot(self) : this.stepAsPeer(self);
   }
@@ -85,21 +85,21 @@ export class Quiescence {
   private stepAsRoot(self: OwnState): QuiescenceProof | null {
     const { own, peers, ports } = this.context;
     // A peer's reported state is only a hint that a ballot may succeed; its vote decides.
-    const views = peers.ranks.map((rank) => ({
+    const peerStates = peers.ranks.map((rank) => ({
       rank,
       idle: peers.frame(rank)?.work?.idle ?? false,
       ledger: this.context.hasRead(rank) ? self.ledger : '',
       vote: peers.frame(rank)?.vote ?? null,
     }));
-    let before: RootGate['state'];
+    let before: RootBallotState['state'];
     do {
       before = this.root.state;
-      const step = stepRoot(this.root, self, views, ports.random.hex(32));
+      const step = stepRoot(this.root, self, peerStates, ports.random.hex(32));
       this.root = step.gate;
       if (step.freeze !== undefined) this.context.setFrozen(step.freeze);
       if (step.ballot !== undefined) own.publish({ probe: step.ballot });
       if (step.gate.state === 'conflict') throw new FlockstepError('E_CONTROL', step.gate.text);
-      if (step.gate.state === 'done') return this.proof(step.gate);
+      if (step.gate.state === 'done') return this.buildProof(step.gate);
     } while (this.root.state !== before && this.root.state !== 'open');
     return null;
   }
@@ -110,10 +110,10 @@ export class Quiescence {
     this.peer = step.gate;
     if (step.freeze !== undefined) this.context.setFrozen(step.freeze);
     if (step.vote !== undefined) own.publish({ vote: step.vote });
-    return step.gate.state === 'committed' ? this.proof(step.gate) : null;
+    return step.gate.state === 'committed' ? this.buildProof(step.gate) : null;
   }
 
-  private proof(gate: { token: string; ledger: string }): QuiescenceProof {
+  private buildProof(gate: { token: string; ledger: string }): QuiescenceProof {
     return {
       token: gate.token,
       ledger: gate.ledger,

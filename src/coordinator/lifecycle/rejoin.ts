@@ -46,7 +46,11 @@ const FUTILE_INCARNATIONS_MAX = 4;
  * If rejoining fails with one of these errors, the master reports that error instead of its
  * eviction, because it is more specific.
  */
-const OWN_CAUSES: ReadonlySet<string> = new Set(['E_NOT_QUALIFIED', 'E_INVARIANT', 'E_RECORD']);
+const CODES_REPLACING_EVICTION: ReadonlySet<string> = new Set([
+  'E_NOT_QUALIFIED',
+  'E_INVARIANT',
+  'E_RECORD',
+]);
 
 const runIncarnation = (entry: MemberEntry): Promise<MasterOutcome> =>
   enterView(entry, (membership, failure) =>
@@ -66,7 +70,7 @@ const hasFinishedItems = ({ summary }: MasterOutcome): boolean =>
   summary?.statistics.some(({ published, failed }) => published + failed > 0) === true;
 
 /** The outcome of a dropped master that did not rejoin, for the reason `why`. */
-const stillDropped = (dropped: MasterOutcome, why: string): MasterOutcome => ({
+const notRejoinedOutcome = (dropped: MasterOutcome, why: string): MasterOutcome => ({
   ...dropped,
   error: { code: 'E_EVICTED', message: `${EVICTED_TEXT}; it did not rejoin because ${why}` },
   othersGoOn: true,
@@ -114,10 +118,10 @@ const rejoin = async (
     const isOwnRun = options.join?.anyRun === true || latest.run === options.run;
     if (!isOwnRun || latest.configuration !== configuration)
       throw refusal('another run took over the job');
-    const end = readViewOutcome(ports, latest);
-    if (typeof end === 'string') throw refusal(end);
-    if (end !== null && entry.reopensFinishedJob?.() !== true) {
-      const summary = finalReportOfOthers(latest, end, dropped.summary);
+    const viewOutcome = readViewOutcome(ports, latest);
+    if (typeof viewOutcome === 'string') throw refusal(viewOutcome);
+    if (viewOutcome !== null && entry.reopensFinishedJob?.() !== true) {
+      const summary = finalReportOfOthers(latest, viewOutcome, dropped.summary);
       const exitCode = summary.failed > 0 ? 1 : 0;
       finished = { ...dropped, exitCode, error: null, summary, othersGoOn: true };
       throw refusal('the job is finished');
@@ -143,7 +147,7 @@ const rejoin = async (
   if (rank !== null || error === null) return outcome;
   if (finished !== null) return finished;
   if (error.code === 'E_EVICTED') return { ...dropped, summary: withoutStatistics(dropped) };
-  if (OWN_CAUSES.has(error.code) || error.code === 'E_INTERRUPTED')
+  if (CODES_REPLACING_EVICTION.has(error.code) || error.code === 'E_INTERRUPTED')
     return { ...dropped, exitCode: outcome.exitCode, error, othersGoOn: true };
   return error.message;
 };
@@ -162,16 +166,19 @@ export const runIncarnations = async (entry: MemberEntry): Promise<MasterOutcome
   const unsubscribe = ports.outages?.subscribe(control.onEvent);
   try {
     let outcome = await runIncarnation(entry);
-    let futile = 0;
+    let futileIncarnations = 0;
     while (wasDropped(outcome)) {
       if (options.failFast === true || isAskedToStop(control)) break;
       if (ports.nextIncarnation === undefined) break;
-      futile = hasFinishedItems(outcome) ? 0 : futile + 1;
-      if (futile === FUTILE_INCARNATIONS_MAX)
-        return stillDropped(outcome, `it was dropped ${futile} times without finishing an item`);
+      futileIncarnations = hasFinishedItems(outcome) ? 0 : futileIncarnations + 1;
+      if (futileIncarnations === FUTILE_INCARNATIONS_MAX)
+        return notRejoinedOutcome(
+          outcome,
+          `it was dropped ${futileIncarnations} times without finishing an item`,
+        );
       ports.log.warn({}, `${EVICTED_TEXT}; rejoining`);
       const next = await rejoin(entry, outcome, ports.nextIncarnation());
-      if (typeof next === 'string') return stillDropped(outcome, next);
+      if (typeof next === 'string') return notRejoinedOutcome(outcome, next);
       outcome = next;
     }
     return outcome;

@@ -41,18 +41,18 @@ const KILL_MARGIN_MS = 5_000;
 /** Long enough for a leaving member to wait until its last replies have been read. */
 const MEMBER_CALLS_CLOSE_MS = 2_000;
 
-const hostsOf = ({ members }: View): number => new Set(members.map(({ host }) => host)).size;
+const countHosts = ({ members }: View): number => new Set(members.map(({ host }) => host)).size;
 
 export class MasterSession {
   private membership: MemberContext;
   private readonly lifecycle: MasterLifecycle;
   private viewRun: ViewRun;
   /** The masters' agreement that no work is left, once they have reached it. */
-  private proof: QuiescenceProof | null = null;
+  private quiescenceProof: QuiescenceProof | null = null;
 
-  constructor(membership: MemberContext, failure: FirstError, workOf: WorkFactory) {
+  constructor(membership: MemberContext, failure: FirstError, createWork: WorkFactory) {
     this.membership = membership;
-    this.lifecycle = new MasterLifecycle(membership, failure, workOf);
+    this.lifecycle = new MasterLifecycle(membership, failure, createWork);
     this.viewRun = new ViewRun(membership, this.lifecycle, null);
   }
 
@@ -72,7 +72,7 @@ export class MasterSession {
         end = await this.viewRun.run();
       }
       if (end.kind === 'quiescent') {
-        this.proof = end.proof;
+        this.quiescenceProof = end.proof;
         if (this.membership.rank === 0) await this.lifecycle.work.complete();
       }
       return await this.finish(end.kind);
@@ -118,8 +118,8 @@ export class MasterSession {
       view: view.view,
       rank: next.rank,
       size: view.members.length,
-      hosts: hostsOf(view),
-      hostsBefore: hostsOf(membership.view),
+      hosts: countHosts(view),
+      hostsBefore: countHosts(membership.view),
       joined: joined.map(nameOf),
       left: left.map(nameOf),
       evicted: evicted.map(nameOf),
@@ -130,19 +130,19 @@ export class MasterSession {
   private async finish(kind: OrderlyExit['kind']): Promise<MasterOutcome> {
     const { lifecycle, viewRun } = this;
     const { own, rank } = this.membership;
-    const alone = kind === 'left';
+    const isLeavingAlone = kind === 'left';
     lifecycle.dispatch({ kind: 'finished' });
     await this.endMemberCalls({ isOrderly: true });
     // If only this master is leaving, its main loop ended with an exception, so its calls and work
     // still have to be shut down.
-    if (alone) await Promise.all([viewRun.endCalls(), this.stopWork()]);
+    if (isLeavingAlone) await Promise.all([viewRun.endCalls(), this.stopWork()]);
     viewRun.prover.reportRenewals();
     const exchange: OrderlyExit['exchange'] = (statistics) =>
       viewRun.exchangeStatistics(statistics);
     const status = await lifecycle.work.finish({ kind, exchange });
     await viewRun.prover.close();
     own.publish({ lifecycle: 'left' });
-    const othersGoOn = alone && status.error !== null;
+    const othersGoOn = isLeavingAlone && status.error !== null;
     return { ...status, rank, summary: this.finalReport(), ...(othersGoOn && { othersGoOn }) };
   }
 
@@ -172,13 +172,13 @@ export class MasterSession {
   /**
    * Ends after a failure: publishes the cause, stops the workers and leaves nothing running [P-97].
    */
-  private async fail(first: FlockstepError): Promise<MasterOutcome> {
+  private async fail(firstError: FlockstepError): Promise<MasterOutcome> {
     const { lifecycle } = this;
     const { prover } = this.viewRun;
     const error =
-      this.isStoppedEarly() && !isProgrammingError(first)
+      this.isStoppedEarly() && !isProgrammingError(firstError)
         ? stoppedEarly()
-        : ((await this.viewRun.eviction(first)) ?? (await prover.explain(first)));
+        : ((await this.viewRun.detectEviction(firstError)) ?? (await prover.explain(firstError)));
     const { own, options, ports, control, rank } = this.membership;
     publishFailure(own, error, prover.failedGeneration, 'stopping');
     lifecycle.work.abandon(error);
@@ -201,8 +201,8 @@ export class MasterSession {
   }
 
   private finalReport(): RunSummary {
-    const { membership, viewRun, lifecycle, proof } = this;
-    return finalReportOf(membership, viewRun.prover, lifecycle.work.summary(), proof);
+    const { membership, viewRun, lifecycle, quiescenceProof } = this;
+    return finalReportOf(membership, viewRun.prover, lifecycle.work.summary(), quiescenceProof);
   }
 }
 

@@ -21,7 +21,7 @@ import {
 import { largeViewBeatMs } from '../members/rules/intervals.ts';
 import { HEARTBEAT_MS, OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 import type { View } from '../../base/records/record-kinds.ts';
-import { isLeaving, stopOf } from './rules/lifecycle.ts';
+import { isLeaving, jobStopOf } from './rules/lifecycle.ts';
 import { endsJob } from '../members/rules/view-change.ts';
 import {
   isPayloadStatistics,
@@ -95,8 +95,8 @@ export class ViewRun {
           mayJoinWithChange: () => this.loop?.mayJoin === true,
           isRenewing: () => this.prover.renewal?.inFlight === true,
           examination: () => this.examiner,
-          past: lifecycle.past,
-          checkRoots: () => this.checkRoots(),
+          past: lifecycle.pastMembers,
+          checkRoots: () => this.checkProvedDirectories(),
         });
     this.monitor = new ViewMonitor(membership, this.change, before?.monitor.checkedAtMs);
     this.prover = new Prover({
@@ -121,9 +121,9 @@ export class ViewRun {
   /** Runs until the view ends. Rejects with the error that ends this master. */
   async run(): Promise<ViewRunOutcome> {
     try {
-      const openView = await this.openView();
-      if (openView !== null) return { kind: 'changed', view: openView };
-      return await this.work();
+      const nextView = await this.openView();
+      if (nextView !== null) return { kind: 'changed', view: nextView };
+      return await this.runMainLoop();
     } catch (error) {
       if (this.hasLeft(error)) return { kind: 'left' };
       throw error;
@@ -147,7 +147,7 @@ export class ViewRun {
    * Throws if a directory covered by the proof has been replaced. This counts as a failure of the
    * next proof [P-99].
    */
-  private async checkRoots(): Promise<void> {
+  private async checkProvedDirectories(): Promise<void> {
     const change = await detectRootChange(this.membership, this.lifecycle.proved);
     if (change?.kind !== 'changed') return;
     const failedGeneration = String((this.prover.renewal?.generation ?? 0n) + 1n);
@@ -171,7 +171,7 @@ export class ViewRun {
     if (!this.isCurrent) return 'the view has changed';
     if (!state.mayChange) return null;
     if (state.stage === 'finishing')
-      return this.isAwaitedLost() ? 'a master was lost while the run was finishing' : null;
+      return this.isAwaitedMasterLost() ? 'a master was lost while the run was finishing' : null;
     return this.loop === null ? (failure.error?.message ?? null) : null;
   }
 
@@ -225,7 +225,9 @@ export class ViewRun {
     while (!signal.aborted && this.isCurrent && this.lifecycle.failure.error === null) {
       try {
         await this.pollUnread(pauseMs);
-        this.move(await this.monitor.check({ opening: this.lifecycle.state.stage === 'opening' }));
+        this.markSuperseded(
+          await this.monitor.check({ opening: this.lifecycle.state.stage === 'opening' }),
+        );
         const elapsedMs = ports.clock.now() - checkedAtMs;
         checkedAtMs += elapsedMs;
         // Charge the elapsed time against the limit for retrying the proof, but at most
@@ -263,7 +265,7 @@ export class ViewRun {
   }
 
   /** Records that `view` supersedes this one. Does nothing if it is null. */
-  private move(view: View | null): void {
+  private markSuperseded(view: View | null): void {
     if (view === null) return;
     this.next = view;
     this.lifecycle.dispatch({ kind: 'superseded' });
@@ -300,8 +302,8 @@ export class ViewRun {
 
   private async prove(): Promise<void> {
     const result = await this.prover.proveFirst();
-    const counts = this.membership.options.failFast === true ? undefined : endsJob;
-    if (!result.clean) throw await diagnoseFailedProof(this.membership, result, counts);
+    const isCountedFailure = this.membership.options.failFast === true ? undefined : endsJob;
+    if (!result.clean) throw await diagnoseFailedProof(this.membership, result, isCountedFailure);
   }
 
   /**
@@ -316,7 +318,7 @@ export class ViewRun {
   private async awaitChange(cause: unknown): Promise<void> {
     const { lifecycle, membership } = this;
     const { peers, ports, options } = membership;
-    const near = peers.pollWatched();
+    const polledRanks = peers.pollWatched();
     const now = ports.clock.now();
     const isSilent = (rank: number): boolean =>
       peers.get(rank).silentForMs(now) >= options.memberTtlMs / 3;
@@ -326,7 +328,7 @@ export class ViewRun {
     // A view change is expected if any member is silent. In a view with many members, a non-root
     // master may be polling only root. It then cannot rule out a silent member, and assumes that
     // there is one.
-    const expectsViewChange = near.length < peers.ranks.length || near.some(isSilent);
+    const expectsViewChange = polledRanks.length < peers.ranks.length || polledRanks.some(isSilent);
     lifecycle.suspendUnopened(error, expectsViewChange, this.prover.firstProofMs);
     while (this.isCurrent && lifecycle.failure.error === null) {
       await ports.clock.sleep(POLL_MS);
@@ -335,10 +337,10 @@ export class ViewRun {
   }
 
   /** Serves calls and runs the main loop until this view ends. */
-  private async work(): Promise<ViewRunOutcome> {
+  private async runMainLoop(): Promise<ViewRunOutcome> {
     const { membership, lifecycle, prover, monitor } = this;
     const change = membership.options.failFast === true ? null : this.change;
-    prover.renewal?.restart();
+    prover.renewal?.startFirstInterval();
     const hasMailboxes = (): boolean => this.calls?.hasMailboxes === true;
     const parts = { renewal: prover.renewal, change, hasMailboxes };
     const work = lifecycle.work.inView(parts);
@@ -372,7 +374,7 @@ export class ViewRun {
       );
     }
     if (end.kind === 'changed') {
-      this.move(end.view);
+      this.markSuperseded(end.view);
       // Calls are not answered in a view that has ended.
       await this.endCalls();
     } else await this.calls.close();
@@ -399,7 +401,7 @@ export class ViewRun {
     const mayBeCalled =
       this.change?.expectsNews === true ||
       work.polling.expectsCall ||
-      stopOf(lifecycle.state) !== null;
+      jobStopOf(lifecycle.state) !== null;
     const isQuick = membership.rank === 0 && mayBeCalled;
     const listingMs = Math.min(
       membership.options.memberTtlMs / 2,
@@ -408,10 +410,10 @@ export class ViewRun {
     // `calling` lists the ranks that are making calls. `mailed` is true if root has reported calls
     // from outside the view.
     const { calling = [], mailed = false } = work.polling.all ?? {};
-    const isAsked = membership.rank === 0 || mailed;
+    const checksOutsideCalls = membership.rank === 0 || mailed;
     return {
       pollMs,
-      outsideMs: isAsked ? listingMs : Number.POSITIVE_INFINITY,
+      outsideMs: checksOutsideCalls ? listingMs : Number.POSITIVE_INFINITY,
       callers: calling,
     };
   }
@@ -426,8 +428,8 @@ export class ViewRun {
       rank,
       view: view.view,
       ...hooks,
-      vote: () => ({ ...loop.vote(), active: activeItems(), stopping: stopOf(lifecycle.state) }),
-      stopping: () => stopOf(lifecycle.state),
+      vote: () => ({ ...loop.vote(), active: activeItems(), stopping: jobStopOf(lifecycle.state) }),
+      stopping: () => jobStopOf(lifecycle.state),
       stop: (kind) => lifecycle.dispatch({ kind: 'stop-requested', stopRequest: kind }),
       nextRenewal: () =>
         prover.renewal?.next() ?? { refusal: 'this run is not renewing its lock proof' },
@@ -461,12 +463,12 @@ export class ViewRun {
    * error that first made this master fail, as the cause, because the others may have taken over
    * this master's work and removed its files.
    */
-  async eviction(first: FlockstepError): Promise<FlockstepError | null> {
+  async detectEviction(first: FlockstepError): Promise<FlockstepError | null> {
     const { ports } = this.membership;
     if (this.change === null || isConfirmedEviction(first)) return null;
     let evicted: FlockstepError | null = null;
     await shutdownStep(ports, 'checking whether this master was dropped', async () => {
-      evicted = await this.monitor.eviction();
+      evicted = await this.monitor.checkEviction();
     });
     return evicted;
   }
@@ -493,7 +495,7 @@ export class ViewRun {
   }
 
   /** True if a master whose message the final exchange needs has been silent for the TTL. */
-  private isAwaitedLost(): boolean {
+  private isAwaitedMasterLost(): boolean {
     const { peers, ports, options, rank } = this.membership;
     const isLost = (each: number): boolean =>
       peers.get(each).silentForMs(ports.clock.now()) > options.memberTtlMs;

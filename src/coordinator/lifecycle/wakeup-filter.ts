@@ -10,10 +10,10 @@ import { differOnlyInCalls } from '../members/rules/register.ts';
 import type { Partners } from '../rpc/index.ts';
 
 /** The peers with which this master exchanges RPC messages, and a way to poll them. */
-type Followed = Pick<Partners, 'all' | 'changed' | 'calling' | 'read'>;
+type RpcPartners = Pick<Partners, 'all' | 'changed' | 'calling' | 'read'>;
 
 export class WakeupFilter {
-  private readonly partners: Followed;
+  private readonly partners: RpcPartners;
   private readonly wakeup: Wakeup;
   /**
    * The count of wake-ups unrelated to RPC at the time of the snapshot. Undefined if `wakeup` does
@@ -27,7 +27,7 @@ export class WakeupFilter {
    */
   private readonly calling: string;
 
-  constructor(partners: Followed, wakeup: Wakeup) {
+  constructor(partners: RpcPartners, wakeup: Wakeup) {
     this.partners = partners;
     this.wakeup = wakeup;
     this.wakeups = wakeup.otherWakeups?.();

@@ -55,16 +55,16 @@ export const agree = async (
 
 /**
  * The error for a failed exchange. If a peer's failure ended it, the error has that peer's code.
- * Otherwise it has the code `otherwise`, except that a timeout is reported as E_SLOW instead of the
- * generic E_CONTROL.
+ * Otherwise it has the code `defaultCode`, except that a timeout is reported as E_SLOW instead of
+ * the generic E_CONTROL.
  */
 export const exchangeError = (
   result: { readonly error: string; readonly code?: string },
-  otherwise: ErrorCode,
+  defaultCode: ErrorCode,
 ): FlockstepError => {
   if (result.code !== undefined) return new FlockstepError(knownCode(result.code), result.error);
-  const isSlow = otherwise === 'E_CONTROL' && decodeProofFailure(result.error).kind === 'timeout';
-  return new FlockstepError(isSlow ? 'E_SLOW' : otherwise, result.error);
+  const isSlow = defaultCode === 'E_CONTROL' && decodeProofFailure(result.error).kind === 'timeout';
+  return new FlockstepError(isSlow ? 'E_SLOW' : defaultCode, result.error);
 };
 
 const validateBarrierMessage = (payload: unknown, from: number, phase: string): PayloadBarrier => {

@@ -63,7 +63,7 @@ type LineOutcome = 'advanced' | 'unchanged' | 'failed';
 /**
  * The location and bytes of part of the digest of the old frame that the next write will replace.
  */
-interface OldLine {
+interface OldDigest {
   readonly offset: number;
   readonly bytes: Uint8Array;
   /** How many polls have found no new frame in this line. */
@@ -78,7 +78,7 @@ export class BurstReader {
   /** The last frame that `observe` examined, with its RPC announcements as JSON. */
   private observed: { readonly frame: Frame; readonly calls: string } | null = null;
   private burst: { frames: number; lastAtMs: number; longestBytes: number } | null = null;
-  private oldLine: OldLine | null = null;
+  private oldDigest: OldDigest | null = null;
 
   constructor(register: PeerRegister, clock: Pick<Clock, 'now'>, open: () => DirectFile) {
     this.register = register;
@@ -105,7 +105,7 @@ export class BurstReader {
     const calls = JSON.stringify(frame.calls);
     const hasRpcTraffic = this.observed !== null && calls !== this.observed.calls;
     this.observed = { frame, calls };
-    this.oldLine = null;
+    this.oldDigest = null;
     const bytes = Buffer.byteLength(JSON.stringify(frame));
     if (bytes > REGISTER_PAGE_BYTES || frame.carrier.uses !== 'in-place') return this.end();
     if (hasRpcTraffic) {
@@ -122,7 +122,7 @@ export class BurstReader {
    */
   async poll({ inPool }: { readonly inPool: boolean }): Promise<boolean> {
     const { register, clock } = this;
-    const isQuick = clock.now() - register.polledAt < QUICK_POLL_MS;
+    const isPollingQuickly = clock.now() - register.polledAt < QUICK_POLL_MS;
     const file = this.currentFile();
     const read: Read = (offset, length) => {
       if (inPool) return file.readInPool(offset, length);
@@ -133,7 +133,7 @@ export class BurstReader {
     };
     let outcome = await this.readNextLine(read);
     // A caller that polls rarely may be two frames behind, so check the other line too.
-    if (outcome === 'advanced' && !isQuick) outcome = await this.readNextLine(read);
+    if (outcome === 'advanced' && !isPollingQuickly) outcome = await this.readNextLine(read);
     if (outcome === 'failed') this.end();
     else register.polledAt = clock.now();
     return outcome !== 'failed';
@@ -145,13 +145,13 @@ export class BurstReader {
   }
 
   private async readNextLine(read: Read): Promise<LineOutcome> {
-    const { register, oldLine, burst } = this;
+    const { register, oldDigest, burst } = this;
     const { frame, file } = register;
     if (burst === null || frame === null || file.known === null) return 'failed';
-    if (oldLine !== null && oldLine.polls >= EMPTY_POLLS_MAX) {
-      const digest = await read(oldLine.offset, oldLine.bytes.length);
+    if (oldDigest !== null && oldDigest.polls >= EMPTY_POLLS_MAX) {
+      const digest = await read(oldDigest.offset, oldDigest.bytes.length);
       if (digest === null) return 'failed';
-      if (Buffer.compare(digest, oldLine.bytes) === 0) return 'unchanged';
+      if (Buffer.compare(digest, oldDigest.bytes) === 0) return 'unchanged';
     }
     const offset = ((frame.sequence + 1) % 2) * capacityOf(file.known.length);
     const length = Math.min(REGISTER_PAGE_BYTES, burst.longestBytes + GROWTH_BYTES);
@@ -164,10 +164,10 @@ export class BurstReader {
       return 'advanced';
     }
     const end = bytes.lastIndexOf('}'.charCodeAt(0));
-    this.oldLine = {
+    this.oldDigest = {
       offset: offset + end - DIGEST_PART_BYTES,
       bytes: bytes.subarray(end - DIGEST_PART_BYTES, end),
-      polls: (oldLine?.polls ?? 0) + 1,
+      polls: (oldDigest?.polls ?? 0) + 1,
     };
     return 'unchanged';
   }

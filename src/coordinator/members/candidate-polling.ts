@@ -19,7 +19,7 @@ import { largeViewBeatMs, nextPollMs, type MemberIntervals } from './rules/inter
  */
 const POLLS_PER_TIMEOUT = 16;
 /** A heartbeat is due after this fraction of its interval, to allow for timers that fire early. */
-const BEAT_DUE_SHARE = 0.8;
+const BEAT_DUE_FRACTION = 0.8;
 
 export class CandidatePolling {
   private readonly context: RendezvousContext;
@@ -32,7 +32,7 @@ export class CandidatePolling {
   }
 
   /** Publishes which masters `reader` has seen, if that has changed or a heartbeat is due. */
-  answer(reader: RosterReader): void {
+  publishSeen(reader: RosterReader): void {
     const { own, clock, probation } = this.context;
     const { seen, heard } = reader;
     const payload = { seen, heard, client: probation.client } satisfies RendezvousMessage;
@@ -40,7 +40,7 @@ export class CandidatePolling {
     // One candidate, the gatherer, polls all the others. Once it has seen this one, the normal
     // heartbeat interval is enough.
     const beatMs = reader.isGathered ? this.intervals.beatMs : this.longestPollMs(reader);
-    const isBeatDue = clock.now() - this.writtenAtMs >= BEAT_DUE_SHARE * beatMs;
+    const isBeatDue = clock.now() - this.writtenAtMs >= BEAT_DUE_FRACTION * beatMs;
     if (text === this.writtenText && !isBeatDue) return;
     this.writtenText = text;
     this.writtenAtMs = clock.now();
@@ -52,7 +52,7 @@ export class CandidatePolling {
   sleep(reader: RosterReader): Promise<void> {
     const { clock } = this.context;
     const now = clock.now();
-    this.backoff.note(now, reader.progress, false);
+    this.backoff.recordPoll(now, reader.progress, false);
     const mostMs = Math.min(this.longestPollMs(reader), reader.untilLossMs + 1);
     const pollMs = nextPollMs(this.backoff.waitedMs(now), { leastMs: 0, mostMs });
     return clock.sleep(Math.max(RENDEZVOUS_POLL_MS, reader.largeViewPollMs, pollMs));

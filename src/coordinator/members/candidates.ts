@@ -34,7 +34,7 @@ const LISTING_MS = 800;
  * How long root polls quickly after finding a candidate or a wake-up file (a request for root's
  * attention).
  */
-const ANSWER_MS = 2_000;
+const QUICK_POLLING_MS = 2_000;
 /** Upper bound of the exponential backoff for unreadable candidates. */
 const RETRY_MS_MAX = 30_000;
 /**
@@ -63,7 +63,7 @@ interface Candidate {
 export class PastMembers {
   private readonly incarnations = new Set<string>();
   /** The first view not yet read. */
-  private next = 1;
+  private nextView = 1;
   private tries = 0;
 
   has(incarnation: string): boolean {
@@ -72,25 +72,25 @@ export class PastMembers {
 
   /** Reads further views without waiting. Returns true once every view before `view` is known. */
   load(ports: ControlPorts, view: View): boolean {
-    const end = Math.min(view.view, this.next + VIEWS_PER_CALL);
-    while (this.next < end) {
-      const why = this.read(ports, this.next);
+    const end = Math.min(view.view, this.nextView + VIEWS_PER_CALL);
+    while (this.nextView < end) {
+      const why = this.readView(ports, this.nextView);
       if (why !== null && ++this.tries < TRIES_MAX) return false;
       if (why !== null)
         ports.log.warn(
-          { view: this.next, why },
+          { view: this.nextView, why },
           'cannot read the member list of an earlier view; continuing without it',
         );
       this.tries = 0;
-      this.next += 1;
+      this.nextView += 1;
     }
-    return this.next >= view.view;
+    return this.nextView >= view.view;
   }
 
   /**
    * Records the members of one view. Returns null on success, or the reason that it is unreadable.
    */
-  private read({ directory }: ControlPorts, number: number): string | null {
+  private readView({ directory }: ControlPorts, number: number): string | null {
     try {
       const opened = readRecordOnce(directory, layout.view(number), VIEW);
       if (!opened.ok) return opened.reason;
@@ -135,7 +135,7 @@ export class Candidates {
    * change.
    */
   get expectsNews(): boolean {
-    return this.ports.clock.now() - this.newsAtMs < ANSWER_MS;
+    return this.ports.clock.now() - this.newsAtMs < QUICK_POLLING_MS;
   }
 
   /** The registers that the next poll reads. */
@@ -151,7 +151,7 @@ export class Candidates {
     const now = clock.now();
     if (now - this.listedAtMs >= LISTING_MS) {
       this.listedAtMs = now;
-      this.list(now);
+      this.listRoster(now);
     }
     const candidates = [...this.known.values()].filter((candidate) => candidate !== null);
     return candidates.flatMap((candidate) => this.pollCandidate(candidate, ttlMs) ?? []);
@@ -175,20 +175,24 @@ export class Candidates {
     }
     // `heard` lists the sequence numbers that the candidate echoes, one for each member.
     const { heard, client }: Record<string, unknown> = rendezvousMessageOf(frame) ?? {};
-    const isAnswer = (answer: Record<string, unknown> | null): boolean =>
+    const echoesChallenge = (answer: Record<string, unknown> | null): boolean =>
       answer?.['incarnation'] === this.own.current.incarnation &&
       typeof answer['sequence'] === 'number' &&
       answer['sequence'] >= challenge;
-    const moves = register.silentForMs(this.ports.clock.now()) < ttlMs / 4;
+    const hasWrittenRecently = register.silentForMs(this.ports.clock.now()) < ttlMs / 4;
     return {
       roster,
-      live: frame?.lifecycle === 'joining' && moves && Array.isArray(heard) && heard.some(isAnswer),
+      live:
+        frame?.lifecycle === 'joining' &&
+        hasWrittenRecently &&
+        Array.isArray(heard) &&
+        heard.some(echoesChallenge),
       failed: frame?.failure !== null,
       client: typeof client === 'string' ? client : '',
     };
   }
 
-  private list(now: number): void {
+  private listRoster(now: number): void {
     let names: string[];
     try {
       names = this.ports.directory.listFresh(layout.roster(this.view.run)) ?? [];
@@ -209,7 +213,8 @@ export class Candidates {
     if (unknown.length === 0 || !this.past.load(this.ports, this.view)) return;
     for (const incarnation of unknown) {
       if (this.past.has(incarnation)) this.known.set(incarnation, null);
-      else if (now >= (this.retries.get(incarnation)?.untilMs ?? now)) this.read(incarnation);
+      else if (now >= (this.retries.get(incarnation)?.untilMs ?? now))
+        this.readRosterRecord(incarnation);
     }
   }
 
@@ -228,7 +233,7 @@ export class Candidates {
    * Reads a candidate's roster record. Does not retry, because that would stall the main loop; the
    * next listing tries again.
    */
-  private read(incarnation: string): void {
+  private readRosterRecord(incarnation: string): void {
     const { directory, clock } = this.ports;
     const { run } = this.view;
     try {
@@ -236,13 +241,13 @@ export class Candidates {
       const opened = readRecordOnce(directory, path, ROSTER);
       if (!opened.ok) return this.scheduleRetry(incarnation, opened.reason);
       const roster = opened.value;
-      const isIts = roster.incarnation === incarnation && roster.run === run;
-      const register = new PeerRegister(directory, clock, incarnation, this.own.carrierControl);
+      const matchesPath = roster.incarnation === incarnation && roster.run === run;
+      const register = new PeerRegister(directory, clock, incarnation, this.own.writeModeControl);
       const challenge = this.own.written + 1;
       // Triggers the register write whose sequence number the candidate must echo.
       this.own.update({});
       this.newsAtMs = clock.now();
-      this.known.set(incarnation, isIts ? { roster, register, challenge } : null);
+      this.known.set(incarnation, matchesPath ? { roster, register, challenge } : null);
     } catch (error) {
       ignoreFailure(error);
       this.scheduleRetry(incarnation, messageOf(error));

@@ -86,10 +86,10 @@ const pollUntil = async <T>(
 ): Promise<T | null> => {
   const { clock, wakeup, sleepFraction, largeViewPollMs = 0 } = context;
   const beganMs = clock.now();
-  const sleep = (share: number): Promise<void> => {
+  const sleep = (fraction: number): Promise<void> => {
     const now = clock.now();
     const leftMs = deadlineMs - now;
-    const bounds = { leastMs: Math.max(largeViewPollMs, leftMs * share), mostMs: leftMs };
+    const bounds = { leastMs: Math.max(largeViewPollMs, leftMs * fraction), mostMs: leftMs };
     return wakeup.idle(now + nextPollMs(now - beganMs, bounds));
   };
   // In a slowly polled exchange, sleep before the first poll. The other masters also poll slowly,
@@ -109,14 +109,14 @@ type Failed = Extract<ExchangeResult, { ok: false }>;
 
 /**
  * The failed result if the exchange has been interrupted or a peer reports a failure; otherwise
- * null. If `only` is given, a failure counts only if it is that rank's. `silent` marks a timeout or
- * an interruption, neither of which shows that anything is broken.
+ * null. If `onlyRank` is given, a failure counts only if it is that rank's. `silent` marks a
+ * timeout or an interruption, neither of which shows that anything is broken.
  */
-const failedPeer = (context: ExchangeContext, only?: number): Failed | null => {
+const checkForFailure = (context: ExchangeContext, onlyRank?: number): Failed | null => {
   const why = context.interrupted?.() ?? null;
   if (why !== null) return { ok: false, error: why, silent: true };
   const failure = context.peers.failure(context.countsFailure);
-  if (failure === null || (only !== undefined && failure.rank !== only)) return null;
+  if (failure === null || (onlyRank !== undefined && failure.rank !== onlyRank)) return null;
   const { rank, text, code } = failure;
   return { ok: false, error: `master ${rank} failed: ${text}`, code };
 };
@@ -145,15 +145,21 @@ const publishDecision = async (
   outcome: { readonly records: readonly object[] } | { readonly error: string },
 ): Promise<void> => {
   const isFailed = 'error' in outcome;
-  const before = own.current.decision;
-  const isLate = isFailed && before?.token === token && before.ok;
+  const previousDecision = own.current.decision;
+  const includesPrevious = isFailed && previousDecision?.token === token && previousDecision.ok;
   const decision = {
     token,
     phase,
     ok: !isFailed,
     recordsDigest: '',
-    earlier: isLate
-      ? [{ phase: before.phase, records: before.records, recordsDigest: before.recordsDigest }]
+    earlier: includesPrevious
+      ? [
+          {
+            phase: previousDecision.phase,
+            records: previousDecision.records,
+            recordsDigest: previousDecision.recordsDigest,
+          },
+        ]
       : [],
     error: isFailed ? boundedText(outcome.error) : '',
     records: isFailed ? [] : [...outcome.records],
@@ -170,12 +176,12 @@ const publishDecision = async (
   own.flush();
   // The previous phase's payload file can be removed: every peer has sent its message for this
   // phase, and so must already have read that file.
-  const { recordsDigest: last = '' } = before ?? {};
-  const now = own.current.decision?.recordsDigest;
+  const { recordsDigest: previousDigest = '' } = previousDecision ?? {};
+  const currentDigest = own.current.decision?.recordsDigest;
   // A failed removal is harmless, because `gc` removes leftover payload files together with their
   // writer's register.
-  if (!isFailed && last !== '' && last !== now)
-    directory.remove(layout.payload(own.current.incarnation, last)).catch(ignoreFailure);
+  if (!isFailed && previousDigest !== '' && previousDigest !== currentDigest)
+    directory.remove(layout.payload(own.current.incarnation, previousDigest)).catch(ignoreFailure);
 };
 
 const readPayloadFile = (context: ExchangeContext, digest: string): readonly object[] | null => {
@@ -222,20 +228,21 @@ const exchangeAsRoot = async (
       receivedAtMs[rank] = context.clock.now();
       missing.delete(rank);
     }
-    return missing.size === 0 ? 'complete' : failedPeer(context);
+    return missing.size === 0 ? 'complete' : checkForFailure(context);
   };
-  const ended = await pollUntil(context, deadlineMs, poll, () =>
+  const pollResult = await pollUntil(context, deadlineMs, poll, () =>
     prefetchRegisters(
       context,
       [...missing].map((rank) => context.peers.get(rank)),
     ),
   );
-  const failed = ended ?? { ok: false, error: timeoutTextOfRoot([...missing]), silent: true };
+  const verdict = pollResult ?? { ok: false, error: timeoutTextOfRoot([...missing]), silent: true };
   // An interrupted exchange gets no decision: each peer detects the reason by itself.
-  if (ended !== null && ended !== 'complete' && ended.silent === true) return ended;
-  if (failed !== 'complete') {
-    await publishDecision(context, key, { error: failed.error });
-    return failed;
+  if (pollResult !== null && pollResult !== 'complete' && pollResult.silent === true)
+    return pollResult;
+  if (verdict !== 'complete') {
+    await publishDecision(context, key, { error: verdict.error });
+    return verdict;
   }
   await publishDecision(context, key, { records: records.map((record) => ({ ...record })) });
   return { ok: true, payloads: records, receivedAtMs };
@@ -260,7 +267,7 @@ const exchangeAsPeer = async (
   const found = await pollUntil<ExchangeResult>(context, deadlineMs, () => {
     const decision = decisionOf(root.poll(), key, context.size);
     if (decision === null) {
-      return failedPeer(context, 0);
+      return checkForFailure(context, 0);
     }
     if (decision.kind === 'failed') return failedDecision(context, decision.error);
     if (decision.kind === 'records') return { ok: true, payloads: decision.records };

@@ -11,7 +11,7 @@ import type { ControlPorts } from '../../base/ports/master.ts';
  * After this long without changes, root polls only rarely. A member with an update then creates a
  * wake-up file to get its attention [P-189].
  */
-const SILENCE_MS = 8_000;
+const QUIET_PERIOD_MS = 8_000;
 
 export const memberIntervalsOf = ({
   options,
@@ -32,18 +32,22 @@ export const largeViewPollMsOf = ({ view, rank, ports }: ViewMembership): number
  * The minimum silence before a master whose process has disappeared counts as lost. It gives that
  * master's commands time to exit too.
  */
-const GONE_MS_MIN = 3_000;
+const MISSING_PROCESS_TIMEOUT_MS_MIN = 3_000;
 
 /** The silence after which a master whose process has disappeared counts as lost. */
-const goneMs = (memberTtlMs: number): number =>
-  Math.max(GONE_MS_MIN, 1.5 * memberIntervalsFor(memberTtlMs, false).beatMs + 1_000);
+const missingProcessTimeoutMs = (memberTtlMs: number): number =>
+  Math.max(
+    MISSING_PROCESS_TIMEOUT_MS_MIN,
+    1.5 * memberIntervalsFor(memberTtlMs, false).beatMs + 1_000,
+  );
 
 /**
  * The time until a silent member next reaches a timeout at which it may count as lost: either the
  * short timeout for a process that has disappeared, or the member TTL.
  */
 export const untilLostMs = (silentMs: number, memberTtlMs: number): number =>
-  Math.min(...[goneMs(memberTtlMs), memberTtlMs].filter((ms) => ms >= silentMs)) - silentMs;
+  Math.min(...[missingProcessTimeoutMs(memberTtlMs), memberTtlMs].filter((ms) => ms >= silentMs)) -
+  silentMs;
 
 /**
  * True if a member counts as lost [P-172]. That normally takes the member TTL. A shorter timeout
@@ -56,7 +60,7 @@ export const isLost = (
   memberTtlMs: number,
   isMissing: () => boolean,
 ): boolean => {
-  const isGone = silentMs > goneMs(memberTtlMs) && isMissing();
+  const isGone = silentMs > missingProcessTimeoutMs(memberTtlMs) && isMissing();
   return isGone || silentMs > memberTtlMs;
 };
 
@@ -74,15 +78,16 @@ export class PollBackoff {
    * the caller expects a change soon; the backoff is reset when it becomes true. Returns true if
    * the state changed after a long quiet period.
    */
-  note(now: number, observed: string, isExpecting: boolean): boolean {
+  recordPoll(now: number, observed: string, isExpecting: boolean): boolean {
     const beganExpecting = isExpecting && !this.wasExpecting;
     this.wasExpecting = isExpecting;
     const isNew = observed !== this.observed;
-    const isAfterSilence = isNew && this.observed !== '' && now - this.changedAtMs >= SILENCE_MS;
+    const isAfterQuietPeriod =
+      isNew && this.observed !== '' && now - this.changedAtMs >= QUIET_PERIOD_MS;
     this.observed = observed;
     // A change makes further changes likely, so it resets the backoff.
     if (isNew || beganExpecting) this.changedAtMs = now;
-    return isAfterSilence;
+    return isAfterQuietPeriod;
   }
 
   waitedMs(now: number): number {

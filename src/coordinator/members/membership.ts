@@ -126,7 +126,7 @@ export const shutdownStep = async (
   ports: Pick<ControlPorts, 'clock' | 'log'>,
   what: string,
   step: () => Promise<unknown>,
-  boundMs = SHUTDOWN_STEP_MS,
+  timeoutMs = SHUTDOWN_STEP_MS,
 ): Promise<void> => {
   const { clock, log } = ports;
   const report = (error: unknown): void =>
@@ -137,7 +137,7 @@ export const shutdownStep = async (
     if (isProgrammingError(error)) report(error);
   };
   try {
-    await boundedBy(clock, clock.now() + boundMs, 0, onLateError)(what, step);
+    await boundedBy(clock, clock.now() + timeoutMs, 0, onLateError)(what, step);
   } catch (error) {
     report(error);
   }

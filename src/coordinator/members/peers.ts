@@ -75,7 +75,7 @@ export class PeerRegister {
   private bytes: Uint8Array | null = null;
   private readonly lines: [LineReading, LineReading] = [BLANK, BLANK];
   /** How many times a newer frame has been accepted. */
-  private moves = 0;
+  private acceptedFrames = 0;
   private readonly watchedFromMs: number;
   /**
    * The extra time given after an outage. It ends at `untilMs`, or earlier if the count of accepted
@@ -128,7 +128,7 @@ export class PeerRegister {
 
   /** True once two different sequence numbers have been seen. */
   get hasMoved(): boolean {
-    return this.moves >= 2;
+    return this.acceptedFrames >= 2;
   }
 
   /** Time from the start of watching to the last change seen. */
@@ -145,14 +145,17 @@ export class PeerRegister {
   }
 
   /** Restarts the silence timer, for an observer that was itself stalled [P-172]. */
-  restartClock(): void {
+  restartSilenceTimer(): void {
     this.movedAt = this.clock.now();
   }
 
   /** Gives the peer extra time, for an observer that has just recovered from an outage [P-333]. */
   allowReconnection(forMs: number): void {
-    this.restartClock();
-    this.reconnection = { untilMs: this.movedAt + forMs, moves: this.moves + FRAMES_AFTER_OUTAGE };
+    this.restartSilenceTimer();
+    this.reconnection = {
+      untilMs: this.movedAt + forMs,
+      moves: this.acceptedFrames + FRAMES_AFTER_OUTAGE,
+    };
   }
 
   /**
@@ -161,7 +164,7 @@ export class PeerRegister {
    */
   allowedSilenceMs(ttlMs: number): number {
     const { untilMs, moves } = this.reconnection;
-    return this.moves < moves ? ttlMs + Math.max(0, untilMs - this.movedAt) : ttlMs;
+    return this.acceptedFrames < moves ? ttlMs + Math.max(0, untilMs - this.movedAt) : ttlMs;
   }
 
   /**
@@ -184,20 +187,20 @@ export class PeerRegister {
     const now = this.clock.now();
     // Even in `fresh-name` mode, a master still writes its heartbeats to the register file itself
     // [P-18].
-    if (this.uses !== 'fresh-name' || now - this.readInPlaceAtMs >= HEARTBEAT_MS) {
+    if (this.writeMode !== 'fresh-name' || now - this.readInPlaceAtMs >= HEARTBEAT_MS) {
       this.readInPlaceAtMs = now;
       const beganMs = this.prefetched?.beganMs ?? now;
       this.readInPlace();
       this.reportRead('in-place', beganMs);
     }
-    if (this.uses !== 'in-place') {
+    if (this.writeMode !== 'in-place') {
       const beganMs = this.clock.now();
       this.readFrameFiles();
       this.reportRead('fresh-name', beganMs);
     }
   }
 
-  private get uses(): Frame['carrier']['uses'] {
+  private get writeMode(): Frame['carrier']['uses'] {
     return this.frame?.carrier.uses ?? 'in-place';
   }
 
@@ -247,7 +250,7 @@ export class PeerRegister {
       this.newestByWriteMode[way] = frame;
     if (frame.sequence > (this.frame?.sequence ?? 0)) {
       this.frame = frame;
-      this.moves += 1;
+      this.acceptedFrames += 1;
       this.movedAt = this.clock.now();
       // Reset the corruption timer. As long as valid frames keep arriving, for example as frame
       // files, a corrupt register file is harmless.
@@ -275,12 +278,12 @@ export class PeerRegister {
 
   private decode(bytes: Uint8Array): void {
     const capacity = capacityOf(bytes.length);
-    const sameShape = this.bytes !== null && capacityOf(this.bytes.length) === capacity;
-    for (const slot of [0, 1] as const) {
-      const line = bytes.subarray(slot * capacity, (slot + 1) * capacity);
-      const before = this.bytes?.subarray(slot * capacity, (slot + 1) * capacity);
-      if (sameShape && before !== undefined && Buffer.compare(line, before) === 0) continue;
-      this.lines[slot] = this.directory.decodeLine?.(line) ?? decodeLine(line, this.frame);
+    const hasSameCapacity = this.bytes !== null && capacityOf(this.bytes.length) === capacity;
+    for (const lineIndex of [0, 1] as const) {
+      const line = bytes.subarray(lineIndex * capacity, (lineIndex + 1) * capacity);
+      const before = this.bytes?.subarray(lineIndex * capacity, (lineIndex + 1) * capacity);
+      if (hasSameCapacity && before !== undefined && Buffer.compare(line, before) === 0) continue;
+      this.lines[lineIndex] = this.directory.decodeLine?.(line) ?? decodeLine(line, this.frame);
     }
     const reading =
       capacity === 0 && bytes.length > 0
@@ -343,9 +346,9 @@ export class Peers {
   private predecessorsSinceMs: number | null = null;
   private readonly view: number | null;
   /** When this non-root master started polling all members. Null while it polls only root. */
-  private allSinceMs: number | null = null;
+  private pollingAllSinceMs: number | null = null;
   /** When members other than root were last polled. */
-  private allAtMs = Number.NEGATIVE_INFINITY;
+  private othersPolledAtMs = Number.NEGATIVE_INFINITY;
 
   /** If `view` is given, `frame` hides frames written in any other view [P-176]. */
   constructor(registers: ReadonlyMap<number, PeerRegister>, view: number | null = null) {
@@ -376,7 +379,7 @@ export class Peers {
 
   /** The ranks that this master currently polls and checks for liveness. */
   get watched(): readonly number[] {
-    return this.root === null || this.allSinceMs !== null ? this.ranks : [0];
+    return this.root === null || this.pollingAllSinceMs !== null ? this.ranks : [0];
   }
 
   /** The registers that this master reads while root is alive. */
@@ -407,8 +410,9 @@ export class Peers {
 
   /** The registers that the next poll will read. `silentMs` is as in `PollOptions`. */
   due(now: number, silentMs: number): readonly PeerRegister[] {
-    const isAll = this.allSinceMs !== null && now - this.allAtMs >= silentMs / 4;
-    return isAll ? [...this.registers.values()] : this.followed;
+    const isPollOfAllDue =
+      this.pollingAllSinceMs !== null && now - this.othersPolledAtMs >= silentMs / 4;
+    return isPollOfAllDue ? [...this.registers.values()] : this.followed;
   }
 
   /**
@@ -431,25 +435,33 @@ export class Peers {
   ): void {
     const { root } = this;
     if (root === null) return;
-    const isAsked = all && !this.isLargeView;
-    if (!isAsked && !hasMasterExited(root.frame) && root.silentForMs(now) < rootSilentMs) {
-      this.allSinceMs = null;
+    const isPollOfAllRequested = all && !this.isLargeView;
+    if (
+      !isPollOfAllRequested &&
+      !hasMasterExited(root.frame) &&
+      root.silentForMs(now) < rootSilentMs
+    ) {
+      this.pollingAllSinceMs = null;
       this.predecessorsSinceMs = null;
       return;
     }
-    const isPollingOthers = (this.allSinceMs ?? this.predecessorsSinceMs) !== null;
-    if (isPollingOthers && now - this.allAtMs < silentMs / 4) return;
-    this.allAtMs = now;
-    if (this.isLargeView && this.allSinceMs === null && this.hasLivePredecessor(now, silentMs))
+    const isPollingOthers = (this.pollingAllSinceMs ?? this.predecessorsSinceMs) !== null;
+    if (isPollingOthers && now - this.othersPolledAtMs < silentMs / 4) return;
+    this.othersPolledAtMs = now;
+    if (
+      this.isLargeView &&
+      this.pollingAllSinceMs === null &&
+      this.hasLivePredecessor(now, silentMs)
+    )
       return;
     const others = this.ranks.filter((rank) => rank !== 0);
     for (const rank of others) this.get(rank).poll();
-    if (this.allSinceMs !== null) return;
+    if (this.pollingAllSinceMs !== null) return;
     // These members were not being polled, so a new frame found just now may have been written long
     // ago. Start their silence timers now, and count only later frames as proof that they are
     // alive.
-    for (const rank of others) this.get(rank).restartClock();
-    this.allSinceMs = Math.max(now, ...others.map((rank) => this.get(rank).movedAt));
+    for (const rank of others) this.get(rank).restartSilenceTimer();
+    this.pollingAllSinceMs = Math.max(now, ...others.map((rank) => this.get(rank).movedAt));
   }
 
   /**
@@ -471,14 +483,14 @@ export class Peers {
   hasAdvanced(incarnation: string): boolean {
     const register = this.of(incarnation);
     if (this.root === null || register === null || register === this.root) return true;
-    return this.allSinceMs !== null && register.movedAt > this.allSinceMs;
+    return this.pollingAllSinceMs !== null && register.movedAt > this.pollingAllSinceMs;
   }
 
-  /** The lowest-ranked peer that reports a failure accepted by `counts`, or null. */
-  failure(counts: (code: string) => boolean = () => true): PeerFailure | null {
+  /** The lowest-ranked peer that reports a failure accepted by `countsFailure`, or null. */
+  failure(countsFailure: (code: string) => boolean = () => true): PeerFailure | null {
     for (const rank of this.ranks) {
       const failure = this.get(rank).frame?.failure;
-      if (failure && counts(failure.code)) return { rank, ...failure };
+      if (failure && countsFailure(failure.code)) return { rank, ...failure };
     }
     return null;
   }

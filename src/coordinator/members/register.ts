@@ -52,13 +52,13 @@ export type CallAnnouncer = (roomBytes: number) => string;
  * the start of its last write, whereas its peers count from when they see that write, so it always
  * times out first. The margin allows for a local clock that runs 10% slow.
  */
-const FENCE_SHARE = 0.9;
+const SELF_SUSPEND_FRACTION = 0.9;
 
 /**
  * The interval between in-place writes in `fresh-name` mode. It allows for a heartbeat timer that
  * fires early.
  */
-const IN_PLACE_MS = 0.8 * HEARTBEAT_MS;
+const IN_PLACE_INTERVAL_MS = 0.8 * HEARTBEAT_MS;
 /** Delay before frame files are tried again after a failure. */
 const FRAME_FILES_RETRY_MS = 5_000;
 
@@ -95,9 +95,9 @@ export class OwnRegister {
   private frameFiles: TrailWriter | null = null;
   private frameFilesFailedAtMs = Number.NEGATIVE_INFINITY;
   /** Describes the last frame written in place. */
-  private inPlace = { sequence: 0, atMs: Number.NEGATIVE_INFINITY, lifecycle: '' };
+  private lastInPlace = { sequence: 0, atMs: Number.NEGATIVE_INFINITY, lifecycle: '' };
   /** The write mode that the last frame announced for subsequent frames. */
-  private announced: Frame['carrier']['uses'] = 'in-place';
+  private announcedWriteMode: Frame['carrier']['uses'] = 'in-place';
   private state: FrameState;
   private sequence = 0;
   private flushScheduled = false;
@@ -139,7 +139,7 @@ export class OwnRegister {
   checkSilence(): void {
     if (!this.isSilent) return;
     const silentMs = this.options.clock.now() - this.writtenAtMs;
-    if (this.isFailing(silentMs))
+    if (this.hasFailedTooLong(silentMs))
       return this.options.onError(withRetryTime(this.failure, silentMs));
     const text = `this master sent no heartbeat for ${(silentMs / 1000).toFixed(1)} s`;
     // Report each silence once; the listener keeps the master suspended.
@@ -153,7 +153,9 @@ export class OwnRegister {
   get isSilent(): boolean {
     const { clock, memberTtlMs } = this.options;
     const silentMs = clock.now() - this.writtenAtMs;
-    return this.silenceListener?.holdsWork() === true && silentMs > memberTtlMs * FENCE_SHARE;
+    return (
+      this.silenceListener?.holdsWork() === true && silentMs > memberTtlMs * SELF_SUSPEND_FRACTION
+    );
   }
 
   get current(): Readonly<FrameState> {
@@ -206,7 +208,7 @@ export class OwnRegister {
    * The object that chooses the write mode, based on how quickly each mode's writes become visible.
    * Null if this register is written only in place.
    */
-  get carrierControl(): WriteModeControl | null {
+  get writeModeControl(): WriteModeControl | null {
     return this.options.writeMode?.control ?? null;
   }
 
@@ -251,7 +253,7 @@ export class OwnRegister {
    */
   fits(patch: Partial<FrameState>): boolean {
     const { callRoomBytes = 0 } = this.options;
-    const state = withoutWorkStatus({ ...this.state, ...patch });
+    const state = withoutDisplayDetails({ ...this.state, ...patch });
     const bytes = Buffer.byteLength(JSON.stringify(state));
     // When far below the limit, skip computing the exact size, which requires a digest.
     if (bytes + SEAL_BYTES_MAX <= this.capacity - callRoomBytes) return true;
@@ -268,12 +270,12 @@ export class OwnRegister {
     // The file has two lines, and frame n is written to line n mod 2. In-place writes must
     // alternate between the lines, so that a torn write leaves the previous frame intact [P-10]. If
     // the frames in between went only to frame files, this may require skipping a sequence number.
-    const isSameLine = goesInPlace && (this.sequence + 1 - this.inPlace.sequence) % 2 === 0;
+    const isSameLine = goesInPlace && (this.sequence + 1 - this.lastInPlace.sequence) % 2 === 0;
     const sequence = this.sequence + (isSameLine ? 2 : 1);
     // If the frame does not fit, drop progressively more of its content.
     const line =
       this.encodeWithCalls(this.state, sequence) ??
-      this.encodeWithCalls(withoutWorkStatus(this.state), sequence) ??
+      this.encodeWithCalls(withoutDisplayDetails(this.state), sequence) ??
       this.encode(withShortTexts(this.state), sequence, this.line) ??
       // As a last resort, drop `decision`, the outcome of the last barrier that this master
       // published as root, so that the heartbeat continues. By now, the peers have either read it
@@ -294,15 +296,17 @@ export class OwnRegister {
 
   private onWritten(beganAtMs: number): void {
     const { clock, memberTtlMs } = this.options;
-    this.announced = this.state.carrier.uses;
+    this.announcedWriteMode = this.state.carrier.uses;
     this.failure = null;
     this.failures = 0;
     // Check for silence again before telling the listener that it is safe to continue. The write
     // started in time, but may have hung and reached the server only after this master was evicted.
-    const isPermitting = this.silenceListener?.onWritten !== undefined;
-    if (isPermitting) this.checkSilence();
+    const willNotifyListener = this.silenceListener?.onWritten !== undefined;
+    if (willNotifyListener) this.checkSilence();
     this.writtenAtMs = Math.max(this.writtenAtMs, beganAtMs);
-    this.silenceListener?.onWritten?.(this.writtenAtMs + memberTtlMs * FENCE_SHARE - clock.now());
+    this.silenceListener?.onWritten?.(
+      this.writtenAtMs + memberTtlMs * SELF_SUSPEND_FRACTION - clock.now(),
+    );
   }
 
   /**
@@ -314,11 +318,11 @@ export class OwnRegister {
     this.failure = error;
     this.failures += 1;
     const silentMs = this.options.clock.now() - this.writtenAtMs;
-    if (this.isFailing(silentMs)) this.options.onError(withRetryTime(error, silentMs));
+    if (this.hasFailedTooLong(silentMs)) this.options.onError(withRetryTime(error, silentMs));
   }
 
   /** Whether writes have been failing so often and for so long that this master must give up. */
-  private isFailing(lastedMs: number): boolean {
+  private hasFailedTooLong(lastedMs: number): boolean {
     const { memberTtlMs } = this.options;
     return lastsTooLong({ failures: this.failures, lastedMs, memberTtlMs });
   }
@@ -327,20 +331,20 @@ export class OwnRegister {
     const { carrier, lifecycle } = this.state;
     return (
       carrier.uses !== 'fresh-name' ||
-      this.announced !== 'fresh-name' ||
-      lifecycle !== this.inPlace.lifecycle ||
-      now - this.inPlace.atMs >= IN_PLACE_MS
+      this.announcedWriteMode !== 'fresh-name' ||
+      lifecycle !== this.lastInPlace.lifecycle ||
+      now - this.lastInPlace.atMs >= IN_PLACE_INTERVAL_MS
     );
   }
 
   private send(line: Uint8Array, sequence: number, goesInPlace: boolean): void {
     const { uses } = this.state.carrier;
-    const goesFresh = uses !== 'in-place' || this.announced !== 'in-place';
+    const goesToFrameFile = uses !== 'in-place' || this.announcedWriteMode !== 'in-place';
     // In `fresh-name` mode, waiting readers poll the frame files, so write the frame file first.
-    const isFreshFirst = uses === 'fresh-name';
-    const isSent = isFreshFirst && this.writeFrameFile(line, sequence);
-    if (goesInPlace || !isSent) this.writeInPlace(line, sequence);
-    if (goesFresh && !isFreshFirst) this.writeFrameFile(line, sequence);
+    const isFrameFileFirst = uses === 'fresh-name';
+    const isFrameFileWritten = isFrameFileFirst && this.writeFrameFile(line, sequence);
+    if (goesInPlace || !isFrameFileWritten) this.writeInPlace(line, sequence);
+    if (goesToFrameFile && !isFrameFileFirst) this.writeFrameFile(line, sequence);
   }
 
   private writeInPlace(line: Uint8Array, sequence: number): void {
@@ -349,7 +353,7 @@ export class OwnRegister {
     // master's final frame is therefore always written normally [P-341].
     const inBurst = this.isNextInBurst && !hasMasterExited(this.state);
     this.options.writer.write(line, sequence, inBurst);
-    this.inPlace = { sequence, atMs, lifecycle: this.state.lifecycle };
+    this.lastInPlace = { sequence, atMs, lifecycle: this.state.lifecycle };
   }
 
   /** Returns false on failure. The frame is then written in place, where readers see it later. */
@@ -400,7 +404,7 @@ export class OwnRegister {
 }
 
 /** Omits `work.shown`, the details that only status displays need. */
-const withoutWorkStatus = (state: FrameState): FrameState => {
+const withoutDisplayDetails = (state: FrameState): FrameState => {
   if (state.work?.shown === undefined) return state;
   const { shown: _, ...work } = state.work;
   return { ...state, work };
@@ -413,7 +417,7 @@ const withoutWorkStatus = (state: FrameState): FrameState => {
 const SHORT_TEXT_CHARACTERS = 48;
 
 const withShortTexts = (full: FrameState): FrameState => {
-  const state = withoutWorkStatus(full);
+  const state = withoutDisplayDetails(full);
   const { contribution, decision, failure } = state;
   const short = (text: string): string => text.slice(0, SHORT_TEXT_CHARACTERS);
   const shortPayload = (payload: object): Record<string, unknown> =>

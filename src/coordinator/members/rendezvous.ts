@@ -71,8 +71,8 @@ const propose = async (
   members: readonly Member[],
 ): Promise<void> => {
   const { directory, roster, random } = context;
-  const wanted = roster.epoch === '' ? random.hex(32) : roster.epoch;
-  const epoch = previous?.epoch ?? wanted;
+  const proposedEpoch = roster.epoch === '' ? random.hex(32) : roster.epoch;
+  const epoch = previous?.epoch ?? proposedEpoch;
   // `retirement` is the view with which `gc` ended the last job. Its epoch cannot be reused until
   // `gc` has removed that job.
   if (epoch === retirement?.epoch && directory.listFresh(layout.state(epoch))?.includes('job.json'))
@@ -125,34 +125,38 @@ const sweepPrevious = async (
  * Resolves when a view includes this master. Rejects with E_IN_USE, E_RENDEZVOUS, E_EPOCH, E_RECORD
  * and others.
  */
-export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
-  const { clock, own, directory, probation, options } = given;
+export const rendezvous = async (initialContext: RendezvousContext): Promise<Joined> => {
+  const { clock, own, directory, probation, options } = initialContext;
   const anyRun = options.join?.anyRun === true;
-  let deadline = clock.now() + options.joinTimeoutMs;
+  let deadlineMs = clock.now() + options.joinTimeoutMs;
   let polledAtMs = clock.now();
   let reconnectUntilMs = polledAtMs;
-  let context = given;
-  if (anyRun) context = switchToRun(given, (await latestView(given, withHeartbeat(given)))?.run);
+  let context = initialContext;
+  if (anyRun)
+    context = switchToRun(
+      initialContext,
+      (await latestView(initialContext, withHeartbeat(initialContext)))?.run,
+    );
   let reader = new RosterReader(context, await announce(context));
   // Disable change notifications. Otherwise each write on this host would wake every waiting
   // master.
-  given.wakeup.follow?.([], { othersToo: false });
-  const polling = new CandidatePolling(given);
-  let why = '';
+  initialContext.wakeup.follow?.([], { othersToo: false });
+  const polling = new CandidatePolling(initialContext);
+  let waitReason = '';
   let previous: View | null = null;
   for (;;) {
-    const turnAtMs = clock.now();
+    const iterationStartMs = clock.now();
     await withRetry(directory, () => reader.poll());
-    const reconnectMs = reconnectMsAfterOutage(given, clock.now() - polledAtMs);
+    const reconnectMs = reconnectMsAfterOutage(initialContext, clock.now() - polledAtMs);
     polledAtMs = clock.now();
     if (reconnectMs > 0) {
       reader.allowReconnection(reconnectMs);
       reconnectUntilMs = polledAtMs + reconnectMs;
-      deadline = Math.max(deadline, reconnectUntilMs + options.joinTimeoutMs);
+      deadlineMs = Math.max(deadlineMs, reconnectUntilMs + options.joinTimeoutMs);
     }
     const latest = reader.previous;
     if (anyRun && latest !== null && latest.run !== context.roster.run) {
-      context = switchToRun(given, latest.run);
+      context = switchToRun(initialContext, latest.run);
       reader = new RosterReader(context, await announce(context), latest.view);
       continue;
     }
@@ -164,11 +168,11 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
       const resumed = latest.previous !== '';
       return { view: latest, rank, resumed, reconnectMs: reconnectUntilMs - polledAtMs };
     }
-    polling.answer(reader);
+    polling.publishSeen(reader);
     previous = latest;
     probation.follow(latest, reader.invitations);
-    const other = reader.describeOtherRelease();
-    if (other !== null) throw otherReleaseError(context, other);
+    const otherRelease = reader.describeOtherRelease();
+    if (otherRelease !== null) throw otherReleaseError(context, otherRelease);
     const decision = reader.decide();
     if (decision.kind === 'refuse')
       throw new FlockstepError(knownCode(decision.code), decision.text);
@@ -178,16 +182,16 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
       await propose(context, reader, decision.members);
       continue;
     }
-    if (decision.why !== why) context.onWait((why = decision.why));
+    if (decision.why !== waitReason) context.onWait((waitReason = decision.why));
     await context.onTurn();
     checkStopped(context);
-    if (polledAtMs >= deadline) throw timeoutError(context, why + reader.startedText);
+    if (polledAtMs >= deadlineMs) throw timeoutError(context, waitReason + reader.startedText);
     await polling.sleep(reader);
     // Pause the join timeout while waiting for a previous member to time out, for the members to
     // finish a lock proof, or for a joiner's trial proof with root (probation). Each of these waits
     // has its own time limit [P-19].
     if (decision.untilGone === true || reader.isOpening || probation.isAwaited)
-      deadline += clock.now() - turnAtMs;
+      deadlineMs += clock.now() - iterationStartMs;
   }
 };
 
@@ -209,11 +213,14 @@ const switchToRun = (context: RendezvousContext, run = context.roster.run): Rend
   return { ...context, roster: { ...context.roster, run } };
 };
 
-const otherReleaseError = ({ directory }: RendezvousContext, other: string): FlockstepError => {
+const otherReleaseError = (
+  { directory }: RendezvousContext,
+  otherRelease: string,
+): FlockstepError => {
   const path = directory.hostPath(layout.marker);
   return new FlockstepError(
     'E_IN_USE',
-    `another release of flockstep is running in ${parentOf(path)} (${other})`,
+    `another release of flockstep is running in ${parentOf(path)} (${otherRelease})`,
   );
 };
 
@@ -221,17 +228,18 @@ const otherReleaseError = ({ directory }: RendezvousContext, other: string): Flo
  * The error for a join timeout. If the disk is full, the message says so, because a peer would then
  * have been unable to report its own failure.
  */
-const timeoutError = (context: RendezvousContext, why: string): FlockstepError => {
+const timeoutError = (context: RendezvousContext, waitReason: string): FlockstepError => {
   const { trouble } = context.probation;
   const cause =
     trouble === null
       ? ''
       : ` (the lock test with the running masters was inconclusive: ${trouble})`;
-  const late =
+  const timeoutText =
     'could not join the run within ' +
-    `${Math.round(context.options.joinTimeoutMs / 1000)} s: ${why}${cause}`;
-  const full = context.lacksRoom?.() ?? '';
-  if (full !== '') return new FlockstepError('E_NO_SPACE', `${late}, and ${full}`);
+    `${Math.round(context.options.joinTimeoutMs / 1000)} s: ${waitReason}${cause}`;
+  const diskFullText = context.lacksRoom?.() ?? '';
+  if (diskFullText !== '')
+    return new FlockstepError('E_NO_SPACE', `${timeoutText}, and ${diskFullText}`);
   const roster = context.directory.hostPath(layout.roster(context.roster.run));
-  return new FlockstepError('E_RENDEZVOUS', `${late}; masters register in ${roster}`);
+  return new FlockstepError('E_RENDEZVOUS', `${timeoutText}; masters register in ${roster}`);
 };

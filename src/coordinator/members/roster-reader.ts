@@ -17,7 +17,7 @@ import { isUnknownFormat } from '../../base/records/envelope.ts';
 import { isIncarnation } from '../../base/records/ids.ts';
 import { MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
 import { contributionOf } from './rules/exchange.ts';
-import { gatheredEarlier, possibleGatherers, type Presence } from './rules/gatherer.ts';
+import { findSilentCandidatesOfRun, possibleGatherers, type Presence } from './rules/gatherer.ts';
 import { largeViewBeatMs, memberIntervalsFor, pollMsForViewSize } from './rules/intervals.ts';
 import { EVICTED_TEXT } from './rules/view-change.ts';
 import {
@@ -95,7 +95,9 @@ export interface RendezvousContext extends ControlPorts {
   /** This master's roster record, without its digest. */
   readonly roster: Omit<Roster, 'digest'>;
   readonly probation: CandidateProbation;
-  /** Called with the latest view before this master proposes the next one. Throws to prevent that. */
+  /**
+   * Called with the latest view before this master proposes the next one. Throws to prevent that.
+   */
   readonly beforeFounding: (latest: View | null) => Promise<void>;
   /** The kind of lock that a view uses, or null while that is unknown. */
   readonly lockOf: (view: View) => LockKind | null;
@@ -183,14 +185,14 @@ export class RosterReader {
   /** The latest view, if it marks the job as retired. */
   retirement: View | null = null;
   private readonly context: RendezvousContext;
-  private readonly waiting: RecordWaitOptions;
+  private readonly recordWaitOptions: RecordWaitOptions;
   /** This candidate's own roster record. */
   private readonly self: Roster;
   private readonly rosters = new Map<string, Roster>();
   private readonly registers = new Map<string, PeerRegister>();
   private knownLock: { readonly view: View; readonly kind: LockKind } | null = null;
   /** Number of names in this run's roster, including members. */
-  private announced = 0;
+  private rosterEntries = 0;
   /** The incarnations in this run's roster that are not members of the latest view, in order. */
   private candidates: readonly string[] = [];
   /**
@@ -199,20 +201,24 @@ export class RosterReader {
    */
   private gatherers: readonly string[] = [];
   /** The latest view known not to include this candidate; null before the first poll. */
-  private unnamedUpTo: number | null;
+  private notMemberThroughView: number | null;
 
-  constructor(context: RendezvousContext, self: Roster, unnamedUpTo: number | null = null) {
+  constructor(
+    context: RendezvousContext,
+    self: Roster,
+    notMemberThroughView: number | null = null,
+  ) {
     this.context = context;
-    this.waiting = withHeartbeat(context);
+    this.recordWaitOptions = withHeartbeat(context);
     this.self = self;
-    this.unnamedUpTo = unnamedUpTo;
+    this.notMemberThroughView = notMemberThroughView;
   }
 
   /**
    * True in a large run in which another master is the gatherer. This master then ignores the
    * remaining candidates [P-190].
    */
-  private get isFollowing(): boolean {
+  private get pollsOnlyGatherer(): boolean {
     const { self, gatherers } = this;
     return followsRankZero(self) || (self.size > MASTERS_INLINE_MAX && gatherers.length > 0);
   }
@@ -227,7 +233,7 @@ export class RosterReader {
    * number of entries in the roster.
    */
   get masters(): number {
-    return this.self.wants === 'found' ? this.self.size : this.announced;
+    return this.self.wants === 'found' ? this.self.size : this.rosterEntries;
   }
 
   /** The poll interval if many masters are waiting; otherwise 0. */
@@ -243,7 +249,7 @@ export class RosterReader {
   get progress(): string {
     const { self, candidates, previous, invitations } = this;
     const isComplete = self.wants === 'found' && candidates.length >= self.size;
-    const states = new Set(this.seenOfPrevious()?.members.map(({ state }) => state));
+    const states = new Set(this.observePreviousView()?.members.map(({ state }) => state));
     const arrivals = isComplete ? candidates.length : 0;
     return [arrivals, previous?.view, invitations.length, ...states].join();
   }
@@ -253,7 +259,7 @@ export class RosterReader {
    * master polls only the gatherer, and cannot count the live ones; otherwise ''.
    */
   get startedText(): string {
-    return this.isFollowing ? ` (started: ${this.candidates.length})` : '';
+    return this.pollsOnlyGatherer ? ` (started: ${this.candidates.length})` : '';
   }
 
   /** The time until a member of the latest view may next count as lost. */
@@ -309,7 +315,7 @@ export class RosterReader {
   }
 
   private get joinsLargeView(): boolean {
-    return this.self.wants === 'join' && this.announced > MASTERS_INLINE_MAX;
+    return this.self.wants === 'join' && this.rosterEntries > MASTERS_INLINE_MAX;
   }
 
   /**
@@ -318,9 +324,9 @@ export class RosterReader {
    * this one can report missing masters and mismatched options. A master joining a large view polls
    * only root, unless root is silent. In all other cases, every known register is polled.
    */
-  private get due(): PeerRegister[] {
+  private get registersToPoll(): PeerRegister[] {
     if (this.gatherers.length > 0) {
-      const awaited = this.isFollowing
+      const awaited = this.pollsOnlyGatherer
         ? []
         : this.candidates.filter((each) => !this.hasAnswered(each));
       const candidates = new Set([...this.gatherers, ...awaited]);
@@ -395,14 +401,16 @@ export class RosterReader {
     const view = this.previous;
     if (view !== null && rankIn(view, this.self.incarnation) !== null) return;
     await this.readRoster();
-    for (const { incarnation } of view === null ? [] : this.watchedOf(view))
+    for (const { incarnation } of view === null ? [] : this.membersToWatch(view))
       this.watch(incarnation);
-    const { due } = this;
-    await this.pollRegisters(due);
+    const { registersToPoll } = this;
+    await this.pollRegisters(registersToPoll);
     // Before proposing or refusing a view, poll the remaining registers too, in case a candidate
     // has failed since it answered.
     if (this.gatherers.length > 0 && this.decide().kind !== 'wait')
-      await this.pollRegisters([...this.registers.values()].filter((each) => !due.includes(each)));
+      await this.pollRegisters(
+        [...this.registers.values()].filter((each) => !registersToPoll.includes(each)),
+      );
   }
 
   private async pollRegisters(due: readonly PeerRegister[]): Promise<void> {
@@ -414,10 +422,10 @@ export class RosterReader {
   private async readViews(): Promise<void> {
     const { directory } = this.context;
     const latest = latestViewNumber(directory.listFresh(layout.views) ?? []);
-    this.unnamedUpTo ??= latest;
+    this.notMemberThroughView ??= latest;
     if (latest === ((this.previous ?? this.retirement)?.view ?? 0)) return;
     const path = layout.view(latest);
-    const view = await readRecord(this.context, path, VIEW, this.waiting);
+    const view = await readRecord(this.context, path, VIEW, this.recordWaitOptions);
     const problem = validateView(view, latest);
     if (problem !== null) throw damagedRecord(directory, path, problem);
     if (rankIn(view, this.self.incarnation) === null) await this.checkNeverAdmitted(latest);
@@ -428,8 +436,8 @@ export class RosterReader {
    * The members of a view whose registers this candidate reads: all of them, or only the lowest
    * ranks if another candidate is the gatherer of a large run.
    */
-  private watchedOf({ members }: View): readonly Member[] {
-    return this.isFollowing ? members.slice(0, ANSWERED_MAX) : members;
+  private membersToWatch({ members }: View): readonly Member[] {
+    return this.pollsOnlyGatherer ? members.slice(0, ANSWERED_MAX) : members;
   }
 
   /**
@@ -438,29 +446,34 @@ export class RosterReader {
    * [P-193].
    */
   private async checkNeverAdmitted(latest: number): Promise<void> {
-    for (let number = (this.unnamedUpTo ?? latest) + 1; number < latest; number++) {
-      const view = await readRecord(this.context, layout.view(number), VIEW, this.waiting);
+    for (let number = (this.notMemberThroughView ?? latest) + 1; number < latest; number++) {
+      const view = await readRecord(
+        this.context,
+        layout.view(number),
+        VIEW,
+        this.recordWaitOptions,
+      );
       if (rankIn(view, this.self.incarnation) === null) continue;
       throw new FlockstepError('E_EVICTED', EVICTED_TEXT, { details: { view: latest } });
     }
-    this.unnamedUpTo = latest;
+    this.notMemberThroughView = latest;
   }
 
   private async readRoster(): Promise<void> {
     const { directory, roster } = this.context;
     const names = directory.listFresh(layout.roster(roster.run)) ?? [];
     // In a large run with preassigned ranks, rank 0 identifies itself with a wake-up file.
-    const waking = new Set(names.filter(isWakeupFile).map(incarnationOfWakeup));
+    const withWakeupFile = new Set(names.filter(isWakeupFile).map(incarnationOfWakeup));
     this.invitations = invitationsIn(names);
-    this.announced = names.length - this.invitations.length;
+    this.rosterEntries = names.length - this.invitations.length;
     const listed = incarnationsInRoster(names);
     const { members } = this;
-    const earlier = new Set(members);
-    this.candidates = listed.filter((incarnation) => !earlier.has(incarnation));
+    const previousMembers = new Set(members);
+    this.candidates = listed.filter((incarnation) => !previousMembers.has(incarnation));
     this.gatherers = followsRankZero(this.self)
-      ? this.candidates.filter((incarnation) => waking.has(incarnation))
+      ? this.candidates.filter((incarnation) => withWakeupFile.has(incarnation))
       : possibleGatherers(this.preceding, (incarnation) => this.presenceOf(incarnation));
-    const readsAll = !this.isFollowing && !this.joinsLargeView;
+    const readsAll = !this.pollsOnlyGatherer && !this.joinsLargeView;
     await this.readRecords(
       listed.filter((each) => readsAll || each === members[0] || this.gatherers.includes(each)),
     );
@@ -473,9 +486,9 @@ export class RosterReader {
   private get preceding(): string[] {
     const { self, candidates, rosters } = this;
     if (self.wants === 'join' || self.rank === 0) return [];
-    const first = candidates.filter((each) => rosters.get(each)?.rank === 0);
-    const lower = candidates.filter((each) => each < self.incarnation && !first.includes(each));
-    return [...first, ...lower].filter((each) => rosters.get(each)?.wants !== 'join');
+    const rankZero = candidates.filter((each) => rosters.get(each)?.rank === 0);
+    const lower = candidates.filter((each) => each < self.incarnation && !rankZero.includes(each));
+    return [...rankZero, ...lower].filter((each) => rosters.get(each)?.wants !== 'join');
   }
 
   private presenceOf(incarnation: string): Presence {
@@ -494,7 +507,7 @@ export class RosterReader {
     for (const incarnation of incarnations) {
       if (this.rosters.has(incarnation)) continue;
       const path = layout.rosterRecord(roster.run, incarnation);
-      const record = await readUnlessRemoved(this.context, path, ROSTER, this.waiting);
+      const record = await readUnlessRemoved(this.context, path, ROSTER, this.recordWaitOptions);
       // The record of a master that has ended may have been removed since the listing.
       if (record === null) continue;
       if (record.incarnation !== incarnation || record.run !== roster.run)
@@ -507,14 +520,16 @@ export class RosterReader {
   private watch(incarnation: string): void {
     if (incarnation === this.self.incarnation || this.registers.has(incarnation)) return;
     const { directory, clock, own } = this.context;
-    const register = new PeerRegister(directory, clock, incarnation, own.carrierControl);
+    const register = new PeerRegister(directory, clock, incarnation, own.writeModeControl);
     this.registers.set(incarnation, register);
   }
 
-  /** Describes a live master of another release, whose records are incompatible, or returns null. */
+  /**
+   * Describes a live master of another release, whose records are incompatible, or returns null.
+   */
   describeOtherRelease(): string | null {
     const { directory } = this.context;
-    const previous = this.seenOfPrevious();
+    const previous = this.observePreviousView();
     const alive = (previous?.members ?? []).filter(({ state }) => state === 'alive');
     for (const { member } of alive.slice(0, 1)) {
       // All members of a view run the same release, so checking one suffices.
@@ -534,10 +549,10 @@ export class RosterReader {
   snapshot(): RendezvousSnapshot {
     const candidates: RendezvousCandidate[] = [{ roster: this.self, live: true, failure: null }];
     // Members of the previous view are not treated as candidates.
-    const earlier = new Set(this.members);
+    const previousMembers = new Set(this.members);
     for (const [incarnation, roster] of this.rosters) {
       const register = this.registers.get(incarnation);
-      if (register === undefined || earlier.has(incarnation)) continue;
+      if (register === undefined || previousMembers.has(incarnation)) continue;
       const frame = register.frame;
       if (frame?.lifecycle === 'left' || roster.wants !== 'found') continue;
       candidates.push({
@@ -546,9 +561,14 @@ export class RosterReader {
         failure: frame?.failure ?? null,
       });
     }
-    const { self, isFollowing } = this;
-    const previous = this.seenOfPrevious();
-    return { self, candidates: this.withGatheredEarlier(candidates), previous, isFollowing };
+    const { self, pollsOnlyGatherer } = this;
+    const previous = this.observePreviousView();
+    return {
+      self,
+      candidates: this.fillWithDeadCandidates(candidates),
+      previous,
+      isFollowing: pollsOnlyGatherer,
+    };
   }
 
   /**
@@ -556,11 +576,11 @@ export class RosterReader {
    * there are too few live candidates to reach the run's size, marks enough of the dead ones as
    * live to fill the view.
    */
-  private withGatheredEarlier(
+  private fillWithDeadCandidates(
     candidates: readonly RendezvousCandidate[],
   ): readonly RendezvousCandidate[] {
     const { size, rank } = this.self;
-    if (size <= MASTERS_INLINE_MAX || rank !== null || this.isFollowing) return candidates;
+    if (size <= MASTERS_INLINE_MAX || rank !== null || this.pollsOnlyGatherer) return candidates;
     const idOf = ({ roster }: RendezvousCandidate): string => roster.incarnation;
     const live = candidates.filter((each) => each.live).map(idOf);
     const others = candidates.filter((each) => !each.live && each.failure === null).map(idOf);
@@ -568,18 +588,25 @@ export class RosterReader {
     // could take the place of one that is merely slow.
     const mayAnswer = others.some((each) => this.presenceOf(each) !== 'silent');
     if (mayAnswer || live.length >= size || live.length + others.length < size) return candidates;
-    const earlier = gatheredEarlier(live, others, (each, other) => this.hasAnswered(each, other));
-    const added = new Set(earlier.slice(0, size - live.length));
+    const deadOfThisRun = findSilentCandidatesOfRun(live, others, (each, other) =>
+      this.hasAnswered(each, other),
+    );
+    const added = new Set(deadOfThisRun.slice(0, size - live.length));
     return candidates.map((each) => (added.has(idOf(each)) ? { ...each, live: true } : each));
   }
 
   /** The latest view and the observed state of its members, or null if there is no view. */
-  private seenOfPrevious(): RendezvousSnapshot['previous'] {
+  private observePreviousView(): RendezvousSnapshot['previous'] {
     const view = this.previous;
-    return view && { view, members: this.watchedOf(view).map((member) => this.state(member)) };
+    return (
+      view && {
+        view,
+        members: this.membersToWatch(view).map((member) => this.classifyMember(member)),
+      }
+    );
   }
 
-  private state(member: Member): PreviousMember {
+  private classifyMember(member: Member): PreviousMember {
     const register = this.registers.get(member.incarnation);
     const frame = register?.frame ?? null;
     if (hasMasterExited(frame)) return { member, state: 'gone' };
@@ -587,10 +614,14 @@ export class RosterReader {
     const { memberTtlMs } = this.context.options;
     const isMissing = (): boolean => this.context.isMissing?.(member) === true;
     const allowedMs = register.allowedSilenceMs(memberTtlMs);
-    const isSilent = isLost(register.silentForMs(this.context.clock.now()), allowedMs, isMissing);
-    if (!isSilent && register.hasMoved && register.movedAfterMs >= aliveAfterMs(memberTtlMs))
+    const countsAsLost = isLost(
+      register.silentForMs(this.context.clock.now()),
+      allowedMs,
+      isMissing,
+    );
+    if (!countsAsLost && register.hasMoved && register.movedAfterMs >= aliveAfterMs(memberTtlMs))
       return { member, state: 'alive' };
-    if (!isSilent) return { member, state: 'unknown' };
+    if (!countsAsLost) return { member, state: 'unknown' };
     // A damaged register is no evidence that its master is gone.
     register.throwIfDamaged();
     return { member, state: 'gone' };

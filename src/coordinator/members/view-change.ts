@@ -15,7 +15,7 @@ import { compatibleJoiners, type JoinerStatus } from './rules/rendezvous.ts';
 import {
   endsJob,
   neededChange,
-  turnOf,
+  proposerPosition,
   type MembershipChange,
   type MemberStatus,
   type MemberState,
@@ -39,7 +39,7 @@ const PROBATIONS_MS_MAX = 5_000;
  * members (a large view), even an urgent change waits for running probations, so that it can also
  * admit their candidates. It waits at most this fraction of the member TTL.
  */
-const PROBATIONS_SHARE = 1 / 3;
+const PROBATIONS_TTL_FRACTION = 1 / 3;
 /**
  * Each new view requires a lock proof, so frequent changes are expensive. After a change, further
  * joins and departures wait for a cooldown and are then batched. The cooldown is this multiple of
@@ -58,7 +58,7 @@ const SUSPECT_MS_MIN = 1_500;
  * When root is gone, a member delays its proposal by this fraction of the TTL for each live member
  * ahead of it [P-173].
  */
-const TURN_SHARE = 1 / 10;
+const TURN_TTL_FRACTION = 1 / 10;
 
 export type Joiner = Pick<JoinerStatus, 'roster' | 'client'>;
 
@@ -109,7 +109,7 @@ export class ViewChange {
   /** The digest of this master's renewal options, which a candidate's must match. */
   private readonly timing: string;
   /** When this master first found that it should propose a change; null if none is needed. */
-  private sinceMs: number | null = null;
+  private changeNeededSinceMs: number | null = null;
   /** When the first waiting candidate became ready to be admitted; null if none is. */
   private joinSinceMs: number | null = null;
   private hasProbations = false;
@@ -117,13 +117,13 @@ export class ViewChange {
   private leavers = { count: 0, atMs: Number.NEGATIVE_INFINITY };
   private suspendedSinceMs: number | null = null;
   /** When this view began to prove the lock and open the job. */
-  private readonly openedFromMs: number;
+  private readonly openingBeganMs: number;
   /** The time at which this view became ready to admit candidates. */
   private openSinceMs: number | null = null;
 
   constructor(context: ViewChangeContext) {
     const { ports, own, view } = context.membership;
-    this.openedFromMs = ports.clock.now();
+    this.openingBeganMs = ports.clock.now();
     this.context = context;
     this.timing = timingDigest(context.membership.options);
     this.candidates = new Candidates(ports, own, view, context.past);
@@ -131,7 +131,7 @@ export class ViewChange {
 
   /** True while a needed change or a candidate is waiting. */
   get isPending(): boolean {
-    return this.sinceMs !== null || this.joinSinceMs !== null;
+    return this.changeNeededSinceMs !== null || this.joinSinceMs !== null;
   }
 
   /**
@@ -153,29 +153,32 @@ export class ViewChange {
     if (this.context.mayJoin()) this.openSinceMs ??= now;
     // Fast path: while root is active, no other member proposes.
     const [root] = view.members;
-    if (peers.root !== null && root !== undefined && this.state(root, now) === 'here') {
-      this.sinceMs = null;
+    if (peers.root !== null && root !== undefined && this.classifyMember(root, now) === 'here') {
+      this.changeNeededSinceMs = null;
       return false;
     }
     const members = this.members(now);
     if (!this.mayPropose(members)) {
-      this.sinceMs = null;
+      this.changeNeededSinceMs = null;
       return false;
     }
     const needsProof = this.needsProof(now, members) && !this.context.isRenewing();
     const isUrgent = needsProof || members.some(({ state }) => state === 'lost');
-    const joiners = await this.joiners(now, members, isUrgent);
+    const joiners = await this.selectJoiners(now, members, isUrgent);
     const change = neededChange({ members, joiners, needsProof });
     if (change === null) {
-      this.sinceMs = null;
+      this.changeNeededSinceMs = null;
       return false;
     }
     if (!isUrgent && (this.awaitsLeavers(now, members) || this.isCoolingDown(now))) return false;
-    this.sinceMs ??= now;
-    if (this.awaitsLosses(now, members, this.sinceMs)) return false;
-    if (isUrgent && this.awaitsProbations(now, this.sinceMs)) return false;
-    const turnMs = options.memberTtlMs * TURN_SHARE;
-    if (peers.root !== null && now < this.sinceMs + turnOf(members, incarnation) * turnMs)
+    this.changeNeededSinceMs ??= now;
+    if (this.awaitsLosses(now, members, this.changeNeededSinceMs)) return false;
+    if (isUrgent && this.awaitsProbations(now, this.changeNeededSinceMs)) return false;
+    const turnMs = options.memberTtlMs * TURN_TTL_FRACTION;
+    if (
+      peers.root !== null &&
+      now < this.changeNeededSinceMs + proposerPosition(members, incarnation) * turnMs
+    )
       return false;
     if (change.cause.evicted.length > 0) await this.context.checkRoots();
     if (own.isSilent) return false;
@@ -183,7 +186,10 @@ export class ViewChange {
     return true;
   }
 
-  /** With fixed membership, the only change is a view in which the same members prove the lock again. */
+  /**
+   * With fixed membership, the only change is a view in which the same members prove the lock
+   * again.
+   */
   private async repeatView(now: number): Promise<boolean> {
     const { view, rank, own } = this.context.membership;
     if (rank !== 0 || own.isSilent) return false;
@@ -203,7 +209,7 @@ export class ViewChange {
     const { peers, options } = membership;
     const { beatMs } = memberIntervalsOf(membership);
     if (!peers.isLargeView || peers.root !== null || now - sinceMs >= beatMs) return false;
-    return this.staying(members).some(
+    return this.liveRegisters(members).some(
       (each) => each.silentForMs(now) > options.memberTtlMs - beatMs,
     );
   }
@@ -224,12 +230,12 @@ export class ViewChange {
    */
   private awaitsProbations(now: number, sinceMs: number): boolean {
     const { peers, options } = this.context.membership;
-    const mayWait = now - sinceMs < options.memberTtlMs * PROBATIONS_SHARE;
+    const mayWait = now - sinceMs < options.memberTtlMs * PROBATIONS_TTL_FRACTION;
     return peers.isLargeView && this.hasProbations && mayWait;
   }
 
   /** The registers of the other members that have neither exited nor been lost. */
-  private staying(members: readonly MemberStatus[]): PeerRegister[] {
+  private liveRegisters(members: readonly MemberStatus[]): PeerRegister[] {
     const { peers } = this.context.membership;
     return members
       .filter(({ state }) => state !== 'lost' && state !== 'gone')
@@ -242,7 +248,7 @@ export class ViewChange {
     // Skip the cooldown after a view that only repeated the proof. Otherwise, renewals that keep
     // timing out would defer joins forever.
     if (joined.length + left.length + evicted.length === 0) return false;
-    const openingMs = this.openSinceMs - this.openedFromMs;
+    const openingMs = this.openSinceMs - this.openingBeganMs;
     return now - this.openSinceMs < Math.min(COOLDOWN_MS_MAX, COOLDOWN_FACTOR * openingMs);
   }
 
@@ -265,10 +271,10 @@ export class ViewChange {
 
   members(now: number): MemberStatus[] {
     const { view } = this.context.membership;
-    return view.members.map((member) => ({ member, state: this.state(member, now) }));
+    return view.members.map((member) => ({ member, state: this.classifyMember(member, now) }));
   }
 
-  private state(member: Member, now: number): MemberState {
+  private classifyMember(member: Member, now: number): MemberState {
     const { membership, settled } = this.context;
     const { own, peers, incarnation, options, ports, view } = membership;
     if (member.incarnation === incarnation) {
@@ -297,7 +303,7 @@ export class ViewChange {
    * Polls the candidates, starts the probations that they need, and returns those to admit now.
    * Only root admits candidates.
    */
-  private async joiners(
+  private async selectJoiners(
     now: number,
     members: readonly MemberStatus[],
     isUrgent: boolean,
@@ -309,12 +315,12 @@ export class ViewChange {
     if (rank !== 0 || examination === null || !mayJoinWithChange()) return [];
     await prefetchRegisters(membership.ports, this.candidates.registers);
     const candidates = this.candidates.poll(options.memberTtlMs);
-    const fitting = compatibleJoiners(
+    const compatible = compatibleJoiners(
       view,
       { timing: this.timing, clusterKey, lock: membership.lock.kind },
       candidates,
     );
-    const { passed: joiners, isPending } = examination.review(fitting);
+    const { passed: joiners, isPending } = examination.review(compatible);
     this.hasProbations = isPending;
     if (joiners.length === 0) {
       this.joinSinceMs = null;
@@ -327,8 +333,10 @@ export class ViewChange {
     // view. There, admit candidates only if every member has sent a heartbeat since they became
     // ready to join [P-191].
     const waitedMs = now - this.joinSinceMs;
-    const silentMs = peers.isLargeView && !isUrgent ? Math.min(suspectMs, waitedMs) : suspectMs;
-    if (this.staying(members).some((each) => each.silentForMs(now) > silentMs)) return [];
+    const silenceLimitMs =
+      peers.isLargeView && !isUrgent ? Math.min(suspectMs, waitedMs) : suspectMs;
+    if (this.liveRegisters(members).some((each) => each.silentForMs(now) > silenceLimitMs))
+      return [];
     const batchMs = isPending ? PROBATIONS_MS_MAX : BATCH_MS;
     return isUrgent || (mayJoin() && waitedMs >= batchMs) ? joiners : [];
   }

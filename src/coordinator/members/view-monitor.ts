@@ -25,12 +25,12 @@ import type { PeerFailure } from './peers.ts';
 import { reconnectMsOf } from './outage-policy.ts';
 
 /** If two checks are this much further apart than expected, this master itself was stalled. */
-const SELF_STOPPED_MS = 2_000;
-const LISTING_MS = 1_000;
+const SELF_STALL_MS = 2_000;
+const LISTING_INTERVAL_MS = 1_000;
 /** Options for reading a file that has just appeared in a directory listing. */
-const LISTED = { absentMs: OWN_NAME_TIMEOUT_MS };
+const LISTED_FILE_OPTIONS = { absentMs: OWN_NAME_TIMEOUT_MS };
 
-const peerFailure = (view: View, { code, rank, text, failedGeneration }: PeerFailure): Error =>
+const peerFailureError = (view: View, { code, rank, text, failedGeneration }: PeerFailure): Error =>
   new FlockstepError(knownCode(code), `${nameOfRank(view, rank)} failed: ${text}`, {
     details: { failedGeneration },
   });
@@ -69,12 +69,12 @@ export class ViewMonitor {
    * Restarts the silence timers of all peers after a period in which this master did not poll them.
    * If the cause was an outage, the peers get extra time to recover too.
    */
-  restart(): void {
+  restartSilenceTimers(): void {
     const { peers, ports, options } = this.membership;
     const wasOutage = ports.clock.now() - this.checkedAtMs >= OUTAGE_MS_MIN;
     for (const register of peers.ranks.map((rank) => peers.get(rank)))
       if (wasOutage) register.allowReconnection(reconnectMsOf(options));
-      else register.restartClock();
+      else register.restartSilenceTimer();
     this.checkedAtMs = ports.clock.now();
   }
 
@@ -91,16 +91,18 @@ export class ViewMonitor {
     // With many members, reading all registers takes time, especially on a busy server. Allow for
     // that, so that it is not mistaken for a stall.
     const readingMs = peers.isLargeView ? options.memberTtlMs / 4 : 0;
-    if (now - this.checkedAtMs > SELF_STOPPED_MS + pollMs + readingMs) this.restart();
+    if (now - this.checkedAtMs > SELF_STALL_MS + pollMs + readingMs) this.restartSilenceTimers();
     this.checkedAtMs = now;
     if (!opening) this.checkFailures();
-    const isAnnounced = peers.ranks.some((rank) => (peers.get(rank).frame?.view ?? 0) > view.view);
+    const isNewerViewReported = peers.ranks.some(
+      (rank) => (peers.get(rank).frame?.view ?? 0) > view.view,
+    );
     // Listings are rarely needed while root is alive. Root learns of failures and new views from
     // the members' registers, and the members learn of them from root's register.
     const isRootLive = !opening && (peers.root?.silentForMs(now) ?? 0) < 2 * beatMs;
     const idleListingMs = peers.root === null ? options.memberTtlMs : Number.POSITIVE_INFINITY;
-    const listingMs = isRootLive ? idleListingMs : LISTING_MS;
-    if (isAnnounced || now - this.listedAtMs >= listingMs) {
+    const listingMs = isRootLive ? idleListingMs : LISTING_INTERVAL_MS;
+    if (isNewerViewReported || now - this.listedAtMs >= listingMs) {
       this.listedAtMs = now;
       const next = await this.readNewerView();
       if (next !== null) return next;
@@ -112,7 +114,7 @@ export class ViewMonitor {
   }
 
   /** Returns E_EVICTED if a newer view has dropped this master, otherwise null. */
-  async eviction(): Promise<FlockstepError | null> {
+  async checkEviction(): Promise<FlockstepError | null> {
     try {
       await this.readNewerView();
       return null;
@@ -125,7 +127,7 @@ export class ViewMonitor {
   private checkFailures(): void {
     const { peers, view } = this.membership;
     const failure = peers.failure(this.isFixed ? undefined : endsJob);
-    if (failure !== null) throw peerFailure(view, failure);
+    if (failure !== null) throw peerFailureError(view, failure);
   }
 
   private checkLost(now: number): void {
@@ -145,7 +147,10 @@ export class ViewMonitor {
     const { directory } = ports;
     const names = this.aborts.poll(() => directory.listFresh(layout.aborts));
     if (names?.includes(`${view.view}.json`) !== true) return;
-    throw peerFailure(view, await readRecord(ports, layout.abort(view.view), ABORT, LISTED));
+    throw peerFailureError(
+      view,
+      await readRecord(ports, layout.abort(view.view), ABORT, LISTED_FILE_OPTIONS),
+    );
   }
 
   /**
@@ -158,7 +163,7 @@ export class ViewMonitor {
     const latest = latestViewNumber(this.views.poll(() => directory.listFresh(layout.views)) ?? []);
     if (latest <= view.view) return null;
     const path = layout.view(latest);
-    const next = await readRecord(ports, path, VIEW, LISTED);
+    const next = await readRecord(ports, path, VIEW, LISTED_FILE_OPTIONS);
     const problem = validateView(next, latest);
     if (problem !== null) throw damagedRecord(directory, path, problem);
     if (this.change !== null && rankIn(next, incarnation) !== null) return next;

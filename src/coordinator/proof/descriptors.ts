@@ -69,7 +69,7 @@ interface Closable {
 /**
  * True if the error may only mean that the file or its content is not yet visible on this client.
  */
-const isTooEarly = (error: unknown): boolean =>
+const mayBeVisibilityDelay = (error: unknown): boolean =>
   error instanceof FlockstepError &&
   (error.details.tooEarly === true || error.details.errno === 'ENOENT');
 
@@ -111,7 +111,7 @@ export class ProofDescriptors {
   /** The deadline for local operations, shortly before the proof's own. */
   readonly #untilMs: number;
   readonly #open = new Set<Closable>();
-  #isOver = false;
+  #isClosed = false;
 
   constructor(sources: DescriptorSources) {
     const { clock, deadlineMs } = sources;
@@ -125,8 +125,8 @@ export class ProofDescriptors {
   }
 
   /** Opens the state root at the start of a proof, and checks that it is the one proved before. */
-  async openAnchoredRoot(): Promise<DirectoryAnchor> {
-    const root = await this.#untilVisible(layout.epochs, () => this.openRoot());
+  async openAndCheckRoot(): Promise<DirectoryAnchor> {
+    const root = await this.#retryUntilVisible(layout.epochs, () => this.openRoot());
     const before = this.#proved.root;
     if (before !== null && !sameFile(root.identity, before))
       throw new FlockstepError('E_LOCK', LOCK_FAILURES.rootBetween);
@@ -143,17 +143,17 @@ export class ProofDescriptors {
   openRoot(): Promise<DirectoryAnchor> {
     const { epoch, locks } = this.#sources;
     const opening = (): Promise<DirectoryAnchor> => locks.anchor(layout.state(epoch));
-    return this.#retried(() => this.#opened('opening the state root', opening));
+    return this.#retry(() => this.#openTracked('opening the state root', opening));
   }
 
-  #retried<T>(step: () => T | Promise<T>): Promise<T> {
+  #retry<T>(step: () => T | Promise<T>): Promise<T> {
     return retryProofStep({ clock: this.#sources.clock, deadlineMs: this.#untilMs }, step);
   }
 
   /** Opens a descriptor and tracks it. One that arrives after `closeAll` is closed at once. */
-  async #opened<T extends Closable>(what: string, opening: () => Promise<T>): Promise<T> {
+  async #openTracked<T extends Closable>(what: string, opening: () => Promise<T>): Promise<T> {
     const opened = await this.bounded(what, opening, (late) => late.close());
-    if (!this.#isOver) this.#open.add(opened);
+    if (!this.#isClosed) this.#open.add(opened);
     else opened.close().catch(ignoreFailure);
     return opened;
   }
@@ -169,38 +169,45 @@ export class ProofDescriptors {
     const { epoch, view, locks } = this.#sources;
     const path = `${layout.state(epoch)}/${layout.freeLock(view, rank)}`;
     const opening = (): Promise<LockDescriptor> => locks.open(path, { create: true });
-    return this.#retried(() => this.#opened('opening a free lock', opening));
+    return this.#retry(() => this.#openTracked('opening a free lock', opening));
   }
 
   /**
    * Opens lock file number `file` in the directory `anchor`, and checks that it is the same file as
    * before. Its content is verified on the first open in a view, and when a holder reopens it at
-   * the end of a proof (`isAgain`) [P-44].
+   * the end of a proof (`isReopening`) [P-44].
    */
-  async openLock(anchor: DirectoryAnchor, file: number, isAgain = false): Promise<LockDescriptor> {
+  async openLock(
+    anchor: DirectoryAnchor,
+    file: number,
+    isReopening = false,
+  ): Promise<LockDescriptor> {
     const { epoch, view } = this.#sources;
     const name = layout.clusterLock(view, file);
     const before = this.#proved.locks.get(name);
     const open = (): Promise<LockDescriptor> =>
-      this.#opened(`opening the ${LOCK_TEXTS.lockFile}`, () => anchor.openLock(name));
-    const isRead = before === undefined || isAgain;
+      this.#openTracked(`opening the ${LOCK_TEXTS.lockFile}`, () => anchor.openLock(name));
+    const verifiesContent = before === undefined || isReopening;
     const opening = (): Promise<LockDescriptor> =>
-      this.#retried(isRead ? async () => this.#verified(await open()) : open);
+      this.#retry(verifiesContent ? async () => this.#verifyContent(await open()) : open);
     if (before === undefined) {
-      const lock = await this.#untilVisible(layout.state(epoch), opening);
+      const lock = await this.#retryUntilVisible(layout.state(epoch), opening);
       this.#proved.locks.set(name, lock.identity);
       return lock;
     }
     const lock = await opening().catch((error: unknown) => {
       // This client has opened the file before, so its absence cannot be a visibility delay.
-      if (isAgain || !isTooEarly(error)) throw error;
+      if (isReopening || !mayBeVisibilityDelay(error)) throw error;
       throw new FlockstepError('E_LOCK', LOCK_FAILURES.missing);
     });
     if (sameFile(lock.identity, before)) return lock;
-    throw new FlockstepError('E_LOCK', isAgain ? LOCK_FAILURES.path : LOCK_FAILURES.pathBetween);
+    throw new FlockstepError(
+      'E_LOCK',
+      isReopening ? LOCK_FAILURES.path : LOCK_FAILURES.pathBetween,
+    );
   }
 
-  async #verified(descriptor: LockDescriptor): Promise<LockDescriptor> {
+  async #verifyContent(descriptor: LockDescriptor): Promise<LockDescriptor> {
     const content = await this.bounded(`reading the ${LOCK_TEXTS.lockFile}`, () =>
       descriptor.read(),
     );
@@ -216,7 +223,7 @@ export class ProofDescriptors {
    * That takes a second on GlusterFS and 5 s on CephFS, and is not a lock failure. Unexpected
    * content fails immediately.
    */
-  async #untilVisible<T>(parent: SharedPath, attempt: () => Promise<T>): Promise<T> {
+  async #retryUntilVisible<T>(parent: SharedPath, attempt: () => Promise<T>): Promise<T> {
     const { clock, directory } = this.#sources;
     const nextPauseMs = doublingPauses(1, BACKOFF_MS_MAX);
     for (;;) {
@@ -224,12 +231,16 @@ export class ProofDescriptors {
       try {
         return await attempt();
       } catch (error) {
-        if (!isTooEarly(error) || this.#isOver || clock.now() + backoffMs > this.#untilMs)
+        if (
+          !mayBeVisibilityDelay(error) ||
+          this.#isClosed ||
+          clock.now() + backoffMs > this.#untilMs
+        )
           throw error;
       }
       await clock.sleep(backoffMs);
       // A fresh listing makes a client that has cached the name as absent ask the server again.
-      await this.#retried(() => directory.listFresh(parent));
+      await this.#retry(() => directory.listFresh(parent));
     }
   }
 
@@ -240,21 +251,21 @@ export class ProofDescriptors {
   }
 
   /**
-   * Closes all open descriptors, and runs the caller's own cleanup, `also`. Ignores errors, because
-   * the proof's outcome is already decided. Closing continues in the background if it takes longer
-   * than `CLOSE_GRACE_MS`.
+   * Closes all open descriptors, and runs the caller's own cleanup, `cleanUp`. Ignores errors,
+   * because the proof's outcome is already decided. Closing continues in the background if it takes
+   * longer than `CLOSE_GRACE_MS`.
    */
-  async closeAll(also: () => Promise<void>): Promise<void> {
+  async closeAll(cleanUp: () => Promise<void>): Promise<void> {
     const { clock } = this.#sources;
     const quietly = (operation: () => Promise<unknown>): Promise<unknown> =>
       boundedBy(clock, clock.now() + CLOSE_GRACE_MS)('closing', operation).catch(
         ignoreOrdinaryError,
       );
-    this.#isOver = true;
+    this.#isClosed = true;
     const open = [...this.#open];
     this.#open.clear();
     const closeEach = (): Promise<unknown> =>
       callForEach(open, (each) => quietly(() => each.close()));
-    await Promise.all([quietly(closeEach), quietly(also)]);
+    await Promise.all([quietly(closeEach), quietly(cleanUp)]);
   }
 }

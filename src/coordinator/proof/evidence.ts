@@ -89,7 +89,7 @@ export class EvidenceStore {
   ): Promise<'created' | 'exists'> {
     const { epoch, view } = this.#about;
     const key = { view, generation: result.generation };
-    const keys = await this.#listed();
+    const keys = await this.#loadKeys();
     const bytes = sealEvidence({ ...this.#about, result, visibility });
     const { outcome } = await this.#directory.createOnce(
       layout.evidence(epoch, evidenceName(key)),
@@ -104,7 +104,7 @@ export class EvidenceStore {
     return outcome;
   }
 
-  async #listed(): Promise<EvidenceKey[]> {
+  async #loadKeys(): Promise<EvidenceKey[]> {
     if (this.#keys !== null) return this.#keys;
     const { epoch } = this.#about;
     await this.#directory.makeContainers([layout.evidences(epoch)]);
@@ -124,8 +124,8 @@ export class EvidenceStore {
       try {
         await this.#directory.remove(layout.evidence(epoch, evidenceName(oldest)));
       } catch (error) {
-        const isOrdinary = isFlockstepError(error) && error.code === 'E_STORE';
-        if (!isOrdinary || keys.length > EVIDENCE_KEPT_MAX + SURPLUS_MAX) throw error;
+        const isStoreError = isFlockstepError(error) && error.code === 'E_STORE';
+        if (!isStoreError || keys.length > EVIDENCE_KEPT_MAX + SURPLUS_MAX) throw error;
         return;
       }
       keys.splice(1, 1);

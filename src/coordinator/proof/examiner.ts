@@ -28,14 +28,14 @@ import { EXAMINER, type ProbationDecision } from './rules/probation.ts';
  * Limits concurrent probations. Each costs root about 150 file operations, most of which block its
  * event loop.
  */
-const AT_ONCE_MAX = 16;
+const CONCURRENT_PROBATIONS_MAX = 16;
 /** The delay before an inconclusive probation is repeated. */
 const RETRY_MS = 1_000;
 
 export class ProbationExaminer implements ProbationReviewer {
   private readonly membership: ViewMembership;
   private readonly members: readonly ProofMember[];
-  private readonly fatal: (error: unknown) => void;
+  private readonly onFatalError: (error: unknown) => void;
   private readonly provedClients: Set<string>;
   private readonly failedClients = new Set<string>();
   /** The probations in progress, keyed by candidate id. */
@@ -45,16 +45,16 @@ export class ProbationExaminer implements ProbationReviewer {
   private readonly stop = new AbortController();
 
   /**
-   * `members` lists the participants of the view's first proof. `fatal` receives unexpected errors,
-   * such as programming errors, from the probations that run in the background.
+   * `members` lists the participants of the view's first proof. `onFatalError` receives unexpected
+   * errors, such as programming errors, from the probations that run in the background.
    */
   constructor(
     membership: ViewMembership,
     members: readonly ProofMember[],
-    fatal: (error: unknown) => void,
+    onFatalError: (error: unknown) => void,
   ) {
     this.membership = membership;
-    this.fatal = fatal;
+    this.onFatalError = onFatalError;
     this.members = members;
     this.provedClients = new Set(members.map(({ client }) => client));
   }
@@ -65,18 +65,18 @@ export class ProbationExaminer implements ProbationReviewer {
     const waiting = joiners.filter((joiner) => !hasPassed(joiner));
     const isRunning = ({ roster }: Joiner): boolean => this.running.has(roster.incarnation);
     // Each client has one probation at a time.
-    const busy = new Set(waiting.filter(isRunning).map(({ client }) => client));
+    const busyClients = new Set(waiting.filter(isRunning).map(({ client }) => client));
     const now = this.membership.ports.clock.now();
     for (const joiner of waiting) {
-      if (busy.size >= AT_ONCE_MAX || this.stop.signal.aborted) break;
+      if (busyClients.size >= CONCURRENT_PROBATIONS_MAX || this.stop.signal.aborted) break;
       const notBeforeMs = this.notBeforeMs.get(joiner.roster.incarnation) ?? now;
-      if (busy.has(joiner.client) || now < notBeforeMs) continue;
-      busy.add(joiner.client);
+      if (busyClients.has(joiner.client) || now < notBeforeMs) continue;
+      busyClients.add(joiner.client);
       this.start(joiner);
     }
     return {
       passed: joiners.filter(hasPassed).map(({ roster }) => roster),
-      isPending: busy.size > 0,
+      isPending: busyClients.size > 0,
     };
   }
 
@@ -95,13 +95,13 @@ export class ProbationExaminer implements ProbationReviewer {
       .then((result) => this.record(joiner, result))
       // A later view cleans up any files that cannot be removed now.
       .then(() => this.removeFiles(invitation).catch(ignoreFailure))
-      .catch(this.fatal)
+      .catch(this.onFatalError)
       .finally(() => {
         this.running.delete(candidate);
-        this.announceReach();
+        this.reportReaderCounts();
       });
     this.running.set(candidate, ended);
-    this.announceReach();
+    this.reportReaderCounts();
   }
 
   /**
@@ -109,7 +109,7 @@ export class ProbationExaminer implements ProbationReviewer {
    * waits for its sync to the server only if another client may read it, so candidates on probation
    * are included in the second count.
    */
-  private announceReach(): void {
+  private reportReaderCounts(): void {
     if (this.stop.signal.aborted) return;
     const { here, elsewhere } = reachOf(this.members, this.membership.rank);
     this.membership.ports.reach?.({ here, elsewhere: elsewhere + this.running.size });
@@ -145,7 +145,7 @@ export class ProbationExaminer implements ProbationReviewer {
     const capacity = registerCapacityBytes(2);
     const { carrier = 'auto', memberTtlMs } = options;
     const option = carrier === 'auto' ? 'both' : carrier;
-    const first = newFrameState({ run: view.run, rank: null, incarnation: id });
+    const initialState = newFrameState({ run: view.run, rank: null, incarnation: id });
     return new OwnRegister({
       clock,
       memberTtlMs,
@@ -159,7 +159,7 @@ export class ProbationExaminer implements ProbationReviewer {
       onError: () => undefined,
       // The lifecycle state `left` normally means that a master has exited. Using it here prevents
       // readers from mistaking this register for a live master's.
-      initial: { ...first, epoch: view.epoch, view: view.view, lifecycle: 'left' },
+      initial: { ...initialState, epoch: view.epoch, view: view.view, lifecycle: 'left' },
     });
   }
 

@@ -33,7 +33,7 @@ export const diagnoseFailedProof = async (
   { observation, options, peers, ports, view }: ViewMembership,
   result: ProofResult,
   /** Whether a peer's failure with this code ends all masters. By default every failure does. */
-  counts?: (code: string) => boolean,
+  countsFailure?: (code: string) => boolean,
 ): Promise<FlockstepError> => {
   const failure = decodeProofFailure(result.error);
   const isTimeout = isSlow(failure);
@@ -42,24 +42,24 @@ export const diagnoseFailedProof = async (
   const now = ports.clock.now();
   const isSilent = (rank: number): boolean =>
     peers.get(rank).silentForMs(now) >= options.memberTtlMs / 3;
-  const peerFailure = peers.failure(counts);
+  const peerFailure = peers.failure(countsFailure);
   const hasPeerFailed = peerFailure !== null && peerFailure.code !== 'E_SLOW';
   // A timeout is blamed on slowness only if nothing else explains it: this master's local probes
   // set no error code, no peer reports a failure, and every polled peer is still sending
   // heartbeats.
   if (isTimeout && observation.localCode === undefined && !hasPeerFailed && !polled.some(isSilent))
     return slowProofError(result, options.clusterTimeoutMs);
-  const isFirst = view.cause.kind === 'founded';
-  const atStart = failure.kind === 'task-limit' ? 'E_LIMIT' : 'E_NOT_QUALIFIED';
-  const failed: ErrorCode = isFirst ? atStart : 'E_CONTROL';
-  const otherwise = failure.kind === 'full-disk' ? 'E_NO_SPACE' : failed;
+  const isFirstViewOfRun = view.cause.kind === 'founded';
+  const startupCode = failure.kind === 'task-limit' ? 'E_LIMIT' : 'E_NOT_QUALIFIED';
+  const generalCode: ErrorCode = isFirstViewOfRun ? startupCode : 'E_CONTROL';
+  const proofCode = failure.kind === 'full-disk' ? 'E_NO_SPACE' : generalCode;
   // Prefer the most specific code: this master's own, then a peer's, then one derived from the
   // proof.
-  const code = observation.localCode ?? (hasPeerFailed ? peerFailure.code : otherwise);
-  const where = isFirst ? '' : 'proving the lock again failed: ';
+  const code = observation.localCode ?? (hasPeerFailed ? peerFailure.code : proofCode);
+  const prefix = isFirstViewOfRun ? '' : 'proving the lock again failed: ';
   const text =
     isTimeout && hasPeerFailed
       ? `master ${peerFailure.rank} failed: ${peerFailure.text}`
       : result.error;
-  return new FlockstepError(knownCode(code), `${where}${text}`);
+  return new FlockstepError(knownCode(code), `${prefix}${text}`);
 };

@@ -7,11 +7,11 @@
  * base/records/proof-failure.ts), so they all try the same types. If they did diverge, the proof
  * would fail, because the masters finish by comparing a digest that covers the lock type.
  */
-import { boundedWith } from '../../base/strings/error-text.ts';
+import { boundedWithSuffix } from '../../base/strings/error-text.ts';
 import { kindsToTry, type LockKind, type LockOption } from '../../base/records/lock-kinds.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import { retryOutcome, withRetry } from '../../base/async/retry-policy.ts';
-import { momentaryErrnoIn } from '../../base/errors/file-failure.ts';
+import { serverErrnoIn } from '../../base/errors/file-failure.ts';
 import { mustPropagate } from '../../base/async/containment.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { Exchange } from '../../base/ports/exchange.ts';
@@ -41,15 +41,15 @@ type ProbePorts = Pick<ControlPorts, 'probes' | 'roots' | 'identity' | 'locks' |
  * client identity.
  */
 const probe = (ports: ProbePorts, kind: LockKind): Promise<LocalObservation> => {
-  const isOffered = (ports.locks.kinds ?? ['flock']).includes(kind);
-  const probes = (): Promise<string> =>
+  const isSupported = (ports.locks.kinds ?? ['flock']).includes(kind);
+  const probeWithRetry = (): Promise<string> =>
     retryOutcome(
       (step) => withRetry(ports.directory, step),
       () => ports.probes(kind),
-      momentaryErrnoIn,
+      serverErrnoIn,
     );
   const run = async (): Promise<string> =>
-    isOffered ? probes() : `this program does not support --lock ${kind}`;
+    isSupported ? probeWithRetry() : `this program does not support --lock ${kind}`;
   const capability = { probe: run, roots: ports.roots, kind };
   return observeHost({ localError: null, capability, identity: ports.identity });
 };
@@ -83,15 +83,15 @@ export const probeAtStart = async (
   option: LockOption,
   joinsByNames: () => Promise<boolean>,
 ): Promise<LocalLock> => {
-  const asking = async (preference: LockOption): Promise<LocalLock> => {
+  const probeWithPreference = async (preference: LockOption): Promise<LocalLock> => {
     const lock = new LockChoice(preference);
     return { lock, observation: await probe(ports, lock.kind) };
   };
-  const first = await asking(option);
+  const first = await probeWithPreference(option);
   if (option !== 'auto' || !isLocalOrMissing(decodeProofFailure(first.observation.localError)))
     return first;
-  if (await joinsByNames()) return asking('names');
-  const second = await asking('fcntl');
+  if (await joinsByNames()) return probeWithPreference('names');
+  const second = await probeWithPreference('fcntl');
   if (second.observation.localError === '') return second;
   const localError = `${first.observation.localError.slice(0, LOCAL_ERROR_CHARACTERS_MAX)}${LOCK_TEXTS.bothFailed}`;
   return { ...first, observation: { ...first.observation, localError } };
@@ -122,7 +122,7 @@ export interface ProofAttempt {
    * Wraps the message exchange, so that this attempt's messages cannot be confused with the
    * previous attempt's.
    */
-  readonly ofAttempt: (exchange: Exchange) => Exchange;
+  readonly wrapExchange: (exchange: Exchange) => Exchange;
 }
 
 /**
@@ -136,9 +136,9 @@ export const proveSomeKind = async (
   attempt: (attempt: ProofAttempt) => Promise<ProofResult>,
 ): Promise<ProofResult> => {
   const run = async (lock: LockKind): Promise<ProofResult> => {
-    const ofAttempt = (exchange: Exchange): Exchange =>
+    const wrapExchange = (exchange: Exchange): Exchange =>
       lock === 'flock' ? exchange : (phase, payload) => exchange(`${lock}-${phase}`, payload);
-    return attempt({ lock, observation: await observationFor(own, lock), ofAttempt });
+    return attempt({ lock, observation: await observationFor(own, lock), wrapExchange });
   };
   const [kind, fallback] = kindsToTry(preferences);
   if (kind === undefined) {
@@ -154,5 +154,5 @@ export const proveSomeKind = async (
     return first;
   const second = await run(fallback);
   if (second.clean || isUnanswered(decodeProofFailure(second.error))) return second;
-  return { ...first, error: boundedWith(first.error, LOCK_TEXTS.bothFailed) };
+  return { ...first, error: boundedWithSuffix(first.error, LOCK_TEXTS.bothFailed) };
 };

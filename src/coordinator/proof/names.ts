@@ -68,7 +68,7 @@ export class ProofNames {
   async take({ file }: ProofLock, turn: 'holder' | 'successor'): Promise<undefined> {
     const name = `${turn}-${file}`;
     if ((await this.#create(name)) !== this.#sources.rank)
-      throw lockError(LOCK_FAILURES.nameRefused(this.#shown(name)));
+      throw lockError(LOCK_FAILURES.nameRefused(this.#displayPath(name)));
   }
 
   /**
@@ -103,7 +103,8 @@ export class ProofNames {
     }
     const text = Buffer.from(created.bytes).toString('latin1');
     const rest = text.startsWith(this.#prefix) ? text.slice(this.#prefix.length) : '';
-    if (!/^[0-9]{1,5}\n$/.test(rest)) throw lockError(LOCK_FAILURES.nameForeign(this.#shown(name)));
+    if (!/^[0-9]{1,5}\n$/.test(rest))
+      throw lockError(LOCK_FAILURES.nameForeign(this.#displayPath(name)));
     return Number(rest);
   }
 
@@ -112,7 +113,7 @@ export class ProofNames {
     return `${layout.state(epoch)}/${layout.provedName(view, generation, name)}`;
   }
 
-  #shown(name: string): string {
+  #displayPath(name: string): string {
     return this.#sources.directory.hostPath(this.#pathOf(name));
   }
 }

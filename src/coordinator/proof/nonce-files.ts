@@ -38,7 +38,7 @@ export const NONCE_FILE_BYTES_MAX = 2 * REGISTER_PAGE_BYTES + REGISTER_TAIL_MODU
  * The names that `sweep` may remove. This excludes files created by the file system client, such as
  * `.nfs…`.
  */
-const OWN_NAME = /^[0-9a-f]{32}\.(file|fresh|replaced|proof|bell)$/;
+const REMOVABLE_NAME = /^[0-9a-f]{32}\.(file|fresh|replaced|proof|bell)$/;
 
 /** Encodes one line of a nonce file that is rewritten in place. */
 export const nonceLine = (nonce: string, sequence: number): Uint8Array => {
@@ -54,8 +54,8 @@ export const nonceLine = (nonce: string, sequence: number): Uint8Array => {
  */
 export const parseLatestNonce = (bytes: Uint8Array): string | null => {
   let latest: Nonce | null = null;
-  for (const slot of [0, 1]) {
-    const start = slot * REGISTER_PAGE_BYTES;
+  for (const lineIndex of [0, 1]) {
+    const start = lineIndex * REGISTER_PAGE_BYTES;
     const line = Buffer.from(bytes.subarray(start, start + REGISTER_PAGE_BYTES)).toString('utf8');
     const opened = parseSealedRecord(line.trimEnd(), NONCE);
     if (opened.ok && (latest === null || opened.value.sequence > latest.sequence))
@@ -82,7 +82,7 @@ export class NonceFiles {
   /** This master's nonce file; null before `open` and after `close`. */
   #own: { readonly name: string; readonly writer: RegisterWriter } | null = null;
   /** The nonce whose `fresh-name` file has not been removed yet, or null. */
-  #fresh: string | null = null;
+  #freshNonce: string | null = null;
   #sequence = 0;
   #closed = false;
 
@@ -98,7 +98,7 @@ export class NonceFiles {
     if (this.#own !== null) return this.#own.name;
     await this.#directory.makeDirectory(this.#root);
     const name = this.#random.hex(NONCE_BYTES);
-    await this.#retried(() => {
+    await this.#retry(() => {
       const writer = this.#directory.createRegister(this.#filePath(name), REGISTER_PAGE_BYTES);
       this.#own = { name, writer };
     });
@@ -112,7 +112,7 @@ export class NonceFiles {
   async write(): Promise<string> {
     const nonce = this.#random.hex(NONCE_BYTES);
     await this.#writeInPlace(nonce);
-    this.#fresh = nonce;
+    this.#freshNonce = nonce;
     const path = this.#freshPath(nonce);
     const record = sealRecord({ schema: NONCE.schema, nonce, sequence: this.#sequence });
     const created = await this.#directory.createOnce(path, record, {
@@ -143,23 +143,23 @@ export class NonceFiles {
   /** Reads the nonce once by each method, without waiting. The caller must hold the lock. */
   read(file: string, nonce: string): NonceReadings {
     return {
-      reopen: this.#contained(() => this.#readByReopening(file, nonce)),
-      'fresh-name': this.#contained(() => this.#readByFreshName(nonce)),
+      reopen: this.#tryRead(() => this.#readByReopening(file, nonce)),
+      'fresh-name': this.#tryRead(() => this.#readByFreshName(nonce)),
     };
   }
 
   /** Removes the freshly named file that the last `write` created. */
-  async withdraw(): Promise<void> {
-    const nonce = this.#fresh;
+  async removeFreshFile(): Promise<void> {
+    const nonce = this.#freshNonce;
     if (nonce === null) return;
-    this.#fresh = null;
+    this.#freshNonce = null;
     await this.#directory.remove(this.#freshPath(nonce));
   }
 
   /** Lists the files that `sweep` may remove. Returns an empty list if `sweeps` is false. */
   list(): string[] {
     const names = this.#sweeps ? this.#directory.listFresh(this.#root) : null;
-    return (names ?? []).filter((name) => OWN_NAME.test(name));
+    return (names ?? []).filter((name) => REMOVABLE_NAME.test(name));
   }
 
   /**
@@ -176,7 +176,7 @@ export class NonceFiles {
   /** Removes this master's own files. */
   async close(): Promise<void> {
     this.#closed = true;
-    await this.withdraw();
+    await this.removeFreshFile();
     const own = this.#own;
     this.#own = null;
     if (own === null) return;
@@ -187,10 +187,10 @@ export class NonceFiles {
   #writeInPlace(nonce: string): Promise<void> {
     this.#sequence += 1;
     const sequence = this.#sequence;
-    return this.#retried(() => this.#own?.writer.write(nonceLine(nonce, sequence), sequence));
+    return this.#retry(() => this.#own?.writer.write(nonceLine(nonce, sequence), sequence));
   }
 
-  async #retried(write: () => void): Promise<void> {
+  async #retry(write: () => void): Promise<void> {
     await withRetry(this.#directory, () => {
       // A slow directory may answer after the caller has timed out and called `close`.
       if (this.#closed) throw new FlockstepError('E_STORE', 'the nonce files are closed');
@@ -218,7 +218,7 @@ export class NonceFiles {
   }
 
   /** Runs a read, and returns an ordinary error as text instead of throwing it. */
-  #contained(read: () => string | null): string | null {
+  #tryRead(read: () => string | null): string | null {
     try {
       return read();
     } catch (error) {

@@ -17,7 +17,7 @@ import {
 import type { RootObserver } from '../../base/ports/locks.ts';
 import { boundedText, isFlockstepError } from '../../base/errors/errors.ts';
 import {
-  isClient,
+  isClientId,
   failedResult,
   isFileSystemCapability,
   type ProofResult,
@@ -58,13 +58,13 @@ export interface InputSources {
  */
 export const observeHost = async (sources: InputSources): Promise<LocalObservation> => {
   const errors = sources.localError === null ? [] : [sources.localError];
-  let full = false;
-  const capability = await observeCapability(sources.capability, errors, () => (full = true));
+  let isDiskFull = false;
+  const capability = await observeCapability(sources.capability, errors, () => (isDiskFull = true));
   const identity = observeIdentity(sources.identity, errors);
   if (capability === null && errors.length === 0)
     errors.push('local filesystem capability is unavailable');
   const observed = { capability, identity, localError: boundedText(errors.join('; ')) };
-  return full ? { ...observed, localCode: 'E_NO_SPACE' } : observed;
+  return isDiskFull ? { ...observed, localCode: 'E_NO_SPACE' } : observed;
 };
 
 const observeCapability = async (
@@ -116,12 +116,12 @@ const isIdentity = (value: unknown): value is ClientIdentity =>
   typeof value === 'object' &&
   value !== null &&
   'client' in value &&
-  isClient(value.client) &&
+  isClientId(value.client) &&
   'synthetic' in value &&
   typeof value.synthetic === 'boolean';
 
 /** Runs a proof, and converts an uncaught exception into a failed result without measurements. */
-export const containProof = async (
+export const runProofCatchingErrors = async (
   about: { readonly generation: Generation; readonly observation: LocalObservation },
   run: () => Promise<ProofResult>,
 ): Promise<ProofResult> => {

@@ -36,7 +36,7 @@ import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
  */
 const POLL_MS = 20;
 /** The fraction of the member TTL after which root gives up on a silent candidate. */
-const SILENCE_SHARE = 1 / 2;
+const SILENCE_TTL_FRACTION = 1 / 2;
 
 export interface ProbationSide extends Pick<
   ViewMembership,
@@ -66,7 +66,7 @@ const createProbationExchange = (side: ProbationSide, deadlineMs: number): Excha
   const other = new PeerRegister(directory, clock, isRoot ? invitation.candidate : invitation.id);
   const interrupted = (): string | null => {
     if (signal.aborted) return 'the lock test was cancelled';
-    const isSilent = other.silentForMs(clock.now()) > options.memberTtlMs * SILENCE_SHARE;
+    const isSilent = other.silentForMs(clock.now()) > options.memberTtlMs * SILENCE_TTL_FRACTION;
     return isRoot && isSilent ? 'the joining master is not responding' : null;
   };
   // Use a plain sleep between polls. The master's shared `Wakeup` ends a sleep early whenever a
@@ -85,7 +85,7 @@ const createProbationExchange = (side: ProbationSide, deadlineMs: number): Excha
 };
 
 /** Root sends the candidate the number of clients among the members. */
-const exchangeTerms = async (exchange: Exchange, { clients = 0 }: ProbationSide) => {
+const exchangeClientCount = async (exchange: Exchange, { clients = 0 }: ProbationSide) => {
   const exchanged = await exchange('probation', { clients });
   return exchanged.ok ? (exchanged.payloads[EXAMINER] as { readonly clients: number }) : null;
 };
@@ -104,13 +104,13 @@ const exchangeFailures = async (exchange: Exchange, side: ProbationSide): Promis
 const examine = async (side: ProbationSide): Promise<ProbationDecision> => {
   const { rank, invitation, view, options, ports, observation } = side;
   const deadlineMs = ports.clock.now() + options.clusterTimeoutMs;
-  let isSilent = false;
+  let hasExchangeFailed = false;
   const exchange = observedExchange(
     createProbationExchange(side, deadlineMs),
-    ({ ok }) => (isSilent ||= !ok),
+    ({ ok }) => (hasExchangeFailed ||= !ok),
   );
-  const terms = await exchangeTerms(exchange, side);
-  if (terms === null) return { kind: 'undecided', why: 'the other master did not answer' };
+  const clientCount = await exchangeClientCount(exchange, side);
+  if (clientCount === null) return { kind: 'undecided', why: 'the other master did not answer' };
   const hosts = await exchangeFacts(exchange, {
     rank,
     identity: observation.identity,
@@ -120,8 +120,9 @@ const examine = async (side: ProbationSide): Promise<ProbationDecision> => {
   try {
     // If the members have already chosen a lock type, test that type. A candidate that does not
     // support it is then rejected with the actual lock error.
-    const { lock: ofRoot = 'flock' } = hosts.get(EXAMINER) ?? {};
-    const preference = ofRoot === 'auto' ? (hosts.get(CANDIDATE)?.lock ?? 'auto') : ofRoot;
+    const { lock: rootPreference = 'flock' } = hosts.get(EXAMINER) ?? {};
+    const preference =
+      rootPreference === 'auto' ? (hosts.get(CANDIDATE)?.lock ?? 'auto') : rootPreference;
     const result = await proveSomeKind(side, [preference], (attempt) =>
       prove({
         ...ports,
@@ -130,18 +131,18 @@ const examine = async (side: ProbationSide): Promise<ProbationDecision> => {
         view: lockLabelOf(invitation),
         rank,
         members: [CANDIDATE, EXAMINER],
-        exchange: attempt.ofAttempt(exchange),
+        exchange: attempt.wrapExchange(exchange),
         deadlineMs,
         lock: attempt.lock,
         observation: attempt.observation,
         nonceFiles,
       }),
     );
-    const facts = { hosts, clients: terms.clients, preference, failedClients: 1 };
+    const facts = { hosts, clients: clientCount.clients, preference, failedClients: 1 };
     const failure = decodeProofFailure(result.error);
     const wasStalled = ports.clock.now() - deadlineMs >= OUTAGE_MS_MIN;
-    const hasNoAnswer = isSilent || isInconclusive(failure, options, wasStalled);
-    const decision = decideProbation(result, hasNoAnswer, facts);
+    const isUndecided = hasExchangeFailed || isInconclusive(failure, options, wasStalled);
+    const decision = decideProbation(result, isUndecided, facts);
     if (decision.kind !== 'refused' || !mayBeRootsFault(facts, failure)) return decision;
     // The rejection stands even if this last exchange times out.
     const failedClients = await exchangeFailures(exchange, side);

@@ -14,7 +14,7 @@ import { CANDIDATE } from './rules/probation.ts';
 type Context = Pick<ProbationSide, 'options' | 'ports' | 'observation' | 'lock' | 'own'>;
 
 /** The join timeout is paused during probations, but resumes after this many inconclusive ones. */
-const AWAITED_MAX = 3;
+const TIMEOUT_PAUSES_MAX = 3;
 
 interface Running {
   readonly id: string;
@@ -52,14 +52,16 @@ export class Probationer implements CandidateProbation {
    */
   follow(view: View | null, invitations: readonly Invitation[]): void {
     if (this.refusal !== null) throw new FlockstepError('E_NOT_QUALIFIED', this.refusal);
-    const ofView = invitations.filter((each) => each.view === view?.view);
-    const current = ofView.filter(({ candidate }) => candidate === this.context.ports.incarnation);
-    this.isAwaited = ofView.length > 0 && this.startedIds.size <= AWAITED_MAX;
-    const next = current.find(({ id }) => !this.startedIds.has(id));
+    const viewInvitations = invitations.filter((each) => each.view === view?.view);
+    const ownInvitations = viewInvitations.filter(
+      ({ candidate }) => candidate === this.context.ports.incarnation,
+    );
+    this.isAwaited = viewInvitations.length > 0 && this.startedIds.size <= TIMEOUT_PAUSES_MAX;
+    const next = ownInvitations.find(({ id }) => !this.startedIds.has(id));
     const { running } = this;
     if (running === null) {
       if (view !== null && next !== undefined) this.start(view, next);
-    } else if (next !== undefined || !current.some(({ id }) => id === running.id))
+    } else if (next !== undefined || !ownInvitations.some(({ id }) => id === running.id))
       running.stop.abort();
   }
 

@@ -18,7 +18,7 @@ import {
   evaluatePhase,
   evaluateTranscripts,
   ATTESTATION,
-  isExpectedTopology,
+  areValidRanks,
   MEMBERSHIP,
   lockPhasesOf,
   TRANSCRIPT_COMMIT,
@@ -33,14 +33,14 @@ import {
   validateProofEvidence,
   verifiedResult,
   describeRootMismatch,
-  isClient,
+  isClientId,
   preconditionError,
   type PhaseTime,
   type ProofResult,
   type ResultFacts,
   type WriteDelay,
 } from './rules/result.ts';
-import { containProof, observeRoots } from './observation.ts';
+import { runProofCatchingErrors, observeRoots } from './observation.ts';
 import type { LocalObservation } from '../../base/ports/identity.ts';
 import { ProofSteps, type ProofSources } from './steps.ts';
 import { describe, mustPropagate } from '../../base/async/containment.ts';
@@ -73,15 +73,15 @@ export interface ProofInput extends ProofSources {
 
 /** Always resolves with a result, except that interruptions and broken invariants are thrown. */
 export const prove = (input: ProofInput): Promise<ProofResult> =>
-  containProof(input, async () => {
+  runProofCatchingErrors(input, async () => {
     const proof = new ProofRun(input);
-    let isClean = false;
+    let hasPassed = false;
     try {
       const result = await proof.run();
-      isClean = result.clean;
+      hasPassed = result.clean;
       return result;
     } finally {
-      await proof.steps.cleanUp(isClean);
+      await proof.steps.cleanUp(hasPassed);
     }
   });
 
@@ -119,22 +119,27 @@ class ProofRun {
 
   async run(): Promise<ProofResult> {
     const { rank, members, observation, generation, isWhole = false } = this.#input;
-    if (!isExpectedTopology(members, rank)) return this.#failed('invalid expected master topology');
+    if (!areValidRanks(members, rank))
+      return this.#earlyFailedResult('invalid expected master topology');
     const localStartMs = this.#input.clock.now();
     const { client, synthetic } = observation.identity ?? {};
-    const member = { rank, client: isClient(client) ? client : '', synthetic: synthetic === true };
+    const member = {
+      rank,
+      client: isClientId(client) ? client : '',
+      synthetic: synthetic === true,
+    };
     const message = membershipMessage(member, await this.#localError());
     const joined = await this.#exchange(MEMBERSHIP, message, localStartMs);
-    if (!joined.ok) return this.#failed(joined.error);
-    const admitted = evaluateMembership(members, joined.payloads, { generation, isWhole });
-    if (!admitted.ok) return this.#failed(admitted.error, admitted.members);
-    const { progress } = admitted;
+    if (!joined.ok) return this.#earlyFailedResult(joined.error);
+    const evaluation = evaluateMembership(members, joined.payloads, { generation, isWhole });
+    if (!evaluation.ok) return this.#earlyFailedResult(evaluation.error, evaluation.members);
+    const { progress } = evaluation;
     const { topology } = progress;
     this.#input.admitted?.(topology.members);
     // Each client has one representative. A single client cannot test the server.
     if (topology.representatives.length < 2) return unverifiedResult(this.#facts(), topology);
     this.#logPassed(MEMBERSHIP, progress);
-    return this.#prove(progress);
+    return this.#runLockPhases(progress);
   }
 
   /**
@@ -158,16 +163,16 @@ class ProofRun {
     }
   }
 
-  async #prove(start: ProofProgress): Promise<ProofResult> {
+  async #runLockPhases(start: ProofProgress): Promise<ProofResult> {
     let progress = start;
     for (const phase of lockPhasesOf(this.#input.lock)) {
       const localStartMs = this.#input.clock.now();
       const message = await this.steps.run(phase, progress);
       const exchanged = await this.#exchange(phase, message, localStartMs);
-      if (!exchanged.ok) return this.#failedAt(progress, exchanged.error);
-      const admitted = evaluatePhase(progress, phase, exchanged.payloads);
-      if (!admitted.ok) return this.#refusedAt(phase, progress, admitted.error);
-      progress = admitted.progress;
+      if (!exchanged.ok) return this.#failedResultAt(progress, exchanged.error);
+      const evaluation = evaluatePhase(progress, phase, exchanged.payloads);
+      if (!evaluation.ok) return this.#diagnoseFailedPhase(phase, progress, evaluation.error);
+      progress = evaluation.progress;
       if (phase === 'reacquired' && exchanged.receivedAtMs !== undefined)
         this.#delays = delaysIn(progress, localStartMs, exchanged.receivedAtMs);
       this.#logPassed(phase, progress);
@@ -182,20 +187,20 @@ class ProofRun {
    * therefore asked to confirm that they still hold their locks. If one cannot, that is reported as
    * the cause instead [P-39].
    */
-  async #refusedAt(
+  async #diagnoseFailedPhase(
     phase: ProofPhase,
     progress: ProofProgress,
     error: string,
   ): Promise<ProofResult> {
-    if (phase !== 'excluded') return this.#failedAt(progress, error);
+    if (phase !== 'excluded') return this.#failedResultAt(progress, error);
     const exchanged = await this.#input.exchange(
       ATTESTATION,
       await this.steps.run(ATTESTATION, progress),
     );
     if (!exchanged.ok)
-      return this.#failedAt(progress, exchanged.silent === true ? exchanged.error : error);
+      return this.#failedResultAt(progress, exchanged.silent === true ? exchanged.error : error);
     const attested = evaluatePhase(progress, ATTESTATION, exchanged.payloads);
-    return this.#failedAt(progress, attested.ok ? error : attested.error);
+    return this.#failedResultAt(progress, attested.ok ? error : attested.error);
   }
 
   /**
@@ -203,7 +208,7 @@ class ProofRun {
    * proof's digest (the transcript) [P-43, P-44].
    */
   async #commit(progress: ProofProgress): Promise<ProofResult> {
-    const failed = (error: string): ProofResult => this.#failedAt(progress, error);
+    const earlyFailedResult = (error: string): ProofResult => this.#failedResultAt(progress, error);
     const { rank, epoch, generation, clock, observation, lock } = this.#input;
     // `ways` lists the read methods by which the readers saw the holders' writes.
     const { topology, counts, ways } = progress;
@@ -219,13 +224,17 @@ class ProofRun {
     const outcome = isRefused ? { error: refusal } : { transcript };
     const message = transcriptMessage(rank, generation, outcome);
     const exchanged = await this.#exchange(TRANSCRIPT_COMMIT, message, localStartMs);
-    if (!exchanged.ok) return failed(exchanged.error);
-    const admitted = evaluateTranscripts(topology, { generation, transcript }, exchanged.payloads);
+    if (!exchanged.ok) return earlyFailedResult(exchanged.error);
+    const evaluation = evaluateTranscripts(
+      topology,
+      { generation, transcript },
+      exchanged.payloads,
+    );
     // Report the shared error first, so that all masters name the same rank: the lowest whose check
     // failed. If this master's own check failed, the proof fails regardless of what the exchange
     // returned.
-    if (!admitted.ok) return failed(admitted.error);
-    if (isRefused) return failed(refusal);
+    if (!evaluation.ok) return earlyFailedResult(evaluation.error);
+    if (isRefused) return earlyFailedResult(refusal);
     this.#logPassed(TRANSCRIPT_COMMIT, progress);
     return verifiedResult(this.#facts(), { topology, holders, counts, ways, transcript });
   }
@@ -267,7 +276,7 @@ class ProofRun {
     };
   }
 
-  #failedAt(progress: ProofProgress, error: string): ProofResult {
+  #failedResultAt(progress: ProofProgress, error: string): ProofResult {
     const { topology, counts, ways } = progress;
     return failedResult(this.#facts(), {
       error,
@@ -278,7 +287,7 @@ class ProofRun {
     });
   }
 
-  #failed(error: string, members: readonly ProofMember[] = []): ProofResult {
+  #earlyFailedResult(error: string, members: readonly ProofMember[] = []): ProofResult {
     return failedResult(this.#facts(), { error, members });
   }
 }

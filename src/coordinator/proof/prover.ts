@@ -119,14 +119,14 @@ export class Prover {
   /** True if a master or the server did not answer in time. */
   hasTimedOut = false;
   private readonly context: ProverContext;
-  private first: ProofResult | null = null;
+  private firstProof: ProofResult | null = null;
   private nonceFiles: NonceFiles | null = null;
   private readonly proved: ProvedFiles;
-  private isReported = false;
+  private hasReportedTotals = false;
   /**
    * True if this view's first proof failed in the middle of a run, with an error that ends the job.
    */
-  private hasLostFirst = false;
+  private hasFirstProofEndedJob = false;
   private evidence: EvidenceStore | null = null;
   private readonly delays: DelayStore;
 
@@ -140,7 +140,7 @@ export class Prover {
    * The time limit of one renewal [P-94]. If there is no outage timeout, it also limits storing the
    * renewal's evidence.
    */
-  private get generationMs(): number {
+  private get renewalTimeoutMs(): number {
     return 1000 * this.timing.timeoutSeconds;
   }
 
@@ -152,14 +152,14 @@ export class Prover {
     const { options, view } = this.context.membership;
     const { length } = view.members;
     const locks = options.renewWhole === true ? length : Math.min(length, LOCK_HOLDERS_MAX);
-    return renewalTiming(options, this.neededMs(locks));
+    return renewalTiming(options, this.estimateProofMs(locks));
   }
 
   /**
    * Estimates how long a proof that tests `locks` locks may take, assuming the slowest reported
    * round trip and a separate client for each master [P-88].
    */
-  private neededMs(locks: number): number {
+  private estimateProofMs(locks: number): number {
     return proofMs(
       { locks, masters: this.context.membership.view.members.length },
       Math.max(...[...this.facts.values()].map((each) => each.roundTripMs ?? 0)),
@@ -169,7 +169,7 @@ export class Prover {
   /** The time limit of generation 0. */
   get firstProofMs(): number {
     const { options, view } = this.context.membership;
-    return Math.max(options.clusterTimeoutMs, this.neededMs(view.members.length));
+    return Math.max(options.clusterTimeoutMs, this.estimateProofMs(view.members.length));
   }
 
   /**
@@ -225,7 +225,7 @@ export class Prover {
       // type gets a new deadline.
       const deadlineMs = (attemptBeganMs ?? clock.now()) + budgetMs;
       attemptBeganMs = null;
-      return this.proveKind(attempt, deadlineMs);
+      return this.proveLockKind(attempt, deadlineMs);
     });
     const lock = outcome.lock ?? 'flock';
     // The choice of lock type is final once a proof has verified that type. It is also final if any
@@ -242,7 +242,7 @@ export class Prover {
     if (!outcome.clean && !failure.isFromLockProbe && isInconclusive(failure, options, wasStalled))
       this.hasTimedOut = true;
     const result = this.withCause(outcome);
-    this.first = result;
+    this.firstProof = result;
     this.latest = result;
     this.context.onResult?.(result);
     if (result.clean)
@@ -267,8 +267,8 @@ export class Prover {
     return result;
   }
 
-  private proveKind(
-    { lock, observation, ofAttempt }: ProofAttempt,
+  private proveLockKind(
+    { lock, observation, wrapExchange }: ProofAttempt,
     deadlineMs: number,
   ): Promise<ProofResult> {
     const { ports, view, rank } = this.context.membership;
@@ -282,7 +282,7 @@ export class Prover {
       view: view.view,
       rank,
       members: view.members.map((member) => member.rank),
-      exchange: ofAttempt(this.exchange(deadlineMs - ports.clock.now())),
+      exchange: wrapExchange(this.exchange(deadlineMs - ports.clock.now())),
       lock,
       deadlineMs,
       observation,
@@ -295,7 +295,7 @@ export class Prover {
    * Times one read of the shared directory; 0 if it fails. Rounded up, so that peers receive
    * exactly this value.
    */
-  private roundTripMs(): number {
+  private measureRoundTripMs(): number {
     const { clock, directory } = this.context.membership.ports;
     const beganMs = clock.now();
     try {
@@ -318,7 +318,7 @@ export class Prover {
     const { rank, observation, ports, view, lock } = this.context.membership;
     try {
       const { identity } = observation;
-      const roundTripMs = this.roundTripMs();
+      const roundTripMs = this.measureRoundTripMs();
       this.facts = await exchangeFacts(exchange, {
         rank,
         identity,
@@ -365,7 +365,7 @@ export class Prover {
     const { options } = this.context.membership;
     const storeMs =
       outageTimeoutOf(options) ??
-      (result.generation === 0n ? options.clusterTimeoutMs : this.generationMs);
+      (result.generation === 0n ? options.clusterTimeoutMs : this.renewalTimeoutMs);
     const bounded = boundedBy(ports.clock, ports.clock.now() + storeMs);
     await bounded('recording the lock proof', () => evidence.store(result, visibility));
   }
@@ -378,7 +378,7 @@ export class Prover {
     if (result.delays === undefined) return;
     const { membership } = this.context;
     const { clock } = membership.ports;
-    const renewalDeadlineMs = this.generationMs;
+    const renewalDeadlineMs = this.renewalTimeoutMs;
     const sleepMs = RENEWAL_SLEEP_FRACTION * renewalDeadlineMs;
     const largeViewMs = pollMsForViewSize(membership.view.members.length, null);
     const timing = { renewalDeadlineMs, pollMs: Math.max(sleepMs, largeViewMs) };
@@ -392,7 +392,7 @@ export class Prover {
   async prepareRenewal(): Promise<void> {
     const { membership, heartbeat, fatal, isReliedOn = true, onTimeout = null } = this.context;
     const { options, view, ports } = membership;
-    const proof = this.first;
+    const proof = this.firstProof;
     if (proof?.verified !== true || options.renewIntervalMs === 0) return;
     this.nonceFiles = new NonceFiles(ports, view.epoch);
     this.renewal = new Renewal(
@@ -406,7 +406,7 @@ export class Prover {
         nonceFiles: this.nonceFiles,
         proved: this.proved,
         heartbeat,
-        record: (result) => this.record(result),
+        record: (result) => this.recordRenewal(result),
         fatal,
         onTimeout,
         changed: () => ports.wakeup.nudge(),
@@ -419,7 +419,7 @@ export class Prover {
    * Appends the likely cause to a lock failure's message, based on the masters' mount options. This
    * master's mount is inspected again, because it may have been remounted during the job.
    */
-  private causeOf(text: string): string {
+  private appendCauseToText(text: string): string {
     const { ports, rank } = this.context.membership;
     const facts = new Map(this.facts);
     try {
@@ -431,12 +431,12 @@ export class Prover {
   }
 
   private withCause(result: ProofResult): ProofResult {
-    return result.clean ? result : { ...result, error: this.causeOf(result.error) };
+    return result.clean ? result : { ...result, error: this.appendCauseToText(result.error) };
   }
 
   /** Returns the error with its likely cause added, if it is a failure of the lock. */
-  nameCause(error: FlockstepError): FlockstepError {
-    const text = this.causeOf(error.message);
+  addCauseToError(error: FlockstepError): FlockstepError {
+    const text = this.appendCauseToText(error.message);
     if (text === error.message) return error;
     return new FlockstepError(error.code, text, { details: { ...error.details }, cause: error });
   }
@@ -453,10 +453,10 @@ export class Prover {
    * [P-99].
    */
   async explain(error: FlockstepError): Promise<FlockstepError> {
-    if (this.renewal === null) return this.nameCause(error);
+    if (this.renewal === null) return this.addCauseToError(error);
     const explained = await this.renewal.explain(error);
     this.renewal.concede(explained);
-    return this.nameCause(explained);
+    return this.addCauseToError(explained);
   }
 
   /**
@@ -466,7 +466,7 @@ export class Prover {
    */
   concede(error: FlockstepError): void {
     this.renewal?.concede(error);
-    this.hasLostFirst = this.first?.clean === false && error.code === 'E_CONTROL';
+    this.hasFirstProofEndedJob = this.firstProof?.clean === false && error.code === 'E_CONTROL';
   }
 
   /**
@@ -477,7 +477,7 @@ export class Prover {
   async storeConceded(error: FlockstepError): Promise<void> {
     const generation = BigInt(this.failedGeneration);
     if (generation === 0n || this.latest?.generation === generation) return;
-    const lock = this.first?.lock;
+    const lock = this.firstProof?.lock;
     const facts = { generation, lock, capability: null, phases: [], elapsedMs: 0 };
     await this.storeEvidence(failedResult(facts, { error: error.message }), null);
   }
@@ -497,7 +497,7 @@ export class Prover {
    * middle of the job.
    */
   get ownTotals(): RenewalTotals | null {
-    const { renewal, first } = this;
+    const { renewal, firstProof } = this;
     const { metrics = null, quarantined = 0, lastFailure = '' } = this.context.before ?? {};
     if (renewal !== null)
       return {
@@ -505,13 +505,16 @@ export class Prover {
         quarantined: quarantined + renewal.quarantined,
         lastFailure: boundedText(renewal.failure || lastFailure),
       };
-    if (first === null || !this.hasLostFirst) return null;
+    if (firstProof === null || !this.hasFirstProofEndedJob) return null;
     const { epoch, digest } = this.context.membership.view;
-    const state = initialRenewalState({ epoch, view: digest, timing: this.timing, first }, 0);
+    const state = initialRenewalState(
+      { epoch, view: digest, timing: this.timing, first: firstProof },
+      0,
+    );
     return {
-      metrics: renewalMetrics(failedAtFirst(state, first.elapsedMs), metrics),
+      metrics: renewalMetrics(failedAtFirst(state, firstProof.elapsedMs), metrics),
       quarantined,
-      lastFailure: boundedText(first.error),
+      lastFailure: boundedText(firstProof.error),
     };
   }
 
@@ -520,8 +523,8 @@ export class Prover {
    */
   reportRenewals(): void {
     const { renewalTotals } = this;
-    if (renewalTotals === null || this.isReported) return;
-    this.isReported = true;
+    if (renewalTotals === null || this.hasReportedTotals) return;
+    this.hasReportedTotals = true;
     const hasFailed = (this.ownTotals?.metrics.failures ?? 0) > 0;
     this.context.membership.control.onEvent({ kind: 'renewals', ...renewalTotals, hasFailed });
   }
@@ -530,7 +533,7 @@ export class Prover {
   settled(): Promise<void> {
     const { ports } = this.context.membership;
     const settle = async (): Promise<void> => this.renewal?.settled();
-    return shutdownStep(ports, 'the renewal', settle, this.generationMs);
+    return shutdownStep(ports, 'the renewal', settle, this.renewalTimeoutMs);
   }
 
   /**
@@ -542,7 +545,7 @@ export class Prover {
   }
 
   /** Reports the result of a renewal, and stores its evidence. */
-  private async record(outcome: ProofResult): Promise<void> {
+  private async recordRenewal(outcome: ProofResult): Promise<void> {
     const result = this.withCause(outcome);
     invariant(
       this.latest !== null && result.generation > this.latest.generation,

@@ -23,7 +23,7 @@ import {
   hasTimeForRenewal,
   hasExpired,
   isDue,
-  newestOf,
+  newestGenerationOf,
   nextRequest,
   renewalMetrics,
   initialRenewalState,
@@ -83,7 +83,7 @@ export class Renewal {
   /** The cause of the failed generation, or ''. */
   failure = '';
   private readonly context: RenewalContext;
-  private readonly first: ProofResult;
+  private readonly firstProof: ProofResult;
   private state: RenewalState;
   private running: Promise<void> | null = null;
   /**
@@ -94,14 +94,14 @@ export class Renewal {
   /** Text of the last request accepted, so that it is not counted as invalid if it reappears. */
   private lastAccepted = '';
   /** The newest generation that was requested through `ask`, or 0 if none was. */
-  private askedUpTo: Generation = 0n;
+  private requestedUpTo: Generation = 0n;
 
   /** `first` is the result of the view's first proof. */
   constructor(context: RenewalContext, first: ProofResult) {
     const { epoch, digest } = context.membership.view;
     const { timing } = context;
     this.context = context;
-    this.first = first;
+    this.firstProof = first;
     this.state = initialRenewalState({ epoch, view: digest, timing, first }, this.nowSeconds);
   }
 
@@ -110,7 +110,7 @@ export class Renewal {
   }
 
   /** Called when work begins, so that the delay before the first renewal counts from then. */
-  restart(): void {
+  startFirstInterval(): void {
     this.state = { ...this.state, provedAtSeconds: this.nowSeconds };
   }
 
@@ -144,27 +144,33 @@ export class Renewal {
 
   /**
    * Starts a generation if needed. A peer does so when root requests one. Root does so when one is
-   * due and `safe` is true, meaning that the masters are not voting on whether to finish.
+   * due and `mayBegin` is true, meaning that the masters are not voting on whether to finish.
    */
-  poll(safe: boolean): void {
+  poll(mayBegin: boolean): void {
     if (this.running !== null || this.state.failures > 0) return;
     const begins =
-      this.context.membership.rank === 0 ? this.beginsAsRoot(safe) : this.beginsAsPeer();
+      this.context.membership.rank === 0 ? this.beginsAsRoot(mayBegin) : this.beginsAsPeer();
     if (begins) {
       this.state = begun(this.state);
-      this.start(() => this.renew());
-    } else if (this.context.isReliedOn && !this.isProofValid()) this.start(() => this.expire());
+      this.runInBackground(() => this.renew());
+    } else if (this.context.isReliedOn && !this.isProofValid())
+      this.runInBackground(() => this.expire());
   }
 
   /** Whether a renewal would end before this master's time limit expires. */
-  private get hasTime(): boolean {
+  private get hasTimeToRenew(): boolean {
     const { endsAtMs = Number.POSITIVE_INFINITY } = this.context;
     return hasTimeForRenewal(this.state, endsAtMs / 1000 - this.nowSeconds);
   }
 
   /** If a generation should begin now, publishes the request for it and returns true. */
-  private beginsAsRoot(safe: boolean): boolean {
-    if (!safe || !this.hasTime || !isDue(this.state, this.nowSeconds, this.askedUpTo)) return false;
+  private beginsAsRoot(mayBegin: boolean): boolean {
+    if (
+      !mayBegin ||
+      !this.hasTimeToRenew ||
+      !isDue(this.state, this.nowSeconds, this.requestedUpTo)
+    )
+      return false;
     const { own } = this.context.membership;
     own.update({ renewal: { ...nextRequest(this.state) } });
     own.flush();
@@ -187,7 +193,7 @@ export class Renewal {
     return error === null;
   }
 
-  private start(task: () => Promise<void>): void {
+  private runInBackground(task: () => Promise<void>): void {
     const { fatal, changed } = this.context;
     this.running = task()
       .catch(fatal)
@@ -201,7 +207,7 @@ export class Renewal {
     const { membership, exchange, nonceFiles, proved, record } = this.context;
     const { ports, view, rank, options } = membership;
     const { clock } = ports;
-    const generation = newestOf(this.state);
+    const generation = newestGenerationOf(this.state);
     const deadlineMs = clock.now() + this.state.timing.timeoutSeconds * 1000;
     let isSilent = false;
     const result = await prove({
@@ -215,11 +221,11 @@ export class Renewal {
       exchange: observedExchange(exchange(generation, deadlineMs), (reported) => {
         if (!reported.ok && reported.silent === true) isSilent = true;
       }),
-      lock: this.first.lock ?? 'flock',
+      lock: this.firstProof.lock ?? 'flock',
       deadlineMs,
       observation: await observeHost({
         localError: await this.tryHeartbeat(deadlineMs),
-        capability: { known: this.first.capability },
+        capability: { known: this.firstProof.capability },
         identity: ports.identity,
       }),
       nonceFiles,
@@ -245,7 +251,7 @@ export class Renewal {
     // Report the failure before storing its record. A master reports only its first error, and the
     // proof is already invalid. Any operation that failed for lack of a proof while the record was
     // being stored would therefore hide the real cause.
-    this.end(error, fatalError);
+    this.reportFailure(error, fatalError);
     await record(rejectedResult(result, refusal));
   }
 
@@ -270,7 +276,7 @@ export class Renewal {
     const error = controlError(`the lock's proof expired: renewal ${next} did not begin in time`);
     const fatalError = await this.findFatalCause(error);
     if (fatalError !== null) this.countAsFailed(next, fatalError.message);
-    this.end(error, fatalError);
+    this.reportFailure(error, fatalError);
   }
 
   /**
@@ -286,7 +292,7 @@ export class Renewal {
   }
 
   /** Ends the job with `fatalError`. If that is null, reports `failure` as a mere timeout. */
-  private end(failure: FlockstepError, fatalError: FlockstepError | null): void {
+  private reportFailure(failure: FlockstepError, fatalError: FlockstepError | null): void {
     const { onTimeout, fatal } = this.context;
     if (fatalError === null) onTimeout?.(failure);
     else fatal(fatalError);
@@ -303,8 +309,8 @@ export class Renewal {
     // A master that was evicted because it stalled may still be slow, so that the directory check
     // times out. That is no evidence of a change, so keep the eviction as the cause unless a change
     // was actually observed.
-    const isLate = error.code === 'E_EVICTED' && change?.kind === 'unreadable';
-    if (change === null || isLate) return error;
+    const isCheckInconclusive = error.code === 'E_EVICTED' && change?.kind === 'unreadable';
+    if (change === null || isCheckInconclusive) return error;
     this.countAsFailed(this.state.generation + 1n, change.text);
     return new FlockstepError('E_CONTROL', boundedText(`${change.text} (${error.message})`), {
       cause: error,
@@ -321,8 +327,8 @@ export class Renewal {
     const request = rank === 0 ? null : (peers.frame(0)?.renewal ?? null);
     const { failedGeneration } = cause.details;
     const reported = typeof failedGeneration === 'string' ? BigInt(failedGeneration) : 0n;
-    const isAsked = validateRenewalRequest(this.state, request) === null;
-    this.countAsFailed(isAsked ? this.state.generation + 1n : reported, cause.message);
+    const isRequestPending = validateRenewalRequest(this.state, request) === null;
+    this.countAsFailed(isRequestPending ? this.state.generation + 1n : reported, cause.message);
   }
 
   private countAsFailed(generation: Generation, cause: string): void {
@@ -347,15 +353,15 @@ export class Renewal {
       return { refusal: 'only the root master (rank 0) can renew the lock proof' };
     if (this.state.failures > 0)
       return { refusal: 'the lock proof cannot be renewed, because an earlier renewal failed' };
-    if (!this.hasTime)
+    if (!this.hasTimeToRenew)
       return { refusal: 'the root master is too close to its time limit to renew the lock proof' };
-    return { generation: newestOf(this.state) + 1n };
+    return { generation: newestGenerationOf(this.state) + 1n };
   }
 
   /** The newest generation that has begun or has been requested through `ask`. */
   get begunOrAsked(): Generation {
-    const newest = newestOf(this.state);
-    return this.askedUpTo > newest ? this.askedUpTo : newest;
+    const newest = newestGenerationOf(this.state);
+    return this.requestedUpTo > newest ? this.requestedUpTo : newest;
   }
 
   /**
@@ -363,7 +369,7 @@ export class Renewal {
    * the renewal interval.
    */
   ask(generation: Generation): void {
-    if (generation > this.askedUpTo) this.askedUpTo = generation;
+    if (generation > this.requestedUpTo) this.requestedUpTo = generation;
     this.context.changed();
   }
 }

@@ -6,7 +6,7 @@
  * change that has since been reverted is not detected.
  */
 import { FlockstepError, storeErrnoOf, type ErrorCode } from '../../base/errors/errors.ts';
-import { isMomentary } from '../../base/errors/file-failure.ts';
+import { isServerErrno } from '../../base/errors/file-failure.ts';
 import { layout } from '../../base/records/layout.ts';
 import { describeRootMismatch } from './rules/result.ts';
 import { boundedBy, describe, mustPropagate } from '../../base/async/containment.ts';
@@ -23,7 +23,7 @@ export const ROOT_CHANGE_CODES: ReadonlySet<ErrorCode> = new Set([
   'E_MEMBER_LOST',
   'E_EVICTED',
 ]);
-const ROOTS_MS_MAX = 800;
+const CHECK_TIMEOUT_MS = 800;
 
 interface RootChange {
   /** `unreadable` means that the directories could not be checked, so they may be unchanged. */
@@ -45,7 +45,7 @@ export const detectRootChange = async (
   proved: ProvedFiles,
 ): Promise<RootChange | null> => {
   const { clock, roots, locks } = ports;
-  const bounded = boundedBy(clock, clock.now() + ROOTS_MS_MAX);
+  const bounded = boundedBy(clock, clock.now() + CHECK_TIMEOUT_MS);
   try {
     const observed = await bounded('observing the roots', () => observeRoots(roots));
     const change = describeRootMismatch(observation.capability?.roots ?? observed, observed);
@@ -53,7 +53,7 @@ export const detectRootChange = async (
     if (proved.root === null) return null;
   } catch (error) {
     if (mustPropagate(error)) throw error;
-    if (isMomentary(storeErrnoOf(error))) return null;
+    if (isServerErrno(storeErrnoOf(error))) return null;
     return {
       kind: 'unreadable',
       text: `the directories of the job cannot be read: ${describe(error)}`,
@@ -69,7 +69,7 @@ export const detectRootChange = async (
   } catch (error) {
     if (mustPropagate(error)) throw error;
     const isStore = error instanceof FlockstepError && error.code === 'E_STORE';
-    const isGone = isStore && !isMomentary(storeErrnoOf(error));
+    const isGone = isStore && !isServerErrno(storeErrnoOf(error));
     return isGone ? changed(`cluster lock root cannot be opened: ${describe(error)}`) : null;
   }
 };

@@ -36,7 +36,7 @@ import {
   type ProvedFiles,
 } from './descriptors.ts';
 import { retryOutcome, retryProofStep } from '../../base/async/retry-policy.ts';
-import { momentaryErrnoIn } from '../../base/errors/file-failure.ts';
+import { serverErrnoIn } from '../../base/errors/file-failure.ts';
 import { NonceFiles, type NonceReadings } from './nonce-files.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
@@ -57,7 +57,7 @@ const currentReadMethods = (readings: NonceReadings): ReadMethod[] =>
   READ_METHODS.filter((way) => readings[way] === null);
 
 /** Unwraps a value that an earlier phase must have set. */
-const opened = <T>(value: T | null | undefined): T => {
+const required = <T>(value: T | null | undefined): T => {
   if (value === null || value === undefined) throw lockError('a phase of the proof was left out');
   return value;
 };
@@ -90,9 +90,9 @@ export class ProofSteps {
   /** The key is the number of the lock file. */
   readonly #locks = new Map<number, LockDescriptor>();
   /** A lock file that no other master locks. See `#takeFreeLock`. */
-  #free: LockDescriptor | null = null;
+  #freeLock: LockDescriptor | null = null;
   /** When this master finished its part of the `released` phase. */
-  #releasedMs = 0;
+  #releasedAtMs = 0;
 
   constructor(input: ProofSources) {
     this.#input = input;
@@ -111,7 +111,7 @@ export class ProofSteps {
   cleanUp(isClean: boolean): Promise<void> {
     const { nonceFiles: reused } = this.#input;
     return this.#descriptors.closeAll(async () => {
-      await (reused ? reused.withdraw() : this.#nonceFiles.close());
+      await (reused ? reused.removeFreshFile() : this.#nonceFiles.close());
       if (isClean) await this.#names?.remove();
     });
   }
@@ -139,39 +139,41 @@ export class ProofSteps {
   ): Promise<Parameters<typeof passedMessage>[1]> {
     const { rank } = this.#input;
     const names = this.#names;
-    const own = progress.locks.find(({ holder }) => holder === rank);
+    const ownLock = progress.locks.find(({ holder }) => holder === rank);
     switch (phase) {
       case 'prepare':
         return this.#prepare(progress);
       case 'open':
         return this.#open(progress);
       case 'raced': {
-        const nonce = await opened(names).race();
+        const nonce = await required(names).race();
         await this.#sweep(progress);
         return { nonce };
       }
       case 'held':
-        return own && (names?.take(own, 'holder') ?? this.#take(own, LOCK_FAILURES.held));
+        return (
+          ownLock && (names?.take(ownLock, 'holder') ?? this.#take(ownLock, LOCK_FAILURES.held))
+        );
       case 'excluded': {
-        const others = progress.locks.filter((lock) => lock !== own);
+        const others = progress.locks.filter((lock) => lock !== ownLock);
         if (names === null) await this.#contend(others);
         else for (const lock of others) await names.lose(lock);
-        return this.#prime(progress);
+        return this.#cacheOldNonce(progress);
       }
       case 'released': {
-        const message = own && (await this.#release(own));
-        this.#releasedMs = this.#input.clock.now();
+        const message = ownLock && (await this.#release(ownLock));
+        this.#releasedAtMs = this.#input.clock.now();
         return message;
       }
       case 'reacquired':
         return this.#reacquire(progress);
       case 'namespace-identity-closed':
         if (names !== null) await names.checkRace();
-        return this.#closeNamespace(own ?? progress.locks[rank % progress.locks.length]);
+        return this.#checkPathsUnchanged(ownLock ?? progress.locks[rank % progress.locks.length]);
       case 'attested':
         // Close this master's lock file to confirm that it never lost the lock. Locks are held by a
         // helper process, and closing fails if that process has died [P-39].
-        return own && this.#unlock(own);
+        return ownLock && this.#unlock(ownLock);
       default:
         return assertNever(phase, 'phase');
     }
@@ -183,8 +185,8 @@ export class ProofSteps {
    */
   async #prepare({ topology }: ProofProgress): Promise<{ nonce: string } | undefined> {
     const { rank } = this.#input;
-    this.#root = await this.#descriptors.openAnchoredRoot();
-    if (this.#sweeps(topology))
+    this.#root = await this.#descriptors.openAndCheckRoot();
+    if (this.#shouldSweep(topology))
       this.#oldNonceFiles = await retryProofStep(this.#input, () => this.#nonceFiles.list());
     const index = topology.representatives.indexOf(rank);
     if (index < 0) return undefined;
@@ -206,7 +208,7 @@ export class ProofSteps {
     const name = layout.clusterLock(view, file);
     const found = await retryProofStep(this.#input, () =>
       this.bounded(`preparing the ${LOCK_TEXTS.lockFile}`, () =>
-        opened(this.#root).prepareLock(name, lockRecord(epoch)),
+        required(this.#root).prepareLock(name, lockRecord(epoch)),
       ),
     );
     if (found !== 'different') return;
@@ -221,25 +223,25 @@ export class ProofSteps {
     const { rank } = this.#input;
     const { locks } = progress;
     await this.#sweep(progress);
-    const root = opened(this.#root);
+    const root = required(this.#root);
     const opening = callForEach(locks, async ({ file }) => {
       this.#locks.set(file, await this.#descriptors.openLock(root, file));
     });
-    [this.#free] = await Promise.all([this.#descriptors.openFreeLock(rank), opening]);
+    [this.#freeLock] = await Promise.all([this.#descriptors.openFreeLock(rank), opening]);
   }
 
   /**
    * Whether this master removes leftover nonce files. Only the lowest rank does, and only in a
    * view's first proof, because later it could remove files that renewals reuse.
    */
-  #sweeps(topology: ProofProgress['topology']): boolean {
+  #shouldSweep(topology: ProofProgress['topology']): boolean {
     const { rank, generation } = this.#input;
     const isFirst = this.#names === null ? !this.#descriptors.isProvedBefore : generation === 0n;
     return rank === topology.members[0]?.rank && isFirst;
   }
 
   async #sweep({ topology, nonceFiles }: ProofProgress): Promise<void> {
-    if (this.#sweeps(topology))
+    if (this.#shouldSweep(topology))
       await this.bounded('sweeping old nonce files', () =>
         this.#nonceFiles.sweep(this.#oldNonceFiles, new Set(nonceFiles.values())),
       );
@@ -272,11 +274,11 @@ export class ProofSteps {
    * if the old content is cached. Waits for the file to appear, so that a slow-to-appear name is
    * not mistaken for stale data.
    */
-  async #prime({ locks, nonceFiles }: ProofProgress): Promise<undefined> {
+  async #cacheOldNonce({ locks, nonceFiles }: ProofProgress): Promise<undefined> {
     const { rank, clock, deadlineMs } = this.#input;
-    const before = locks.find(({ successor }) => successor === rank);
-    if (before === undefined) return;
-    const file = nonceFiles.get(before.holder) ?? '';
+    const lockToReacquire = locks.find(({ successor }) => successor === rank);
+    if (lockToReacquire === undefined) return;
+    const file = nonceFiles.get(lockToReacquire.holder) ?? '';
     const untilMs = Math.min(deadlineMs, clock.now() + NAME_VISIBLE_MS_MAX);
     const nextPauseMs = doublingPauses(1, 50);
     while (!this.#nonceFiles.prime(file)) {
@@ -291,9 +293,9 @@ export class ProofSteps {
    * is refused every lock [P-85].
    */
   async #takeFreeLock(): Promise<void> {
-    const free = opened(this.#free);
-    const outcome = await this.#tryExclusive(free);
-    await this.#descriptors.close(free);
+    const freeLock = required(this.#freeLock);
+    const outcome = await this.#tryExclusive(freeLock);
+    await this.#descriptors.close(freeLock);
     if (outcome.kind === 'contended') throw lockError(LOCK_FAILURES.second);
     if (outcome.kind === 'failed')
       throw lockError(LOCK_FAILURES.free(describeLockOutcome(outcome)));
@@ -322,14 +324,14 @@ export class ProofSteps {
     const { rank, clock } = this.#input;
     const lock = locks.find(({ successor }) => successor === rank);
     if (lock === undefined) return undefined;
-    const untilMs = 2 * clock.now() - this.#releasedMs;
+    const untilMs = 2 * clock.now() - this.#releasedAtMs;
     await (this.#names?.take(lock, 'successor') ?? this.#take(lock, LOCK_FAILURES.released));
     const [file, nonce] = [nonceFiles, nonces].map((by) => by.get(lock.holder) ?? '');
     const read = (): NonceReadings => this.#nonceFiles.read(file ?? '', nonce ?? '');
     let readings = await retryOutcome(
       (step) => retryProofStep(this.#input, step),
       async () => read(),
-      (found) => momentaryErrnoIn(Object.values(found).join()),
+      (found) => serverErrnoIn(Object.values(found).join()),
     );
     // If any read method still returns stale data, retry until `untilMs`. The holder's value may
     // take as long to become visible as any other write, so the extra time allowed equals the time
@@ -348,9 +350,10 @@ export class ProofSteps {
   }
 
   /** Checks that the paths still lead to the directory and the lock file that were tested. */
-  async #closeNamespace(lock: ProofLock | undefined): Promise<undefined> {
+  async #checkPathsUnchanged(lock: ProofLock | undefined): Promise<undefined> {
     const root = await this.#descriptors.openRoot();
-    if (!sameFile(root.identity, opened(this.#root).identity)) throw lockError(LOCK_FAILURES.root);
+    if (!sameFile(root.identity, required(this.#root).identity))
+      throw lockError(LOCK_FAILURES.root);
     // `cleanUp` closes both descriptors.
     if (lock !== undefined && this.#names === null)
       await this.#descriptors.openLock(root, lock.file, true);
@@ -361,6 +364,6 @@ export class ProofSteps {
   }
 
   #lockOf({ file }: ProofLock): LockDescriptor {
-    return opened(this.#locks.get(file));
+    return required(this.#locks.get(file));
   }
 }

@@ -52,9 +52,9 @@ export const measureVisibility = async (context: VisibilityContext): Promise<Vis
       const message = await runStep(context, files, step, progress);
       const exchanged = await context.exchange()(step.phase, message);
       if (!exchanged.ok) return visibilityOf(progress, exchanged.error);
-      const admitted = applyVisibilityStep(progress, step, exchanged.payloads);
-      if (!admitted.ok) return visibilityOf(progress, admitted.error);
-      progress = admitted.progress;
+      const evaluation = applyVisibilityStep(progress, step, exchanged.payloads);
+      if (!evaluation.ok) return visibilityOf(progress, evaluation.error);
+      progress = evaluation.progress;
     }
     return visibilityOf(progress);
   } catch (error) {
@@ -89,12 +89,13 @@ const runStep = async (
       return visibilityMessage(rank, isWriter ? { nonce: await files.write(step.kind) } : {});
     if (!isReader) return visibilityMessage(rank);
     if (step.act === 'prime') {
-      const isPrimed = (await delayUntil(context.clock, () => files.prime(progress.name))) !== null;
+      const isPrimed =
+        (await measureDelayMs(context.clock, () => files.prime(progress.name))) !== null;
       const error = isPrimed ? '' : 'the files of the writer did not become visible in time';
       return visibilityMessage(rank, { error });
     }
     const isSeen = (): boolean => files.isSeen(step.kind, progress);
-    return visibilityMessage(rank, { delayMs: await delayUntil(context.clock, isSeen) });
+    return visibilityMessage(rank, { delayMs: await measureDelayMs(context.clock, isSeen) });
   } catch (error) {
     if (mustPropagate(error)) throw error;
     return visibilityMessage(rank, { error: describe(error) });
@@ -102,7 +103,7 @@ const runStep = async (
 };
 
 /** Milliseconds until the predicate holds, or null if it does not hold by the deadline. */
-const delayUntil = async (clock: Clock, isSeen: () => boolean): Promise<number | null> => {
+const measureDelayMs = async (clock: Clock, isSeen: () => boolean): Promise<number | null> => {
   const announcedMs = clock.now();
   const nextPauseMs = doublingPauses(1, POLL_MS_MAX);
   for (;;) {
@@ -127,7 +128,7 @@ class VisibilityFiles {
   readonly #context: VisibilityContext;
   readonly #root: string;
   #prepared: { readonly name: string; readonly register: RegisterWriter } | null = null;
-  #created: string | null = null;
+  #freshFileNonce: string | null = null;
   #sequence = 0;
 
   constructor(context: VisibilityContext) {
@@ -144,7 +145,7 @@ class VisibilityFiles {
     this.#prepared = { name, register };
     this.#rewrite(random.hex(NONCE_BYTES));
     this.#rewrite(random.hex(NONCE_BYTES));
-    await directory.replace(this.#path(name, 'replaced'), this.#record(random.hex(NONCE_BYTES)));
+    await directory.replace(this.#path(name, 'replaced'), this.#sealNonce(random.hex(NONCE_BYTES)));
     return name;
   }
 
@@ -155,11 +156,11 @@ class VisibilityFiles {
     const name = this.#prepared?.name ?? '';
     if (kind === 'in-place-rewrite') this.#rewrite(nonce);
     else if (kind === 'replaced-file')
-      await directory.replace(this.#path(name, 'replaced'), this.#record(nonce));
+      await directory.replace(this.#path(name, 'replaced'), this.#sealNonce(nonce));
     else {
-      this.#created = nonce;
+      this.#freshFileNonce = nonce;
       const path = this.#path(nonce, 'fresh');
-      await directory.createOnce(path, this.#record(nonce), { durable: false });
+      await directory.createOnce(path, this.#sealNonce(nonce), { durable: false });
     }
     return nonce;
   }
@@ -167,16 +168,16 @@ class VisibilityFiles {
   /** Loads a writer's files into this client's caches. Returns false while they are not visible. */
   prime(name: string): boolean {
     this.#context.directory.listFresh(this.#root);
-    return PREPARED_SUFFIXES.every((suffix) => this.#nonceAt(name, suffix) !== null);
+    return PREPARED_SUFFIXES.every((suffix) => this.#readNonce(name, suffix) !== null);
   }
 
   isSeen(kind: VisibilityKind, { name, nonce }: VisibilityProgress): boolean {
     const { directory } = this.#context;
-    if (kind === 'replaced-file') return this.#nonceAt(name, 'replaced') === nonce;
-    if (kind === 'in-place-rewrite') return this.#nonceAt(name, 'file') === nonce;
+    if (kind === 'replaced-file') return this.#readNonce(name, 'replaced') === nonce;
+    if (kind === 'in-place-rewrite') return this.#readNonce(name, 'file') === nonce;
     // List first, because a client may cache a name as absent if it is looked up too early [P-2].
     if (directory.listFresh(this.#root)?.includes(`${nonce}.fresh`) !== true) return false;
-    return this.#nonceAt(nonce, 'fresh') === nonce;
+    return this.#readNonce(nonce, 'fresh') === nonce;
   }
 
   /** Removes this master's test files. Ignores errors, because the measurements are complete. */
@@ -186,11 +187,11 @@ class VisibilityFiles {
     prepared?.register.close();
     const paths =
       prepared === null ? [] : PREPARED_SUFFIXES.map((suffix) => this.#path(prepared.name, suffix));
-    if (this.#created !== null) paths.push(this.#path(this.#created, 'fresh'));
+    if (this.#freshFileNonce !== null) paths.push(this.#path(this.#freshFileNonce, 'fresh'));
     for (const path of paths) await directory.remove(path).catch(ignoreOrdinaryError);
   }
 
-  #nonceAt(name: string, suffix: Suffix): string | null {
+  #readNonce(name: string, suffix: Suffix): string | null {
     const bytes = this.#context.directory.readFresh(this.#path(name, suffix), NONCE_FILE_BYTES_MAX);
     return bytes === null ? null : parseLatestNonce(bytes);
   }
@@ -200,7 +201,7 @@ class VisibilityFiles {
     this.#prepared?.register.write(nonceLine(nonce, this.#sequence), this.#sequence);
   }
 
-  #record(nonce: string): Uint8Array {
+  #sealNonce(nonce: string): Uint8Array {
     this.#sequence += 1;
     return sealRecord({ schema: NONCE.schema, nonce, sequence: this.#sequence });
   }

@@ -63,7 +63,7 @@ interface Reading {
 export class Bulletins {
   private readonly context: BulletinsContext;
   private readonly readings = new Map<string, Reading>();
-  private readonly fileCalls = new SerialQueue();
+  private readonly fileOperations = new SerialQueue();
   private senders: MailSenders = new Map();
   /** The sequence number of this member's latest bulletin. */
   private number = 0;
@@ -91,7 +91,7 @@ export class Bulletins {
    */
   note(body: object | null): void {
     this.number += 1;
-    this.show(body === null ? '' : this.encode(body));
+    this.setCurrent(body === null ? '' : this.encode(body));
   }
 
   /** Replaces this member's bulletin and writes a frame. Returns false if the body does not fit. */
@@ -99,7 +99,7 @@ export class Bulletins {
     this.number += 1;
     const text = this.encode(body);
     if (Buffer.byteLength(text) > INLINE_BYTES_MAX) return false;
-    this.show(text);
+    this.setCurrent(text);
     this.context.announce();
     return true;
   }
@@ -115,19 +115,19 @@ export class Bulletins {
     const bytes = Buffer.from(`${JSON.stringify(body)}\n`);
     const digest = contentDigest(bytes);
     const path = layout.payload(incarnation, digest);
-    void this.fileCalls.run(async () => {
+    void this.fileOperations.run(async () => {
       if (number !== this.number) return;
       const options = { durable: false, alone: true };
       const created = await directory.createOnce(path, bytes, options).catch(onFailure(null));
-      if (number !== this.number) return this.removeUnlessShown(path);
-      this.show(created === null ? '' : this.encode(digest), path);
+      if (number !== this.number) return this.removeUnlessCurrent(path);
+      this.setCurrent(created === null ? '' : this.encode(digest), path);
       announce();
     });
   }
 
   /** Resolves when no file is being written or removed. */
   settled(): Promise<void> {
-    return this.fileCalls.idle();
+    return this.fileOperations.idle();
   }
 
   /**
@@ -142,20 +142,21 @@ export class Bulletins {
     const known = this.readings.get(member);
     if (known?.frame === frame && known.missedAtMs === null) return known.body as T | null;
     const entry = announcedBulletin(frame?.calls);
-    const same = known?.name === entry?.name ? known : undefined;
-    if (same !== undefined && same.body !== null) {
-      this.readings.set(member, { ...same, frame });
-      return same.body as T;
+    const sameBulletin = known?.name === entry?.name ? known : undefined;
+    if (sameBulletin !== undefined && sameBulletin.body !== null) {
+      this.readings.set(member, { ...sameBulletin, frame });
+      return sameBulletin.body as T;
     }
     const { clusterKey, clock, directory } = this.context;
-    const shown = entry && verifiedBulletinBody(entry, member, clusterKey);
-    const isFile = typeof shown === 'string';
+    const bodyOrDigest = entry && verifiedBulletinBody(entry, member, clusterKey);
+    const isFile = typeof bodyOrDigest === 'string';
     // Listing the directory invalidates the "file not found" result that the last attempt left in
     // the client's cache.
-    if (isFile && same !== undefined) unlessFailing(() => directory.listFresh(layout.payloads));
-    const value = isFile ? this.readFile(member, shown) : shown;
+    if (isFile && sameBulletin !== undefined)
+      unlessFailing(() => directory.listFresh(layout.payloads));
+    const value = isFile ? this.readFile(member, bodyOrDigest) : bodyOrDigest;
     const body = kind.is(value) ? value : null;
-    const missedAtMs = isFile && body === null ? (same?.missedAtMs ?? clock.now()) : null;
+    const missedAtMs = isFile && body === null ? (sameBulletin?.missedAtMs ?? clock.now()) : null;
     this.readings.set(member, { frame, name: entry?.name, body, missedAtMs });
     return body;
   }
@@ -183,8 +184,8 @@ export class Bulletins {
     ]);
   }
 
-  private show(text: string, file: SharedPath | null = null): void {
-    if (this.file !== null) this.removeUnlessShown(this.file);
+  private setCurrent(text: string, file: SharedPath | null = null): void {
+    if (this.file !== null) this.removeUnlessCurrent(this.file);
     this.text = text;
     this.file = file;
   }
@@ -193,8 +194,8 @@ export class Bulletins {
    * Removes a file unless the current bulletin refers to it. Errors are ignored, because `gc`
    * removes leftover files.
    */
-  private removeUnlessShown(path: SharedPath): void {
-    void this.fileCalls.run(async () => {
+  private removeUnlessCurrent(path: SharedPath): void {
+    void this.fileOperations.run(async () => {
       if (path !== this.file) await this.context.directory.remove(path).catch(ignoreFailure);
     });
   }

@@ -11,7 +11,12 @@ import type { Frame } from '../../base/records/record-kinds.ts';
 import type { Peers } from '../members/peers.ts';
 import type { OwnRegister } from '../members/register.ts';
 import { rankOfEndpoint } from './mail-directories.ts';
-import { announcementOfPairs, calledEndpoints, PAIRS_MAX, type Pair } from './rules/callers.ts';
+import {
+  announcementOfPairs,
+  calledEndpoints,
+  PAIRS_MAX,
+  type CallerCalleePair,
+} from './rules/callers.ts';
 
 /** How long a pair stays listed after its last call. */
 const LISTED_MS = 2_000;
@@ -23,7 +28,7 @@ const ANNOUNCER = 'who-calls';
 
 interface Entry {
   /** The ranks of the caller and the callee. */
-  readonly pair: Pair;
+  readonly pair: CallerCalleePair;
   /**
    * True if the call is addressed to a rank instead of a member id. Such a callee might not read
    * root's list.
@@ -52,8 +57,8 @@ export class CallerList {
    * The callers that are omitted from root's list, because it is full or they address a rank. All
    * members poll these callers' registers.
    */
-  get unpaired(): number[] {
-    const paired = new Set(this.paired);
+  get unpairedCallers(): number[] {
+    const paired = new Set(this.publishedPairs);
     const others = [...this.listed.values()].filter(({ pair }) => !paired.has(pair));
     return [...new Set(others.map(({ pair: [caller] }) => caller))].toSorted((a, b) => a - b);
   }
@@ -75,7 +80,7 @@ export class CallerList {
     this.own.setCallAnnouncer(null, ANNOUNCER);
   }
 
-  private get paired(): Pair[] {
+  private get publishedPairs(): CallerCalleePair[] {
     const entries = [...this.listed.values()].filter(({ isForRank }) => !isForRank);
     return entries.slice(0, PAIRS_MAX).map(({ pair }) => pair);
   }
@@ -85,19 +90,21 @@ export class CallerList {
     const known = this.announced.get(caller);
     if (known?.frame === frame) return known.entries;
     const entries = calledEndpoints(frame?.calls).flatMap((endpoint): Entry[] => {
-      const ofMember = this.rankOfId.get(endpoint);
-      const callee = ofMember ?? rankOfEndpoint(endpoint);
+      const rankOfMember = this.rankOfId.get(endpoint);
+      const callee = rankOfMember ?? rankOfEndpoint(endpoint);
       // Calls to root (rank 0) need no entry, because root reads every register.
-      return callee > 0 ? [{ pair: [caller, callee], isForRank: ofMember === undefined }] : [];
+      return callee > 0 ? [{ pair: [caller, callee], isForRank: rankOfMember === undefined }] : [];
     });
     this.announced.set(caller, { frame, entries });
     return entries;
   }
 
   private encode(roomBytes: number): string {
-    const { paired } = this;
-    if (paired.length === 0) return '';
-    const text = JSON.stringify([announcementOfPairs(this.own.current.incarnation, paired)]);
+    const { publishedPairs } = this;
+    if (publishedPairs.length === 0) return '';
+    const text = JSON.stringify([
+      announcementOfPairs(this.own.current.incarnation, publishedPairs),
+    ]);
     return text.length <= roomBytes ? text : '';
   }
 }

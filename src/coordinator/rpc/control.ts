@@ -53,13 +53,17 @@ export const createValidator =
   (value: unknown): string =>
     is(value) ? '' : why();
 
-const nothing = createValidator(CONTROL_NOTHING);
+const checkNoArguments = createValidator(CONTROL_NOTHING);
 
 /** A procedure without arguments or effect. */
-const query = (name: string, kind: RecordKind<unknown>, read: () => object): ReadingProcedure => ({
+const defineQuery = (
+  name: string,
+  kind: RecordKind<unknown>,
+  read: () => object,
+): ReadingProcedure => ({
   name,
   effect: 'none',
-  checkArguments: nothing,
+  checkArguments: checkNoArguments,
   checkResult: createValidator(kind),
   run: async () => ({ ok: true, result: read() }),
 });
@@ -99,7 +103,7 @@ interface Renew {
 const renew = (hooks: ControlHooks): MarkedProcedure => ({
   name: 'flockstep.renew',
   effect: 'marked',
-  checkArguments: nothing,
+  checkArguments: checkNoArguments,
   checkResult: createValidator(CONTROL_RENEWAL),
   prepare: async () => {
     const next = hooks.nextRenewal();
@@ -141,8 +145,8 @@ const steal = (hooks: ControlHooks): MarkedProcedure => ({
 });
 
 export const controlProcedures = (hooks: ControlHooks): readonly Procedure[] => [
-  query('flockstep.statistics', PAYLOAD_STATISTICS, () => hooks.statistics()),
-  query('flockstep.vote', CONTROL_VOTE, () => ({
+  defineQuery('flockstep.statistics', PAYLOAD_STATISTICS, () => hooks.statistics()),
+  defineQuery('flockstep.vote', CONTROL_VOTE, () => ({
     rank: hooks.rank,
     view: hooks.view,
     ...hooks.vote(),

@@ -19,7 +19,7 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { Arrival } from './rules/replier/state.ts';
 
 /** The maximum number of calls from one sender that are handled per poll. */
-const ROUND_MAX = 64;
+const CALLS_PER_POLL_MAX = 64;
 /**
  * The backoff for rereading a call that seems torn (partially written), or is announced but not yet
  * visible.
@@ -107,9 +107,9 @@ const keyOf = (from: string, name: string): string => `${from} ${name}`;
 export class CallInbox {
   private readonly context: InboxContext;
   private readonly entries = new Map<string, Entry>();
-  private readonly moving = new Set<Promise<void>>();
-  private round = 0;
-  noise = 0;
+  private readonly pendingMoves = new Set<Promise<void>>();
+  private pollNumber = 0;
+  quarantinedCount = 0;
 
   constructor(context: InboxContext) {
     this.context = context;
@@ -119,12 +119,12 @@ export class CallInbox {
   poll(nowMs: number, take: (picked: DueCall) => void): number {
     const taken = new Map<string, number>();
     let nextMs = Infinity;
-    this.round += 1;
+    this.pollNumber += 1;
     for (const call of this.context.mail.announced()) {
       if (call.kind !== 'call') continue;
       const entry = this.entries.get(keyOf(call.from, call.name));
       if (entry !== undefined) {
-        entry.round = this.round;
+        entry.round = this.pollNumber;
         // The call is announced again, perhaps with different text.
         if (entry.state === 'gone') entry.dueMs = nowMs;
         if (entry.dueMs > nowMs) {
@@ -133,7 +133,7 @@ export class CallInbox {
         }
       }
       const count = taken.get(call.from) ?? 0;
-      if (count >= ROUND_MAX) {
+      if (count >= CALLS_PER_POLL_MAX) {
         nextMs = nowMs;
         continue;
       }
@@ -221,7 +221,7 @@ export class CallInbox {
   }
 
   async settled(): Promise<void> {
-    while (this.moving.size > 0) await Promise.all(this.moving);
+    while (this.pendingMoves.size > 0) await Promise.all(this.pendingMoves);
   }
 
   private createEntry(call: Announcement, nowMs: number): Entry {
@@ -234,7 +234,7 @@ export class CallInbox {
       pauseMs: 0,
       isRunning: false,
       throws: 0,
-      round: this.round,
+      round: this.pollNumber,
     };
     this.entries.set(keyOf(call.from, call.name), entry);
     return entry;
@@ -258,8 +258,8 @@ export class CallInbox {
   private consider(entry: Entry, nowMs: number, take: (picked: DueCall) => void): void {
     const { mail, bytesMax, growMs, isHeld, repeat } = this.context;
     const { from, name } = entry.call;
-    const isOver = entry.state === 'over' || (entry.state === 'replied' && !isHeld(from, name));
-    if (isOver && nowMs - entry.sinceMs >= LINGER_MS) return this.moveAside(entry);
+    const isObsolete = entry.state === 'over' || (entry.state === 'replied' && !isHeld(from, name));
+    if (isObsolete && nowMs - entry.sinceMs >= LINGER_MS) return this.moveAside(entry);
     const reading = mail.read(entry.call, bytesMax);
     if (reading.kind === 'odd') return this.moveAside(entry);
     if (reading.kind === 'absent') {
@@ -268,7 +268,7 @@ export class CallInbox {
     }
     const isSame = tailOf(reading) === entry.seen;
     if (isSame && entry.isRunning) return this.backOff(entry, nowMs, REREAD_MS_MIN);
-    if (isSame && isOver) return this.backOff(entry, nowMs, RECHECK_MS_MIN, LINGER_MS);
+    if (isSame && isObsolete) return this.backOff(entry, nowMs, RECHECK_MS_MIN, LINGER_MS);
     // Repeat the reply without evaluating the call again. Evaluation would let an abandoned call
     // file keep its sender's session alive.
     if (isSame && entry.state === 'replied') {
@@ -288,7 +288,7 @@ export class CallInbox {
   /** Forgets the calls that the current poll did not find announced, unless they are running. */
   private forgetGone(): void {
     for (const entry of this.entries.values()) {
-      if (entry.round === this.round) continue;
+      if (entry.round === this.pollNumber) continue;
       const { from, name } = entry.call;
       if (!entry.isRunning) this.entries.delete(keyOf(from, name));
       else if (entry.state === 'gone') continue;
@@ -306,7 +306,7 @@ export class CallInbox {
     const { from, name } = entry.call;
     entry.state = 'aside';
     entry.dueMs = Infinity;
-    this.noise += 1;
+    this.quarantinedCount += 1;
     gone(from, name);
     const moving = mail.setAside(entry.call).catch((error: unknown) => {
       ignoreFailure(error);
@@ -315,7 +315,7 @@ export class CallInbox {
         'could not move aside a file that is not a valid call; ignoring it',
       );
     });
-    this.moving.add(moving);
-    void moving.then(() => this.moving.delete(moving));
+    this.pendingMoves.add(moving);
+    void moving.then(() => this.pendingMoves.delete(moving));
   }
 }

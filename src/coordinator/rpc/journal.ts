@@ -30,7 +30,7 @@ import type {
   SegmentHandle,
   SegmentName,
 } from '../../base/ports/journal.ts';
-import { groupBytes, readSegment } from './rules/segment.ts';
+import { encodeGroup, readSegment } from './rules/segment.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
 import { CALL_LIFE } from '../../base/records/generated/call-life.ts';
 
@@ -82,17 +82,17 @@ export class Journal implements JournalPort {
   readonly #onPoint: ((point: JournalPoint) => void) | null;
   readonly #tasks: Task[] = [];
   #generation = 0;
-  #index = 0;
+  #segmentIndex = 0;
   #segment: SegmentHandle | null = null;
   #bytes = 0;
-  #running = false;
+  #isDraining = false;
   /** The error with which writes are rejected, or null while the journal is open. */
-  #closed: FlockstepError | null;
+  #closedError: FlockstepError | null;
 
   constructor(files: JournalFiles, options: JournalOptions = {}) {
     this.#files = files;
     this.#onPoint = options.onPoint ?? null;
-    this.#closed = this.#notOpen();
+    this.#closedError = this.#notOpenError();
   }
 
   get path(): string {
@@ -106,13 +106,16 @@ export class Journal implements JournalPort {
   async open(
     incarnation: string,
   ): Promise<{ readonly life: number; readonly contents: JournalContents }> {
-    invariant(this.#closed !== null && !this.#running, 'a journal is opened when it is closed');
+    invariant(
+      this.#closedError !== null && !this.#isDraining,
+      'a journal is opened when it is closed',
+    );
     await this.#files.prepare();
     this.#generation = await this.#startGeneration(incarnation);
-    this.#index = 0;
+    this.#segmentIndex = 0;
     const contents = this.#read();
-    this.#reach('read.end');
-    this.#closed = null;
+    this.#reachTestPoint('read.end');
+    this.#closedError = null;
     return { life: this.#generation, contents };
   }
 
@@ -130,8 +133,8 @@ export class Journal implements JournalPort {
   }
 
   close(): void {
-    this.#closed ??= this.#notOpen();
-    if (!this.#running) void this.#release();
+    this.#closedError ??= this.#notOpenError();
+    if (!this.#isDraining) void this.#closeSegment();
   }
 
   // --- Opening ---
@@ -144,37 +147,37 @@ export class Journal implements JournalPort {
         `is an incomplete call journal: its lives/ subdirectory is empty. Restore lives/ from ` +
           `a backup, or move the journal away to discard its record of past calls`,
       );
-    const life = Math.max(generations.at(-1) ?? 0, segments.at(-1)?.life ?? 0) + 1;
-    if (life > JOURNAL_GENERATION_MAX)
+    const generation = Math.max(generations.at(-1) ?? 0, segments.at(-1)?.life ?? 0) + 1;
+    if (generation > JOURNAL_GENERATION_MAX)
       throw this.#recordError(
         `is a call journal that has been reopened too many times ` +
           `(the limit is ${JOURNAL_GENERATION_MAX})`,
       );
-    this.#reach('life.begin');
-    const record = sealRecord({ schema: CALL_LIFE.schema, life, incarnation });
-    if (!(await this.#files.createLife(life, record))) throw this.#evicted(life);
-    this.#reach('life.made');
-    this.#checkFence(life);
+    this.#reachTestPoint('life.begin');
+    const record = sealRecord({ schema: CALL_LIFE.schema, life: generation, incarnation });
+    if (!(await this.#files.createLife(generation, record))) throw this.#evictedError(generation);
+    this.#reachTestPoint('life.made');
+    this.#checkFence(generation);
     for (const old of generations.slice(
       0,
       Math.max(0, generations.length + 1 - RETAINED_GENERATIONS),
     ))
       await this.#files.removeLife(old);
-    this.#reach('life.end');
-    return life;
+    this.#reachTestPoint('life.end');
+    return generation;
   }
 
   /**
    * Throws E_EVICTED if a later generation has started, and E_RECORD if this generation's record is
    * gone.
    */
-  #checkFence(life: number): void {
+  #checkFence(generation: number): void {
     const newest = this.#files.lives().at(-1) ?? 0;
-    if (newest > life) throw this.#evicted(newest);
-    if (newest < life)
+    if (newest > generation) throw this.#evictedError(newest);
+    if (newest < generation)
       throw this.#recordError(
         `is an incomplete call journal: the file that this process created in lives/ ` +
-          `(number ${life}) was removed`,
+          `(number ${generation}) was removed`,
       );
   }
 
@@ -217,36 +220,36 @@ export class Journal implements JournalPort {
   // --- Writing ---
 
   #enqueue(kind: Task['kind'], lines: readonly string[]): Promise<void> {
-    if (this.#closed !== null) return Promise.reject(this.#closed);
+    if (this.#closedError !== null) return Promise.reject(this.#closedError);
     return new Promise((resolve, reject) => {
       this.#tasks.push({ kind, lines, resolve, reject });
-      if (!this.#running) void this.#run();
+      if (!this.#isDraining) void this.#drainQueue();
     });
   }
 
   /** Drains the queue in groups that share a sync. Never throws. */
-  async #run(): Promise<void> {
-    this.#running = true;
+  async #drainQueue(): Promise<void> {
+    this.#isDraining = true;
     // Yield, so that other appends in this event loop turn join the first group.
     await Promise.resolve();
-    while (this.#tasks.length > 0 && this.#closed === null) {
+    while (this.#tasks.length > 0 && this.#closedError === null) {
       const group = this.#takeGroup();
       try {
         const [first] = group;
-        if (first?.kind === 'replace') await this.#replace(groupBytes(first.lines, true));
+        if (first?.kind === 'replace') await this.#replace(encodeGroup(first.lines, true));
         else await this.#append(group.flatMap(({ lines }) => lines));
         for (const { resolve } of group) resolve();
       } catch (error) {
-        this.#closed = isFlockstepError(error)
+        this.#closedError = isFlockstepError(error)
           ? error
           : storeError('write journal', this.path, error);
-        for (const { reject } of group) reject(this.#closed);
+        for (const { reject } of group) reject(this.#closedError);
       }
     }
-    this.#running = false;
-    if (this.#closed === null) return;
-    for (const { reject } of this.#tasks.splice(0)) reject(this.#closed);
-    await this.#release();
+    this.#isDraining = false;
+    if (this.#closedError === null) return;
+    for (const { reject } of this.#tasks.splice(0)) reject(this.#closedError);
+    await this.#closeSegment();
   }
 
   /** Dequeues the tasks that can share a sync: consecutive appends, or a single replacement. */
@@ -258,50 +261,50 @@ export class Journal implements JournalPort {
   async #append(lines: readonly string[]): Promise<void> {
     const isFirst = this.#segment === null;
     const segment = this.#segment ?? (await this.#startSegment());
-    const bytes = groupBytes(lines, isFirst);
-    this.#reach('append.begin');
+    const bytes = encodeGroup(lines, isFirst);
+    this.#reachTestPoint('append.begin');
     await this.#write(segment, bytes, 'append.half');
-    this.#reach('append.written');
+    this.#reachTestPoint('append.written');
     await segment.sync();
     this.#bytes += bytes.length;
     this.#checkFence(this.#generation);
-    this.#reach('append.end');
+    this.#reachTestPoint('append.end');
   }
 
   /** Creates an empty segment, for a generation that appends before its first `replace`. */
   async #startSegment(): Promise<SegmentHandle> {
     const segment = await this.#files.create();
     this.#segment = segment;
-    this.#index += 1;
-    await segment.name({ life: this.#generation, index: this.#index });
+    this.#segmentIndex += 1;
+    await segment.name({ life: this.#generation, index: this.#segmentIndex });
     await this.#files.syncNames();
     return segment;
   }
 
   async #replace(bytes: Uint8Array): Promise<void> {
-    this.#reach('replace.begin');
+    this.#reachTestPoint('replace.begin');
     const segment = await this.#files.create();
     try {
       await this.#write(segment, bytes, 'replace.half');
-      this.#reach('replace.written');
+      this.#reachTestPoint('replace.written');
       await segment.sync();
-      this.#reach('replace.synced');
-      await segment.name({ life: this.#generation, index: this.#index + 1 });
-      this.#index += 1;
-      this.#reach('replace.named');
+      this.#reachTestPoint('replace.synced');
+      await segment.name({ life: this.#generation, index: this.#segmentIndex + 1 });
+      this.#segmentIndex += 1;
+      this.#reachTestPoint('replace.named');
       await this.#files.syncNames();
     } catch (error) {
       await segment.close();
       throw error;
     }
-    this.#reach('replace.durable');
-    await this.#release();
+    this.#reachTestPoint('replace.durable');
+    await this.#closeSegment();
     this.#segment = segment;
     // Check the fence before removing segments that a successor may be reading.
     this.#checkFence(this.#generation);
     await this.#removeOlder();
     this.#bytes = bytes.length;
-    this.#reach('replace.end');
+    this.#reachTestPoint('replace.end');
   }
 
   /**
@@ -310,24 +313,32 @@ export class Journal implements JournalPort {
    */
   async #removeOlder(): Promise<void> {
     for (const segment of this.#files.segments()) {
-      const { life, index } = segment;
-      if (life > this.#generation || (life === this.#generation && index >= this.#index)) continue;
+      const { life, index: segmentIndex } = segment;
+      if (
+        life > this.#generation ||
+        (life === this.#generation && segmentIndex >= this.#segmentIndex)
+      )
+        continue;
       await this.#files.remove(segment);
-      this.#reach('replace.removed');
+      this.#reachTestPoint('replace.removed');
     }
   }
 
-  async #write(segment: SegmentHandle, bytes: Uint8Array, half: JournalPoint): Promise<void> {
+  async #write(
+    segment: SegmentHandle,
+    bytes: Uint8Array,
+    halfwayPoint: JournalPoint,
+  ): Promise<void> {
     if (this.#onPoint === null) return segment.append(bytes);
     const middle = bytes.length >> 1;
     await segment.append(bytes.subarray(0, middle));
-    this.#reach(half);
+    this.#reachTestPoint(halfwayPoint);
     await segment.append(bytes.subarray(middle));
   }
 
   // --- Helpers ---
 
-  #reach(point: JournalPoint): void {
+  #reachTestPoint(point: JournalPoint): void {
     this.#onPoint?.(point);
   }
 
@@ -335,13 +346,13 @@ export class Journal implements JournalPort {
    * Closes the segment. A failure to close loses nothing: each write was synced or reported as
    * failed.
    */
-  async #release(): Promise<void> {
+  async #closeSegment(): Promise<void> {
     const segment = this.#segment;
     this.#segment = null;
     await segment?.close();
   }
 
-  #notOpen(): FlockstepError {
+  #notOpenError(): FlockstepError {
     return new FlockstepError('E_STORE', `${this.#files.path}: the call journal is not open`);
   }
 
@@ -349,7 +360,7 @@ export class Journal implements JournalPort {
     return new FlockstepError('E_RECORD', `${this.path} ${what}`, { details: { path: this.path } });
   }
 
-  #evicted(life: number): FlockstepError {
+  #evictedError(life: number): FlockstepError {
     return new FlockstepError(
       'E_EVICTED',
       `${this.path}: another process has opened this call journal (generation ${life}), ` +

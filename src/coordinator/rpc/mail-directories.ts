@@ -162,21 +162,21 @@ export class MailDirectories {
     const noise: Announcement[] = [];
     const listMailDirectory = (from: string, kind: MailKind): void => {
       const mailDirectory = this.mailDirectory(from, this.endpoint, kind);
-      if (!this.names(parentOf(mailDirectory)).includes(SUBDIRECTORIES[kind])) return;
-      for (const file of this.names(mailDirectory)) {
+      if (!this.listNames(parentOf(mailDirectory)).includes(SUBDIRECTORIES[kind])) return;
+      for (const file of this.listNames(mailDirectory)) {
         if (isTemporary(file)) continue;
         const stem = file.endsWith(EXTENSION) ? file.slice(0, -EXTENSION.length) : '';
         if (isStem(kind, stem)) mail.push({ from, kind, name: stem });
         else noise.push({ from, kind, name: file });
       }
     };
-    const repliers = this.names(layout.calls(this.epoch)).filter(isEndpoint);
+    const repliers = this.listNames(layout.calls(this.epoch)).filter(isEndpoint);
     if (repliers.includes(this.endpoint))
-      for (const from of this.names(layout.callsTo(this.epoch, this.endpoint)))
+      for (const from of this.listNames(layout.callsTo(this.epoch, this.endpoint)))
         if (isEndpoint(from) && acceptsSender(from)) listMailDirectory(from, 'call');
     for (const replier of repliers) {
       if (!acceptsSender(replier)) continue;
-      if (!this.names(layout.callsTo(this.epoch, replier)).includes(this.endpoint)) continue;
+      if (!this.listNames(layout.callsTo(this.epoch, replier)).includes(this.endpoint)) continue;
       listMailDirectory(replier, 'reply');
       listMailDirectory(replier, 'refusal');
     }
@@ -188,7 +188,7 @@ export class MailDirectories {
    * failed lookup.
    */
   exist(): boolean {
-    return this.names(layout.state(this.epoch)).includes(baseName(layout.calls(this.epoch)));
+    return this.listNames(layout.state(this.epoch)).includes(baseName(layout.calls(this.epoch)));
   }
 
   /**
@@ -196,25 +196,25 @@ export class MailDirectories {
    * from a previous process.
    */
   ownCalls(): readonly { readonly to: string; readonly name: string }[] {
-    return this.names(layout.calls(this.epoch))
+    return this.listNames(layout.calls(this.epoch))
       .filter(isEndpoint)
-      .filter((to) => this.names(layout.callsTo(this.epoch, to)).includes(this.endpoint))
-      .flatMap((to) => this.written(to, 'call'))
+      .filter((to) => this.listNames(layout.callsTo(this.epoch, to)).includes(this.endpoint))
+      .flatMap((to) => this.listWritten(to, 'call'))
       .filter(({ name }) => isStem('call', name));
   }
 
   /** The reply and refusal files that this endpoint has written. */
   answers(): readonly PostedAnswer[] {
-    return this.names(layout.callsTo(this.epoch, this.endpoint))
+    return this.listNames(layout.callsTo(this.epoch, this.endpoint))
       .filter(isEndpoint)
-      .flatMap((to) => [...this.written(to, 'reply'), ...this.written(to, 'refusal')]);
+      .flatMap((to) => [...this.listWritten(to, 'reply'), ...this.listWritten(to, 'refusal')]);
   }
 
-  private written<K extends MailKind>(
+  private listWritten<K extends MailKind>(
     to: string,
     kind: K,
   ): { to: string; kind: K; name: string }[] {
-    return this.names(this.mailDirectory(this.endpoint, to, kind))
+    return this.listNames(this.mailDirectory(this.endpoint, to, kind))
       .filter((file) => file.endsWith(EXTENSION) && !isTemporary(file))
       .map((file) => ({ to, kind, name: file.slice(0, -EXTENSION.length) }));
   }
@@ -243,7 +243,7 @@ export class MailDirectories {
     this.createdDirectories.add(mailDirectory);
   }
 
-  private names(path: SharedPath): readonly string[] {
+  private listNames(path: SharedPath): readonly string[] {
     return this.directory.listFresh(path) ?? [];
   }
 
@@ -253,7 +253,7 @@ export class MailDirectories {
   private isListed(path: SharedPath): boolean {
     let mailDirectory = layout.calls(this.epoch);
     for (const name of path.slice(mailDirectory.length + 1).split('/')) {
-      if (!this.names(mailDirectory).includes(name)) return false;
+      if (!this.listNames(mailDirectory).includes(name)) return false;
       mailDirectory = `${mailDirectory}/${name}`;
     }
     return true;
@@ -281,7 +281,7 @@ export class NoiseQuarantine {
     return this.known.size;
   }
 
-  take(noise: readonly Announcement[]): void {
+  quarantine(noise: readonly Announcement[]): void {
     for (const each of noise) {
       const key = `${each.from} ${each.kind} ${each.name}`;
       if (this.known.has(key) || this.known.size >= NOISE_KNOWN_MAX) continue;

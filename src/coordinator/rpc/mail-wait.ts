@@ -14,7 +14,7 @@ const ACTIVE_MS = 100;
  * The delay before retrying when a register refers to a message file that is not yet visible on
  * this host.
  */
-const MISSED_MS = 20;
+const MISSING_FILE_RETRY_MS = 20;
 /** The resolution of timers. */
 const POLL_MS_MIN = 1;
 /** The number of recent round trips that are used to predict the next one's duration. */
@@ -37,10 +37,10 @@ export interface MailWaitContext {
   readonly clock: Pick<Clock, 'now'>;
   readonly wakeup: Wakeup;
   /**
-   * Reads the registers, and calls `MailWait.note` if they show new mail. It may skip registers
-   * that other code has read since `sinceMs`.
+   * Reads the registers, and calls `MailWait.noteNewMail` if they show new mail. It may skip
+   * registers that other code has read since `sinceMs`.
    */
-  readonly look: (sinceMs: number) => Promise<void> | void;
+  readonly readRegisters: (sinceMs: number) => Promise<void> | void;
   readonly notified?: NotifiedRegisters;
   readonly isClosed: () => boolean;
   /** Whether any call is waiting for its answer. */
@@ -58,18 +58,22 @@ export class MailWait {
    * The timing of the last poll, or of the first write since that poll. The polling interval is
    * measured from `endedAtMs`.
    */
-  private last: { readonly endedAtMs: number; readonly tookMs: number; readonly isWrite: boolean };
+  private lastOperation: {
+    readonly endedAtMs: number;
+    readonly tookMs: number;
+    readonly isWrite: boolean;
+  };
   /** The end of the current sleep. */
   private wakeAtMs = Number.NEGATIVE_INFINITY;
-  private hasMissed = false;
+  private hasMissingFile = false;
   /** The durations of recent round trips, newest last. */
   private roundTripsMs: readonly number[] = [0];
   /** The wait in progress, which all waiters share, or null if there is none. */
-  private shared: { readonly untilMs: number; readonly ended: Deferred } | null = null;
+  private currentWait: { readonly untilMs: number; readonly ended: Deferred } | null = null;
 
   constructor(context: MailWaitContext) {
     this.context = context;
-    this.last = { endedAtMs: context.clock.now(), tookMs: 0, isWrite: false };
+    this.lastOperation = { endedAtMs: context.clock.now(), tookMs: 0, isWrite: false };
   }
 
   /** Whether mail was sent or received recently, so that more is likely. */
@@ -81,9 +85,9 @@ export class MailWait {
    * Reports new mail, which ends the current wait immediately, even if it was found outside this
    * polling loop.
    */
-  note(): void {
-    this.shared?.ended.resolve();
-    this.shared = null;
+  noteNewMail(): void {
+    this.currentWait?.ended.resolve();
+    this.currentWait = null;
     this.expect();
   }
 
@@ -106,44 +110,46 @@ export class MailWait {
    * peer needs a similar write to answer, so on a file server the next poll is delayed by at least
    * the duration of this write.
    */
-  wrote(beganMs: number): void {
+  noteWrite(beganMs: number): void {
     const { clock, wakeup } = this.context;
     this.expect();
     // Count only the first write, so that a stream of writes cannot postpone the poll forever.
-    if (!this.last.isWrite)
-      this.last = { endedAtMs: clock.now(), tookMs: clock.now() - beganMs, isWrite: true };
-    if (this.shared !== null && this.dueMs < this.wakeAtMs) wakeup.nudge('mail');
+    if (!this.lastOperation.isWrite)
+      this.lastOperation = { endedAtMs: clock.now(), tookMs: clock.now() - beganMs, isWrite: true };
+    if (this.currentWait !== null && this.nextPollAtMs < this.wakeAtMs) wakeup.nudge('mail');
   }
 
   /** Records that an announced message file is not visible yet, so that the next wait ends soon. */
-  miss(): void {
-    this.hasMissed = true;
+  noteMissingFile(): void {
+    this.hasMissingFile = true;
   }
 
   /** Resolves when there is new mail, and at the latest at `latestMs`. It may resolve early. */
   until(latestMs: number): Promise<void> {
-    const againMs = this.hasMissed ? this.context.clock.now() + MISSED_MS : Infinity;
-    this.hasMissed = false;
+    const againMs = this.hasMissingFile
+      ? this.context.clock.now() + MISSING_FILE_RETRY_MS
+      : Infinity;
+    this.hasMissingFile = false;
     const untilMs = Math.min(latestMs, againMs);
-    const earlier = this.shared;
+    const earlier = this.currentWait;
     if (earlier !== null && earlier.untilMs <= untilMs) return earlier.ended.promise;
     const shared = { untilMs, ended: deferred() };
     const { promise, resolve, reject } = shared.ended;
-    this.shared = shared;
+    this.currentWait = shared;
     // This wait replaces an existing one with a later deadline. Both end together, and the earlier
     // waiters simply wait again.
     if (earlier !== null) promise.then(earlier.ended.resolve, earlier.ended.reject);
-    this.pollUntil(untilMs, () => this.shared !== shared)
+    this.pollUntil(untilMs, () => this.currentWait !== shared)
       .finally(() => {
-        if (this.shared === shared) this.shared = null;
+        if (this.currentWait === shared) this.currentWait = null;
       })
       .then(resolve, reject);
     return promise;
   }
 
-  private get dueMs(): number {
+  private get nextPollAtMs(): number {
     const { hasCalls, idleMs, readsQuickly, notified } = this.context;
-    const { endedAtMs, tookMs } = this.last;
+    const { endedAtMs, tookMs } = this.lastOperation;
     const isExpected = hasCalls() || this.isActive;
     if (!isExpected || notified?.coversAll() === true) return endedAtMs + idleMs();
     // Sleep at least as long as the last poll took, so that polling keeps the server busy at most
@@ -154,22 +160,26 @@ export class MailWait {
   }
 
   private async pollUntil(untilMs: number, isOver: () => boolean): Promise<void> {
-    const { clock, wakeup, look, isClosed, readsQuickly, notified } = this.context;
+    const { clock, wakeup, readRegisters, isClosed, readsQuickly, notified } = this.context;
     while (!isClosed() && !isOver() && clock.now() < untilMs) {
       const { activeAtMs } = this;
-      this.wakeAtMs = Math.min(untilMs, this.dueMs);
+      this.wakeAtMs = Math.min(untilMs, this.nextPollAtMs);
       // A change notification wakes only loops that are already sleeping, so check for a pending
       // one before going to sleep.
       if (notified?.hasChanges() !== true) await wakeup.idle(this.wakeAtMs);
       if (isOver()) return;
       const beganMs = clock.now();
-      const isEarly = !readsQuickly() && beganMs < this.dueMs;
+      const isEarly = !readsQuickly() && beganMs < this.nextPollAtMs;
       if (isEarly) notified?.poll();
       // Mail from this process and local change notifications also end the sleep, but should not
       // trigger an early read from the server.
       if (isEarly && (notified !== undefined || this.activeAtMs !== activeAtMs)) continue;
-      await look(this.last.endedAtMs);
-      this.last = { endedAtMs: clock.now(), tookMs: clock.now() - beganMs, isWrite: false };
+      await readRegisters(this.lastOperation.endedAtMs);
+      this.lastOperation = {
+        endedAtMs: clock.now(),
+        tookMs: clock.now() - beganMs,
+        isWrite: false,
+      };
     }
   }
 }

@@ -54,10 +54,10 @@ import {
 } from './mail-directories.ts';
 import { MailWait } from './mail-wait.ts';
 import type { Partners } from './partners.ts';
-import { PostedMail, type Posted } from './posted-mail.ts';
+import { PostedMail, type PostedMessage } from './posted-mail.ts';
 
 /** The default polling intervals, which suit a master whose program serves or makes calls. */
-const SERVING: MailPolling = { pollMs: HEARTBEAT_MS, outsideMs: 1_000, callers: null };
+const DEFAULT_POLLING: MailPolling = { pollMs: HEARTBEAT_MS, outsideMs: 1_000, callers: null };
 
 /**
  * After traffic with a process outside the view, poll every `pollMs` for `lastsMs`, because that
@@ -111,7 +111,7 @@ export interface RegisterMailContext extends MailDirectoriesContext {
   readonly mayAct: () => boolean;
   /** True if reading a register needs no request to a server. Default: true. */
   readonly readsQuickly?: () => boolean;
-  /** Returns the current polling intervals. Default: `SERVING`. */
+  /** Returns the current polling intervals. Default: `DEFAULT_POLLING`. */
   readonly pollIntervals?: () => MailPolling;
   /** Chooses the registers to read. Without it, the ranks in `MailPolling.callers` are read. */
   readonly partners?: Partners | null;
@@ -141,7 +141,7 @@ export class RegisterMail implements ReplierMail {
   private readonly directories: MailDirectories;
   /** Quarantines files in the mailboxes whose names are not valid mail names. */
   private readonly noise: NoiseQuarantine;
-  private readonly isOfMember: boolean;
+  private readonly isMemberEndpoint: boolean;
   private senders: MailSenders;
   private readonly posted = new PostedMail();
   private readonly incoming = new Map<string, PeerAnnouncements>();
@@ -151,11 +151,11 @@ export class RegisterMail implements ReplierMail {
    */
   private readonly ignored = new Set<string>();
   /** Answers that are being withheld because they were posted while this member was suspended. */
-  private readonly held = new Set<Posted>();
-  private readonly spills = new Set<Promise<void>>();
+  private readonly withheldAnswers = new Set<PostedMessage>();
+  private readonly pendingFileWrites = new Set<Promise<void>>();
   /** The mail from processes outside the view, as of the last listing. */
-  private outside: readonly Announcement[] = [];
-  private outsideAtMs = Number.NEGATIVE_INFINITY;
+  private outsideMail: readonly Announcement[] = [];
+  private outsideListedAtMs = Number.NEGATIVE_INFINITY;
   /** When mail was last sent to a process outside the view, or the mail from one last changed. */
   private outsideChangedAtMs = Number.NEGATIVE_INFINITY;
   /**
@@ -168,9 +168,9 @@ export class RegisterMail implements ReplierMail {
   /** Whether some mail did not fit into the last frame. */
   private isFrameFull = false;
   readonly waiting: MailWait;
-  private hasWarned = false;
+  private hasWarnedOfMalformed = false;
   /** Whether the mail directories are known to exist. */
-  private isFound = false;
+  private hasFoundDirectories = false;
   private isClosed = false;
 
   constructor(context: RegisterMailContext) {
@@ -178,13 +178,14 @@ export class RegisterMail implements ReplierMail {
     this.endpoint = context.endpoint;
     this.directories = new MailDirectories(context);
     this.noise = new NoiseQuarantine(this.directories);
-    this.isOfMember = isIncarnation(context.endpoint);
+    this.isMemberEndpoint = isIncarnation(context.endpoint);
     this.senders = context.senders;
     const { partners } = context;
     this.waiting = new MailWait({
       clock: context.clock,
       wakeup: context.wakeup,
-      look: (sinceMs) => (partners ? this.readDue(partners, sinceMs) : this.pollRegisters()),
+      readRegisters: (sinceMs) =>
+        partners ? this.readDue(partners, sinceMs) : this.pollRegisters(),
       ...(partners && {
         notified: {
           coversAll: () => partners.unnotified.length === 0,
@@ -202,20 +203,20 @@ export class RegisterMail implements ReplierMail {
   }
 
   private shortenDuringOutsideCalls(intervalMs: number): number {
-    const isExchange =
+    const hasRecentOutsideTraffic =
       this.context.clock.now() - this.outsideChangedAtMs < OUTSIDE_CALL_POLLING.lastsMs;
-    return isExchange ? Math.min(intervalMs, OUTSIDE_CALL_POLLING.pollMs) : intervalMs;
+    return hasRecentOutsideTraffic ? Math.min(intervalMs, OUTSIDE_CALL_POLLING.pollMs) : intervalMs;
   }
 
   private get pollIntervals(): MailPolling {
-    return this.context.pollIntervals?.() ?? SERVING;
+    return this.context.pollIntervals?.() ?? DEFAULT_POLLING;
   }
 
   /** Creates this endpoint's directories, and removes the call files left by a previous process. */
   async open(): Promise<void> {
     const isNew = !this.directories.exist();
     await this.directories.open();
-    this.isFound = true;
+    this.hasFoundDirectories = true;
     if (isNew) return;
     for (const { to, name } of this.directories.ownCalls())
       if (this.posted.to(to, 'call', name) === undefined)
@@ -230,14 +231,14 @@ export class RegisterMail implements ReplierMail {
     this.senders = senders;
     for (const endpoint of this.incoming.keys())
       if (!senders.has(endpoint)) this.incoming.delete(endpoint);
-    this.waiting.note();
+    this.waiting.noteNewMail();
   }
 
   /** Announces the answers that were held back. */
   releaseHeld(): void {
-    if (this.held.size === 0) return;
-    this.held.clear();
-    this.waiting.note();
+    if (this.withheldAnswers.size === 0) return;
+    this.withheldAnswers.clear();
+    this.waiting.noteNewMail();
     this.context.own.update({});
   }
 
@@ -251,10 +252,10 @@ export class RegisterMail implements ReplierMail {
     const { clock } = this.context;
     const isAwaited = (): boolean => {
       this.collectAnnouncements();
-      const isCalled = ({ peer, name }: Posted): boolean =>
-        this.outside.some((call) => call.from === peer && call.name === name);
+      const answersOutsideCall = ({ peer, name }: PostedMessage): boolean =>
+        this.outsideMail.some((call) => call.from === peer && call.name === name);
       return this.posted.all.some(
-        (mail) => mail.kind !== 'call' && (this.shouldAnnounce(mail) || isCalled(mail)),
+        (mail) => mail.kind !== 'call' && (this.shouldAnnounce(mail) || answersOutsideCall(mail)),
       );
     };
     while (!this.isClosed && clock.now() < untilMs && isAwaited()) await this.wait(untilMs);
@@ -262,21 +263,21 @@ export class RegisterMail implements ReplierMail {
 
   async post(to: string, kind: MailKind, name: string, text: string): Promise<Posting> {
     this.checkMayAct();
-    const before = this.posted.to(to, kind, name);
-    if (before !== undefined && before.name === name && before.text === text)
+    const previous = this.posted.to(to, kind, name);
+    if (previous !== undefined && previous.name === name && previous.text === text)
       // A retry: write the file again, in case it was lost.
-      return before.hasFile ? this.directories.write(to, kind, name, text) : 'posted';
-    if (before !== undefined && kind !== 'refusal') return 'conflict';
+      return previous.hasFile ? this.directories.write(to, kind, name, text) : 'posted';
+    if (previous !== undefined && kind !== 'refusal') return 'conflict';
     const bytes = Buffer.byteLength(text);
-    const isOwn = to === this.endpoint;
+    const isToSelf = to === this.endpoint;
     // Discard mail to a member that has left, because it will never be read.
-    if (this.isOfMember && !isOwn && !this.senders.has(to)) return 'posted';
+    if (this.isMemberEndpoint && !isToSelf && !this.senders.has(to)) return 'posted';
     const fits = this.senders.has(to) && bytes <= this.context.own.capacity / 2;
     // A message can be embedded in a frame only if it is canonical JSON, meaning that parsing and
     // reserializing it yields the same text. A member endpoint needs no check, because its values
     // come from JSON that the agent has already parsed. A rank endpoint serializes the program's
     // own objects, where a Proxy or JSON.rawJSON may produce non-canonical text.
-    const envelope = fits && (this.isOfMember || isCanonicalObject(text)) ? text : null;
+    const envelope = fits && (this.isMemberEndpoint || isCanonicalObject(text)) ? text : null;
     const postedAtMs = this.context.clock.now();
     const mail = {
       peer: to,
@@ -289,20 +290,20 @@ export class RegisterMail implements ReplierMail {
       hasFile: false,
       isStuck: false,
     };
-    if (envelope === null && !isOwn) {
+    if (envelope === null && !isToSelf) {
       if ((await this.directories.write(to, kind, name, text)) === 'conflict') return 'conflict';
       mail.hasFile = true;
       this.checkMayAct();
-    } else if (before?.hasFile === true) await this.directories.remove(to, kind, before.name);
+    } else if (previous?.hasFile === true) await this.directories.remove(to, kind, previous.name);
     this.posted.add(mail);
     this.noteTrafficWith(to);
     if (kind !== 'call') this.waiting.answeredAfter(0);
-    if (kind !== 'call' && !this.context.mayAct()) this.held.add(mail);
+    if (kind !== 'call' && !this.context.mayAct()) this.withheldAnswers.add(mail);
     this.waiting.expect();
-    if (!isOwn && !this.senders.has(to)) this.outsideChangedAtMs = this.context.clock.now();
-    if (!isOwn) this.announce();
+    if (!isToSelf && !this.senders.has(to)) this.outsideChangedAtMs = this.context.clock.now();
+    if (!isToSelf) this.announce();
     else {
-      this.waiting.note();
+      this.waiting.noteNewMail();
       this.context.wakeup.nudge('mail');
     }
     return 'posted';
@@ -314,7 +315,7 @@ export class RegisterMail implements ReplierMail {
     // refusal of a later call. Leave that one in place.
     if (mail !== undefined && mail.name !== name && name !== stemOf(kind, name)) return;
     if (mail !== undefined) this.posted.delete(mail);
-    if (mail !== undefined) this.held.delete(mail);
+    if (mail !== undefined) this.withheldAnswers.delete(mail);
     if (mail?.kind === 'call')
       this.waiting.answeredAfter(this.context.clock.now() - mail.postedAtMs);
     this.ignored.delete(keyOf({ from: to, kind, name }));
@@ -324,12 +325,12 @@ export class RegisterMail implements ReplierMail {
     if (this.isFrameFull || isPeerFull) this.context.own.update({});
     // Remove the message's file if it has one. On a rank endpoint, even a message that this process
     // never posted may have a file, left by a previous process.
-    if (!(mail?.hasFile ?? !this.isOfMember)) return;
+    if (!(mail?.hasFile ?? !this.isMemberEndpoint)) return;
     const removed = this.directories.remove(to, kind, name);
     // For a member's reply, remove the file in the background. The next reply in the same RPC slot
     // waits for this method, so a delay here would make it miss the upcoming register write and
     // require an extra one.
-    if (this.isOfMember && kind === 'reply') removed.catch(ignoreFailure);
+    if (this.isMemberEndpoint && kind === 'reply') removed.catch(ignoreFailure);
     else await removed;
   }
 
@@ -340,9 +341,9 @@ export class RegisterMail implements ReplierMail {
     for (const [from, { entries }] of this.incoming)
       for (const { kind, name } of entries.values()) found.push({ from, kind, name });
     for (const mail of this.posted.all)
-      if (mail.peer === this.endpoint && !this.held.has(mail))
+      if (mail.peer === this.endpoint && !this.withheldAnswers.has(mail))
         found.push({ from: mail.peer, kind: mail.kind, name: mail.name });
-    found.push(...this.outside);
+    found.push(...this.outsideMail);
     return found.filter((each) => !this.ignored.has(keyOf(each)));
   }
 
@@ -350,7 +351,7 @@ export class RegisterMail implements ReplierMail {
     const inline = this.inlineText(announcement);
     if (inline === null) {
       const reading = this.directories.read(announcement, maxBytes);
-      if (reading.kind === 'absent') this.waiting.miss();
+      if (reading.kind === 'absent') this.waiting.noteMissingFile();
       return reading;
     }
     const bytes = Buffer.byteLength(inline.text);
@@ -358,14 +359,14 @@ export class RegisterMail implements ReplierMail {
   }
 
   answers(): readonly PostedAnswer[] {
-    return this.isOfMember ? [] : this.directories.answers();
+    return this.isMemberEndpoint ? [] : this.directories.answers();
   }
 
   async setAside(announcement: Announcement): Promise<void> {
     const key = keyOf(announcement);
     const { from } = announcement;
     if (from === this.endpoint || this.senders.has(from)) this.ignored.add(key);
-    this.outside = this.outside.filter((each) => keyOf(each) !== key);
+    this.outsideMail = this.outsideMail.filter((each) => keyOf(each) !== key);
     if (this.inlineText(announcement) !== null) return;
     await this.directories.setAside(
       announcement,
@@ -391,13 +392,13 @@ export class RegisterMail implements ReplierMail {
     const files = ended.filter(({ hasFile }) => hasFile);
     for (const mail of ended) this.posted.delete(mail);
     if (!keepsAnswers) this.context.own.setCallAnnouncer(null, this.endpoint);
-    await Promise.all(this.spills);
+    await Promise.all(this.pendingFileWrites);
     for (const { peer, kind, name } of files) await this.directories.remove(peer, kind, name);
     await Promise.all([this.directories.settled(), this.noise.settled()]);
   }
 
   private get isStopped(): boolean {
-    return this.isClosed || (!this.isOfMember && !this.context.mayAct());
+    return this.isClosed || (!this.isMemberEndpoint && !this.context.mayAct());
   }
 
   /**
@@ -408,7 +409,7 @@ export class RegisterMail implements ReplierMail {
     const beganMs = this.context.clock.now();
     if (this.context.partners?.hasLongBurst() === true) this.context.own.markBurst();
     this.context.own.update({});
-    queueMicrotask(() => this.waiting.wrote(beganMs));
+    queueMicrotask(() => this.waiting.noteWrite(beganMs));
   }
 
   private checkMayAct(): void {
@@ -434,9 +435,9 @@ export class RegisterMail implements ReplierMail {
    * Whether to announce this mail: a call until it is withdrawn, an answer only while its call is
    * announced.
    */
-  private shouldAnnounce(mail: Posted): boolean {
+  private shouldAnnounce(mail: PostedMessage): boolean {
     const { peer, kind, name } = mail;
-    if (!this.senders.has(peer) || this.held.has(mail)) return false;
+    if (!this.senders.has(peer) || this.withheldAnswers.has(mail)) return false;
     return kind === 'call' || this.incoming.get(peer)?.entries.has(`call ${name}`) === true;
   }
 
@@ -450,7 +451,7 @@ export class RegisterMail implements ReplierMail {
     this.isFrameFull = waiting.length > 0;
     this.lastAnnounced = new Set(announced.map(({ mail }) => mail));
     for (const { mail, entry } of announced) if (entry.envelope !== null) mail.staysInline = true;
-    for (const mail of needsFile) this.spill(mail);
+    for (const mail of needsFile) this.spillToFile(mail);
     return announced.length === 0 ? '' : announcementsText(announced.map(({ entry }) => entry));
   }
 
@@ -458,7 +459,7 @@ export class RegisterMail implements ReplierMail {
    * Writes a message that does not fit in the frame to a file. The register is rewritten only after
    * the last pending file is complete, because each extra frame costs every reader a read.
    */
-  private spill(mail: Posted): void {
+  private spillToFile(mail: PostedMessage): void {
     if (mail.isStuck || this.isClosed) return;
     mail.isStuck = true;
     const { peer, kind, name, text } = mail;
@@ -484,10 +485,11 @@ export class RegisterMail implements ReplierMail {
         'could not write a call or reply to a file, so its delivery may be delayed',
       );
     });
-    this.spills.add(running);
+    this.pendingFileWrites.add(running);
     void running.then(() => {
-      this.spills.delete(running);
-      if (this.spills.size === 0 && this.hasUnannouncedMail()) this.context.own.update({});
+      this.pendingFileWrites.delete(running);
+      if (this.pendingFileWrites.size === 0 && this.hasUnannouncedMail())
+        this.context.own.update({});
     });
   }
 
@@ -520,7 +522,9 @@ export class RegisterMail implements ReplierMail {
     if (sender !== undefined) this.context.partners?.noteTraffic(sender.rank);
   }
 
-  /** Collects the announcements from the newest frames, including frames that other code has read. */
+  /**
+   * Collects the announcements from the newest frames, including frames that other code has read.
+   */
   private collectAnnouncements(): void {
     this.context.onCollect?.();
     let hasChanged = false;
@@ -529,9 +533,9 @@ export class RegisterMail implements ReplierMail {
     for (const [endpoint, { entries }] of this.incoming)
       if (entries.size > 0) this.noteTrafficWith(endpoint);
     for (const { peer } of this.posted.all) this.noteTrafficWith(peer);
-    if (!this.isOfMember) this.listOutsideIfDue(this.context.clock.now());
+    if (!this.isMemberEndpoint) this.listOutsideIfDue(this.context.clock.now());
     if (!hasChanged) return;
-    this.waiting.note();
+    this.waiting.noteNewMail();
     this.forgetIgnored();
     if (this.hasUnannouncedMail()) this.context.own.update({});
   }
@@ -541,8 +545,8 @@ export class RegisterMail implements ReplierMail {
     const before = this.incoming.get(endpoint);
     if (frame === null || frame === before?.frame) return false;
     const { entries, malformed } = readAnnouncements(frame.calls, this.endpoint);
-    if (malformed > 0 && !this.hasWarned) {
-      this.hasWarned = true;
+    if (malformed > 0 && !this.hasWarnedOfMalformed) {
+      this.hasWarnedOfMalformed = true;
       this.context.log.warn(
         { peer: endpoint, malformed },
         'another master sent malformed calls or replies; this master is ignoring them',
@@ -573,24 +577,24 @@ export class RegisterMail implements ReplierMail {
   }
 
   private listOutsideIfDue(now: number): void {
-    if (now - this.outsideAtMs < this.shortenDuringOutsideCalls(this.pollIntervals.outsideMs))
+    if (now - this.outsideListedAtMs < this.shortenDuringOutsideCalls(this.pollIntervals.outsideMs))
       return;
-    this.outsideAtMs = now;
+    this.outsideListedAtMs = now;
     try {
-      this.isFound ||= this.directories.exist();
-      if (!this.isFound) return;
+      this.hasFoundDirectories ||= this.directories.exist();
+      if (!this.hasFoundDirectories) return;
       const isOutside = (from: string): boolean =>
         from !== this.endpoint && !this.senders.has(from) && !isIncarnation(from);
       const { mail, noise, repliers } = this.directories.list(isOutside);
-      this.noise.take(noise);
+      this.noise.quarantine(noise);
       this.hasNonRootMailboxes = repliers.some(
         (replier) => replier !== endpointOfRank(0) && !isIncarnation(replier),
       );
-      if (!areSame(mail.map(keyOf), this.outside.map(keyOf))) {
+      if (!areSame(mail.map(keyOf), this.outsideMail.map(keyOf))) {
         this.outsideChangedAtMs = now;
-        this.waiting.note();
+        this.waiting.noteNewMail();
       }
-      this.outside = mail;
+      this.outsideMail = mail;
     } catch (error) {
       ignoreFailure(error);
       this.context.log.warn(

@@ -109,7 +109,7 @@ export class MemberCallService {
    * an answer or serving other members' requests.
    */
   expectBulletins(): void {
-    this.mail.waiting.note();
+    this.mail.waiting.noteNewMail();
     if (this.isPolling) return;
     // Read errors can be ignored here, because the master's main loop reads the same registers and
     // handles them.
@@ -161,7 +161,7 @@ export class MemberCallService {
     // Call `hasIncomingCall` even if the replier is already running. It scans the registers that
     // the main loop has just read, and wakes any code that is waiting for a message in them.
     if (!this.mail.hasIncomingCall() || this.replying !== null) return;
-    this.replying = this.reply().catch((error: unknown) => {
+    this.replying = this.runReplier().catch((error: unknown) => {
       this.context.ports.log.error(
         { error: messageOf(error) },
         'this member has stopped answering calls because of an error',
@@ -185,7 +185,7 @@ export class MemberCallService {
         text: 'the called member is no longer in the group',
       };
     const steps = [{ step: procedure, arguments: args }];
-    return callResultOf(await this.requester(member).call(steps, options));
+    return callResultOf(await this.requesterFor(member).call(steps, options));
   }
 
   /**
@@ -197,7 +197,7 @@ export class MemberCallService {
     this.stopping.abort();
     this.context.ports.wakeup.nudge();
     await this.replying;
-    if (isOrderly) await this.deliver();
+    if (isOrderly) await this.deliverLastAnswers();
     if (!isOrderly || this.reader?.hasUnreadAnswers() !== true) this.bulletins.note(null);
     await this.bulletins.settled();
     for (const requester of this.requesters.values())
@@ -207,7 +207,7 @@ export class MemberCallService {
   }
 
   /** Sends the last answers, and waits briefly for them to be read. */
-  private async deliver(): Promise<void> {
+  private async deliverLastAnswers(): Promise<void> {
     const { clock } = this.context.ports;
     const untilMs = clock.now() + DELIVERY_MS;
     this.isDelivering = true;
@@ -230,7 +230,7 @@ export class MemberCallService {
     }
   }
 
-  private requester(peer: string): Requester {
+  private requesterFor(peer: string): Requester {
     const known = this.requesters.get(peer);
     if (known !== undefined) return known;
     const { epoch, ports, host, incarnation: endpoint } = this.context;
@@ -250,7 +250,7 @@ export class MemberCallService {
     return requester;
   }
 
-  private async reply(): Promise<void> {
+  private async runReplier(): Promise<void> {
     const { epoch, incarnation, ports, mayAct, tally } = this.context;
     const replier = new Replier({
       ...ports,

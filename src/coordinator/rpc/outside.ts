@@ -24,7 +24,7 @@ import { callResultOf, type CallResult } from './service.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 
 const ROOT = endpointOfRank(0);
-const WAKE_MS = 1_000;
+const WAKE_INTERVAL_MS = 1_000;
 const POLL = { leastMs: 20, mostMs: 500 };
 const SUBDIRECTORIES = ['calls', 'replies', 'refusals'];
 
@@ -87,7 +87,7 @@ class OutsideMail implements MailPort {
       this.wokenRuns.add(run);
       // Without the wake-up file, root finds the call with its next periodic listing.
       await wakeRoot(directory, run, this.id).catch(ignoreFailure);
-      await clock.sleep(WAKE_MS, signal);
+      await clock.sleep(WAKE_INTERVAL_MS, signal);
     }
   }
 
@@ -104,7 +104,7 @@ class OutsideMail implements MailPort {
 
   /** Lists root's answers to the calls that are still posted, each under the name of its call. */
   announced(): readonly Announcement[] {
-    const listed = this.listed();
+    const listed = this.listAnswers();
     return [...this.posted].flatMap((name) =>
       listed
         .filter((answer) => answer.name === stemOf(answer.kind, name))
@@ -113,7 +113,7 @@ class OutsideMail implements MailPort {
   }
 
   /** Treats a failed listing as "no answer yet". The next poll lists again. */
-  private listed(): readonly Announcement[] {
+  private listAnswers(): readonly Announcement[] {
     return unlessFailing(() => this.directories.list((replier) => replier === ROOT).mail) ?? [];
   }
 

@@ -24,7 +24,7 @@ import { CallerList } from './caller-list.ts';
 import { callersOf } from './rules/callers.ts';
 
 /** A partner is forgotten this long after the last message. */
-const PARTNER_MS = 5_000;
+const PARTNER_TTL_MS = 5_000;
 /**
  * Root writes at least this often, so that the others quickly notice if it stalls and its list of
  * callers goes stale.
@@ -36,12 +36,12 @@ export const ROOT_SILENT_MS = 2 * ROOT_BEAT_MS;
  * The number of unfollowed registers to scan per heartbeat. `withoutRoot` applies while root is
  * silent or its list of callers is truncated.
  */
-const SCANNED = { usually: 1, withoutRoot: MASTERS_INLINE_MAX };
+const REGISTERS_PER_SCAN = { usually: 1, withoutRoot: MASTERS_INLINE_MAX };
 /**
  * The scan takes at most this fraction of a member's time. This limits the faster scan that starts
  * when root is silent: the cause may be an overloaded server, which more reads would make worse.
  */
-const SCAN_SHARE = 1 / 16;
+const SCAN_TIME_FRACTION = 1 / 16;
 /**
  * A register with working change notifications is still polled this often, in case a notification
  * is lost.
@@ -72,9 +72,12 @@ export class Partners {
    * after earlier notifications: a `chmod` on this host triggers one although the register's writer
    * is on another host.
    */
-  private readonly missed = new WeakSet<PeerRegister>();
+  private readonly changedWithoutNotification = new WeakSet<PeerRegister>();
   /** The ranks that root lists as calling this member, cached for root's latest write. */
-  private named: { frame: Frame | null; ranks: readonly number[] } = { frame: null, ranks: [] };
+  private listedCallers: { frame: Frame | null; ranks: readonly number[] } = {
+    frame: null,
+    ranks: [],
+  };
   /** Serializes reads by the main loop and the RPC layer, so that neither repeats the other's. */
   private readonly reads = new SerialQueue();
   private readonly bursts: Bursts;
@@ -106,7 +109,7 @@ export class Partners {
     this.callers = peers.root === null ? new CallerList(peers, own, clock) : null;
     for (const register of this.partners.keys())
       if (peers.of(register.incarnation) === null) this.partners.delete(register);
-    this.follow(this.wanted);
+    this.follow(this.registersToFollow);
   }
 
   /**
@@ -122,8 +125,8 @@ export class Partners {
   /** Records a message to or from a member, which makes it a partner. */
   noteTraffic(rank: number): void {
     const register = this.peers.get(rank);
-    this.partners.set(register, this.context.clock.now() + PARTNER_MS);
-    if (!this.followed.has(register)) this.follow(this.wanted);
+    this.partners.set(register, this.context.clock.now() + PARTNER_TTL_MS);
+    if (!this.followed.has(register)) this.follow(this.registersToFollow);
   }
 
   /**
@@ -139,7 +142,7 @@ export class Partners {
    * must follow their registers.
    */
   get calling(): number[] {
-    return this.callers?.unpaired ?? [];
+    return this.callers?.unpairedCallers ?? [];
   }
 
   /** The followed registers that lack change notifications and must be polled. */
@@ -150,7 +153,7 @@ export class Partners {
   /** The followed registers that have had a change notification since they were last read. */
   get changed(): PeerRegister[] {
     const isChanged = ([register, seen]: [PeerRegister, number]): boolean =>
-      this.notifications(register) > seen;
+      this.notificationCount(register) > seen;
     return [...this.followed].filter(isChanged).map(([register]) => register);
   }
 
@@ -164,7 +167,7 @@ export class Partners {
    */
   readDue(sinceMs: number, poll: (register: PeerRegister) => unknown): Promise<void> {
     return this.reads.run(async () => {
-      const due = [...this.due(sinceMs), ...this.scan()];
+      const due = [...this.dueRegisters(sinceMs), ...this.takeNextToScan()];
       const registers = this.followBursts() ? await this.bursts.poll(due) : due;
       // Read the files ahead of `poll`, except for those that get change notifications. A
       // notification that arrived during the read-ahead would be marked as handled, although the
@@ -192,18 +195,19 @@ export class Partners {
   read(registers: readonly PeerRegister[], poll: (register: PeerRegister) => unknown): void {
     const readOne = (register: PeerRegister): void => {
       const seen = this.followed.get(register);
-      const count = this.notifications(register);
+      const count = this.notificationCount(register);
       const { frame } = register;
       if (seen !== undefined) this.followed.set(register, count);
       poll(register);
-      if (count !== seen) this.missed.delete(register);
-      else if (register.frame !== frame) this.missed.add(register);
+      if (count !== seen) this.changedWithoutNotification.delete(register);
+      else if (register.frame !== frame) this.changedWithoutNotification.add(register);
     };
     registers.forEach(readOne);
     if (this.callers !== null) return this.callers.update();
-    const { wanted } = this;
-    const added = wanted.filter((register) => !this.followed.has(register));
-    if (added.length > 0 || wanted.length < this.followed.size) this.follow(wanted);
+    const { registersToFollow } = this;
+    const added = registersToFollow.filter((register) => !this.followed.has(register));
+    if (added.length > 0 || registersToFollow.length < this.followed.size)
+      this.follow(registersToFollow);
     added.forEach(readOne);
   }
 
@@ -218,12 +222,12 @@ export class Partners {
       this.bursts.clear();
       return false;
     }
-    const onOtherClients = this.all.filter((register) => this.notifications(register) === 0);
+    const onOtherClients = this.all.filter((register) => this.notificationCount(register) === 0);
     this.bursts.follow(onOtherClients, open);
     return true;
   }
 
-  private due(sinceMs: number): PeerRegister[] {
+  private dueRegisters(sinceMs: number): PeerRegister[] {
     const notifiedSinceMs = this.context.clock.now() - NOTIFIED_POLL_MS;
     const isDue = (register: PeerRegister): boolean =>
       register.polledAt <= (this.isNotified(register) ? notifiedSinceMs : sinceMs);
@@ -234,14 +238,15 @@ export class Partners {
    * If a scan is due, returns the unfollowed registers that have gone longest without a poll.
    * Returns none on root, which follows all members.
    */
-  private scan(): PeerRegister[] {
+  private takeNextToScan(): PeerRegister[] {
     const { root, ranks } = this.peers;
     if (root === null) return [];
     const now = this.context.clock.now();
     const isRootSilent = hasMasterExited(root.frame) || root.silentForMs(now) >= ROOT_SILENT_MS;
-    const isListCut = (root.frame?.work?.all?.calling.length ?? 0) >= RANKS_NAMED_MAX;
-    const count = isRootSilent || isListCut ? SCANNED.withoutRoot : SCANNED.usually;
-    const intervalMs = Math.max(HEARTBEAT_MS, (count * root.readMs) / SCAN_SHARE);
+    const isListTruncated = (root.frame?.work?.all?.calling.length ?? 0) >= RANKS_NAMED_MAX;
+    const count =
+      isRootSilent || isListTruncated ? REGISTERS_PER_SCAN.withoutRoot : REGISTERS_PER_SCAN.usually;
+    const intervalMs = Math.max(HEARTBEAT_MS, (count * root.readMs) / SCAN_TIME_FRACTION);
     if (now - this.scannedAtMs < intervalMs) return [];
     this.scannedAtMs = now;
     return ranks
@@ -255,12 +260,12 @@ export class Partners {
     return registers.filter((register) => !this.isNotified(register));
   }
 
-  private get wanted(): PeerRegister[] {
+  private get registersToFollow(): PeerRegister[] {
     const { peers, partners } = this;
     if (peers.root === null) return [...peers.followed];
     const now = this.context.clock.now();
     for (const [register, untilMs] of partners) if (untilMs <= now) partners.delete(register);
-    const named = this.namedRanks().map((rank) => peers.get(rank));
+    const named = this.listedCallerRanks().map((rank) => peers.get(rank));
     return [...new Set([peers.root, ...partners.keys(), ...named])];
   }
 
@@ -269,13 +274,13 @@ export class Partners {
    * publishes caller-callee pairs in its frame's `calls`. Callers without a pair appear in
    * `work.all.calling`, as do all callers if root does not use RPC itself or predates 0.2.0.
    */
-  private namedRanks(): readonly number[] {
+  private listedCallerRanks(): readonly number[] {
     const { peers } = this;
     const frame = peers.frame(0);
-    if (frame === this.named.frame) return this.named.ranks;
+    if (frame === this.listedCallers.frame) return this.listedCallers.ranks;
     const ranks = [...callersOf(frame?.calls, peers.ownRank), ...(frame?.work?.all?.calling ?? [])];
-    this.named = { frame, ranks: ranks.filter((rank) => peers.ranks.includes(rank)) };
-    return this.named.ranks;
+    this.listedCallers = { frame, ranks: ranks.filter((rank) => peers.ranks.includes(rank)) };
+    return this.listedCallers.ranks;
   }
 
   /**
@@ -289,7 +294,7 @@ export class Partners {
     this.context.wakeup.follow?.(incarnations, { othersToo: peers.root === null });
   }
 
-  private notifications({ incarnation }: PeerRegister): number {
+  private notificationCount({ incarnation }: PeerRegister): number {
     return this.context.wakeup.notifications?.(incarnation) ?? 0;
   }
 
@@ -300,6 +305,10 @@ export class Partners {
    */
   private isNotified(register: PeerRegister): boolean {
     const isInPlace = register.frame?.carrier.uses !== 'fresh-name';
-    return isInPlace && this.notifications(register) > 0 && !this.missed.has(register);
+    return (
+      isInPlace &&
+      this.notificationCount(register) > 0 &&
+      !this.changedWithoutNotification.has(register)
+    );
   }
 }

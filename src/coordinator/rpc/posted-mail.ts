@@ -3,7 +3,7 @@ import type { WaitingMail } from './rules/announcements.ts';
 import type { MailKind } from '../../base/ports/mail.ts';
 import { stemOf } from './mail-directories.ts';
 
-export interface Posted extends WaitingMail {
+export interface PostedMessage extends WaitingMail {
   /** The encoded message, including its digest. */
   readonly text: string;
   readonly postedAtMs: number;
@@ -25,23 +25,23 @@ export class PostedMail {
    * Keyed by peer, kind and file name. All refusals of calls in the same RPC slot share a file
    * name, so a new refusal replaces the old one.
    */
-  private readonly byKey = new Map<string, Posted>();
+  private readonly byKey = new Map<string, PostedMessage>();
 
-  get all(): readonly Posted[] {
+  get all(): readonly PostedMessage[] {
     return [...this.byKey.values()];
   }
 
-  to(peer: string, kind: MailKind, name: string): Posted | undefined {
+  to(peer: string, kind: MailKind, name: string): PostedMessage | undefined {
     return this.byKey.get(keyOf(peer, kind, name));
   }
 
   /** Adds a message as the newest, replacing any with the same key. */
-  add(mail: Posted): void {
+  add(mail: PostedMessage): void {
     this.delete(mail);
     this.byKey.set(keyOf(mail.peer, mail.kind, mail.name), mail);
   }
 
-  delete({ peer, kind, name }: Posted): void {
+  delete({ peer, kind, name }: PostedMessage): void {
     this.byKey.delete(keyOf(peer, kind, name));
   }
 }

@@ -28,8 +28,8 @@ import type {
   ReplierMail,
 } from '../../base/ports/mail.ts';
 
-const STATE = 'flockstep.state';
-const EFFECT = 'flockstep.effect';
+const STATE_PROCEDURE = 'flockstep.state';
+const EFFECT_PROCEDURE = 'flockstep.effect';
 
 /**
  * One change to store. `json` is the whole state of a `journal` procedure, or one effect of a
@@ -58,10 +58,10 @@ const UNCHECKED = { checkArguments: () => '', checkResult: () => '' };
  * The two procedures of the private replier. One stores a new state; the other stores an effect and
  * then applies it. `isApplied` can always return false, because `apply` skips duplicates.
  */
-const proceduresOf = (apply: ApplyEffect): Procedure[] => [
+const createStorageProcedures = (apply: ApplyEffect): Procedure[] => [
   {
     ...UNCHECKED,
-    name: STATE,
+    name: STATE_PROCEDURE,
     effect: 'journal',
     initialState: {},
     decide: (_states, entry) => ({ outcome: DONE, effect: entry }),
@@ -72,7 +72,7 @@ const proceduresOf = (apply: ApplyEffect): Procedure[] => [
   },
   {
     ...UNCHECKED,
-    name: EFFECT,
+    name: EFFECT_PROCEDURE,
     effect: 'marked',
     prepare: async (entry) => ({ outcome: DONE, effect: entry }),
     isApplied: async () => false,
@@ -154,7 +154,7 @@ export class ProcedureState {
       incarnation,
       log,
       journal: new Journal(ports.journal(epoch, endpoint)),
-      procedures: proceduresOf(apply),
+      procedures: createStorageProcedures(apply),
       isPaused: () => !mayAct(),
       isAlive: () => true,
       settings: { requestBytesMax: REQUESTED_LIMITS.requestBytesMax },
@@ -171,12 +171,15 @@ export class ProcedureState {
       });
   }
 
-  /** The JSON of a procedure's state, or null if it has none yet. Rejects if the journal is unusable. */
+  /**
+   * The JSON of a procedure's state, or null if it has none yet. Rejects if the journal is
+   * unusable.
+   */
   async stateOf(procedure: string): Promise<string | null> {
     await this.started;
     const table = this.replier.current?.state.table;
     if (table === undefined) throw new FlockstepError('E_STORE', 'the call journal is not open');
-    const states = (table.states.get(STATE) ?? {}) as States;
+    const states = (table.states.get(STATE_PROCEDURE) ?? {}) as States;
     return Object.hasOwn(states, procedure) ? (states[procedure] ?? null) : null;
   }
 
@@ -186,7 +189,9 @@ export class ProcedureState {
    */
   async commit(kind: 'state' | 'effect', entry: Entry): Promise<CallResult> {
     await this.started;
-    const steps = [{ step: kind === 'state' ? STATE : EFFECT, arguments: entry }];
+    const steps = [
+      { step: kind === 'state' ? STATE_PROCEDURE : EFFECT_PROCEDURE, arguments: entry },
+    ];
     return callResultOf(await this.requester.call(steps));
   }
 

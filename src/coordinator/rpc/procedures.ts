@@ -15,16 +15,17 @@ import type { Procedure } from './rules/procedure.ts';
 type WithoutChecks<P> = P extends Procedure ? Omit<P, 'checkArguments' | 'checkResult'> : never;
 
 /**
- * The definition of a procedure for `defineProcedure`. Its `name` begins with a lowercase letter, and
- * has up to 64 lowercase letters, digits, dots and hyphens. Names that flockstep uses itself, such as
- * `sequence`, are refused. `arguments` and `result` are JSON Schemas (2020-12) of objects. A run that
- * exceeds the optional `deadlineMs` counts as having thrown. The other fields depend on `effect`
- * (docs/reference/calls.md#effect-classes):
+ * The definition of a procedure for `defineProcedure`. Its `name` begins with a lowercase letter,
+ * and has up to 64 lowercase letters, digits, dots and hyphens. Names that flockstep uses itself,
+ * such as `sequence`, are refused. `arguments` and `result` are JSON Schemas (2020-12) of objects.
+ * A run that exceeds the optional `deadlineMs` counts as having thrown. The other fields depend on
+ * `effect` (docs/reference/calls.md#effect-classes):
  *
  * - `none` and `outside` need `run(args, { from, mark, signal })`, which resolves to a
  *   `ProcedureOutcome`.
  * - `journal` needs `initialState`, `decide` and `reduce`, like a `JournalProcedure`.
- * - `marked` needs the async functions `prepare`, `apply` and `isApplied`, like a `MarkedProcedure`.
+ * - `marked` needs the async functions `prepare`, `apply` and `isApplied`, like a
+ *   `MarkedProcedure`.
  */
 export type ProcedureSpec = WithoutChecks<Procedure> & {
   readonly arguments: object;
@@ -36,14 +37,14 @@ export const PROCEDURE_NAME = /^[a-z][a-z0-9.-]{0,63}$/;
 export const BUILT_IN_PREFIX = 'flockstep.';
 
 /** The functions that each effect class requires. */
-const FUNCTIONS = {
+const REQUIRED_FUNCTIONS = {
   none: ['run'],
   journal: ['decide', 'reduce'],
   marked: ['prepare', 'apply', 'isApplied'],
   outside: ['run'],
 } as const;
 
-const refused = (name: unknown, why: string): FlockstepError =>
+const invalidDefinitionError = (name: unknown, why: string): FlockstepError =>
   new FlockstepError('E_USAGE', `procedure ${String(name)}: ${why}`);
 
 const isJson = (value: unknown): boolean => {
@@ -66,14 +67,17 @@ const validateProcedureName = (name: unknown): string | null => {
 export const compileProcedure = (spec: ProcedureSpec, compile: CompileSchema): Procedure => {
   const { name, effect } = spec;
   const why = validateProcedureName(name);
-  if (why !== null) throw refused(name, why);
-  if (!Object.hasOwn(FUNCTIONS, effect))
-    throw refused(name, `'effect' must be one of: ${Object.keys(FUNCTIONS).join(', ')}`);
-  for (const key of FUNCTIONS[effect])
+  if (why !== null) throw invalidDefinitionError(name, why);
+  if (!Object.hasOwn(REQUIRED_FUNCTIONS, effect))
+    throw invalidDefinitionError(
+      name,
+      `'effect' must be one of: ${Object.keys(REQUIRED_FUNCTIONS).join(', ')}`,
+    );
+  for (const key of REQUIRED_FUNCTIONS[effect])
     if (!Object.hasOwn(spec, key) || typeof (spec as object)[key as never] !== 'function')
-      throw refused(name, `effect '${effect}' requires a function named '${key}'`);
+      throw invalidDefinitionError(name, `effect '${effect}' requires a function named '${key}'`);
   if (effect === 'journal' && !isJson(spec.initialState))
-    throw refused(name, 'initialState must be a JSON value');
+    throw invalidDefinitionError(name, 'initialState must be a JSON value');
   const { arguments: argumentsSchema, result: resultSchema, ...rest } = spec;
   return {
     ...rest,
@@ -89,7 +93,7 @@ export const buildProcedureRegistry = (
   const registry = new Map<string, Procedure>();
   for (const procedure of procedures) {
     if (registry.has(procedure.name))
-      throw refused(procedure.name, 'another procedure has the same name');
+      throw invalidDefinitionError(procedure.name, 'another procedure has the same name');
     registry.set(procedure.name, procedure);
   }
   return registry;

@@ -22,7 +22,7 @@ const RETRY_MS_MAX = 5_000;
 
 type AnswerKind = 'reply' | 'refusal';
 
-interface Item {
+interface Answer {
   readonly kind: AnswerKind;
   readonly to: string;
   /** The name of the call that this answers. */
@@ -50,39 +50,39 @@ export interface PublisherContext {
 }
 
 /** Openings are named `<tag>.o<number>`. */
-const isOpening = (name: string): boolean => name.charAt(name.lastIndexOf('.') + 1) === 'o';
+const isOpeningRequest = (name: string): boolean => name.charAt(name.lastIndexOf('.') + 1) === 'o';
 
 /**
  * The key under which answers replace each other: one per slot, and one for all openings from the
  * same caller process.
  */
-const keyOf = ({ to, name }: Pick<Item, 'to' | 'name'>): string =>
-  `${to} ${name.slice(0, name.lastIndexOf('.') + (isOpening(name) ? 2 : 0))}`;
+const keyOf = ({ to, name }: Pick<Answer, 'to' | 'name'>): string =>
+  `${to} ${name.slice(0, name.lastIndexOf('.') + (isOpeningRequest(name) ? 2 : 0))}`;
 
-const isOf = (item: Item, kind: AnswerKind, name: string): boolean =>
-  item.kind === kind && item.name === name;
+const matches = (answer: Answer, kind: AnswerKind, name: string): boolean =>
+  answer.kind === kind && answer.name === name;
 
 /** Selects the answers that a new one replaces, among those with the same key. */
-const replacedBy = (items: readonly Item[], kind: AnswerKind, name: string): Item[] => {
-  const others = items.filter((item) => item.name !== name);
-  if (!isOpening(name))
+const replacedBy = (answers: readonly Answer[], kind: AnswerKind, name: string): Answer[] => {
+  const others = answers.filter((answer) => answer.name !== name);
+  if (!isOpeningRequest(name))
     return [
-      ...others.filter((item) => item.kind === kind),
+      ...others.filter((answer) => answer.kind === kind),
       // A reply makes an earlier refusal of the same call obsolete.
-      ...(kind === 'reply' ? items.filter((item) => isOf(item, 'refusal', name)) : []),
+      ...(kind === 'reply' ? answers.filter((answer) => matches(answer, 'refusal', name)) : []),
     ];
-  const replies = others.filter((item) => item.kind === 'reply');
+  const replies = others.filter((answer) => answer.kind === 'reply');
   return [
-    ...(kind === 'refusal' ? others.filter((item) => item.kind === 'refusal') : []),
+    ...(kind === 'refusal' ? others.filter((answer) => answer.kind === 'refusal') : []),
     ...replies.slice(0, Math.max(0, replies.length - OPENING_REPLIES_MAX + 1)),
   ];
 };
 
 export class Publisher {
   private readonly context: PublisherContext;
-  private readonly lanes = new SerialQueue();
-  private readonly byKey = new Map<string, Item[]>();
-  private readonly unposted = new Set<Item>();
+  private readonly operations = new SerialQueue();
+  private readonly byKey = new Map<string, Answer[]>();
+  private readonly awaitingRetry = new Set<Answer>();
   /** The number of posts that found different content under the answer's name. */
   conflicts = 0;
 
@@ -91,7 +91,7 @@ export class Publisher {
   }
 
   count(kind: AnswerKind): number {
-    return [...this.byKey.values()].flat().filter((item) => item.kind === kind).length;
+    return [...this.byKey.values()].flat().filter((answer) => answer.kind === kind).length;
   }
 
   has(to: string, kind: AnswerKind, name: string): boolean {
@@ -99,15 +99,15 @@ export class Publisher {
   }
 
   publish(kind: AnswerKind, to: string, name: string, text: string): void {
-    const items = this.byKey.get(keyOf({ to, name })) ?? [];
-    const before = items.find((item) => isOf(item, kind, name));
-    const replaced = replacedBy(items, kind, name);
+    const answers = this.byKey.get(keyOf({ to, name })) ?? [];
+    const previous = answers.find((answer) => matches(answer, kind, name));
+    const replaced = replacedBy(answers, kind, name);
     // The answer to a retried call can differ from the published one, for example in its
     // transaction id (xid) or slot limit. In that case, replace the published answer.
-    const isSame = before !== undefined && before.text === text;
-    if (before !== undefined && !isSame) replaced.push(before);
-    const item: Item = isSame
-      ? before
+    const isSame = previous !== undefined && previous.text === text;
+    if (previous !== undefined && !isSame) replaced.push(previous);
+    const answer: Answer = isSame
+      ? previous
       : {
           kind,
           to,
@@ -118,108 +118,108 @@ export class Publisher {
           nextPauseMs: doublingPauses(RETRY_MS_MIN, RETRY_MS_MAX),
         };
     for (const old of replaced) this.forget(old);
-    this.remember(item);
-    void this.run(item, async () => {
+    this.remember(answer);
+    void this.run(answer, async () => {
       for (const old of replaced) await this.remove(old);
-      await this.post(item);
+      await this.post(answer);
     });
   }
 
   /** Posts a reply again, in case its file was lost. False if none has been posted. */
   repeat(to: string, name: string): boolean {
-    const item = this.find('reply', to, name);
-    if (item?.isPosted !== true) return false;
-    void this.run(item, () => this.post(item));
+    const answer = this.find('reply', to, name);
+    if (answer?.isPosted !== true) return false;
+    void this.run(answer, () => this.post(answer));
     return true;
   }
 
   /** Withdraws the answers to a call that its caller has withdrawn. */
   withdraw(to: string, name: string): void {
     for (const kind of ['reply', 'refusal'] as const) {
-      const item = this.find(kind, to, name);
-      if (item === undefined) continue;
-      this.forget(item);
-      void this.run(item, () => this.remove(item));
+      const answer = this.find(kind, to, name);
+      if (answer === undefined) continue;
+      this.forget(answer);
+      void this.run(answer, () => this.remove(answer));
     }
   }
 
   /** Withdraws all answers of a session that has ended. */
   withdrawSession(to: string, session: string): void {
-    for (const item of [...this.byKey.values()].flat())
-      if (item.to === to && item.name.startsWith(`${session}.`)) this.withdraw(to, item.name);
+    for (const answer of [...this.byKey.values()].flat())
+      if (answer.to === to && answer.name.startsWith(`${session}.`)) this.withdraw(to, answer.name);
   }
 
   /** Retries the failed posts that are due. Returns the time of the next retry. */
   retry(nowMs: number): number {
     let nextMs = Infinity;
-    for (const item of [...this.unposted]) {
-      if (item.retryAtMs <= nowMs) {
-        this.unposted.delete(item);
-        void this.run(item, () => this.post(item));
-      } else nextMs = Math.min(nextMs, item.retryAtMs);
+    for (const answer of [...this.awaitingRetry]) {
+      if (answer.retryAtMs <= nowMs) {
+        this.awaitingRetry.delete(answer);
+        void this.run(answer, () => this.post(answer));
+      } else nextMs = Math.min(nextMs, answer.retryAtMs);
     }
     return nextMs;
   }
 
   settled(): Promise<void> {
-    return this.lanes.idle();
+    return this.operations.idle();
   }
 
-  private find(kind: AnswerKind, to: string, name: string): Item | undefined {
-    return this.byKey.get(keyOf({ to, name }))?.find((item) => isOf(item, kind, name));
+  private find(kind: AnswerKind, to: string, name: string): Answer | undefined {
+    return this.byKey.get(keyOf({ to, name }))?.find((answer) => matches(answer, kind, name));
   }
 
   /** Runs `work` after all earlier operations with the same key. */
-  private run(item: Item, work: () => Promise<void>): Promise<void> {
-    return this.lanes.run(work, keyOf(item));
+  private run(answer: Answer, work: () => Promise<void>): Promise<void> {
+    return this.operations.run(work, keyOf(answer));
   }
 
-  private remember(item: Item): void {
-    const items = this.byKey.get(keyOf(item));
-    if (items === undefined) this.byKey.set(keyOf(item), [item]);
-    else if (!items.includes(item)) items.push(item);
+  private remember(answer: Answer): void {
+    const answers = this.byKey.get(keyOf(answer));
+    if (answers === undefined) this.byKey.set(keyOf(answer), [answer]);
+    else if (!answers.includes(answer)) answers.push(answer);
   }
 
-  private forget(item: Item): void {
-    const key = keyOf(item);
-    const items = (this.byKey.get(key) ?? []).filter((each) => each !== item);
-    if (items.length === 0) this.byKey.delete(key);
-    else this.byKey.set(key, items);
-    this.unposted.delete(item);
-    if (item.kind === 'refusal') this.context.refusalGone(item.to, item.name);
+  private forget(answer: Answer): void {
+    const key = keyOf(answer);
+    const answers = (this.byKey.get(key) ?? []).filter((each) => each !== answer);
+    if (answers.length === 0) this.byKey.delete(key);
+    else this.byKey.set(key, answers);
+    this.awaitingRetry.delete(answer);
+    if (answer.kind === 'refusal') this.context.refusalGone(answer.to, answer.name);
   }
 
-  private isWanted(item: Item): boolean {
-    return this.byKey.get(keyOf(item))?.includes(item) === true;
+  private isWanted(answer: Answer): boolean {
+    return this.byKey.get(keyOf(answer))?.includes(answer) === true;
   }
 
-  private async post(item: Item): Promise<void> {
-    if (!this.isWanted(item)) return;
+  private async post(answer: Answer): Promise<void> {
+    if (!this.isWanted(answer)) return;
     const { mail, log, onPoint, failed } = this.context;
-    const { kind, to, name, text } = item;
+    const { kind, to, name, text } = answer;
     onPoint('publish.begin');
     try {
-      if ((await mail.post(to, kind, name, text)) === 'posted') item.isPosted = true;
+      if ((await mail.post(to, kind, name, text)) === 'posted') answer.isPosted = true;
       else {
         this.conflicts += 1;
         log.error({ to, kind, name }, 'a reply file already exists with different content');
-        this.scheduleRetry(item);
+        this.scheduleRetry(answer);
       }
     } catch (error) {
       log.warn({ to, kind, name, error: messageOf(error) }, 'could not write the reply to a call');
       const isEvicted = isFlockstepError(error) && error.code === 'E_EVICTED';
       if (isEvicted || isProgrammingError(error)) failed(error);
-      else this.scheduleRetry(item);
+      else this.scheduleRetry(answer);
     }
     onPoint('publish.end');
   }
 
-  private scheduleRetry(item: Item): void {
-    item.retryAtMs = this.context.now() + item.nextPauseMs();
-    if (this.isWanted(item)) this.unposted.add(item);
+  private scheduleRetry(answer: Answer): void {
+    answer.retryAtMs = this.context.now() + answer.nextPauseMs();
+    if (this.isWanted(answer)) this.awaitingRetry.add(answer);
   }
 
-  private async remove({ kind, to, name }: Item): Promise<void> {
+  private async remove({ kind, to, name }: Answer): Promise<void> {
     const { mail, log, onPoint } = this.context;
     onPoint('withdraw.begin');
     try {

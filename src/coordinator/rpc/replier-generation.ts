@@ -19,7 +19,7 @@ import {
   snapshotLine,
   type JournalPosition,
 } from './rules/replier/journal.ts';
-import { recover, restarted } from './rules/replier/recovery.ts';
+import { recover, stateAfterRestart } from './rules/replier/recovery.ts';
 import type { ReplierRules, ReplierState } from './rules/replier/state.ts';
 import { emptyTable, type CallTable, type CallTableChange } from './rules/replier/table.ts';
 import type { ReplierContext } from './replier-options.ts';
@@ -34,7 +34,7 @@ export class ReplierGeneration {
   readonly state: ReplierState;
   /** Null if the replier keeps its state only in memory. */
   private readonly journal: JournalPort | null;
-  private readonly failed: OnFailure;
+  private readonly onFailure: OnFailure;
   private position: JournalPosition;
   /** Resolves when the latest write is durable or its failure was reported. */
   private written = Promise.resolve();
@@ -58,12 +58,12 @@ export class ReplierGeneration {
     state: ReplierState,
     journal: JournalPort | null,
     position: JournalPosition,
-    failed: OnFailure,
+    onFailure: OnFailure,
   ) {
     this.state = state;
     this.journal = journal;
     this.position = position;
-    this.failed = failed;
+    this.onFailure = onFailure;
   }
 
   get hasEnded(): boolean {
@@ -101,7 +101,7 @@ export class ReplierGeneration {
       };
       this.turn = { changes, end };
       queueMicrotask(end);
-    }).catch(this.failed);
+    }).catch(this.onFailure);
   }
 
   /** Replaces the journal's contents with a snapshot of the current state. */
@@ -112,7 +112,7 @@ export class ReplierGeneration {
     this.position = position;
     this.snapshotBytes = Buffer.byteLength(line) + 1;
     const replaced = this.journal.replace([line]);
-    this.written = replaced.catch(this.failed);
+    this.written = replaced.catch(this.onFailure);
     return replaced;
   }
 
@@ -183,21 +183,21 @@ const readJournal = async (context: ReplierContext, rules: ReplierRules): Promis
 export const startReplierGeneration = async (
   context: ReplierContext,
   rules: ReplierRules,
-  failed: OnFailure,
+  onFailure: OnFailure,
 ): Promise<ReplierGeneration> => {
   const { table, position } = await readJournal(context, rules);
   context.onPoint?.('recovery.read');
-  // `restarted` resolves the interrupted requests directly in the table. Its changes need no
-  // separate commit, because the snapshot below includes them.
-  const { state } = restarted(table, rules, context.clock.now());
+  // `stateAfterRestart` resolves the interrupted requests directly in the table. Its changes need
+  // no separate commit, because the snapshot below includes them.
+  const { state } = stateAfterRestart(table, rules, context.clock.now());
   const { journal } = context;
-  const life = new ReplierGeneration(state, journal, position, failed);
+  const generation = new ReplierGeneration(state, journal, position, onFailure);
   try {
-    await life.snapshot();
+    await generation.snapshot();
   } catch (error) {
     journal?.close();
     throw error;
   }
   context.onPoint?.('recovery.durable');
-  return life;
+  return generation;
 };

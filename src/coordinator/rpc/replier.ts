@@ -40,7 +40,7 @@ import { startReplierGeneration, type ReplierGeneration } from './replier-genera
 import { CallInbox, type DueCall } from './inbox.ts';
 import {
   applyPending,
-  pendingOf,
+  pendingEffectsOf,
   runSteps,
   type RequestRunOutcome,
   type StepContext,
@@ -62,9 +62,9 @@ const REOPEN_MS_MAX = 5_000;
  * The longest interval between checks for expired leases. Here, a lease is the period for which an
  * idle caller's sessions are retained; it is unrelated to leases on items.
  */
-const EXPIRY_MS_MAX = 1_000;
+const EXPIRY_CHECK_INTERVAL_MS_MAX = 1_000;
 /** The interval at which a paused replier checks whether it may resume. */
-const PAUSED_MS = 50;
+const PAUSED_POLL_INTERVAL_MS = 50;
 
 /** File errors that may clear up, by themselves or when space is freed. */
 const isTransient = (error: unknown): boolean =>
@@ -100,7 +100,7 @@ export class Replier {
   private readonly stopping = new AbortController();
   private generation: ReplierGeneration | null = null;
   private failure: unknown = null;
-  private expiryAtMs = 0;
+  private nextExpiryCheckAtMs = 0;
   /** Interrupts the current wait in `run`, so that it polls again at once. */
   private wake: (() => void) | null = null;
 
@@ -169,19 +169,20 @@ export class Replier {
   poll(): number {
     const { generation } = this;
     const nowMs = this.context.clock.now();
-    if (generation === null || this.stopping.signal.aborted) return nowMs + EXPIRY_MS_MAX;
-    if (this.context.isPaused?.() === true) return nowMs + PAUSED_MS;
-    if (nowMs >= this.expiryAtMs) this.expire(generation, nowMs);
+    if (generation === null || this.stopping.signal.aborted)
+      return nowMs + EXPIRY_CHECK_INTERVAL_MS_MAX;
+    if (this.context.isPaused?.() === true) return nowMs + PAUSED_POLL_INTERVAL_MS;
+    if (nowMs >= this.nextExpiryCheckAtMs) this.expire(generation, nowMs);
     let pollAtMs = Infinity;
     try {
-      pollAtMs = this.inbox.poll(nowMs, (picked) => this.take(generation, picked, nowMs));
+      pollAtMs = this.inbox.poll(nowMs, (picked) => this.handleCall(generation, picked, nowMs));
     } catch (error) {
       // Retrying later is safe, because calls stay announced.
       if (!isTransient(error)) throw error;
       this.context.log.warn({ error: messageOf(error) }, 'could not read incoming calls');
       pollAtMs = nowMs + REOPEN_MS_MIN;
     }
-    return Math.min(this.expiryAtMs, pollAtMs, this.publisher.retry(nowMs));
+    return Math.min(this.nextExpiryCheckAtMs, pollAtMs, this.publisher.retry(nowMs));
   }
 
   /** Stops accepting calls, waits up to `drainMs` for running ones, and closes the journal. */
@@ -226,7 +227,7 @@ export class Replier {
       replies: this.publisher.count('reply'),
       refusals: this.publisher.count('refusal'),
       conflicts: this.publisher.conflicts,
-      setAside: this.inbox.noise,
+      setAside: this.inbox.quarantinedCount,
     };
   }
 
@@ -249,7 +250,7 @@ export class Replier {
     for (const pending of generation.state.table.pending.values())
       this.track(applyPending(this.stepContext(generation), pending));
     this.generation = generation;
-    this.expiryAtMs = this.context.clock.now();
+    this.nextExpiryCheckAtMs = this.context.clock.now();
   }
 
   /**
@@ -316,7 +317,7 @@ export class Replier {
   // --- Requests ---
 
   /** Runs, answers, defers or sets aside one incoming call, as `admit` decides. */
-  private take(generation: ReplierGeneration, picked: DueCall, nowMs: number): void {
+  private handleCall(generation: ReplierGeneration, picked: DueCall, nowMs: number): void {
     const { from, name, isStable } = picked;
     // An earlier call in this poll may have ended the generation.
     if (generation.hasEnded) return;
@@ -364,18 +365,19 @@ export class Replier {
     run: RequestRun,
     intent: readonly CallTableChange[],
   ): void {
-    if (intent.length > 0) return this.track(this.executeAfter(generation, run, intent));
+    if (intent.length > 0) return this.track(this.executeAfterIntent(generation, run, intent));
     try {
       const ran = runSteps(this.stepContext(generation), run);
       // A synchronous request is committed at once, so that no other request runs in between.
-      if (ran instanceof Promise) this.track(ran.then((end) => this.ended(generation, run, end)));
-      else this.ended(generation, run, ran);
+      if (ran instanceof Promise)
+        this.track(ran.then((end) => this.handleRunOutcome(generation, run, end)));
+      else this.handleRunOutcome(generation, run, ran);
     } catch (error) {
       this.fail(error);
     }
   }
 
-  private async executeAfter(
+  private async executeAfterIntent(
     generation: ReplierGeneration,
     run: RequestRun,
     intent: readonly CallTableChange[],
@@ -383,16 +385,20 @@ export class Replier {
     await generation.commit(intent);
     if (generation.hasEnded) return;
     this.reach('intent.durable');
-    this.ended(generation, run, await runSteps(this.stepContext(generation), run));
+    this.handleRunOutcome(generation, run, await runSteps(this.stepContext(generation), run));
   }
 
   /** Answers a request that has stopped running, or schedules its call to be evaluated again. */
-  private ended(generation: ReplierGeneration, run: RequestRun, end: RequestRunOutcome): void {
+  private handleRunOutcome(
+    generation: ReplierGeneration,
+    run: RequestRun,
+    end: RequestRunOutcome,
+  ): void {
     if (generation.hasEnded) return;
     const { from, name } = run;
     this.inbox.ended(from, name);
     if (end.kind === 'answer')
-      return this.answer(generation, end.answer, pendingOf(generation.state, run));
+      return this.answer(generation, end.answer, pendingEffectsOf(generation.state, run));
     if (end.kind === 'again') {
       void generation.commit(end.changes);
       this.inbox.scheduleRetry(from, name, this.context.clock.now());
@@ -427,7 +433,7 @@ export class Replier {
 
   private publish(answer: ReplierAnswer): void {
     const { as, to, name, reply, gone } = answer;
-    if (gone.length > 0) this.clear(gone, answer);
+    if (gone.length > 0) this.removeSessionMessages(gone, answer);
     const text = sealReply(signEnvelope({ ...reply, verifier: NO_VERIFIER }, this.context.key));
     this.publisher.publish(as, to, name, text);
     this.inbox.answered(to, name, as, this.context.clock.now());
@@ -440,33 +446,33 @@ export class Replier {
       if (this.context.isAlive?.(principal.id) === true)
         generation.state.leases.set(clientId, nowMs);
     const { changes, gone } = expire(generation.state, nowMs);
-    this.expiryAtMs = nowMs + EXPIRY_MS_MAX;
+    this.nextExpiryCheckAtMs = nowMs + EXPIRY_CHECK_INTERVAL_MS_MAX;
     for (const renewedAtMs of generation.state.leases.values()) {
       const endMs = Math.floor(renewedAtMs + leaseMs + graceMs) + 1;
       // Skip leases that have already expired. They remain only because their callers have a
       // running request.
-      if (endMs > nowMs) this.expiryAtMs = Math.min(this.expiryAtMs, endMs);
+      if (endMs > nowMs) this.nextExpiryCheckAtMs = Math.min(this.nextExpiryCheckAtMs, endMs);
     }
     if (gone.length === 0 && changes.length === 0) return;
-    const clear = async (): Promise<void> => {
+    const commitAndRemoveMessages = async (): Promise<void> => {
       await generation.commit(changes);
       if (generation.hasEnded) return;
       this.reach('expire.durable');
-      this.clear(gone);
+      this.removeSessionMessages(gone);
     };
-    this.track(clear());
+    this.track(commitAndRemoveMessages());
   }
 
   /**
-   * Removes the calls and answers of sessions that have ended. `last` is the answer about to be
-   * published, if any. Its call is left in place, because a call that destroys its own session must
-   * still be answered.
+   * Removes the calls and answers of sessions that have ended. `pendingAnswer` is the answer about
+   * to be published, if any. Its call is left in place, because a call that destroys its own
+   * session must still be answered.
    */
-  private clear(gone: readonly GoneSession[], last?: ReplierAnswer): void {
+  private removeSessionMessages(gone: readonly GoneSession[], pendingAnswer?: ReplierAnswer): void {
     for (const { session, requester } of gone) {
       this.reach('gone.begin');
       this.publisher.withdrawSession(requester, session);
-      this.inbox.setAsideSession(requester, session, last?.name ?? '');
+      this.inbox.setAsideSession(requester, session, pendingAnswer?.name ?? '');
     }
   }
 

@@ -31,7 +31,7 @@ import {
   type RequesterEvent,
   type RequesterState,
   type RequesterTiming,
-  type RequesterDraw,
+  type RequesterRandomValues,
 } from './rules/requester/state.ts';
 import type { SessionLimits } from './rules/replier/table.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
@@ -114,15 +114,15 @@ export class Requester {
   private currentState: RequesterState;
   /** When the state machine needs its next timer event, or Infinity if it needs none. */
   private wakeAt = Infinity;
-  private lastId = 0;
+  private lastCallId = 0;
   /** For each unsettled call, by id, the function that resolves its promise. */
   private readonly waiting = new Map<number, (outcome: CallOutcome) => void>();
   /** The unsettled calls that a previous process sent, by id. */
   private readonly resumed = new Map<number, ResumedCall>();
   /** Serializes sends and withdrawals that have the same message name. */
-  private readonly names = new SerialQueue();
+  private readonly mailQueue = new SerialQueue();
   /** Effects that wait for an outbox line to become durable. */
-  private pending: RequesterEffect[] = [];
+  private pendingEffects: RequesterEffect[] = [];
   private flushing: Promise<void> | null = null;
   private looping: Promise<void> = Promise.resolve();
   private isLooping = false;
@@ -145,7 +145,7 @@ export class Requester {
   constructor(options: RequesterOptions) {
     this.options = options;
     this.config = configOf(options);
-    this.currentState = initialRequester(this.draw());
+    this.currentState = initialRequester(this.drawRandomValues());
     this.ready = options.outbox === undefined ? null : this.open(options.outbox);
     // `call` rethrows this error. Catch it here too, so that it is not an unhandled rejection if no
     // call is made.
@@ -168,8 +168,8 @@ export class Requester {
         status: 'CANCELLED',
         text: 'the call was cancelled before it was sent',
       };
-    this.lastId += 1;
-    const id = this.lastId;
+    this.lastCallId += 1;
+    const id = this.lastCallId;
     return new Promise((resolve) => {
       const cancel = (): void =>
         this.dispatch({ kind: 'cancel', id, text: 'the caller cancelled the call' });
@@ -188,7 +188,7 @@ export class Requester {
    * `unknown`.
    */
   peerGone(text: string): void {
-    this.takeMail();
+    this.readAnswers();
     this.dispatch({ kind: 'peer-gone', text });
   }
 
@@ -202,12 +202,12 @@ export class Requester {
     this.closing.abort();
     this.nudge();
     await this.flushing;
-    await this.names.idle();
+    await this.mailQueue.idle();
     await this.looping;
     this.options.outbox?.journal.close();
   }
 
-  private draw(): RequesterDraw {
+  private drawRandomValues(): RequesterRandomValues {
     const { random } = this.options;
     return {
       seed: random.hex(16),
@@ -226,7 +226,7 @@ export class Requester {
       this.lastError = `outbox: ${recovered.reason}`;
       await outbox.journal.setAside(contents.lines);
     }
-    const { state, resumed } = resumeRequester(this.draw(), recovered);
+    const { state, resumed } = resumeRequester(this.drawRandomValues(), recovered);
     this.currentState = state;
     for (const call of resumed) this.resumed.set(call.id, call);
     await outbox.journal.replace(snapshotLines(this.config, state));
@@ -256,7 +256,7 @@ export class Requester {
   private carryOut(effect: RequesterEffect): void {
     if (effect.kind === 'settle') return this.settle(effect.id, effect.outcome);
     if (this.options.outbox === undefined) return this.carryOutMail(effect);
-    this.pending.push(effect);
+    this.pendingEffects.push(effect);
     this.flushing ??= this.flush(this.options.outbox);
   }
 
@@ -281,9 +281,9 @@ export class Requester {
     // Yield, so that other effects in this event loop turn join the batch.
     await Promise.resolve();
     try {
-      while (this.pending.length > 0) {
-        const batch = this.pending;
-        this.pending = [];
+      while (this.pendingEffects.length > 0) {
+        const batch = this.pendingEffects;
+        this.pendingEffects = [];
         const lines = batch.flatMap((effect) => (effect.kind === 'record' ? [effect.line] : []));
         if (lines.length > 0 && !(await this.persist(outbox, lines))) return;
         for (const effect of batch) this.carryOutMail(effect);
@@ -298,8 +298,8 @@ export class Requester {
     const { journal } = outbox;
     try {
       // If the outbox is too large, write a snapshot of the current state instead of these lines.
-      // The snapshot also reflects the effects still queued in `pending`. Their lines will be
-      // appended after it, which is redundant but harmless.
+      // The snapshot also reflects the effects still queued in `pendingEffects`. Their lines will
+      // be appended after it, which is redundant but harmless.
       if (journal.bytes > outbox.bytesMax) await this.compact(journal);
       else await journal.append(lines);
       return true;
@@ -316,13 +316,13 @@ export class Requester {
    * Tries to reopen the outbox after a failed write, until it succeeds. Returns false if the
    * requester closed instead.
    */
-  private async reopen(outbox: RequesterOutbox, first: unknown): Promise<boolean> {
-    let error = first;
+  private async reopen(outbox: RequesterOutbox, firstError: unknown): Promise<boolean> {
+    let error = firstError;
     while (!this.state.closed) {
       ignoreFailure(error);
       this.lastError = `outbox: ${messageOf(error)}`;
       if (isFlockstepError(error) && error.code === 'E_EVICTED') {
-        this.pending = [];
+        this.pendingEffects = [];
         this.dispatch({ kind: 'close' });
         return false;
       }
@@ -332,8 +332,8 @@ export class Requester {
         // The snapshot covers all effects so far, including those whose lines failed.
         await this.compact(outbox.journal);
         return true;
-      } catch (again) {
-        error = again;
+      } catch (reopenError) {
+        error = reopenError;
       }
     }
     return false;
@@ -342,11 +342,11 @@ export class Requester {
   // --- Mail ---
 
   private carryOutMail(effect: RequesterEffect): void {
-    if (effect.kind === 'post') this.chain(effect.name, () => this.post(effect));
+    if (effect.kind === 'post') this.enqueueMailOperation(effect.name, () => this.post(effect));
     else if (effect.kind === 'withdraw') {
       this.ignoredAnswers.delete(`reply ${effect.name}`);
       this.ignoredAnswers.delete(`refusal ${effect.name}`);
-      this.chain(effect.name, () =>
+      this.enqueueMailOperation(effect.name, () =>
         this.options.mail.withdraw(this.config.peer, 'call', effect.name),
       );
     }
@@ -358,8 +358,8 @@ export class Requester {
   }
 
   /** Runs a mail operation after all earlier ones on the same message name. */
-  private chain(name: string, operation: () => Promise<void>): void {
-    this.names.run(operation, name).catch((error: unknown) => {
+  private enqueueMailOperation(name: string, operation: () => Promise<void>): void {
+    this.mailQueue.run(operation, name).catch((error: unknown) => {
       ignoreFailure(error);
       // A failed post is repeated by the next retry, like lost mail.
       this.lastError = `mail: ${errnoOf(error) ?? ''} ${messageOf(error)}`;
@@ -371,7 +371,7 @@ export class Requester {
     const { clock } = this.options;
     try {
       while (!this.state.closed && this.wakeAt !== Infinity) {
-        this.takeMail();
+        this.readAnswers();
         if (this.wakeAt <= clock.now()) this.dispatch({ kind: 'timer' });
         if (!this.state.closed && this.wakeAt !== Infinity) await this.pause();
       }
@@ -382,7 +382,7 @@ export class Requester {
     }
   }
 
-  private takeMail(): void {
+  private readAnswers(): void {
     const { mail } = this.options;
     const expected = mail
       .announced()
@@ -393,10 +393,10 @@ export class Requester {
     // Replies go first, so that a reply wins over an old refusal of the same call.
     for (const kind of ['reply', 'refusal'] as const)
       for (const announcement of expected)
-        if (announcement.kind === kind) this.takeOne(announcement);
+        if (announcement.kind === kind) this.readAnswer(announcement);
   }
 
-  private takeOne(announcement: Announcement): void {
+  private readAnswer(announcement: Announcement): void {
     const { name, kind } = announcement;
     if (!isExpected(this.state, name)) return;
     const bytesMax = this.config.asked.replyBytesMax + ENVELOPE_BYTES;

@@ -76,30 +76,30 @@ const outcomeOf = (
 };
 
 const withDeadline = async <T>(
-  work: StepContext,
+  stepContext: StepContext,
   procedure: Procedure,
   running: Promise<T>,
 ): Promise<T> => {
   const { name, deadlineMs } = procedure;
   if (deadlineMs === undefined) return running;
   const timer = new AbortController();
-  const late = work.clock.sleep(deadlineMs, timer.signal).then((): never => {
+  const timeout = stepContext.clock.sleep(deadlineMs, timer.signal).then((): never => {
     throw new Error(`procedure '${name}' did not return within ${deadlineMs} ms`);
   });
   try {
-    return await Promise.race([running, late]);
+    return await Promise.race([running, timeout]);
   } finally {
-    late.catch(ignoreFailure);
+    timeout.catch(ignoreFailure);
     timer.abort();
   }
 };
 
 const startStep = (
-  work: StepContext,
+  stepContext: StepContext,
   run: RequestRun,
   step: StepToRun,
 ): FedStepOutcome | Promise<FedStepOutcome> => {
-  const { generation, procedures } = work;
+  const { generation, procedures } = stepContext;
   const procedure = procedures.get(step.procedure);
   if (procedure === undefined)
     return { kind: 'fault', text: `procedure '${step.procedure}' is not registered` };
@@ -111,13 +111,13 @@ const startStep = (
       return outcomeOf(procedure, outcome, effect);
     }
     case 'marked':
-      return withDeadline(work, procedure, procedure.prepare(step.args, context)).then(
+      return withDeadline(stepContext, procedure, procedure.prepare(step.args, context)).then(
         ({ outcome, effect }) => outcomeOf(procedure, outcome, effect),
       );
     case 'none':
     case 'outside':
-      return withDeadline(work, procedure, procedure.run(step.args, context)).then((outcome) =>
-        outcomeOf(procedure, outcome, null),
+      return withDeadline(stepContext, procedure, procedure.run(step.args, context)).then(
+        (outcome) => outcomeOf(procedure, outcome, null),
       );
     default:
       return assertNever(procedure, 'procedure effect class');
@@ -129,24 +129,24 @@ const startStep = (
  * doubt. Otherwise, records the step as failed and returns null, so that the caller goes on to
  * build the reply.
  */
-const afterThrow = (
-  work: StepContext,
+const handleStepError = (
+  stepContext: StepContext,
   run: RequestRun,
   step: StepToRun,
   error: unknown,
 ): RequestRunOutcome | null => {
-  const { generation, log, attemptsMax } = work;
+  const { generation, log, attemptsMax } = stepContext;
   const { state } = generation;
   const { from, name } = run;
   log.warn(
     { from, name, procedure: step.procedure, error: messageOf(error) },
     'a called procedure threw an exception',
   );
-  if (run.isOutside) return endWith(markInDoubt(state, run));
+  if (run.hasStartedOutsideStep) return endWith(markInDoubt(state, run));
   // Never retry a `journal` step. Its `decide` function, which computes the new state and the
   // reply, is pure, so it would only throw again. Besides, a request that has reached such a step
   // must finish without yielding to the event loop.
-  if (!run.isDeciding && work.threw(run) < attemptsMax)
+  if (!run.mustFinishSynchronously && stepContext.threw(run) < attemptsMax)
     return { kind: 'again', changes: abandon(state, run) };
   feed(state, run, step, { kind: 'fault', text: `${step.procedure} broke` });
   return null;
@@ -154,40 +154,40 @@ const afterThrow = (
 
 /** Waits for an asynchronous step, records its outcome, and runs the remaining steps. */
 const continueAfter = async (
-  work: StepContext,
+  stepContext: StepContext,
   run: RequestRun,
   step: StepToRun,
-  first: Promise<FedStepOutcome>,
+  stepOutcome: Promise<FedStepOutcome>,
 ): Promise<RequestRunOutcome> => {
-  const { generation } = work;
+  const { generation } = stepContext;
   try {
-    const outcome = await first;
+    const outcome = await stepOutcome;
     if (generation.hasEnded) return { kind: 'gone' };
     feed(generation.state, run, step, outcome);
   } catch (error) {
     if (generation.hasEnded) return { kind: 'gone' };
-    const end = afterThrow(work, run, step, error);
+    const end = handleStepError(stepContext, run, step, error);
     if (end !== null) return end;
   }
-  return runSteps(work, run);
+  return runSteps(stepContext, run);
 };
 
 /** Runs the remaining steps of a request. Returns synchronously if no step is asynchronous. */
 export const runSteps = (
-  work: StepContext,
+  stepContext: StepContext,
   run: RequestRun,
 ): RequestRunOutcome | Promise<RequestRunOutcome> => {
-  const { generation, clock } = work;
+  const { generation, clock } = stepContext;
   const { state } = generation;
   for (;;) {
     const step = nextStep(state, run, clock.now());
     if (step === null) return endWith(finish(state, run, clock.now()));
     try {
-      const outcome = startStep(work, run, step);
-      if (outcome instanceof Promise) return continueAfter(work, run, step, outcome);
+      const outcome = startStep(stepContext, run, step);
+      if (outcome instanceof Promise) return continueAfter(stepContext, run, step, outcome);
       feed(state, run, step, outcome);
     } catch (error) {
-      const end = afterThrow(work, run, step, error);
+      const end = handleStepError(stepContext, run, step, error);
       if (end !== null) return end;
     }
   }
@@ -198,7 +198,7 @@ export const runSteps = (
  * be applied. A `marked` effect is an external change tagged with a unique mark, so that it is not
  * repeated after a crash. A request in doubt has no such effects.
  */
-export const pendingOf = (state: ReplierState, run: RequestRun): readonly PendingEffect[] =>
+export const pendingEffectsOf = (state: ReplierState, run: RequestRun): readonly PendingEffect[] =>
   run.prepared.flatMap((change) =>
     change.kind === 'pending' && state.table.pending.has(change.pending.mark)
       ? [change.pending]
@@ -209,8 +209,11 @@ export const pendingOf = (state: ReplierState, run: RequestRun): readonly Pendin
  * Applies a committed `marked` effect, retrying until it succeeds. Its request is answered only
  * afterwards.
  */
-export const applyPending = async (work: StepContext, pending: PendingEffect): Promise<void> => {
-  const { generation, procedures, clock, log, reach } = work;
+export const applyPending = async (
+  stepContext: StepContext,
+  pending: PendingEffect,
+): Promise<void> => {
+  const { generation, procedures, clock, log, reach } = stepContext;
   const { mark, procedure: name, effect } = pending;
   const procedure = procedures.get(name);
   const nextPauseMs = doublingPauses(APPLY_MS_MIN, APPLY_MS_MAX);

@@ -12,7 +12,7 @@ import type { Validate } from './rules/procedure.ts';
 /** Compiles a schema. Throws E_USAGE if it is invalid; `what` names the schema in that error. */
 export type CompileSchema = (schema: object, what: string) => Validate;
 
-const refused = (what: string, why: string): FlockstepError =>
+const schemaError = (what: string, why: string): FlockstepError =>
   new FlockstepError('E_USAGE', boundedText(`${what}: ${why}`));
 
 export const loadSchemaCompiler = async (): Promise<CompileSchema> => {
@@ -31,13 +31,14 @@ export const loadSchemaCompiler = async (): Promise<CompileSchema> => {
   });
   return (schema, what) => {
     if (typeof schema !== 'object' || schema === null || Array.isArray(schema))
-      throw refused(what, 'expected a JSON Schema object');
-    if ('$async' in schema) throw refused(what, 'asynchronous schemas ($async) are not supported');
+      throw schemaError(what, 'expected a JSON Schema object');
+    if ('$async' in schema)
+      throw schemaError(what, 'asynchronous schemas ($async) are not supported');
     let validate: ReturnType<typeof ajv.compile>;
     try {
       validate = ajv.compile(schema);
     } catch (error) {
-      throw refused(what, messageOf(error));
+      throw schemaError(what, messageOf(error));
     }
     return (value) => {
       if (validate(value)) return '';

@@ -29,7 +29,7 @@ import { RECONNECT_MS_MAX } from '../members/outage-policy.ts';
 
 /** How long a leaving master waits for its last answers to be received. */
 export const DELIVERY_MS = 1_000;
-const TOO_BIG = `the reply exceeds the limit of ${REPLIER_SETTINGS.replyBytesMax / 1024} KiB`;
+const REPLY_TOO_BIG_TEXT = `the reply exceeds the limit of ${REPLIER_SETTINGS.replyBytesMax / 1024} KiB`;
 /** An outbox (a journal of outstanding calls) is compacted above this size. */
 const OUTBOX_BYTES_MAX = 1024 * 1024;
 
@@ -40,8 +40,8 @@ export interface CallsControl {
    */
   readonly procedures?: readonly Procedure[];
   /**
-   * Lets this master's open calls get their replies even if the callee restarts. That costs one sync
-   * for each reply. By default, such calls end as `unknown`.
+   * Lets this master's open calls get their replies even if the callee restarts. That costs one
+   * sync for each reply. By default, such calls end as `unknown`.
    */
   readonly persistent?: boolean;
   /**
@@ -83,8 +83,8 @@ export interface CallOptions {
    */
   readonly deadlineMs?: number | undefined;
   /**
-   * Declares that the call may safely run twice, so that flockstep resends it if the callee has lost its
-   * cache of replies. Default: false.
+   * Declares that the call may safely run twice, so that flockstep resends it if the callee has
+   * lost its cache of replies. Default: false.
    */
   readonly guarded?: boolean;
 }
@@ -94,7 +94,8 @@ export type CallResult<Result = object> =
   /** The procedure succeeded. Its effect happened exactly once, unless the call is `guarded`. */
   | { readonly kind: 'replied'; readonly ok: true; readonly result: Result }
   /**
-   * The callee processed the call, and it failed. docs/reference/calls.md lists the values of `status`.
+   * The callee processed the call, and it failed. docs/reference/calls.md lists the values of
+   * `status`.
    */
   | {
       readonly kind: 'replied';
@@ -156,7 +157,7 @@ export const callResultOf = (outcome: CallOutcome): CallResult => {
   if (step === undefined)
     return { kind: 'unknown', text: 'the reply contains no result', known: null };
   const { status, result } = step;
-  const text = status === STATUS.REP_TOO_BIG ? TOO_BIG : step.text;
+  const text = status === STATUS.REP_TOO_BIG ? REPLY_TOO_BIG_TEXT : step.text;
   return status === STATUS.OK
     ? { kind: 'replied', ok: true, result: result ?? {} }
     : { kind: 'replied', ok: false, status: statusName(status), text, result };
@@ -172,7 +173,7 @@ export class CallService implements Calls {
   private replying: Promise<void> | null = null;
   private replier: Replier | null = null;
   isClosed = false;
-  private isResumed = false;
+  private hasResumedOutboxes = false;
 
   /** Throws E_USAGE for a duplicate procedure name. */
   constructor(context: CallServiceContext) {
@@ -203,12 +204,12 @@ export class CallService implements Calls {
   /** Called in every iteration of the main loop. Starts the replier when the first call arrives. */
   poll(): void {
     if (this.isClosed) return;
-    this.resume();
+    this.resumeOutboxes();
     this.closeEndedPeers();
     // Always call `hasIncomingCall`, for its side effect: if the main loop has just read new
     // messages from the peers, it wakes the code that is waiting for them.
     if (!this.mail.hasIncomingCall() || this.replying !== null) return;
-    this.replying = this.reply().catch((error: unknown) => {
+    this.replying = this.runReplier().catch((error: unknown) => {
       // The master keeps running. Calls to it go unanswered, and get the outcome `unknown`.
       this.context.ports.log.error(
         { error: messageOf(error) },
@@ -282,8 +283,8 @@ export class CallService implements Calls {
         refuseUsage(`cannot call master ${peer}: no current member has that rank`);
       return endpointOfRank(peer);
     }
-    const named = /^rank-(0|[1-9][0-9]{0,5})$/.exec(peer);
-    if (named !== null && !isMember(Number(named[1])))
+    const rankMatch = /^rank-(0|[1-9][0-9]{0,5})$/.exec(peer);
+    if (rankMatch !== null && !isMember(Number(rankMatch[1])))
       refuseUsage(`cannot call ${peer}: no current member has that rank`);
     if (!isEndpoint(peer))
       refuseUsage(
@@ -331,9 +332,9 @@ export class CallService implements Calls {
    * On the first poll, starts a requester for each outbox left by a previous process, so that its
    * calls resume even without a new call to that peer.
    */
-  private resume(): void {
-    if (this.isResumed) return;
-    this.isResumed = true;
+  private resumeOutboxes(): void {
+    if (this.hasResumedOutboxes) return;
+    this.hasResumedOutboxes = true;
     const { outbox, epoch, ports } = this.context;
     if (outbox === null) return;
     try {
@@ -349,7 +350,7 @@ export class CallService implements Calls {
   }
 
   /** Starts the replier, and serves calls until this service closes. */
-  private async reply(): Promise<void> {
+  private async runReplier(): Promise<void> {
     const { epoch, incarnation, ports, drainMs, tally } = this.context;
     await this.mail.open();
     const replier = new Replier({

@@ -32,7 +32,7 @@ export const validateJsonNumbers = (json: string): string | null => {
 };
 
 /** A `JSON.stringify` replacer that throws for values that would become `null` or `{}`. */
-const refuseLost = (_key: string, value: unknown): unknown => {
+const rejectLossyValue = (_key: string, value: unknown): unknown => {
   if (typeof value === 'number' && !Number.isFinite(value))
     throw new Error(`JSON cannot represent ${value}`);
   if (typeof value === 'object' && (types.isMap(value) || types.isSet(value)))
@@ -43,7 +43,7 @@ const refuseLost = (_key: string, value: unknown): unknown => {
 /** Serializes a request to the agent. Throws E_USAGE for a value that JSON cannot hold. */
 export const exactJson = (request: { readonly type: string }): string => {
   try {
-    return JSON.stringify(request, refuseLost);
+    return JSON.stringify(request, rejectLossyValue);
   } catch (error) {
     refuseUsage(`${request.type}: ${messageOf(error)}`);
   }

@@ -9,8 +9,9 @@ export interface WaitOptions {
   /** Aborting cancels the operation, which rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * After this time, the operation rejects with `E_EXCHANGE` and the reason `deadline`. The time counts
-   * from when the agent reads the operation, so it excludes writing a large value. Default: no limit.
+   * After this time, the operation rejects with `E_EXCHANGE` and the reason `deadline`. The time
+   * counts from when the agent reads the operation, so it excludes writing a large value. Default:
+   * no limit.
    */
   readonly deadlineMs?: number | undefined;
 }
@@ -30,7 +31,7 @@ export const groupFailure = (reason: FailureReason, text: string): FlockstepErro
   new FlockstepError('E_EXCHANGE', boundedText(text), { details: { reason } });
 
 /** The error message for a rank that does not exist in a group of `size` members. */
-export const noSuchRank = (rank: number | string, size: number): string =>
+export const noSuchRankText = (rank: number | string, size: number): string =>
   `there is no rank ${rank}; ${size === 1 ? 'the only rank is 0' : `the ranks are 0 to ${size - 1}`}`;
 
 /**
@@ -42,27 +43,32 @@ export const ignoreRequestFailure = (error: unknown): void => {
   if (!isFlockstepError(error)) ignoreFailure(error);
 };
 
-/** The deadline and cancellation of one operation. `what` names the operation in error messages. */
+/**
+ * The deadline and cancellation of one operation. `operationName` names the operation in error
+ * messages.
+ */
 export class OperationWait {
   /** Aborted at the deadline or on cancellation. Its reason is the E_EXCHANGE error. */
   readonly signal: AbortSignal;
-  private readonly over = new AbortController();
+  private readonly abandonment = new AbortController();
   private readonly timer = new AbortController();
-  private readonly what: string;
+  private readonly operationName: string;
 
-  constructor(what: string, clock: Clock, deadlineMs: number | undefined) {
-    this.what = what;
-    this.signal = this.over.signal;
+  constructor(operationName: string, clock: Clock, deadlineMs: number | undefined) {
+    this.operationName = operationName;
+    this.signal = this.abandonment.signal;
     setMaxListeners(0, this.signal);
     if (deadlineMs === undefined) return;
     void clock.sleep(deadlineMs, this.timer.signal).then(() => {
       if (!this.timer.signal.aborted)
-        this.over.abort(groupFailure('deadline', `${what} did not complete in time`));
+        this.abandonment.abort(
+          groupFailure('deadline', `${operationName} did not complete in time`),
+        );
     });
   }
 
   cancel(): void {
-    this.over.abort(groupFailure('cancelled', `${this.what} was cancelled`));
+    this.abandonment.abort(groupFailure('cancelled', `${this.operationName} was cancelled`));
   }
 
   /** Stops the timer, once the operation has its answer. */

@@ -32,16 +32,18 @@ export interface BugFacts {
 /**
  * True if no input triggers the bug any more: it was fixed, or its inputs now trigger other bugs.
  */
-const isGone = ({ fixedAt, movedTo }: Bug): boolean => fixedAt !== null || movedTo.length > 0;
+const isFixedOrMoved = ({ fixedAt, movedTo }: Bug): boolean =>
+  fixedAt !== null || movedTo.length > 0;
 
-export const isOpenBug = (bug: Bug): boolean => bug.kind === 'crash' && !isGone(bug);
+export const isOpenBug = (bug: Bug): boolean => bug.kind === 'crash' && !isFixedOrMoved(bug);
 
-const ORDER: readonly Bug['kind'][] = ['crash', 'unreproduced', 'hang'];
-const rankOf = (bug: Bug): number => (isGone(bug) ? ORDER.length : ORDER.indexOf(bug.kind));
+const KIND_ORDER: readonly Bug['kind'][] = ['crash', 'unreproduced', 'hang'];
+const sortKeyOf = (bug: Bug): number =>
+  isFixedOrMoved(bug) ? KIND_ORDER.length : KIND_ORDER.indexOf(bug.kind);
 
-const timeOf = (at: number): string => `${momentText(at)} ${zoneText(at)}`;
+const timeWithZoneText = (at: number): string => `${momentText(at)} ${zoneText(at)}`;
 
-const commandOf = (place: string, ...id: string[]): Markup =>
+const findingsCommand = (place: string, ...id: string[]): Markup =>
   tag('code', shellWords(['flockstep', 'findings', place, ...id]));
 
 /** Renders the bug's crash report or, unless `isShown`, the command that prints it. */
@@ -49,17 +51,17 @@ const renderBugReport = (bug: Bug, facts: BugFacts, isShown: boolean): Markup[] 
   const path = reportPathOf(bug);
   if (path === null) return [];
   const note = (...children: MarkupChild[]): Markup => tag('p class="quiet"', ...children);
-  const command = commandOf(facts.place, bug.id);
+  const command = findingsCommand(facts.place, bug.id);
   if (!isShown) return [note('The crash report is omitted here; ', command, ' prints it.')];
   const head = facts.readHead(path, REPORT_BYTES_SHOWN + 1);
   if (head === null) return [note('The crash report ', tag('code', path), ' cannot be read.')];
-  const cut = `Showing the first ${REPORT_BYTES_SHOWN / 1024} KiB; the full report is `;
+  const truncationNote = `Showing the first ${REPORT_BYTES_SHOWN / 1024} KiB; the full report is `;
   return [
     tag(
       'details',
       tag('summary', 'Report'),
       tag('pre', head.toString('utf8', 0, REPORT_BYTES_SHOWN)),
-      ...(head.length > REPORT_BYTES_SHOWN ? [note(cut, tag('code', path), '.')] : []),
+      ...(head.length > REPORT_BYTES_SHOWN ? [note(truncationNote, tag('code', path), '.')] : []),
     ),
   ];
 };
@@ -78,7 +80,7 @@ const renderBug = (bug: Bug, report: readonly Markup[]): Markup => {
     tag('dd', ...values),
   ];
   const stack = frames.map((frame) => tag('div', tag('code', formatCrashFrame(frame))));
-  const seen = `${countText(count)} ${count === 1 ? 'time' : 'times'}, first ${timeOf(foundAt)}`;
+  const seen = `${countText(count)} ${count === 1 ? 'time' : 'times'}, first ${timeWithZoneText(foundAt)}`;
   return tag(
     isOpenBug(bug) ? 'article class="bug open"' : 'article class="bug"',
     tag('h3', headingOf(bug)),
@@ -88,7 +90,7 @@ const renderBug = (bug: Bug, report: readonly Markup[]): Markup => {
       ...(stack.length === 0 ? [] : row('frames', ...stack)),
       ...(smallest.signal === null ? [] : row('signal', smallest.signal)),
       ...row('seen', `${seen}; ${plural(inputs.length, 'input')} kept`),
-      ...(fixedAt === null ? [] : row('fixed', timeOf(fixedAt))),
+      ...(fixedAt === null ? [] : row('fixed', timeWithZoneText(fixedAt))),
       ...(movedTo.length === 0 ? [] : row('inputs now trigger', tag('code', movedTo.join(', ')))),
       ...row('smallest', tag('code', smallest.path), ` (${plural(smallest.bytes, 'byte')})`),
     ),
@@ -100,7 +102,7 @@ const renderBug = (bug: Bug, report: readonly Markup[]): Markup => {
 export const renderBugsSection = (facts: BugFacts): string => {
   const { bugs, campaign, place } = facts;
   if (bugs.length === 0) return '';
-  const shown = bugs.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, BUGS_SHOWN);
+  const shown = bugs.toSorted((a, b) => sortKeyOf(a) - sortKeyOf(b)).slice(0, BUGS_SHOWN);
   const more = `${countText(bugs.length - shown.length)} more bugs are omitted; `;
   return tag(
     'section id="bugs" aria-labelledby="bugs-title"',
@@ -109,6 +111,8 @@ export const renderBugsSection = (facts: BugFacts): string => {
     ...shown.map((bug, index) =>
       renderBug(bug, renderBugReport(bug, facts, index < REPORTS_SHOWN)),
     ),
-    ...(bugs.length > shown.length ? [tag('p', more, commandOf(place), ' lists them all.')] : []),
+    ...(bugs.length > shown.length
+      ? [tag('p', more, findingsCommand(place), ' lists them all.')]
+      : []),
   ).html;
 };

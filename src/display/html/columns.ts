@@ -54,9 +54,9 @@ const LETTERS: Readonly<Record<ItemResult['status'], string>> = {
  * limit the length of one such line and of all of them together, to keep the report small enough to
  * email.
  */
-const LINE_CHARACTERS = 100;
-const LINES_CHARACTERS = 4_000_000;
-/** Less frequent causes of failure are merged into one entry, `OTHERS`. */
+const LINE_CHARACTERS_MAX = 100;
+const TOTAL_CHARACTERS_MAX = 4_000_000;
+/** Less frequent causes of failure are merged into one entry, `OTHER_CAUSES_TEXT`. */
 const CAUSES_MAX = 200;
 const PARAMETERS_MAX = 8;
 const FIELDS_MAX = 24;
@@ -83,15 +83,17 @@ class StringTable {
 
 /**
  * Returns a function that interns strings like `StringTable.indexOf`, within a total budget of
- * LINES_CHARACTERS. A string that no longer fits is replaced by `otherwise`.
+ * LINES_CHARACTERS. A string that no longer fits is replaced by `fallback`.
  */
-const budgeted = (otherwise: string): ((words: StringTable, text: string) => number) => {
-  let left = LINES_CHARACTERS;
+const createBudgetedInterner = (
+  fallback: string,
+): ((words: StringTable, text: string) => number) => {
+  let left = TOTAL_CHARACTERS_MAX;
   return (words, text) => {
-    if (left < text.length) return words.indexOf(otherwise);
-    const known = words.list.length;
+    if (left < text.length) return words.indexOf(fallback);
+    const lengthBefore = words.list.length;
     const index = words.indexOf(text);
-    if (words.list.length > known) left -= text.length;
+    if (words.list.length > lengthBefore) left -= text.length;
     return index;
   };
 };
@@ -104,7 +106,7 @@ const outcomeOf = (result: ItemResult): string => {
 const nameOf = ({ name, item }: ItemResult): string => name ?? item.slice(0, 12);
 
 const shortLine = (line: string): string =>
-  line.length > LINE_CHARACTERS ? `${beginningOf(line, LINE_CHARACTERS)}…` : line;
+  line.length > LINE_CHARACTERS_MAX ? `${beginningOf(line, LINE_CHARACTERS_MAX)}…` : line;
 
 /**
  * Prepares a result for display. A failed item shows its error message instead of the last line of
@@ -122,7 +124,7 @@ const prepareForDisplay = (stored: ItemResult, { messageOf }: ReportFacts): Item
 };
 
 /** The text of the entry that stands for all causes after the first `CAUSES_MAX`. */
-const OTHERS = 'other causes';
+const OTHER_CAUSES_TEXT = 'other causes';
 
 /** Groups the failed items by cause. */
 class Failures {
@@ -145,14 +147,14 @@ class Failures {
    * Sorts the causes by descending frequency, and converts the cause numbers in `numbers` to
    * indexes into the sorted list.
    */
-  sorted(numbers: PackedList<number>): { causes: ReportCause[]; cause: PackedList<number> } {
+  sortCauses(numbers: PackedList<number>): { causes: ReportCause[]; cause: PackedList<number> } {
     const sorted = this.examples.toSorted((a, b) => b.cause.count - a.cause.count);
     const indexes = new Map(
       sorted.map(({ cause }, at) => [cause.number, Math.min(at, CAUSES_MAX)]),
     );
     return {
       causes: sorted.slice(0, CAUSES_MAX + 1).map(({ cause, item, said }, at) => ({
-        text: at < CAUSES_MAX ? cause.text : OTHERS,
+        text: at < CAUSES_MAX ? cause.text : OTHER_CAUSES_TEXT,
         item,
         said,
       })),
@@ -167,7 +169,7 @@ interface TextColumn {
   /** For each item, an index into `words`, or -1 if the item has no value. */
   readonly value: PackedList<number>;
   /** Interns a string within this column's own size budget. */
-  readonly store: ReturnType<typeof budgeted>;
+  readonly store: ReturnType<typeof createBudgetedInterner>;
 }
 
 /**
@@ -185,11 +187,11 @@ class NamedColumns {
   add({ parameters, fields = [] }: ItemResult, index: number): void {
     for (const { name, value } of parameters) {
       const column =
-        name === '#' ? undefined : this.columnIn(this.parameters, name, PARAMETERS_MAX);
+        name === '#' ? undefined : this.findOrCreateColumn(this.parameters, name, PARAMETERS_MAX);
       column?.value.padTo(index, -1).padTo(index + 1, column.words.indexOf(value));
     }
     for (const { name, text } of fields) {
-      const column = this.columnIn(this.fields, name, FIELDS_MAX);
+      const column = this.findOrCreateColumn(this.fields, name, FIELDS_MAX);
       if (column !== undefined && text !== '')
         column.value.padTo(index, -1).padTo(index + 1, column.store(column.words, shortLine(text)));
     }
@@ -199,7 +201,7 @@ class NamedColumns {
   all(count: number): Packed<Parameter>[] {
     const headings = headingsOf(ITEM_HEADINGS, this.parameters.keys(), this.fields.keys());
     // The fields share one size budget, and earlier fields take priority.
-    const store = budgeted('…');
+    const store = createBudgetedInterner('…');
     const fields = [...this.fields].map(([name, column]) => {
       const words = new StringTable();
       const texts = [...column.words.list];
@@ -216,17 +218,20 @@ class NamedColumns {
     return [...parameters, ...fields];
   }
 
-  /** Finds or creates the named column. Returns undefined if `most` other columns exist already. */
-  private columnIn(
+  /**
+   * Finds or creates the named column. Returns undefined if `columnsMax` other columns exist
+   * already.
+   */
+  private findOrCreateColumn(
     columns: Map<string, TextColumn>,
     name: string,
-    most: number,
+    columnsMax: number,
   ): TextColumn | undefined {
-    if (!columns.has(name) && columns.size < most)
+    if (!columns.has(name) && columns.size < columnsMax)
       columns.set(name, {
         words: new StringTable(),
         value: new PackedList(),
-        store: budgeted('…'),
+        store: createBudgetedInterner('…'),
       });
     return columns.get(name);
   }
@@ -248,19 +253,19 @@ interface Survey {
 
 const surveyResults = ({ results, attempts, madeAt }: ReportFacts): Survey => {
   const attempted = new Set(attempts.map(({ item }) => item));
-  const lasts = new Map<string, { index: number; startedAt: number | null }>();
+  const lastAttempts = new Map<string, { index: number; startedAt: number | null }>();
   let from = madeAt;
   let count = 0;
   let endedAt = 0;
   for (const { item, startedAt, durationMs, current } of results) {
     const index = count++;
     if (!current) continue;
-    if (attempted.has(item)) lasts.set(item, { index, startedAt });
+    if (attempted.has(item)) lastAttempts.set(item, { index, startedAt });
     from = Math.min(from, startedAt ?? from);
     endedAt = Math.max(endedAt, (startedAt ?? 0) + (durationMs ?? 0));
   }
   const earlier = attempts.flatMap((attempt) => {
-    const last = lasts.get(attempt.item);
+    const last = lastAttempts.get(attempt.item);
     const isEarlier = last !== undefined && last.startedAt !== attempt.startedAt;
     return isEarlier ? [{ ...attempt, index: last.index }] : [];
   });
@@ -268,7 +273,7 @@ const surveyResults = ({ results, attempts, madeAt }: ReportFacts): Survey => {
   return { count, from, endedAt, earlier };
 };
 
-const retriedOf = ({ earlier, from }: Survey, hosts: StringTable): AttemptColumns => ({
+const buildRetriedColumns = ({ earlier, from }: Survey, hosts: StringTable): AttemptColumns => ({
   item: earlier.map(({ index }) => index),
   start: earlier.map(({ startedAt }) => startedAt - from),
   took: earlier.map(({ durationMs }) => durationMs),
@@ -283,7 +288,7 @@ export const packReport = (facts: ReportFacts): Packed<ReportData> => {
   const survey = surveyResults(facts);
   const { count, from, endedAt } = survey;
   const [hosts, outcomes, lines] = [new StringTable(), new StringTable(), new StringTable()];
-  const storeLine = budgeted('');
+  const storeLine = createBudgetedInterner('');
   const failures = new Failures();
   const numberOf: Record<NumberColumn, (result: ItemResult, index: number) => number> = {
     start: ({ startedAt, current }) => (startedAt === null || !current ? -1 : startedAt - from),
@@ -303,7 +308,7 @@ export const packReport = (facts: ReportFacts): Packed<ReportData> => {
   const numbers = empty as Record<NumberColumn, PackedList<number>>;
   const names = new PackedList<string>();
   const letters = Buffer.alloc(count);
-  const words: Record<number, string> = {};
+  const logsArguments: Record<number, string> = {};
   const named = new NamedColumns();
   for (const stored of results) {
     const result = prepareForDisplay(stored, facts);
@@ -311,19 +316,19 @@ export const packReport = (facts: ReportFacts): Packed<ReportData> => {
     names.push(nameOf(result));
     letters.write(result.current ? LETTERS[result.status] : 'e', index);
     for (const key of keys) numbers[key].push(numberOf[key](result, index));
-    const word = itemWord(result.name, result.item);
-    if (result.name !== null && word !== result.name) words[index] = word;
+    const logsArgument = itemWord(result.name, result.item);
+    if (result.name !== null && logsArgument !== result.name) logsArguments[index] = logsArgument;
     named.add(result, index);
   }
-  const { causes, cause } = failures.sorted(numbers.cause);
+  const { causes, cause } = failures.sortCauses(numbers.cause);
   return {
     version: 1,
     ...rest,
     from,
     items: { names, status: letters.toString(), ...numbers, cause },
-    retried: retriedOf(survey, hosts),
+    retried: buildRetriedColumns(survey, hosts),
     parameters: named.all(count),
-    words,
+    words: logsArguments,
     hosts: hosts.list,
     outcomes: outcomes.list,
     lines: lines.list,

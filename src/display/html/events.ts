@@ -20,29 +20,33 @@ const viewEvents = (
   hostOf: (incarnation: string) => string,
 ): JobEvent[] =>
   views.flatMap(({ record: { view, members, cause }, at }, index) => {
-    const names = (incarnations: readonly string[]): string => {
+    const mastersText = (incarnations: readonly string[]): string => {
       const who = plural(incarnations.length, 'master');
       return `${who} on ${hostsText(incarnations.map(hostOf))}`;
     };
     const lost = [...(losses.get(view) ?? [])];
     const items = lost.reduce((sum, [, count]) => sum + count, 0);
-    const all = names(members.map(({ incarnation }) => incarnation));
-    const parts =
+    const all = mastersText(members.map(({ incarnation }) => incarnation));
+    const changeTexts =
       cause.kind === 'founded'
         ? [`${all} ${index === 0 ? 'started' : 'resumed'}`]
         : [
-            ...(cause.joined.length === 0 ? [] : [`${names(cause.joined)} joined`]),
-            ...(cause.left.length === 0 ? [] : [`${names(cause.left)} left`]),
+            ...(cause.joined.length === 0 ? [] : [`${mastersText(cause.joined)} joined`]),
+            ...(cause.left.length === 0 ? [] : [`${mastersText(cause.left)} left`]),
           ];
-    const gone = compact([
-      cause.evicted.length !== 0 && `${names(cause.evicted)} lost`,
+    const lossTexts = compact([
+      cause.evicted.length !== 0 && `${mastersText(cause.evicted)} lost`,
       items !== 0 &&
         `${plural(items, 'item')} claimed on ` +
           `${hostsText(lost.map(([who]) => hostOf(who)))} had to run again`,
     ]);
     return [
-      ...(parts.length === 0 ? [] : [{ at, kind: 'view', text: parts.join(', ') } as const]),
-      ...(gone.length === 0 ? [] : [{ at, kind: 'loss', text: gone.join(', ') } as const]),
+      ...(changeTexts.length === 0
+        ? []
+        : [{ at, kind: 'view', text: changeTexts.join(', ') } as const]),
+      ...(lossTexts.length === 0
+        ? []
+        : [{ at, kind: 'loss', text: lossTexts.join(', ') } as const]),
     ];
   });
 
@@ -51,7 +55,7 @@ const viewEvents = (
  * every event is dated more than this long after the last command ended, the directory is assumed
  * to be a copy, and the events are shown without times.
  */
-const COPIED_MS = 60_000;
+const COPY_THRESHOLD_MS = 60_000;
 
 /**
  * Returns the events oldest first, followed by those whose time is unknown. `endedAt` is when the
@@ -73,7 +77,8 @@ export const collectJobEvents = (records: JobRecords, endedAt: number): JobEvent
       return { at, kind: 'end', text: words } as const;
     }),
   ];
-  const isCopied = endedAt > 0 && events.every(({ at }) => at === null || at > endedAt + COPIED_MS);
+  const isCopied =
+    endedAt > 0 && events.every(({ at }) => at === null || at > endedAt + COPY_THRESHOLD_MS);
   const dated = isCopied ? events.map((event) => ({ ...event, at: null })) : events;
   // Outage records contain their own timestamps, so copying the directory does not affect them.
   const outages = (records.outages ?? []).map((outage): JobEvent => ({
@@ -101,19 +106,19 @@ export const groupMachines = (
       record.members.map((member) => [member.host, member] as const),
     ),
   );
-  const alike = new Map<string, Machines>();
+  const groups = new Map<string, Machines>();
   for (const [host, incarnations] of masters) {
     const { kernel = '', mount: found } = facts.get(host) ?? {};
     const { type = '', source = '', options = '' } = found ?? {};
     const words = [source, type, options === '' ? '' : `(${options})`];
     const mount = words.filter((word) => word !== '').join(' ');
     const key = JSON.stringify([kernel, mount]);
-    const known = alike.get(key) ?? { hosts: [], masters: 0, kernel, mount };
-    alike.set(key, {
+    const known = groups.get(key) ?? { hosts: [], masters: 0, kernel, mount };
+    groups.set(key, {
       ...known,
       hosts: [...known.hosts, host],
       masters: known.masters + incarnations.size,
     });
   }
-  return [...alike.values()];
+  return [...groups.values()];
 };

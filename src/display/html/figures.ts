@@ -17,20 +17,27 @@ export interface Span {
 /** Returns every attempt that has a known start and duration, sorted by start. */
 export const spansOf = ({ items, retried }: ReportData): Span[] => {
   const spans: Span[] = [];
-  const take = (
+  const addSpans = (
     { start, took, host, worker }: Omit<AttemptColumns, 'item'>,
-    about: (index: number) => { readonly item: number; readonly kind: Span['kind'] },
+    identify: (index: number) => { readonly item: number; readonly kind: Span['kind'] },
   ): void => {
     for (const [index, begun] of start.entries()) {
       const length = took[index] ?? -1;
       if (begun < 0 || length < 0) continue;
-      const { item, kind } = about(index);
-      const [place = -1, number = -1] = [host[index], worker[index]];
-      spans.push({ start: begun, end: begun + length, item, host: place, worker: number, kind });
+      const { item, kind } = identify(index);
+      const [hostIndex = -1, workerIndex = -1] = [host[index], worker[index]];
+      spans.push({
+        start: begun,
+        end: begun + length,
+        item,
+        host: hostIndex,
+        worker: workerIndex,
+        kind,
+      });
     }
   };
-  take(items, (item) => ({ item, kind: items.status[item] === 'f' ? 'failed' : 'done' }));
-  take(retried, (index) => ({ item: retried.item[index] ?? -1, kind: 'retried' }));
+  addSpans(items, (item) => ({ item, kind: items.status[item] === 'f' ? 'failed' : 'done' }));
+  addSpans(retried, (index) => ({ item: retried.item[index] ?? -1, kind: 'retried' }));
   return spans.sort((a, b) => a.start - b.start);
 };
 
@@ -62,16 +69,16 @@ export const totalsOf = (
 ): Totals => {
   let commandMs = 0;
   let pausedMs = 0;
-  let last = 0;
+  let lastEndMs = 0;
   for (const { start, end } of spans) {
-    if (start - last >= PAUSE_MS) pausedMs += start - last;
+    if (start - lastEndMs >= PAUSE_MS) pausedMs += start - lastEndMs;
     commandMs += end - start;
-    last = Math.max(last, end);
+    lastEndMs = Math.max(lastEndMs, end);
   }
-  const wallMs = state === 'running' ? Math.max(last, madeAt - from) : last;
+  const wallMs = state === 'running' ? Math.max(lastEndMs, madeAt - from) : lastEndMs;
   // Average only up to the end of the last finished command. Commands that are still running are
   // missing from `commandMs`, so dividing by `wallMs` would understate the concurrency.
-  const atOnce = last > pausedMs ? commandMs / (last - pausedMs) : 0;
+  const atOnce = lastEndMs > pausedMs ? commandMs / (lastEndMs - pausedMs) : 0;
   return {
     ...statusCounts(items.status),
     wallMs,
@@ -91,11 +98,11 @@ export interface ProgressSeries {
   readonly running: readonly number[];
 }
 
-const add = (sums: Float64Array, place: number, amount: number): void => {
-  sums[place] = (sums[place] ?? 0) + amount;
+const add = (sums: Float64Array, index: number, amount: number): void => {
+  sums[index] = (sums[index] ?? 0) + amount;
 };
 
-const summed = (changes: Float64Array): number[] => {
+const cumulativeSums = (changes: Float64Array): number[] => {
   let sum = 0;
   return Array.from(changes, (change) => (sum += change));
 };
@@ -116,10 +123,10 @@ export const progressOf = (
    * the busy time in each step. Partly covered steps are added to `busy` instead.
    */
   const changes = new Float64Array(steps + 1);
-  const placeOf = (at: number): number => Math.min(steps, Math.max(1, Math.ceil(at / step)));
+  const stepIndexOf = (at: number): number => Math.min(steps, Math.max(1, Math.ceil(at / step)));
   for (const { start, end, kind } of spans) {
-    const first = placeOf(start);
-    const last = placeOf(end);
+    const first = stepIndexOf(start);
+    const last = stepIndexOf(end);
     if (first === last) add(busy, first, end - start);
     else {
       add(busy, first, first * step - start);
@@ -129,12 +136,12 @@ export const progressOf = (
     }
     if (kind !== 'retried') add(kind === 'failed' ? failed : done, last, 1);
   }
-  const whole = summed(changes);
+  const fullyCoveredMs = cumulativeSums(changes);
   return {
     at: Array.from(busy, (_, place) => place * step),
-    done: summed(done),
-    failed: summed(failed),
-    running: Array.from(busy, (part, place) => (part + (whole[place] ?? 0)) / step),
+    done: cumulativeSums(done),
+    failed: cumulativeSums(failed),
+    running: Array.from(busy, (part, place) => (part + (fullyCoveredMs[place] ?? 0)) / step),
   };
 };
 
@@ -150,15 +157,15 @@ export interface HostFigures {
 /** Sorted by most failures, then by name in natural order: node9 before node10. */
 export const hostsOf = ({ hosts, items, retried }: ReportData): HostFigures[] => {
   const figures = hosts.map((host) => ({ host, done: 0, failed: 0, retried: 0, commandMs: 0 }));
-  for (const [index, place] of items.host.entries()) {
-    const figure = figures[place];
+  for (const [index, hostIndex] of items.host.entries()) {
+    const figure = figures[hostIndex];
     if (figure === undefined || items.status[index] === 'e') continue;
     if (items.status[index] === 'd') figure.done += 1;
     if (items.status[index] === 'f') figure.failed += 1;
     figure.commandMs += Math.max(0, items.took[index] ?? 0);
   }
-  for (const [index, place] of retried.host.entries()) {
-    const figure = figures[place];
+  for (const [index, hostIndex] of retried.host.entries()) {
+    const figure = figures[hostIndex];
     if (figure === undefined) continue;
     figure.retried += 1;
     figure.commandMs += Math.max(0, retried.took[index] ?? 0);
@@ -182,11 +189,11 @@ export interface DurationStatistics {
   readonly slowest: readonly number[];
 }
 
-const SLOWEST = 10;
+const SLOWEST_SHOWN = 10;
 
 const [SECOND, MINUTE, HOUR] = [1000, 60_000, 3_600_000];
 /** Candidates for the histogram's bin boundaries and widths, chosen to be round numbers. */
-const STEPS = [
+const ROUND_DURATIONS_MS = [
   1,
   2,
   5,
@@ -205,53 +212,58 @@ const STEPS = [
  * Otherwise, they grow with the duration.
  */
 const EQUAL_BINS_RATIO_MAX = 20;
-const PARTS_MAX = 12;
+const EQUAL_BINS_MAX = 12;
 
-/** Returns the bin boundaries for a histogram of durations from `least` to `most`. */
-const boundariesOf = (least: number, most: number): number[] => {
-  if (most > EQUAL_BINS_RATIO_MAX * Math.max(1, least)) {
-    const from = STEPS.findLastIndex((step) => step <= least);
-    const to = STEPS.findIndex((step) => step > most);
-    const chosen = STEPS.slice(Math.max(0, from), to < 0 ? undefined : to + 1);
+/** Returns the bin boundaries for a histogram of durations from `shortestMs` to `longestMs`. */
+const boundariesOf = (shortestMs: number, longestMs: number): number[] => {
+  if (longestMs > EQUAL_BINS_RATIO_MAX * Math.max(1, shortestMs)) {
+    const from = ROUND_DURATIONS_MS.findLastIndex((step) => step <= shortestMs);
+    const to = ROUND_DURATIONS_MS.findIndex((step) => step > longestMs);
+    const chosen = ROUND_DURATIONS_MS.slice(Math.max(0, from), to < 0 ? undefined : to + 1);
     return [...(from < 0 ? [0] : []), ...chosen, ...(to < 0 ? [Infinity] : [])];
   }
   // The minimum bin width. Labels show rounded durations, so narrower bins would have identical
   // labels.
-  const finest = most < SECOND ? 1 : most < 10 * SECOND ? SECOND / 10 : SECOND;
-  const step = STEPS.find((each) => each >= finest && (most - least) / each <= PARTS_MAX) ?? HOUR;
-  const first = Math.floor(least / step);
-  const count = Math.floor(most / step) - first + 1;
+  const finest = longestMs < SECOND ? 1 : longestMs < 10 * SECOND ? SECOND / 10 : SECOND;
+  const step =
+    ROUND_DURATIONS_MS.find(
+      (each) => each >= finest && (longestMs - shortestMs) / each <= EQUAL_BINS_MAX,
+    ) ?? HOUR;
+  const first = Math.floor(shortestMs / step);
+  const count = Math.floor(longestMs / step) - first + 1;
   return Array.from({ length: count + 1 }, (_, part) => (first + part) * step);
 };
 
 /** Computes duration statistics for the current items that have finished. */
 export const computeDurationStatistics = ({ items }: ReportData): DurationStatistics => {
   const times = items.took.map((took, item) => (items.status[item] === 'e' ? -1 : took));
-  const ended = Float64Array.from(times.filter((took) => took >= 0)).sort();
-  const at = (part: number): number =>
-    ended[Math.min(ended.length - 1, Math.floor(ended.length * part))] ?? 0;
-  const boundaries = boundariesOf(at(0), at(1));
+  const sortedDurations = Float64Array.from(times.filter((took) => took >= 0)).sort();
+  const quantile = (fraction: number): number =>
+    sortedDurations[
+      Math.min(sortedDurations.length - 1, Math.floor(sortedDurations.length * fraction))
+    ] ?? 0;
+  const boundaries = boundariesOf(quantile(0), quantile(1));
   const bins = boundaries
     .slice(1)
     .map((toMs, place) => ({ fromMs: boundaries[place] ?? 0, toMs, count: 0 }));
-  let place = 0;
-  for (const took of ended) {
-    while (took >= (bins[place]?.toMs ?? Infinity)) place += 1;
-    const bin = bins[place];
+  let binIndex = 0;
+  for (const took of sortedDurations) {
+    while (took >= (bins[binIndex]?.toMs ?? Infinity)) binIndex += 1;
+    const bin = bins[binIndex];
     if (bin !== undefined) bin.count += 1;
   }
-  const sum = ended.reduce((total, took) => total + took, 0);
-  const slow = ended.at(-SLOWEST) ?? 0;
+  const sum = sortedDurations.reduce((total, took) => total + took, 0);
+  const slowThresholdMs = sortedDurations.at(-SLOWEST_SHOWN) ?? 0;
   const slowest = times
-    .flatMap((took, item) => (took >= slow ? [{ took, item }] : []))
+    .flatMap((took, item) => (took >= slowThresholdMs ? [{ took, item }] : []))
     .sort((a, b) => b.took - a.took);
   return {
-    count: ended.length,
-    meanMs: ended.length === 0 ? 0 : sum / ended.length,
-    medianMs: at(0.5),
-    p90Ms: at(0.9),
-    p99Ms: at(0.99),
+    count: sortedDurations.length,
+    meanMs: sortedDurations.length === 0 ? 0 : sum / sortedDurations.length,
+    medianMs: quantile(0.5),
+    p90Ms: quantile(0.9),
+    p99Ms: quantile(0.99),
     bins,
-    slowest: slowest.slice(0, SLOWEST).map(({ item }) => item),
+    slowest: slowest.slice(0, SLOWEST_SHOWN).map(({ item }) => item),
   };
 };

@@ -20,18 +20,18 @@ const OVERLAP_MS = 20;
 
 /** `spans` must be sorted by start. */
 export const assignLanes = (hosts: readonly string[], spans: readonly Span[]): HostLanes[] => {
-  const found = hosts.map(() => new Map<number, Span[][]>());
+  const lanesByHost = hosts.map(() => new Map<number, Span[][]>());
   for (const span of spans) {
-    const ofHost = found[span.host];
-    const lanes = ofHost?.get(span.worker) ?? [];
+    const lanesByWorker = lanesByHost[span.host];
+    const lanes = lanesByWorker?.get(span.worker) ?? [];
     const free = lanes.find((lane) => (lane.at(-1)?.end ?? 0) <= span.start + OVERLAP_MS);
     if (free !== undefined) free.push(span);
-    else if (lanes.push([span]) === 1) ofHost?.set(span.worker, lanes);
+    else if (lanes.push([span]) === 1) lanesByWorker?.set(span.worker, lanes);
   }
-  return found
-    .map((ofHost, index) => ({
+  return lanesByHost
+    .map((lanesByWorker, index) => ({
       host: hosts[index] ?? '',
-      lanes: [...ofHost].toSorted(([a], [b]) => a - b).flatMap(([, lanes]) => lanes),
+      lanes: [...lanesByWorker].toSorted(([a], [b]) => a - b).flatMap(([, lanes]) => lanes),
     }))
     .filter(({ lanes }) => lanes.length > 0)
     .toSorted((a, b) => compareNames(a.host, b.host));

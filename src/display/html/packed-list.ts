@@ -62,12 +62,12 @@ export function* jsonParts(value: unknown): Generator<string> {
   if (value instanceof PackedList) return yield* value.json();
   if (!hasPackedList(value)) return yield JSON.stringify(value);
   const isArray = Array.isArray(value);
-  let before = isArray ? '[' : '{';
+  let delimiter = isArray ? '[' : '{';
   for (const [key, part] of Object.entries(value)) {
     if (part === undefined) continue;
-    yield isArray ? before : `${before}${JSON.stringify(key)}:`;
+    yield isArray ? delimiter : `${delimiter}${JSON.stringify(key)}:`;
     yield* jsonParts(part);
-    before = ',';
+    delimiter = ',';
   }
   yield isArray ? ']' : '}';
 }

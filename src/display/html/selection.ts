@@ -11,7 +11,7 @@ export interface Filter {
   readonly host: number | null;
 }
 
-export const EVERYTHING: Filter = { text: '', status: '', cause: null, host: null };
+export const NO_FILTER: Filter = { text: '', status: '', cause: null, host: null };
 
 /** What the table is sorted by: the order of the inputs, a column or a parameter. */
 export type SortKey =
@@ -60,7 +60,7 @@ const STATUS_ORDER = 'frwde';
  * Computes which items the table shows, and in what order. Unrelated to a run's selection of
  * inputs.
  */
-export class Selection {
+export class ItemRowFinder {
   private readonly data: ReportData;
   private texts: string[] | null = null;
   /** Caches the item indexes in each sort order that has been used. */
@@ -90,7 +90,7 @@ export class Selection {
   /**
    * Returns a number for each item by which to sort it, or a negative one if its value is unknown.
    */
-  private numbersOf(key: SortKey): ArrayLike<number> {
+  private sortValuesOf(key: SortKey): ArrayLike<number> {
     const { items, hosts, outcomes, parameters } = this.data;
     const ranked = (texts: readonly string[], indexes: readonly number[]): ArrayLike<number> => {
       const ranks = ranksOf(texts);
@@ -126,7 +126,7 @@ export class Selection {
     const name = JSON.stringify([key, isDescending]);
     const known = this.orders.get(name);
     if (known !== undefined) return known;
-    const numbers = this.numbersOf(key);
+    const numbers = this.sortValuesOf(key);
     const sign = isDescending ? -1 : 1;
     const order = Uint32Array.from(this.data.items.names.keys()).sort((a, b) => {
       const [left = -1, right = -1] = [numbers[a], numbers[b]];

@@ -9,10 +9,10 @@ import type { JobNotification } from './notify.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
 
 /** A master's report of `count` new bugs, with the job's statistics at that time. */
-type Found = Omit<Extract<MasterMessage, { kind: 'bug' }>, 'schema' | 'kind'>;
+type FoundBugs = Omit<Extract<MasterMessage, { kind: 'bug' }>, 'schema' | 'kind'>;
 
 const noticeOf = (
-  { count, done, failed, left, campaign }: Found,
+  { count, done, failed, left, campaign }: FoundBugs,
   output: string,
 ): JobNotification => {
   const { id = '', title = '' } = campaign.newestBug ?? {};
@@ -29,7 +29,7 @@ export class BugNotices {
   /** The output directory, for the command that the message suggests. */
   private readonly output: string;
   /** The bugs for the next notification; null if there are none. */
-  private waiting: Found | null = null;
+  private waiting: FoundBugs | null = null;
   private readonly sending = new SerialQueue();
 
   constructor(send: (notice: JobNotification) => Promise<void>, output: string) {
@@ -37,7 +37,7 @@ export class BugNotices {
     this.output = output;
   }
 
-  add(found: Found): void {
+  add(found: FoundBugs): void {
     this.waiting = { ...found, count: found.count + (this.waiting?.count ?? 0) };
     void this.sending.run(async () => {
       const { waiting } = this;

@@ -24,7 +24,7 @@ import type { MasterMessage } from '../../base/records/generated/master-message.
 import { outputLayout, PRINT_DIRECTORY } from '../../base/records/output-layout.ts';
 import type { MasterEvent } from '../../coordinator/members/events.ts';
 import { createMarkers, type MasterId, type OutputFlag } from './output-gaps.ts';
-import { lineIn, shellLine } from '../../base/template/expansion.ts';
+import { shellLineInDirectory, shellLine } from '../../base/template/expansion.ts';
 import { hasRawBytes } from '../../base/strings/bytes.ts';
 import type { JobDirectories } from './notify.ts';
 import { compact } from '../../base/records/collections.ts';
@@ -67,7 +67,7 @@ const positionOf = ({ parameters = [] }: SettledLease): number | null => {
   return Number.isSafeInteger(position) && position >= 0 ? position : null;
 };
 
-interface Ended {
+interface EndedAttempt {
   readonly assignment: Assignment;
   readonly result: CommandResult;
 }
@@ -85,7 +85,7 @@ export class EndedItems implements AttemptListener {
   /** Resolves when the markers of output-gaps.ts exist and `began` has been sent. */
   private beginning: Promise<void> = Promise.resolve();
   /** Commands that have exited but whose results are not yet final, by lease. */
-  private readonly ended = new Map<string, Ended>();
+  private readonly ended = new Map<string, EndedAttempt>();
   /** Whether an item that finished here was left unreported. */
   private hasSkipped = false;
 
@@ -123,7 +123,7 @@ export class EndedItems implements AttemptListener {
     this.ended.delete(key);
   }
 
-  private report(lease: SettledLease, ended: Ended): void {
+  private report(lease: SettledLease, ended: EndedAttempt): void {
     const { result, assignment } = ended;
     this.receiver.onMessage({
       schema: 'flockstep-told-v1',
@@ -132,7 +132,7 @@ export class EndedItems implements AttemptListener {
       name: lease.name ?? null,
       place: positionOf(lease),
       ...(lease.position !== undefined && { position: lease.position }),
-      command: lineIn(
+      command: shellLineInDirectory(
         assignment.directory,
         (assignment.argv.some(needsEscapes) ? shellLine : shellWords)(assignment.argv),
       ),
@@ -152,15 +152,16 @@ export class EndedItems implements AttemptListener {
    * (`base64`) or in a file. `isOwn` marks a temporary file, which the receiver deletes after
    * printing it.
    */
-  private streamOf(stream: 'stdout' | 'stderr', { assignment, result }: Ended): Stream {
+  private streamOf(stream: 'stdout' | 'stderr', { assignment, result }: EndedAttempt): Stream {
     const { bytes, sha256 } = result[stream];
     const base64 = result[`${stream}Base64`] ?? '';
-    const kept = result.spooled?.[stream] ?? null;
+    const spooledBytes = result.spooled?.[stream] ?? null;
     if (!this.options.print) return { bytes, base64: '', file: null };
-    if (kept === null || assignment.spool === undefined) return { bytes, base64, file: null };
+    if (spooledBytes === null || assignment.spool === undefined)
+      return { bytes, base64, file: null };
     const { output } = this.dirs;
     const published = join(output, outputLayout.file(sha256));
-    if (kept === bytes && existsSync(published))
+    if (spooledBytes === bytes && existsSync(published))
       return { bytes, base64: '', file: { path: published, bytes, isOwn: false } };
     // The output was truncated or not published, so print it from the attempt's temporary file.
     // That file is about to be removed, so link or copy it first.
@@ -173,7 +174,7 @@ export class EndedItems implements AttemptListener {
         copyFileSync(staged, target, constants.COPYFILE_FICLONE);
       }
     });
-    return { bytes, base64: '', file: { path, bytes: kept, isOwn: true } };
+    return { bytes, base64: '', file: { path, bytes: spooledBytes, isOwn: true } };
   }
 
   /**

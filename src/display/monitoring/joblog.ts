@@ -17,7 +17,7 @@ import type { EndedCommand } from './ended-items.ts';
 /** The minimum pause between appends, so that the lines of fast items share one sync. */
 const PAUSE_MS_MIN = 20;
 
-const TITLES = [
+const HEADER_LINE = [
   'Seq',
   'Host',
   'Starttime',
@@ -65,7 +65,7 @@ export class Joblog {
   /** Lines buffered for the next append. */
   private pending = '';
   private writing: Promise<void> | null = null;
-  private isBroken = false;
+  private hasWriteFailed = false;
 
   /** Throws E_STORE at once if the file cannot be opened for appending. */
   constructor(path: string, onFailure: (failure: FlockstepError) => void) {
@@ -83,13 +83,13 @@ export class Joblog {
   /** Writes the header if the file is empty. Must be called before `add`. */
   begin(lock: JoblogLock): void {
     this.lock = lock;
-    if (this.descriptor !== null) this.pending = `${TITLES}\n`;
+    if (this.descriptor !== null) this.pending = `${HEADER_LINE}\n`;
     this.writing = this.writePending(lock);
   }
 
   add(ended: EndedCommand): void {
     invariant(this.lock !== null, 'a master begins before it ends an item');
-    if (this.isBroken) return;
+    if (this.hasWriteFailed) return;
     this.pending += `${formatJoblogLine(ended)}\n`;
     this.writing ??= this.writePending(this.lock);
   }
@@ -104,21 +104,21 @@ export class Joblog {
   private async writePending(lock: JoblogLock): Promise<void> {
     try {
       do {
-        if (this.descriptor === null) await this.appendInTurn(lock);
+        if (this.descriptor === null) await this.appendUnderLock(lock);
         else await writeAll(this.descriptor, Buffer.from(this.takePending()));
       } while (this.pending !== '');
     } catch (error) {
-      this.isBroken = true;
+      this.hasWriteFailed = true;
       if (!isClosedPipe(error)) this.onFailure(storeError('write to', this.path, error));
     }
     this.writing = null;
   }
 
-  private async appendInTurn(lock: JoblogLock): Promise<void> {
+  private async appendUnderLock(lock: JoblogLock): Promise<void> {
     let heldSinceMs = 0;
     await lock.hold(() => {
       heldSinceMs = performance.now();
-      return appendLines(this.path, `${TITLES}\n`, this.takePending());
+      return appendLines(this.path, `${HEADER_LINE}\n`, this.takePending());
     });
     // Leaves the lock free at least half of the time, so that other masters get their turn.
     await sleep(Math.max(PAUSE_MS_MIN, performance.now() - heldSinceMs));

@@ -54,9 +54,12 @@ const mergeCounters = (all: readonly Figures[]): Pick<Figures, 'renewals' | 'cal
  * Takes the job's counts from the master that is furthest ahead, and sums the per-master counters.
  */
 export const mergeFigures = (all: readonly Figures[]): Figures => {
-  const ended = ({ done, failed }: Figures): number => done + failed;
-  const known = (figures: Figures): number => ended(figures) + figures.pending + figures.running;
-  const [latest] = all.toSorted((a, b) => ended(b) - ended(a) || known(b) - known(a));
+  const finishedCount = ({ done, failed }: Figures): number => done + failed;
+  const itemCount = (figures: Figures): number =>
+    finishedCount(figures) + figures.pending + figures.running;
+  const [latest] = all.toSorted(
+    (a, b) => finishedCount(b) - finishedCount(a) || itemCount(b) - itemCount(a),
+  );
   if (latest === undefined) return NO_FIGURES;
   const evaluatedCount = ({ campaign }: Figures): number => {
     if (campaign === undefined) return -1;
@@ -96,12 +99,12 @@ const finalFigures = (figures: Figures, counts: FinalCounts | null): Figures => 
 export class MetricsFile {
   private readonly path: string;
   /** Number of masters that must report before the first write. */
-  private awaited: number;
+  private mastersAwaited: number;
   /** Output directory of the job. */
   private readonly output: string;
   private readonly onFailure: (error: FlockstepError) => void;
   /** The latest statistics of each master on this host. */
-  private readonly known = new Map<number, Figures>();
+  private readonly figuresByMaster = new Map<number, Figures>();
   /** The number of finished items at each write within the last `RECENT_MS`. */
   private samples: { readonly ended: number; readonly atMs: number }[] = [];
   private writtenAtMs = Number.NEGATIVE_INFINITY;
@@ -116,21 +119,23 @@ export class MetricsFile {
   ) {
     this.path = path;
     this.output = output;
-    this.awaited = localMasters;
+    this.mastersAwaited = localMasters;
     this.onFailure = onFailure;
   }
 
   update(master: number, figures: Figures): void {
-    this.known.set(master, figures);
+    this.figuresByMaster.set(master, figures);
     const now = performance.now();
-    if (this.known.size < this.awaited) return;
+    if (this.figuresByMaster.size < this.mastersAwaited) return;
     if (this.writing !== null || now - this.writtenAtMs < WRITE_MS_MIN) return;
     this.writtenAtMs = now;
-    this.writing = this.write(mergeFigures([...this.known.values()]), null).then((failure) => {
-      if (failure !== null && !this.hasFailed) this.onFailure(failure);
-      this.hasFailed = failure !== null;
-      this.writing = null;
-    });
+    this.writing = this.write(mergeFigures([...this.figuresByMaster.values()]), null).then(
+      (failure) => {
+        if (failure !== null && !this.hasFailed) this.onFailure(failure);
+        this.hasFailed = failure !== null;
+        this.writing = null;
+      },
+    );
   }
 
   /**
@@ -138,21 +143,24 @@ export class MetricsFile {
    * sends no final statistics.
    */
   hasEnded(master: number): void {
-    const figures = this.known.get(master);
-    if (figures === undefined) this.awaited -= 1;
-    else this.known.set(master, { ...figures, busy: 0, workers: 0 });
+    const figures = this.figuresByMaster.get(master);
+    if (figures === undefined) this.mastersAwaited -= 1;
+    else this.figuresByMaster.set(master, { ...figures, busy: 0, workers: 0 });
   }
 
   /** Writes the file for the last time; resolves to the failure of that write, if any. */
   end(exitStatus: number, counts: FinalCounts | null = null): Promise<FlockstepError | null> {
-    const ended = async (): Promise<FlockstepError | null> => {
+    const writeFinal = async (): Promise<FlockstepError | null> => {
       await this.writing;
-      return this.write(finalFigures(mergeFigures([...this.known.values()]), counts), exitStatus);
+      return this.write(
+        finalFigures(mergeFigures([...this.figuresByMaster.values()]), counts),
+        exitStatus,
+      );
     };
     const message =
       `cannot write the metrics to ${this.path}: ` + `timed out after ${FINAL_WRITE_MS / 1000} s`;
-    const late = sleep(FINAL_WRITE_MS, new FlockstepError('E_STORE', message), { ref: false });
-    return Promise.race([ended(), late]);
+    const timeout = sleep(FINAL_WRITE_MS, new FlockstepError('E_STORE', message), { ref: false });
+    return Promise.race([writeFinal(), timeout]);
   }
 
   private write(figures: Figures, exitStatus: number | null): Promise<FlockstepError | null> {
@@ -166,7 +174,7 @@ export class MetricsFile {
       // `recent` gives the rate at which items finish. Omit it from the final file, where it would
       // soon be stale. Also take no sample until the job's item counts are known: the jump from 0
       // to the number of items that earlier runs finished would inflate the rate.
-      recent: exitStatus === null && items > 0 ? this.recent(figures) : null,
+      recent: exitStatus === null && items > 0 ? this.sampleRecentProgress(figures) : null,
       ...(figures.campaign === undefined ? {} : { campaign: figures.campaign }),
       proofAgeSeconds: provedAt === 0 ? null : Math.max(0, Date.now() - provedAt) / 1000,
       exitStatus,
@@ -178,7 +186,7 @@ export class MetricsFile {
   }
 
   /** Takes a sample, and returns how many items finished since the oldest one, and in what time. */
-  private recent({ done, failed }: Figures): JobProgress['recent'] {
+  private sampleRecentProgress({ done, failed }: Figures): JobProgress['recent'] {
     const now = { ended: done + failed, atMs: performance.now() };
     this.samples = [...this.samples.filter(({ atMs }) => now.atMs - atMs <= RECENT_MS), now];
     const first = this.samples[0] ?? now;

@@ -21,7 +21,7 @@ export interface JobDirectories {
   readonly dir: string;
 }
 
-const LIMIT_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 /** How long to wait for the rest of a failed command's stderr, which the warning quotes. */
 const STDERR_DRAIN_MS = 500;
 const STDERR_CHARACTERS_MAX = 4_096;
@@ -61,7 +61,7 @@ export interface JobNotification {
   readonly campaign?: Campaign | undefined;
 }
 
-const EVENTS: Readonly<Record<string, Event>> = {
+const EVENT_BY_ERROR_CODE: Readonly<Record<string, Event>> = {
   E_FAILURES: 'failures',
   E_NO_SPACE: 'disk-full',
   E_LOCK: 'lock',
@@ -84,7 +84,7 @@ export const endEvent = (
   if (error === null) return 'done';
   if (renewals !== null && renewals.failures > 0) return 'lock';
   if (error.code === 'E_INTERRUPTED' && isTimeUp) return 'time';
-  return EVENTS[error.code] ?? 'failed';
+  return EVENT_BY_ERROR_CODE[error.code] ?? 'failed';
 };
 
 /**
@@ -121,7 +121,7 @@ const runCommand = async (
   command: string,
   environment: NodeJS.ProcessEnv,
   text: string,
-  limitMs: number,
+  timeoutMs: number,
 ): Promise<string | null> => {
   const child = new Child('/bin/sh', ['-c', command], {
     env: environment,
@@ -133,13 +133,13 @@ const runCommand = async (
     stderrCharactersMax: STDERR_CHARACTERS_MAX,
     pipeWaitMs: (status) => (status === 0 ? 0 : STDERR_DRAIN_MS),
   });
-  child.setDeadline(limitMs);
+  child.setDeadline(timeoutMs);
   child.process.stdin?.end(text);
   const { status, signal, startError, timedOut } = await child.ended;
   // A background process of the command may still hold this pipe.
   child.process.stderr?.destroy();
   if (startError !== null) return `could not be started: ${messageOf(startError)}`;
-  if (timedOut) return `did not exit within ${duration(limitMs / 1000)}`;
+  if (timedOut) return `did not exit within ${duration(timeoutMs / 1000)}`;
   if (status === 0) return null;
   const last = lastLine(child.stderrTail, Infinity);
   const how = signal === null ? `exited with ${status}` : `was killed by ${signal}`;
@@ -148,21 +148,21 @@ const runCommand = async (
 
 export class Notifier {
   private readonly command: string;
-  private readonly settings: JobDirectories;
+  private readonly directories: JobDirectories;
   private readonly print: (line: string) => void;
-  private readonly limitMs: number;
+  private readonly timeoutMs: number;
   /** For each kind of event already sent, a promise that resolves when its command ends. */
   private readonly sent = new Map<Event, Promise<void>>();
 
   constructor(
     command: string,
-    settings: JobDirectories,
+    directories: JobDirectories,
     print: (line: string) => void,
-    limitMs = LIMIT_MS,
+    timeoutMs = TIMEOUT_MS,
   ) {
-    this.limitMs = limitMs;
+    this.timeoutMs = timeoutMs;
     this.command = command;
-    this.settings = settings;
+    this.directories = directories;
     this.print = print;
   }
 
@@ -175,9 +175,9 @@ export class Notifier {
    * Runs the command even if the event was sent before. Resolves when it has ended or timed out.
    */
   async send(notice: JobNotification): Promise<void> {
-    const environment = environmentOf(notice, this.settings);
+    const environment = environmentOf(notice, this.directories);
     const text = `${notice.message}\n`;
-    const why = await runCommand(this.command, environment, text, this.limitMs);
+    const why = await runCommand(this.command, environment, text, this.timeoutMs);
     if (why !== null) this.print(`flockstep: warning: the --notify command ${printable(why)}\n`);
   }
 

@@ -15,11 +15,11 @@ export class InOrder<T> {
    * which delays skipping by one report. Otherwise, an item could be skipped because master A
    * already sees it as finished, while its output is still on the way from master B.
    */
-  private readonly open: { latest: number; before: number }[];
+  private readonly firstUnfinished: { latest: number; before: number }[];
   private readonly emit: (value: T) => void;
 
   constructor(masters: number, emit: (value: T) => void) {
-    this.open = Array.from({ length: masters }, () => ({ latest: 0, before: 0 }));
+    this.firstUnfinished = Array.from({ length: masters }, () => ({ latest: 0, before: 0 }));
     this.emit = emit;
   }
 
@@ -37,24 +37,26 @@ export class InOrder<T> {
    * Records that the master will send no more items, by overwriting both of its last two reports.
    */
   onMasterEnd(master: number): void {
-    this.setFirstOpen(master, Infinity);
-    this.setFirstOpen(master, Infinity);
+    this.setFirstUnfinished(master, Infinity);
+    this.setFirstUnfinished(master, Infinity);
   }
 
   /**
    * Records that the master has no unfinished item before `position`. Infinity means that it has
    * none at all.
    */
-  setFirstOpen(master: number, position: number): void {
-    const reported = this.open[master];
+  setFirstUnfinished(master: number, position: number): void {
+    const reported = this.firstUnfinished[master];
     if (reported === undefined) return;
     reported.before = reported.latest;
     reported.latest = position;
-    const settled = Math.min(...this.open.map(({ latest, before }) => Math.min(latest, before)));
-    if (settled <= this.next) return;
+    const skipTo = Math.min(
+      ...this.firstUnfinished.map(({ latest, before }) => Math.min(latest, before)),
+    );
+    if (skipTo <= this.next) return;
     for (const each of [...this.held.keys()].toSorted((a, b) => a - b))
-      if (each < settled) this.release(each);
-    this.next = settled;
+      if (each < skipTo) this.release(each);
+    this.next = skipTo;
     this.emitConsecutive();
   }
 

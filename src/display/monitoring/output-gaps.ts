@@ -19,7 +19,7 @@ import {
 } from '../../host/fs/durable.ts';
 import { retryBriefly } from '../../base/async/retry-policy.ts';
 import { storeErrnoOf } from '../../base/errors/errors.ts';
-import { isMomentary } from '../../base/errors/file-failure.ts';
+import { isServerErrno } from '../../base/errors/file-failure.ts';
 import { layout } from '../../base/records/layout.ts';
 import { findJob } from '../../jobs/reader/open.ts';
 
@@ -55,20 +55,20 @@ export const createMarkers = async (
  * the output may not be a master.
  */
 const withRetries = <T>(step: () => Promise<T>): Promise<T> =>
-  retryBriefly(step, sleep, (error) => isMomentary(storeErrnoOf(error)));
+  retryBriefly(step, sleep, (error) => isServerErrno(storeErrnoOf(error)));
 
 export const removeMarker = (dir: string, master: MasterId, flag: OutputFlag): Promise<void> =>
   withRetries(() => unlinkIfPresent(markerPath(dir, master, flag)));
 
 /**
  * Lists the masters that have left a marker behind. Members of the latest view are excluded,
- * because they may still be writing, unless they are in `own`: the masters whose output this
- * process writes.
+ * because they may still be writing, unless they are in `ownIncarnations`: the masters whose output
+ * this process writes.
  */
 export const findMastersWithGaps = async (
   dir: string,
   flag: OutputFlag,
-  own: ReadonlySet<string>,
+  ownIncarnations: ReadonlySet<string>,
 ): Promise<MasterId[]> => {
   const job = await withRetries(() => findJob(dir));
   if (job === null) return [];
@@ -78,15 +78,15 @@ export const findMastersWithGaps = async (
   return ((await withRetries(async () => directory.listFresh(layout.outputs(epoch)))) ?? [])
     .filter((name) => name.endsWith(`.${flag}`))
     .map((name) => ({ epoch, incarnation: name.slice(0, name.lastIndexOf('.')) }))
-    .filter(({ incarnation }) => own.has(incarnation) || !members.has(incarnation));
+    .filter(({ incarnation }) => ownIncarnations.has(incarnation) || !members.has(incarnation));
 };
 
-/** `line` is the command line that the user can run to get the missing output. */
-export const gapWarning = (flag: OutputFlag, line: string): string => {
+/** `recoveryCommand` is the command line that the user can run to get the missing output. */
+export const gapWarning = (flag: OutputFlag, recoveryCommand: string): string => {
   const cause = 'a master of this job was interrupted or had a write error';
   return flag === 'print'
     ? `--print may have skipped items that had finished, because ${cause}. ` +
-        `\`${line}\` prints the whole output`
+        `\`${recoveryCommand}\` prints the whole output`
     : `--joblog may be missing items that had finished, because ${cause}. ` +
-        `\`${line}\` lists every item`;
+        `\`${recoveryCommand}\` lists every item`;
 };

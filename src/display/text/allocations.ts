@@ -6,7 +6,7 @@ import type { Status } from '../../base/records/generated/status.ts';
 import type { Why } from '../../base/records/generated/why.ts';
 import {
   MEMORY_REMEDY,
-  isOutOfMemoryEnd,
+  isOutOfMemoryMessage,
   withoutMemoryRemedy,
 } from '../../base/strings/error-text.ts';
 import { plural } from '../../base/strings/words.ts';
@@ -36,8 +36,8 @@ export const allocationsText = (allocations: Allocations): string => {
     return `none running or queued${lastEnd === undefined ? '' : `: ${lastEnd}`}`;
   const queued =
     waiting === 0 ? '' : `, ${waiting} queued (${system}: ${reasonsText(allocations)})`;
-  const stopped = suspended === 0 ? '' : `, ${suspended} suspended by ${system}`;
-  return `${running - suspended} running${stopped}${queued}`;
+  const suspendedText = suspended === 0 ? '' : `, ${suspended} suspended by ${system}`;
+  return `${running - suspended} running${suspendedText}${queued}`;
 };
 
 /** True if all batch jobs are queued for reasons that will never clear. */
@@ -49,7 +49,7 @@ export const areAllStuck = ({ running, waiting, reasons }: Allocations): boolean
  * same limit would fail again.
  */
 const hasExceededMemory = ({ lastEnd }: Allocations): boolean =>
-  lastEnd !== undefined && isOutOfMemoryEnd(lastEnd);
+  lastEnd !== undefined && isOutOfMemoryMessage(lastEnd);
 
 const GENERAL_REMEDY = 'Submit again with different resource limits.';
 
@@ -159,7 +159,7 @@ export const jobCause = (
 });
 
 /** Describes the state of the batch jobs as one of the causes that `why` prints, with a remedy. */
-const causeOf = (allocations: Allocations): ReportedCause => {
+const allocationsCause = (allocations: Allocations): ReportedCause => {
   const { system, running, waiting, trouble, reasons } = allocations;
   const text = `Allocations: ${allocationsText(allocations).replace(/\.$/, '')}.`;
   if (trouble !== undefined)
@@ -234,7 +234,10 @@ export const whyWithEarlyEnd = (why: Why, end: string | null): Why => {
  * The causes that `why` finds for the master of a suspended batch job: `sleeping-master` if `why`
  * runs on the same host, and `silent-master` otherwise.
  */
-const SILENT: ReadonlySet<ReportedCause['cause']> = new Set(['sleeping-master', 'silent-master']);
+const SILENT_MASTER_CAUSES: ReadonlySet<ReportedCause['cause']> = new Set([
+  'sleeping-master',
+  'silent-master',
+]);
 
 /**
  * Adds a cause for the suspended batch jobs, and removes the causes that the suspension explains or
@@ -243,18 +246,19 @@ const SILENT: ReadonlySet<ReportedCause['cause']> = new Set(['sleeping-master', 
  */
 const whyWithSuspension = (why: Why, allocations: Allocations): Why => {
   const { system, running, suspended = 0 } = allocations;
-  const queued = causeOf(allocations);
+  const queued = allocationsCause(allocations);
   const cause: ReportedCause = {
     ...queued,
     text: `${system} has suspended ${plural(suspended, 'batch job')}. ${queued.text}`,
     remedy:
       `Wait until ${system} resumes them, or submit again with more --nodes. ${queued.remedy}`.trim(),
   };
-  const isExplained = why.causes.filter((each) => SILENT.has(each.cause)).length <= suspended;
+  const isSilenceExplained =
+    why.causes.filter((each) => SILENT_MASTER_CAUSES.has(each.cause)).length <= suspended;
   const others = why.causes.filter(
     (each) =>
       !NO_MASTER_CAUSES.has(each.cause) &&
-      !(isExplained && SILENT.has(each.cause)) &&
+      !(isSilenceExplained && SILENT_MASTER_CAUSES.has(each.cause)) &&
       !(suspended === running && each.cause === 'goes-well'),
   );
   const needsUser = why.exitCode !== 0 && others[0] === why.causes[0];
@@ -280,7 +284,7 @@ export const whyWithAllocations = (
   const why = { ...given, causes };
   if (allocations.suspended !== undefined) return whyWithSuspension(why, allocations);
   const { running, waiting, reasons, trouble } = allocations;
-  const cause = causeOf(allocations);
+  const cause = allocationsCause(allocations);
   const others = why.causes.filter((each) => !NO_MASTER_CAUSES.has(each.cause));
   // Nothing was filtered out, so masters are running. Mention batch jobs only if some are queued.
   if (others.length === why.causes.length)
@@ -291,13 +295,16 @@ export const whyWithAllocations = (
     if (trouble === undefined && others.some((each) => each.cause === 'paused'))
       return { ...why, causes: others };
     if (hasExceededMemory(allocations))
-      return { ...why, causes: [cause, ...others.filter((each) => !SILENT.has(each.cause))] };
+      return {
+        ...why,
+        causes: [cause, ...others.filter((each) => !SILENT_MASTER_CAUSES.has(each.cause))],
+      };
     // If the batch system did not respond, drop the advice to restart the job, because batch jobs
     // may still exist.
     return { ...why, causes: trouble === undefined ? [...causes, cause] : [cause, ...others] };
   }
   // No master is running yet, but batch jobs exist.
-  const main = { ...cause, text: `The job is waiting for its nodes. ${cause.text}` };
+  const mainCause = { ...cause, text: `The job is waiting for its nodes. ${cause.text}` };
   const exitCode = running === 0 && reasons.every(needsAction) ? 1 : 0;
-  return { ...why, exitCode, causes: [main, ...others] };
+  return { ...why, exitCode, causes: [mainCause, ...others] };
 };

@@ -3,20 +3,20 @@
 /** A quoted string that contains a digit or a slash, and so is probably specific to one item. */
 const QUOTED = /'[^']*[\d/][^']*'|"[^"]*[\d/][^"]*"/g;
 /** A hexadecimal address, hash or UUID. */
-const IDENTIFIER = /\b(?:0x[0-9a-f]+|(?=[0-9a-f-]*\d)[0-9a-f]{8}[0-9a-f-]*)\b/gi;
+const HEX_ID = /\b(?:0x[0-9a-f]+|(?=[0-9a-f-]*\d)[0-9a-f]{8}[0-9a-f-]*)\b/gi;
 const PATH = /[^\s'"(),:;<=>[\]|]*\/[^\s'"(),:;<=>[\]|]*/g;
 const NUMBER = /\d+(?:[.,:]\d+)*/g;
 const LETTER = /\p{L}/u;
 const LETTER_OR_DIGIT = /[\p{L}\d]/u;
 /** An ellipsis followed by any further ellipses, dots and slashes, which are merged into it. */
-const PLACEHOLDERS = /\u2026[\u2026./]*/g;
+const ELLIPSIS_RUN = /\u2026[\u2026./]*/g;
 
 /**
  * The minimum length of a "long" word. To group failures, an item's name and parameter values are
  * removed from its error message. Shorter words often occur in a message by coincidence, so they
  * are removed only as a last resort, if removing the long ones gives no match with a known cause.
  */
-const WORD_MIN = 3;
+const LONG_WORD_CHARACTERS_MIN = 3;
 
 export interface GroupableFailure {
   readonly name: string;
@@ -35,9 +35,9 @@ export interface GroupableFailure {
  */
 const wordsOf = ({ name, values }: GroupableFailure): string[] =>
   [name, ...values]
-    .flatMap((own) => {
-      const base = own.split('/').findLast((part) => part !== '') ?? '';
-      return [own, base, base.replace(/(?<=.)\.[^.]*$/, '')];
+    .flatMap((value) => {
+      const base = value.split('/').findLast((part) => part !== '') ?? '';
+      return [value, base, base.replace(/(?<=.)\.[^.]*$/, '')];
     })
     .filter((word) => LETTER.test(word))
     .toSorted((a, b) => b.length - a.length);
@@ -59,9 +59,9 @@ const maskWords = (text: string, words: readonly string[]): string =>
 const normalizeMessage = (text: string, words: readonly string[]): string =>
   maskWords(text.replaceAll(QUOTED, "'…'"), words)
     .replaceAll(PATH, '…')
-    .replaceAll(IDENTIFIER, 'N')
+    .replaceAll(HEX_ID, 'N')
     .replaceAll(NUMBER, 'N')
-    .replaceAll(PLACEHOLDERS, '…')
+    .replaceAll(ELLIPSIS_RUN, '…')
     .replaceAll(/'\u2026'|"\u2026"/g, '…')
     .trim();
 
@@ -79,7 +79,7 @@ const textOf = (
  * Returns the key by which normalized messages are compared. `N` and `…` are treated as equal,
  * because one item's message may have a number where another's has a word or path.
  */
-const comparable = (text: string): string => text.replaceAll(/\bN\b/g, '…');
+const comparisonKeyOf = (text: string): string => text.replaceAll(/\bN\b/g, '…');
 
 export interface GroupedCause {
   /** Causes are numbered from 0, in order of first occurrence. */
@@ -116,11 +116,18 @@ export class FailureCauses {
   add(failure: GroupableFailure): GroupedCause {
     const words = wordsOf(failure);
     const texts: string[] = [];
-    for (const removed of [[], words.filter(({ length }) => length >= WORD_MIN), words]) {
+    for (const removed of [
+      [],
+      words.filter(({ length }) => length >= LONG_WORD_CHARACTERS_MIN),
+      words,
+    ]) {
       const text = textOf(failure, removed);
-      const known = this.byText.get(comparable(text));
+      const known = this.byText.get(comparisonKeyOf(text));
       if (known !== undefined) {
-        known.form = Math.max(known.form, known.texts.map(comparable).indexOf(comparable(text)));
+        known.form = Math.max(
+          known.form,
+          known.texts.map(comparisonKeyOf).indexOf(comparisonKeyOf(text)),
+        );
         known.text = known.texts[known.form] as string;
         known.count += 1;
         return known;
@@ -128,7 +135,7 @@ export class FailureCauses {
       texts.push(text);
     }
     const cause = { number: this.count++, count: 1, text: texts[0] as string, texts, form: 0 };
-    for (const text of texts) this.byText.set(comparable(text), cause);
+    for (const text of texts) this.byText.set(comparisonKeyOf(text), cause);
     return cause;
   }
 }

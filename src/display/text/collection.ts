@@ -9,7 +9,7 @@ const ACTIONS_SHOWN = 50;
  * The rows of the disk usage table: the key in `Collection.space`, the title, and the options of
  * `gc` that free the space (null if none does).
  */
-const ROWS = [
+const DISK_USAGE_ROWS = [
   ['current', 'current results', null],
   ['files', '  of which output files', '--yes --files (the items stay done)'],
   ['replaced', 'replaced results', '--yes --replaced'],
@@ -34,7 +34,7 @@ const spaceLines = ({ space, committing }: Collection): string[] => {
     line('disk usage', 'size', 'inodes', 'freed by'),
     // Omit the row for unfinished attempts if it counts only their parent directory, which is never
     // removed.
-    ...ROWS.filter(([key]) => key !== 'attempts' || space.attempts.inodes > 1).map(
+    ...DISK_USAGE_ROWS.filter(([key]) => key !== 'attempts' || space.attempts.inodes > 1).map(
       ([key, title, option]) =>
         line(title, bytesText(space[key].bytes), String(space[key].inodes), freedBy(key, option)),
     ),

@@ -21,14 +21,14 @@ import { boundedText } from '../../base/strings/error-text.ts';
 import { paint } from './format.ts';
 import { duration, printable } from '../../base/strings/words.ts';
 import {
-  isShownByPeer,
+  isConfirmedByPeer,
   lacksOnlyLocks,
   LEADS_TO_FCNTL,
   lockToUse,
 } from '../../base/mounts/lock-advice.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 
-type MountOf = HostFacts['mount'] & { readonly mountPoint: string };
+type MountFacts = HostFacts['mount'] & { readonly mountPoint: string };
 
 /** What `doctor` has found out about a directory. */
 export interface DoctorSources {
@@ -37,8 +37,8 @@ export interface DoctorSources {
   readonly peerDirectory: string | null;
   readonly host: string;
   readonly kernel: string;
-  readonly mount: MountOf | null;
-  readonly peerMount: MountOf | null;
+  readonly mount: MountFacts | null;
+  readonly peerMount: MountFacts | null;
   /** The outcome of each probe: a single test of the file system. */
   readonly readings: Doctor['probes'];
   readonly diagnoses: readonly Diagnosis[];
@@ -51,7 +51,7 @@ const OPTIONS_LISTED_MAX = 200;
 /**
  * Converts a mount for the record. `telling` lists the options that affect sharing between hosts.
  */
-const mountOf = (mount: MountOf | null): Doctor['mount'] => {
+const mountOf = (mount: MountFacts | null): Doctor['mount'] => {
   if (mount === null) return null;
   const { type, source, mountPoint, options } = mount;
   return {
@@ -66,7 +66,10 @@ const mountOf = (mount: MountOf | null): Doctor['mount'] => {
 };
 
 /** Keeps the first diagnosis of each code, and sorts the most severe first. */
-const distinct = (diagnoses: readonly Diagnosis[], lock: LockKind | null): Doctor['findings'] => {
+const distinctFindings = (
+  diagnoses: readonly Diagnosis[],
+  lock: LockKind | null,
+): Doctor['findings'] => {
   const order: readonly Severity[] = ['unusable', 'unfit', 'remark', 'note'];
   return diagnoses
     .filter(({ code }, at) => diagnoses.findIndex((first) => first.code === code) === at)
@@ -93,9 +96,9 @@ const worstOf = (diagnoses: readonly Diagnosis[], lock: LockKind | null): Severi
  * Adds the `lock-unproven` diagnosis unless a second client has confirmed the lock. A lock that
  * works within one host may not work across hosts.
  */
-const unproven = (sources: DoctorSources, lock: LockKind | null): Diagnosis[] => {
+const diagnoseUnprovenLock = (sources: DoctorSources, lock: LockKind | null): Diagnosis[] => {
   const isUnsuitable = STATUS_OF_SEVERITY[worstOf(sources.diagnoses, lock)] > 1;
-  if (lock === null || isUnsuitable || isShownByPeer(sources, lock)) return [];
+  if (lock === null || isUnsuitable || isConfirmedByPeer(sources, lock)) return [];
   return [{ code: 'lock-unproven', detail: 'tested from one client only' }];
 };
 
@@ -103,7 +106,7 @@ const VERDICTS = { unusable: 'unusable', unfit: 'unfit', remark: 'remarks', note
 
 export const buildDoctorRecord = (sources: DoctorSources): Doctor => {
   const lock = lockToUse(sources);
-  const diagnoses = [...sources.diagnoses, ...unproven(sources, lock)];
+  const diagnoses = [...sources.diagnoses, ...diagnoseUnprovenLock(sources, lock)];
   const worst = worstOf(diagnoses, lock);
   const record: Doctor = {
     schema: 'flockstep-doctor-v1',
@@ -117,7 +120,7 @@ export const buildDoctorRecord = (sources: DoctorSources): Doctor => {
     peerMount: mountOf(sources.peerMount),
     probes: sources.readings.map((reading) => ({ ...reading })),
     lock,
-    findings: distinct(diagnoses, lock),
+    findings: distinctFindings(diagnoses, lock),
     elapsedMs: sources.elapsedMs,
   };
   assertValid(record, DOCTOR);
@@ -141,24 +144,24 @@ const formatConclusion = (record: Doctor, colour: boolean): string => {
   const suffix = `(${duration(record.elapsedMs / 1000)}, exit ${record.exitCode})`;
   const isProved = !record.findings.some(({ code }) => code === 'lock-unproven');
   const how = isProved ? 'tested with two mounts' : 'tested from this host only';
-  const several = 'for masters on several hosts';
+  const forSeveralHosts = 'for masters on several hosts';
   if (
     record.exitCode > 1 &&
     record.lock &&
     record.lock !== 'flock' &&
     lacksOnlyLocks(record.findings)
   )
-    return `${where} ${paint(`needs --lock ${record.lock}`, 'yellow', colour)} ${several} ${suffix}`;
+    return `${where} ${paint(`needs --lock ${record.lock}`, 'yellow', colour)} ${forSeveralHosts} ${suffix}`;
   switch (record.verdict) {
     case 'fit':
-      return `${where} ${paint('is suitable', 'green', colour)} ${several}, ${how} ${suffix}`;
+      return `${where} ${paint('is suitable', 'green', colour)} ${forSeveralHosts}, ${how} ${suffix}`;
     case 'remarks':
-      return `${where} ${paint('is suitable, with caveats', 'yellow', colour)}, ${several}, ${how} ${suffix}`;
+      return `${where} ${paint('is suitable, with caveats', 'yellow', colour)}, ${forSeveralHosts}, ${how} ${suffix}`;
     case 'unfit': {
       const local = paint('is usable only by masters on this host', 'yellow', colour);
       return isForOneHost(record)
         ? `${where} ${local}: other hosts do not share it ${suffix}`
-        : `${where} ${paint('is NOT suitable', 'red', colour)} ${several} ${suffix}`;
+        : `${where} ${paint('is NOT suitable', 'red', colour)} ${forSeveralHosts} ${suffix}`;
     }
     case 'unusable':
       return `${where} ${paint('cannot be used', 'red', colour)} ${suffix}`;
@@ -210,9 +213,9 @@ const probeRows = ({ probes }: Doctor): string[] => {
 };
 
 /** Ends with a newline. */
-export const formatDoctorRecord = (record: Doctor, how: { readonly colour: boolean }): string =>
+export const formatDoctorRecord = (record: Doctor, style: { readonly colour: boolean }): string =>
   [
-    `${paint('flockstep', 'bold', how.colour)}: ${formatConclusion(record, how.colour)}`,
+    `${paint('flockstep', 'bold', style.colour)}: ${formatConclusion(record, style.colour)}`,
     ...mountRows('mount', record.mount),
     ...mountRows('peer', record.peerMount),
     ...lockRows(record),

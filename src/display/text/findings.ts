@@ -6,13 +6,19 @@ import type { Bug } from '../../jobs/reader/exploration/bugs.ts';
 import {
   byLocation,
   formatCrashFrame,
-  OVERFLOW,
+  STACK_OVERFLOW,
   bugTitleOf,
   type CrashFrame,
 } from '../../base/records/exploration/bugs.ts';
 import type { Campaign } from '../../base/records/exploration/entry.ts';
 import type { Findings } from '../../base/records/generated/findings.ts';
-import { plural, printable, shellWords, sizeText, fewNames } from '../../base/strings/words.ts';
+import {
+  plural,
+  printable,
+  shellWords,
+  sizeText,
+  listFirstNames,
+} from '../../base/strings/words.ts';
 import { crashesText } from './campaign.ts';
 import { groupBy, compact } from '../../base/records/collections.ts';
 import { alignColumns } from './format.ts';
@@ -54,10 +60,10 @@ const stateText = ({ state }: ListedBug): string =>
   state === 'unreproduced' ? 'not reproduced' : state;
 
 /** Joins lines into output that is safe to print, keeping their tabs. */
-const textOf = (lines: readonly string[]): string =>
+const printableLines = (lines: readonly string[]): string =>
   lines.map((line) => `${line.split('\t').map(printable).join('\t')}\n`).join('');
 
-const command = ({ place }: FindingsView, ...words: string[]): string =>
+const findingsCommand = ({ place }: FindingsView, ...words: string[]): string =>
   shellWords(['flockstep', 'findings', ...place, ...words]);
 
 /**
@@ -79,7 +85,7 @@ const distinctTitle = (bug: ListedBug, sameTitled: readonly ListedBug[]): string
  */
 const otherLinesText = ({ type, lines, frames: [top] }: ListedBug): string => {
   const others = lines.filter((line) => line !== top?.line);
-  return type === OVERFLOW || lines.length < 2 ? '' : `, also at line ${others.join(', ')}`;
+  return type === STACK_OVERFLOW || lines.length < 2 ? '' : `, also at line ${others.join(', ')}`;
 };
 
 /**
@@ -126,13 +132,16 @@ const countLines = (bugs: readonly ListedBug[], { totals }: FindingsView): strin
 const hintLines = (bugs: readonly ListedBug[], { idCharacters }: FindingsView): string[] =>
   [...new Set(bugs.flatMap(({ hint }) => hint ?? []))].map((hint) => {
     const ids = bugs.filter((bug) => bug.hint === hint).map(({ id }) => id.slice(0, idCharacters));
-    return `hint:       ${fewNames(ids)}: ${hint}`;
+    return `hint:       ${listFirstNames(ids)}: ${hint}`;
   });
 
 /**
  * Points out bugs that crash at the same source line. Each of `groups` holds the bugs of one line.
  */
-const placeLines = (groups: readonly ListedBug[][], { idCharacters }: FindingsView): string[] =>
+const sameLocationLines = (
+  groups: readonly ListedBug[][],
+  { idCharacters }: FindingsView,
+): string[] =>
   groups.flatMap((bugs) => {
     const top = bugs[0]?.frames[0];
     if (bugs.length < 2 || top === undefined) return [];
@@ -143,18 +152,21 @@ const placeLines = (groups: readonly ListedBug[][], { idCharacters }: FindingsVi
 export const formatBugList = (record: Findings, view: FindingsView): string => {
   const { bugs } = record;
   const [first] = bugs;
-  if (first === undefined) return textOf(['no crash or hang was found', ...limitLines(record)]);
-  const isLarge = bugs.some(({ state, isMinimized }) => state === 'open' && !isMinimized);
+  if (first === undefined)
+    return printableLines(['no crash or hang was found', ...limitLines(record)]);
+  const hasUnminimizedBug = bugs.some(({ state, isMinimized }) => state === 'open' && !isMinimized);
   const groups = byLocation(bugs.filter(({ state }) => state === 'open'));
-  return textOf([
+  return printableLines([
     ...tableLines([...groups.flat(), ...bugs.filter(({ state }) => state !== 'open')], view),
     '',
-    ...placeLines(groups, view),
+    ...sameLocationLines(groups, view),
     ...countLines(bugs, view),
     ...limitLines(record),
     ...hintLines(bugs, view),
-    `details:    ${command(view, first.id.slice(0, view.idCharacters))}`,
-    ...(isLarge && view.canMinimize ? [`minimise:   ${command(view, '--minimize')}`] : []),
+    `details:    ${findingsCommand(view, first.id.slice(0, view.idCharacters))}`,
+    ...(hasUnminimizedBug && view.canMinimize
+      ? [`minimise:   ${findingsCommand(view, '--minimize')}`]
+      : []),
   ]);
 };
 
@@ -172,7 +184,7 @@ export const formatBugDetails = (bug: ListedBug, view: FindingsView): string => 
   const { id, state, fixedAt, isMinimized, report } = bug;
   const since = fixedAt === null ? '' : ` since ${view.momentText(fixedAt)}`;
   const seen = `${plural(bug.count, 'time')}, first ${view.momentText(bug.foundAt)}`;
-  const shrink = command(view, id.slice(0, view.idCharacters), '--minimize');
+  const minimizeCommand = findingsCommand(view, id.slice(0, view.idCharacters), '--minimize');
   const lines = compact([
     `${id}: ${bugTitleOf(bug)}`,
     ...bug.frames.map(frameLine),
@@ -185,9 +197,9 @@ export const formatBugDetails = (bug: ListedBug, view: FindingsView): string => 
     `report:     ${report ?? 'none'}`,
     `input:      ${bug.input} (${sizeText(bug.bytes)})`,
     `reproduce:  ${bug.command ?? 'run your target on the input above (the job did not record the command)'}`,
-    state === 'open' && !isMinimized && view.canMinimize && `minimise:   ${shrink}`,
+    state === 'open' && !isMinimized && view.canMinimize && `minimise:   ${minimizeCommand}`,
   ]);
-  return textOf(lines);
+  return printableLines(lines);
 };
 
 /** Summarizes in one line the result of running --minimize on a bug. */
@@ -196,8 +208,8 @@ export const minimizationText = (bug: ListedBug, { idCharacters }: FindingsView)
   if (minimization === undefined) return '';
   const { outcome, bytesBefore, reason } = minimization;
   const id = bug.id.slice(0, idCharacters);
-  if (outcome === 'impossible') return textOf([`${id}  not minimised: ${reason}`]);
+  if (outcome === 'impossible') return printableLines([`${id}  not minimised: ${reason}`]);
   const change = bytes < bytesBefore ? `from ${bytesBefore} to` : 'still';
   const rest = outcome === 'unfinished' ? ', unfinished' : '';
-  return textOf([`${id}  ${change} ${plural(bytes, 'byte')}${rest}: ${input}`]);
+  return printableLines([`${id}  ${change} ${plural(bytes, 'byte')}${rest}: ${input}`]);
 };

@@ -4,8 +4,8 @@ import type { Environment } from '../../base/records/environment.ts';
 const CODES = { red: 31, green: 32, yellow: 33, bold: 1, inverse: 7 } as const;
 
 /** Wraps text in the ANSI codes for a style, or returns it unchanged if `colour` is false. */
-export const paint = (text: string, how: keyof typeof CODES, colour: boolean): string =>
-  colour ? `\u001b[${CODES[how]}m${text}\u001b[0m` : text;
+export const paint = (text: string, style: keyof typeof CODES, colour: boolean): string =>
+  colour ? `\u001b[${CODES[style]}m${text}\u001b[0m` : text;
 
 /**
  * Like `JSON.stringify`, but also escapes the control and text direction characters that could

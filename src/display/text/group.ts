@@ -1,6 +1,6 @@
 /** Describes what the members of a group are doing, for `status`, `top` and `why`. */
 import { fit, displayWidthOf } from '../../base/strings/columns.ts';
-import { plural, sentence } from '../../base/strings/words.ts';
+import { plural, toSentence } from '../../base/strings/words.ts';
 import type { Status } from '../../base/records/generated/status.ts';
 import { describeLock } from '../../base/records/lock-names.ts';
 import { isRound } from '../../base/records/member-state.ts';
@@ -22,8 +22,8 @@ const CHAIN_MAX = 3;
 const HOST_COLUMNS_MAX = 24;
 
 const listOf = (names: readonly string[]): string => {
-  const isCut = names.length > NAMES_SHOWN;
-  const shown = isCut ? [...names.slice(0, NAMES_SHOWN), 'others'] : names;
+  const isTruncated = names.length > NAMES_SHOWN;
+  const shown = isTruncated ? [...names.slice(0, NAMES_SHOWN), 'others'] : names;
   return [shown.slice(0, -1).join(', '), ...shown.slice(-1)].filter(Boolean).join(' and ');
 };
 
@@ -39,7 +39,7 @@ export const ranksText = (ranks: readonly number[]): string => {
   return `${ranks.length === 1 ? 'rank' : 'ranks'} ${listOf(names)}`;
 };
 
-const withHosts = ({ members }: GroupStatus, ranks: readonly number[]): string => {
+const ranksWithHostsText = ({ members }: GroupStatus, ranks: readonly number[]): string => {
   const hosts = members.filter(({ rank }) => ranks.includes(rank)).map(({ host }) => host);
   const names = listOf([...new Set(hosts)]);
   return `${ranksText(ranks)}${names === '' ? '' : ` (${names})`}`;
@@ -111,7 +111,7 @@ class Explanation {
   sentences(): string[] {
     const sentences: string[] = [];
     while (this.remaining.size > 0 && sentences.length < SENTENCES_MAX)
-      sentences.push(sentence(this.describeLargestSet()));
+      sentences.push(toSentence(this.describeLargestSet()));
     if (this.remaining.size > 0)
       sentences.push(
         `\`flockstep status\` lists the ${plural(this.remaining.size, 'other member')}.`,
@@ -142,10 +142,10 @@ class Explanation {
     const waits = members.flatMap((member) => mainWaitOf(member) ?? []);
     const [wait] = waits.toSorted((a, b) => a.seconds - b.seconds);
     if (wait === undefined)
-      return `${withHosts(this.group, ranks)} ${describeState(first, isPlural)}`;
+      return `${ranksWithHostsText(this.group, ranks)} ${describeState(first, isPlural)}`;
     const meanwhile = first.state === 'computes' ? `${describeState(first, isPlural)}, and ` : '';
-    const lasting = describeWaitWithDuration(wait, this.describeAwaited(wait, 1));
-    return `${ranksText(ranks)} ${meanwhile}${isPlural ? 'have' : 'has'} ${lasting}`;
+    const waitText = describeWaitWithDuration(wait, this.describeAwaited(wait, 1));
+    return `${ranksText(ranks)} ${meanwhile}${isPlural ? 'have' : 'has'} ${waitText}`;
   }
 
   /**
@@ -156,14 +156,14 @@ class Explanation {
   private describeAwaited({ ranks }: GroupWaitStatus, depth: number): string {
     const [member, ...others] = [...this.remaining].filter(({ rank }) => ranks.includes(rank));
     if (member === undefined) return ranksText(ranks);
-    const name = withHosts(this.group, ranks);
+    const name = ranksWithHostsText(this.group, ranks);
     if (ranks.length > 1 || others.length > 0 || depth > CHAIN_MAX) return name;
     this.remaining.delete(member);
     const wait = mainWaitOf(member);
     if (wait === undefined) return `${name}, which ${describeState(member)}`;
     const meanwhile = member.state === 'computes' ? 'computes and ' : '';
-    const object = describeWaitTarget(wait, this.describeAwaited(wait, depth + 1));
-    return `${name}, which ${meanwhile}${wait.type === 'probe' ? 'polls' : 'waits'} ${object}`;
+    const target = describeWaitTarget(wait, this.describeAwaited(wait, depth + 1));
+    return `${name}, which ${meanwhile}${wait.type === 'probe' ? 'polls' : 'waits'} ${target}`;
   }
 }
 
@@ -224,7 +224,7 @@ export const groupText = (group: GroupStatus): string =>
  */
 export const interruptionText = (group: GroupStatus): string => {
   const ranks = [...new Set(group.members.map(({ rank }) => rank))];
-  const which = ranks.length === 0 ? 'its programs' : withHosts(group, ranks);
+  const which = ranks.length === 0 ? 'its programs' : ranksWithHostsText(group, ranks);
   const head = `The group was interrupted: no member is alive, and ${which} had not finished.`;
   return `${head} ${lastWaitsText(group)}`.trimEnd();
 };
@@ -234,13 +234,13 @@ const lastWaitsText = ({ members }: GroupStatus): string => {
   const sets = new Map<string, number[]>();
   for (const member of members) {
     const wait = mainWaitOf({ ...member, state: 'waits' });
-    const object = wait && describeWaitTarget(wait);
-    if (object !== undefined) sets.set(object, [...(sets.get(object) ?? []), member.rank]);
+    const target = wait && describeWaitTarget(wait);
+    if (target !== undefined) sets.set(target, [...(sets.get(target) ?? []), member.rank]);
   }
   const texts = Array.from(
     sets,
-    ([object, ranks]) =>
-      `${ranksText(ranks)} ${ranks.length === 1 ? 'was' : 'were'} waiting ${object}`,
+    ([target, ranks]) =>
+      `${ranksText(ranks)} ${ranks.length === 1 ? 'was' : 'were'} waiting ${target}`,
   );
   return texts.length === 0
     ? ''
@@ -294,11 +294,11 @@ const activityOf = (member: GroupMemberStatus): string => {
  * are waiting for them.
  */
 export const memberLines = ({ members }: GroupStatus, rowsMax: number): string[] => {
-  const isCut = members.length > rowsMax;
+  const isTruncated = members.length > rowsMax;
   const shown = members
     .toSorted((a, b) => Number(a.state === 'waits') - Number(b.state === 'waits'))
     .toSorted((a, b) => Number(a.locks === undefined) - Number(b.locks === undefined))
-    .slice(0, isCut ? Math.max(0, rowsMax - 1) : rowsMax)
+    .slice(0, isTruncated ? Math.max(0, rowsMax - 1) : rowsMax)
     .toSorted((a, b) => a.rank - b.rank);
   const hosts = ['host', ...shown.map(({ host }) => host)];
   const width = Math.min(HOST_COLUMNS_MAX, Math.max(...hosts.map(displayWidthOf)));
@@ -307,6 +307,6 @@ export const memberLines = ({ members }: GroupStatus, rowsMax: number): string[]
   return [
     lineOf('rank', 'host', 'program'),
     ...shown.map((member) => lineOf(`${member.rank}`, member.host, activityOf(member))),
-    ...(isCut ? [`and ${plural(members.length - shown.length, 'more member')}`] : []),
+    ...(isTruncated ? [`and ${plural(members.length - shown.length, 'more member')}`] : []),
   ];
 };

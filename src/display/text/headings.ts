@@ -20,17 +20,20 @@ export const headingsOf = (
   fields: Iterable<string>,
 ): Headings => {
   const taken = new Set(builtIn);
-  const take = (heading: string, marked: (heading: string) => string): string => {
-    if (taken.has(heading)) return take(marked(heading), marked);
+  const reserveHeading = (heading: string, disambiguate: (heading: string) => string): string => {
+    if (taken.has(heading)) return reserveHeading(disambiguate(heading), disambiguate);
     taken.add(heading);
     return heading;
   };
   const braced = (name: string): string => `{${name}}`;
   const dotted = (name: string): string => `.${name}`;
   return {
-    parameters: new Map([...parameters].map((name) => [name, take(name, braced)])),
+    parameters: new Map([...parameters].map((name) => [name, reserveHeading(name, braced)])),
     fields: new Map(
-      [...fields].map((name) => [name, take(/^$|^[.{]/.test(name) ? dotted(name) : name, dotted)]),
+      [...fields].map((name) => [
+        name,
+        reserveHeading(/^$|^[.{]/.test(name) ? dotted(name) : name, dotted),
+      ]),
     ),
   };
 };

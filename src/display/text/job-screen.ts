@@ -65,7 +65,7 @@ const busyHosts = ({ status, sort }: Pick<JobScreen, 'status' | 'sort'>): HostRo
 const newestFailures = ({ failures = [] }: Status): StatusFailure[] => failures.toReversed();
 
 /** The selectable rows, from top to bottom. */
-export const entriesOf = (screen: Pick<JobScreen, 'status' | 'sort'>): SelectableRow[] => [
+export const selectableRowsOf = (screen: Pick<JobScreen, 'status' | 'sort'>): SelectableRow[] => [
   ...busyHosts(screen).map((row) => ({
     key: hostKey(row),
     item: row.slowest?.item ?? null,
@@ -79,14 +79,14 @@ export const entriesOf = (screen: Pick<JobScreen, 'status' | 'sort'>): Selectabl
   })),
 ];
 
-const KEYS = 'q quit   up/down choose   enter output   s sort   p pause   c cancel   ? keys';
+const KEY_HELP = 'q quit   up/down choose   enter output   s sort   p pause   c cancel   ? keys';
 const ABSENT_LINES_MAX = 3;
 /**
  * The number of screen lines unavailable for member rows: two headlines, the table header, a blank
  * line and the key help.
  */
 const GROUP_SCREEN_LINES = 5;
-const MARK = '> ';
+const SELECTION_MARK = '> ';
 const INDENT = '  ';
 
 /** Returns at most `room` rows, centred on the selected row where possible. */
@@ -100,9 +100,9 @@ const windowOf = <T>(rows: readonly T[], room: number, chosen: number): readonly
  * lines are reserved for failures.
  */
 export const divideRows = (room: number, hosts: number, failures: number): [number, number] => {
-  const least = Math.min(failures, Math.max(1, Math.floor(room / 3)));
-  const ofHosts = Math.max(0, Math.min(hosts, room - least));
-  return [ofHosts, Math.max(0, Math.min(failures, room - ofHosts))];
+  const reservedForFailures = Math.min(failures, Math.max(1, Math.floor(room / 3)));
+  const linesForHosts = Math.max(0, Math.min(hosts, room - reservedForFailures));
+  return [linesForHosts, Math.max(0, Math.min(failures, room - linesForHosts))];
 };
 
 const progressLine = (status: Status): string => {
@@ -124,16 +124,16 @@ const endLines = ({ status, results }: JobScreen): ScreenLine[] => {
     return proof === null || proof.error === ''
       ? []
       : [{ text: `the lock proof failed: ${proof.error}`, how: 'red' }];
-  const last = { text: `results:  ${results}` };
-  if (abort === null) return [last];
+  const resultsLine = { text: `results:  ${results}` };
+  if (abort === null) return [resultsLine];
   return [
     { text: `ended by master ${abort.rank} with error ${abort.code}: ${abort.text}`, how: 'red' },
-    last,
+    resultsLine,
   ];
 };
 
 const selectableLine = (text: string, isChosen: boolean, how?: ScreenLine['how']): ScreenLine => ({
-  text: `${isChosen ? MARK : INDENT}${text}`,
+  text: `${isChosen ? SELECTION_MARK : INDENT}${text}`,
   ...(isChosen ? { how: 'inverse' as const } : how === undefined ? {} : { how }),
 });
 
@@ -142,14 +142,14 @@ const hostLines = (screen: JobScreen, columns: number, room: number): ScreenLine
   const rows = busyHosts(screen);
   const { head, line } = hostTable(rows, screen.sort, columns);
   const at = rows.findIndex((row) => hostKey(row) === screen.chosen);
-  const isCut = rows.length > room;
-  const shown = windowOf(rows, isCut ? room - 1 : room, at);
+  const isTruncated = rows.length > room;
+  const shown = windowOf(rows, isTruncated ? room - 1 : room, at);
   return [
     { text: `${INDENT}${head}`, how: 'bold' },
     ...shown.map((row) =>
       selectableLine(line(row), hostKey(row) === screen.chosen, row.silent > 0 ? 'red' : undefined),
     ),
-    ...(isCut ? [{ text: `${INDENT}and ${rows.length - shown.length} more hosts` }] : []),
+    ...(isTruncated ? [{ text: `${INDENT}and ${rows.length - shown.length} more hosts` }] : []),
   ];
 };
 
@@ -165,13 +165,13 @@ const failureLines = (screen: JobScreen, columns: number, room: number): ScreenL
   ];
 };
 
-const clipped = (lines: readonly ScreenLine[], { columns, rows }: Size): ScreenLine[] =>
+const clipToScreen = (lines: readonly ScreenLine[], { columns, rows }: Size): ScreenLine[] =>
   lines.slice(0, rows).map((line) => ({ ...line, text: fit(line.text, columns).trimEnd() }));
 
-/** Pads `middle` so that `last` is on the bottom line. */
-const filled = (middle: readonly ScreenLine[], last: string, size: Size): ScreenLine[] => {
-  const visible = Array.from({ length: size.rows - 1 }, (_, row) => middle[row] ?? { text: '' });
-  return clipped([...visible, { text: last, how: 'yellow' }], size);
+/** Pads `body` so that `footer` is on the bottom line. */
+const fillScreen = (body: readonly ScreenLine[], footer: string, size: Size): ScreenLine[] => {
+  const visible = Array.from({ length: size.rows - 1 }, (_, row) => body[row] ?? { text: '' });
+  return clipToScreen([...visible, { text: footer, how: 'yellow' }], size);
 };
 
 /**
@@ -222,19 +222,25 @@ export const jobLines = (screen: JobScreen, size: Size): ScreenLine[] => {
   ];
   // Besides `top`: the header of the hosts, the line of idle hosts, and a blank line and header for
   // the failures.
-  const fixed =
+  const fixedLines =
     top.length +
     (hosts.length > 0 ? 1 : 0) +
     (idle.length > 0 ? 1 : 0) +
     (failures.length > 0 ? 2 : 0);
-  const [ofHosts, ofFailures] = divideRows(rows - 1 - fixed, hosts.length, failures.length);
-  const middle = [
+  const [linesForHosts, linesForFailures] = divideRows(
+    rows - 1 - fixedLines,
+    hosts.length,
+    failures.length,
+  );
+  const body = [
     ...top,
-    ...(hosts.length > 0 ? hostLines(screen, columns, ofHosts) : []),
+    ...(hosts.length > 0 ? hostLines(screen, columns, linesForHosts) : []),
     ...(idle.length > 0 ? [{ text: `${INDENT}${idleLine(idle, columns)}` }] : []),
-    ...(ofFailures > 0 ? [{ text: '' }, ...failureLines(screen, columns, ofFailures)] : []),
+    ...(linesForFailures > 0
+      ? [{ text: '' }, ...failureLines(screen, columns, linesForFailures)]
+      : []),
   ];
-  return filled(middle, remark === '' ? KEYS : remark, size);
+  return fillScreen(body, remark === '' ? KEY_HELP : remark, size);
 };
 
 const HELP: readonly string[] = [
@@ -252,7 +258,7 @@ const HELP: readonly string[] = [
 ];
 
 export const helpLines = (size: Size): ScreenLine[] =>
-  filled(
+  fillScreen(
     [{ text: 'flockstep top', how: 'bold' }, { text: '' }, ...HELP.map((text) => ({ text }))],
     'any key: back',
     size,
@@ -270,7 +276,7 @@ export const outputLines = ({ title, lines, below }: OutputScreen, size: Size): 
   const room = Math.max(1, size.rows - 2);
   const end = Math.max(Math.min(room, lines.length), lines.length - below);
   const shown = lines.slice(Math.max(0, end - room), end);
-  return filled(
+  return fillScreen(
     [{ text: title, how: 'bold' }, ...shown.map((text) => ({ text }))],
     `line ${end} of ${lines.length}   up/down, page up/down   r reload   q back`,
     size,

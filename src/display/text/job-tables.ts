@@ -47,7 +47,7 @@ export const isIdle = ({ busy, silent }: HostRow): boolean => busy === 0 && sile
 export const SORTS = ['host', 'busy', 'done', 'failed', 'seen', 'slowest'] as const;
 export type Sort = (typeof SORTS)[number];
 
-const NUMBERS: Readonly<Record<Exclude<Sort, 'host'>, (row: HostRow) => number>> = {
+const SORT_VALUES: Readonly<Record<Exclude<Sort, 'host'>, (row: HostRow) => number>> = {
   busy: ({ busy }) => busy,
   done: ({ done }) => done,
   failed: ({ failed }) => failed,
@@ -58,7 +58,7 @@ const NUMBERS: Readonly<Record<Exclude<Sort, 'host'>, (row: HostRow) => number>>
 /** Sorts by host name, or by a numeric column in descending order. */
 export const sortHostRows = (rows: readonly HostRow[], sort: Sort): HostRow[] =>
   rows.toSorted((a, b) => {
-    const difference = sort === 'host' ? 0 : NUMBERS[sort](b) - NUMBERS[sort](a);
+    const difference = sort === 'host' ? 0 : SORT_VALUES[sort](b) - SORT_VALUES[sort](a);
     return difference === 0 ? compareNames(a.host, b.host) : difference;
   });
 
@@ -90,7 +90,7 @@ export interface TableFormatter<Row> {
 
 const INDENT_COLUMNS = 2;
 
-const joined = (cells: readonly string[], columns: number): string =>
+const joinCells = (cells: readonly string[], columns: number): string =>
   fit(cells.join('  '), columns - INDENT_COLUMNS).trimEnd();
 
 /**
@@ -108,7 +108,7 @@ export const hostTable = (
     const numbers = (['busy', 'done', 'failed', 'seen'] as const).map((name) =>
       texts[name].padStart(NUMBER_COLUMNS[name]),
     );
-    return joined([fit(texts.host, width), ...numbers, texts.slowest], columns);
+    return joinCells([fit(texts.host, width), ...numbers, texts.slowest], columns);
   };
   const titles = Object.fromEntries(
     SORTS.map((name) => [name, name === sort ? `${name}*` : name]),
@@ -140,9 +140,9 @@ const textsOf = (row: HostRow): HostTexts => {
 export const idleLine = (rows: readonly HostRow[], columns: number): string => {
   const workers = total(rows, 'workers');
   // A master that has just joined has not reported its workers yet.
-  const having = workers === 0 ? '' : ` with ${plural(workers, 'worker')}`;
-  const head = `idle: ${plural(rows.length, 'host')}${having}: `;
-  return joined([`${head}${rows.map(({ host }) => host).join(', ')}`], columns);
+  const workersText = workers === 0 ? '' : ` with ${plural(workers, 'worker')}`;
+  const head = `idle: ${plural(rows.length, 'host')}${workersText}: `;
+  return joinCells([`${head}${rows.map(({ host }) => host).join(', ')}`], columns);
 };
 
 const AGO_COLUMNS = 6;
@@ -157,7 +157,10 @@ export const failureTable = (
   const itemWidth = Math.max(FAILURE_TITLE.length, nameColumns(items, columns));
   const hostWidth = nameColumns(hosts, columns / 2);
   const lineOf = (item: string, ago: string, host: string, why: string): string =>
-    joined([fit(item, itemWidth), ago.padStart(AGO_COLUMNS), fit(host, hostWidth), why], columns);
+    joinCells(
+      [fit(item, itemWidth), ago.padStart(AGO_COLUMNS), fit(host, hostWidth), why],
+      columns,
+    );
   const line = ({ host, item, name, reason, lastLine, secondsAgo }: StatusFailure): string => {
     const why = lastLine === '' ? reason : `${reason}: ${lastLine}`;
     return lineOf(name || item, formatRoughDuration(secondsAgo), host, why);

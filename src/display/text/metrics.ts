@@ -62,9 +62,13 @@ interface Metric {
 }
 
 /** A single sample, or none if the value is null, which omits the metric. */
-const one = (value: number | null): Metric['samples'] => (value === null ? [] : [{ value }]);
+const singleSample = (value: number | null): Metric['samples'] =>
+  value === null ? [] : [{ value }];
 
-const by = (label: string, values: Readonly<Record<string, number>>): Metric['samples'] =>
+const samplesByLabel = (
+  label: string,
+  values: Readonly<Record<string, number>>,
+): Metric['samples'] =>
   Object.entries(values).map(([name, value]) => ({ value, labels: { [label]: name } }));
 
 const metricsOf = (facts: MetricsFacts): readonly Metric[] => {
@@ -78,57 +82,59 @@ const metricsOf = (facts: MetricsFacts): readonly Metric[] => {
     {
       name: 'flockstep_items',
       help: 'Number of items in the whole job, by state.',
-      samples: areKnown ? by('state', items) : [],
+      samples: areKnown ? samplesByLabel('state', items) : [],
     },
     {
       name: 'flockstep_items_ended_per_second',
       help: 'Items finished per second across the whole job, averaged over the last minute.',
-      samples: one(recent === null || recent.ms === 0 ? null : (1000 * recent.ended) / recent.ms),
+      samples: singleSample(
+        recent === null || recent.ms === 0 ? null : (1000 * recent.ended) / recent.ms,
+      ),
     },
     {
       name: 'flockstep_masters',
       help: 'Masters working on the job.',
-      samples: one(figures.masters),
+      samples: singleSample(figures.masters),
     },
     {
       name: 'flockstep_workers',
       help: 'Commands that this process can run at once.',
-      samples: one(figures.workers),
+      samples: singleSample(figures.workers),
     },
     {
       name: 'flockstep_workers_busy',
       help: 'Commands that this process is running.',
-      samples: one(figures.busy),
+      samples: singleSample(figures.busy),
     },
     {
       name: 'flockstep_command_failures_total',
       help: 'Number of failed command attempts in this process. Each retry counts separately.',
-      samples: one(figures.failures),
+      samples: singleSample(figures.failures),
     },
     {
       name: 'flockstep_command_seconds_total',
       help: 'Run time of the commands started by this process.',
-      samples: one(figures.commandMs / 1000),
+      samples: singleSample(figures.commandMs / 1000),
     },
     {
       name: 'flockstep_proof_age_seconds',
       help: 'Time since the last successful lock proof. A failed proof does not reset it.',
-      samples: one(proofAgeSeconds),
+      samples: singleSample(proofAgeSeconds),
     },
     {
       name: 'flockstep_ended',
       help: 'Whether this process has finished its part of the job: 0 or 1.',
-      samples: one(exitStatus === null ? 0 : 1),
+      samples: singleSample(exitStatus === null ? 0 : 1),
     },
     {
       name: 'flockstep_exit_status',
       help: 'Exit status of this process, once it has finished its part of the job.',
-      samples: one(exitStatus),
+      samples: singleSample(exitStatus),
     },
   ];
 };
 
-const rounded = (seconds: number): number => Math.round(seconds * 1000) / 1000;
+const roundToMilliseconds = (seconds: number): number => Math.round(seconds * 1000) / 1000;
 
 const renewalMetrics = ({ figures: { renewals } }: MetricsFacts): readonly Metric[] => {
   if (renewals === undefined) return [];
@@ -137,32 +143,34 @@ const renewalMetrics = ({ figures: { renewals } }: MetricsFacts): readonly Metri
     {
       name: 'flockstep_proof_generation',
       help: 'Sequence number of the last completed lock proof, even if it failed. Resets to 0 when the masters change.',
-      samples: one(generation),
+      samples: singleSample(generation),
     },
     {
       name: 'flockstep_renewal_attempts_total',
       help: 'Completed renewals of the lock proof, successful or not.',
-      samples: one(attempts),
+      samples: singleSample(attempts),
     },
     {
       name: 'flockstep_renewal_successes_total',
       help: 'Number of successful lock proof renewals.',
-      samples: one(successes),
+      samples: singleSample(successes),
     },
     {
       name: 'flockstep_renewal_failures_total',
       help: 'Number of lock proof renewals that failed or timed out.',
-      samples: one(failures),
+      samples: singleSample(failures),
     },
     {
       name: 'flockstep_renewal_seconds_total',
       help: 'Total time spent renewing the lock proof.',
-      samples: one(rounded(renewals.totalSeconds)),
+      samples: singleSample(roundToMilliseconds(renewals.totalSeconds)),
     },
     {
       name: 'flockstep_renewal_last_duration_seconds',
       help: 'Duration of the last lock proof renewal.',
-      samples: one(renewals.lastSeconds === 0 ? null : rounded(renewals.lastSeconds)),
+      samples: singleSample(
+        renewals.lastSeconds === 0 ? null : roundToMilliseconds(renewals.lastSeconds),
+      ),
     },
     {
       name: 'flockstep_renewal_last_failure_info',
@@ -178,22 +186,22 @@ const callMetrics = ({ figures: { calls } }: MetricsFacts): readonly Metric[] =>
     {
       name: 'flockstep_calls_resent_total',
       help: 'Number of times that this process resent a remote call because no reply arrived.',
-      samples: one(calls.resent),
+      samples: singleSample(calls.resent),
     },
     {
       name: 'flockstep_replies_from_cache_total',
       help: 'Number of times that this process resent a cached reply to a remote call.',
-      samples: one(calls.replayed),
+      samples: singleSample(calls.replayed),
     },
     {
       name: 'flockstep_reply_cache_bytes',
       help: 'Size of the replies that this process has cached.',
-      samples: one(calls.cachedBytes),
+      samples: singleSample(calls.cachedBytes),
     },
     {
       name: 'flockstep_reply_cache_max_bytes',
       help: 'Maximum possible size of the cache of replies to remote calls.',
-      samples: one(calls.cachedBytesMax),
+      samples: singleSample(calls.cachedBytesMax),
     },
   ];
 };
@@ -213,7 +221,7 @@ const campaignMetrics = ({ campaign, exitStatus }: MetricsFacts): readonly Metri
     {
       name: 'flockstep_children',
       help: 'Inputs generated across the whole job, by whether they were kept or discarded.',
-      samples: by('verdict', { kept, discarded }),
+      samples: samplesByLabel('verdict', { kept, discarded }),
     },
     {
       name: 'flockstep_imports',
@@ -223,7 +231,7 @@ const campaignMetrics = ({ campaign, exitStatus }: MetricsFacts): readonly Metri
     {
       name: 'flockstep_findings',
       help: 'Number of findings in the whole job, by kind (crash or hang).',
-      samples: by('kind', { crash: crashes, hang: hangs }),
+      samples: samplesByLabel('kind', { crash: crashes, hang: hangs }),
     },
     {
       name: 'flockstep_new_edge_age_seconds',
@@ -242,7 +250,7 @@ const bugMetrics = ({ campaign }: MetricsFacts): readonly Metric[] => {
     {
       name: 'flockstep_bugs',
       help: 'Number of bugs in the whole job, by state (open or fixed).',
-      samples: by('state', { open, fixed: fixedBugs }),
+      samples: samplesByLabel('state', { open, fixed: fixedBugs }),
     },
     {
       name: 'flockstep_newest_bug_info',
@@ -254,17 +262,17 @@ const bugMetrics = ({ campaign }: MetricsFacts): readonly Metric[] => {
     {
       name: 'flockstep_unreproduced_crashes',
       help: 'Number of crashes in the whole job that could not be reproduced.',
-      samples: one(unreproduced),
+      samples: singleSample(unreproduced),
     },
     {
       name: 'flockstep_discarded_findings',
       help: 'Number of crashes and hangs in the whole job that were discarded because a storage limit was reached.',
-      samples: one(discardedFindings),
+      samples: singleSample(discardedFindings),
     },
     {
       name: 'flockstep_unexamined_crashes',
       help: 'Number of crashes in the whole job that were discarded without being rerun for analysis.',
-      samples: one(unexamined),
+      samples: singleSample(unexamined),
     },
   ];
 };

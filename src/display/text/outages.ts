@@ -1,11 +1,11 @@
 /** Describes a job's past outages, for `why` and the report. */
 import { outageDurationText } from '../../base/strings/outage-text.ts';
-import { fewNames, printable } from '../../base/strings/words.ts';
+import { listFirstNames, printable } from '../../base/strings/words.ts';
 import type { JobOutage } from '../../jobs/reader/rules/outages.ts';
 
 export const describeOutage = ({ beganAt, endedAt, hosts, call }: JobOutage): string => {
   const length = endedAt === null ? 'unknown length' : outageDurationText(endedAt - beganAt);
   return printable(
-    `file server outage of ${length} on ${fewNames(hosts)} (first call to hang: ${call})`,
+    `file server outage of ${length} on ${listFirstNames(hosts)} (first call to hang: ${call})`,
   );
 };

@@ -7,7 +7,7 @@
  * Guarantee: the counters are written at most once per refresh interval. Control characters are
  * removed from untrusted text such as names and reasons.
  */
-import { endedBetween, leftText, TimeLeft } from '../../runner/master/rules/time-left.ts';
+import { endedBetween, formatTimeLeft, TimeLeft } from '../../runner/master/rules/time-left.ts';
 import type { MasterEvent } from '../../coordinator/members/events.ts';
 import { campaignBrief, newBugsText } from './campaign.ts';
 import { withinSelection } from './selection-text.ts';
@@ -46,7 +46,7 @@ export interface ProgressOptions {
 const LIVE_INTERVAL_MS = 100;
 const LINES_INTERVAL_MS = 5000;
 /** A wait for other masters is printed only if it lasts this long. */
-const WAITING_MS = 2000;
+const WAIT_NOTICE_DELAY_MS = 2000;
 export const CLEAR_LINE = '\r\u001b[K';
 /** At most this many failures are printed as they happen; the final report covers the rest. */
 const FAILURES_SHOWN = 20;
@@ -89,15 +89,17 @@ export const formatCounterLine = (
 ): string => {
   const { items, done, failed, running } = withinSelection(counters);
   const ended = done + failed;
-  const { ended: here, ms } = throughput ?? { ended, ms: elapsedMs };
-  const rate = ms < 500 ? '' : `, ${((here / ms) * 1000).toFixed(1)}/s`;
+  const { ended: endedInRun, ms } = throughput ?? { ended, ms: elapsedMs };
+  const rate = ms < 500 ? '' : `, ${((endedInRun / ms) * 1000).toFixed(1)}/s`;
   const failures = failed === 0 ? '' : `, ${failed} failed`;
-  const estimate = leftMs === null ? '' : `, ${leftText(leftMs)}`;
+  const estimate = leftMs === null ? '' : `, ${formatTimeLeft(leftMs)}`;
   // An exploration adds items continually, so its coverage is more informative than an estimate of
   // the time left.
-  const left = counters.campaign === undefined ? estimate : `, ${campaignBrief(counters.campaign)}`;
-  const now = running === undefined ? '' : `, ${running} running`;
-  const activity = counters.isPaused === true ? `, paused${now}` : `${left}${now}${rate}`;
+  const outlook =
+    counters.campaign === undefined ? estimate : `, ${campaignBrief(counters.campaign)}`;
+  const runningText = running === undefined ? '' : `, ${running} running`;
+  const activity =
+    counters.isPaused === true ? `, paused${runningText}` : `${outlook}${runningText}${rate}`;
   return `${progressBar(ended, items)} ${ended}/${items} items${failures}${activity}, ${duration(elapsedMs / 1000)}`;
 };
 
@@ -141,13 +143,13 @@ export const formatEventLine = (event: MasterEvent): string | null => {
         earlier.views === 0
           ? ''
           : `; in ${plural(earlier.views, 'earlier view')}: ${renewalCounts(earlier)}`;
-      const odd =
+      const ignoredText =
         event.quarantined === 0
           ? ''
           : `; ${plural(event.quarantined, 'invalid renewal request')} ignored`;
       return (
         `lock renewals: ${renewalCounts(event.metrics)} ` +
-        `(the latest proof is number ${generation})${before}${odd}`
+        `(the latest proof is number ${generation})${before}${ignoredText}`
       );
     }
     case 'refused-input':
@@ -221,10 +223,10 @@ export class ProgressPrinter {
    * The most urgent "stopping" message printed so far: 0 for none, 1 if running commands may
    * finish, and 2 if they are being terminated.
    */
-  #stopShown = 0;
+  #stopUrgencyShown = 0;
   readonly #printedOnce = new Set<string>();
   #failures = 0;
-  #waiting: NodeJS.Timeout | undefined;
+  #waitNoticeTimer: NodeJS.Timeout | undefined;
 
   constructor(options: ProgressOptions) {
     this.#options = options;
@@ -241,16 +243,16 @@ export class ProgressPrinter {
     // A refused input is printed in every mode.
     if (this.#options.mode === 'none' && event.kind !== 'refused-input') return;
     if (event.kind === 'waiting') {
-      this.#wait(event.why);
+      this.#scheduleWaitNotice(event.why);
       return;
     }
     if (event.kind === 'joined') {
-      clearTimeout(this.#waiting);
+      clearTimeout(this.#waitNoticeTimer);
       this.#isResumed = event.resumed;
     }
     if (event.kind === 'imported') this.#hasImported = true;
     if (event.kind === 'joined' || event.kind === 'view') this.#isRoot = event.rank === 0;
-    if (event.kind === 'progress') this.#count(event);
+    if (event.kind === 'progress') this.#updateCounters(event);
     else if (this.#isShown(event)) {
       const line = formatEventLine(event);
       if (line !== null) this.print(line);
@@ -273,20 +275,21 @@ export class ProgressPrinter {
 
   /** Clears the live line before the final report is printed. */
   finish(): void {
-    clearTimeout(this.#waiting);
+    clearTimeout(this.#waitNoticeTimer);
     if (this.#isDrawn) this.#options.sink.write(CLEAR_LINE);
     this.#isDrawn = false;
     this.#latest = null;
   }
 
   /**
-   * Prints `why` after `WAITING_MS`, unless the masters connect or another wait replaces it first.
+   * Prints `why` after `WAIT_NOTICE_DELAY_MS`, unless the masters connect or another wait replaces
+   * it first.
    */
-  #wait(why: string): void {
+  #scheduleWaitNotice(why: string): void {
     if (this.#options.mayLead === false) return;
-    clearTimeout(this.#waiting);
-    this.#waiting = setTimeout(() => this.print(printable(why)), WAITING_MS);
-    this.#waiting.unref();
+    clearTimeout(this.#waitNoticeTimer);
+    this.#waitNoticeTimer = setTimeout(() => this.print(printable(why)), WAIT_NOTICE_DELAY_MS);
+    this.#waitNoticeTimer.unref();
   }
 
   /**
@@ -312,13 +315,13 @@ export class ProgressPrinter {
    * result. A later event is printed only if it changes what happens to running commands.
    */
   #isNewStop({ isImmediate }: Extract<MasterEvent, { kind: 'draining' }>): boolean {
-    const before = this.#stopShown;
-    this.#stopShown = Math.max(before, isImmediate === true ? 2 : 1);
-    return this.#stopShown > before;
+    const before = this.#stopUrgencyShown;
+    this.#stopUrgencyShown = Math.max(before, isImmediate === true ? 2 : 1);
+    return this.#stopUrgencyShown > before;
   }
 
   /** Records the latest counters, and prints them if the refresh interval has passed. */
-  #count(counters: Counters): void {
+  #updateCounters(counters: Counters): void {
     if (!this.#isRoot || counters.isOpening === true) return;
     if (this.#isResumed) {
       this.#resumed ??= { sinceMs: this.#options.now(), ended: 0, counters };

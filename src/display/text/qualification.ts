@@ -17,11 +17,11 @@ import { withKind } from '../../base/records/lock-kinds.ts';
 export type { Qualification };
 
 /** Stands in for the details of a master whose host is unknown. */
-const NOWHERE = { host: '', kernel: '', mount: { type: '', source: '', options: '' } };
+const UNKNOWN_HOST = { host: '', kernel: '', mount: { type: '', source: '', options: '' } };
 
 const membersOf = (outcome: QualificationOutcome): Qualification['members'] =>
   (outcome.summary?.result.members ?? []).map(({ rank, client, synthetic }) => {
-    const { host, kernel, mount } = outcome.summary?.facts.get(rank) ?? NOWHERE;
+    const { host, kernel, mount } = outcome.summary?.facts.get(rank) ?? UNKNOWN_HOST;
     const { type, source, options } = mount;
     const server = serverOf(mount);
     return { rank, client, synthetic, host, kernel, mount: { type, source, options, server } };
@@ -133,11 +133,11 @@ const visibilityRows = ({ visibility }: Qualification): string[] => {
 const generationRow = ({ generations }: Qualification): string[] => {
   if (generations.length < 2) return [];
   const times = generations.map(({ elapsedMs }) => elapsedMs).toSorted((a, b) => a - b);
-  const middle = times[Math.floor(times.length / 2)] ?? 0;
+  const medianMs = times[Math.floor(times.length / 2)] ?? 0;
   const verified = generations.filter((generation) => generation.verified).length;
   return [
     `  renewals    ${verified} of ${generations.length} lock proofs passed, ` +
-      `median ${milliseconds(middle)}, slowest ${milliseconds(times.at(-1) ?? 0)}`,
+      `median ${milliseconds(medianMs)}, slowest ${milliseconds(times.at(-1) ?? 0)}`,
   ];
 };
 
@@ -156,10 +156,10 @@ export const qualificationText = (
     error !== null && Object.hasOwn(ERRORS, error.code)
       ? remedyOf(error.code as ErrorCode, 'qualify')
       : null;
-  const causes = error === null ? [] : [`error: ${printable(error.message)} [${error.code}]`];
-  if (remedy !== null) causes.push(`  ${remedy}`);
+  const errorLines = error === null ? [] : [`error: ${printable(error.message)} [${error.code}]`];
+  if (remedy !== null) errorLines.push(`  ${remedy}`);
   const head = `${paint('flockstep', 'bold', how.colour)}: ${formatConclusion(record, how.colour)}`;
-  if (!how.full || record.view === null) return [head, ...causes, ''].join('\n');
+  if (!how.full || record.view === null) return [head, ...errorLines, ''].join('\n');
   const proof =
     record.transcript === ''
       ? []
@@ -176,7 +176,7 @@ export const qualificationText = (
     ...generationRow(record),
     ...memberRows(record),
     ...visibilityRows(record),
-    ...causes,
+    ...errorLines,
     '',
   ].join('\n');
 };

@@ -8,7 +8,7 @@ import { FailureCauses } from './causes.ts';
 import { ERRORS, remedyOf, type ErrorCode } from '../../base/errors/errors.ts';
 import { campaignHints, campaignLines, findingsHint } from './campaign.ts';
 import type { Report } from '../../jobs/reader/report-record.ts';
-import { outsideLines } from './selection-text.ts';
+import { outsideSelectionLines } from './selection-text.ts';
 import {
   formatRemainingCount,
   duration,
@@ -52,7 +52,7 @@ export interface TextContext {
 /** The report lists at most this many causes of failures, and as many refused inputs. */
 const FAILURES_SHOWN = 5;
 /** The width to which a row is shortened. Rows of failures may use more on a wider terminal. */
-const COLUMNS = 79;
+const ROW_COLUMNS = 79;
 const NAME_COLUMNS = 40;
 
 /** Keeps the end, which is the more informative part of a name. */
@@ -65,18 +65,20 @@ const keepStart = (text: string, columns: number): string =>
 const finishedCounts = ({ published, failed }: Report): string =>
   `${published} done${failed === 0 ? '' : `, ${failed} failed`}`;
 
-const stateOf = (report: Report): string =>
+const countsText = (report: Report): string =>
   `${finishedCounts(report)}, ${formatRemainingCount(report.remaining, report.incomplete)}`;
 
-/** Like `stateOf`, but omits "0 left". */
-const briefStateOf = (report: Report): string =>
-  report.remaining === 0 && report.incomplete !== true ? finishedCounts(report) : stateOf(report);
+/** Like `countsText`, but omits "0 left". */
+const briefCountsText = (report: Report): string =>
+  report.remaining === 0 && report.incomplete !== true
+    ? finishedCounts(report)
+    : countsText(report);
 
 /** The colour, the outcome to print in that colour, and any plain text that follows it. */
 type Headline = readonly ['red' | 'green' | 'yellow', string, string?];
 
 /** Whether a run with `--only` succeeded while other items of the job are unfinished or failed. */
-const concernsOtherItems = (report: Report, { hasOnly }: TextContext): boolean =>
+const succeededForSubsetOnly = (report: Report, { hasOnly }: TextContext): boolean =>
   hasOnly === true &&
   report.exitCode === 0 &&
   report.error === null &&
@@ -93,25 +95,25 @@ const headlineOf = ({ earlier = 0, ...whole }: Report, context: TextContext): He
     // A master that exited before reading the ledger has no item counts.
     const hasCounts = report.view !== null && whole.items > 0;
     if (['E_EARLIER_FAILED', 'E_EARLIER_UNFINISHED', 'E_EXPORT'].includes(error.code))
-      return ['yellow', 'incomplete', hasCounts ? `: ${briefStateOf(report)}` : ''];
-    const state = hasCounts ? `: ${stateOf(report)}` : '';
+      return ['yellow', 'incomplete', hasCounts ? `: ${briefCountsText(report)}` : ''];
+    const state = hasCounts ? `: ${countsText(report)}` : '';
     const isStopped = ['E_INTERRUPTED', 'E_FINDING'].includes(error.code) || exitCode === 75;
     return isStopped ? ['yellow', 'stopped', state] : ['red', 'failed', state];
   }
-  if (concernsOtherItems(report, context))
-    return ['green', 'the requested items are done', `; whole job: ${briefStateOf(report)}`];
+  if (succeededForSubsetOnly(report, context))
+    return ['green', 'the requested items are done', `; whole job: ${briefCountsText(report)}`];
   if (failed > 0)
     return ['yellow', `${failed} of ${plural(items, 'item')} failed`, `, ${published} done`];
   const refused = total(report.perMaster, 'refusedInputs');
   if (refused > 0 && exitCode !== 0)
     return ['yellow', `${plural(refused, 'input')} refused`, `, ${plural(published, 'item')} done`];
   if (items === 0) return ['yellow', 'no inputs', ': nothing was run'];
-  const isOld = report.resumed && report.attempts === 0;
+  const wasDoneAlready = report.resumed && report.attempts === 0;
   const all = `${items === 1 ? '' : 'all '}${plural(items, 'item')}`;
-  return ['green', isOld ? `${all} done already` : `${all} done`];
+  return ['green', wasDoneAlready ? `${all} done already` : `${all} done`];
 };
 
-const timeOf = ({ elapsedSeconds, exitCode }: Report): string =>
+const timeAndExitText = ({ elapsedSeconds, exitCode }: Report): string =>
   `(${duration(elapsedSeconds)}, exit ${exitCode})`;
 
 const limitEndsText = ({ limitEnds }: TextContext): string => {
@@ -136,9 +138,9 @@ const ranText = ({ resumed, attempts, error, campaign, perMaster, masters }: Rep
 
 const headline = (report: Report, context: TextContext): string => {
   const { colour } = context;
-  const [how, outcome, more = ''] = headlineOf(report, context);
+  const [style, outcome, more = ''] = headlineOf(report, context);
   const counts = more + limitEndsText(context) + ranText(report);
-  return `${paint('flockstep', 'bold', colour)}: ${paint(outcome, how, colour)}${counts} ${timeOf(report)}`;
+  return `${paint('flockstep', 'bold', colour)}: ${paint(outcome, style, colour)}${counts} ${timeAndExitText(report)}`;
 };
 
 /**
@@ -159,11 +161,11 @@ const failureGroups = ({ failedItems }: Report, { messages }: TextContext): Fail
     const name = failed.name ?? failed.item.slice(0, 12);
     const reason = splitRemakeAdvice(failed.reason).cause;
     const { message = '', values = [] } = messages?.get(failed.item) ?? {};
-    const words = message === '' ? reason : `${reason}: ${message}`;
+    const description = message === '' ? reason : `${reason}: ${message}`;
     const { number } = causes.add({ name, values, reason, finding: null, message });
-    const group = (groups[number] ??= { names: [], words, isVaried: false });
+    const group = (groups[number] ??= { names: [], words: description, isVaried: false });
     group.names.push(printable(name));
-    group.isVaried ||= words !== group.words;
+    group.isVaried ||= description !== group.words;
   }
   return groups.toSorted((a, b) => b.names.length - a.names.length);
 };
@@ -178,13 +180,13 @@ const namesText = ({ names, isVaried }: FailureGroup): string => {
 };
 
 const failureRow = (group: FailureGroup, { columns: width = 0 }: TextContext): string =>
-  keepStart(`  ${namesText(group)}: ${printable(group.words)}`, Math.max(COLUMNS, width - 1));
+  keepStart(`  ${namesText(group)}: ${printable(group.words)}`, Math.max(ROW_COLUMNS, width - 1));
 
 const moreRow = (count: number): string[] => (count > 0 ? [`  and ${count} more`] : []);
 
 const failedRows = (report: Report, context: TextContext): string[] => {
   const shown = failureGroups(report, context).slice(0, FAILURES_SHOWN);
-  if (shown.length === 0 || concernsOtherItems(report, context)) return [];
+  if (shown.length === 0 || succeededForSubsetOnly(report, context)) return [];
   const reasons = report.failedItems.map(({ reason }) => reason);
   const hasLogs = reasons.length < report.failed || report.failedItems.some(isFailureOfCommand);
   const logs = shellWords(['flockstep', 'logs', '--failed', ...context.logsOptions]);
@@ -207,7 +209,7 @@ const refusedRows = (report: Report): string[] => {
     ...shown.map(({ name, reason }) =>
       keepStart(
         `  refused: ${keepEnd(printable(name), NAME_COLUMNS)}: ${printable(reason)}`,
-        COLUMNS,
+        ROW_COLUMNS,
       ),
     ),
     ...(shown.length === 0 ? [] : moreRow(total(report.perMaster, 'refusedInputs') - shown.length)),
@@ -217,10 +219,10 @@ const refusedRows = (report: Report): string[] => {
 const errorRows = (report: Report, context: TextContext): string[] => {
   if (report.error === null) return [];
   const { code, message } = report.error;
-  const known = Object.hasOwn(ERRORS, code)
+  const remedy = Object.hasOwn(ERRORS, code)
     ? remedyOf(code as ErrorCode, context.commandName)
     : null;
-  const rows = [`${printable(message)} [${code}]`, ...(known === null ? [] : [known])];
+  const rows = [`${printable(message)} [${code}]`, ...(remedy === null ? [] : [remedy])];
   return rows
     .flatMap((row) => wrap(row, (context.columns ?? Infinity) - 3))
     .map((row) => `  ${row}`);
@@ -288,7 +290,7 @@ const campaignRows = ({ campaign, published }: Report, { output }: TextContext):
 const outsideRows = (report: Report, { isVerbose }: TextContext): string[] => {
   const { incomplete, setAside = 0 } = report;
   const counts = incomplete === true || isVerbose === true ? report : { setAside };
-  return outsideLines(counts, incomplete).map((line) => `  ${line}`);
+  return outsideSelectionLines(counts, incomplete).map((line) => `  ${line}`);
 };
 
 /** A one-line summary, used when another master prints the full report. */
@@ -296,7 +298,7 @@ export const formatReportLine = (report: Report, context: TextContext): string =
   const { colour } = context;
   const { error } = report;
   if (error === null) return `${headline(report, context)}\n`;
-  return `${paint('flockstep', 'bold', colour)}: ${printable(error.message)} ${timeOf(report)}\n`;
+  return `${paint('flockstep', 'bold', colour)}: ${printable(error.message)} ${timeAndExitText(report)}\n`;
 };
 
 /**

@@ -57,7 +57,7 @@ export const parameterOf = ({ parameters }: ItemResult, name: string): string | 
   parameters.find((each) => each.name === name)?.value ?? null;
 
 /** The keys of `ItemResult` whose values are numbers, or null if unknown. */
-type Figure = {
+type NumericKey = {
   [Key in keyof ItemResult]-?: ItemResult[Key] extends number | null ? Key : never;
 }[keyof ItemResult];
 type Cells = Pick<BuiltInColumn, 'value' | 'shown'>;
@@ -67,17 +67,22 @@ type Cells = Pick<BuiltInColumn, 'value' | 'shown'>;
  * divided by `unit`, for example by 1000 to convert milliseconds to seconds. For the terminal
  * table, `text` formats the undivided number.
  */
-const figure = (key: Figure, text: (figure: number) => string = String, unit = 1): Cells => ({
+const numericCells = (
+  key: NumericKey,
+  text: (figure: number) => string = String,
+  unit = 1,
+): Cells => ({
   value: ({ [key]: number }) => (number === null ? null : number / unit),
   shown: ({ [key]: number }) => (number === null ? '' : text(number)),
 });
 
-const seconds = (key: Figure): Cells => figure(key, (ms) => duration(ms / 1000), 1000);
+const secondsCells = (key: NumericKey): Cells =>
+  numericCells(key, (ms) => duration(ms / 1000), 1000);
 
 /** The minimum CPU time worth showing. Anything less would appear as 0.0 s. */
 const CPU_MS_SHOWN_MIN = 50;
 
-const ifBusy: ColumnVisibility = () => (row) => (row.cpuMs ?? 0) >= CPU_MS_SHOWN_MIN;
+const ifUsedCpu: ColumnVisibility = () => (row) => (row.cpuMs ?? 0) >= CPU_MS_SHOWN_MIN;
 const ifNotUpToDate: ColumnVisibility = () => (row) => row.state !== undefined;
 
 /**
@@ -86,7 +91,7 @@ const ifNotUpToDate: ColumnVisibility = () => (row) => row.state !== undefined;
  * of an item that exceeded it.
  */
 const ifLimitMatters =
-  (key: Figure, cause: string): ColumnVisibility =>
+  (key: NumericKey, cause: string): ColumnVisibility =>
   () => {
     const limits = new Set<number>();
     let wasRetried = false;
@@ -110,7 +115,7 @@ export const LAST_BEFORE_FIELDS = 'origin';
  * The value of the `last` column. For a Python call, only the return value is shown, because the
  * full last line also holds the pickled value and metadata about the files that the call used.
  */
-const lastOf = (row: ItemResult): string =>
+const lastColumnValue = (row: ItemResult): string =>
   row.status === 'done' && pythonCallOf(row) !== null ? valueTextIn(row.lastLine) : row.lastLine;
 
 /**
@@ -153,7 +158,7 @@ export const BUILT_IN_COLUMNS: readonly BuiltInColumn[] = [
   {
     name: 'duration',
     help: 'seconds',
-    ...seconds('durationMs'),
+    ...secondsCells('durationMs'),
     keepsName: true,
     inTable: 'always',
     inData: 'always',
@@ -170,8 +175,8 @@ export const BUILT_IN_COLUMNS: readonly BuiltInColumn[] = [
   {
     name: 'last',
     help: 'last line of stdout, or of stderr if the item failed; for a Python call, its return value',
-    value: lastOf,
-    shown: (row) => lastOf(row) || row.reason,
+    value: lastColumnValue,
+    shown: (row) => lastColumnValue(row) || row.reason,
     keepsName: true,
     inTable: 'always',
     inData: 'always',
@@ -202,12 +207,18 @@ export const BUILT_IN_COLUMNS: readonly BuiltInColumn[] = [
     follows: 'status',
   },
   { name: 'origin', help: 'input directory and path', value: ({ origin }) => origin },
-  { name: 'cpu-time', help: 'seconds', ...seconds('cpuMs'), inTable: ifBusy, inData: 'always' },
+  {
+    name: 'cpu-time',
+    help: 'seconds',
+    ...secondsCells('cpuMs'),
+    inTable: ifUsedCpu,
+    inData: 'always',
+  },
   {
     name: 'peak-memory',
     help: 'bytes',
-    ...figure('peakMemoryBytes', (bytes) => sizeText(bytes)),
-    inTable: ifBusy,
+    ...numericCells('peakMemoryBytes', (bytes) => sizeText(bytes)),
+    inTable: ifUsedCpu,
     inData: 'always',
   },
   {
@@ -220,14 +231,14 @@ export const BUILT_IN_COLUMNS: readonly BuiltInColumn[] = [
   {
     name: 'memory-per-item',
     help: 'memory limit of the last attempt, in bytes',
-    ...figure('memoryPerItemBytes', (bytes) => sizeText(bytes)),
+    ...numericCells('memoryPerItemBytes', (bytes) => sizeText(bytes)),
     inTable: ifLimitMatters('memoryPerItemBytes', 'memory'),
     inData: 'always',
   },
   {
     name: 'timeout',
     help: 'time limit of the last attempt, in seconds',
-    ...figure('timeoutMs', formatCompactDuration, 1000),
+    ...numericCells('timeoutMs', formatCompactDuration, 1000),
     inTable: ifLimitMatters('timeoutMs', 'timeout'),
     inData: 'always',
   },

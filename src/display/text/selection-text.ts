@@ -8,7 +8,7 @@ import { compact } from '../../base/records/collections.ts';
  * ones, and `earlier` the done ones. `isIncomplete` means that the last run has not finished
  * listing its inputs, so it may still select these items.
  */
-export const outsideLines = (
+export const outsideSelectionLines = (
   { setAside = 0, earlier = 0 }: Pick<LedgerCounts, 'setAside' | 'earlier'>,
   isIncomplete = false,
 ): string[] => {

@@ -1,6 +1,6 @@
 /** Renders a status record as the text of `status`. `top` uses the headline and the rate. */
 import type { Status } from '../../base/records/generated/status.ts';
-import { leftText } from '../../runner/master/rules/time-left.ts';
+import { formatTimeLeft } from '../../runner/master/rules/time-left.ts';
 import { campaignLines } from './campaign.ts';
 import { groupHeadline, iterationText, memberLines } from './group.ts';
 import {
@@ -16,14 +16,14 @@ import {
   type StatusFailure,
 } from './job-tables.ts';
 import { allocationsText, earlyRefusals } from './allocations.ts';
-import { outsideLines, withinSelection } from './selection-text.ts';
+import { outsideSelectionLines, withinSelection } from './selection-text.ts';
 import { formatRemainingCount, plural, printable } from '../../base/strings/words.ts';
 import { withKind } from '../../base/records/lock-kinds.ts';
 import { stepLines } from './steps.ts';
 import { abridgeList } from './format.ts';
 import { compact } from '../../base/records/collections.ts';
 
-const STATES: Readonly<Record<Status['state'], string>> = {
+const STATE_TEXTS: Readonly<Record<Status['state'], string>> = {
   running: 'running',
   queued: 'waiting for allocations',
   done: 'done, nothing is left',
@@ -32,12 +32,12 @@ const STATES: Readonly<Record<Status['state'], string>> = {
 };
 
 /** The headline omits "last heartbeat … ago" if that heartbeat is more recent than this. */
-const NOW_SECONDS = 1;
+const RECENT_HEARTBEAT_SECONDS = 1;
 
 const isStopping = ({ state, masters }: Status): boolean =>
   state === 'running' && masters.some(({ alive, lifecycle }) => alive && lifecycle === 'draining');
 
-const hasOpenItems = ({ items }: Status): boolean => items.pending + items.leased > 0;
+const hasUnfinishedItems = ({ items }: Status): boolean => items.pending + items.leased > 0;
 
 /**
  * Whether the job is a parallel program that has no items. If so, the lines about items and workers
@@ -51,11 +51,11 @@ const stateText = (status: Status): string => {
   if (isStopping(status)) return 'stopping once the running commands have finished';
   if (state === 'resumable' && status.allocations?.trouble !== undefined)
     return 'no master is running; could not check the scheduler for queued batch jobs';
-  if (status.group?.interrupted === true && !hasOpenItems(status))
+  if (status.group?.interrupted === true && !hasUnfinishedItems(status))
     return 'interrupted before its programs had finished';
   if (state === 'failed' && status.items.items === 0) return 'ended by a failure';
   const isIncomplete = state === 'done' && (status.from?.problems.length ?? 0) > 0;
-  const text = isIncomplete ? 'incomplete because of an earlier step' : STATES[state];
+  const text = isIncomplete ? 'incomplete because of an earlier step' : STATE_TEXTS[state];
   if (paused !== true) return text;
   return state === 'running'
     ? 'paused; no command starts until `flockstep resume`'
@@ -64,13 +64,13 @@ const stateText = (status: Status): string => {
 
 export const headline = (status: Status): string => {
   const { run, state, masters } = status;
-  const seen = Math.min(...masters.map(({ silentSeconds = 0 }) => silentSeconds));
+  const heartbeatAgeSeconds = Math.min(...masters.map(({ silentSeconds = 0 }) => silentSeconds));
   if (state === 'resumable' && masters.some(({ stopped }) => stopped === true))
     return `flockstep: run ${run}: suspended by a signal; send SIGCONT to resume it`;
   if (status.joining !== undefined) return `flockstep: ${status.joining}`;
-  const isNow = state !== 'running' || seen < NOW_SECONDS;
-  const which = run === null ? '' : `run ${run}: `;
-  return `flockstep: ${which}${stateText(status)}${isNow ? '' : `, last heartbeat ${formatRoughDuration(seen)} ago`}`;
+  const omitsHeartbeatAge = state !== 'running' || heartbeatAgeSeconds < RECENT_HEARTBEAT_SECONDS;
+  const runPrefix = run === null ? '' : `run ${run}: `;
+  return `flockstep: ${runPrefix}${stateText(status)}${omitsHeartbeatAge ? '' : `, last heartbeat ${formatRoughDuration(heartbeatAgeSeconds)} ago`}`;
 };
 
 /** The rate and the remaining time; '' if neither is known. */
@@ -80,7 +80,7 @@ export const rateText = (status: Status): string => {
   const [rate, unit] = itemsPerSecond >= 1 ? [itemsPerSecond, 's'] : [itemsPerSecond * 60, 'min'];
   return compact([
     rate >= 0.1 && `${rate.toFixed(1)}/${unit}`,
-    secondsLeft !== undefined && leftText(1000 * secondsLeft),
+    secondsLeft !== undefined && formatTimeLeft(1000 * secondsLeft),
   ]).join(', ');
 };
 
@@ -91,10 +91,10 @@ const itemsLine = (status: Status): string => {
   const ended = done + committing;
   const left = pending + leased;
   const rateSummary = rateText(status);
-  const how = rateSummary === '' ? '' : `; ${rateSummary}`;
+  const rateSuffix = rateSummary === '' ? '' : `; ${rateSummary}`;
   const least = status.incomplete === true ? 'at least ' : '';
   const total = status.incomplete === true && left === 0 ? '' : ` of ${least}${items}`;
-  return `  items  ${ended} done, ${failed} failed, ${formatRemainingCount(left, status.incomplete)}${total}${how}`;
+  return `  items  ${ended} done, ${failed} failed, ${formatRemainingCount(left, status.incomplete)}${total}${rateSuffix}`;
 };
 
 const delayedLine = (count: number): string =>
@@ -163,7 +163,7 @@ export const absentLines = (status: Status): string[] => {
   ];
 };
 
-const tableLines = (rows: readonly HostRow[], columns: number): string[] => {
+const hostTableLines = (rows: readonly HostRow[], columns: number): string[] => {
   const { head, line } = hostTable(rows, null, columns);
   const idle = rows.filter(isIdle);
   const busy = sortHostRows(rows, 'host').filter((row) => !isIdle(row));
@@ -217,7 +217,7 @@ const commandLines = ({ commandLine, command, moved }: Status): string[] => {
  */
 export const formatStatus = (status: Status, columns: number): string => {
   const { state, masters, proof, abort, failures } = status;
-  const queue =
+  const allocationLines =
     status.allocations === undefined ? [] : [`  nodes  ${allocationsText(status.allocations)}`];
   const absent = absentLines(status).map((line) => `  ${line}`);
   if (status.epoch === null)
@@ -225,7 +225,7 @@ export const formatStatus = (status: Status, columns: number): string => {
       headline(status),
       ...waitingLines(status),
       ...stepLines(status),
-      ...queue,
+      ...allocationLines,
       ...absent,
       ...commandLines(status),
       '',
@@ -242,19 +242,19 @@ export const formatStatus = (status: Status, columns: number): string => {
     ...(status.iteration === undefined ? [] : [`  state  ${iterationText(status.iteration)}`]),
     ...(hasItems ? [itemsLine(status)] : []),
     ...(status.items.delayed === undefined ? [] : [delayedLine(status.items.delayed)]),
-    ...outsideLines(status.items, status.incomplete).map((line) => `         ${line}`),
+    ...outsideSelectionLines(status.items, status.incomplete).map((line) => `         ${line}`),
     ...(status.outdated ?? [])
       .flatMap((text) => text.split('\n'))
       .map((line) => `         ${line}`),
     ...campaignLines(status.campaign, status.fuzzers).map((line) => `  ${line}`),
     ...stepLines(status),
-    ...queue,
+    ...allocationLines,
     `  lock   ${lockText(proof)}`,
     ...(abort === null
       ? []
       : [`  ended  by master ${abort.rank} with error ${abort.code}: ${abort.text}`]),
     ...(group === undefined ? [] : memberLines(group, MASTERS_SHOWN).map((line) => `  ${line}`)),
-    ...(hasOverview && hasItems ? tableLines(hostRows(masters), columns) : []),
+    ...(hasOverview && hasItems ? hostTableLines(hostRows(masters), columns) : []),
     ...(group !== undefined && !hasItems ? [] : masterLines(hasOverview ? silent : masters)),
     ...absent,
     ...failureLines(failures ?? [], columns),

@@ -11,15 +11,15 @@ import { areAllStuck, type Allocations, jobCause, type ReportedCause } from './a
 export type UpstreamStatus = NonNullable<Status['from']>;
 type Steps = UpstreamStatus['steps'];
 
-const WORDS: Partial<Record<Steps[number]['state'], string>> = {
+const STATE_TEXTS: Partial<Record<Steps[number]['state'], string>> = {
   stuck: 'its batch jobs cannot start',
   missing: 'removed or renamed',
 };
 
-const listText = (steps: Steps): string =>
-  steps.map(({ name, state }) => `${name} (${WORDS[state] ?? state})`).join(', ');
+const stepListText = (steps: Steps): string =>
+  steps.map(({ name, state }) => `${name} (${STATE_TEXTS[state] ?? state})`).join(', ');
 
-const awaitedIn = (from: UpstreamStatus | undefined): Steps =>
+const awaitedSteps = (from: UpstreamStatus | undefined): Steps =>
   from?.steps.filter(({ state }) => state !== 'ended' && state !== 'missing') ?? [];
 
 /**
@@ -27,15 +27,15 @@ const awaitedIn = (from: UpstreamStatus | undefined): Steps =>
  * and an upstream step has not ended.
  */
 export const awaitedText = ({ state, from }: Status): string =>
-  (state === 'running' || state === 'queued') && awaitedIn(from).length > 0
-    ? `waits for ${listText(awaitedIn(from))}`
+  (state === 'running' || state === 'queued') && awaitedSteps(from).length > 0
+    ? `waits for ${stepListText(awaitedSteps(from))}`
     : '';
 
 export const stepLines = (status: Status): string[] =>
   status.from === undefined
     ? []
     : [
-        `  from   ${awaitedText(status) || listText(status.from.steps)}`,
+        `  from   ${awaitedText(status) || stepListText(status.from.steps)}`,
         ...status.from.problems.map(({ text }) => `         ${text}`),
       ];
 
@@ -48,17 +48,20 @@ export const statusWithSteps = (given: Status, from: UpstreamStatus | null): Sta
   const status = { ...given, from };
   if (status.state === 'running') return status;
   // An upstream step will submit this job's batch jobs (`isDeferred`), so it counts as queued.
-  if (status.allocations?.isDeferred === true && awaitedIn(from).length > 0)
+  if (status.allocations?.isDeferred === true && awaitedSteps(from).length > 0)
     return { ...status, state: 'queued', exitCode: 0 };
-  const isOpen = status.state === 'done' && from.problems.some(({ kind }) => kind === 'unfinished');
-  return isOpen ? { ...status, state: 'resumable', exitCode: 1, incomplete: true } : status;
+  const isUpstreamUnfinished =
+    status.state === 'done' && from.problems.some(({ kind }) => kind === 'unfinished');
+  return isUpstreamUnfinished
+    ? { ...status, state: 'resumable', exitCode: 1, incomplete: true }
+    : status;
 };
 
 /**
  * The causes that `why` omits when the job is waiting for an upstream step, because the wait
  * already explains them.
  */
-const EXPLAINED: readonly ReportedCause['cause'][] = [
+const CAUSES_EXPLAINED_BY_WAIT: readonly ReportedCause['cause'][] = [
   'waits-for-inputs',
   'nobody-works',
   'finished',
@@ -79,29 +82,29 @@ export const whyWithSteps = (
   allocations: Allocations | null,
 ): Why => {
   if (from === null) return why;
-  const without = (kinds: readonly ReportedCause['cause'][]): ReportedCause[] =>
+  const causesExcept = (kinds: readonly ReportedCause['cause'][]): ReportedCause[] =>
     why.causes.filter(({ cause }) => !kinds.includes(cause));
   if (from.problems.length > 0) {
-    const isOpen = from.problems.some(({ kind }) => kind === 'unfinished');
-    const { remedy } = ERRORS[isOpen ? 'E_EARLIER_UNFINISHED' : 'E_EARLIER_FAILED'];
+    const isUpstreamUnfinished = from.problems.some(({ kind }) => kind === 'unfinished');
+    const { remedy } = ERRORS[isUpstreamUnfinished ? 'E_EARLIER_UNFINISHED' : 'E_EARLIER_FAILED'];
     const text = `The job is incomplete: ${from.problems.map((each) => each.text).join('; ')}.`;
     const cause = jobCause('earlier-step', text, remedy);
-    return { ...why, exitCode: 1, causes: [cause, ...without(['finished'])] };
+    return { ...why, exitCode: 1, causes: [cause, ...causesExcept(['finished'])] };
   }
-  const awaited = awaitedIn(from);
-  const first = awaited.at(-1);
+  const awaited = awaitedSteps(from);
+  const lastAwaited = awaited.at(-1);
   const isQueued =
     allocations !== null &&
     (allocations.isDeferred === true || (allocations.waiting > 0 && !areAllStuck(allocations)));
-  if (first === undefined) return why;
+  if (lastAwaited === undefined) return why;
   const cause = jobCause(
     'earlier-step',
-    `The job is waiting for ${listText(awaited)}.`,
-    `\`${shellWords(['flockstep', 'why', first.name])}\` shows details.`,
+    `The job is waiting for ${stepListText(awaited)}.`,
+    `\`${shellWords(['flockstep', 'why', lastAwaited.name])}\` shows details.`,
   );
   if (!isQueued && why.causes[0]?.cause !== 'waits-for-inputs')
     return { ...why, causes: [...why.causes, cause] };
-  const causes = [cause, ...without(EXPLAINED)];
+  const causes = [cause, ...causesExcept(CAUSES_EXPLAINED_BY_WAIT)];
   if (awaited.some(({ state }) => state === 'stuck')) return { ...why, exitCode: 1, causes };
   return { ...why, exitCode: causes.length === 1 ? 0 : why.exitCode, causes };
 };

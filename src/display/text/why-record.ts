@@ -70,7 +70,7 @@ export const hangingRecord = (step: string, waitedMs: number): Why => ({
 const GROUP_CAUSES = new Set(['deadlock', 'held-up-group', 'working-group', 'interrupted-group']);
 
 /** The parts of the last line of `why`: the item counts and the file system's read latency. */
-const figuresOf = ({ items: counts, readMs, causes }: Why): string[] => {
+const summaryStatistics = ({ items: counts, readMs, causes }: Why): string[] => {
   const figures: string[] = [];
   if (counts?.items === 0 && GROUP_CAUSES.has(causes[0]?.cause ?? '')) return figures;
   if (counts !== null && counts.items > 0) {
@@ -91,7 +91,7 @@ const isIndented = (line: string): boolean => line.startsWith('  ');
 
 export const formatWhy = (record: Why): string => {
   const [main, ...others] = record.causes;
-  const figures = figuresOf(record);
+  const figures = summaryStatistics(record);
   const label = record.exitCode === 0 ? 'Hint' : 'To do';
   return [
     main?.text ?? '',

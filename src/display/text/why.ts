@@ -12,7 +12,7 @@ import {
   type NoteFacts,
 } from '../../jobs/reader/rules/why.ts';
 import { ERRORS, knownCode } from '../../base/errors/errors.ts';
-import { leftText } from '../../runner/master/rules/time-left.ts';
+import { formatTimeLeft } from '../../runner/master/rules/time-left.ts';
 import { duration, plural, shellWords } from '../../base/strings/words.ts';
 import { groupText, interruptionText } from './group.ts';
 import { abridgeList } from './format.ts';
@@ -30,9 +30,9 @@ interface CauseText {
   readonly remedy: string;
 }
 
-type Of<K extends WhyCause['kind']> = WhyCause & { readonly kind: K };
+type CauseOfKind<K extends WhyCause['kind']> = WhyCause & { readonly kind: K };
 
-const seconds = (ms: number): string => duration(ms / 1000);
+const durationText = (ms: number): string => duration(ms / 1000);
 
 const nameOf = ({ rank, host, pid }: MasterFacts): string =>
   `Master ${rank} on ${host} (pid ${pid})`;
@@ -45,45 +45,45 @@ const whenReassigned = (backMs: number | null): string => {
   if (backMs === null) return 'when the master is presumed dead (--member-ttl)';
   return backMs === 0
     ? 'now, or within 2 minutes if those masters have just recovered from an outage'
-    : `in about ${seconds(backMs)}, when the master is presumed dead (--member-ttl)`;
+    : `in about ${durationText(backMs)}, when the master is presumed dead (--member-ttl)`;
 };
 
 /** How long a master has been silent, and what that means for its items. */
 const describeSilence = ({
   master,
   backMs,
-}: Pick<Of<'dead-master'>, 'master' | 'backMs'>): string => {
+}: Pick<CauseOfKind<'dead-master'>, 'master' | 'backMs'>): string => {
   const { silentMs, locks, held } = master;
   const items =
     held === 0
       ? 'It has no items.'
       : `It has ${plural(held, 'item')}, which other masters will take over ${whenReassigned(backMs)}.`;
   const lock = locks === null ? '' : `It holds a lock that others are waiting for (${locks}).`;
-  const silence = `Its last heartbeat was ${seconds(silentMs)} ago.`;
+  const silence = `Its last heartbeat was ${durationText(silentMs)} ago.`;
   return [silence, lock, items].filter((part) => part !== '').join(' ');
 };
 
 /** Quotes a note: a problem that a master has recorded, such as a hanging file operation. */
 const describeNote = ({ rank, host, agoMs, text }: NoteFacts): string =>
-  `master ${rank} on ${host} reported ${seconds(agoMs)} ago: ${text}`;
+  `master ${rank} on ${host} reported ${durationText(agoMs)} ago: ${text}`;
 
 /** Describes masters whose processes have disappeared without recording an exit. */
-const goneText = ([first, ...others]: readonly MasterFacts[]): string => {
+const vanishedMastersText = ([first, ...others]: readonly MasterFacts[]): string => {
   if (first === undefined) return '';
   const more =
     others.length === 0 ? '' : ` ${plural(others.length, 'other master')} exited the same way.`;
   return (
     `${nameOf(first)} exited without recording why and was probably killed: its process is gone. ` +
-    `Its last heartbeat was ${seconds(first.silentMs)} ago.${more}`
+    `Its last heartbeat was ${durationText(first.silentMs)} ago.${more}`
   );
 };
 
 const HOSTS_NAMED = 8;
 
-const someOf = (names: readonly string[]): string => abridgeList(names, HOSTS_NAMED).join(', ');
+const shortList = (names: readonly string[]): string => abridgeList(names, HOSTS_NAMED).join(', ');
 
 const hostList = (hosts: readonly AbsentHost[]): string =>
-  someOf(hosts.map((it) => `${it.host} (pid ${it.pid}, ${seconds(it.agoMs)} ago)`));
+  shortList(hosts.map((it) => `${it.host} (pid ${it.pid}, ${durationText(it.agoMs)} ago)`));
 
 /** Advice on how to run the items that a `--touch` or `--only` run left unfinished. */
 export const resumeText = (restriction: '--touch' | '--only'): string =>
@@ -102,11 +102,11 @@ export interface JobArguments {
   readonly dir: string;
 }
 
-const command = (...words: readonly string[]): string =>
+const inlineCommand = (...words: readonly string[]): string =>
   `\`${shellWords(['flockstep', ...words])}\``;
 
 /** A command on a line of its own, which is not wrapped. */
-const commandLine = (...words: readonly string[]): string =>
+const commandOnOwnLine = (...words: readonly string[]): string =>
   `\n  ${shellWords(['flockstep', ...words])}\n`;
 
 /**
@@ -121,24 +121,28 @@ const proofRemedy = (
   // Suggest running `qualify` in a subdirectory. In the job's own directory, it would create a new
   // view, and the job's failure would no longer be reported, because it is recorded with the
   // previous view.
-  const place = ['--create', '--dir', `${dir}/.qualify`];
+  const qualifyOptions = ['--create', '--dir', `${dir}/.qualify`];
   const size = String(Math.max(2, hosts.length));
   const where =
-    hosts.length > 1 ? `each of the hosts (${someOf(hosts)})` : 'two hosts or through two mounts';
-  const isLocal = isLocalOrMissing(decodeProofFailure(reported));
+    hosts.length > 1
+      ? `each of the hosts (${shortList(hosts)})`
+      : 'two hosts or through two mounts';
+  const isLockLocalOrMissing = isLocalOrMissing(decodeProofFailure(reported));
   return [
     'Ask your administrator to fix locking on this file system, or the proof may fail again. ',
-    ...(isLocal ? [] : [`To check the mount on one host, run:${commandLine('doctor', dir)}`]),
+    ...(isLockLocalOrMissing
+      ? []
+      : [`To check the mount on one host, run:${commandOnOwnLine('doctor', dir)}`]),
     `To test the lock, run this at the same time on ${where}:`,
-    commandLine('qualify', ...place, '--size', size, '--lock', lock),
+    commandOnOwnLine('qualify', ...qualifyOptions, '--size', size, '--lock', lock),
     'When it passes, start the masters again; finished items are kept. ',
-    ...(isLocal && lock !== 'names'
+    ...(isLockLocalOrMissing && lock !== 'names'
       ? [
           'If locking cannot be fixed, try --lock names, which needs no kernel lock: first in the test above, ',
           "then for all masters (lock: 'names' in a program). ",
         ]
       : []),
-    `To see details of the failed proof, run:${commandLine('inspect', evidence)}`,
+    `To see details of the failed proof, run:${commandOnOwnLine('inspect', evidence)}`,
   ]
     .join('')
     .trimEnd();
@@ -148,8 +152,8 @@ const proofRemedy = (
  * The cause and remedy for a run that ended in failure. `code` and `said` are the error code and
  * message that a master recorded. Returns null if the job only needs to be resumed.
  */
-const failureOf = (
-  { code, said, failedProof, exception }: Of<'nobody-works'>,
+const describeFailure = (
+  { code, said, failedProof, exception }: CauseOfKind<'nobody-works'>,
   { dir }: JobArguments,
 ): CauseText | null => {
   if (failedProof === undefined && exception !== undefined)
@@ -174,7 +178,12 @@ const failureOf = (
   };
 };
 
-const slowClientText = ({ clients, masters, areAll, deadlineMs }: Of<'slow-client'>): CauseText => {
+const slowClientText = ({
+  clients,
+  masters,
+  areAll,
+  deadlineMs,
+}: CauseOfKind<'slow-client'>): CauseText => {
   const hostOf = (rank: number): string => masters[rank]?.host ?? '?';
   const each = clients.map(({ rank, ms, beforeMs }) => {
     const before = beforeMs === null ? '' : `, previously ${beforeMs} ms`;
@@ -189,16 +198,16 @@ const slowClientText = ({ clients, masters, areAll, deadlineMs }: Of<'slow-clien
     text: compact([
       `${clients.length === 1 ? 'A client is' : 'Some clients are'} ` +
         'slow to see files that others write.',
-      `In the last proof of the lock, confirming a write took ${someOf(each)}.`,
+      `In the last proof of the lock, confirming a write took ${shortList(each)}.`,
       areAll &&
         `Master 0 on ${hostOf(0)} took these measurements, so the delay may be on that host or the file server.`,
-      `If renewing the proof takes more than ${seconds(deadlineMs)}, results are saved late.`,
+      `If renewing the proof takes more than ${durationText(deadlineMs)}, results are saved late.`,
     ]).join(' '),
-    remedy: `Check the load, the network and the mount of ${someOf(hosts)}.`,
+    remedy: `Check the load, the network and the mount of ${shortList(hosts)}.`,
   };
 };
 
-const deadlockRemedy = ({ group: { members, deadlock = [] } }: Of<'deadlock'>): string => {
+const deadlockRemedy = ({ group: { members, deadlock = [] } }: CauseOfKind<'deadlock'>): string => {
   const waits = members.flatMap((member) => (deadlock.includes(member.rank) ? member.waits : []));
   return waits.some(({ type }) => type === 'lock')
     ? 'Stop the program and fix it: all members must take nested locks in the same order, ' +
@@ -207,7 +216,7 @@ const deadlockRemedy = ({ group: { members, deadlock = [] } }: Of<'deadlock'>): 
         'and each receive needs a matching send that can run first.';
 };
 
-const heldUpRemedy = ({ group }: Of<'held-up-group'>): string => {
+const heldUpRemedy = ({ group }: CauseOfKind<'held-up-group'>): string => {
   const stopped = group.members.find(({ state }) => state === 'stopped');
   if (stopped !== undefined)
     return (
@@ -219,10 +228,10 @@ const heldUpRemedy = ({ group }: Of<'held-up-group'>): string => {
   const effect = waits.every(({ type }) => type === 'lock')
     ? 'its locks are released, and the others continue'
     : 'the operations that wait for it fail, and the others can recover';
-  return `Check ${someOf([...new Set(hosts)])}. Once a silent member is presumed dead (--member-ttl), ${effect}.`;
+  return `Check ${shortList([...new Set(hosts)])}. Once a silent member is presumed dead (--member-ttl), ${effect}.`;
 };
 
-const workingRemedy = ({ group: { members } }: Of<'working-group'>): string => {
+const workingRemedy = ({ group: { members } }: CauseOfKind<'working-group'>): string => {
   const awaited = new Set(members.flatMap(({ waits }) => waits.flatMap(({ ranks }) => ranks)));
   const member = members.find(({ state, rank }) => state === 'computes' && awaited.has(rank));
   if (members.every(({ waits, locks }) => waits.length === 0 && locks === undefined))
@@ -233,18 +242,18 @@ const workingRemedy = ({ group: { members } }: Of<'working-group'>): string => {
         `which is the parent of process ${member.pid} on ${member.host}.`;
 };
 
-type Describe<K extends WhyCause['kind']> = (cause: Of<K>, place: JobArguments) => CauseText;
+type Describe<K extends WhyCause['kind']> = (cause: CauseOfKind<K>, job: JobArguments) => CauseText;
 
 /**
  * For each kind of cause, the function that describes it. The fields of the causes are documented
  * in jobs/reader/rules/why.ts.
  */
-const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
+const DESCRIBERS: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   deadlock: (cause) => ({ text: groupText(cause.group), remedy: deadlockRemedy(cause) }),
   'held-up-group': (cause) => ({ text: groupText(cause.group), remedy: heldUpRemedy(cause) }),
   'working-group': (cause) => ({ text: groupText(cause.group), remedy: workingRemedy(cause) }),
   'interrupted-group': ({ group, gone }) => ({
-    text: `${interruptionText(group)} ${goneText(gone)}`.trimEnd(),
+    text: `${interruptionText(group)} ${vanishedMastersText(gone)}`.trimEnd(),
     remedy: 'See the output of the programs or of their batch job, and start them again.',
   }),
   finished: ({ done, failed, rounds, lacksLogs }, { typed }) => ({
@@ -254,7 +263,7 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
     remedy:
       failed === 0
         ? ''
-        : `${command(lacksLogs ? 'results' : 'logs', '--failed', ...typed)} shows why. ` +
+        : `${inlineCommand(lacksLogs ? 'results' : 'logs', '--failed', ...typed)} shows why. ` +
           'To rerun the failed items, repeat the run with --retry-failed.',
   }),
   'disk-full': ({ path, said }) => ({
@@ -264,14 +273,14 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
     ].join(' '),
     remedy: 'Free some space. If the job has stopped, run the same command again.',
   }),
-  'nobody-works': (cause, place) => {
+  'nobody-works': (cause, job) => {
     if (cause.isRetired === true)
       return {
         text: 'The job was retired by `flockstep gc --retire`.',
         remedy: 'Run the original command again to start a new job from scratch.',
       };
     const { left, code, said, gone, isCutShort, storedRound, hasNoItems = false } = cause;
-    const failure = failureOf(cause, place);
+    const failure = describeFailure(cause, job);
     const { restriction, wasNothingLeft } = decodeFinalMessage(said);
     const resume =
       restriction !== null
@@ -288,7 +297,7 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
           `Its computation has not finished, and resumes at round ${storedRound + 1}, ` +
             `from the state of round ${storedRound}.`,
         isCutShort && 'It stopped while looking for inputs; the next run picks up any new ones.',
-        gone.length !== 0 && goneText(gone),
+        gone.length !== 0 && vanishedMastersText(gone),
         !isMessageIrrelevant && failure === null && lastMessage(said, code),
       ]).join(' '),
       remedy: failure?.remedy ?? resume,
@@ -314,7 +323,7 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
           text:
             `${nameOf(cause.master)} is not sending heartbeats; ` +
             `this host cannot tell whether it is dead, stopped or disconnected. ${describeSilence(cause)}`,
-          remedy: `Run ${command('why', dir)} on ${cause.master.host}.`,
+          remedy: `Run ${inlineCommand('why', dir)} on ${cause.master.host}.`,
         }
       : {
           text:
@@ -342,21 +351,21 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
     text:
       'Masters are waiting for a lock that another master has not released: ' +
       `${describeNote(note)}.`,
-    remedy: `To find the holder, run ${command('why', dir)} on the host of any stopped or hung master.`,
+    remedy: `To find the holder, run ${inlineCommand('why', dir)} on the host of any stopped or hung master.`,
   }),
   'slow-proof': ({ proof, forMs }, { dir }) =>
     proof === null
       ? {
           text:
             `The masters are proving that the lock works` +
-            `${forMs === null ? '' : ` (${seconds(forMs)} so far)`}. ` +
+            `${forMs === null ? '' : ` (${durationText(forMs)} so far)`}. ` +
             `New masters start no commands until the proof succeeds.`,
-          remedy: `If this takes too long, run ${command('doctor', dir)} to diagnose the file system.`,
+          remedy: `If this takes too long, run ${inlineCommand('doctor', dir)} to diagnose the file system.`,
         }
       : {
           text:
             `The proof of the lock is slow: the last one took ` +
-            `${seconds(proof.elapsedMs)} between ${plural(proof.clients, 'host')}.`,
+            `${durationText(proof.elapsedMs)} between ${plural(proof.clients, 'host')}.`,
           remedy: 'Raise --renew-interval to repeat the proof less often.',
         },
   'slow-client': slowClientText,
@@ -387,32 +396,32 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
         (others === 0
           ? ', the last item:'
           : ` and ${plural(others, 'other item')}. For ${item.name},`),
-      `the command has run for ${seconds(item.runsMs)} on ${item.host} (master ${item.rank}).`,
+      `the command has run for ${durationText(item.runsMs)} on ${item.host} (master ${item.rank}).`,
       usualMs !== null &&
-        `Half of the finished items took less than ${seconds(Math.max(usualMs, 100))}.`,
+        `Half of the finished items took less than ${durationText(Math.max(usualMs, 100))}.`,
     ]).join(' '),
     remedy:
-      `${command('logs', ...typed, item.word)} shows what it printed, ` +
-      `and ${command('cancel', ...typed, item.word)} cancels it.`,
+      `${inlineCommand('logs', ...typed, item.word)} shows what it printed, ` +
+      `and ${inlineCommand('cancel', ...typed, item.word)} cancels it.`,
   }),
   'retry-delay': ({ item: { name, word, reason, delayMs, leftMs }, count }, { typed }) => ({
     text:
       `The job is waiting to retry ${plural(count, 'item')} (--retry-delay). ` +
-      `Item ${name} failed (${reason}). Its retry delay is ${seconds(delayMs)}` +
+      `Item ${name} failed (${reason}). Its retry delay is ${durationText(delayMs)}` +
       (leftMs === null
         ? '.'
         : leftMs === 0
           ? ' and has elapsed, so it will start when a worker is free.'
-          : `, with ${seconds(leftMs)} left.`),
-    remedy: `${command('logs', ...typed, word)} shows what it printed.`,
+          : `, with ${durationText(leftMs)} left.`),
+    remedy: `${inlineCommand('logs', ...typed, word)} shows what it printed.`,
   }),
   outage: ({ latest, count }) => ({
-    text: `There was a ${describeOutage(latest)}, starting ${seconds(latest.agoMs)} ago.`,
+    text: `There was a ${describeOutage(latest)}, starting ${durationText(latest.agoMs)} ago.`,
     remedy: count > 1 ? `\`flockstep report\` lists all ${count} outages.` : '',
   }),
   'slow-files': ({ readMs }, { dir }) => ({
     text: `The file system is slow: a small read took ${readMs.toFixed(0)} ms on this host.`,
-    remedy: `Run ${command('doctor', dir)} for detailed measurements and suggested fixes.`,
+    remedy: `Run ${inlineCommand('doctor', dir)} for detailed measurements and suggested fixes.`,
   }),
   'no-new-files': ({ done }) => ({
     text:
@@ -437,7 +446,7 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
     text:
       'The job is paused, so no new commands will start.' +
       (running === 0 ? '' : ` It is still running ${plural(running, 'command')}.`),
-    remedy: `${command('resume', ...typed)} resumes it.`,
+    remedy: `${inlineCommand('resume', ...typed)} resumes it.`,
   }),
   ending: ({ stop }, { typed }) =>
     stop === undefined
@@ -451,7 +460,7 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
           text:
             'The job is stopping, so no new commands will start.' +
             (stop.running === 0 ? '' : ` It is still running ${plural(stop.running, 'command')}.`),
-          remedy: `${command('stop', '--now', ...typed)} terminates running commands.`,
+          remedy: `${inlineCommand('stop', '--now', ...typed)} terminates running commands.`,
         },
   'goes-well': ({ left, running, perMinute, leftMs, isYoung }) => ({
     text: [
@@ -461,11 +470,11 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
           ? 'It is too early to estimate the time left.'
           : 'No item has finished recently, so the time left is not known.'
         : `At ${perMinute.toFixed(perMinute < 10 ? 1 : 0)} items per minute, ` +
-          `it has ${leftText(leftMs)}.`,
+          `it has ${formatTimeLeft(leftMs)}.`,
     ].join(' '),
     remedy: '',
   }),
 };
 
-export const describeCause = (cause: WhyCause, place: JobArguments): CauseText =>
-  (SENTENCES[cause.kind] as Describe<WhyCause['kind']>)(cause, place);
+export const describeCause = (cause: WhyCause, job: JobArguments): CauseText =>
+  (DESCRIBERS[cause.kind] as Describe<WhyCause['kind']>)(cause, job);

@@ -17,7 +17,7 @@ import {
   printJson,
 } from '../terminal/output.ts';
 import { parse, type Parsed } from '../../library/options/parse.ts';
-import { commandNamed } from '../../library/options/arguments.ts';
+import { findCommandName } from '../../library/options/arguments.ts';
 import { findUnusedOptions } from '../../library/options/unused.ts';
 import { placementOf } from '../../jobs/site/launcher.ts';
 import { exactArguments, exactEnvironment } from '../../host/process/raw-bytes.ts';
@@ -50,7 +50,7 @@ export interface Commands {
  * 0 does. A master started by `run --masters` or `submit` does not, because that command has
  * already printed them.
  */
-const isFirstWithLine = ({ values, command }: Parsed): boolean => {
+const printsCommandLineWarnings = ({ values, command }: Parsed): boolean => {
   if (values.parent !== undefined || values.allocation !== undefined) return false;
   const launched = command.flags.includes('run-id') ? placementOf(process.env) : null;
   const rank = launched?.kind === 'task' ? launched.placement.rank : null;
@@ -71,7 +71,7 @@ const startCommand = (
   parsed: Parsed,
   warnings: readonly string[],
 ): Promise<number> => {
-  if (warnings.length > 0 && isFirstWithLine(parsed))
+  if (warnings.length > 0 && printsCommandLineWarnings(parsed))
     for (const text of warnings) printWarning(text);
   if (showsReadingProgress(parsed)) startReadingLine();
   return perform(parsed);
@@ -125,12 +125,13 @@ const dispatchCommand = async (commands: Commands, words: readonly string[]): Pr
       guardJob(parsed.values, { isDiagnostic: parsed.command.name === 'qualify' });
     if (withUserCommand === undefined)
       return await startCommand(perform, parsed, findUnusedOptions(parsed));
-    return await withUserCommand(parsed, (meant, warnings) =>
-      startCommand(perform, meant, warnings),
+    return await withUserCommand(parsed, (resolved, warnings) =>
+      startCommand(perform, resolved, warnings),
     );
   } catch (error) {
-    if (commandNamed(words) === 'agent' && isFlockstepError(error)) await reportFailedStart(error);
-    return reportFailure(error, commandNamed(words));
+    if (findCommandName(words) === 'agent' && isFlockstepError(error))
+      await reportFailedStart(error);
+    return reportFailure(error, findCommandName(words));
   }
 };
 
@@ -151,7 +152,7 @@ export const createMain =
   (commands: Commands) =>
   async (words: readonly string[]): Promise<never> => {
     mapUncaughtErrors();
-    // Exits explicitly, because an open handle (a watcher, a timer) must not keep a finished command
-    // alive.
+    // Exits explicitly, because an open handle (a watcher, a timer) must not keep a finished
+    // command alive.
     return exitWith(await runCommand(commands, exactArguments(words), process));
   };

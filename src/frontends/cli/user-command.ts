@@ -19,7 +19,7 @@ const startsRun = ({ command, values }: Parsed): boolean =>
  * happens only if `node main.js` is run directly, because the `flockstep` wrapper script
  * (pack/launcher.ts) avoids it.
  */
-const NO_INIT =
+const PID_1_WARNING =
   'Node is the first process of this container (PID 1), but cannot reap orphaned processes; ' +
   'start the `flockstep` command instead, or use an init process (docker run --init)';
 
@@ -31,10 +31,10 @@ export const withUserCommand = async (
   typed: Parsed,
   start: (parsed: Parsed, warnings: readonly string[]) => Promise<number>,
 ): Promise<number> => {
-  const { parsed, warnings: ofGroups } = await resolveValueGroups(typed);
-  if (process.pid === 1 && startsRun(parsed)) printWarning(NO_INIT);
+  const { parsed, warnings: valueGroupWarnings } = await resolveValueGroups(typed);
+  if (process.pid === 1 && startsRun(parsed)) printWarning(PID_1_WARNING);
   const warnings = [
-    ...ofGroups,
+    ...valueGroupWarnings,
     ...findUnusedOptions(parsed),
     ...placeholderWarnings(parsed),
     ...workdirWarnings(parsed),

@@ -127,11 +127,14 @@ export class ExecutorConfiguration {
    * while the input options are unchanged. By default the name is new, which sets aside the calls
    * of earlier runs. To keep an earlier run's calls selected, pass its file as `continuedList`.
    */
-  async prepareRun(more: JobFlags, continuedList?: string): Promise<Parsed & { list: string }> {
+  async prepareRun(
+    extraFlags: JobFlags,
+    continuedList?: string,
+  ): Promise<Parsed & { list: string }> {
     const name = basename(continuedList ?? `run-${randomBytes(8).toString('hex')}.list`);
     const list = join(this.output, PYTHON_DIRECTORY, name);
     await writeJobFile(list, '');
-    const spec = { ...this.spec, flags: { ...this.spec.flags, ...more, 'each-line': list } };
+    const spec = { ...this.spec, flags: { ...this.spec.flags, ...extraFlags, 'each-line': list } };
     return { ...readSpec(this.commandName, spec, exactEnvironment()), list };
   }
 

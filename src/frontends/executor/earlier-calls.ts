@@ -4,7 +4,7 @@
  * they finish or are stopped.
  */
 import { StoredSubmission } from '../../jobs/batch/submission.ts';
-import { openSubmission } from '../../library/api/steering/queued.ts';
+import { openActiveSubmission } from '../../library/api/steering/queued.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { findJob, portsOf } from '../../jobs/reader/open.ts';
 import { lastSelection } from '../../runner/ledger/selection/selections.ts';
@@ -20,18 +20,18 @@ import { storeAdd, storeCancel } from '../../runner/steering/store.ts';
  */
 export const takeOverCalls = async (directory: RealDirectory): Promise<string[]> => {
   if ((await StoredSubmission.open(directory)) === null) return [];
-  const open = await openSubmission(directory);
-  const epoch = (await findJob(directory))?.view.epoch ?? open?.firstEpoch;
+  const activeSubmission = await openActiveSubmission(directory);
+  const epoch = (await findJob(directory))?.view.epoch ?? activeSubmission?.firstEpoch;
   if (epoch === undefined) return [];
   const ports = portsOf(directory);
   const { selection } = await lastSelection(directory, epoch);
   const inherited: string[][] = [];
   for (const { request } of await readItemRequests(ports, await readLogEnd(ports, epoch), 0)) {
     if (request.kind !== 'add') continue;
-    if (open === null && Math.max(...request.selections) <= selection) continue;
+    if (activeSubmission === null && Math.max(...request.selections) <= selection) continue;
     const items = (await readAddition(ports, epoch, request.addition)).map(({ item }) => item);
     if (items.length === 0) continue;
-    if (open === null) await storeCancel(ports, epoch, items);
+    if (activeSubmission === null) await storeCancel(ports, epoch, items);
     else inherited.push(items);
   }
   return inherited.flat();
@@ -48,7 +48,7 @@ export const takeOverCalls = async (directory: RealDirectory): Promise<string[]>
  * This function therefore stores additional requests that list the matching calls by key.
  */
 export const storeReusedCallKeys = async (directory: RealDirectory): Promise<void> => {
-  const submission = await openSubmission(directory);
+  const submission = await openActiveSubmission(directory);
   const job = submission && (await findJob(directory));
   if (submission === null || job?.hasLedger() !== true) return;
   const { ports, view } = job;

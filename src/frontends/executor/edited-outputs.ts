@@ -11,7 +11,7 @@ import { SerialQueue } from '../../base/async/queues.ts';
 import { identityIn, PYTHON_DIRECTORY } from '../../base/records/items/python-call.ts';
 import { BACKUP_BYTES_MAX } from '../../host/inputs/paths/old-output.ts';
 import { copyAside } from '../../host/inputs/paths/saved-files.ts';
-import { readTree, realOf } from '../../host/inputs/paths/trees.ts';
+import { readTree, realPathOrNull } from '../../host/inputs/paths/trees.ts';
 import { SavedPaths } from '../../host/inputs/saved-paths.ts';
 import type { EditedOutput, PythonFiles } from '../../jobs/reader/states/python-files.ts';
 import { printWarning } from '../terminal/output.ts';
@@ -51,10 +51,10 @@ export class EditedOutputs {
       const deferred: EditedOutput[] = [];
       this.unsaved = edited;
       for (const file of edited) {
-        const isOfThese = file.writers.some((identity) => identities.has(identity));
-        const fits = !isOfThese && this.otherBytes + file.bytes <= BACKUP_BYTES_MAX;
+        const isWrittenByTheseCalls = file.writers.some((identity) => identities.has(identity));
+        const fits = !isWrittenByTheseCalls && this.otherBytes + file.bytes <= BACKUP_BYTES_MAX;
         if (fits) this.otherBytes += file.bytes;
-        if (isOfThese || fits) await this.save(file.path);
+        if (isWrittenByTheseCalls || fits) await this.save(file.path);
         else deferred.push(file);
       }
       this.unsaved = deferred;
@@ -74,12 +74,12 @@ export class EditedOutputs {
     return this.queue.run(async () => {
       this.unsaved = null;
       this.otherBytes = 0;
-      await this.saved.settleAll(printWarning);
+      await this.saved.finalizeAll(printWarning);
     });
   }
 
   private async save(path: string): Promise<void> {
     await this.saved.add(path);
-    await copyAside(path, await readTree((await realOf(path)) ?? path), ['.']);
+    await copyAside(path, await readTree((await realPathOrNull(path)) ?? path), ['.']);
   }
 }

@@ -32,14 +32,17 @@ import { OpenCalls } from './open-calls.ts';
 import { CallRequests } from './requests.ts';
 import type { Runner, RunnerEvents } from './runner.ts';
 import { SubmittedNodes } from './submitted-nodes.ts';
-import { endRemovals } from '../../jobs/store/removal-fence.ts';
+import { endLatestRemoval } from '../../jobs/store/removal-fence.ts';
 import { CALLS_AT_ONCE, PythonFiles } from '../../jobs/reader/states/python-files.ts';
 
 /**
  * The ranges of intervals at which the ledger is polled. With batch jobs (`nodes`), the intervals
  * are longer, because the ledger then has many shards, and each poll lists all of them.
  */
-const POLL = { local: { leastMs: 25, mostMs: 1_000 }, nodes: { leastMs: 500, mostMs: 5_000 } };
+const POLL_INTERVALS = {
+  local: { leastMs: 25, mostMs: 1_000 },
+  nodes: { leastMs: 500, mostMs: 5_000 },
+};
 /**
  * How long an `abandon` request waits before it cancels its calls. If the program exits in the
  * meantime, they are not cancelled (channel.ts).
@@ -51,7 +54,7 @@ const ABANDON_DELAY_MS = 200;
  */
 const REUSE_FLUSH_MS_MAX = 5_000;
 
-interface Opened {
+interface OpenedJob {
   readonly directory: RealDirectory;
   /** The number of the last run's selection, or 0 if the job is new. */
   readonly selection: number;
@@ -85,27 +88,33 @@ class Session {
   private masterLedger: readonly ShardState[] = [];
   private failure: { readonly error: unknown } | null = null;
   /** Resolved to end the wait between polls early, when there may be something to handle. */
-  private news = deferred();
-  private newsAtMs = 0;
+  private wakeUp = deferred();
+  private lastActivityAtMs = 0;
   private readonly events: RunnerEvents = {
     onNews: () => {
-      this.newsAtMs = performance.now();
-      this.news.resolve();
+      this.lastActivityAtMs = performance.now();
+      this.wakeUp.resolve();
     },
     onFailure: (error) => {
       this.failure ??= { error };
-      this.news.resolve();
+      this.wakeUp.resolve();
     },
   };
 
-  constructor(line: ExecutorConfiguration, { directory, selection }: Opened, channel: Channel) {
+  constructor(
+    configuration: ExecutorConfiguration,
+    { directory, selection }: OpenedJob,
+    channel: Channel,
+  ) {
     const states = (): readonly ShardState[] => this.follower.states();
     this.isResumed = selection > 0;
     shareLedger(directory, () => (this.masterLedger.length > 0 ? this.masterLedger : states()));
     const ports = portsOf(directory);
     this.channel = channel;
     this.directory = directory;
-    this.runner = line.hasNodes ? new SubmittedNodes(line, directory) : new LocalMaster(line);
+    this.runner = configuration.hasNodes
+      ? new SubmittedNodes(configuration, directory)
+      : new LocalMaster(configuration);
     this.follower = new LedgerFollower(ports, { mentioning: [] });
     this.requests = new CallRequests(ports, this.runner, {
       ...this.events,
@@ -113,8 +122,11 @@ class Session {
       beforeRun: (items) => this.edited.saveBefore(items),
       onAdded: (items, position) => this.calls.noteAdded(items, position),
     });
-    this.edited = new EditedOutputs(line.output, new PythonFiles(line.output, states));
-    this.calls = new OpenCalls(line, channel, this.requests, { states, selection });
+    this.edited = new EditedOutputs(
+      configuration.output,
+      new PythonFiles(configuration.output, states),
+    );
+    this.calls = new OpenCalls(configuration, channel, this.requests, { states, selection });
   }
 
   /**
@@ -133,7 +145,7 @@ class Session {
       channel.send({ type: 'ready' });
       while (!this.isOver) {
         runner.expect?.(calls.awaitsJob && !this.requests.isBusy);
-        await this.pause();
+        await this.waitForNextPoll();
         // Skip the final poll if there are no outcomes left to deliver.
         if (!this.isOver || !calls.isEmpty || this.failure !== null) await this.poll();
       }
@@ -164,16 +176,16 @@ class Session {
     return phase === 'close' && this.calls.isEmpty && !requests.isBusy;
   }
 
-  private async pause(): Promise<void> {
-    const interval = POLL[this.runner.isDetached ? 'nodes' : 'local'];
-    const waitMs = nextPollMs(performance.now() - this.newsAtMs, interval);
-    const timer = this.calls.isEmpty ? undefined : setTimeout(this.news.resolve, waitMs);
-    await this.news.promise;
+  private async waitForNextPoll(): Promise<void> {
+    const interval = POLL_INTERVALS[this.runner.isDetached ? 'nodes' : 'local'];
+    const waitMs = nextPollMs(performance.now() - this.lastActivityAtMs, interval);
+    const timer = this.calls.isEmpty ? undefined : setTimeout(this.wakeUp.resolve, waitMs);
+    await this.wakeUp.promise;
     clearTimeout(timer);
     // The master sends a separate notification for each result, even if several were committed
     // together. Wait briefly, so that one poll handles them all.
     await sleep(1);
-    this.news = deferred();
+    this.wakeUp = deferred();
   }
 
   /**
@@ -188,7 +200,7 @@ class Session {
       calls.loadFinished(this.directory);
     } else
       for await (const change of follower.changes()) {
-        this.newsAtMs = performance.now();
+        this.lastActivityAtMs = performance.now();
         calls.note(change);
       }
     await calls.deliverEnded();
@@ -198,9 +210,9 @@ class Session {
   }
 
   private enqueue(requests: readonly ExecutorRequest[]): void {
-    const isIdle = this.inbox.length === 0;
+    const wasInboxEmpty = this.inbox.length === 0;
     this.inbox.push(...requests);
-    if (isIdle) this.receiveAll().catch(this.events.onFailure);
+    if (wasInboxEmpty) this.receiveAll().catch(this.events.onFailure);
   }
 
   private async receiveAll(): Promise<void> {
@@ -241,9 +253,9 @@ class Session {
   }
 }
 
-const openDirectories = async (line: ExecutorConfiguration): Promise<Opened> => {
-  const output = await openOutputDirectory(line.output, { create: true });
-  const dir = resolve(line.values.dir ?? join(output, '.flockstep'));
+const openDirectories = async (configuration: ExecutorConfiguration): Promise<OpenedJob> => {
+  const output = await openOutputDirectory(configuration.output, { create: true });
+  const dir = resolve(configuration.values.dir ?? join(output, '.flockstep'));
   const directory = await openCoordinationDirectory(dir, { create: true });
   const job = await findJob(directory);
   const command = job?.hasLedger() === true ? await lastCommand(job.ports, job.view.epoch) : '';
@@ -252,9 +264,9 @@ const openDirectories = async (line: ExecutorConfiguration): Promise<Opened> => 
       `${output} already holds a job that was started from the command line; ` +
         'use another directory for the Executor',
     );
-  await endRemovals(portsOf(directory), output);
+  await endLatestRemoval(portsOf(directory), output);
   await makeDirectoriesDurable(join(output, PYTHON_DIRECTORY));
-  await line.writeJoinScript();
+  await configuration.writeJoinScript();
   if (job === null) return { directory, selection: 0 };
   return { directory, selection: (await lastSelection(directory, job.view.epoch)).selection };
 };
@@ -262,10 +274,10 @@ const openDirectories = async (line: ExecutorConfiguration): Promise<Opened> => 
 export const executor = async (words: readonly string[]): Promise<number> => {
   const channel = new Channel();
   try {
-    const line = new ExecutorConfiguration(words.slice(1));
-    const opened = await openDirectories(line);
-    if (!line.hasNodes) await storeReusedCallKeys(opened.directory);
-    await new Session(line, opened, channel).run(await takeOverCalls(opened.directory));
+    const configuration = new ExecutorConfiguration(words.slice(1));
+    const opened = await openDirectories(configuration);
+    if (!configuration.hasNodes) await storeReusedCallKeys(opened.directory);
+    await new Session(configuration, opened, channel).run(await takeOverCalls(opened.directory));
     return 0;
   } catch (cause) {
     const { error, exitCode } = outcomeFromError(cause);

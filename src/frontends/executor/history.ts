@@ -46,8 +46,8 @@ export class CallHistory {
   private readonly retriesFailed: boolean;
   private readonly stored: StoredCalls;
   /** The keys of the finished items, by call identity. */
-  private readonly ended = new Map<string, string[]>();
-  /** The items in `ended` that failed, by key. */
+  private readonly finishedByIdentity = new Map<string, string[]>();
+  /** The items in `finishedByIdentity` that failed, by key. */
   private readonly failures = new Map<string, EndedItem>();
 
   constructor(values: FlagValues, stored: StoredCalls) {
@@ -64,19 +64,19 @@ export class CallHistory {
     else this.failures.delete(change.item);
     const { item, kind } = change;
     const identity = identityIn(item);
-    const others = (this.ended.get(identity) ?? []).filter((other) => other !== item);
-    this.ended.set(identity, kind === 'ended' ? others.concat(item) : others);
+    const others = (this.finishedByIdentity.get(identity) ?? []).filter((other) => other !== item);
+    this.finishedByIdentity.set(identity, kind === 'ended' ? others.concat(item) : others);
   }
 
   /**
    * Returns the newest finished item with the call's version (`own`), and the newest successful
    * item of any version (`latest`).
    */
-  private endedOf({
+  private findNewestFinished({
     identity,
     version,
   }: ExecutorCall): Record<'own' | 'latest', string | undefined> {
-    const newestFirst = (this.ended.get(identity) ?? []).toSorted(
+    const newestFirst = (this.finishedByIdentity.get(identity) ?? []).toSorted(
       (a, b) => generationIn(b) - generationIn(a),
     );
     return {
@@ -90,7 +90,7 @@ export class CallHistory {
    * be prefetched.
    */
   predictReusedItem(call: ExecutorCall): EndedItem | undefined {
-    const { own, latest } = this.endedOf(call);
+    const { own, latest } = this.findNewestFinished(call);
     const item = own ?? (this.rerun === 'changed' ? undefined : latest);
     if (item === undefined || this.rerun === 'all') return undefined;
     const failure = this.failures.get(item);
@@ -101,32 +101,34 @@ export class CallHistory {
   /** Chooses the item for a call: a finished one to reuse, or one to run. */
   choose(call: ExecutorCall): CallChoice {
     const { identity, version } = call;
-    const { own, latest } = this.endedOf(call);
-    this.ended.delete(identity);
+    const { own, latest } = this.findNewestFinished(call);
+    this.finishedByIdentity.delete(identity);
     const failure = own === undefined ? undefined : this.failures.get(own);
-    if (failure !== undefined) return this.afterFailure(failure, call);
+    if (failure !== undefined) return this.chooseAfterFailure(failure, call);
     if (latest === undefined) return { item: callKeyOf(identity, version, 0) };
-    const again = { item: callKeyOf(identity, version, generationIn(latest) + 1) };
-    const updates = this.rerun === 'changed';
+    const rerunChoice = { item: callKeyOf(identity, version, generationIn(latest) + 1) };
+    const rerunsChanged = this.rerun === 'changed';
     // If an earlier program already added the item for a rerun, that rerun was interrupted.
     // Continue it even without --rerun, or this program would get a mix of old and new results.
-    if (this.rerun === 'all' || this.stored.has(again.item)) return again;
-    if (own === undefined && (updates || call.isVariant)) return again;
+    if (this.rerun === 'all' || this.stored.has(rerunChoice.item)) return rerunChoice;
+    if (own === undefined && (rerunsChanged || call.isVariant)) return rerunChoice;
     const kept = this.stored.done(own ?? latest);
     const outcome = this.stored.read(kept, call);
     const isOlder = kept.item !== latest;
     // A lost result is normally reported to the program. Run the call again instead if failures are
     // being retried, or if a result from another code version had replaced this one, because
     // `gc --replaced` routinely removes replaced results.
-    if (outcome?.loss !== undefined && (isOlder || this.retriesFailed)) return again;
-    return updates && isStale(outcome) ? again : { item: kept.item, kept, outcome, isOlder };
+    if (outcome?.loss !== undefined && (isOlder || this.retriesFailed)) return rerunChoice;
+    return rerunsChanged && isStale(outcome)
+      ? rerunChoice
+      : { item: kept.item, kept, outcome, isOlder };
   }
 
   /**
    * Chooses between retrying a failed item and reporting its stored failure. A cancellation or a
    * host failure is always retried, because neither says anything about the function.
    */
-  private afterFailure(failed: EndedItem, call: ExecutorCall): CallChoice {
+  private chooseAfterFailure(failed: EndedItem, call: ExecutorCall): CallChoice {
     const { item, token, state } = failed;
     const runsAnyway =
       this.retriesFailed ||

@@ -22,12 +22,12 @@ const END_WAIT_MS = 5_000;
  * The executor normally reuses the master's copy of the ledger. If the master has not started
  * reading the ledger within this time, the executor reads its own.
  */
-const OPENING_MS_MAX = 10_000;
+const LEDGER_WAIT_MS = 10_000;
 
 export class LocalMaster implements Runner {
   readonly isDetached = false;
   workers = Infinity;
-  private readonly line: ExecutorConfiguration;
+  private readonly configuration: ExecutorConfiguration;
   private readonly isSilent: boolean;
   /** Resolved when the master starts. */
   private readonly started = deferred();
@@ -46,22 +46,25 @@ export class LocalMaster implements Runner {
   private ended: Promise<unknown> = Promise.resolve();
   /** Makes the master apply the stored requests up to this position in the job's request log. */
   private applyUntil = (_position: number): Promise<void> => Promise.resolve();
-  private nudge = (): void => {};
+  private wakeMaster = (): void => {};
 
-  constructor(line: ExecutorConfiguration) {
-    const { progress = 'auto', verbose = false } = line.values;
-    this.line = line;
+  constructor(configuration: ExecutorConfiguration) {
+    const { progress = 'auto', verbose = false } = configuration.values;
+    this.configuration = configuration;
     this.isSilent = ['auto', 'none'].includes(progress) && !verbose;
   }
 
   async begin({ onNews, onFailure }: RunnerEvents): Promise<void> {
     const { isSilent } = this;
-    const parsed = await this.line.prepareRun({ join: true, ...(isSilent && { quiet: true }) });
+    const parsed = await this.configuration.prepareRun({
+      join: true,
+      ...(isSilent && { quiet: true }),
+    });
     const onOutcome = ({ error }: MasterOutcome): void => {
       const text = error?.message ?? 'the job has ended';
       if (this.isHeld) onFailure(new FlockstepError(error?.code ?? 'E_INTERRUPTED', text));
     };
-    const around = (run: MasterRunner): MasterRunner => this.around(run, onNews);
+    const around = (run: MasterRunner): MasterRunner => this.wrapMaster(run, onNews);
     guardJob(parsed.values);
     this.ended = runOrMaster(parsed, { around, onOutcome, isEmbedded: isSilent })
       .catch(onFailure)
@@ -70,10 +73,10 @@ export class LocalMaster implements Runner {
   }
 
   /** Wraps `run`, which runs the master, so that this object can observe, hold and stop it. */
-  private around(run: MasterRunner, onNews: () => void): MasterRunner {
+  private wrapMaster(run: MasterRunner, onNews: () => void): MasterRunner {
     return (options, ports, given) => {
       this.workers = options.workers;
-      this.nudge = () => ports.wakeup.nudge();
+      this.wakeMaster = () => ports.wakeup.nudge();
       this.started.resolve();
       const control: MasterControl = {
         ...given,
@@ -108,7 +111,7 @@ export class LocalMaster implements Runner {
   }
 
   async readLedger(): Promise<readonly ShardState[]> {
-    const timer = setTimeout(this.reading.resolve, OPENING_MS_MAX);
+    const timer = setTimeout(this.reading.resolve, LEDGER_WAIT_MS);
     await Promise.race([this.reading.promise, this.ended]);
     clearTimeout(timer);
     return Promise.race([this.ledger, this.ended.then(() => [])]);
@@ -121,7 +124,7 @@ export class LocalMaster implements Runner {
 
   async announce({ position }: StoredRequest): Promise<void> {
     await this.applyUntil(position);
-    this.nudge();
+    this.wakeMaster();
   }
 
   async end(now: boolean): Promise<void> {
@@ -129,7 +132,7 @@ export class LocalMaster implements Runner {
     this.isHeld = false;
     if (now) for (const each of [this.leaving, this.killing]) each.abort(why);
     const timer = setTimeout(() => this.leaving.abort(why), END_WAIT_MS);
-    this.nudge();
+    this.wakeMaster();
     await this.ended;
     clearTimeout(timer);
   }

@@ -36,7 +36,7 @@ import { attemptIn } from '../../base/records/result.ts';
  * How long to wait for a finished call's result record to become visible on this host, before
  * assuming that it was deleted. This exceeds the time for which an NFS client caches a directory.
  */
-const UNSEEN_MS_MAX = 65_000;
+const RECORD_VISIBILITY_TIMEOUT_MS = 65_000;
 
 interface OpenCall extends Pick<CallChoice, 'item' | 'failedToken'> {
   readonly call: ExecutorCall;
@@ -54,7 +54,7 @@ interface EndedCall extends OpenCall {
 }
 
 /** Increments the count of `key`, and returns the new count. */
-const count = (counts: Map<string, number>, key: string): number => {
+const incrementCount = (counts: Map<string, number>, key: string): number => {
   const times = (counts.get(key) ?? 0) + 1;
   counts.set(key, times);
   return times;
@@ -133,7 +133,7 @@ export class OpenCalls {
   private readonly files: PythonFiles;
   private readonly outcomes: Outcomes;
   private readonly history: CallHistory;
-  private readonly names = new Map<string, number>();
+  private readonly nameCounts = new Map<string, number>();
   private readonly byId = new Map<number, OpenCall>();
   private readonly byItem = new Map<string, OpenCall>();
   /**
@@ -162,7 +162,7 @@ export class OpenCalls {
       has: (item) =>
         this.inherited.get(identityIn(item)) === item ||
         this.shardOf(item)?.items.has(item) === true,
-      done: (item) => this.completionOf(item),
+      done: (item) => this.doneItemOf(item),
       read: (ended, call) => this.outcomes.ofStored(ended, call),
     });
   }
@@ -200,7 +200,7 @@ export class OpenCalls {
 
   /** Concurrently prefetches the stored outcomes that `add` will need for these calls. */
   readAhead(calls: readonly ExecutorCall[]): Promise<void> {
-    return this.outcomes.readStored(this.reusableItemsOf(calls));
+    return this.outcomes.prefetchStored(this.reusableItemsOf(calls));
   }
 
   /**
@@ -208,11 +208,11 @@ export class OpenCalls {
    * if an earlier program's call finished in the meantime.
    */
   canAdd(calls: readonly ExecutorCall[]): boolean {
-    return this.reusableItemsOf(calls).every((ended) => this.outcomes.hasRead(ended));
+    return this.reusableItemsOf(calls).every((ended) => this.outcomes.hasPrefetched(ended));
   }
 
   add(call: ExecutorCall): void {
-    const times = count(this.names, call.name);
+    const times = incrementCount(this.nameCounts, call.name);
     const name = times === 1 ? call.name : `${call.name} (${times})`;
     const { kept, outcome, isOlder, ...choice } = this.history.choose(call);
     const open: OpenCall = { call, name, ...choice };
@@ -263,15 +263,15 @@ export class OpenCalls {
    * leases are assumed to be running.
    */
   reportRunningCalls(workers: number): void {
-    const held = this.states().flatMap(({ leased, items }) =>
+    const leasedCalls = this.states().flatMap(({ leased, items }) =>
       [...leased].flatMap((item) => {
         const open = this.byItem.get(item);
         return open === undefined ? [] : [{ open, owner: items.get(item)?.owner ?? '' }];
       }),
     );
     const counts = new Map<string, number>();
-    for (const { open, owner } of held.toSorted((a, b) => a.open.call.id - b.open.call.id)) {
-      if (count(counts, owner) > workers || open.isRunning === true) continue;
+    for (const { open, owner } of leasedCalls.toSorted((a, b) => a.open.call.id - b.open.call.id)) {
+      if (incrementCount(counts, owner) > workers || open.isRunning === true) continue;
       open.isRunning = true;
       this.channel.send({ type: 'running', id: open.call.id });
     }
@@ -308,7 +308,7 @@ export class OpenCalls {
     return states[shardOf(item, states.length)];
   }
 
-  private completionOf(item: string): EndedItem {
+  private doneItemOf(item: string): EndedItem {
     const shard = this.shardOf(item);
     const state = shard?.items.get(item);
     invariant(shard !== undefined && state !== undefined, 'the ledger has an item that has ended');
@@ -321,7 +321,7 @@ export class OpenCalls {
    */
   private deliver(open: EndedCall, outcome: ExecutorOutcome | null): void {
     const { call, name, item, sinceMs } = open;
-    if (outcome === null && performance.now() - sinceMs < UNSEEN_MS_MAX)
+    if (outcome === null && performance.now() - sinceMs < RECORD_VISIBILITY_TIMEOUT_MS)
       return void this.undelivered.push(open);
     if (outcome?.doubt !== 'argv') return this.send(open, outcome ?? { line: '' });
     // The result depends on `sys.argv`, but the item was added by an earlier script, and ran with

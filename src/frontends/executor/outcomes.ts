@@ -96,7 +96,7 @@ interface Reading {
 const NO_DIFFERENCES: Differences = { inputs: [], outputs: [] };
 
 /** Whether the worker exited in one of the ways that print an outcome line. */
-const hasAnswer = (record: Result | null): boolean =>
+const hasOutcomeLine = (record: Result | null): boolean =>
   [0, RAISED, HOST_FAILED].includes(record?.exitStatus ?? -1);
 
 /**
@@ -105,27 +105,27 @@ const hasAnswer = (record: Result | null): boolean =>
  */
 const WARNING = /^.*(?::\d+: [A-Z]\w*: |\bWARNING\b)/gm;
 
-const warningsIn = ({ stderr }: Result): number | null =>
+const countWarnings = ({ stderr }: Result): number | null =>
   stderr.file !== undefined || stderr.truncated === true
     ? null
     : (inlineBytesOf(stderr).toString().match(WARNING)?.length ?? 0);
 
 /** Builds the outcome as the worker reported it, without checking whether it is still valid. */
-const answerIn = (
+const reportedOutcomeOf = (
   ended: EndedItem,
   record: Result | null,
   lines: readonly string[],
 ): ExecutorOutcome => {
-  const line = hasAnswer(record) ? (lines.at(-1) ?? '') : '';
+  const line = hasOutcomeLine(record) ? (lines.at(-1) ?? '') : '';
   if (ended.status === 'done')
-    return record?.stderr.bytes ? { line, warnings: warningsIn(record) } : { line };
+    return record?.stderr.bytes ? { line, warnings: countWarnings(record) } : { line };
   const { item, state, ending } = ended;
   const failure = {
     item: item.slice(0, ID_DIGITS),
     reason: `${ending?.reason ?? state.reason} (${plural(state.attempts, 'attempt')})`,
     host: ending?.result.host ?? '',
     isCancelled: state.cancelled === true,
-    stderr: hasAnswer(record) ? '' : lines.slice(-STDERR_LINES).join('\n'),
+    stderr: hasOutcomeLine(record) ? '' : lines.slice(-STDERR_LINES).join('\n'),
   };
   return { line, failure };
 };
@@ -140,7 +140,7 @@ export class Outcomes {
   private readonly records: ResultRecords;
   private readonly losses: Losses;
   private readonly files: PythonFiles;
-  private stored = new Map<string, Reading>();
+  private prefetched = new Map<string, Reading>();
 
   constructor(output: string, files: PythonFiles, records = new ResultRecords(output)) {
     this.output = resolve(output);
@@ -168,28 +168,28 @@ export class Outcomes {
    * Prefetches the data that `ofStored` needs for these items, replacing any previously prefetched
    * data.
    */
-  async readStored(items: readonly EndedItem[]): Promise<void> {
-    this.stored = await this.readAll(items, true);
+  async prefetchStored(items: readonly EndedItem[]): Promise<void> {
+    this.prefetched = await this.readAll(items, true);
   }
 
-  hasRead({ item, token }: EndedItem): boolean {
-    return this.stored.get(item)?.token === token;
+  hasPrefetched({ item, token }: EndedItem): boolean {
+    return this.prefetched.get(item)?.token === token;
   }
 
   /**
-   * Returns the result record of an attempt. Uses the copy that `readStored` prefetched, if there
-   * is one, and otherwise reads it from storage.
+   * Returns the result record of an attempt. Uses the copy that `prefetchStored` prefetched, if
+   * there is one, and otherwise reads it from storage.
    */
   readonly ofAttempt: ResultRecords['ofAttempt'] = (attempt, status) => {
-    const reading = this.stored.get(attempt.item);
+    const reading = this.prefetched.get(attempt.item);
     const record = reading?.token === attempt.token ? reading.record : 'unseen';
     return record === 'unseen' ? this.records.ofAttempt(attempt, status) : record;
   };
 
   /** Returns the outcome of a call that had already finished before this script submitted it. */
   ofStored(ended: EndedItem, call: ExecutorCall): ExecutorOutcome | null {
-    invariant(this.hasRead(ended), 'a stored outcome is read before its call is added');
-    const reading = this.stored.get(ended.item) as Reading;
+    invariant(this.hasPrefetched(ended), 'a stored outcome is read before its call is added');
+    const reading = this.prefetched.get(ended.item) as Reading;
     const { record, fields } = reading;
     if (record === 'unseen') return null;
     const { phase } = ended.state;
@@ -206,7 +206,7 @@ export class Outcomes {
    */
   private async readRecords(
     items: readonly EndedItem[],
-    isStored: boolean,
+    isPreexisting: boolean,
   ): Promise<Map<string, Result>> {
     const { records } = this;
     const found = new Map<string, Result>();
@@ -216,7 +216,7 @@ export class Outcomes {
     const wanted = items.filter(({ state }) => state.sealed === undefined && !state.cancelled);
     const committing = wanted.filter(({ state }) => state.phase === 'committing');
     take(await Promise.all(committing.map((ended) => records.readStaged(ended))));
-    if (!isStored && wanted.length > 0) records.expireTables();
+    if (!isPreexisting && wanted.length > 0) records.expireTables();
     for (const status of ['done', 'failed'] as const) {
       const rest = wanted.filter((ended) => ended.status === status && !found.has(ended.item));
       take(await records.readFinished(rest, status));
@@ -225,26 +225,26 @@ export class Outcomes {
   }
 
   /**
-   * Reads everything needed to evaluate these items, keyed by item. `isStored` is true if they
+   * Reads everything needed to evaluate these items, keyed by item. `isPreexisting` is true if they
    * finished before this script submitted them, and false if they have just finished.
    */
   private async readAll(
     items: readonly EndedItem[],
-    isStored: boolean,
+    isPreexisting: boolean,
   ): Promise<Map<string, Reading>> {
-    const found = await this.readRecords(items, isStored);
+    const found = await this.readRecords(items, isPreexisting);
     const readings = new Map<string, Reading>();
     const read = async (ended: EndedItem): Promise<void> => {
       const { item, token, status, state } = ended;
-      const isFinished = isStored && state.phase === 'done';
+      const isFinished = isPreexisting && state.phase === 'done';
       const record =
         found.get(item) ??
         (isFinished ? this.records.ofFinished(ended) : this.records.ofEnded(ended));
       const lines = record === 'unseen' ? null : await this.lastLinesOf(record);
-      const isAnswered = record !== 'unseen' && hasAnswer(record);
-      const fields = isAnswered ? parseOutcomeFields(lines?.at(-1) ?? '') : null;
+      const expectsOutcomeLine = record !== 'unseen' && hasOutcomeLine(record);
+      const fields = expectsOutcomeLine ? parseOutcomeFields(lines?.at(-1) ?? '') : null;
       const differences = fields
-        ? await this.files.differences(fields, isStored && status === 'done')
+        ? await this.files.differences(fields, isPreexisting && status === 'done')
         : NO_DIFFERENCES;
       if (isFinished && record !== 'unseen') await this.losses.prefetch(record, fields);
       readings.set(item, { token, record, lines, fields, differences });
@@ -255,7 +255,7 @@ export class Outcomes {
 
   private async lastLinesOf(record: Result | null): Promise<string[] | null> {
     if (record === null) return [];
-    const stream = record[hasAnswer(record) ? 'stdout' : 'stderr'];
+    const stream = record[hasOutcomeLine(record) ? 'stdout' : 'stderr'];
     if (!stream.file) return inlineBytesOf(stream).toString().trimEnd().split('\n');
     const { sha256, bytes } = stream.file;
     const read = async (path?: string | Buffer | null): Promise<string[] | null> =>
@@ -281,23 +281,23 @@ export class Outcomes {
   private evaluate(ended: EndedItem, call: ExecutorCall, reading: Reading): ExecutorOutcome | null {
     const { record, lines, fields, differences } = reading;
     if (record === 'unseen' || lines === null) return null;
-    const answer = answerIn(ended, record, lines);
+    const reported = reportedOutcomeOf(ended, record, lines);
     if (fields === null)
-      return answer.failure
-        ? answer
-        : { ...answer, loss: 'its output was truncated by max_output' };
+      return reported.failure
+        ? reported
+        : { ...reported, loss: 'its output was truncated by max_output' };
     const outputs = this.files.changedOutputs(ended.item, differences);
     this.files.noteOutputs(fields);
     const stored = pythonCallOf(record ?? {});
     if (fields.edited === true || versionIn(ended.item) !== call.version)
-      return { ...answer, doubt: 'code', functions: [stored?.function ?? null, call.function] };
-    if ((fields.argv ?? call.argv) !== call.argv) return { ...answer, doubt: 'argv' };
+      return { ...reported, doubt: 'code', functions: [stored?.function ?? null, call.function] };
+    if ((fields.argv ?? call.argv) !== call.argv) return { ...reported, doubt: 'argv' };
     // `shared` records which parts of the arguments are the same object (aliasing). Version 0.1.0
     // did not always store it for pickled arguments, so if it is missing, assume that it is
     // unchanged. JSON arguments have no aliasing.
     const shared = fields.shared ?? (stored?.arguments.startsWith('[') === true ? '' : call.shared);
-    if (shared !== call.shared) return { ...answer, doubt: 'sharing' };
+    if (shared !== call.shared) return { ...reported, doubt: 'sharing' };
     const file = differences.inputs[0] ?? outputs[0];
-    return file === undefined ? answer : { ...answer, doubt: 'file', file };
+    return file === undefined ? reported : { ...reported, doubt: 'file', file };
   }
 }

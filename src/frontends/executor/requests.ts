@@ -54,27 +54,27 @@ export class CallRequests {
   private readonly toMark = new Set<string>();
   /** Every path that has been queued in `toMark`, so that none is created twice. */
   private readonly marked = new Set<string>();
-  private readonly kept: ReusedCalls;
+  private readonly reusedCalls: ReusedCalls;
   private isFlushDue = false;
 
   constructor(ports: WritingPorts, runner: Runner, events: RequestEvents) {
     this.ports = ports;
     this.runner = runner;
     this.events = events;
-    this.kept = new ReusedCalls(events.states, () => this.flushReused());
+    this.reusedCalls = new ReusedCalls(events.states, () => this.flushReused());
   }
 
   run(item: NewItem): void {
     this.toRun.set(item.item, item);
-    this.kept.noteNamed(item.item);
-    this.wake();
+    this.reusedCalls.noteSelected(item.item);
+    this.startStoring();
   }
 
   /** Adds a finished item to this run's selection, without rerunning it. */
   select(item: NewItem): void {
     this.toSelect.push(item);
-    this.kept.noteNamed(item.item);
-    this.wake();
+    this.reusedCalls.noteSelected(item.item);
+    this.startStoring();
   }
 
   /**
@@ -82,14 +82,14 @@ export class CallRequests {
    * job, such items are batched into one compact request, which `flushReused` stores.
    */
   reuse(item: string, name: string): void {
-    if (!this.kept.keep(item)) this.select(finishedItemOf(item, name));
+    if (!this.reusedCalls.tryAdd(item)) this.select(finishedItemOf(item, name));
   }
 
   flushReused(): void {
-    if (this.kept.isEmpty) return;
+    if (this.reusedCalls.isEmpty) return;
     this.isFlushDue = true;
     this.isFlushingReused = true;
-    this.wake();
+    this.startStoring();
   }
 
   /**
@@ -101,7 +101,7 @@ export class CallRequests {
     if (this.marked.has(path)) return;
     this.marked.add(path);
     this.toMark.add(path);
-    this.wake();
+    this.startStoring();
   }
 
   /**
@@ -110,11 +110,11 @@ export class CallRequests {
    */
   cancel(item: string, isInJob: boolean): void {
     if (!this.toRun.delete(item) || isInJob) this.toCancel.push(item);
-    this.wake();
+    this.startStoring();
   }
 
   /** Starts storing the queued requests, unless that is already in progress. */
-  private wake(): void {
+  private startStoring(): void {
     if (this.isBusy) return;
     this.isBusy = true;
     this.storeAll().then(this.events.onNews, this.events.onFailure);
@@ -122,7 +122,7 @@ export class CallRequests {
 
   private async storeReusedCalls(target: Target): Promise<void> {
     this.isFlushDue = false;
-    for (const kept of this.kept.take()) {
+    for (const kept of this.reusedCalls.take()) {
       const options = { ...target, retryFailed: false, kept };
       const { record } = await storeAdd(this.ports, target.epoch, [], options);
       await this.runner.announce(record, false);

@@ -22,7 +22,7 @@ import {
 
 const CHECK_INTERVAL_MS = 1_000;
 /** A request that lists at most this many keys is small enough to store early. */
-const SHORT_KEYS_MAX = 1_000;
+const SMALL_REQUEST_KEYS_MAX = 1_000;
 const WAIT_MS = { least: 30_000, perCall: 1 };
 /**
  * Up to this many keys are listed explicitly, without searching the ledger for a more compact
@@ -34,7 +34,7 @@ export class ReusedCalls {
   private readonly states: () => readonly ShardState[];
   private readonly onDue: () => void;
   /** Every item that this script has added, or will add, to the selection. */
-  private readonly named = new Set<string>();
+  private readonly selected = new Set<string>();
   /** The keys of the items in the current batch. */
   private keys = new Set<string>();
   private timer: NodeJS.Timeout | undefined;
@@ -49,8 +49,8 @@ export class ReusedCalls {
   }
 
   /** Records a call that is added through an ordinary request, rather than through this batch. */
-  noteNamed(item: string): void {
-    this.named.add(item);
+  noteSelected(item: string): void {
+    this.selected.add(item);
   }
 
   /**
@@ -58,18 +58,18 @@ export class ReusedCalls {
    * call individually. This keeps small jobs readable by older releases, which do not support the
    * compact request.
    */
-  keep(item: string): boolean {
-    this.named.add(item);
+  tryAdd(item: string): boolean {
+    this.selected.add(item);
     const count = this.states().reduce((sum, { items }) => sum + items.size, 0);
     if (count < KEPT_ITEMS_MIN) return false;
     this.keys.add(item);
-    this.timer ??= this.watch();
+    this.timer ??= this.startDueTimer();
     return true;
   }
 
   /** Returns the current batch and starts a new one. */
   take(): ReusedSet[] {
-    const set = this.describe();
+    const set = this.encodeBatch();
     const keys = [...this.keys];
     this.keys = new Set();
     clearInterval(this.timer);
@@ -78,23 +78,26 @@ export class ReusedCalls {
   }
 
   /** Encodes the current batch as compactly as the ledger allows. */
-  private describe(): ReusedSet {
-    const { keys, named } = this;
+  private encodeBatch(): ReusedSet {
+    const { keys, selected } = this;
     if (keys.size <= LISTED_KEYS_MAX) return { keys: [...keys] };
-    return encodeReusedSet(this.states(), keys, named);
+    return encodeReusedSet(this.states(), keys, selected);
   }
 
-  private watch(): NodeJS.Timeout {
-    let [waitedMs, quietChecks, count] = [0, 0, 0];
+  private startDueTimer(): NodeJS.Timeout {
+    let [waitedMs, quietChecks, previousSize] = [0, 0, 0];
     return setInterval(() => {
       const { size } = this.keys;
       waitedMs += CHECK_INTERVAL_MS;
-      quietChecks = size === count ? quietChecks + 1 : 0;
-      count = size;
+      quietChecks = size === previousSize ? quietChecks + 1 : 0;
+      previousSize = size;
       const isOverdue = waitedMs >= WAIT_MS.least + size * WAIT_MS.perCall;
       // Require two checks without new calls, because after a long event loop stall, the first may
       // run before pending calls have been read.
-      if (isOverdue || (quietChecks === 2 && countListedKeys(this.describe()) <= SHORT_KEYS_MAX))
+      if (
+        isOverdue ||
+        (quietChecks === 2 && countListedKeys(this.encodeBatch()) <= SMALL_REQUEST_KEYS_MAX)
+      )
         this.onDue();
     }, CHECK_INTERVAL_MS).unref();
   }

@@ -2,7 +2,7 @@
 import { StoredSubmission } from '../../jobs/batch/submission.ts';
 import { waitForJob } from '../../library/api/status/wait.ts';
 import { requestNodesForWork } from '../../library/api/steering/nodes.ts';
-import { openSubmission } from '../../library/api/steering/queued.ts';
+import { openActiveSubmission } from '../../library/api/steering/queued.ts';
 import { confirm, openSteerable } from '../../library/api/steering/request.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { unlinkQuietlySync } from '../../host/fs/durable.ts';
@@ -22,7 +22,7 @@ import { RealClock } from '../../host/process/clock.ts';
 import { guardJob } from '../run/guard.ts';
 
 /** How long to wait for the masters to respond, not counting file server outages. */
-const ANSWER_MS = 120_000;
+const ANSWER_TIMEOUT_MS = 120_000;
 /** After a job ends, its last results may take this long to become visible and be read. */
 const LAST_RESULTS_MS = 90_000;
 
@@ -31,37 +31,40 @@ const sleep = (ms: number, signal: AbortSignal): Promise<void> =>
 
 const withinAnswerTimeout = <T>(wait: (signal: AbortSignal) => Promise<T>): Promise<T> => {
   const timeout = new AbortController();
-  void sleep(ANSWER_MS, timeout.signal).then(() => timeout.abort());
+  void sleep(ANSWER_TIMEOUT_MS, timeout.signal).then(() => timeout.abort());
   return wait(timeout.signal).finally(() => timeout.abort());
 };
 
 export class SubmittedNodes implements Runner {
   readonly isDetached = true;
   readonly workers: number;
-  private readonly line: ExecutorConfiguration;
+  private readonly configuration: ExecutorConfiguration;
   private readonly directory: RealDirectory;
   private hasSubmitted = false;
-  /** Cancels `failAtEnd`. Null unless the program is waiting for calls. */
-  private watch: AbortController | null = null;
+  /** Cancels `failWhenJobEnds`. Null unless the program is waiting for calls. */
+  private endWatch: AbortController | null = null;
   private onFailure: RunnerEvents['onFailure'] = () => {};
 
-  constructor(line: ExecutorConfiguration, directory: RealDirectory) {
-    this.line = line;
+  constructor(configuration: ExecutorConfiguration, directory: RealDirectory) {
+    this.configuration = configuration;
     this.directory = directory;
-    this.workers = line.values.workers ?? Infinity;
+    this.workers = configuration.values.workers ?? Infinity;
   }
 
   async begin({ onFailure }: RunnerEvents): Promise<void> {
     this.onFailure = onFailure;
-    guardJob(this.line.values);
+    guardJob(this.configuration.values);
   }
 
   /** Returns the job and selection that requests should address. */
-  private async target(): ReturnType<Runner['open']> {
+  private async findRequestTarget(): ReturnType<Runner['open']> {
     const { directory } = this;
     const submission = await StoredSubmission.open(directory);
     if (submission === null)
-      throw new FlockstepError('E_DIRECTORY', `the job in ${this.line.output} was removed`);
+      throw new FlockstepError(
+        'E_DIRECTORY',
+        `the job in ${this.configuration.output} was removed`,
+      );
     const { view, continues } = submission.record;
     const epoch = (await findJob(directory))?.view.epoch ?? submission.firstEpoch;
     // Choose the selection to which the calls are added. The first batch job creates a new
@@ -73,22 +76,22 @@ export class SubmittedNodes implements Runner {
   }
 
   async open(hasWork: boolean): ReturnType<Runner['open']> {
-    if (this.hasSubmitted) return this.target();
+    if (this.hasSubmitted) return this.findRequestTarget();
     if (!hasWork) return null;
-    const last = await openSubmission(this.directory);
-    const parsed = await this.line.prepareRun({}, last?.record.inputs?.[0]?.name);
-    await writeJobFile(attachedPath(this.line.output), '');
+    const last = await openActiveSubmission(this.directory);
+    const parsed = await this.configuration.prepareRun({}, last?.record.inputs?.[0]?.name);
+    await writeJobFile(attachedPath(this.configuration.output), '');
     await performSubmit(parsed, { expectsItems: true }).finally(() =>
       unlinkQuietlySync(parsed.list),
     );
     this.hasSubmitted = true;
-    return this.target();
+    return this.findRequestTarget();
   }
 
   async announce(record: StoredRequest, hasWork: boolean): Promise<void> {
-    const { directory, line } = this;
+    const { directory, configuration } = this;
     const steerable = await openSteerable(
-      { dir: directory.root, output: line.output, isDirNamed: true },
+      { dir: directory.root, output: configuration.output, isDirNamed: true },
       {
         key: null,
         notify: printWarning,
@@ -98,18 +101,18 @@ export class SubmittedNodes implements Runner {
     const { isLive } = await confirm(steerable, record);
     // Request nodes only if there is new work and the submitted batch jobs have ended. This avoids
     // querying the batch system for every call.
-    if (!hasWork || (await openSubmission(directory)) !== null) return;
+    if (!hasWork || (await openActiveSubmission(directory)) !== null) return;
     const change = await requestNodesForWork(directory, isLive);
     if (change?.isPartial === true) for (const text of change.lines) printWarning(text);
   }
 
   expect(isWaiting: boolean): void {
-    if (isWaiting === (this.watch !== null)) return;
-    this.watch?.abort();
-    this.watch = isWaiting ? new AbortController() : null;
-    if (this.watch === null) return;
-    const { signal } = this.watch;
-    this.failAtEnd(signal).catch((error: unknown) => {
+    if (isWaiting === (this.endWatch !== null)) return;
+    this.endWatch?.abort();
+    this.endWatch = isWaiting ? new AbortController() : null;
+    if (this.endWatch === null) return;
+    const { signal } = this.endWatch;
+    this.failWhenJobEnds(signal).catch((error: unknown) => {
       if (!signal.aborted || isProgrammingError(error)) this.onFailure(error);
     });
   }
@@ -118,7 +121,7 @@ export class SubmittedNodes implements Runner {
    * Waits for the job to end, and then rejects, because a call that is still pending will never
    * run. The caller aborts `signal` if all calls finish first.
    */
-  private async failAtEnd(signal: AbortSignal): Promise<never> {
+  private async failWhenJobEnds(signal: AbortSignal): Promise<never> {
     const { error } = await waitForJob(this.directory.root, { signal });
     if (error !== null) throw error;
     await sleep(LAST_RESULTS_MS, signal);
@@ -131,6 +134,6 @@ export class SubmittedNodes implements Runner {
 
   async end(): Promise<void> {
     this.expect(false);
-    if (this.hasSubmitted) unlinkQuietlySync(attachedPath(this.line.output));
+    if (this.hasSubmitted) unlinkQuietlySync(attachedPath(this.configuration.output));
   }
 }

@@ -16,7 +16,7 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 const PART_BYTES = 48 * 1024;
 
 /** The attempt's standard error or, if that is empty, the failure message that the program gave. */
-const textOf = ({
+const failureTextOf = ({
   failed,
   stderr,
   stderrBase64 = '',
@@ -30,7 +30,7 @@ const textOf = ({
 };
 
 /** Returns the size and digest of a stream that is logged in full. */
-const whole = (bytes: Buffer): CommandResult['stderr'] => ({
+const summarizeStream = (bytes: Buffer): CommandResult['stderr'] => ({
   bytes: bytes.length,
   sha256: contentDigest(bytes),
   truncated: false,
@@ -40,7 +40,7 @@ function* recordsOf({ name = null }: Assignment, result: CommandResult): Generat
   const { item, token, worker, durationMs: at, timedOut } = result;
   const schema = 'flockstep-log-v1';
   const attempt = { item, token, worker };
-  const text = textOf(result);
+  const text = failureTextOf(result);
   yield { schema, kind: 'start', ...attempt, name, startedAt: Date.now() - at, host: hostname() };
   for (let start = 0; start < text.length; start += PART_BYTES) {
     const base64 = text.toString('base64', start, start + PART_BYTES);
@@ -55,12 +55,12 @@ function* recordsOf({ name = null }: Assignment, result: CommandResult): Generat
     ...attempt,
     at,
     ...outcome,
-    stdout: whole(Buffer.alloc(0)),
-    stderr: whole(text),
+    stdout: summarizeStream(Buffer.alloc(0)),
+    stderr: summarizeStream(text),
   };
 }
 
-export const failureLog = (dir: string): AttemptListener & { close(): Promise<void> } => {
+export const createFailureLog = (dir: string): AttemptListener & { close(): Promise<void> } => {
   let path = '';
   let writer: LogWriter | null = null;
   return {

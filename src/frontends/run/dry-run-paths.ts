@@ -12,14 +12,14 @@ import {
 } from '../../runner/changes/rules/path-classes.ts';
 import { JobPaths } from '../../runner/changes/rules/job-paths.ts';
 import { fileWordsOf } from '../../base/template/file-words.ts';
-import { sharedTargetText, targetsOfAll } from '../../base/template/redirections.ts';
+import { sharedTargetWarning, targetsOfAll } from '../../base/template/redirections.ts';
 import { outputChanges } from '../../host/inputs/paths/output-changes.ts';
-import { changedOutputText, examinePaths } from '../../runner/changes/path-notices.ts';
+import { describeChangedOutput, examinePaths } from '../../runner/changes/path-notices.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
 import { findPaths } from '../../host/inputs/paths/found-paths.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 import { programFiles } from '../../host/workers/command/programs.ts';
-import { companionsOf } from '../../jobs/pipelines/shared/files.ts';
+import { listCompanionFiles } from '../../jobs/pipelines/shared/files.ts';
 import type { RunPreview } from '../../library/api/preview.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import { hasReason } from '../../runner/plan/reasons.ts';
@@ -29,7 +29,7 @@ import { hasReason } from '../../runner/plan/reasons.ts';
  * process's environment and working directory. `companions` are the `PATH.*` files beside shared
  * inputs, such as their indexes.
  */
-const wordsHere = (
+const createFileWordFinder = (
   master: Settings['master'],
   companions?: string[],
 ): ReturnType<typeof fileWordsOf> => {
@@ -43,7 +43,7 @@ export const classifiedPathsIn = async (
   { master, step }: Settings,
 ): Promise<ClassifiedPath[]> => {
   const { command, workdir, shared = {} } = master;
-  const wordsOf = wordsHere(master, Object.values(shared).flatMap(companionsOf));
+  const wordsOf = createFileWordFinder(master, Object.values(shared).flatMap(listCompanionFiles));
   const programs = await programFiles(command, undefined, workdir);
   const found = await findPaths([...first, ...(job?.listed ?? [])], wordsOf, programs);
   // Whether the run would reuse results of the current command. If so, a path counts as compared
@@ -54,14 +54,14 @@ export const classifiedPathsIn = async (
     job.done.count > 0 &&
     !job.notices.some(({ reasons }) => hasReason(reasons, 'command', 'files', 'limit'));
   const all = (job?.paths ?? new JobPaths()).classify(found, keepsResults);
-  const given = (step?.shared ?? []).map(({ given: name }): ClassifiedPath => ({
+  const sharedPaths = (step?.shared ?? []).map(({ given: name }): ClassifiedPath => ({
     name,
     reason: 'shared',
   }));
   const isProgram = ({ reason }: ClassifiedPath): boolean => reason === 'program';
   return [
     ...all.filter(isProgram),
-    ...given,
+    ...sharedPaths,
     ...all.filter((each) => !isProgram(each) && each.reason !== 'shared'),
   ];
 };
@@ -74,16 +74,17 @@ export const classifiedPathsIn = async (
 export const pathLines = (
   all: readonly ClassifiedPath[],
   { job }: RunPreview,
-  shown: number,
+  shownMax: number,
   hasSetup: boolean,
 ): string[] => {
   const list = (names: readonly string[]): string =>
-    names.slice(0, shown).join(', ') + (names.length > shown ? ' and more (see --verbose)' : '');
+    names.slice(0, shownMax).join(', ') +
+    (names.length > shownMax ? ' and more (see --verbose)' : '');
   const line = (title: string, isWanted: (reason: PathReason) => boolean): string[] => {
     const names = namesWith(all, isWanted);
     return names.length === 0 ? [] : [`${title}: ${list(names)}`];
   };
-  const unlisted = job?.doubts.unlisted ?? [];
+  const tooLargeDirectories = job?.doubts.unlisted ?? [];
   return [
     ...line(
       'compared',
@@ -92,7 +93,7 @@ export const pathLines = (
     ...line('compared, but currently missing', (reason) => reason === 'absent'),
     ...line('output', (reason) => classOf(reason) === 'output'),
     ...notComparedTexts(
-      all.filter(({ name }) => !unlisted.includes(name.slice(0, -1))),
+      all.filter(({ name }) => !tooLargeDirectories.includes(name.slice(0, -1))),
       { shown: list, skipsSetup: hasSetup && job !== undefined },
     ),
   ];
@@ -108,23 +109,25 @@ const ACTION_TEXTS = {
  * Describes what would happen to existing output. Each path that may contain the user's own data
  * gets a separate line.
  */
-export const actionLines = ({ planned: { actions } }: RunPreview, shown: number): string[] => {
+export const actionLines = ({ planned: { actions } }: RunPreview, shownMax: number): string[] => {
   const deleted = actions.filter(({ action }) => action === 'delete').map(({ path }) => path);
   const more =
-    deleted.length > shown ? ` and ${deleted.length - shown} more (--verbose lists all)` : '';
-  const unlisted = new Set(actions.filter(({ action }) => action === 'overwrite').slice(shown));
+    deleted.length > shownMax ? ` and ${deleted.length - shownMax} more (--verbose lists all)` : '';
+  const omitted = new Set(actions.filter(({ action }) => action === 'overwrite').slice(shownMax));
   return [
-    ...(deleted.length === 0 ? [] : [`would delete: ${deleted.slice(0, shown).join(', ')}${more}`]),
+    ...(deleted.length === 0
+      ? []
+      : [`would delete: ${deleted.slice(0, shownMax).join(', ')}${more}`]),
     ...actions
-      .filter((each) => !unlisted.has(each))
+      .filter((each) => !omitted.has(each))
       .flatMap(({ action, path, keptAs, reason }) =>
         action === 'delete'
           ? []
           : `${ACTION_TEXTS[action]}: ${path}${keptAs === undefined ? '' : ` to ${keptAs}`}: ${reason}`,
       ),
-    ...(unlisted.size === 0
+    ...(omitted.size === 0
       ? []
-      : [`would not back up: ${unlisted.size} more (--verbose lists all)`]),
+      : [`would not back up: ${omitted.size} more (--verbose lists all)`]),
   ];
 };
 
@@ -137,14 +140,14 @@ export const outputWarnings = async (
   { first, job }: RunPreview,
   { master }: Settings,
 ): Promise<string[]> => {
-  const wordsOf = wordsHere(master);
+  const wordsOf = createFileWordFinder(master);
   const targets = targetsOfAll(first, wordsOf);
-  const texts = [sharedTargetText(targets)];
+  const texts = [sharedTargetWarning(targets)];
   if (job?.timeMarks) {
     const paths = await findPaths(first, wordsOf, new Map());
     const sample = { paths, targets, expectsAll: false };
     texts.push(
-      changedOutputText(
+      describeChangedOutput(
         (await examinePaths(sample, job.paths, outputChanges(job.timeMarks))).changed,
       ),
     );

@@ -2,12 +2,12 @@
  * Implements `--dry-run`: prints the commands that would run, and the items that would be skipped.
  */
 import { lstatSync } from 'node:fs';
-import { outsideLines } from '../../display/text/selection-text.ts';
+import { outsideSelectionLines } from '../../display/text/selection-text.ts';
 import { plural, printable } from '../../base/strings/words.ts';
 import { silentLog, type Log } from '../../base/ports/log.ts';
 import { previewHost, type Names, type RunPreview } from '../../library/api/preview.ts';
-import { commandExpander, lineIn, shellLine } from '../../base/template/expansion.ts';
-import { below } from '../../base/template/working-directory.ts';
+import { commandExpander, shellLineInDirectory, shellLine } from '../../base/template/expansion.ts';
+import { resolveVerbatim } from '../../base/template/working-directory.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
 import { assertValid } from '../../base/records/envelope.ts';
 import { DRY_RUN, type DryRun } from '../../base/records/generated/dry-run.ts';
@@ -16,7 +16,7 @@ import { warningsOfRun } from '../../runner/plan/advice.ts';
 import { NEW } from '../../runner/plan/reasons.ts';
 import { printData, printJson, printNotice, printWarning } from '../terminal/output.ts';
 import type { Settings } from '../../library/options/settings.ts';
-import { doubtsTexts } from '../../runner/changes/rules/doubts.ts';
+import { describeDoubts } from '../../runner/changes/rules/doubts.ts';
 import {
   classOf,
   describePathReason,
@@ -36,13 +36,15 @@ const namesLines = (title: string, { count, first }: Names): string[] => [
 
 /** Notices about results that the run would keep even though they are lost or outdated. */
 const noticesOf = ({ job }: RunPreview, { master }: Settings): string[] => {
-  const line = {
+  const invocation = {
     isSubmitted: false,
     isRunning: false,
     hasRerun: master.rerun !== undefined,
     hasOnly: master.scope !== undefined,
   };
-  return job === undefined ? [] : [...warningsOfRun(job.notices, line), ...doubtsTexts(job.doubts)];
+  return job === undefined
+    ? []
+    : [...warningsOfRun(job.notices, invocation), ...describeDoubts(job.doubts)];
 };
 
 const summaryLines = (
@@ -52,8 +54,8 @@ const summaryLines = (
   const all = plural(items, 'item');
   const { pending, failed } = job?.counts ?? { pending: items, failed: 0 };
   const others = pending > toRun ? `, ${pending - toRun} left for another run` : '';
-  const part = toRun > first.length ? ` (showing the first ${first.length})` : '';
-  if (job === undefined) return [`${all}${others}${part}; nothing was run`];
+  const truncationNote = toRun > first.length ? ` (showing the first ${first.length})` : '';
+  if (job === undefined) return [`${all}${others}${truncationNote}; nothing was run`];
   const failures = failed === 0 ? '' : `, ${failed} failed (--retry-failed runs them again)`;
   return [
     ...first
@@ -62,8 +64,8 @@ const summaryLines = (
     ...namesLines('done', job.done),
     ...namesLines('failed', job.failed),
     ...notices,
-    ...outsideLines(job.counts),
-    `${all}: ${items - pending - failed} done${failures}${others}, ${toRun} would run${part}; nothing was run`,
+    ...outsideSelectionLines(job.counts),
+    `${all}: ${items - pending - failed} done${failures}${others}, ${toRun} would run${truncationNote}; nothing was run`,
   ];
 };
 
@@ -115,8 +117,8 @@ export const dryRun = async (settings: Settings): Promise<number> => {
     warn: (_, text) => void notify(text),
   };
   const shown = settings.isVerbose ? Infinity : SHOWN;
-  const found = await previewHost({ ...settings, log }, master, shown);
-  for (const text of found.earlierProblems ?? []) await notify(text);
+  const preview = await previewHost({ ...settings, log }, master, shown);
+  for (const text of preview.earlierProblems ?? []) await notify(text);
   if (!quiet) for (const path of [settings.output, settings.dir]) warnOfDirectory(path);
   const expand = commandExpander(master, namesFile);
   const commands: DryRun['commands'] = [];
@@ -125,28 +127,28 @@ export const dryRun = async (settings: Settings): Promise<number> => {
     refused.push({ name, text });
     return notify(`${prefix}${name}: ${text}`);
   };
-  for (const values of found.first) {
+  for (const values of preview.first) {
     const name = values.name ?? values.path;
     const { refusal } = values;
     const expansion = refusal === undefined ? expand(values) : { refusal: NOT_RUN + refusal };
     if ('argv' in expansion) {
       commands.push({ name, ...expansion, reason: values.reason ?? NEW.text });
-      const directory = expansion.directory && below(process.cwd(), expansion.directory);
-      if (!json) await printData(`${lineIn(directory, shellLine(expansion.argv))}\n`);
+      const directory = expansion.directory && resolveVerbatim(process.cwd(), expansion.directory);
+      if (!json) await printData(`${shellLineInDirectory(directory, shellLine(expansion.argv))}\n`);
     } else await refuse(name, expansion.refusal);
   }
-  for (const { name, refusal } of found.planned.refused) await refuse(name, NOT_RUN + refusal);
-  for (const { name, text } of found.refused)
+  for (const { name, refusal } of preview.planned.refused) await refuse(name, NOT_RUN + refusal);
+  for (const { name, text } of preview.refused)
     if (master.scope?.hasRefused !== false) await refuse(name, text, 'input refused: ');
     else await notify(`input refused: ${name}: ${text}`);
-  const paths = await classifiedPathsIn(found, settings);
+  const paths = await classifiedPathsIn(preview, settings);
   const hasSetup = settings.equipment?.setup !== undefined;
-  for (const line of quiet ? [] : pathLines(paths, found, shown, hasSetup)) await notify(line);
-  for (const line of actionLines(found, shown)) await notify(line);
-  for (const text of await outputWarnings(found, settings)) printWarning(text);
-  const notices = noticesOf(found, settings);
-  for (const line of quiet ? notices : summaryLines(found, notices)) await notify(line);
-  const record = recordOf(found, { commands, refused }, paths);
+  for (const line of quiet ? [] : pathLines(paths, preview, shown, hasSetup)) await notify(line);
+  for (const line of actionLines(preview, shown)) await notify(line);
+  for (const text of await outputWarnings(preview, settings)) printWarning(text);
+  const notices = noticesOf(preview, settings);
+  for (const line of quiet ? notices : summaryLines(preview, notices)) await notify(line);
+  const record = recordOf(preview, { commands, refused }, paths);
   if (json) await printJson(record);
   return record.exitCode;
 };

@@ -15,7 +15,7 @@ import { withoutWrappers } from '../../host/process/wrappers.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import { FUZZER } from '../../host/fuzzing/afl/fuzzer.ts';
-import { locateHere } from '../../host/process/locate-program.ts';
+import { locateInOwnPath } from '../../host/process/locate-program.ts';
 import type { FlagValues } from '../../library/options/flags.ts';
 import { placementOf, type Launched } from '../../jobs/site/launcher.ts';
 import { localTaskCount } from '../../jobs/site/cpus.ts';
@@ -98,21 +98,26 @@ const checkFlags = ({ values, given }: Parsed, settings: Settings, engine: strin
 const openBuilds = async (
   { values }: Parsed,
   master: Settings['master'],
-  how: Pick<ExploreOptions, 'engine' | 'readsStdin'>,
+  execution: Pick<ExploreOptions, 'engine' | 'readsStdin'>,
 ): Promise<ExploreOptions['coverage']> => {
-  const { coverage, extension, 'hang-timeout': hangMs = 0, 'sanitizer-build': other } = values;
+  const {
+    coverage,
+    extension,
+    'hang-timeout': hangMs = 0,
+    'sanitizer-build': sanitizerBuild,
+  } = values;
   if (coverage === undefined) return null;
   const { 'memory-limit': limit = BUILD_MEMORY_BYTES } = values;
-  const argv = coverageWords(coverage, master, how);
+  const argv = coverageWords(coverage, master, execution);
   const build = await openCoverageBuild(
     argv,
     hangMs,
     extension,
     limit === 'none' ? undefined : limit,
   );
-  if (other === undefined) return build;
-  const words = wordsOf('--sanitizer-build', other);
-  const own = words.length > 1 ? coverageWords(other, master, how) : words;
+  if (sanitizerBuild === undefined) return build;
+  const words = wordsOf('--sanitizer-build', sanitizerBuild);
+  const own = words.length > 1 ? coverageWords(sanitizerBuild, master, execution) : words;
   return withSanitizerBuild(build, own, argv);
 };
 
@@ -133,7 +138,7 @@ const hybridOf = (values: FlagValues, settings: Settings): Pick<ExploreOptions, 
   if ((fuzzers ?? 0) > 0) {
     if (values.coverage === undefined)
       refuseUsage('--fuzzers needs --coverage, the build for the fuzzers to run');
-    const missing = locateHere(FUZZER).refusal;
+    const missing = locateInOwnPath(FUZZER).refusal;
     if (missing !== null) refuseUsage(`--fuzzers: ${missing}; it comes with AFL++`);
   }
   const hybrid = {
@@ -152,8 +157,8 @@ const hybridOf = (values: FlagValues, settings: Settings): Pick<ExploreOptions, 
  * the host's tasks too.
  */
 export const cpusAfterFuzzers = (cpus: number, fuzzers: number, launched: Launched): number => {
-  const isOfHost = launched.kind === 'task' && launched.placement.localSize !== null;
-  const tasks = isOfHost ? 1 : localTaskCount(process.env, launched);
+  const countsWholeHost = launched.kind === 'task' && launched.placement.localSize !== null;
+  const tasks = countsWholeHost ? 1 : localTaskCount(process.env, launched);
   return Math.max(1, cpus - Math.ceil(fuzzers / tasks));
 };
 
@@ -167,13 +172,13 @@ export const withExploration = async (settings: Settings, parsed: Parsed): Promi
   const { master } = settings;
   const engine = values.engine ?? (usesOut(master) ? 'command' : 'symcc');
   checkFlags(parsed, settings, engine);
-  const how = { engine, readsStdin: values.stdin ?? false };
+  const execution = { engine, readsStdin: values.stdin ?? false };
   const { extension, 'memory-limit': limit } = values;
   const hybrid = hybridOf(values, settings);
-  const build = await openBuilds(parsed, master, how);
+  const build = await openBuilds(parsed, master, execution);
   const place = hasRawBytes(settings.output) ? {} : { output: settings.output };
   const explore: ExploreOptions = {
-    ...how,
+    ...execution,
     ...hybrid,
     coverage: build && { ...build, ...place },
     ...(extension === undefined ? {} : { extension }),

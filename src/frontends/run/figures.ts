@@ -13,13 +13,16 @@ const SCHEMA = 'flockstep-told-v1';
 /** The length limit for the list of lost masters in a message. */
 const LOST_CHARACTERS_MAX = 4_000;
 
-type Counted = Pick<Figures, 'renewals' | 'calls'>;
+type CumulativeCounters = Pick<Figures, 'renewals' | 'calls'>;
 
 /**
  * A master's counters restart from zero when it is dropped and rejoins. This adds the earlier
  * totals (`before`), so that the published counters never decrease.
  */
-const accumulateCounters = (before: Counted, { renewals, calls }: MasterCounters): Counted => {
+const accumulateCounters = (
+  before: CumulativeCounters,
+  { renewals, calls }: MasterCounters,
+): CumulativeCounters => {
   const { resent = 0, replayed = 0 } = before.calls ?? {};
   const sums = { ...calls, resent: calls.resent + resent, replayed: calls.replayed + replayed };
   if (renewals === null) return { ...before, calls: sums };
@@ -43,9 +46,9 @@ export class FiguresPublisher {
   private figures: Figures;
   private hasPublished = false;
   /** Whether all inputs have been listed. */
-  private hasImported = false;
+  private hasListedInputs = false;
   private isTimeUp = false;
-  private counted: () => Counted = () => ({});
+  private readCounters: () => CumulativeCounters = () => ({});
 
   constructor(workers: number, publish: (message: MasterMessage) => void) {
     this.publish = publish;
@@ -61,8 +64,8 @@ export class FiguresPublisher {
       this.isTimeUp = true;
     },
     onCounters: (read: () => MasterCounters): void => {
-      const before = this.counted();
-      this.counted = () => accumulateCounters(before, read());
+      const before = this.readCounters();
+      this.readCounters = () => accumulateCounters(before, read());
     },
   };
 
@@ -86,7 +89,7 @@ export class FiguresPublisher {
         if (event.verified) this.update({ provedAt: Date.now() });
         return;
       case 'imported':
-        this.hasImported = true;
+        this.hasListedInputs = true;
         return;
       case 'progress':
         if (event.isOpening === true) return;
@@ -100,7 +103,7 @@ export class FiguresPublisher {
         });
         // Publish the first statistics without waiting for the timer, but only once all inputs are
         // listed and the counts are complete.
-        if (!this.hasPublished && this.hasImported && event.items > 0) this.publishFigures();
+        if (!this.hasPublished && this.hasListedInputs && event.items > 0) this.publishFigures();
         return;
       case 'new-bugs': {
         const { bugs, campaign, isOwn } = event;
@@ -131,6 +134,6 @@ export class FiguresPublisher {
 
   private publishFigures(): void {
     this.hasPublished = true;
-    this.publish({ schema: SCHEMA, kind: 'figures', ...this.figures, ...this.counted() });
+    this.publish({ schema: SCHEMA, kind: 'figures', ...this.figures, ...this.readCounters() });
   }
 }

@@ -14,7 +14,7 @@ import type { Settings } from '../../library/options/settings.ts';
 import { ERRORS, refuseUsage, wrapFileError, withStoreError } from '../../base/errors/errors.ts';
 import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { outputLayout, STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
-import { openItemsOfExport } from '../../jobs/export/rivals.ts';
+import { unfinishedItemsOfExport } from '../../jobs/export/rivals.ts';
 import { exportResults } from './export.ts';
 import { realPathOf } from '../../host/fs/paths.ts';
 
@@ -28,13 +28,17 @@ const isWithin = (path: string, directory: string): boolean =>
  * Validates the destination up front, so that a mistake is not discovered only after the job has
  * run. Writes nothing.
  */
-export const checkExport = (typed: string, { output, dir, input }: Settings): void => {
-  const root = resolve(typed);
+export const checkExport = (destinationAsTyped: string, { output, dir, input }: Settings): void => {
+  const root = resolve(destinationAsTyped);
   const { results, failures, files, history } = outputLayout;
-  const own = [results, failures, files, history, STAGE_DIRECTORY].map((name) =>
+  const jobDirectories = [results, failures, files, history, STAGE_DIRECTORY].map((name) =>
     join(output, name),
   );
-  if ([dir, ...own].some((directory) => isWithin(root, directory) || isWithin(directory, root)))
+  if (
+    [dir, ...jobDirectories].some(
+      (directory) => isWithin(root, directory) || isWithin(directory, root),
+    )
+  )
     refuseUsage(
       `--export: ${root} overlaps a directory where the job keeps its own files; ` +
         'choose another directory',
@@ -58,13 +62,16 @@ export const hasJobEnded = ({ quiescence, error }: Report): boolean =>
 /**
  * Resolves to false if some results could not be exported. The details have already been printed.
  */
-const exportCurrent = async (typed: string, { output, dir, quiet }: Settings): Promise<boolean> => {
+const exportCurrent = async (
+  destinationAsTyped: string,
+  { output, dir, quiet }: Settings,
+): Promise<boolean> => {
   const epoch = (await findJob(dir))?.view.epoch ?? null;
   const listing = await readListing({
     output,
     dir,
     lastLines: false,
-    alsoOpen: openItemsOfExport,
+    alsoOpen: unfinishedItemsOfExport,
     retained: false,
   });
   function* rows(): Generator<ItemResult> {
@@ -81,7 +88,7 @@ const exportCurrent = async (typed: string, { output, dir, quiet }: Settings): P
     prunes: false,
     isQuiet: quiet,
   };
-  return (await exportResults(typed, { [Symbol.iterator]: rows }, source)) === 0;
+  return (await exportResults(destinationAsTyped, { [Symbol.iterator]: rows }, source)) === 0;
 };
 
 export interface ExportFailure {
@@ -96,12 +103,12 @@ const failure = (message: string): ExportFailure => ({
 
 /** Resolves to null on success, and otherwise to the error that the run should exit with. */
 export const exportAtEnd = async (
-  typed: string,
+  destinationAsTyped: string,
   settings: Settings,
 ): Promise<ExportFailure | null> => {
   try {
-    if (await exportCurrent(typed, settings)) return null;
-    return failure(`${typed} is incomplete: some results could not be exported`);
+    if (await exportCurrent(destinationAsTyped, settings)) return null;
+    return failure(`${destinationAsTyped} is incomplete: some results could not be exported`);
   } catch (thrown) {
     const error = wrapFileError(thrown);
     if (!isExpectedFailure(error)) throw error;

@@ -20,7 +20,7 @@ const STOP_MS_MAX = 3_000;
 
 const { slots, blockingCall: memory } = workerData as GuardData;
 const blockingCall = new BlockingCall(memory);
-const read = (slot: keyof typeof SLOTS): number => Atomics.load(slots, SLOTS[slot]);
+const readSlot = (slot: keyof typeof SLOTS): number => Atomics.load(slots, SLOTS[slot]);
 
 let lastProgress = 0;
 /** The time for which the event loop has been blocked. */
@@ -42,21 +42,21 @@ let hasAcknowledgedStop = false;
  */
 const guardedCall = (): BlockingCall['current'] => {
   const call = blockingCall.current;
-  return call?.target.isWatched === true || read('masters') > 0 ? call : null;
+  return call?.target.isWatched === true || readSlot('masters') > 0 ? call : null;
 };
 
 /**
  * Runs on each tick if the job waits out file server outages. Counts the stop signals that the
  * blocked event loop cannot handle, warns of an outage, and acknowledges the first stop request.
  */
-const followOutage = (): void => {
+const monitorOutage = (): void => {
   const call = guardedCall();
-  if (blockedMs > 0 && (call !== null || read('masters') > 0)) signals ??= new SignalCounter();
+  if (blockedMs > 0 && (call !== null || readSlot('masters') > 0)) signals ??= new SignalCounter();
   else {
     signals?.close();
     signals = null;
   }
-  const stopRequests = read('stopRequests') + (signals?.count ?? 0);
+  const stopRequests = readSlot('stopRequests') + (signals?.count ?? 0);
   stoppingMs = stopRequests >= 2 ? stoppingMs + HANG_TICK_MS : 0;
   if (call === null || blockedMs < OUTAGE_MS_MIN) return;
   blockingCall.markSlow(blockedMs);
@@ -69,30 +69,30 @@ const followOutage = (): void => {
 };
 
 const reasonToKill = (): string | null => {
-  const deadlineMs = read('deadlineMs');
+  const deadlineMs = readSlot('deadlineMs');
   const call = blockingCall.current;
   const hang = call && hangText(call.name, call.target.path, blockedMs);
   if (blockedMs >= deadlineMs && guardedCall() !== null) return hang;
-  if (blockedMs >= deadlineMs && read('masters') > 0)
+  if (blockedMs >= deadlineMs && readSlot('masters') > 0)
     return `this master has been stuck for ${Math.floor(deadlineMs / 1000)} s`;
   const isBlocked = blockedMs >= OUTAGE_MS_MIN;
-  const isStopOverdue = stoppingMs >= read('killGraceMs') + STOP_MS_MAX;
+  const isStopOverdue = stoppingMs >= readSlot('killGraceMs') + STOP_MS_MAX;
   // After a second stop request, kill at once if the event loop is blocked, because it cannot act
   // on the request. If it is running during an outage, first allow time for an orderly exit.
-  if (isBlocked ? stoppingMs > 0 : read('isOutage') === 1 && isStopOverdue)
+  if (isBlocked ? stoppingMs > 0 : readSlot('isOutage') === 1 && isStopOverdue)
     return 'stopped while waiting for the file server';
-  if (orphanedMs === 0 || orphanedMs < read('exitWithinMs')) return null;
+  if (orphanedMs === 0 || orphanedMs < readSlot('exitWithinMs')) return null;
   const exited = `the program that started this agent exited ${Math.floor(orphanedMs / 1000)} s ago`;
   return hang === null ? exited : `${exited}, and ${hang}`;
 };
 
 setInterval(() => {
   // The main thread is making progress if its timer has fired or it has begun another file call.
-  const progress = read('beats') + blockingCall.begun;
+  const progress = readSlot('beats') + blockingCall.callsBegun;
   blockedMs = progress === lastProgress ? blockedMs + HANG_TICK_MS : 0;
   lastProgress = progress;
-  if (read('exitWithinMs') > 0) orphanedMs += HANG_TICK_MS;
-  if (read('ridesOutOutages') === 1) followOutage();
+  if (readSlot('exitWithinMs') > 0) orphanedMs += HANG_TICK_MS;
+  if (readSlot('ridesOutOutages') === 1) monitorOutage();
   const reason = reasonToKill();
   if (reason !== null) killForHang(reason, blockingCall.hold());
 }, HANG_TICK_MS);

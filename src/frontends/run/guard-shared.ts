@@ -63,24 +63,25 @@ const startClosingFiles = (): void => {
 };
 
 /**
- * Prints the text and kills this process. `isHeld` must be true only if the main thread cannot run
- * other code, because it is either the caller or is being kept blocked. Only then are the files
- * closed first: a running main thread might write to a descriptor that has been closed and reused.
+ * Prints the text and kills this process. `isMainThreadHeld` must be true only if the main thread
+ * cannot run other code, because it is either the caller or is being kept blocked. Only then are
+ * the files closed first: a running main thread might write to a descriptor that has been closed
+ * and reused.
  */
-export const killWith = (text: string, isHeld = isMainThread): void => {
+export const killWith = (text: string, isMainThreadHeld = isMainThread): void => {
   try {
     printInBackground(text).waitBriefly();
-    if (isHeld) startClosingFiles();
+    if (isMainThreadHeld) startClosingFiles();
   } finally {
     process.kill(process.pid, 'SIGKILL');
   }
 };
 
-export const killForHang = (cause: string, isHeld?: boolean): void =>
+export const killForHang = (cause: string, isMainThreadHeld?: boolean): void =>
   killWith(
     `flockstep: ${cause}; this process is killing itself (SIGKILL, exit status 137). ` +
       'Stored results are safe, and other masters or the next run will take over. [E_CONTROL]\n',
-    isHeld,
+    isMainThreadHeld,
   );
 
 /** Formats a notice that overwrites the live progress line, if there is one. */

@@ -109,7 +109,7 @@ const reportOutages = (): void => {
  * deadline instead of being waited out as an outage.
  */
 export const guardJob = (flags: FlagValues, { isDiagnostic = false } = {}): void => {
-  const current = workingDirectory();
+  const cwd = workingDirectory();
   const journals = flags['call-journal'] === 'state' ? undefined : flags['call-journal'];
   const directories = [flags.output, flags.dir, journals].filter((path) => path !== undefined);
   const memberTtlMs = flags['member-ttl'] ?? MEMBERSHIP_DEFAULTS.memberTtlMs;
@@ -126,7 +126,7 @@ export const guardJob = (flags: FlagValues, { isDiagnostic = false } = {}): void
   Atomics.store(slots, SLOTS.hasLiveProgress, Number(flags.progress === 'live' || isatty(2)));
   if (outageTimeoutMs !== null) reportOutages();
   guardDirectories(
-    directories.map((path) => resolve(current, path)),
+    directories.map((path) => resolve(cwd, path)),
     outageTimeoutMs ?? callDeadlineMs(memberTtlMs),
   );
 };
@@ -162,7 +162,7 @@ export const guardStop = (
 export const guardExit = (withinMs: number): void =>
   void Atomics.store(slots, SLOTS.exitWithinMs, withinMs);
 
-const hasCalls = (): boolean =>
+const hasPendingCalls = (): boolean =>
   pooledCallsInProgress.size > 0 ||
   process.getActiveResourcesInfo().some((kind) => kind.startsWith('FSReq'));
 
@@ -178,8 +178,8 @@ export const exitWith = async (code: number): Promise<never> => {
   while (code <= 1 && hasGuardedCalls()) await sleep(EXIT_POLL_MS);
   outages.announceRecovery();
   const untilMs = performance.now() + EXIT_MS;
-  while (hasCalls() && performance.now() < untilMs) await sleep(EXIT_POLL_MS);
-  if (!hasCalls()) process.exit(code);
+  while (hasPendingCalls() && performance.now() < untilMs) await sleep(EXIT_POLL_MS);
+  if (!hasPendingCalls()) process.exit(code);
   const [call] = pooledCallsInProgress;
   const what = call
     ? `the file system call ${call.name} on ${printable(call.target.path)}`

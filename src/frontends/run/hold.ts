@@ -34,18 +34,18 @@ export const waitingForCalls =
   (run: MasterRunner, { output = '', 'leave-idle': idleMs = 0 }: FlagValues): MasterRunner =>
   (options, ports, control) => {
     if (!isResident(options.command)) return run(options, ports, control);
-    let busy = { atMs: ports.clock.now(), items: -1 };
+    let lastActivity = { atMs: ports.clock.now(), items: -1 };
     let lastPoll = { atMs: Number.NEGATIVE_INFINITY, isAttached: false };
     const onEvent = (event: MasterEvent): void => {
       control.onEvent(event);
-      if (event.kind === 'progress' && (event.leased > 0 || event.items !== busy.items))
-        busy = { atMs: ports.clock.now(), items: event.items };
+      if (event.kind === 'progress' && (event.leased > 0 || event.items !== lastActivity.items))
+        lastActivity = { atMs: ports.clock.now(), items: event.items };
     };
     const expectsCalls = (): boolean => {
       const atMs = ports.clock.now();
       if (atMs - lastPoll.atMs >= POLL_INTERVAL_MS)
         lastPoll = { atMs, isAttached: freshStatus(attachedPath(output)) !== null };
-      return lastPoll.isAttached && atMs - busy.atMs < idleMs;
+      return lastPoll.isAttached && atMs - lastActivity.atMs < idleMs;
     };
     return run(options, withHold(ports, expectsCalls), { ...control, onEvent });
   };

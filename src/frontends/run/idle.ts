@@ -52,14 +52,14 @@ export const leavingWhenIdle = (run: MasterRunner, values: FlagValues): MasterRu
     const idle = new AbortController();
     const why = `idle for ${formatCompactDuration(idleMs)}`;
     let isRoot = false;
-    let sinceMs: number | null = null;
+    let idleSinceMs: number | null = null;
     const onEvent = (event: MasterEvent): void => {
       control.onEvent(event);
       if (event.kind === 'joined' || event.kind === 'view') isRoot = event.rank === 0;
       if (event.kind !== 'progress' || control.leave?.aborted === true) return;
       const nowMs = ports.clock.now();
-      sinceMs = isSpare(event, isRoot, watch) ? (sinceMs ?? nowMs) : null;
-      if (sinceMs !== null && nowMs - sinceMs >= idleMs) idle.abort(why);
+      idleSinceMs = isSpare(event, isRoot, watch) ? (idleSinceMs ?? nowMs) : null;
+      if (idleSinceMs !== null && nowMs - idleSinceMs >= idleMs) idle.abort(why);
     };
     const leave = eitherSignal(control.leave, idle);
     const outcome = await run(options, ports, { ...control, leave, onEvent });

@@ -16,7 +16,7 @@ const LIMITS: readonly LimitName[] = ['timeout', 'memory'];
  * Returns null if the count does not apply or cannot be read. Reads the ledger only if
  * `--accept-exit` includes `timeout` or `memory`.
  */
-export const countLimitEnds = async (
+export const countAcceptedAtLimits = async (
   { dir, master }: Settings,
   { published, campaign, exitCode, error }: Report,
 ): Promise<Record<LimitName, number> | null> => {

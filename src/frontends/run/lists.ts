@@ -13,10 +13,10 @@ import {
 import { checkPaths } from '../../library/api/host.ts';
 import { parseInputSources } from '../../host/inputs/files/source.ts';
 import { filesOf, withFiles } from '../../host/inputs/values/load.ts';
-import { isRegular, shownAs } from '../../host/inputs/values/text.ts';
+import { isRegularFile, displayNameOf } from '../../host/inputs/values/text.ts';
 import { messageOf, refuseUsage, asStoreError } from '../../base/errors/errors.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
-import { STDIN, type Settings } from '../../library/options/settings.ts';
+import { STDIN_PATH, type Settings } from '../../library/options/settings.ts';
 import { renewName } from '../../host/fs/name-cache.ts';
 
 const STREAM_BYTES_MAX = 256 * 2 ** 20;
@@ -46,9 +46,9 @@ const readAll = async (path: string, bytesMax: number): Promise<Buffer | null> =
 };
 
 const readStream = async (path: string): Promise<Buffer> =>
-  (await readAll(path, STREAM_BYTES_MAX).catch(asStoreError('read', shownAs(path)))) ??
+  (await readAll(path, STREAM_BYTES_MAX).catch(asStoreError('read', displayNameOf(path)))) ??
   refuseUsage(
-    `the list read from ${shownAs(path)} is larger than ${STREAM_BYTES_MAX / 2 ** 20} MiB; ` +
+    `the list read from ${displayNameOf(path)} is larger than ${STREAM_BYTES_MAX / 2 ** 20} MiB; ` +
       'save it to a file and pass that file instead',
   );
 
@@ -83,21 +83,21 @@ const listFilesOf = (settings: Settings): string[] => {
   checkPaths(settings);
   const files = values === null ? [] : filesOf(values).filter((file) => file !== '-');
   for (const file of files)
-    if (!isRegular(file)) refuseUsage(`${file} is not a regular file or a pipe`);
+    if (!isRegularFile(file)) refuseUsage(`${file} is not a regular file or a pipe`);
   const lists = parseInputSources(input, nullSeparated).filter((source) => source.kind === 'list');
   return [...new Set([...files, ...lists.map(({ path }) => path)].map((path) => resolve(path)))];
 };
 
 /**
  * Reads all input lists and tables, and returns settings that use the in-memory copies instead of
- * the originals. `typed` holds the values of `--input`.
+ * the originals. `inputPaths` holds the values of `--input`.
  */
 export const readLists = async (
   given: Settings,
-  typed: readonly string[],
+  inputPaths: readonly string[],
   standardInput?: Buffer,
 ): Promise<{ settings: Settings; inputs: CheckedInput[] }> => {
-  const names = [...typed, ...(given.values === null ? [] : filesOf(given.values))];
+  const names = [...inputPaths, ...(given.values === null ? [] : filesOf(given.values))];
   const streams = new Set(names.filter(isStream));
   if (streams.size > 1)
     refuseUsage(
@@ -110,8 +110,8 @@ export const readLists = async (
     refuseUsage(`too many input lists (the limit is ${LISTS_MAX}); combine them into fewer files`);
   const inputs: CheckedInput[] = [];
   for (const path of streams) {
-    const own = STDIN.test(path) || path === '-' ? standardInput : undefined;
-    inputs.push(checkedInput('-', own ?? (await readStream(path))));
+    const supplied = STDIN_PATH.test(path) || path === '-' ? standardInput : undefined;
+    inputs.push(checkedInput('-', supplied ?? (await readStream(path))));
   }
   for (const path of files) {
     // Keep the name as typed, because the working directory may have a different absolute path on a
@@ -131,15 +131,15 @@ export const readLists = async (
  */
 export const withRepeatableLists = async (
   settings: Settings,
-  typed: readonly string[],
+  inputPaths: readonly string[],
 ): Promise<Settings> => {
   const { only, copies, values, master } = settings;
   if (only === undefined || copies !== undefined) return settings;
-  if (![...typed, ...(values === null ? [] : filesOf(values))].some(isStream)) return settings;
+  if (![...inputPaths, ...(values === null ? [] : filesOf(values))].some(isStream)) return settings;
   if (master.size > 1)
     refuseUsage(
       'with --only, several masters cannot read the input list from a pipe; ' +
         'write the list to a file',
     );
-  return (await readLists(settings, typed)).settings;
+  return (await readLists(settings, inputPaths)).settings;
 };

@@ -87,9 +87,9 @@ export const endOf = (
  */
 export const exitCodeOf = (ends: readonly MasterEnd[], failFast: boolean): number => {
   const isDone = !failFast && ends.some(({ exitCode }) => exitCode === 0 || exitCode === 1);
-  const isAlone = ({ exitCode, report }: MasterEnd): boolean =>
+  const isLocalFailure = ({ exitCode, report }: MasterEnd): boolean =>
     exitCode === 75 || report?.error?.code === 'E_STORE';
-  const counted = isDone ? ends.filter((end) => !isAlone(end)) : ends;
+  const counted = isDone ? ends.filter((end) => !isLocalFailure(end)) : ends;
   return mostSevere(counted.map(({ exitCode }) => exitCode));
 };
 
@@ -98,19 +98,21 @@ const readReport = (text: string): Report | null => {
   return isReport(value) ? value : null;
 };
 
-type Descriptor = 'inherit' | 'ignore';
+type StdioMode = 'inherit' | 'ignore';
 
 /**
  * Chooses which file descriptors a master inherits, so that it can read piped input lists. Only
  * rank 0 gets standard input. All masters get the descriptors of a process substitution, such as
  * `--input <(find …)`.
  */
-const inputDescriptors = (settings: Settings, rank: number): Descriptor[] => {
+const inputDescriptors = (settings: Settings, rank: number): StdioMode[] => {
   const { input, values } = settings;
   const inputs = [input ?? [], values === null ? [] : filesOf(values)].flat();
-  const named = inputs.map((path) => Number(DESCRIPTOR.exec(path)?.[1] ?? 0));
+  const namedDescriptors = inputs.map((path) => Number(DESCRIPTOR.exec(path)?.[1] ?? 0));
   const passed = new Set(
-    rank === 0 && inputs.includes('-') ? [0, ...named] : named.filter(Boolean),
+    rank === 0 && inputs.includes('-')
+      ? [0, ...namedDescriptors]
+      : namedDescriptors.filter(Boolean),
   );
   return Array.from({ length: Math.max(0, ...passed) + 1 }, (_, descriptor) =>
     passed.has(descriptor) ? 'inherit' : 'ignore',
@@ -177,10 +179,11 @@ class LocalMaster {
   }
 
   /**
-   * Forwards the master's messages and standard error, and buffers its final report. `live` is true
-   * if the terminal shows a progress line, which must be cleared before printing.
+   * Forwards the master's messages and standard error, and buffers its final report.
+   * `hasLiveProgress` is true if the terminal shows a progress line, which must be cleared before
+   * printing.
    */
-  #relay({ consumers, terminal, onJoined }: Listeners, live: boolean): void {
+  #relay({ consumers, terminal, onJoined }: Listeners, hasLiveProgress: boolean): void {
     const { stdout, stderr } = this.#child.process;
     const lines = new LineSplitter((line) => {
       const message = line === null ? null : parseMasterMessage(line);
@@ -198,7 +201,7 @@ class LocalMaster {
       stderr?.on('data', (bytes: Uint8Array) => terminal.write(bytes));
       return;
     }
-    const clear = live ? CLEAR_LINE : '';
+    const clear = hasLiveProgress ? CLEAR_LINE : '';
     const prefix = `${clear}[master ${this.rank}] `;
     const errors = new LineSplitter((line) => terminal.write(`${prefix}${line}\n`), Infinity);
     stderr?.on('data', (chunk: Buffer) => errors.push(chunk)).on('end', () => errors.flush());
@@ -221,17 +224,20 @@ class LocalMaster {
  * approaching time limit, and the masters rely on that sequence to recognize the warning. Without
  * it, they would assume that KILL is imminent, and terminate their commands.
  */
-const forwardSignals = (masters: readonly LocalMaster[], hasGrace: boolean): (() => void) => {
+const forwardSignals = (
+  masters: readonly LocalMaster[],
+  hasShutdownGrace: boolean,
+): (() => void) => {
   let requests = 0;
   const forwardCont = (): void => masters.forEach((master) => master.continue());
-  if (hasGrace) process.on('SIGCONT', forwardCont);
-  const remove = onStopSignals((signal: StopSignal) => {
+  if (hasShutdownGrace) process.on('SIGCONT', forwardCont);
+  const removeStopHandlers = onStopSignals((signal: StopSignal) => {
     requests += 1;
     for (const master of masters) master.signal(requests > 2 ? 'SIGKILL' : signal);
   });
   return () => {
     process.off('SIGCONT', forwardCont);
-    remove();
+    removeStopHandlers();
   };
 };
 
@@ -241,8 +247,10 @@ export const runLocalMasters = async (
 ): Promise<LocalRun> => {
   const masters: LocalMaster[] = [];
   const env = { ...exactEnvironment(), ...poolVariables(settings.localMasters) };
-  const remove = forwardSignals(masters, settings.master.killGraceMs !== undefined);
-  const endSuspensions = aroundSuspension(() => masters.forEach((master) => master.suspend()));
+  const removeStopHandlers = forwardSignals(masters, settings.master.killGraceMs !== undefined);
+  const removeSuspendHandler = aroundSuspension(() =>
+    masters.forEach((master) => master.suspend()),
+  );
   try {
     for (let rank = 0; rank < settings.localMasters; rank += 1)
       masters.push(new LocalMaster(rank, settings, env, listeners));
@@ -259,8 +267,8 @@ export const runLocalMasters = async (
     );
     return { exitCode: exitCodeOf(ends, settings.master.failFast === true), ends };
   } finally {
-    remove();
-    endSuspensions();
+    removeStopHandlers();
+    removeSuspendHandler();
   }
 };
 
@@ -269,21 +277,21 @@ export const runLocalMasters = async (
  * none, or left before the others finished the job.
  */
 export const combinedReport = (run: LocalRun): Report | null => {
-  const known = run.ends.flatMap((end) => (end.report === null ? [] : [end.report]));
+  const reports = run.ends.flatMap((end) => (end.report === null ? [] : [end.report]));
   const root = run.ends[0]?.report ?? null;
   // If the job completed, prefer the report of a master that was still present at the end.
-  const done = known
+  const completedReport = reports
     .filter(({ exitCode, quiescence }) => exitCode === run.exitCode && quiescence !== null)
     .filter(({ exitCode }) => exitCode <= 1)
     .toSorted((a, b) => b.perMaster.length - a.perMaster.length)[0];
   // Whether root stopped without a fault of its own, but did not see the job finish.
-  const isRootLate =
+  const hasRootLeftEarly =
     root !== null && root.quiescence === null && [0, 1, 75].includes(root.exitCode);
   const chosen =
-    (isRootLate ? (done ?? root) : root) ??
-    done ??
-    known.find((report) => report.view !== null) ??
-    known[0];
+    (hasRootLeftEarly ? (completedReport ?? root) : root) ??
+    completedReport ??
+    reports.find((report) => report.view !== null) ??
+    reports[0];
   if (chosen === undefined) return null;
   const lost = run.ends.find((end) => end.lost !== null);
   const worst = run.ends.find((end) => end.exitCode === run.exitCode);
@@ -299,7 +307,7 @@ export const combinedReport = (run: LocalRun): Report | null => {
 };
 
 /** One line for each master's loss or error that the run's report does not mention. */
-export const remarks = (run: LocalRun, report: Report | null): string[] => {
+export const describeUnreportedFailures = (run: LocalRun, report: Report | null): string[] => {
   const lines: string[] = [];
   const printed = new Set(report?.error === null ? [] : [report?.error.message]);
   for (const end of run.ends) {

@@ -28,7 +28,7 @@ export class MetricsAndNotify {
   private readonly bugs: BugNotices | null;
   private readonly mayNotify: MayNotify | undefined;
   /** The latest statistics from each master, by rank. */
-  private readonly known = new Map<number, Figures>();
+  private readonly figuresByRank = new Map<number, Figures>();
   private isTimeUp = false;
 
   constructor(
@@ -54,14 +54,16 @@ export class MetricsAndNotify {
         : null;
   }
 
-  onMessage(message: MasterMessage, master = 0): void {
+  onMessage(message: MasterMessage, rank = 0): void {
     if (message.kind === 'figures') {
-      this.known.set(master, message);
-      this.metrics?.update(master, message);
+      this.figuresByRank.set(rank, message);
+      this.metrics?.update(rank, message);
     } else if (message.kind === 'bug') this.bugs?.add(message);
     else if (message.kind === 'time-up') this.isTimeUp = true;
     else if (message.kind === 'alone') {
-      const { done, failed, pending, running, campaign } = mergeFigures([...this.known.values()]);
+      const { done, failed, pending, running, campaign } = mergeFigures([
+        ...this.figuresByRank.values(),
+      ]);
       this.notifier?.notify({
         event: 'alone',
         message:
@@ -74,8 +76,8 @@ export class MetricsAndNotify {
     }
   }
 
-  onMasterEnd(master: number): void {
-    this.metrics?.hasEnded(master);
+  onMasterEnd(rank: number): void {
+    this.metrics?.hasEnded(rank);
   }
 
   /**

@@ -29,7 +29,7 @@ const CLOSE_MS = 500;
  * Maps each master event that is noted to the kind under which its note is stored. A master is
  * 'resting' while it backs off after failures, and 'draining' once it has been asked to stop.
  */
-const KINDS = { view: 'view', resting: 'rests', draining: 'asked' } as const;
+const NOTE_KIND_BY_EVENT = { view: 'view', resting: 'rests', draining: 'asked' } as const;
 
 /** The message of a log entry, with its path and cause. */
 export const entryText = (fields: Record<string, unknown>, message: string): string =>
@@ -80,8 +80,11 @@ export class Notes {
   onEvent(event: MasterEvent): void {
     if (event.kind === 'joined') this.begin(event);
     else if (event.kind === 'outage' || event.kind === 'recovered') this.outages.add(event);
-    else if (event.kind in KINDS)
-      this.add(KINDS[event.kind as keyof typeof KINDS], formatEventLine(event) ?? event.kind);
+    else if (event.kind in NOTE_KIND_BY_EVENT)
+      this.add(
+        NOTE_KIND_BY_EVENT[event.kind as keyof typeof NOTE_KIND_BY_EVENT],
+        formatEventLine(event) ?? event.kind,
+      );
   }
 
   private begin({ epoch, rank }: Extract<MasterEvent, { kind: 'joined' }>): void {

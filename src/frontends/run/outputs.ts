@@ -49,18 +49,18 @@ const WAITING_BYTES_MAX = 16 * 1024 * 1024;
 
 /**
  * Returns null if neither --print nor --joblog is given. Throws E_USAGE for conflicting flags.
- * `isOnePlace` is true if a single process prints the output of all masters.
+ * `hasSinglePrinter` is true if a single process prints the output of all masters.
  */
 export const requestedOutput = (
   values: FlagValues,
-  isOnePlace: boolean,
+  hasSinglePrinter: boolean,
 ): ItemOutputOptions | null => {
   const { tag = false, 'keep-order': keepOrder = false, joblog = null } = values;
   const print = values.print === true || keepOrder;
   if (print && values.json === true)
     refuseUsage('--print and --json are mutually exclusive: both write to standard output');
   if (tag && !print) refuseUsage('--tag requires --print');
-  if (keepOrder && !isOnePlace)
+  if (keepOrder && !hasSinglePrinter)
     refuseUsage(
       '--keep-order works only with `flockstep run` on a single host, ' +
         'because independently started masters cannot merge their output',
@@ -94,16 +94,17 @@ const resultsPrintCommand = ({ output, outputAsTyped, dir }: Settings, tag: bool
 const unprintedWarning = (
   { items, published, failed, earlier = 0, perMaster, masters, resumed }: Report,
   printed: number | null,
-  line: string,
+  resultsCommand: string,
 ): string | null => {
   if (printed === null && (!resumed || perMaster.length < masters)) return null;
-  const ofRun = printed ?? perMaster.reduce((sum, each) => sum + each.published + each.failed, 0);
+  const printedInRun =
+    printed ?? perMaster.reduce((sum, each) => sum + each.published + each.failed, 0);
   // `earlier` counts done items outside the current selection, which --print would not show.
-  const left = published - earlier + failed - ofRun;
-  if (left <= 0) return null;
+  const omitted = published - earlier + failed - printedInRun;
+  if (omitted <= 0) return null;
   return (
-    `--print omitted ${left} of ${plural(items - earlier, 'item')}, which this run did not execute; ` +
-    `\`${line}\` prints the whole output`
+    `--print omitted ${omitted} of ${plural(items - earlier, 'item')}, which this run did not execute; ` +
+    `\`${resultsCommand}\` prints the whole output`
   );
 };
 
@@ -113,15 +114,15 @@ export class Outputs {
   private readonly joblog: Joblog | null;
   private readonly order: InOrder<EndedCommand> | null;
   /** Resolves when all output queued so far has been printed. */
-  private printed: Promise<void> = Promise.resolve();
+  private printQueue: Promise<void> = Promise.resolve();
   /** The size of the output that is held in memory until it is printed. */
   private waitingBytes = 0;
   private printedCount = 0;
   /** The IDs (incarnations) of the masters whose output this process writes. */
-  private readonly own = new Set<string>();
-  /** The masters in `own` that have sent the output of all their items. */
-  private readonly complete: MasterId[] = [];
-  private readonly failed = new Set<OutputFlag>();
+  private readonly ownIncarnations = new Set<string>();
+  /** The masters in `ownIncarnations` that have sent the output of all their items. */
+  private readonly completeMasters: MasterId[] = [];
+  private readonly failedFlags = new Set<OutputFlag>();
   /**
    * The kind of file lock that the masters use, such as flock. The lock that serializes writes to
    * the job log must be of the same kind.
@@ -147,17 +148,17 @@ export class Outputs {
   }
 
   onMessage(message: MasterMessage, master = 0): void {
-    if (message.kind === 'open') this.order?.setFirstOpen(master, message.place ?? Infinity);
+    if (message.kind === 'open') this.order?.setFirstUnfinished(master, message.place ?? Infinity);
     else if (message.kind === 'lock') this.lock = message.lock;
     else if (message.kind === 'began') this.begin(message);
-    else if (message.kind === 'complete') this.complete.push(message);
+    else if (message.kind === 'complete') this.completeMasters.push(message);
     else if (message.kind === 'ended') this.add(message);
     this.startJoblog();
   }
 
   private begin({ epoch, incarnation }: MasterId): void {
-    this.own.add(incarnation);
-    if (this.own.size === 1) this.epochOfJoblog = epoch;
+    this.ownIncarnations.add(incarnation);
+    if (this.ownIncarnations.size === 1) this.epochOfJoblog = epoch;
   }
 
   /**
@@ -165,8 +166,8 @@ export class Outputs {
    * either order.
    */
   private startJoblog(): void {
-    const { epochOfJoblog: epoch, lock: first } = this;
-    if (this.joblog === null || epoch === null || first === null) return;
+    const { epochOfJoblog: epoch, lock: initialLock } = this;
+    if (this.joblog === null || epoch === null || initialLock === null) return;
     this.epochOfJoblog = null;
     const { dir, master } = this.context;
     const callTimeoutMs = outageTimeoutOf(master) ?? master.clusterTimeoutMs;
@@ -175,7 +176,7 @@ export class Outputs {
       // Do not validate the directory again. The master already has, and a transient error here
       // would not be retried.
       directory: new RealDirectory(resolve(dir)),
-      locks: locksOfKind(locks, () => this.lock ?? first),
+      locks: locksOfKind(locks, () => this.lock ?? initialLock),
     };
     this.joblog.begin(new JoblogLock(ports, epoch, master.memberTtlMs));
   }
@@ -198,12 +199,12 @@ export class Outputs {
   async end(exitCode: number): Promise<void> {
     this.isEnding = true;
     this.order?.end();
-    await Promise.all([this.printed, this.joblog?.close()]);
+    await Promise.all([this.printQueue, this.joblog?.close()]);
     for (const stream of Object.values(DATA))
       await stream.sync().catch((failure: FlockstepError) => this.fail('print', failure));
-    if (this.own.size === 0) return;
+    if (this.ownIncarnations.size === 0) return;
     for (const flag of outputFlagsOf(this.requested))
-      if (!this.failed.has(flag))
+      if (!this.failedFlags.has(flag))
         await this.reportGaps(flag, exitCode <= 1).catch((error: unknown) =>
           this.fail(flag, storeError('check for missing output in', this.context.dir, error)),
         );
@@ -216,14 +217,14 @@ export class Outputs {
    */
   private async reportGaps(flag: OutputFlag, isJobComplete: boolean): Promise<void> {
     const { dir, outputAsTyped } = this.context;
-    for (const master of this.complete) await removeMarker(dir, master, flag);
-    const gaps = await findMastersWithGaps(dir, flag, this.own);
+    for (const master of this.completeMasters) await removeMarker(dir, master, flag);
+    const gaps = await findMastersWithGaps(dir, flag, this.ownIncarnations);
     if (gaps.length === 0) return;
-    const line =
+    const resultsCommand =
       flag === 'print'
         ? resultsPrintCommand(this.context, this.requested.tag)
         : shellWords(['flockstep', 'results', outputAsTyped]);
-    this.warn(gapWarning(flag, line));
+    this.warn(gapWarning(flag, resultsCommand));
     if (isJobComplete) for (const master of gaps) await removeMarker(dir, master, flag);
   }
 
@@ -247,8 +248,8 @@ export class Outputs {
   }
 
   private fail(flag: OutputFlag, failure: FlockstepError): void {
-    if (this.failed.has(flag)) return;
-    this.failed.add(flag);
+    if (this.failedFlags.has(flag)) return;
+    this.failedFlags.add(flag);
     recordWriteFailure(failure);
     if (!this.context.quiet && !this.isEnding) this.context.terminal.write(failureWarning(failure));
   }
@@ -273,7 +274,7 @@ export class Outputs {
   }
 
   private queue(ended: EndedCommand): void {
-    this.printed = this.printed.then(async () => {
+    this.printQueue = this.printQueue.then(async () => {
       if (ended.stdout.bytes + ended.stderr.bytes > 0)
         await this.context.terminal.lend(() => this.print(ended));
       for (const { file } of [ended.stdout, ended.stderr])
@@ -284,7 +285,7 @@ export class Outputs {
 
   /** Returns whether the terminal's cursor is at the start of a line afterwards. */
   private async print(ended: EndedCommand): Promise<boolean> {
-    let isEnded = true;
+    let isAtLineStart = true;
     for (const stream of ['stdout', 'stderr'] as const) {
       const last = await printStream(ended, stream, this.requested.tag).catch(
         (failure: FlockstepError) => {
@@ -292,8 +293,8 @@ export class Outputs {
           return null;
         },
       );
-      if (last !== null && streams[stream].isTTY) isEnded = last === NEWLINE;
+      if (last !== null && streams[stream].isTTY) isAtLineStart = last === NEWLINE;
     }
-    return isEnded;
+    return isAtLineStart;
   }
 }

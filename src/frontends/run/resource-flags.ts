@@ -8,10 +8,10 @@ import type { MasterOptions } from '../../runner/master/options.ts';
 import { commandsOn, isFraction } from '../../runner/scheduler/rules/device-shares.ts';
 import { formatCompactDuration } from '../../base/strings/error-text.ts';
 import { sizeText } from '../../base/strings/words.ts';
-import { devicesHere, type Devices } from '../../host/workers/devices.ts';
+import { findLocalDevices, type Devices } from '../../host/workers/devices.ts';
 import { allowedCpus, locateTaskset, type PinOptions } from '../../host/workers/pinning.ts';
 import { WORKERS_MAX, type FlagValues } from '../../library/options/flags.ts';
-import { isColumn, plainValue } from '../../library/options/values.ts';
+import { isColumn, firstPlainValue } from '../../library/options/values.ts';
 import { itemNeedsOf, type HostCapacity } from '../../library/options/item-needs.ts';
 import { jobEndHere } from '../../jobs/site/job-end.ts';
 import type { Launched } from '../../jobs/site/launcher.ts';
@@ -33,41 +33,42 @@ export const workersThatFit = (
   workers: number,
   capacity: HostCapacity,
 ): { readonly workers: number; readonly notice: string | null } => {
-  const cpus = plainValue(values['cpus-per-item']);
-  const memory = plainValue(values['memory-per-item']);
-  const gpus = plainValue(values['gpus-per-item']);
+  const cpus = firstPlainValue(values['cpus-per-item']);
+  const memory = firstPlainValue(values['memory-per-item']);
+  const gpus = firstPlainValue(values['gpus-per-item']);
   const byCpus =
     cpus === undefined
       ? workers
       : Math.min(workers, Math.max(1, Math.floor(capacity.processors / cpus)));
   let fit = byCpus;
   let why = null as string | null;
-  const lower = (count: number, cause: string): void => {
+  const lowerLimit = (count: number, cause: string): void => {
     if (count >= fit) return;
     fit = count;
     why = cause;
   };
-  const among = (masters: number): string => (masters === 1 ? '' : ` for ${masters} masters`);
+  const sharingSuffix = (masters: number): string =>
+    masters === 1 ? '' : ` for ${masters} masters`;
   if (memory !== undefined) {
     const cause =
       `each command needs ${sizeText(memory)} of memory, ` +
-      `but only ${sizeText(capacity.memory)} are available here${among(capacity.masters)}`;
+      `but only ${sizeText(capacity.memory)} are available here${sharingSuffix(capacity.masters)}`;
     const count = Math.floor(capacity.memory / memory / capacity.masters);
     if (count === 0) refuse(`not enough memory: ${cause}`);
-    lower(count, cause);
+    lowerLimit(count, cause);
   }
   if (gpus !== undefined) {
     const { deviceMasters = capacity.masters } = capacity;
     const cause =
       `each command needs ${Number(gpus.toFixed(3))} ` +
-      `of the ${capacity.devices} GPUs available here${among(deviceMasters)}`;
+      `of the ${capacity.devices} GPUs available here${sharingSuffix(deviceMasters)}`;
     if (capacity.devices === 0)
       refuse('--gpus-per-item: no GPU is available on this host or in this batch job');
     if (capacity.devices < gpus)
       refuse(`--gpus-per-item ${gpus}: not enough GPUs (${capacity.devices} available here)`);
     // Round up, so that no device stays idle. A surplus worker is harmless, because a worker
     // without a device takes no items.
-    lower(Math.ceil(commandsOn(capacity.devices, gpus) / deviceMasters), cause);
+    lowerLimit(Math.ceil(commandsOn(capacity.devices, gpus) / deviceMasters), cause);
   }
   const notice =
     why === null
@@ -81,7 +82,7 @@ export const workersThatFit = (
  * devices.
  */
 const workersWanted = (values: FlagValues, workers: number, capacity: HostCapacity): number => {
-  const gpus = plainValue(values['gpus-per-item']) ?? 0;
+  const gpus = firstPlainValue(values['gpus-per-item']) ?? 0;
   if (values.workers !== undefined || !isFraction(gpus)) return workers;
   const { devices, masters, deviceMasters = masters } = capacity;
   return Math.min(WORKERS_MAX, Math.ceil(commandsOn(devices, gpus) / deviceMasters));
@@ -104,7 +105,7 @@ const maxTimeOf = (
 };
 
 const devicesFor = (environment: NodeJS.ProcessEnv): Devices | null => {
-  const devices = devicesHere(environment);
+  const devices = findLocalDevices(environment);
   // Export the list of GPUs to the environment, so that the masters started by this process need
   // not query the driver again.
   if (devices !== null) Object.assign(environment, devices.environment([...devices.ids.keys()]));
@@ -115,7 +116,7 @@ const devicesFor = (environment: NodeJS.ProcessEnv): Devices | null => {
  * The number of masters that share this process's CPUs, computed as in library/options/settings.ts.
  * It is 1 for a Slurm task, which has its own CPUs.
  */
-const mastersOf = (localMasters: number, launched: Launched): number => {
+const countMastersSharingCpus = (localMasters: number, launched: Launched): number => {
   const localSize = launched.kind === 'task' ? launched.placement.localSize : null;
   return localMasters > 1 ? localMasters : (localSize ?? 1);
 };
@@ -145,16 +146,16 @@ export const withResources = (
 ): { readonly settings: Settings; readonly notice: string | null } => {
   const { master, localMasters } = settings;
   const { setup, 'gpus-per-item': perItem } = values;
-  const all = perItem === undefined ? null : devicesFor(process.env);
+  const hostGpus = perItem === undefined ? null : devicesFor(process.env);
   const capacity = {
-    processors: place.processors / mastersOf(localMasters, place.launched),
+    processors: place.processors / countMastersSharingCpus(localMasters, place.launched),
     memory: values['memory-per-item'] === undefined ? Infinity : memoryHere(process.env),
-    devices: all?.ids.length ?? 0,
+    devices: hostGpus?.ids.length ?? 0,
     masters: localMasters > 1 ? localMasters : localTaskCount(process.env, place.launched),
-    ...(all?.isOfTask === true ? { deviceMasters: localMasters } : {}),
+    ...(hostGpus?.isOfTask === true ? { deviceMasters: localMasters } : {}),
   };
-  const perCommand = values['cpus-per-item'] ?? (values.pin === true ? 1 : undefined);
-  const cpus = plainValue(perCommand);
+  const cpusPerItem = values['cpus-per-item'] ?? (values.pin === true ? 1 : undefined);
+  const cpus = firstPlainValue(cpusPerItem);
   const wanted = workersWanted(values, master.workers, capacity);
   const { workers, notice } = workersThatFit(
     { ...values, 'cpus-per-item': cpus },
@@ -170,14 +171,14 @@ export const withResources = (
     : { perItem: perItem ?? 0 };
   // Limit the threads of Python workers, or numeric libraries would start one thread per CPU in
   // each of them.
-  const sharesThreads = perCommand === undefined && isResident(master.command);
-  const threads = sharesThreads ? Math.max(1, Math.floor(capacity.processors / workers)) : cpus;
+  const limitsThreads = cpusPerItem === undefined && isResident(master.command);
+  const threads = limitsThreads ? Math.max(1, Math.floor(capacity.processors / workers)) : cpus;
   const equipment = {
     ...(setup === undefined ? {} : { setup }),
     ...(values.delay === undefined ? {} : { delayMs: values.delay }),
     ...(threads === undefined ? {} : { cpus: threads }),
     ...(values.pin === true ? { pin: pinOptionsOf(cpus, needs?.cpuShare ?? 1) } : {}),
-    ...(all === null ? {} : { devices: { ...devices, all } }),
+    ...(hostGpus === null ? {} : { devices: { ...devices, all: hostGpus } }),
   };
   const maxTime = maxTimeOf(values['max-time'], process.env);
   // With a list such as --memory-per-item 4G,16G, a retry can need more memory than a first

@@ -40,15 +40,20 @@ import { removeEmptyStages } from './empty-stages.ts';
 import { checkExport, exportAtEnd, hasJobEnded, type ExportFailure } from './final-export.ts';
 import { FiguresPublisher } from './figures.ts';
 import type { FlagValues } from '../../library/options/flags.ts';
-import { stopScope } from './stop-scope.ts';
+import { createStopScope } from './stop-scope.ts';
 import { leavingWhenIdle } from './idle.ts';
 import { isCoordination } from '../../jobs/reader/locate.ts';
 import { failureMessages } from '../../jobs/reader/logs/last-lines.ts';
 import { placementOf } from '../../jobs/site/launcher.ts';
-import { combinedReport, noReportError, remarks, runLocalMasters } from './local-masters.ts';
+import {
+  combinedReport,
+  noReportError,
+  describeUnreportedFailures,
+  runLocalMasters,
+} from './local-masters.ts';
 import { entryText, Notes } from './notes.ts';
 import { wantsMetricsOrNotify, MetricsAndNotify, type MayNotify } from './metrics-and-notify.ts';
-import { countLimitEnds } from './limit-ends.ts';
+import { countAcceptedAtLimits } from './limit-ends.ts';
 import { hasAllMasters, Outputs, requestedOutput } from './outputs.ts';
 import {
   errorText,
@@ -81,7 +86,7 @@ const lineOf = (fields: Record<string, unknown>, message: string, isVerbose: boo
   isVerbose ? `${message} ${jsonText(fields)}` : printable(entryText(fields, message));
 
 /** Prints warnings, errors and the notices that are marked for users. Other entries are dropped. */
-const logTo = (
+const createTerminalLog = (
   progress: ProgressPrinter,
   { quiet, isVerbose, isEmbedded = false, progress: mode }: Settings,
 ): Log => ({
@@ -138,12 +143,12 @@ const plainContext = ({ outputAsTyped, commandName, only }: Settings): TextConte
  * - `line`: one line, for any other master that was started with --join.
  * - `failure`: only its own error, if it has one.
  */
-type Part = 'whole' | 'line' | 'failure';
+type ReportPart = 'whole' | 'line' | 'failure';
 
 const finalText = (
   settings: Settings,
   report: Report,
-  part: Part,
+  part: ReportPart,
   limitEnds: TextContext['limitEnds'],
 ): string => {
   const { error, view, exitCode } = report;
@@ -177,19 +182,19 @@ const finishJob = async (settings: Settings, report: Report): Promise<ExportFail
 const conclude = async (
   settings: Settings,
   report: Report,
-  { part, monitoring }: { readonly part: Part; readonly monitoring: MetricsAndNotify | null },
+  { part, monitoring }: { readonly part: ReportPart; readonly monitoring: MetricsAndNotify | null },
 ): Promise<number> => {
   if (settings.parent !== null) {
     await printJsonDeferringFailure(report);
     return report.exitCode;
   }
-  const isFine = settings.stoppedOk && report.error?.code === 'E_INTERRUPTED';
-  const final = isFine ? { ...report, exitCode: 0 } : report;
+  const isAcceptedStop = settings.stoppedOk && report.error?.code === 'E_INTERRUPTED';
+  const final = isAcceptedStop ? { ...report, exitCode: 0 } : report;
   const { items, published: done, failed } = report;
   await monitoring?.endMetrics(withWriteFailures(final).exitCode, { items, done, failed });
   if (settings.json && part !== 'failure')
     await printJsonDeferringFailure(withWriteFailures(final));
-  const limitEnds = part === 'whole' ? await countLimitEnds(settings, report) : null;
+  const limitEnds = part === 'whole' ? await countAcceptedAtLimits(settings, report) : null;
   if (settings.isEmbedded !== true) await printMessage(finalText(settings, final, part, limitEnds));
   const last = withWriteFailures(final);
   const plain = { ...plainContext(settings), limitEnds };
@@ -237,7 +242,7 @@ const awaitsSecondCtrlC = ({ quiet, parent, master }: Settings, stop: StopReques
   !quiet &&
   (parent === null || master.rank === 0);
 
-const partToPrint = (settings: Settings, outcome: MasterOutcome): Part => {
+const partToPrint = (settings: Settings, outcome: MasterOutcome): ReportPart => {
   // A master that failed before joining the others has no final rank, so use the rank that it was
   // started with. If it has neither, assume 0, so that it prints the report.
   const rank = outcome.rank ?? settings.master.rank ?? 0;
@@ -245,8 +250,8 @@ const partToPrint = (settings: Settings, outcome: MasterOutcome): Part => {
   const isLastRoot = rank === 0 && outcome.othersGoOn !== true;
   // A master started with --join prints one line, because it has its own batch job, whose log would
   // otherwise be empty.
-  const others = settings.master.join === undefined ? 'failure' : 'line';
-  return isLastRoot ? 'whole' : others;
+  const nonRootPart = settings.master.join === undefined ? 'failure' : 'line';
+  return isLastRoot ? 'whole' : nonRootPart;
 };
 
 /**
@@ -298,10 +303,10 @@ const installGuards = (
 ): (() => void) => {
   guardStop(stop, settings.master.killGraceMs);
   const releaseEventLoop = guardEventLoop();
-  const endSuspensions = suspendWithCommands(settings.parent);
+  const removeSuspendHandler = suspendWithCommands(settings.parent);
   return () => {
     releaseEventLoop();
-    endSuspensions();
+    removeSuspendHandler();
   };
 };
 
@@ -330,10 +335,10 @@ const runOne = async (
   const notes = new Notes(settings);
   let outcome: MasterOutcome;
   try {
-    const host = { ...settings, log: notes.wrap(logTo(progress, settings)) };
+    const host = { ...settings, log: notes.wrap(createTerminalLog(progress, settings)) };
     const ports = await unlessStopped(openHost(host, master), stop.drain);
     const run = leavingWhenIdle(hooks.around?.(runMaster) ?? runMaster, flags);
-    const scope = stopScope(settings, stop.drain);
+    const scope = createStopScope(settings, stop.drain);
     outcome = await run(master, notes.follow(ports), {
       drain: scope.drain,
       leave: scope.leave,
@@ -361,18 +366,18 @@ const runOne = async (
   releaseGuards();
   figures?.end(outcome.summary?.campaign);
   await notes.end(outcome);
-  let handedOver: string[];
+  let handOverMessages: string[];
   try {
     // Start downstream steps before running --export, which can be slow. Otherwise,
     // `flockstep wait` on a downstream step could find it without a batch job for too long, and
     // conclude that it has stopped.
-    handedOver = await handOver(settings, flags, outcome);
+    handOverMessages = await handOver(settings, flags, outcome);
   } finally {
     await endedItems?.end();
     await outputs?.end(outcome.exitCode);
     progress.finish();
   }
-  for (const message of handedOver) await printMessage(message);
+  for (const message of handOverMessages) await printMessage(message);
   const report = reportOf(outcome, { run: master.run, elapsedMs: performance.now() - startedMs });
   const part = partToPrint(settings, outcome);
   if (part === 'whole') outputs?.reportUnprinted(report);
@@ -409,7 +414,7 @@ const runMany = async (
     const run = await runLocalMasters(settings, listeners);
     await outputs?.end(run.exitCode);
     report = combinedReport(run);
-    for (const line of remarks(run, report)) await printMessage(`${line}\n`);
+    for (const line of describeUnreportedFailures(run, report)) await printMessage(`${line}\n`);
     if (report === null) throw noReportError(run);
     outputs?.reportUnprinted(report);
   } catch (error) {
@@ -435,11 +440,14 @@ const recordCommandLine = (parsed: Parsed, settings: Settings, epoch: string): v
 };
 
 /** The entry point of both `run` and `master`. Resolves to the exit status. */
-export const runOrMaster = async (line: Parsed, hooks: MasterHooks = {}): Promise<number> => {
-  const touches = line.values.touch === true;
-  const parsed = touches ? prepareTouchCommandLine(line) : line;
+export const runOrMaster = async (
+  commandLine: Parsed,
+  hooks: MasterHooks = {},
+): Promise<number> => {
+  const isTouch = commandLine.values.touch === true;
+  const parsed = isTouch ? prepareTouchCommandLine(commandLine) : commandLine;
   const launched = withTasksOfBlaunch(process.env, placementOf(process.env), parsed.values);
-  const binding = undoDefaultBinding(process.env, launched);
+  const bindingWarning = undoDefaultBinding(process.env, launched);
   const { fuzzers = 0 } = parsed.values;
   const processors = cpusAfterFuzzers(availableCpus(process.env, launched), fuzzers, launched);
   const host = {
@@ -458,32 +466,34 @@ export const runOrMaster = async (line: Parsed, hooks: MasterHooks = {}): Promis
   const settings = await resolveOnlyScope(
     await withRepeatableLists(given, [parsed.values.input ?? []].flat()),
   );
-  const isFirst = settings.parent === null && (settings.master.rank ?? 0) === 0;
-  const bareMemory = isFirst && !settings.quiet ? noticeOfMemoryFlag(parsed) : null;
-  if (binding !== null && isFirst) printWarning(binding);
-  for (const text of isFirst ? await checkForScriptBuilds(settings.master.explore?.coverage) : [])
+  const printsNotices = settings.parent === null && (settings.master.rank ?? 0) === 0;
+  const memoryUnitNotice = printsNotices && !settings.quiet ? noticeOfMemoryFlag(parsed) : null;
+  if (bindingWarning !== null && printsNotices) printWarning(bindingWarning);
+  for (const text of printsNotices
+    ? await checkForScriptBuilds(settings.master.explore?.coverage)
+    : [])
     printWarning(text);
-  if (bareMemory !== null) await printNotice(bareMemory);
+  if (memoryUnitNotice !== null) await printNotice(memoryUnitNotice);
   // In a batch job, do not validate the export directory. `submit` has already done so, and a batch
   // job that starts late could see another master's unfinished export there.
   if (settings.exportTo !== null && parsed.values.allocation === undefined)
     checkExport(settings.exportTo, settings);
   if (parsed.values['dry-run'] === true)
-    return touches ? touchJob(settings, null) : dryRun(settings);
-  if (notice !== null && isFirst && !settings.quiet) await printNotice(notice);
-  if (settings.master.continuesSelection === true && isFirst && !settings.quiet)
+    return isTouch ? touchJob(settings, null) : dryRun(settings);
+  if (notice !== null && printsNotices && !settings.quiet) await printNotice(notice);
+  if (settings.master.continuesSelection === true && printsNotices && !settings.quiet)
     await printNotice('no inputs specified: continuing with those of the last run');
   // Check the limits on open files and processes, unless a parent `run` has already done so for all
   // its masters.
   if (settings.parent === null)
     checkResources({ masters: settings.localMasters, workers: settings.master.workers });
-  const isOnePlace = settings.parent !== null || hasAllMasters(settings);
+  const hasSinglePrinter = settings.parent !== null || hasAllMasters(settings);
   const requested = {
-    outputs: requestedOutput(parsed.values, isOnePlace),
+    outputs: requestedOutput(parsed.values, hasSinglePrinter),
     flags: parsed.values,
     onJoined: (epoch: string) => recordCommandLine(parsed, settings, epoch),
   };
-  if (touches) return touchJob(settings, (quiet, own) => runOne(quiet, requested, own));
+  if (isTouch) return touchJob(settings, (quiet, own) => runOne(quiet, requested, own));
   if (settings.localMasters > 1) return runMany(settings, requested);
   return runOne({ ...settings, isEmbedded: hooks.isEmbedded === true }, requested, hooks);
 };

@@ -17,22 +17,22 @@ export interface StopScope {
  * Routes `request`, which is aborted on the first stop signal, to either `drain` or `leave`. The
  * setting `leaves` forces the latter.
  */
-export const stopScope = (
+export const createStopScope = (
   { leaves, parent, master }: Pick<Settings, 'leaves' | 'parent' | 'master'>,
   request: AbortSignal,
 ): StopScope => {
   const [drain, leave] = [new AbortController(), new AbortController()];
   const ownMasters = parent === null ? 1 : (master.size ?? 1);
-  let hasOthers = leaves;
-  const pass = (): void => (hasOthers ? leave : drain).abort(request.reason);
-  if (request.aborted) pass();
-  else request.addEventListener('abort', pass, { once: true });
+  let leavesOnly = leaves;
+  const forwardRequest = (): void => (leavesOnly ? leave : drain).abort(request.reason);
+  if (request.aborted) forwardRequest();
+  else request.addEventListener('abort', forwardRequest, { once: true });
   return {
     drain: drain.signal,
     leave: leave.signal,
     onEvent: (event) => {
-      if (event.kind === 'joined') hasOthers ||= event.size > ownMasters;
-      if (event.kind === 'view') hasOthers ||= event.joined.length > 0;
+      if (event.kind === 'joined') leavesOnly ||= event.size > ownMasters;
+      if (event.kind === 'view') leavesOnly ||= event.joined.length > 0;
     },
   };
 };

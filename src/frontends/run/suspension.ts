@@ -39,9 +39,9 @@ export const aroundSuspension = (before: () => void, after?: () => void): (() =>
 const followParent = (parent: number): (() => void) => {
   const isStopped = (): boolean =>
     process.ppid === parent && processState(parent)?.isStopped === true;
-  const waitWhile = (holds: () => boolean): void => {
-    const never = new Int32Array(new SharedArrayBuffer(4));
-    for (; holds(); beat()) Atomics.wait(never, 0, 0, POLL_MS);
+  const waitWhile = (condition: () => boolean): void => {
+    const sleepCell = new Int32Array(new SharedArrayBuffer(4));
+    for (; condition(); beat()) Atomics.wait(sleepCell, 0, 0, POLL_MS);
   };
   const suspend = (): void => {
     signalHosts('SIGTSTP');

@@ -14,16 +14,16 @@ import { terminalColumns } from '../terminal/output.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import { streams } from '../terminal/streams.ts';
 
-const COLUMNS_UNKNOWN = 80;
+const FALLBACK_COLUMNS = 80;
 
 export class SharedTerminal {
   /**
    * Progress text that is held back while a command's output is being printed (see `lend`). Null at
    * other times.
    */
-  private waiting: (string | Uint8Array)[] | null = null;
+  private heldBack: (string | Uint8Array)[] | null = null;
   /** The progress line that is currently shown and updated in place, or '' if there is none. */
-  private live = '';
+  private progressLine = '';
   /** The last output ended without a newline, so the next write must begin a new line. */
   private isLineOpen = false;
   private readonly put: (text: string | Uint8Array) => void;
@@ -35,14 +35,14 @@ export class SharedTerminal {
   }
 
   write(text: string | Uint8Array): void {
-    if (this.waiting !== null) {
-      this.waiting.push(text);
+    if (this.heldBack !== null) {
+      this.heldBack.push(text);
       return;
     }
     if (this.isLineOpen) this.put('\n');
     this.isLineOpen = false;
     const last = Buffer.from(text).toString('utf8').split('\n').at(-1) ?? '';
-    this.live = last.startsWith(CLEAR_LINE) && last !== CLEAR_LINE ? last : '';
+    this.progressLine = last.startsWith(CLEAR_LINE) && last !== CLEAR_LINE ? last : '';
     this.put(text);
   }
 
@@ -51,13 +51,13 @@ export class SharedTerminal {
    * newline. Calls must not overlap.
    */
   async lend(work: () => Promise<boolean>): Promise<void> {
-    const { live } = this;
-    if (live !== '') this.put(CLEAR_LINE);
-    this.waiting = [];
+    const { progressLine } = this;
+    if (progressLine !== '') this.put(CLEAR_LINE);
+    this.heldBack = [];
     this.isLineOpen = !(await work());
-    const texts = this.waiting;
-    this.waiting = null;
-    if (live !== '' && texts.length === 0) this.write(live);
+    const texts = this.heldBack;
+    this.heldBack = null;
+    if (progressLine !== '' && texts.length === 0) this.write(progressLine);
     for (const text of texts) this.write(text);
   }
 }
@@ -81,6 +81,6 @@ export const createProgressPrinter = (
     mayLead: flags.mayLead,
     sink: {
       write: (text) => terminal.write(text),
-      columns: () => terminalColumns('stderr') ?? COLUMNS_UNKNOWN,
+      columns: () => terminalColumns('stderr') ?? FALLBACK_COLUMNS,
     },
   });

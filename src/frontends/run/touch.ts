@@ -9,7 +9,7 @@ import { assertValid } from '../../base/records/envelope.ts';
 import { TOUCH, type TouchedItem, type TouchReport } from '../../base/records/generated/touch.ts';
 import { ABSENT_PROGRAM, FROM_SETUP } from '../../base/records/items/item.ts';
 import { layout } from '../../base/records/layout.ts';
-import { fewNames, plural, printable } from '../../base/strings/words.ts';
+import { listFirstNames, plural, printable } from '../../base/strings/words.ts';
 import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { locateProgram } from '../../host/process/locate-program.ts';
@@ -54,9 +54,11 @@ const NOT_IN_EXPLORATION = '--touch cannot be used in an exploration';
  */
 export const prepareTouchCommandLine = (parsed: Parsed): Parsed => {
   const { values, flags } = parsed;
-  const other = (['rerun', 'watch', 'feedback'] as const).find((name) => values[name]);
-  if (other !== undefined)
-    refuseUsage(`--touch cannot be used with --${other}: repeat the command without --${other}`);
+  const conflicting = (['rerun', 'watch', 'feedback'] as const).find((name) => values[name]);
+  if (conflicting !== undefined)
+    refuseUsage(
+      `--touch cannot be used with --${conflicting}: repeat the command without --${conflicting}`,
+    );
   if (isExploring(parsed)) refuseUsage(NOT_IN_EXPLORATION);
   const ignored = Object.fromEntries(IGNORED.map((name) => [name, undefined]));
   return { ...parsed, values: { ...values, ...ignored }, flags: { ...flags, touch: undefined } };
@@ -67,7 +69,7 @@ export const prepareTouchCommandLine = (parsed: Parsed): Parsed => {
  * either a program that cannot be found without the setup, or one that a stored result records as
  * coming from it.
  */
-const programFromSetup = async (
+const findProgramFromSetup = async (
   { master, equipment }: Settings,
   job: JobReader | null,
 ): Promise<string | null> => {
@@ -110,7 +112,7 @@ const checkJob = async (settings: Settings): Promise<void> => {
       `--touch found no job in ${outputAsTyped}; ` +
         'to adopt existing files as results, declare them with --makes',
     );
-  const program = await programFromSetup(settings, job);
+  const program = await findProgramFromSetup(settings, job);
   if (program !== null)
     refuseUsage(
       `--touch does not run --setup, so it cannot examine ${printable(program)}, which the setup provides`,
@@ -149,12 +151,15 @@ const groupedByReason = (items: readonly TouchedItem[]): TouchedItem[] => {
     group.names.push(item.name);
     groups.set(item.reason, group);
   }
-  return Array.from(groups.values(), ({ first, names }) => ({ ...first, name: fewNames(names) }));
+  return Array.from(groups.values(), ({ first, names }) => ({
+    ...first,
+    name: listFirstNames(names),
+  }));
 };
 
 const linesOf = (
   { accepted, edited, adopted, untouched, items }: TouchReport,
-  isDry: boolean,
+  isDryRun: boolean,
   { isVerbose, only }: Settings,
 ): string[] => {
   const list = (title: string, all: readonly TouchedItem[]): string[] => {
@@ -165,21 +170,24 @@ const linesOf = (
       ...(more > 0 ? [`${title}: ${more} more (--verbose lists all)`] : []),
     ];
   };
-  const left = withAction(items, 'leave');
-  const taken = withAction(items, 'accept', 'accept-edit');
-  const would = isDry ? 'would be ' : '';
+  const leftAlone = withAction(items, 'leave');
+  const acceptedItems = withAction(items, 'accept', 'accept-edit');
+  const would = isDryRun ? 'would be ' : '';
   const counts = [
     `${accepted} ${would}accepted${edited > 0 ? ` (${edited} with edited output)` : ''}`,
     `${adopted} ${would}adopted`,
     `${untouched} skipped` +
-      (untouched > left.length ? ` (${untouched - left.length} already up to date)` : ''),
+      (untouched > leftAlone.length ? ` (${untouched - leftAlone.length} already up to date)` : ''),
   ];
   return [
-    ...list(isDry ? 'would accept' : 'accepted', isVerbose ? taken : groupedByReason(taken)),
-    ...(isDry || isVerbose || only !== undefined
-      ? list(isDry ? 'would adopt' : 'adopted', withAction(items, 'adopt'))
+    ...list(
+      isDryRun ? 'would accept' : 'accepted',
+      isVerbose ? acceptedItems : groupedByReason(acceptedItems),
+    ),
+    ...(isDryRun || isVerbose || only !== undefined
+      ? list(isDryRun ? 'would adopt' : 'adopted', withAction(items, 'adopt'))
       : []),
-    ...list('skipped', left),
+    ...list('skipped', leftAlone),
     `${plural(accepted + adopted + untouched, 'item')}: ${counts.join(', ')}; nothing was run`,
   ];
 };
@@ -201,7 +209,7 @@ export const touchJob = async (
       { ...settings, isEmbedded: true, quiet: true, json: false, progress: 'none' },
       {
         around: (run) => (options, ports, control) =>
-          run(options, ...touch.takeOver(ports, control)),
+          run(options, ...touch.wrapMaster(ports, control)),
         onOutcome: (each) => (outcome = each),
       },
     );

@@ -63,9 +63,9 @@ export interface Checked {
 type Facts = Omit<NonNullable<Submission['checked']>, 'sha256'>;
 
 const factsOf = ({ input, nullSeparated, copies }: Settings, { items, job }: RunPreview): Facts => {
-  const none = { items, pending: items, leased: 0, committing: 0, done: 0, failed: 0 };
+  const newJobCounts = { items, pending: items, leased: 0, committing: 0, done: 0, failed: 0 };
   return {
-    counts: job === undefined ? none : publicCounts(job.counts),
+    counts: job === undefined ? newJobCounts : publicCounts(job.counts),
     view: job?.view ?? 0,
     request: job?.request ?? 0,
     directories: parseInputSources(input, nullSeparated, copies)
@@ -78,7 +78,7 @@ const factsOf = ({ input, nullSeparated, copies }: Settings, { items, job }: Run
  * Validates the job by previewing its run, and throws the same errors that a master would. Rejected
  * inputs and changed files are reported as warnings, and other remarks as notices.
  */
-export const checkOrder = async (order: SubmitOrder, isDry = false): Promise<Checked> => {
+export const checkOrder = async (order: SubmitOrder, isDryRun = false): Promise<Checked> => {
   const { settings, step, directory, inform, warn } = order;
   const awaited = step === null ? [] : await awaitedJobs(step);
   const log: Log = {
@@ -86,9 +86,9 @@ export const checkOrder = async (order: SubmitOrder, isDry = false): Promise<Che
     info: (_, text) => inform(text),
     warn: (_, text) => warn(text),
   };
-  const open = new CheckedItems();
+  const unfinished = new CheckedItems();
   const preview = await previewHost({ ...settings, log }, settings.master, 1, (_, item) =>
-    open.add(item),
+    unfinished.add(item),
   );
   const { items, first, refused, job, earlierProblems = [] } = preview;
   if (awaited.length === 0) for (const text of earlierProblems) warn(text);
@@ -110,13 +110,13 @@ export const checkOrder = async (order: SubmitOrder, isDry = false): Promise<Che
   if (refused.length > REFUSALS_SHOWN)
     warn(`${refused.length - REFUSALS_SHOWN} more inputs were refused`);
   if (job !== undefined) {
-    const line = {
+    const invocation = {
       isSubmitted: true,
-      isRunning: !isDry,
+      isRunning: !isDryRun,
       hasRerun: settings.master.rerun !== undefined,
       hasOnly: settings.only !== undefined,
     };
-    for (const text of warningsOfRun(job.notices, line)) warn(text);
+    for (const text of warningsOfRun(job.notices, invocation)) warn(text);
     const skipsSetup = settings.equipment?.setup !== undefined && !settings.master.rerun;
     for (const text of notComparedTexts([], { skipsSetup })) inform(text);
   }
@@ -131,7 +131,7 @@ export const checkOrder = async (order: SubmitOrder, isDry = false): Promise<Che
     hasFailures: (job?.failures ?? 0) + refusals > 0,
   };
   const { isSameSelection = false, restoresResults = false } = job ?? {};
-  return { ...counts, isSameSelection, restoresResults, awaited, file: open.file, facts };
+  return { ...counts, isSameSelection, restoresResults, awaited, file: unfinished.file, facts };
 };
 
 /**

@@ -16,7 +16,7 @@ import { randomUUID } from 'node:crypto';
 import {
   classifyAllocationEnd,
   historyOf,
-  whyNoStart,
+  reasonToGiveUpSlot,
   type Start,
 } from '../../jobs/batch/rules/replacement.ts';
 import { detachLaterSteps } from '../../jobs/batch/later-steps.ts';
@@ -68,7 +68,7 @@ const SLOW_ANSWER_MS = 2_000;
  * The pauses between queries of the batch system, while waiting for it to recover from an error or
  * for the other batch jobs to end.
  */
-const LOST_PAUSES_MS = [1_000, 4_000, 10_000];
+const REQUERY_PAUSES_MS = [1_000, 4_000, 10_000];
 
 const notify = (text: string): Promise<void> => printMessage(`flockstep: ${printable(text)}\n`);
 
@@ -79,8 +79,9 @@ interface OwnBatchJob {
   readonly ticket: number | null;
 }
 
-const WITH_TICKET = /^(?<identity>[0-9a-f]{32})\.(?<number>[1-9]\d{0,9})-(?<ticket>\d{1,15})$/;
-const OF_VERSION_1 = /^(?<number>[1-9]\d{0,9})\.(?<slot>[\w-]{1,64})$/;
+const ALLOCATION_PATTERN =
+  /^(?<identity>[0-9a-f]{32})\.(?<number>[1-9]\d{0,9})-(?<ticket>\d{1,15})$/;
+const ALLOCATION_V1_PATTERN = /^(?<number>[1-9]\d{0,9})\.(?<slot>[\w-]{1,64})$/;
 const POLL_INTERVAL_MS = 500;
 
 /**
@@ -100,9 +101,9 @@ const awaitSubmission = async (dir: string, number: number): Promise<StoredSubmi
  * Finds the submission and ticket that the batch script names in `--allocation`. Returns null if
  * that submission no longer exists, or a different one now has its number.
  */
-const openOwn = async (dir: string, allocation: string): Promise<OwnBatchJob | null> => {
+const findOwnBatchJob = async (dir: string, allocation: string): Promise<OwnBatchJob | null> => {
   const { identity, number, ticket, slot } =
-    (WITH_TICKET.exec(allocation) ?? OF_VERSION_1.exec(allocation))?.groups ?? {};
+    (ALLOCATION_PATTERN.exec(allocation) ?? ALLOCATION_V1_PATTERN.exec(allocation))?.groups ?? {};
   if (number === undefined) refuseUsage('this script must be submitted by `flockstep submit`');
   // Ticket 0 marks a trial batch job, which `submit` queues only to test whether the batch system
   // accepts its options. It must do no work.
@@ -126,7 +127,7 @@ class Allocation {
    * Failures are ignored. At worst, a useful batch job is counted as making no progress, and its
    * slot stops being refilled a little early.
    */
-  private readonly marking: Promise<void>[] = [];
+  private readonly markerWrites: Promise<void>[] = [];
   /**
    * Whether the interruption applied only to this master, as with a signal or the allocation's time
    * limit, rather than to the whole job. Initially true, because only a signal can interrupt a
@@ -144,7 +145,7 @@ class Allocation {
   }
 
   /** If this slot has used up its replacements, the message that says so. Otherwise null. */
-  private get whyNoStart(): string | null {
+  private get giveUpReason(): string | null {
     const { replacementsMax } = this.submission.record;
     const { fuzzers = 0, 'max-interruptions': given = TASK_DEFAULTS.maxInterruptions } =
       this.values;
@@ -153,7 +154,7 @@ class Allocation {
     // finishes.
     const maxInterruptions = fuzzers > 0 ? 0 : given;
     const history = historyOf(this.submission.marks, this.start.slot);
-    const why = whyNoStart(history, { replacementsMax, maxInterruptions });
+    const why = reasonToGiveUpSlot(history, { replacementsMax, maxInterruptions });
     return why === null ? null : `this node is released because ${why}`;
   }
 
@@ -164,11 +165,16 @@ class Allocation {
   async begin(): Promise<number | null> {
     const { submission, start, id, ticket } = this;
     if (!(await ticket.begin(id))) return 0;
-    const text = this.whyNoStart;
+    const text = this.giveUpReason;
     await submission.mark(start, 'began');
     if (text === null) return (await this.yieldToUpstreamStep()) ? 0 : null;
     const { exitCode } = ERRORS.E_INTERRUPTED;
-    await submission.endStart(start, { batchJob: id, exitCode, code: 'E_INTERRUPTED', text });
+    await submission.recordAllocationEnd(start, {
+      batchJob: id,
+      exitCode,
+      code: 'E_INTERRUPTED',
+      text,
+    });
     await this.ticket.revoke(null);
     await notify(text);
     return exitCode;
@@ -218,7 +224,7 @@ class Allocation {
         control.onEvent(event);
         if (event.kind === 'joined' || event.kind === 'view') isRoot = event.rank === 0;
         if (event.kind === 'joined' && isRoot)
-          this.inBackground(submission.markFounded(event.view));
+          this.trackMarkerWrite(submission.markFounded(event.view));
         if (event.kind === 'draining') isLeaving = true;
         if (event.kind === 'quiescent')
           unlessFailing(() =>
@@ -231,7 +237,7 @@ class Allocation {
       const attempts = onFirstProgress(
         control.attempts,
         () => isLeaving,
-        () => this.inBackground(submission.mark(this.start, 'worked')),
+        () => this.trackMarkerWrite(submission.mark(this.start, 'worked')),
       );
       const hasMaxTime = values['max-time'] !== undefined;
       const { options, endsWithAllocation } = await asOneRun(given, submission, hasMaxTime);
@@ -246,15 +252,15 @@ class Allocation {
       release.dispose();
       this.hasLeftForPause = release.isForPause;
       this.wasAskedToLeave = leave.aborted || control.now.aborted || isAllocationOver;
-      await Promise.all([recall.settled(), ...this.marking]);
+      await Promise.all([recall.settled(), ...this.markerWrites]);
       return outcome;
     };
   }
 
-  private inBackground(marking: Promise<void>): void {
+  private trackMarkerWrite(marking: Promise<void>): void {
     const settled = marking.catch(ignoreFailure);
     settled.catch(handledElsewhere);
-    this.marking.push(settled);
+    this.markerWrites.push(settled);
   }
 
   /**
@@ -271,7 +277,7 @@ class Allocation {
     const isGivenUp =
       exitKind === 'interrupted' &&
       !this.hasLeftForPause &&
-      Boolean(unlessFailing(() => this.whyNoStart));
+      Boolean(unlessFailing(() => this.giveUpReason));
     if (exitKind !== 'job-ended' && exitKind !== 'unfit' && !isClosed && !isGivenUp) return false;
     const path = `${layout.submission(submission.record.number)}/notified.${event}`;
     // If the marker cannot be created, notify anyway. A full disk is worth reporting, even if every
@@ -304,7 +310,7 @@ class Allocation {
     }
     if (exitKind === 'job-ended') await this.endSubmission(end, outcome.rank === 0);
     else if (exitKind === 'unfit') {
-      await submission.endStart(start, end);
+      await submission.recordAllocationEnd(start, end);
       await this.ticket.revoke(null);
     } else if (isClosed) return null;
     else if (this.hasLeftForPause || (await this.ticket.isPaused())) {
@@ -331,7 +337,7 @@ class Allocation {
       await sleep(ROOT_POLL_MS);
     if (!(await submission.end(end))) return;
     let reconciled = await reconcile(submission);
-    for (const pauseMs of LOST_PAUSES_MS) {
+    for (const pauseMs of REQUERY_PAUSES_MS) {
       if (reconciled.trouble === null) break;
       await sleep(pauseMs);
       reconciled = await reconcile(submission);
@@ -342,7 +348,7 @@ class Allocation {
     );
     if (trouble !== null)
       return notify(`warning: waiting batch jobs may remain in the queue: ${trouble.message}`);
-    if (isWorkDone && running.some((id) => id !== this.id)) await this.cancelLost();
+    if (isWorkDone && running.some((id) => id !== this.id)) await this.cancelLingeringJobs();
     await detachLaterSteps(submission);
   }
 
@@ -350,8 +356,8 @@ class Allocation {
    * Cancels batch jobs that outlive the work. Live masters exit within seconds, so any remaining
    * batch job is on a dead or hung node, and the batch system would eventually requeue it.
    */
-  private async cancelLost(): Promise<void> {
-    for (const pauseMs of LOST_PAUSES_MS) {
+  private async cancelLingeringJobs(): Promise<void> {
+    for (const pauseMs of REQUERY_PAUSES_MS) {
       await sleep(pauseMs);
       const { running } = await reconcile(this.submission);
       if (running.every((id) => id === this.id)) return;
@@ -370,9 +376,11 @@ class Allocation {
     const isCancelled = await system.isCancelled(record, receivedSignals()).catch(onFailure(false));
     // Determine why this batch job should not be replaced, or null if it should. File errors are
     // ignored, because a broken mount on this node must not prevent a replacement.
-    const why = isCancelled ? 'the batch job was cancelled' : unlessFailing(() => this.whyNoStart);
+    const why = isCancelled
+      ? 'the batch job was cancelled'
+      : unlessFailing(() => this.giveUpReason);
     const text = why === null ? end.text : `${end.text}; ${why}`;
-    await submission.endStart(start, { ...end, text }).catch(ignoreFailure);
+    await submission.recordAllocationEnd(start, { ...end, text }).catch(ignoreFailure);
     await notify(why ?? 'work remains, so this allocation will be replaced by a new one');
     if (why === null) return this.ticket.arrangeReplacement();
     await this.ticket.revoke(null);
@@ -382,21 +390,21 @@ class Allocation {
 
 export const runInAllocation = async (parsed: Parsed): Promise<number> => {
   const { values } = parsed;
-  const own = await openOwn(locateJob(undefined, values).dir, values.allocation ?? '');
+  const own = await findOwnBatchJob(locateJob(undefined, values).dir, values.allocation ?? '');
   if (own === null) {
     await notify('the output directory has no record that this batch job was submitted; exiting');
     return 0;
   }
-  const exitCode = await runIn(new Allocation(own, values), parsed);
+  const exitCode = await runAllocation(new Allocation(own, values), parsed);
   for (const message of await handOverToDownstreamSteps(own.submission.directory.root))
     await printMessage(message);
   return exitCode;
 };
 
-const runIn = async (allocation: Allocation, parsed: Parsed): Promise<number> => {
+const runAllocation = async (allocation: Allocation, parsed: Parsed): Promise<number> => {
   const { values } = parsed;
-  const refusal = await allocation.begin();
-  if (refusal !== null) return refusal;
+  const earlyExitCode = await allocation.begin();
+  if (earlyExitCode !== null) return earlyExitCode;
   // A placeholder, replaced by the master's outcome or by the error that prevented it from running.
   let outcome: MasterOutcome = outcomeFromError('the master has no outcome');
   const onOutcome = (known: MasterOutcome): void => {

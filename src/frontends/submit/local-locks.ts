@@ -39,12 +39,12 @@ export const validateFirstNode = async (
   node: Node,
 ): Promise<FlockstepError | null> => {
   const { host, mount } = node.identity;
-  const found = optionThatKeepsLocal(mount, node.lock);
-  if (found === null || !(await hasOtherNodes(submission, node))) return null;
-  const { cause, remedy } = DIAGNOSES[found.code];
+  const localLockOption = optionThatKeepsLocal(mount, node.lock);
+  if (localLockOption === null || !(await hasOtherNodes(submission, node))) return null;
+  const { cause, remedy } = DIAGNOSES[localLockOption.code];
   const refused = `host ${host} cannot start a multi-node job unless you pass \`--lock names\``;
   return new FlockstepError(
     'E_NOT_QUALIFIED',
-    `${refused}. ${cause.replace(/\.$/, '')} (${found.detail}). ${remedy}`,
+    `${refused}. ${cause.replace(/\.$/, '')} (${localLockOption.detail}). ${remedy}`,
   );
 };

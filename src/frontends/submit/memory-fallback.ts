@@ -2,15 +2,15 @@
  * Retries a submission with a smaller memory request if the site rejects a request for all of a
  * node's memory.
  */
-import type { BatchJobs } from '../../jobs/batch/batch-system.ts';
+import type { BatchJobSelector } from '../../jobs/batch/batch-system.ts';
 import { isBatchError } from '../../jobs/batch/reconcile.ts';
 import type { SubmitOrder } from './order.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
 
-type Options = BatchJobs['options'];
+type Options = BatchJobSelector['options'];
 
 /** The sets of batch options to try, in order: the original request, then its fallbacks. */
-export const choicesOf = ({ jobs, plan }: SubmitOrder): Options[] => [
+export const optionSetsToTry = ({ jobs, plan }: SubmitOrder): Options[] => [
   jobs.options,
   ...(plan.fallbacks ?? []).map((options) => [...options]),
 ];
@@ -18,14 +18,18 @@ export const choicesOf = ({ jobs, plan }: SubmitOrder): Options[] => [
 /** Whether the batch job was queued, but will never start because it exceeds a memory limit. */
 export const isAboveMemoryLimit = async (
   order: SubmitOrder,
-  jobs: BatchJobs,
+  jobs: BatchJobSelector,
   id: string | undefined,
 ): Promise<boolean> => {
-  if (id === undefined || choicesOf(order).length === 1) return false;
+  if (id === undefined || optionSetsToTry(order).length === 1) return false;
   return (await order.system.exceedsMemoryLimit?.(jobs, id).catch(onFailure(false))) === true;
 };
 
-const warnOfLess = ({ jobs, warn }: SubmitOrder, options: Options, cause: string): void => {
+const warnOfSmallerRequest = (
+  { jobs, warn }: SubmitOrder,
+  options: Options,
+  cause: string,
+): void => {
   const instead = options.filter((word) => !jobs.options.includes(word) && /mem|h_/.test(word));
   const given =
     instead.length === 0 ? "get the site's default memory" : `ask for ${instead.join(' ')}`;
@@ -47,13 +51,13 @@ export const withAcceptedMemory = async (
   order: SubmitOrder,
   submit: (options: Options) => Promise<{ isAboveLimit: boolean }>,
 ): Promise<Options> => {
-  let choices = choicesOf(order);
+  let choices = optionSetsToTry(order);
   let cause: string | undefined;
   for (;;) {
     const [options = [], ...others] = choices;
     try {
       const { isAboveLimit } = await submit(options);
-      if (!isAboveLimit && cause !== undefined) warnOfLess(order, options, cause);
+      if (!isAboveLimit && cause !== undefined) warnOfSmallerRequest(order, options, cause);
       if (!isAboveLimit || others.length === 0) return options;
       cause ??= 'the request exceeds a limit';
       choices = others;

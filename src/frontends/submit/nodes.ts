@@ -21,11 +21,11 @@ import {
 } from '../../jobs/batch/rules/queue-plan.ts';
 import { isStopped, stopAllocations } from '../../jobs/batch/stop.ts';
 import type { StoredSubmission } from '../../jobs/batch/submission.ts';
-import { addMissing } from '../../jobs/batch/version-1.ts';
+import { submitMissingNodes } from '../../jobs/batch/version-1.ts';
 import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { plural } from '../../base/strings/words.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
-import { choicesOf, isAboveMemoryLimit, withAcceptedMemory } from './memory-fallback.ts';
+import { optionSetsToTry, isAboveMemoryLimit, withAcceptedMemory } from './memory-fallback.ts';
 import type { SubmitOrder } from './order.ts';
 import { registerWithUpstreamJobs } from './step.ts';
 
@@ -69,18 +69,20 @@ export const continuesSubmission = async (
 ): Promise<boolean> => {
   if (!last.isClosed && (await isStopped(last))) await stopAllocations(last);
   if (last.isClosed) return false;
-  const present = (await awaitSettledQueue(last, order)).filter(({ isStuck }) => !isStuck).length;
-  const isPaused = present === 0 && (await last.isPaused());
-  if ((present === 0 && !isPaused) || last.isClosed) return false;
+  const liveJobCount = (await awaitSettledQueue(last, order)).filter(
+    ({ isStuck }) => !isStuck,
+  ).length;
+  const isPaused = liveJobCount === 0 && (await last.isPaused());
+  if ((liveJobCount === 0 && !isPaused) || last.isClosed) return false;
   const { work, nodes, user } = last.record;
   // Only submissions in format version 1 lack a node count. Their digest is computed differently.
   const isSameWork = work === (nodes === undefined ? order.workOfVersion1 : order.work);
   if (isSameWork && user === order.jobs.user)
     return nodes === undefined || isOnSameCluster(last, order);
-  const held = isPaused ? 'a paused job' : plural(present, 'batch job');
+  const activeWorkText = isPaused ? 'a paused job' : plural(liveJobCount, 'batch job');
   throw new FlockstepError(
     'E_IN_USE',
-    `${order.settings.outputAsTyped} already has ${held} with different inputs, ` +
+    `${order.settings.outputAsTyped} already has ${activeWorkText} with different inputs, ` +
       'options or command (`flockstep stop` cancels that work; `flockstep wait` waits for it)',
   );
 };
@@ -103,11 +105,11 @@ const requestNodes = async (
   if (cancelled > 0) order.inform(`${plural(cancelled, 'waiting batch job')} cancelled`);
   if (trouble === null) return submitted;
   if (count === 0) throw trouble;
-  const part =
+  const situation =
     count < nodes
       ? `the job continues with ${count} of ${nodes} nodes`
       : 'the batch jobs in the queue could not be checked or updated';
-  order.warn(`warning: ${part} (${trouble.message}); run the same command again to retry`);
+  order.warn(`warning: ${situation} (${trouble.message}); run the same command again to retry`);
   return submitted;
 };
 
@@ -118,7 +120,7 @@ export const storeWantedNodes = async (
 ): Promise<void> => {
   const { nodes, options = [] } = (await submission.wanted()) ?? {};
   if (nodes !== wanted.nodes || batchOptionsDigest(options) !== batchOptionsDigest(wanted.options))
-    await submission.want(wanted);
+    await submission.storeWanted(wanted);
 };
 
 /**
@@ -132,7 +134,8 @@ export const requestFirstNodes = async (
 ): Promise<readonly string[]> => {
   let ids: readonly string[] = [];
   await withAcceptedMemory(order, async (options) => {
-    if (options !== order.jobs.options) await submission.want({ nodes: order.nodes, options });
+    if (options !== order.jobs.options)
+      await submission.storeWanted({ nodes: order.nodes, options });
     ids = await requestNodes(submission, order, demand);
     return { isAboveLimit: await isAboveMemoryLimit(order, submission.record, ids[0]) };
   });
@@ -179,10 +182,13 @@ export const changeNodes = async (
   const before = await submission.wanted();
   // A submission in format version 1 stores no node count, so its queue can only be topped up.
   if (before === null)
-    return addMissing(submission, { nodes, options: choicesOf(order).at(-1) ?? jobs.options });
+    return submitMissingNodes(submission, {
+      nodes,
+      options: optionSetsToTry(order).at(-1) ?? jobs.options,
+    });
   if (order.step !== null)
     await registerWithUpstreamJobs(order.step, submission.directory, order.warn);
-  const hasOtherOptions = !choicesOf(order)
+  const hasOtherOptions = !optionSetsToTry(order)
     .map(batchOptionsDigest)
     .includes(batchOptionsDigest(before.options));
   const options = hasOtherOptions

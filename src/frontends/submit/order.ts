@@ -5,7 +5,11 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { generateBatchJobName } from '../../jobs/batch/names.ts';
 import { basename, join } from 'node:path';
-import type { AllocationPlan, BatchJobs, BatchSystem } from '../../jobs/batch/batch-system.ts';
+import type {
+  AllocationPlan,
+  BatchJobSelector,
+  BatchSystem,
+} from '../../jobs/batch/batch-system.ts';
 import { batchScript } from '../../jobs/batch/script.ts';
 import { referenceTo, type CheckedInput } from '../../jobs/batch/stored-inputs.ts';
 import { chosenSystem } from '../../jobs/batch/systems/known.ts';
@@ -45,7 +49,7 @@ import { indexOfSourceMarker } from '../../base/records/items/combinations.ts';
  * A host with unlimited resources. It stands in for the compute nodes, whose capacity is unknown on
  * the login node, so that the items' resource columns can still be validated.
  */
-const ANY_HOST = { processors: Infinity, memory: Infinity, devices: Infinity, masters: 1 };
+const UNLIMITED_HOST = { processors: Infinity, memory: Infinity, devices: Infinity, masters: 1 };
 
 /** The caller of `submit`: the CLI, or a program that uses the library. */
 export interface Submitter {
@@ -81,7 +85,7 @@ export interface SubmitOrder extends Pick<Submitter, 'warn'> {
    * What the batch jobs have in common: a newly generated name, their owner and their batch
    * options.
    */
-  readonly jobs: BatchJobs;
+  readonly jobs: BatchJobSelector;
   /** The directory for the logs of the batch jobs. */
   readonly logs: string;
   /** The flags and command that each master receives. */
@@ -179,15 +183,15 @@ export const prepareOrder = async (
   // Called only to reject conflicting output flags now, instead of in each batch job.
   requestedOutput({ ...values, json: false }, false);
   const environment = { ...(variables ?? exactEnvironment()), PWD: directory };
-  const explored = await settingsOfNode(parsed, directory);
-  if (explored.exportTo !== null) checkExport(explored.exportTo, explored);
-  for (const text of await checkForScriptBuilds(explored.master.explore?.coverage)) warn(text);
-  const inform = explored.quiet ? () => undefined : warn;
-  const bareMemory = noticeOfMemoryFlag(parsed);
-  if (bareMemory !== null) inform(bareMemory);
-  const needs = itemNeedsOf(values, ANY_HOST, { allProcessors: Infinity, siblings: 1 });
+  const nodeSettings = await settingsOfNode(parsed, directory);
+  if (nodeSettings.exportTo !== null) checkExport(nodeSettings.exportTo, nodeSettings);
+  for (const text of await checkForScriptBuilds(nodeSettings.master.explore?.coverage)) warn(text);
+  const inform = nodeSettings.quiet ? () => undefined : warn;
+  const memoryUnitNotice = noticeOfMemoryFlag(parsed);
+  if (memoryUnitNotice !== null) inform(memoryUnitNotice);
+  const needs = itemNeedsOf(values, UNLIMITED_HOST, { allProcessors: Infinity, siblings: 1 });
   const { settings: listed, inputs } = await readLists(
-    { ...explored, master: { ...explored.master, ...(needs && { needs }) } },
+    { ...nodeSettings, master: { ...nodeSettings.master, ...(needs && { needs }) } },
     sourcesOfItems(parsed).inputs,
     standardInput,
   );

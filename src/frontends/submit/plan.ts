@@ -19,7 +19,7 @@ import {
   type Resources,
 } from '../../base/records/items/needs.ts';
 import type { FlagValues } from '../../library/options/flags.ts';
-import { plainValue, plainValues } from '../../library/options/values.ts';
+import { firstPlainValue, plainValues } from '../../library/options/values.ts';
 import type { Settings } from '../../library/options/settings.ts';
 
 /** Extra memory for flockstep's own processes, which also count against the batch job's limit. */
@@ -68,29 +68,31 @@ const needsOfItems = async (
 ): Promise<Pick<AllocationRequest, 'cpus' | 'least' | 'wantedMemoryBytes'>> => {
   const { largest, mean, items, hasFraction } = await amountsInColumns(settings);
   // Overrides `amounts` with the flags that give one amount for all items. --memory-per-item may
-  // list increasing limits for retries, and `step` selects the first (0) or the last (-1).
-  const withFixed = (amounts: Resources, step: 0 | -1): Resources => ({
-    cpus: plainValue(values['cpus-per-item']) ?? amounts.cpus,
-    memoryBytes: plainValues(values['memory-per-item']).at(step) ?? amounts.memoryBytes,
-    gpus: plainValue(values['gpus-per-item']) ?? amounts.gpus,
+  // list increasing limits for retries, and `memoryLimitIndex` selects the first (0) or the last
+  // (-1).
+  const withFlagAmounts = (amounts: Resources, memoryLimitIndex: 0 | -1): Resources => ({
+    cpus: firstPlainValue(values['cpus-per-item']) ?? amounts.cpus,
+    memoryBytes: plainValues(values['memory-per-item']).at(memoryLimitIndex) ?? amounts.memoryBytes,
+    gpus: firstPlainValue(values['gpus-per-item']) ?? amounts.gpus,
   });
-  const [most, usual] = [withFixed(largest, -1), withFixed(mean, 0)];
+  const [most, usual] = [withFlagAmounts(largest, -1), withFlagAmounts(mean, 0)];
   const least = { ...most, gpus: Math.ceil(most.gpus) };
   for (const flag of ['cpus', 'gpus'] as const) {
     const shortage = describeResourceShortage({ [flag]: values[flag] }, least);
     if (shortage !== null) refuseUsage(`--${flag}: ${shortage}`);
   }
   const { gpus = Infinity, workers = Infinity } = values;
-  const isShared = hasFraction || isFraction(plainValue(values['gpus-per-item']) ?? 0);
-  const byDevices = isShared ? commandsOn(gpus, usual.gpus) : gpus / usual.gpus;
+  const sharesGpus = hasFraction || isFraction(firstPlainValue(values['gpus-per-item']) ?? 0);
+  const commandsByGpus = sharesGpus ? commandsOn(gpus, usual.gpus) : gpus / usual.gpus;
   // By default, a batch job gets one CPU per GPU, but commands that share a GPU each need their own
   // CPU.
-  const ofSharers = Math.ceil(Math.min(byDevices, workers) * Math.max(1, usual.cpus));
-  const { cpus = isShared && gpus < Infinity ? Math.max(least.cpus, ofSharers) : undefined } =
-    values;
+  const cpusForGpuSharing = Math.ceil(Math.min(commandsByGpus, workers) * Math.max(1, usual.cpus));
+  const {
+    cpus = sharesGpus && gpus < Infinity ? Math.max(least.cpus, cpusForGpuSharing) : undefined,
+  } = values;
   if (least.memoryBytes === 0) return { cpus, least };
-  const byCpus = (cpus ?? values.gpus ?? values.workers ?? 1) / Math.max(1, usual.cpus);
-  const atOnce = Math.floor(Math.min(byCpus, byDevices, workers, items));
+  const commandsByCpus = (cpus ?? values.gpus ?? values.workers ?? 1) / Math.max(1, usual.cpus);
+  const atOnce = Math.floor(Math.min(commandsByCpus, commandsByGpus, workers, items));
   const bytes = Math.max(least.memoryBytes, Math.ceil(atOnce * usual.memoryBytes));
   return { cpus, least, wantedMemoryBytes: bytes + MASTER_BYTES };
 };
@@ -111,7 +113,7 @@ export const planAllocation = async (
   } catch (error) {
     const problem = isFlockstepError(error) ? error.details.batchOptionFault : undefined;
     if (problem === undefined || sbatch.length === 0) throw error;
-    const typed = native.length === 0 ? '--sbatch' : '--sbatch or --batch-option';
-    return refuseUsage(`${typed}: ${problem}`);
+    const flagNames = native.length === 0 ? '--sbatch' : '--sbatch or --batch-option';
+    return refuseUsage(`${flagNames}: ${problem}`);
   }
 };

@@ -15,7 +15,7 @@ import { hasBacklog, type ProgressEvent } from '../run/idle.ts';
  * After each request for nodes, successful or not, wait this multiple of `RecallOptions.backlogMs`
  * before the next.
  */
-const LATER_FACTOR = 4;
+const COOLDOWN_FACTOR = 4;
 
 export interface RecallOptions {
   /** How long items must be pending before more nodes are requested. */
@@ -29,7 +29,7 @@ export class Recall {
   private readonly submission: StoredSubmission;
   private readonly options: RecallOptions;
   private dueMs: number | null = null;
-  private running: Promise<void> | null = null;
+  private inProgress: Promise<void> | null = null;
 
   constructor(submission: StoredSubmission, options: RecallOptions) {
     this.submission = submission;
@@ -42,15 +42,15 @@ export class Recall {
     // Start the timer only while items are both waiting and leased. If items are waiting but none
     // is leased, the job is paused or stopping, and more nodes would not help.
     this.dueMs = leased > 0 && hasBacklog(progress) ? (this.dueMs ?? nowMs + backlogMs) : null;
-    if (this.dueMs === null || nowMs < this.dueMs || this.running !== null) return;
-    this.dueMs = nowMs + LATER_FACTOR * backlogMs;
-    this.running = this.recall(pending)
+    if (this.dueMs === null || nowMs < this.dueMs || this.inProgress !== null) return;
+    this.dueMs = nowMs + COOLDOWN_FACTOR * backlogMs;
+    this.inProgress = this.recall(pending)
       .catch((error: unknown) => {
         ignoreFailure(error);
         log(`warning: could not request an additional node: ${messageOf(error)}`);
       })
-      .then(() => void (this.running = null));
-    this.running.catch(handledElsewhere);
+      .then(() => void (this.inProgress = null));
+    this.inProgress.catch(handledElsewhere);
   }
 
   /**
@@ -58,7 +58,7 @@ export class Recall {
    * further recalls.
    */
   async settled(): Promise<void> {
-    await this.running;
+    await this.inProgress;
   }
 
   private async recall(pending: number): Promise<void> {

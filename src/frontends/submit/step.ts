@@ -27,9 +27,9 @@ export const refreshUpstreamInputs = async (
   for (const { name, directory } of jobsOf(step)) {
     const last = await StoredSubmission.open(directory);
     if (last?.isUnlisted !== true || last.record.user !== process.getuid?.()) continue;
-    const next = (await mayBeContinued(last)) ? await createFollowUp(last) : null;
-    if (next === null) continue;
-    const { trouble } = await reconcile(next, { atLeast: 1 });
+    const followUp = (await mayBeContinued(last)) ? await createFollowUp(last) : null;
+    if (followUp === null) continue;
+    const { trouble } = await reconcile(followUp, { atLeast: 1 });
     if (trouble !== null) throw trouble;
     notify(
       `the inputs of step ${name} have changed; ` +

@@ -49,7 +49,7 @@ const IDS_SHOWN = 8;
  * master has started yet: the requests were stored under that submission's epoch, and the new
  * submission gets another.
  */
-const warnOfDropped = async (last: StoredSubmission, order: SubmitOrder): Promise<void> => {
+const warnOfDroppedRequests = async (last: StoredSubmission, order: SubmitOrder): Promise<void> => {
   if ((await latestView(last)) !== null) return;
   // `lastOnItems` is the position of the last request that adds or cancels items, or 0.
   if ((await readLogEnd(last, last.firstEpoch)).state.lastOnItems > 0)
@@ -87,7 +87,7 @@ const createSubmission = async (
   // its stored requests still apply.
   const isUnstarted =
     last?.record.work === work && last.record.view === 0 && last.foundedViews.length === 0;
-  if (last !== null && !isUnstarted) await warnOfDropped(last, order);
+  if (last !== null && !isUnstarted) await warnOfDroppedRequests(last, order);
   const job = isUnstarted ? { epoch: last.firstEpoch } : {};
   const fields = { number, system: system.name, ...jobs, identity, nodes, work, replacementsMax };
   await storeSubmittedStep(order, directory, number);
@@ -119,13 +119,13 @@ interface Submitted {
  * Warns about batch jobs left in the queue by an earlier `submit` for the same directory, for
  * example if the directory was since removed and recreated. They will start no more commands.
  */
-const warnOfOlder = async (
+const warnOfOlderBatchJobs = async (
   { system, jobs, settings, warn }: SubmitOrder,
-  own: readonly string[],
+  excludedNames: readonly string[],
 ): Promise<void> => {
   const all = await system.queueOfUser(jobs).catch(onFailure([]));
   const older = all.filter(
-    ({ name }) => haveSameDirectoryHash(name, jobs.name) && !own.includes(name),
+    ({ name }) => haveSameDirectoryHash(name, jobs.name) && !excludedNames.includes(name),
   );
   if (older.length === 0) return;
   const ids = older.slice(0, IDS_SHOWN).map(({ id }) => id);
@@ -179,7 +179,7 @@ const submitNew = async (
   if (checked.items === 0 && !expectsItems) refuseEmptyRepeat(order, last);
   const submission = await createSubmission(order, checked, last);
   if (!expectsItems) order.inform(itemsText(checked));
-  await warnOfOlder(order, last === null ? [] : [last.record.name]);
+  await warnOfOlderBatchJobs(order, last === null ? [] : [last.record.name]);
   try {
     // Queue behind the previous submission's running batch jobs, because a stopping job admits no
     // new masters while its commands finish.
@@ -199,12 +199,12 @@ const submitNew = async (
     if (checked.open > 0 || expectsItems || watch || master.explore?.hybrid !== undefined)
       return { submission, ids: await requestFirstNodes(submission, order, { after }) };
     const needsSetup = master.rerun === 'changed' && equipment?.setup !== undefined;
-    const task =
+    const reasonForOneNode =
       (needsSetup && 'check whether the programs provided by --setup have changed') ||
       (exportTo !== null && 'export the results') ||
       (checked.restoresResults && 'clean up after the interrupted rerun');
-    if (task !== false) order.inform(`requesting one node to ${task}`);
-    if (task !== false || (await isStepUnrecorded(order, checked, submission)))
+    if (reasonForOneNode !== false) order.inform(`requesting one node to ${reasonForOneNode}`);
+    if (reasonForOneNode !== false || (await isStepUnrecorded(order, checked, submission)))
       return { submission, ids: await requestFirstNodes(submission, order, { after, atLeast: 1 }) };
   } catch (error) {
     const { exitCode } = ERRORS.E_BATCH;
@@ -220,7 +220,10 @@ const submitNew = async (
   return { submission, ids: [] };
 };
 
-const report = async (order: SubmitOrder, { submission, ids }: Submitted): Promise<void> => {
+const reportSubmission = async (
+  order: SubmitOrder,
+  { submission, ids }: Submitted,
+): Promise<void> => {
   const { outputAsTyped } = order.settings;
   const { name } = submission.record;
   const { inform } = order;
@@ -232,8 +235,8 @@ const report = async (order: SubmitOrder, { submission, ids }: Submitted): Promi
     const allocations = await allocationsOf(submission, 0);
     const stuck = stuckText(allocations);
     if (stuck !== null) order.warn(`warning: ${stuck}`);
-    const place = outputAsTyped === OUTPUT_DEFAULT ? [] : [outputAsTyped];
-    inform(`run \`${shellWords(['flockstep', 'wait', ...place])}\` to follow the job`);
+    const outputArguments = outputAsTyped === OUTPUT_DEFAULT ? [] : [outputAsTyped];
+    inform(`run \`${shellWords(['flockstep', 'wait', ...outputArguments])}\` to follow the job`);
   }
 };
 
@@ -266,6 +269,6 @@ export const submitOrder = async (
       ? { submission: last, ids: await changeNodes(last, order) }
       : await submitNew(order, last, expectsItems);
   for (const line of await startLaterSteps(submitted.submission.directory)) order.inform(line);
-  await report(order, submitted);
+  await reportSubmission(order, submitted);
   return submitted;
 };

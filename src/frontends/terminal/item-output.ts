@@ -34,37 +34,37 @@ const tagLines = (bytes: Buffer, tag: Buffer, isLineStart: boolean): Buffer => {
 };
 
 const writeStream = async (
-  ended: ItemOutput,
+  itemOutput: ItemOutput,
   stream: Stream,
   isTagged: boolean,
 ): Promise<number | null> => {
-  const { base64, file, bytes } = ended[stream];
-  const name = ended.name ?? ended.item.slice(0, 12);
+  const { base64, file, bytes } = itemOutput[stream];
+  const name = itemOutput.name ?? itemOutput.item.slice(0, 12);
   const tag = isTagged ? Buffer.from(`${streams[stream].isTTY ? printable(name) : name}\t`) : null;
-  let last: number | null = null;
+  let lastByte: number | null = null;
   let written = 0;
-  const pass = async (chunk: Buffer): Promise<void> => {
-    const isLineStart = last === null || last === NEWLINE;
+  const writeChunk = async (chunk: Buffer): Promise<void> => {
+    const isLineStart = lastByte === null || lastByte === NEWLINE;
     await DATA[stream].writeInBackground(tag === null ? chunk : tagLines(chunk, tag, isLineStart));
-    last = chunk.at(-1) ?? last;
+    lastByte = chunk.at(-1) ?? lastByte;
     written += chunk.length;
   };
-  if (base64 !== '') await pass(Buffer.from(base64, 'base64'));
+  if (base64 !== '') await writeChunk(Buffer.from(base64, 'base64'));
   if (file !== null && !DATA[stream].isClosed)
     for await (const chunk of createReadStream(file.path)) {
-      await pass(chunk as Buffer);
+      await writeChunk(chunk as Buffer);
       if (DATA[stream].isClosed) break;
     }
-  if (tag !== null && last !== null && last !== NEWLINE) {
+  if (tag !== null && lastByte !== null && lastByte !== NEWLINE) {
     await DATA[stream].writeInBackground(Buffer.from('\n'));
-    last = NEWLINE;
+    lastByte = NEWLINE;
   }
   if (written < bytes && !DATA[stream].isClosed) {
     const words = `${stream} had ${plural(bytes, 'byte')} and was truncated; raise --max-output to keep more`;
-    const isLineOpen = streams.stderr.isTTY && last !== NEWLINE;
+    const isLineOpen = streams.stderr.isTTY && lastByte !== NEWLINE;
     await printMessage(`${isLineOpen ? '\n' : ''}flockstep: ${printable(name)}: ${words}\n`);
   }
-  return last;
+  return lastByte;
 };
 
 /**
@@ -72,10 +72,10 @@ const writeStream = async (
  * be written.
  */
 export const printStream = (
-  ended: ItemOutput,
+  itemOutput: ItemOutput,
   stream: Stream,
   isTagged: boolean,
 ): Promise<number | null> =>
-  writeStream(ended, stream, isTagged).catch(
-    asStoreError('read', ended[stream].file?.path ?? stream),
+  writeStream(itemOutput, stream, isTagged).catch(
+    asStoreError('read', itemOutput[stream].file?.path ?? stream),
   );

@@ -50,7 +50,7 @@ export class DataStream {
   private readonly stream: 'stdout' | 'stderr';
   private readonly name: string;
   private failure: FlockstepError | null = null;
-  private isUsed = false;
+  private hasWritten = false;
 
   constructor(stream: 'stdout' | 'stderr') {
     this.stream = stream;
@@ -59,8 +59,8 @@ export class DataStream {
 
   /** Resolves when the kernel has all the data. A failure is recorded before it is thrown. */
   write(data: string | Uint8Array): Promise<void> {
-    this.isUsed = true;
-    return this.checked(() => {
+    this.hasWritten = true;
+    return this.runUnlessFailed(() => {
       const stream = streams[this.stream];
       // Remove the progress line, because the process reading the pipe may write to the same
       // terminal.
@@ -79,19 +79,19 @@ export class DataStream {
   writeInBackground(bytes: Uint8Array): Promise<void> {
     const { isTTY, fd } = streams[this.stream];
     if (!isTTY || fd === undefined) return this.write(bytes);
-    return this.checked(() => writeAll(fd, bytes));
+    return this.runUnlessFailed(() => writeAll(fd, bytes));
   }
 
   /** Flushes a regular file to disk. Some file systems report write errors only at this point. */
   sync(): Promise<void> {
-    return this.checked(async () => {
+    return this.runUnlessFailed(async () => {
       const file = this.writtenFile();
       if (file !== null) await syncData(file);
     });
   }
 
   close(): Promise<void> {
-    return this.checked(async () => {
+    return this.runUnlessFailed(async () => {
       await this.sync();
       const file = this.writtenFile();
       if (file !== null) closeSync(file);
@@ -101,14 +101,14 @@ export class DataStream {
   /** The descriptor, if data went to a regular file. */
   private writtenFile(): number | null {
     const { fd } = streams[this.stream];
-    return this.isUsed && fd !== undefined && fstatSync(fd).isFile() ? fd : null;
+    return this.hasWritten && fd !== undefined && fstatSync(fd).isFile() ? fd : null;
   }
 
   /**
    * Runs a write operation, and records and throws its failure. A closed pipe only sets `isClosed`.
    * After a failure, throws it again without running the operation.
    */
-  private async checked(operation: () => Promise<void>): Promise<void> {
+  private async runUnlessFailed(operation: () => Promise<void>): Promise<void> {
     if (this.failure !== null) throw this.failure;
     try {
       await operation();

@@ -11,10 +11,10 @@ import { streams } from './streams.ts';
  * results. Only reads of these files count towards the progress line, so that repeatedly polling a
  * status file does not trigger it.
  */
-const GROWING =
+const GROWING_DATA_PATH =
   /\/(?:ledger\/\d+\/|derived\/|logs\/[0-9a-f]{32}\.|(?:results|failures)\/[0-9a-f]{2})[^.]*(?:\.\w+)?$/;
 /** Below these sizes, no progress is shown, even if a busy host reads the job slowly. */
-const LARGE = { bytes: 8 * 1024 * 1024, files: 1000, items: 1000 };
+const LARGE_JOB = { bytes: 8 * 1024 * 1024, files: 1000, items: 1000 };
 /** The line first appears after this delay, so that a quick command never shows it. */
 const DELAY_MS = 1000;
 const REDRAW_MS = 200;
@@ -31,33 +31,33 @@ export class ReadingLine implements ReadingListener {
   readonly #terminal: Terminal;
   readonly #now: () => number;
   readonly #beganMs: number;
-  #dueMs: number;
+  #nextDrawMs: number;
   #bytes = 0;
   #files = 0;
   /** Describes the current pass over the items. While it is empty, the bytes read are shown. */
   #pass = '';
   /** The timer that erases the line. Set only while the line is visible. */
-  #idle: NodeJS.Timeout | undefined;
+  #eraseTimer: NodeJS.Timeout | undefined;
 
   constructor(terminal: Terminal, now = (): number => performance.now()) {
     this.#terminal = terminal;
     this.#now = now;
     this.#beganMs = now();
-    this.#dueMs = this.#beganMs + DELAY_MS;
+    this.#nextDrawMs = this.#beganMs + DELAY_MS;
   }
 
   onRead(path: string, bytes: number): void {
-    if (!GROWING.test(path)) return;
+    if (!GROWING_DATA_PATH.test(path)) return;
     this.#bytes += bytes;
     this.#files += 1;
-    if (this.#bytes >= LARGE.bytes || this.#files >= LARGE.files) this.#draw();
+    if (this.#bytes >= LARGE_JOB.bytes || this.#files >= LARGE_JOB.files) this.#draw();
   }
 
   onItems(action: string, count: number, total?: number): void {
-    if (count < LARGE.items) return;
-    const share =
+    if (count < LARGE_JOB.items) return;
+    const percentage =
       total === undefined ? '' : ` (${Math.min(99, Math.floor((100 * count) / total))}%)`;
-    this.onPass(`${action}: ${count} items${share}`);
+    this.onPass(`${action}: ${count} items${percentage}`);
   }
 
   onPass(text: string): void {
@@ -66,34 +66,34 @@ export class ReadingLine implements ReadingListener {
   }
 
   erase(): void {
-    if (this.#idle === undefined) return;
-    clearTimeout(this.#idle);
-    this.#idle = undefined;
+    if (this.#eraseTimer === undefined) return;
+    clearTimeout(this.#eraseTimer);
+    this.#eraseTimer = undefined;
     this.#terminal.write(ERASE);
   }
 
   #draw(): void {
     const nowMs = this.#now();
-    if (nowMs < this.#dueMs) return;
-    this.#dueMs = nowMs + REDRAW_MS;
+    if (nowMs < this.#nextDrawMs) return;
+    this.#nextDrawMs = nowMs + REDRAW_MS;
     const what = this.#pass || `reading the job: ${sizeText(this.#bytes)}`;
     const line = `flockstep: ${what}, ${duration((nowMs - this.#beganMs) / 1000)}`;
     this.#terminal.write(`${ERASE}${line.slice(0, (this.#terminal.columns || Infinity) - 1)}`);
-    clearTimeout(this.#idle);
-    this.#idle = setTimeout(() => this.erase(), IDLE_MS).unref();
+    clearTimeout(this.#eraseTimer);
+    this.#eraseTimer = setTimeout(() => this.erase(), IDLE_MS).unref();
   }
 }
 
-let shown: ReadingLine | null = null;
+let activeLine: ReadingLine | null = null;
 
 export const startReadingLine = (): void => {
   if (!streams.stderr.isTTY || process.env['TERM'] === 'dumb') return;
-  shown = new ReadingLine(streams.stderr);
-  readingProgress.listener = shown;
+  activeLine = new ReadingLine(streams.stderr);
+  readingProgress.listener = activeLine;
 };
 
 /** Erases the progress line, so that a message can be printed. It may be redrawn afterwards. */
-export const eraseReadingLine = (): void => shown?.erase();
+export const eraseReadingLine = (): void => activeLine?.erase();
 
 /** Erases the progress line and prevents it from being redrawn. */
 export const endReadingLine = (): void => {

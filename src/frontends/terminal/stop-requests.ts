@@ -49,32 +49,36 @@ export interface StopRequests {
 
 /**
  * Calls `onSignal` once for each stop request, so one signal may cause two calls, or none (see
- * above). `hasGrace` is true if --shutdown-grace is set. Returns a function that removes the
- * handlers.
+ * above). `hasShutdownGrace` is true if --shutdown-grace is set. Returns a function that removes
+ * the handlers.
  */
 export const onStopSignals = (
   onSignal: (signal: StopSignal) => void,
-  hasGrace = false,
+  hasShutdownGrace = false,
 ): (() => void) => {
   let isFirst = true;
   let secondRequest: NodeJS.Timeout | undefined;
-  const removed = new AbortController();
+  const handlersRemoved = new AbortController();
   const endCommands = (): void => {
-    if (!removed.signal.aborted) onSignal('SIGTERM');
+    if (!handlersRemoved.signal.aborted) onSignal('SIGTERM');
   };
-  const term: TermContext = {
+  const termContext: TermContext = {
     hasContinued: () => sinceContinuedMs() < CONT_TO_TERM_MS,
-    signal: removed.signal,
+    signal: handlersRemoved.signal,
   };
   const endIfKillFollows = async (system: EnclosingJob): Promise<void> => {
     const dueMs = performance.now() + (system.endingMs ?? 0);
-    if ((await system.isEnding?.(process.env, term)) !== true || removed.signal.aborted) return;
+    if (
+      (await system.isEnding?.(process.env, termContext)) !== true ||
+      handlersRemoved.signal.aborted
+    )
+      return;
     clearTimeout(secondRequest);
     secondRequest = setTimeout(endCommands, Math.max(0, dueMs - performance.now()));
   };
   const endUnlessEarlyWarning = async (): Promise<void> => {
     for (const system of ENCLOSING_JOBS)
-      if ((await system.isEarlyWarning?.(process.env, term)) === true) return;
+      if ((await system.isEarlyWarning?.(process.env, termContext)) === true) return;
     endCommands();
   };
   const handle = (signal: StopSignal): void => {
@@ -87,53 +91,57 @@ export const onStopSignals = (
     isFirst = false;
     onSignal(signal);
     if (!isFirstTerm) return;
-    if (hasGrace) void endUnlessEarlyWarning();
+    if (hasShutdownGrace) void endUnlessEarlyWarning();
     else for (const system of ENCLOSING_JOBS) void endIfKillFollows(system);
   };
-  const remove = listen(handle);
+  const removeHandlers = listen(handle);
   // Leave no-op handlers installed, so that a repeated warning signal cannot kill the process while
   // it writes the report.
   for (const signal of WARNINGS) process.off(signal, ignore).on(signal, ignore);
   for (const signal of takeHeldSignals()) handle(signal);
   return () => {
     clearTimeout(secondRequest);
-    removed.abort();
-    remove();
+    handlersRemoved.abort();
+    removeHandlers();
   };
 };
 
 /** The name of the batch system whose time limit caused the first stop request, if any. */
-const systemAtTimeLimit = (why: string): string | undefined =>
-  why === 'SIGALRM' && 'FLUX_JOB_ID' in process.env
+const systemAtTimeLimit = (reason: string): string | undefined =>
+  reason === 'SIGALRM' && 'FLUX_JOB_ID' in process.env
     ? 'Flux'
     : ENCLOSING_JOBS.find((system) => system.isTimeUp?.(process.env))?.name;
 
 /**
- * Starts listening for stop requests. Unless `parent` is null, the exit of the parent process with
- * that pid also drains the master. `hasGrace` is true if --shutdown-grace is set.
+ * Starts listening for stop requests. Unless `parentPid` is null, the exit of the parent process
+ * with that pid also drains the master. `hasShutdownGrace` is true if --shutdown-grace is set.
  */
-export const listenForStopRequests = (parent: number | null, hasGrace = false): StopRequests => {
+export const listenForStopRequests = (
+  parentPid: number | null,
+  hasShutdownGrace = false,
+): StopRequests => {
   const drain = new AbortController();
   const now = new AbortController();
-  const request = (why: string): void => {
-    if (drain.signal.aborted) return now.abort(`${why} (second stop request)`);
-    const name = systemAtTimeLimit(why);
+  const request = (reason: string): void => {
+    if (drain.signal.aborted) return now.abort(`${reason} (second stop request)`);
+    const name = systemAtTimeLimit(reason);
     drain.abort(
-      name === undefined ? why : new TimeUp(`the ${name} job has reached its time limit`),
+      name === undefined ? reason : new TimeUp(`the ${name} job has reached its time limit`),
     );
   };
-  const remove = onStopSignals(request, hasGrace);
+  const removeHandlers = onStopSignals(request, hasShutdownGrace);
   // An orphaned process gets a new parent, so polling the parent's pid detects its death.
   const checkParent = (): void => {
-    if (process.ppid !== parent) drain.abort('the parent process has exited');
+    if (process.ppid !== parentPid) drain.abort('the parent process has exited');
   };
-  const watch = parent === null ? undefined : setInterval(checkParent, PARENT_POLL_MS).unref();
+  const parentTimer =
+    parentPid === null ? undefined : setInterval(checkParent, PARENT_POLL_MS).unref();
   return {
     drain: drain.signal,
     now: now.signal,
     dispose: () => {
-      remove();
-      clearInterval(watch);
+      removeHandlers();
+      clearInterval(parentTimer);
     },
   };
 };

@@ -60,12 +60,15 @@ export interface DoctorTask {
 
 const LOCK_FILE = 'probe.lock';
 
-const send = (line: DoctorMessage): void => {
+const send = (message: DoctorMessage): void => {
   // Ignore write errors: even if the parent has exited, the probes' files must still be removed.
-  unlessFailing(() => writeSync(1, `${JSON.stringify(line)}\n`));
+  unlessFailing(() => writeSync(1, `${JSON.stringify(message)}\n`));
 };
 
-const bounded = ({ code, detail }: Diagnosis): Diagnosis => ({ code, detail: boundedText(detail) });
+const truncateDiagnosis = ({ code, detail }: Diagnosis): Diagnosis => ({
+  code,
+  detail: boundedText(detail),
+});
 
 /** Runs a probe, and converts any error that it throws into a failed measurement. */
 const measure = async (name: string, run: Probe<void>['run']): Promise<ProbeMeasurement> => {
@@ -73,26 +76,30 @@ const measure = async (name: string, run: Probe<void>['run']): Promise<ProbeMeas
     return await run();
   } catch (error) {
     ignoreFailure(error);
-    const known = error instanceof ProbeFailure ? error : null;
-    const diagnosis = known?.diagnosis ?? diagnosisOf(name, error);
-    return { figure: known?.message ?? diagnosis.detail, diagnoses: [diagnosis], failed: true };
+    const probeFailure = error instanceof ProbeFailure ? error : null;
+    const diagnosis = probeFailure?.diagnosis ?? diagnosisOf(name, error);
+    return {
+      figure: probeFailure?.message ?? diagnosis.detail,
+      diagnoses: [diagnosis],
+      failed: true,
+    };
   }
 };
 
-const passed = new Set<string>();
+const passedProbes = new Set<string>();
 /** Set when the parent has asked to stop or is gone. */
 let isStopped = false;
 
 const report = (reading: ProbeReport, diagnoses: readonly Diagnosis[] = []): void => {
-  if (reading.outcome === 'passed') passed.add(reading.probe);
-  send({ kind: 'reading', reading, diagnoses: diagnoses.map(bounded) });
+  if (reading.outcome === 'passed') passedProbes.add(reading.probe);
+  send({ kind: 'reading', reading, diagnoses: diagnoses.map(truncateDiagnosis) });
 };
 
 /**
  * Runs one probe and reports it to the parent. Returns true if it passed. After a stop request,
  * returns false without running it.
  */
-const probe = async (name: string, run: Probe<void>['run']): Promise<boolean> => {
+const runProbe = async (name: string, run: Probe<void>['run']): Promise<boolean> => {
   if (isStopped) return false;
   send({ kind: 'begin', probe: name });
   const startedMs = performance.now();
@@ -103,11 +110,11 @@ const probe = async (name: string, run: Probe<void>['run']): Promise<boolean> =>
   return !failed;
 };
 
-const probeAll = async <T>(probes: readonly Probe<T>[], context: T): Promise<void> => {
+const runProbes = async <T>(probes: readonly Probe<T>[], context: T): Promise<void> => {
   for (const { name, run, needs = [] } of probes) {
     if (isStopped) return;
-    const missing = needs.find((need) => !passed.has(need));
-    if (missing === undefined) await probe(name, () => run(context));
+    const missing = needs.find((need) => !passedProbes.has(need));
+    if (missing === undefined) await runProbe(name, () => run(context));
     else report({ probe: name, outcome: 'skipped', figure: `needs ${missing}`, elapsedMs: 0 });
   }
 };
@@ -155,8 +162,8 @@ const makeProbeDirectories = (own: string, mount: MountFacts): ProbeMeasurement 
     const isRefused = errno === 'EACCES' || errno === 'EPERM';
     if (!isRefused) throw error;
     // An NFS server usually treats the root user as an unprivileged one ("root squashing").
-    const isSquashed = process.geteuid?.() === 0 && mount.type.startsWith('nfs');
-    throw new ProbeFailure(isSquashed ? 'root-squashed' : 'directory-closed', messageOf(error));
+    const isRootSquashed = process.geteuid?.() === 0 && mount.type.startsWith('nfs');
+    throw new ProbeFailure(isRootSquashed ? 'root-squashed' : 'directory-closed', messageOf(error));
   }
   return { figure: 'made' };
 };
@@ -178,14 +185,14 @@ const reportMount = (which: 'mount' | 'peerMount', path: string): MountFacts => 
 const examine = async (task: DoctorTask): Promise<void> => {
   const given = resolve(task.directory);
   const seen: { mount: MountFacts | null } = { mount: null };
-  const isUsable = await probe('directory', () => {
+  const isUsable = await runProbe('directory', () => {
     // A missing directory has no mount.
     if (existsSync(given)) seen.mount = reportMount('mount', given);
     return checkDirectory(given);
   });
   const mount = seen.mount;
   if (mount === null) return;
-  await probe('mount', () => ({
+  await runProbe('mount', () => ({
     figure: `${mount.type} ${mount.source}`,
     diagnoses: mountDiagnoses(mount),
   }));
@@ -207,25 +214,26 @@ const examine = async (task: DoctorTask): Promise<void> => {
     timeoutMs: task.timeoutMs,
   };
   try {
-    await probe('space', () => spaceReading(spaceOf(directory)));
-    if (!(await probe('making', () => makeProbeDirectories(own, mount)))) return;
-    await probeAll([...FILE_PROBES, ...LOCK_PROBES, ...AFTER_LOCK_PROBES, FCNTL_PROBE], context);
+    await runProbe('space', () => spaceReading(spaceOf(directory)));
+    if (!(await runProbe('making', () => makeProbeDirectories(own, mount)))) return;
+    await runProbes([...FILE_PROBES, ...LOCK_PROBES, ...AFTER_LOCK_PROBES, FCNTL_PROBE], context);
     if (task.peer === null) return;
     const peer = resolve(task.peer);
-    const isThere = await probe('peer_path', () => {
+    const isPeerUsable = await runProbe('peer_path', () => {
       if (existsSync(peer)) reportMount('peerMount', peer);
       return checkDirectory(peer);
     });
-    if (isThere) await probeAll(PEER_PROBES, { ...context, peer: `${realpathSync(peer)}/${name}` });
+    if (isPeerUsable)
+      await runProbes(PEER_PROBES, { ...context, peer: `${realpathSync(peer)}/${name}` });
   } finally {
     locks.close();
-    // Clear the flag, or `probe` would skip the removal of the files after a stop request.
+    // Clear the flag, or `runProbe` would skip the removal of the files after a stop request.
     isStopped = false;
-    await probe('removal', () => removeProbeDirectories(own));
+    await runProbe('removal', () => removeProbeDirectories(own));
   }
 };
 
-const main = async (text: string): Promise<void> => {
+const main = async (taskJson: string): Promise<void> => {
   process.stdin.on('end', () => (isStopped = true)).resume();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGUSR2', 'SIGXCPU', 'SIGALRM'] as const)
     process.on(signal, () => (isStopped = true));
@@ -233,7 +241,7 @@ const main = async (text: string): Promise<void> => {
   // under nohup.
   for (const signal of ['SIGHUP', 'SIGUSR1'] as const) process.on(signal, () => {});
   try {
-    await examine(JSON.parse(text) as DoctorTask);
+    await examine(JSON.parse(taskJson) as DoctorTask);
     send({ kind: 'end' });
   } catch (error) {
     const code = isFlockstepError(error) ? error.code : 'E_INVARIANT';

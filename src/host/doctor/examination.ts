@@ -60,18 +60,18 @@ const POLL_MS = 1;
 
 /**
  * Polls `condition`. Returns the milliseconds until it held, or null if it did not hold within
- * `deadlineMs`.
+ * `timeoutMs`.
  */
-export const until = async (
+export const pollUntil = async (
   condition: () => boolean,
-  deadlineMs: number,
+  timeoutMs: number,
   pollMs = POLL_MS,
 ): Promise<number | null> => {
   const startedMs = performance.now();
   for (;;) {
-    const atMs = performance.now() - startedMs;
-    if (condition()) return atMs;
-    if (atMs > deadlineMs) return null;
+    const elapsedMs = performance.now() - startedMs;
+    if (condition()) return elapsedMs;
+    if (elapsedMs > timeoutMs) return null;
     await sleep(pollMs);
   }
 };

@@ -42,7 +42,7 @@ const CLEANUP_MS = 5_000;
 const STARTS_MAX = 4;
 
 /** What the child has reported so far. */
-class Session {
+class ChildProgress {
   readonly readings: ProbeReport[] = [];
   readonly diagnoses: Diagnosis[] = [];
   mount: MountFacts | null = null;
@@ -53,24 +53,24 @@ class Session {
   current: { readonly probe: string; readonly beganMs: number } | null = null;
   last: Extract<DoctorMessage, { kind: 'end' | 'error' }> | null = null;
 
-  take(line: DoctorMessage): void {
-    switch (line.kind) {
+  handleMessage(message: DoctorMessage): void {
+    switch (message.kind) {
       case 'creating':
-        this.createdPath = line.path;
+        this.createdPath = message.path;
         break;
       case 'mount':
-        this[line.which] = line.mount;
+        this[message.which] = message.mount;
         break;
       case 'begin':
-        this.current = { probe: line.probe, beganMs: performance.now() };
+        this.current = { probe: message.probe, beganMs: performance.now() };
         break;
       case 'reading':
         this.current = null;
-        this.readings.push(line.reading);
-        this.diagnoses.push(...line.diagnoses);
+        this.readings.push(message.reading);
+        this.diagnoses.push(...message.diagnoses);
         break;
       default:
-        this.last = line;
+        this.last = message;
     }
   }
 
@@ -89,26 +89,26 @@ class Session {
 }
 
 /** Runs the child until it ends or stays silent for too long. */
-const runChild = async (session: Session, options: ExamineOptions): Promise<ChildEnd> => {
+const runChild = async (progress: ChildProgress, options: ExamineOptions): Promise<ChildEnd> => {
   const { directory, peer, timeoutMs, silenceMs, stop } = options;
   const task: DoctorTask = { directory, peer, timeoutMs };
   const spawnedMs = performance.now();
-  let startMs: number | null = null;
+  let startupMs: number | null = null;
   const child = Child.node([packageFile('doctorChild'), JSON.stringify(task)], {
     stdio: ['pipe', 'pipe', 'inherit'],
     // Only this process gets the terminal's signals. It stops the child by closing its input.
     detached: true,
   });
   const renewDeadline = (): void =>
-    child.setDeadline(stop.aborted ? CLEANUP_MS : silenceMs + STARTS_MAX * (startMs ?? 0));
+    child.setDeadline(stop.aborted ? CLEANUP_MS : silenceMs + STARTS_MAX * (startupMs ?? 0));
   const requestStop = (): void => {
     child.process.stdin?.end();
     renewDeadline();
   };
   renewDeadline();
   child.readLines((line) => {
-    startMs ??= performance.now() - spawnedMs;
-    session.take(JSON.parse(line) as DoctorMessage);
+    startupMs ??= performance.now() - spawnedMs;
+    progress.handleMessage(JSON.parse(line) as DoctorMessage);
     renewDeadline();
   });
   stop.addEventListener('abort', requestStop, { once: true });
@@ -123,10 +123,10 @@ const runChild = async (session: Session, options: ExamineOptions): Promise<Chil
  * diagnoses rather than thrown.
  */
 export const examineDirectory = async (options: ExamineOptions): Promise<DirectoryExamination> => {
-  const session = new Session();
-  const { status, signal, startError, timedOut } = await runChild(session, options);
-  if (timedOut) session.noteTimeout(options.silenceMs);
-  const { mount, peerMount, readings, diagnoses, createdPath, last } = session;
+  const progress = new ChildProgress();
+  const { status, signal, startError, timedOut } = await runChild(progress, options);
+  if (timedOut) progress.noteTimeout(options.silenceMs);
+  const { mount, peerMount, readings, diagnoses, createdPath, last } = progress;
   const hasDied = last === null && !diagnoses.some(({ code }) => code === 'does-not-answer');
   // A child that exits without a final message has not cleaned up.
   if (hasDied && createdPath !== null) await removeGradually(createdPath).catch(ignoreFailure);

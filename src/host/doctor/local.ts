@@ -26,7 +26,7 @@ import { measureLinkCount, measureMtimeResolution, type SpaceFacts } from '../fs
 import { PROBE_STEPS, type ProbeContext } from '../fs/mount/probes.ts';
 import {
   createDiagnosis,
-  until,
+  pollUntil,
   medianOf,
   formatMilliseconds,
   ProbeFailure,
@@ -67,25 +67,26 @@ const CODE_BY_ERRNO: Readonly<Record<string, DiagnosisCode>> = {
  * Finds the errno in an error or its chain of causes, since a FlockstepError wraps the system
  * error. Returns null if there is none.
  */
-const deepErrno = (error: unknown, depth = 0): string | null => {
+const findErrno = (error: unknown, depth = 0): string | null => {
   if (!isError(error) || depth === 5) return null;
-  if (isFlockstepError(error)) return error.details.errno ?? deepErrno(error.cause, depth + 1);
-  return errnoOf(error) ?? deepErrno(error.cause, depth + 1);
+  if (isFlockstepError(error)) return error.details.errno ?? findErrno(error.cause, depth + 1);
+  return errnoOf(error) ?? findErrno(error.cause, depth + 1);
 };
 
 export const diagnosisOf = (operation: string, error: unknown): Diagnosis => {
-  const errno = deepErrno(error);
+  const errno = findErrno(error);
   const message = messageOf(error);
   // Node's message gives only a number for some errors (EDQUOT, ESTALE).
-  const named = errno === null || message.includes(errno) ? message : `${errno}, ${message}`;
+  const messageWithErrno =
+    errno === null || message.includes(errno) ? message : `${errno}, ${message}`;
   const code = errno === null ? undefined : CODE_BY_ERRNO[errno];
-  return createDiagnosis(code ?? 'operation-refused', `${operation}: ${named}`);
+  return createDiagnosis(code ?? 'operation-refused', `${operation}: ${messageWithErrno}`);
 };
 
 /**
  * Turns one of the checks that masters run (`PROBE_STEPS`) into a probe that reports its duration.
  */
-const operation = (name: LocalOperation, needs: readonly string[] = []): Probe => ({
+const operationProbe = (name: LocalOperation, needs: readonly string[] = []): Probe => ({
   name,
   needs,
   run: async (context) => {
@@ -99,14 +100,14 @@ const BYTES_PER_MEBIBYTE = 2 ** 20;
 const SPACE_LOW_BYTES = 256 * BYTES_PER_MEBIBYTE;
 const INODES_LOW = 10_000;
 
-const size = (bytes: number): string =>
+const formatSize = (bytes: number): string =>
   bytes < 1024 * BYTES_PER_MEBIBYTE
     ? `${Math.round(bytes / BYTES_PER_MEBIBYTE)} MiB`
     : sizeText(bytes);
 
 export const spaceReading = (facts: SpaceFacts): ProbeMeasurement => {
   const { bytesFree, bytesTotal, inodesFree, inodesTotal } = facts;
-  const space = `${size(bytesFree)} of ${size(bytesTotal)}`;
+  const space = `${formatSize(bytesFree)} of ${formatSize(bytesTotal)}`;
   const inodes = inodesFree === null ? 'not reported' : `${inodesFree} of ${inodesTotal}`;
   return {
     figure: `${space} free; free inodes: ${inodes}`,
@@ -121,14 +122,14 @@ export const spaceReading = (facts: SpaceFacts): ProbeMeasurement => {
   };
 };
 
-const KIBIBYTES_64 = Buffer.alloc(64 * 1024, 0x2e);
+const WRITE_CHUNK = Buffer.alloc(64 * 1024, 0x2e);
 
 /** Writes, syncs and closes a mebibyte, to provoke the errors that a file system reports late. */
-const writeBack = ({ left }: LocalContext): ProbeMeasurement => {
+const probeWriteBack = ({ left }: LocalContext): ProbeMeasurement => {
   const startedMs = performance.now();
   withFileSync(`${left}/bulk`, 'wx', (descriptor) => {
-    for (let written = 0; written < BYTES_PER_MEBIBYTE; written += KIBIBYTES_64.length)
-      writeSync(descriptor, KIBIBYTES_64);
+    for (let written = 0; written < BYTES_PER_MEBIBYTE; written += WRITE_CHUNK.length)
+      writeSync(descriptor, WRITE_CHUNK);
     fsyncSync(descriptor);
   });
   return {
@@ -148,42 +149,42 @@ const errnoOfAttempt = (act: () => void): string | null => {
 };
 
 /** Checks that link and O_EXCL refuse an existing name. Exclusive creation relies on both. */
-const createOnce = ({ left }: LocalContext): ProbeMeasurement => {
+const probeCreateOnce = ({ left }: LocalContext): ProbeMeasurement => {
   const [first, second] = [`${left}/once-first`, `${left}/once-second`];
   writeFileSync(first, 'first', { flag: 'wx' });
   writeFileSync(second, 'second', { flag: 'wx' });
-  const linked = errnoOfAttempt(() => linkSync(second, first));
-  const opened = errnoOfAttempt(() => writeFileSync(first, 'third', { flag: 'wx' }));
+  const linkErrno = errnoOfAttempt(() => linkSync(second, first));
+  const openErrno = errnoOfAttempt(() => writeFileSync(first, 'third', { flag: 'wx' }));
   const content = readFileSync(first, 'utf8');
-  const figure = `link: ${linked ?? 'replaced an existing file'}, O_EXCL: ${opened ?? 'opened an existing file'}`;
-  if (linked !== 'EEXIST' || opened !== 'EEXIST' || content !== 'first')
+  const figure = `link: ${linkErrno ?? 'replaced an existing file'}, O_EXCL: ${openErrno ?? 'opened an existing file'}`;
+  if (linkErrno !== 'EEXIST' || openErrno !== 'EEXIST' || content !== 'first')
     throw new ProbeFailure('exclusive-create', `${figure}, content ${content}`, figure);
   return { figure };
 };
 
 /** Checks that a rename can replace a file that is open. A refusal is only diagnosed. */
-const renameOverOpen = ({ left }: LocalContext): ProbeMeasurement => {
+const probeRenameOverOpen = ({ left }: LocalContext): ProbeMeasurement => {
   const [source, target] = [`${left}/over-new`, `${left}/over-old`];
   writeFileSync(source, 'new');
   writeFileSync(target, 'old');
   return withFileSync(target, 'r', () => {
-    const refused = errnoOfAttempt(() => renameSync(source, target));
-    if (refused === null) return { figure: 'replaced' };
-    return { figure: refused, diagnoses: [createDiagnosis('rename-over-open', refused)] };
+    const renameErrno = errnoOfAttempt(() => renameSync(source, target));
+    if (renameErrno === null) return { figure: 'replaced' };
+    return { figure: renameErrno, diagnoses: [createDiagnosis('rename-over-open', renameErrno)] };
   });
 };
 
-const NUMBERS_TRIED = 48;
+const OTHER_FILES_CREATED = 48;
 
 /**
  * Checks that a file keeps its inode number across a rename and the creation of many other files.
  */
-const inodes = ({ left, right }: LocalContext): ProbeMeasurement => {
+const probeInodeNumbers = ({ left, right }: LocalContext): ProbeMeasurement => {
   const path = `${left}/numbered`;
   writeFileSync(path, 'x');
   const numberOf = (at: string): bigint => inodeOf(lstatSync(at, { bigint: true }));
   const before = numberOf(path);
-  for (let index = 0; index < NUMBERS_TRIED; index++)
+  for (let index = 0; index < OTHER_FILES_CREATED; index++)
     writeFileSync(`${left}/numbered-${index}`, '');
   renameSync(path, `${right}/numbered`);
   const after = withFileSync(`${right}/numbered`, 'r+', (descriptor) => [
@@ -200,14 +201,14 @@ const inodes = ({ left, right }: LocalContext): ProbeMeasurement => {
 const MODE = 0o640;
 
 /** Checks that a new file has the expected owner and mode. */
-const ownership = ({ left }: LocalContext): ProbeMeasurement => {
+const probeOwnership = ({ left }: LocalContext): ProbeMeasurement => {
   const path = `${left}/owned`;
   writeFileSync(path, '', { mode: MODE });
   const { uid, mode } = statSync(path);
   const user = process.geteuid?.() ?? uid;
-  const kept = mode & 0o777;
-  const umasked = MODE & ~process.umask();
-  const figure = `uid ${uid}, mode ${kept.toString(8)}`;
+  const actualMode = mode & 0o777;
+  const expectedMode = MODE & ~process.umask();
+  const figure = `uid ${uid}, mode ${actualMode.toString(8)}`;
   // If the server assigns new files to another user, that is a problem for everyone but the root
   // user, who can access any file.
   const isMapped = uid !== user && user !== 0;
@@ -217,11 +218,11 @@ const ownership = ({ left }: LocalContext): ProbeMeasurement => {
       ...(isMapped
         ? [createDiagnosis('owner-mapped', `a file created by uid ${user} is owned by uid ${uid}`)]
         : []),
-      ...(kept !== umasked
+      ...(actualMode !== expectedMode
         ? [
             createDiagnosis(
               'modes-ignored',
-              `mode ${umasked.toString(8)} became ${kept.toString(8)}`,
+              `mode ${expectedMode.toString(8)} became ${actualMode.toString(8)}`,
             ),
           ]
         : []),
@@ -236,7 +237,7 @@ const SKEW_REPORTED_MS = 2_000;
  * Compares the file system's timestamps with this host's clock. The result is for information only,
  * because no decision depends on file times.
  */
-const clock = ({ left }: LocalContext): ProbeMeasurement => {
+const probeClockSkew = ({ left }: LocalContext): ProbeMeasurement => {
   const before = Date.now();
   writeFileSync(`${left}/clock`, `${before}`);
   const after = Date.now();
@@ -254,14 +255,14 @@ const NAMES_LISTED = 32;
 const LISTING_DEADLINE_MS = 2_000;
 
 /** Measures how soon a directory listing reflects the creation and removal of files. */
-const listing = async ({ right }: LocalContext): Promise<ProbeMeasurement> => {
+const probeListing = async ({ right }: LocalContext): Promise<ProbeMeasurement> => {
   const names = Array.from({ length: NAMES_LISTED }, (_, index) => `listed-${index}`);
   readdirSync(right);
   for (const name of names) writeFileSync(`${right}/${name}`, '');
   const listed = (): number => readdirSync(right).filter((name) => names.includes(name)).length;
-  const madeMs = await until(() => listed() === NAMES_LISTED, LISTING_DEADLINE_MS);
+  const madeMs = await pollUntil(() => listed() === NAMES_LISTED, LISTING_DEADLINE_MS);
   for (const name of names) unlinkSync(`${right}/${name}`);
-  const goneMs = await until(() => listed() === 0, LISTING_DEADLINE_MS);
+  const goneMs = await pollUntil(() => listed() === 0, LISTING_DEADLINE_MS);
   if (madeMs === null || goneMs === null) {
     const state = madeMs === null ? 'listed' : 'still listed';
     const figure = `${listed()} of ${NAMES_LISTED} test files ${state} after ${LISTING_DEADLINE_MS / 1000} s`;
@@ -277,10 +278,10 @@ const listing = async ({ right }: LocalContext): Promise<ProbeMeasurement> => {
  * Measures how soon a write to a register (a master's state file) can be read back, when the file
  * is overwritten (`kept`) and when each write creates a new file (`fresh`).
  */
-const registers = async ({ left }: LocalContext): Promise<ProbeMeasurement> => {
+const probeRegisters = async ({ left }: LocalContext): Promise<ProbeMeasurement> => {
   const { kept, fresh } = await measureWriteModes(left, left);
   const figure = `overwritten file: ${formatRoundTrips(kept)}, new file: ${formatRoundTrips(fresh)}`;
-  if (!kept.isBlind) return { figure };
+  if (!kept.hasTimedOut) return { figure };
   const detail = `written data could not be read back within ${ROUND_DEADLINE_MS / 1000} s`;
   throw new ProbeFailure('register-late', detail, figure);
 };
@@ -288,7 +289,7 @@ const registers = async ({ left }: LocalContext): Promise<ProbeMeasurement> => {
 const WATCH_DEADLINE_MS = 250;
 
 /** Checks that a write triggers a change notification (`fs.watch`). */
-const watching = async ({ left }: LocalContext): Promise<ProbeMeasurement> => {
+const probeWatching = async ({ left }: LocalContext): Promise<ProbeMeasurement> => {
   const path = `${left}/watched`;
   writeFileSync(path, '0');
   let seen = false;
@@ -304,7 +305,7 @@ const watching = async ({ left }: LocalContext): Promise<ProbeMeasurement> => {
   try {
     const startedMs = performance.now();
     writeFileSync(path, '1', { flag: 'r+' });
-    await until(() => seen, WATCH_DEADLINE_MS);
+    await pollUntil(() => seen, WATCH_DEADLINE_MS);
     if (seen)
       return { figure: `notified after ${formatMilliseconds(performance.now() - startedMs)}` };
     const figure = `no change notification within ${WATCH_DEADLINE_MS} ms`;
@@ -315,19 +316,21 @@ const watching = async ({ left }: LocalContext): Promise<ProbeMeasurement> => {
 };
 
 /** Measures the resolution of timestamps, and checks that hard links are counted correctly. */
-const times = ({ lockFile }: LocalContext): ProbeMeasurement => {
+const probeTimesAndLinks = ({ lockFile }: LocalContext): ProbeMeasurement => {
   const linkCount = measureLinkCount(lockFile);
-  const stepNs = measureMtimeResolution(lockFile);
-  const step =
-    stepNs === null
+  const resolutionNs = measureMtimeResolution(lockFile);
+  const resolution =
+    resolutionNs === null
       ? 'unknown (cannot set timestamps)'
-      : stepNs >= 1e6
-        ? `${stepNs / 1e6} ms`
+      : resolutionNs >= 1e6
+        ? `${resolutionNs / 1e6} ms`
         : '1 µs or finer';
   return {
-    figure: `timestamp resolution: ${step}, hard link count: ${linkCount ?? 'unavailable'}`,
+    figure: `timestamp resolution: ${resolution}, hard link count: ${linkCount ?? 'unavailable'}`,
     diagnoses: [
-      ...(stepNs !== null && stepNs >= 1e9 ? [createDiagnosis('times-coarse', step)] : []),
+      ...(resolutionNs !== null && resolutionNs >= 1e9
+        ? [createDiagnosis('times-coarse', resolution)]
+        : []),
       ...(linkCount === 2
         ? []
         : [
@@ -343,7 +346,7 @@ const times = ({ lockFile }: LocalContext): ProbeMeasurement => {
 const REREADS = 21;
 
 /** Times repeated reads of a small file, which the `file_fsync` probe has created. */
-const rereading = ({ left }: LocalContext): ProbeMeasurement => {
+const probeReadLatency = ({ left }: LocalContext): ProbeMeasurement => {
   const path = `${left}/current`;
   const samples = Array.from({ length: REREADS }, () => {
     const startedMs = performance.now();
@@ -355,23 +358,23 @@ const rereading = ({ left }: LocalContext): ProbeMeasurement => {
 
 /** These run before the lock probes, and do not use the lock file. */
 export const FILE_PROBES: readonly Probe[] = [
-  { name: 'ownership', run: ownership },
-  operation('file_fsync'),
-  operation('directory_fsync'),
-  { name: 'write_back', run: writeBack },
-  operation('same_directory_replace', ['file_fsync']),
-  operation('cross_directory_replace'),
-  operation('publication_replace'),
-  operation('hard_link', ['file_fsync']),
-  operation('durable_unlink', ['publication_replace']),
-  { name: 'create_once', run: createOnce, needs: ['hard_link'] },
-  { name: 'rename_over_open', run: renameOverOpen },
-  { name: 'inode_numbers', run: inodes },
-  { name: 'clock', run: clock },
-  { name: 'listing', run: listing },
-  { name: 'reading', run: rereading, needs: ['file_fsync'] },
-  { name: 'register', run: registers },
-  { name: 'watching', run: watching },
+  { name: 'ownership', run: probeOwnership },
+  operationProbe('file_fsync'),
+  operationProbe('directory_fsync'),
+  { name: 'write_back', run: probeWriteBack },
+  operationProbe('same_directory_replace', ['file_fsync']),
+  operationProbe('cross_directory_replace'),
+  operationProbe('publication_replace'),
+  operationProbe('hard_link', ['file_fsync']),
+  operationProbe('durable_unlink', ['publication_replace']),
+  { name: 'create_once', run: probeCreateOnce, needs: ['hard_link'] },
+  { name: 'rename_over_open', run: probeRenameOverOpen },
+  { name: 'inode_numbers', run: probeInodeNumbers },
+  { name: 'clock', run: probeClockSkew },
+  { name: 'listing', run: probeListing },
+  { name: 'reading', run: probeReadLatency, needs: ['file_fsync'] },
+  { name: 'register', run: probeRegisters },
+  { name: 'watching', run: probeWatching },
 ];
 
 /**
@@ -379,5 +382,5 @@ export const FILE_PROBES: readonly Probe[] = [
  * service is down. They therefore run only after the `lock_exclusion` probe has passed.
  */
 export const AFTER_LOCK_PROBES: readonly Probe[] = [
-  { name: 'times_and_links', run: times, needs: ['lock_exclusion'] },
+  { name: 'times_and_links', run: probeTimesAndLinks, needs: ['lock_exclusion'] },
 ];

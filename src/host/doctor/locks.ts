@@ -64,34 +64,34 @@ const withLockFile = async <T>(
  */
 export const withFlockHeld = <T>(path: string, act: () => Promise<T>): Promise<T> =>
   withLockFile(path, constants.O_RDWR, (descriptor) => {
-    const own = tryFlock(descriptor);
-    if (own.kind === 'contended')
+    const outcome = tryFlock(descriptor);
+    if (outcome.kind === 'contended')
       throw new ProbeFailure('lock-refused-free', path, 'could not lock an unlocked file');
-    if (own.kind === 'failed')
-      throw new ProbeFailure(lockFailureCode(own.text), own.text, own.errno);
+    if (outcome.kind === 'failed')
+      throw new ProbeFailure(lockFailureCode(outcome.text), outcome.text, outcome.errno);
     return act();
   });
 
 /**
- * Throws a ProbeFailure unless the witness answered `wanted`. The diagnosis is `otherwise` if it
+ * Throws a ProbeFailure unless the witness answered `wanted`. The diagnosis is `mismatchCode` if it
  * gave the opposite answer, and depends on the error if its lock call failed.
  */
 const expectAnswer = (
   answer: WitnessAnswer,
   wanted: 'acquired' | 'contended',
-  otherwise: DiagnosisCode,
+  mismatchCode: DiagnosisCode,
 ): void => {
   if (answer === wanted) return;
   const text = answerText(answer);
   if (typeof answer !== 'string') throw new ProbeFailure(lockFailureCode(text), text);
   throw new ProbeFailure(
-    otherwise,
+    mismatchCode,
     `another process tried the lock: expected '${wanted}', got '${text}'`,
   );
 };
 
 /** Checks that the witness can take a free lock, but not one that this process holds. */
-const exclusion = async (context: LocalContext): Promise<ProbeMeasurement> => {
+const probeExclusion = async (context: LocalContext): Promise<ProbeMeasurement> => {
   const { lockFile, witness, timeoutMs } = context;
   writeFileSync(lockFile, '', { flag: 'wx' });
   expectAnswer(await witness.ask(timeoutMs), 'acquired', 'lock-refused-free');
@@ -105,7 +105,7 @@ const exclusion = async (context: LocalContext): Promise<ProbeMeasurement> => {
   };
 };
 
-const release = async ({ witness, timeoutMs }: LocalContext): Promise<ProbeMeasurement> => {
+const probeRelease = async ({ witness, timeoutMs }: LocalContext): Promise<ProbeMeasurement> => {
   const startedMs = performance.now();
   const answer = await askUntilFree(witness, timeoutMs);
   expectAnswer(answer, 'acquired', 'lock-not-released');
@@ -156,22 +156,26 @@ const lockTwice = ({
  * which is how a holder verifies its lock. Also reports whether a read-only descriptor can be
  * locked.
  */
-const descriptors = async (context: LocalContext): Promise<ProbeMeasurement> => {
-  const write = await lockTwice(context);
-  const read = await withLockFile(context.lockFile, constants.O_RDONLY, lockOutcomeText);
-  const figure = `read-write: ${write.first}, locking again: ${write.again}, read-only: ${read}`;
-  if (write.first === 'contended') throw new ProbeFailure('lock-refused-free', figure);
-  const detail = `read-write descriptor: ${write.first}`;
-  if (write.first !== 'acquired') throw new ProbeFailure(lockFailureCode(detail), detail, figure);
-  if (!write.isStillHeld) throw new ProbeFailure('lock-not-kept', figure);
+const probeDescriptors = async (context: LocalContext): Promise<ProbeMeasurement> => {
+  const readWrite = await lockTwice(context);
+  const readOnly = await withLockFile(context.lockFile, constants.O_RDONLY, lockOutcomeText);
+  const figure = `read-write: ${readWrite.first}, locking again: ${readWrite.again}, read-only: ${readOnly}`;
+  if (readWrite.first === 'contended') throw new ProbeFailure('lock-refused-free', figure);
+  const detail = `read-write descriptor: ${readWrite.first}`;
+  if (readWrite.first !== 'acquired')
+    throw new ProbeFailure(lockFailureCode(detail), detail, figure);
+  if (!readWrite.isStillHeld) throw new ProbeFailure('lock-not-kept', figure);
   return {
     figure,
     diagnoses: [
-      ...(read === 'acquired' ? [] : [createDiagnosis('lock-read-only', read)]),
-      ...(write.again === 'acquired'
+      ...(readOnly === 'acquired' ? [] : [createDiagnosis('lock-read-only', readOnly)]),
+      ...(readWrite.again === 'acquired'
         ? []
         : [
-            createDiagnosis('lock-asked-once', `locking the same descriptor again: ${write.again}`),
+            createDiagnosis(
+              'lock-asked-once',
+              `locking the same descriptor again: ${readWrite.again}`,
+            ),
           ]),
     ],
   };
@@ -186,11 +190,11 @@ export const isInProcLocks = (
   type: 'FLOCK' | 'POSIX' = 'FLOCK',
 ): boolean => {
   const { major, minor } = deviceNumbers(file.device);
-  const place = `${hex(major)}:${hex(minor)}:${BigInt.asUintN(64, file.inode)}`;
+  const fileId = `${hex(major)}:${hex(minor)}:${BigInt.asUintN(64, file.inode)}`;
   return listing
     .split('\n')
     .map((line) => line.split(/\s+/))
-    .some((words) => words.includes(type) && words.includes(place));
+    .some((words) => words.includes(type) && words.includes(fileId));
 };
 
 /**
@@ -210,8 +214,8 @@ const probeLockScope = async ({ lockFile, isFuse }: LocalContext): Promise<Probe
 };
 
 export const LOCK_PROBES: readonly Probe[] = [
-  { name: 'lock_exclusion', run: exclusion },
-  { name: 'lock_release', run: release, needs: ['lock_exclusion'] },
-  { name: 'lock_descriptors', run: descriptors, needs: ['lock_release'] },
+  { name: 'lock_exclusion', run: probeExclusion },
+  { name: 'lock_release', run: probeRelease, needs: ['lock_exclusion'] },
+  { name: 'lock_descriptors', run: probeDescriptors, needs: ['lock_release'] },
   { name: 'lock_keeper', run: probeLockScope, needs: ['lock_descriptors'] },
 ];

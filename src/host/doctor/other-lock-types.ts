@@ -14,7 +14,7 @@ import {
   createLockWitness,
 } from '../fs/locks/lock-witness.ts';
 import { touch } from './write-modes.ts';
-import { until, type ProbeMeasurement } from './examination.ts';
+import { pollUntil, type ProbeMeasurement } from './examination.ts';
 import type { LocalContext, Probe } from './local.ts';
 import { isInProcLocks, createLockProcess } from './locks.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
@@ -58,9 +58,11 @@ const checkFcntl = async (
       throw new Error(
         `another process tried the lock: expected 'contended', got '${answerText(answer)}'`,
       );
-    const free = await askUntilFree(witness, timeoutMs);
-    if (free !== 'acquired')
-      throw new Error(`could not acquire the lock after it was released: ${answerText(free)}`);
+    const answerAfterRelease = await askUntilFree(witness, timeoutMs);
+    if (answerAfterRelease !== 'acquired')
+      throw new Error(
+        `could not acquire the lock after it was released: ${answerText(answerAfterRelease)}`,
+      );
   } finally {
     locks.close();
   }
@@ -70,7 +72,7 @@ const checkFcntl = async (
  * Tests fcntl locks on this host. On FUSE, a lock that appears in /proc/locks is local to this
  * kernel, so the test fails.
  */
-const fcntlLock = async ({ lockFile, timeoutMs, isFuse }: LocalContext): Promise<string> => {
+const checkLocalFcntl = async ({ lockFile, timeoutMs, isFuse }: LocalContext): Promise<string> => {
   await checkFcntl({ held: lockFile, tried: lockFile, timeoutMs }, () => {
     const file = fileStatusOf(statSync(lockFile, { bigint: true }));
     if (isFuse && isInProcLocks(readFileSync('/proc/locks', 'utf8'), file, 'POSIX'))
@@ -79,13 +81,13 @@ const fcntlLock = async ({ lockFile, timeoutMs, isFuse }: LocalContext): Promise
   return 'the lock excluded another process and was then released';
 };
 
-export const FCNTL_PROBE: Probe = { name: 'fcntl_lock', run: withoutDiagnosis(fcntlLock) };
+export const FCNTL_PROBE: Probe = { name: 'fcntl_lock', run: withoutDiagnosis(checkLocalFcntl) };
 
 /** Checks that an fcntl lock taken through either mount excludes the other mount. */
-export const peerFcntl = withoutDiagnosis(async ({ own, peer, timeoutMs }: PeerContext) => {
+export const probePeerFcntl = withoutDiagnosis(async ({ own, peer, timeoutMs }: PeerContext) => {
   const name = 'peer-fcntl.lock';
   touch(`${own}/${name}`);
-  await until(() => readdirSync(peer).includes(name), VISIBLE_MS_MAX);
+  await pollUntil(() => readdirSync(peer).includes(name), VISIBLE_MS_MAX);
   await checkFcntl({ held: `${own}/${name}`, tried: `${peer}/${name}`, timeoutMs });
   await checkFcntl({ held: `${peer}/${name}`, tried: `${own}/${name}`, timeoutMs });
   return 'a lock on either mount excludes the other';
@@ -96,9 +98,9 @@ export const peerFcntl = withoutDiagnosis(async ({ own, peer, timeoutMs }: PeerC
  * EEXIST.
  */
 const checkOneWinner = (first: string, second: string, name: string): void => {
-  const link = (side: string, source: string): void => {
-    writeFileSync(`${side}/${source}`, source);
-    linkSync(`${side}/${source}`, `${side}/${name}`);
+  const link = (directory: string, source: string): void => {
+    writeFileSync(`${directory}/${source}`, source);
+    linkSync(`${directory}/${source}`, `${directory}/${name}`);
   };
   link(first, `${name}-winner`);
   try {
@@ -111,7 +113,7 @@ const checkOneWinner = (first: string, second: string, name: string): void => {
 };
 
 /** Checks that a name can be created only once across both mounts, as `--lock names` requires. */
-export const peerCreateOnce = withoutDiagnosis(({ own, peer }: PeerContext) => {
+export const probePeerCreateOnce = withoutDiagnosis(({ own, peer }: PeerContext) => {
   checkOneWinner(own, peer, 'once-here');
   checkOneWinner(peer, own, 'once-there');
   return 'neither mount could re-create a file created by the other';

@@ -13,11 +13,11 @@ import { closeSync, openSync, readdirSync, readFileSync, unlinkSync, writeFileSy
 import { createRegisterFile } from '../fs/registers/register.ts';
 import type { RegisterWriter } from '../../base/ports/directory.ts';
 import { isAbsent } from '../fs/read.ts';
-import { medianOf, formatMilliseconds, until } from './examination.ts';
+import { medianOf, formatMilliseconds, pollUntil } from './examination.ts';
 
-const CAPACITY = 4096;
+const MESSAGE_BYTES = 4096;
 const ROUNDS = 15;
-/** The measurement fails (`isBlind`) if a message is not visible within this time. */
+/** The measurement fails (`hasTimedOut`) if a message is not visible within this time. */
 export const ROUND_DEADLINE_MS = 3_000;
 /** No further round starts after this time. */
 const WRITE_MODE_BUDGET_MS = 4_000;
@@ -38,15 +38,15 @@ export interface RoundTrips {
   readonly medianMs: number;
   readonly maxMs: number;
   /** True if a message was not seen within the deadline. */
-  readonly isBlind: boolean;
+  readonly hasTimedOut: boolean;
 }
 
 const textOf = (sequence: number): string => `"${sequence}"`;
 
-const lineOf = (sequence: number): Uint8Array => {
-  const line = Buffer.alloc(CAPACITY, 0x20);
+const paddedLineOf = (sequence: number): Uint8Array => {
+  const line = Buffer.alloc(MESSAGE_BYTES, 0x20);
   line.write(textOf(sequence));
-  line[CAPACITY - 1] = 0x0a;
+  line[MESSAGE_BYTES - 1] = 0x0a;
   return line;
 };
 
@@ -60,45 +60,53 @@ const contentOf = (path: string): string => {
   }
 };
 
-const inPlaceDirection = (name: string, writer: string, reader: string): Direction => {
-  const register: RegisterWriter = createRegisterFile(`${writer}/${name}`, {
-    capacity: CAPACITY,
+const inPlaceDirection = (
+  name: string,
+  writerDirectory: string,
+  readerDirectory: string,
+): Direction => {
+  const register: RegisterWriter = createRegisterFile(`${writerDirectory}/${name}`, {
+    capacity: MESSAGE_BYTES,
     syncMode: () => 'before',
   });
   return {
-    write: (sequence) => register.write(lineOf(sequence), sequence),
-    sees: (sequence) => contentOf(`${reader}/${name}`).includes(textOf(sequence)),
+    write: (sequence) => register.write(paddedLineOf(sequence), sequence),
+    sees: (sequence) => contentOf(`${readerDirectory}/${name}`).includes(textOf(sequence)),
     close: () => register.close(),
   };
 };
 
-const freshDirection = (name: string, writer: string, reader: string): Direction => ({
+const newFileDirection = (
+  name: string,
+  writerDirectory: string,
+  readerDirectory: string,
+): Direction => ({
   write: (sequence) => {
-    const path = `${writer}/${name}.${sequence}`;
-    writeFileSync(path, lineOf(sequence), { flag: 'wx', flush: true });
+    const path = `${writerDirectory}/${name}.${sequence}`;
+    writeFileSync(path, paddedLineOf(sequence), { flag: 'wx', flush: true });
     // Retain only the last two files, as a master does in this mode.
-    if (sequence > 2) unlinkSync(`${writer}/${name}.${sequence - 2}`);
+    if (sequence > 2) unlinkSync(`${writerDirectory}/${name}.${sequence - 2}`);
   },
   sees: (sequence) =>
-    readdirSync(reader).includes(`${name}.${sequence}`) &&
-    contentOf(`${reader}/${name}.${sequence}`).includes(textOf(sequence)),
+    readdirSync(readerDirectory).includes(`${name}.${sequence}`) &&
+    contentOf(`${readerDirectory}/${name}.${sequence}`).includes(textOf(sequence)),
   close: () => undefined,
 });
 
-const arrives = async (direction: Direction, sequence: number): Promise<boolean> => {
+const sendAndAwait = async (direction: Direction, sequence: number): Promise<boolean> => {
   direction.write(sequence);
-  return (await until(() => direction.sees(sequence), ROUND_DEADLINE_MS, POLL_MS)) !== null;
+  return (await pollUntil(() => direction.sees(sequence), ROUND_DEADLINE_MS, POLL_MS)) !== null;
 };
 
 const measureRoundTrips = async (there: Direction, back: Direction): Promise<RoundTrips> => {
   const samples: number[] = [];
   const untilMs = performance.now() + WRITE_MODE_BUDGET_MS;
-  let isBlind = false;
+  let hasTimedOut = false;
   try {
     for (let round = 1; round <= ROUNDS && performance.now() < untilMs; round++) {
       const startedMs = performance.now();
-      isBlind = !(await arrives(there, round)) || !(await arrives(back, round));
-      if (isBlind) break;
+      hasTimedOut = !(await sendAndAwait(there, round)) || !(await sendAndAwait(back, round));
+      if (hasTimedOut) break;
       samples.push(performance.now() - startedMs);
     }
   } finally {
@@ -109,7 +117,7 @@ const measureRoundTrips = async (there: Direction, back: Direction): Promise<Rou
     rounds: samples.length,
     medianMs: medianOf(samples),
     maxMs: Math.max(0, ...samples),
-    isBlind,
+    hasTimedOut,
   };
 };
 
@@ -118,14 +126,14 @@ const measureRoundTrips = async (there: Direction, back: Direction): Promise<Rou
  * `kept` is for rewriting in place and `fresh` for new files.
  */
 export const measureWriteModes = async (here: string, there: string) => {
-  const measure = (name: string, open: typeof freshDirection): Promise<RoundTrips> =>
+  const measure = (name: string, open: typeof newFileDirection): Promise<RoundTrips> =>
     measureRoundTrips(open(`${name}-there`, here, there), open(`${name}-back`, there, here));
   const kept = await measure('register', inPlaceDirection);
-  return { kept, fresh: await measure('fresh', freshDirection) };
+  return { kept, fresh: await measure('fresh', newFileDirection) };
 };
 
-export const formatRoundTrips = ({ rounds, medianMs, maxMs, isBlind }: RoundTrips): string =>
-  isBlind
+export const formatRoundTrips = ({ rounds, medianMs, maxMs, hasTimedOut }: RoundTrips): string =>
+  hasTimedOut
     ? `write not visible within ${ROUND_DEADLINE_MS / 1000} s (round trip ${rounds + 1})`
     : `${formatMilliseconds(medianMs)} (slowest of ${rounds}: ${formatMilliseconds(maxMs)})`;
 

@@ -7,7 +7,7 @@
 import { constants } from 'node:fs';
 import { asStoreError } from '../../base/errors/errors.ts';
 import { FILE_MODE, writeAllWith } from './durable.ts';
-import { notRegular, openError } from './read.ts';
+import { notRegularError, openError } from './read.ts';
 import { closeAfter, fstatAsync, openAsync } from './descriptors.ts';
 import { pooledCalls } from './file-calls.ts';
 
@@ -23,7 +23,7 @@ export const appendChunks = async (path: string, chunks: readonly Uint8Array[]):
     throw openError('append', path, error);
   });
   await closeAfter(descriptor, async () => {
-    if (!(await fstatAsync(descriptor)).isFile()) throw notRegular(path);
+    if (!(await fstatAsync(descriptor)).isFile()) throw notRegularError(path);
     await writeAllWith(pooledCalls, descriptor, Buffer.concat(chunks));
   }).catch(asStoreError('append', path));
 };

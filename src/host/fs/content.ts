@@ -35,7 +35,7 @@ import {
   withOpenedSync,
 } from './read.ts';
 import { retryBriefly } from '../../base/async/retry-policy.ts';
-import { isMomentary } from '../../base/errors/file-failure.ts';
+import { isServerErrno } from '../../base/errors/file-failure.ts';
 import { closeAfter } from './descriptors.ts';
 import { renewDirectoryAsync, renewLinkAsync } from './name-cache.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
@@ -45,8 +45,8 @@ import { doublingPauses } from '../../base/async/waiting.ts';
  * Briefly retries a read after a transient error, so that an input is not rejected merely because
  * the server was busy. Other errors, such as a denied permission, are thrown immediately.
  */
-export const retryInputRead = <T>(step: () => Promise<T>): Promise<T> =>
-  retryBriefly(step, sleep, (error) => isMomentary(errnoOf(error) ?? null));
+export const retryInputRead = <T>(read: () => Promise<T>): Promise<T> =>
+  retryBriefly(read, sleep, (error) => isServerErrno(errnoOf(error) ?? null));
 
 export interface ContentOptions {
   readonly maxBytes: number;
@@ -73,9 +73,9 @@ interface OpenFile {
  * Files below this size are hashed with a single read. For `hashSmallFile`, one synchronous read of
  * this size is faster than a trip through the thread pool.
  */
-const QUICK_BYTES = 64 * 1024;
+const SMALL_FILE_BYTES = 64 * 1024;
 const CHUNK_BYTES = 256 * 1024;
-const quickBuffer = Buffer.allocUnsafeSlow(QUICK_BYTES);
+const smallFileBuffer = Buffer.allocUnsafeSlow(SMALL_FILE_BYTES);
 
 /**
  * Opens a file for reading. With `follow`, it first refreshes the NFS name cache for the path (see
@@ -137,7 +137,7 @@ export const hashFile = (
   path: string | Buffer,
   options: ContentOptions,
 ): Promise<ContentFacts | ContentRefusal> =>
-  withInput(path, options, (file) => readThrough(file, options, null));
+  withInput(path, options, (file) => readAndHash(file, options, null));
 
 /** The content digest of the file at `path`; null if it is not a readable file. */
 export const sha256OfFile = async (path: string | Buffer): Promise<string | null> => {
@@ -156,16 +156,16 @@ export const hashSmallFile = (
 ): Omit<ContentFacts, 'links'> | null => {
   const bytes = unlessFailing(() =>
     withOpenedSync(path, options.follow === true ? FOLLOWING_FLAGS : READ_FLAGS, (descriptor) =>
-      readSync(descriptor, quickBuffer, 0, QUICK_BYTES, 0),
+      readSync(descriptor, smallFileBuffer, 0, SMALL_FILE_BYTES, 0),
     ),
   );
-  if (bytes === null || bytes === QUICK_BYTES || bytes > options.maxBytes) return null;
-  return { kind: 'content', sha256: contentDigest(quickBuffer.subarray(0, bytes)), bytes };
+  if (bytes === null || bytes === SMALL_FILE_BYTES || bytes > options.maxBytes) return null;
+  return { kind: 'content', sha256: contentDigest(smallFileBuffer.subarray(0, bytes)), bytes };
 };
 
 /**
- * Refuses the same files as `hashFile`, but reads nothing. It opens the file, because a network file
- * system may answer a mere stat from its cache.
+ * Refuses the same files as `hashFile`, but reads nothing. It opens the file, because a network
+ * file system may answer a mere stat from its cache.
  */
 export const fileStatus = (
   path: string | Buffer,
@@ -181,7 +181,7 @@ export const fileStatus = (
 type Sink = (bytes: Uint8Array) => Promise<void>;
 
 /** Reads an open file to its end and hashes it. Passes each chunk to `sink`, if there is one. */
-const readThrough = async (
+const readAndHash = async (
   { calls, descriptor }: OpenFile,
   { maxBytes, follow, signal, onRead, onStatus }: ContentOptions,
   sink: Sink | null,
@@ -190,22 +190,22 @@ const readThrough = async (
   if (!status.isFile()) return NOT_REGULAR;
   onStatus?.(status);
   if (status.size > maxBytes) return tooLarge(maxBytes);
-  let start = Buffer.alloc(0);
-  if (sink === null && status.size < QUICK_BYTES) {
+  let head = Buffer.alloc(0);
+  if (sink === null && status.size < SMALL_FILE_BYTES) {
     // The buffer is one byte larger than the file, so a short read proves that the end was reached.
     const buffer = Buffer.allocUnsafe(Number(status.size) + 1);
-    start = buffer.subarray(0, await calls.read(descriptor, buffer, 0));
-    if (start.length < buffer.length)
+    head = buffer.subarray(0, await calls.read(descriptor, buffer, 0));
+    if (head.length < buffer.length)
       return {
         kind: 'content',
-        sha256: contentDigest(start),
-        bytes: start.length,
+        sha256: contentDigest(head),
+        bytes: head.length,
         links: Number(status.nlink),
       };
   }
-  let bytes = start.length;
+  let bytes = head.length;
   if (bytes > maxBytes) return tooLarge(maxBytes);
-  const hash = createHash('sha256').update(start);
+  const hash = createHash('sha256').update(head);
   const { read } = follow === true ? pooledInputCalls : pooledCalls;
   // The thread pool reads into one buffer while this thread hashes the other.
   let [chunk, other] = [Buffer.allocUnsafe(CHUNK_BYTES), Buffer.allocUnsafe(CHUNK_BYTES)];
@@ -258,7 +258,7 @@ const copyFrom = async (
 ): Promise<ContentFacts | ContentRefusal> => {
   const writer = await createOwnFileWith(callsFor(target), target, WRITE_FLAGS);
   const copy = async (): Promise<ContentFacts | ContentRefusal> => {
-    const facts = await readThrough(reader, options, (bytes) =>
+    const facts = await readAndHash(reader, options, (bytes) =>
       writeAllWith(pooledCalls, writer, bytes).catch((cause: unknown) =>
         Promise.reject(new SinkError('write', { cause })),
       ),

@@ -86,7 +86,7 @@ const CALIBRATION_MS = 10;
  * How many times `readRegister` repeats a slow read before accepting that a previously fast file
  * system has become slow.
  */
-const WARM_READS = 4;
+const SLOW_READ_RETRIES = 4;
 
 /** Bounds the cache of directories that this process has synced. */
 const KNOWN_DIRECTORIES_MAX = 4096;
@@ -104,21 +104,21 @@ export class RealDirectory implements SharedDirectory {
   /**
    * Serializes directory creation by path, so that concurrent callers sync a directory only once.
    */
-  readonly #making = new SerialQueue();
+  readonly #directoryCreations = new SerialQueue();
   /**
    * An open handle on the directory of registers, used on FUSE mounts only. It is held only while
    * this process has a register, so that a read-only observer does not keep the mount busy.
    */
-  readonly #registers = new HeldDirectory();
+  readonly #registerDirectory = new HeldDirectory();
   /**
    * Whether the mount supports reads that bypass the cache (O_DIRECT). Determined when this process
    * creates its register.
    */
   private hasDirectReads = false;
   /** The number of creations and removals in progress. */
-  #changes = 0;
-  #ownTime: boolean | null = null;
-  #oneClock: boolean | null = null;
+  #changesInProgress = 0;
+  #isLocal: boolean | null = null;
+  #hasOneClock: boolean | null = null;
 
   constructor(root: string, options: RealDirectoryOptions = {}) {
     invariant(isAbsolute(root) && !root.endsWith('/'), 'the root is an absolute host directory');
@@ -149,7 +149,7 @@ export class RealDirectory implements SharedDirectory {
     const read = (before?: Uint8Array | null): Uint8Array | null => {
       const startedMs = performance.now();
       const bytes =
-        this.#registers.read(path.slice(REGISTERS.length), maxBytes, before) ??
+        this.#registerDirectory.read(path.slice(REGISTERS.length), maxBytes, before) ??
         readRegularFile(hostPath, maxBytes, before);
       if (bytes !== null) medium.noteRead(performance.now() - startedMs);
       return bytes;
@@ -158,7 +158,7 @@ export class RealDirectory implements SharedDirectory {
     let bytes = read(known);
     // Repeat an unexpectedly slow read. The CPU caches are cold after a sleep, which must not make
     // a local disk seem slow.
-    for (let count = 0; count < WARM_READS && wasQuick && !medium.isQuick; count++)
+    for (let count = 0; count < SLOW_READ_RETRIES && wasQuick && !medium.isQuick; count++)
       bytes = read(bytes);
     return bytes;
   }
@@ -225,11 +225,11 @@ export class RealDirectory implements SharedDirectory {
     const writeRequestBytes = writeRequestBytesOf(mount);
     const file = createRegisterFile(hostPath, { ...options, writeRequestBytes });
     if (!mount.type.startsWith('fuse')) return file;
-    this.#registers.hold(this.hostPath(layout.registers));
+    this.#registerDirectory.hold(this.hostPath(layout.registers));
     return {
       write: (line, sequence) => file.write(line, sequence),
       close: () => {
-        this.#registers.release();
+        this.#registerDirectory.release();
         file.close();
       },
     };
@@ -241,8 +241,8 @@ export class RealDirectory implements SharedDirectory {
   }
 
   readonly #syncMode = (): SyncMode => {
-    const fixed = this.#syncRegisters;
-    return fixed === undefined ? this.medium.syncMode : fixed ? 'before' : 'none';
+    const forced = this.#syncRegisters;
+    return forced === undefined ? this.medium.syncMode : forced ? 'before' : 'none';
   };
 
   createOnce(
@@ -250,7 +250,7 @@ export class RealDirectory implements SharedDirectory {
     bytes: Uint8Array,
     options: Parameters<SharedDirectory['createOnce']>[2] = {},
   ): Promise<CreateOnceOutcome> {
-    return this.#change(async (overlaps) => {
+    return this.#trackChange(async (overlaps) => {
       const outcome = await this.#createOnce(path, bytes, { ...options, overlaps });
       if (options.mayBeRetired === true) await this.#requireInPlace(dirname(this.hostPath(path)));
       return outcome;
@@ -281,12 +281,12 @@ export class RealDirectory implements SharedDirectory {
    * example, the root master may change one file per member at the same time, and blocking on them
    * all would delay its heartbeat.
    */
-  async #change<T>(change: (overlaps: boolean) => Promise<T>): Promise<T> {
-    this.#changes += 1;
+  async #trackChange<T>(change: (overlaps: boolean) => Promise<T>): Promise<T> {
+    this.#changesInProgress += 1;
     try {
-      return await change(this.#changes > 1);
+      return await change(this.#changesInProgress > 1);
     } finally {
-      this.#changes -= 1;
+      this.#changesInProgress -= 1;
     }
   }
 
@@ -334,7 +334,10 @@ export class RealDirectory implements SharedDirectory {
   }
 
   makeDirectory(path: SharedPath): Promise<void> {
-    return this.#making.run(() => this.#makeDurable([path], { keepsEmpty: true }), path);
+    return this.#directoryCreations.run(
+      () => this.#makeDurable([path], { keepsEmpty: true }),
+      path,
+    );
   }
 
   /** Creates directories that only hold files, and so need not survive a crash while empty. */
@@ -367,14 +370,15 @@ export class RealDirectory implements SharedDirectory {
 
   /** Whether this host's clock sets the file times, as it does on a local file system. */
   keepsOwnTime(): boolean {
-    this.#ownTime ??= isLocalFileSystem(this.root);
-    return this.#ownTime;
+    this.#isLocal ??= isLocalFileSystem(this.root);
+    return this.#isLocal;
   }
 
   /** Whether one clock sets all file times, whichever host writes. */
   hasOneClock(): boolean {
-    // An NFS server sets the file times. On most other shared file systems, each writer's clock does.
-    return (this.#oneClock ??= this.keepsOwnTime() || isOnNfs(this.root));
+    // An NFS server sets the file times. On most other shared file systems, each writer's clock
+    // does.
+    return (this.#hasOneClock ??= this.keepsOwnTime() || isOnNfs(this.root));
   }
 
   async move(path: SharedPath, target: SharedPath): Promise<void> {
@@ -391,7 +395,7 @@ export class RealDirectory implements SharedDirectory {
 
   async remove(path: SharedPath): Promise<void> {
     const hostPath = this.hostPath(path);
-    await this.#change((overlaps) =>
+    await this.#trackChange((overlaps) =>
       overlaps ? unlinkIfPresent(hostPath, callsFor(hostPath)) : unlinkIfPresent(hostPath),
     );
   }

@@ -34,7 +34,7 @@ import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { blockingCalls, callsFor, type FileCalls } from './file-calls.ts';
 import { pathBelow } from './file-names.ts';
 import { isSameFile } from './file-stamp.ts';
-import { closeQuietly, notRegular, openError, openFresh, openWith, isGone } from './read.ts';
+import { closeQuietly, notRegularError, openError, openFresh, openWith, isGone } from './read.ts';
 import { closeAfter, closeAsync, fsyncAsync } from './descriptors.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
@@ -108,7 +108,7 @@ export const unlinkIfPresent = async (path: string, calls = blockingCalls): Prom
  * it takes about as long as any other file system call, and less than a trip through the thread
  * pool.
  */
-export const QUICK_BYTES_MAX = 64 * 1024;
+export const BLOCKING_WRITE_BYTES_MAX = 64 * 1024;
 
 /**
  * Writes all bytes at `position`, or at the file's offset if that is null. Continues after short
@@ -169,13 +169,13 @@ const reopenOwnFile = (path: string, flags: number, error: unknown): number => {
   let descriptor: number;
   try {
     descriptor = openFresh(path, flags);
-  } catch (second) {
-    throw openError('create', path, second);
+  } catch (reopenError) {
+    throw openError('create', path, reopenError);
   }
   const status = fstatSync(descriptor);
   if (status.isFile() && status.size === 0 && status.nlink === 1) return descriptor;
   closeQuietly(descriptor);
-  throw status.isFile() ? storeError('create', path, error) : notRegular(path);
+  throw status.isFile() ? storeError('create', path, error) : notRegularError(path);
 };
 
 export interface NewFileOptions {
@@ -211,18 +211,18 @@ export const writeNewFile = async (
     : await openWith(calls, path, CREATE_FLAGS, FILE_MODE).catch((error: unknown) => {
         throw openError('create', path, error);
       });
-  let stays = false;
-  const fill = async (): Promise<void> => {
+  let keepOnFailure = false;
+  const writeAndSync = async (): Promise<void> => {
     await writeAllWith(calls, descriptor, bytes);
-    stays = staysIfWhole;
+    keepOnFailure = staysIfWhole;
     if (durable && !isFaultInjected('no-data-sync')) await fsyncAsync(descriptor);
   };
   // After a sync the close has nothing left to flush.
-  const close = durable || bytes.length <= QUICK_BYTES_MAX ? calls.close : closeAsync;
+  const close = durable || bytes.length <= BLOCKING_WRITE_BYTES_MAX ? calls.close : closeAsync;
   try {
-    await closeAfter(descriptor, fill, close);
+    await closeAfter(descriptor, writeAndSync, close);
   } catch (error) {
-    if (!stays) await unlinkQuietly(path);
+    if (!keepOnFailure) await unlinkQuietly(path);
     throw storeError('write', path, error);
   }
 };
@@ -308,15 +308,15 @@ export const createDirectoryBatch = async (
 ): Promise<void> => {
   const [first] = paths;
   if (first === undefined) return;
-  const synced = new Set(
+  const directoriesToSync = new Set(
     paths.flatMap((path) => (keepsEmpty ? [dirname(path), path] : dirname(path))),
   );
   const untilMs = performance.now() + MKDIR_RACE_MS;
   for (;;)
     try {
       for (const path of paths) await makeDirectoryOnce(path);
-      for (const path of paths) if (!synced.has(path)) await confirmDirectory(path);
-      for (const path of [...synced].toReversed()) await fsyncDirectory(path);
+      for (const path of paths) if (!directoriesToSync.has(path)) await confirmDirectory(path);
+      for (const path of [...directoriesToSync].toReversed()) await fsyncDirectory(path);
       return;
     } catch (error) {
       // In a mkdir race, a directory may disappear again between the check and the sync.
@@ -357,12 +357,12 @@ export const renameWithRetry = async (
   source: string | Buffer,
   target: string | Buffer,
 ): Promise<void> => {
-  const ours = await lstatOrNull(source);
+  const sourceStatus = await lstatOrNull(source);
   for (const delayMs of [...BUSY_DELAYS_MS, null]) {
     try {
       return await rename(source, target);
     } catch (error) {
-      if (ours !== null && isSameFile(ours, await lstatOrNull(target))) return;
+      if (sourceStatus !== null && isSameFile(sourceStatus, await lstatOrNull(target))) return;
       if (delayMs === null || !BUSY_ERRNOS.has(errnoOf(error) ?? '')) throw error;
       await sleep(delayMs);
     }
@@ -395,7 +395,7 @@ export const renameOver = async (
 };
 
 /** rename(2) returns these errnos if a directory cannot replace the target. */
-const TAKEN: ReadonlySet<string> = new Set(['EEXIST', 'ENOTEMPTY', 'ENOTDIR']);
+const TARGET_TAKEN_ERRNOS: ReadonlySet<string> = new Set(['EEXIST', 'ENOTEMPTY', 'ENOTDIR']);
 
 /**
  * Durably renames a directory without replacing any data. Returns 'absent' if the source does not
@@ -414,7 +414,7 @@ export const retireDirectory = async (
     const errno = errnoOf(error) ?? '';
     // Another process has renamed it first.
     if (isGone(error)) return 'absent';
-    if (TAKEN.has(errno)) return 'taken';
+    if (TARGET_TAKEN_ERRNOS.has(errno)) return 'taken';
     throw storeError('rename', `${source} to ${target}`, error);
   }
   await fsyncDirectory(dirname(target));

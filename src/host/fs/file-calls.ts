@@ -111,17 +111,18 @@ export const pooledCalls: FileCalls = {
   utimes: (path, accessed, modified) => inPool((done) => fs.utimes(path, accessed, modified, done)),
 };
 
-/** Limits the size of `directories` in a program that opens many jobs in succession. */
+/** Limits the size of `callsByDirectory` in a program that opens many jobs in succession. */
 const DIRECTORIES_MAX = 64;
 
 /**
  * The `FileCalls` to use under each job directory. The value is null until the directory's mount
  * has been looked up.
  */
-const directories = new BoundedMap<FileCalls | null>(DIRECTORIES_MAX);
+const callsByDirectory = new BoundedMap<FileCalls | null>(DIRECTORIES_MAX);
 
 /** Registers a job's directory with `callsFor`. The path must be absolute. */
-export const noteJobDirectory = (directory: string): void => void directories.set(directory, null);
+export const noteJobDirectory = (directory: string): void =>
+  void callsByDirectory.set(directory, null);
 
 /**
  * Returns blocking calls for a path in a job directory on a local file system, and thread pool
@@ -130,11 +131,11 @@ export const noteJobDirectory = (directory: string): void => void directories.se
 export const callsFor = (path: Path): FileCalls => {
   const text = String(path);
   let deepest = '';
-  for (const directory of directories.keys())
+  for (const directory of callsByDirectory.keys())
     if (directory.length > deepest.length && isAtOrBelow(text, directory)) deepest = directory;
   if (deepest === '') return pooledCalls;
   const calls =
-    directories.get(deepest) ?? (isLocalFileSystem(deepest) ? blockingCalls : pooledCalls);
-  directories.set(deepest, calls);
+    callsByDirectory.get(deepest) ?? (isLocalFileSystem(deepest) ? blockingCalls : pooledCalls);
+  callsByDirectory.set(deepest, calls);
   return calls;
 };

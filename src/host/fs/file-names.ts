@@ -18,14 +18,14 @@ export interface FileName {
   readonly isExact: boolean;
 }
 
-export const fileName = (bytes: Buffer): FileName => {
+export const decodeFileName = (bytes: Buffer): FileName => {
   const isText = isUtf8(bytes);
   const text = isText ? bytes.toString('utf8') : textOfBytes(bytes);
   if (isText && !LOOKS_ESCAPED.test(text)) return { text, isExact: true };
   return { text: escapeRawBytes(text.replaceAll('\\', '\\x5c')), isExact: false };
 };
 
-/** Recovers the original bytes of a name that `fileName` converted to text. */
+/** Recovers the original bytes of a name that `decodeFileName` converted to text. */
 export const unescapeName = (text: string): Buffer => {
   const byteOf = (escape: string): string => String.fromCharCode(parseInt(escape.slice(2), 16));
   const latin1 = Buffer.from(text).toString('latin1');

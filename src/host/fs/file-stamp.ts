@@ -41,7 +41,7 @@ export const cachedStatus = (path: string | Buffer): BigIntStats | null =>
  * the parent, because NFS drops a directory's negative cache entries when it sees that the
  * directory has changed. This does not help on FUSE, where entries only expire with time.
  */
-const foundStatus = (path: string | Buffer): BigIntStats | null => {
+const statusAfterRefresh = (path: string | Buffer): BigIntStats | null => {
   try {
     return statSync(path, { bigint: true });
   } catch (error) {
@@ -53,13 +53,13 @@ const foundStatus = (path: string | Buffer): BigIntStats | null => {
   const parent = directoryOf(path);
   if (String(parent) === String(path) || freshStatus(parent) === null) return null;
   const target = linkTargetOf(path);
-  return target === null ? cachedStatus(path) : foundStatus(target);
+  return target === null ? cachedStatus(path) : statusAfterRefresh(target);
 };
 
 /** Whether the path exists, even if another host has only just created it. */
 export const existsNow = (path: string | Buffer): boolean => {
   renewName(path);
-  return foundStatus(path) !== null;
+  return statusAfterRefresh(path) !== null;
 };
 
 /**
@@ -70,7 +70,7 @@ export const existsNow = (path: string | Buffer): boolean => {
  */
 export const freshStatus = (path: string | Buffer): BigIntStats | null => {
   renewName(path);
-  const cached = foundStatus(path);
+  const cached = statusAfterRefresh(path);
   if (cached === null || !(cached.isFile() || cached.isDirectory())) return cached;
   const opened = unlessFailing(() =>
     withOpenedSync(path, FOLLOWING_FLAGS, (descriptor) => fstatSync(descriptor, { bigint: true })),
@@ -99,7 +99,7 @@ export const renewedStatAsync = async (path: string | Buffer): Promise<BigIntSta
   return statAsync(path);
 };
 
-const foundStatusAsync = async (path: string | Buffer): Promise<BigIntStats | null> => {
+const statusAfterRefreshAsync = async (path: string | Buffer): Promise<BigIntStats | null> => {
   try {
     const status = await renewedStatAsync(path);
     if (status !== null) return status;
@@ -107,15 +107,19 @@ const foundStatusAsync = async (path: string | Buffer): Promise<BigIntStats | nu
     ignoreFailure(error);
     if (!isGone(error)) return null;
   }
-  const above = directoryOf(path);
-  if (String(above) === String(path) || (await freshStatusAsync(above)) === null) return null;
+  const parentDirectory = directoryOf(path);
+  if (
+    String(parentDirectory) === String(path) ||
+    (await freshStatusAsync(parentDirectory)) === null
+  )
+    return null;
   const target = await linkTargetOfAsync(path);
-  return target === null ? cachedStatusAsync(path) : foundStatusAsync(target);
+  return target === null ? cachedStatusAsync(path) : statusAfterRefreshAsync(target);
 };
 
 /** The asynchronous form of `freshStatus`. */
 export const freshStatusAsync = async (path: string | Buffer): Promise<BigIntStats | null> => {
-  const found = await foundStatusAsync(path);
+  const found = await statusAfterRefreshAsync(path);
   if (found === null || !(found.isFile() || found.isDirectory())) return found;
   const calls = await callsForInput(path);
   const opened = await withOpened(calls, path, FOLLOWING_FLAGS, calls.fstat).catch(onFailure(null));

@@ -16,7 +16,7 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** The name of the link file in each directory. */
 export const JOB_LINKS = { output: '.flockstep-dir', coordination: '.flockstep-output' } as const;
-const WITHIN_OUTPUT = '.flockstep';
+const DEFAULT_COORDINATION_NAME = '.flockstep';
 
 /**
  * Given one of a job's two directories, returns the other. `side` says which of the two `directory`
@@ -47,13 +47,16 @@ export const writeHint = (path: string, text: string): void => {
  * Writes the link files between a coordination directory and an output directory. Both paths must
  * be absolute, and both directories must exist.
  */
-export const linkJobDirectories = (dir: string, output: string): void => {
-  if (dir === join(output, WITHIN_OUTPUT)) {
+export const linkJobDirectories = (coordinationDirectory: string, output: string): void => {
+  if (coordinationDirectory === join(output, DEFAULT_COORDINATION_NAME)) {
     // Remove any link left by a previous job that used this output directory with a different
     // coordination directory.
     rmSync(join(output, JOB_LINKS.output), { force: true });
     return;
   }
-  writeHint(join(output, JOB_LINKS.output), `${relative(output, dir)}\n`);
-  writeHint(join(dir, JOB_LINKS.coordination), `${relative(dir, output)}\n`);
+  writeHint(join(output, JOB_LINKS.output), `${relative(output, coordinationDirectory)}\n`);
+  writeHint(
+    join(coordinationDirectory, JOB_LINKS.coordination),
+    `${relative(coordinationDirectory, output)}\n`,
+  );
 };

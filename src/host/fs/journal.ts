@@ -23,7 +23,7 @@ import {
   FILE_MODE,
   fsyncDirectory,
   makeDirectoriesDurable,
-  QUICK_BYTES_MAX,
+  BLOCKING_WRITE_BYTES_MAX,
   unlinkIfPresent,
   unlinkQuietly,
   writeAllAt,
@@ -46,7 +46,7 @@ const CREATE_ATTEMPTS_MAX = 4;
 
 const TEMPORARY_NAME = /^\.[0-9a-f]{32}$/;
 
-const listOf = (path: string): string[] => listNamesSync(path) ?? [];
+const listNames = (path: string): string[] => listNamesSync(path) ?? [];
 
 /** Whether `path` names the file that `descriptor` has open. */
 const isOpenAt = (descriptor: number, path: string): boolean =>
@@ -74,12 +74,12 @@ const SLOW_SYNC_MS = 20;
 
 /** Predicts from recent syncs whether the next one will be fast. */
 export class SyncPredictor {
-  readonly #isQuick: boolean[] = [];
-  #next = 0;
+  readonly #recentWereQuick: boolean[] = [];
+  #nextSample = 0;
   #asyncSyncsLeft = 0;
 
-  get isQuick(): boolean {
-    const quick = this.#isQuick;
+  get recentWereQuick(): boolean {
+    const quick = this.#recentWereQuick;
     return (
       this.#asyncSyncsLeft === 0 &&
       quick.length === SYNC_SAMPLES &&
@@ -90,8 +90,8 @@ export class SyncPredictor {
   note(tookMs: number): void {
     if (tookMs >= SLOW_SYNC_MS) this.#asyncSyncsLeft = SYNCS_AFTER_SLOW;
     else if (this.#asyncSyncsLeft > 0) this.#asyncSyncsLeft -= 1;
-    this.#isQuick[this.#next] = tookMs < QUICK_SYNC_MS;
-    this.#next = (this.#next + 1) % SYNC_SAMPLES;
+    this.#recentWereQuick[this.#nextSample] = tookMs < QUICK_SYNC_MS;
+    this.#nextSample = (this.#nextSample + 1) % SYNC_SAMPLES;
   }
 }
 
@@ -102,8 +102,8 @@ class FileSegment implements SegmentHandle {
   #path: string;
   #isNamed = false;
   /** The end of the data, and the end of the preallocated space. */
-  #end = 0;
-  #size = 0;
+  #dataEnd = 0;
+  #allocatedEnd = 0;
 
   private constructor(directory: string, path: string) {
     this.#directory = directory;
@@ -130,10 +130,10 @@ class FileSegment implements SegmentHandle {
 
   async append(bytes: Uint8Array): Promise<void> {
     try {
-      if (this.#end + bytes.length > this.#size) this.#preallocate(bytes.length);
-      if (bytes.length <= QUICK_BYTES_MAX) writeAllAt(this.#descriptor, bytes, null);
+      if (this.#dataEnd + bytes.length > this.#allocatedEnd) this.#preallocate(bytes.length);
+      if (bytes.length <= BLOCKING_WRITE_BYTES_MAX) writeAllAt(this.#descriptor, bytes, null);
       else await writeAllWith(pooledCalls, this.#descriptor, bytes);
-      this.#end += bytes.length;
+      this.#dataEnd += bytes.length;
     } catch (error) {
       throw storeError('append', this.#path, error);
     }
@@ -143,23 +143,26 @@ class FileSegment implements SegmentHandle {
    * Writes zeros after the data without moving the file's offset. A failure is ignored: the append
    * that follows either fits or reports the error.
    */
-  #preallocate(wanted: number): void {
-    const room = Math.min(Math.max(PREALLOCATED_BYTES.min, this.#end), PREALLOCATED_BYTES.max);
-    const size = this.#end + wanted + room;
+  #preallocate(appendBytes: number): void {
+    const extraBytes = Math.min(
+      Math.max(PREALLOCATED_BYTES.min, this.#dataEnd),
+      PREALLOCATED_BYTES.max,
+    );
+    const allocatedEnd = this.#dataEnd + appendBytes + extraBytes;
     try {
-      for (let at = this.#end; at < size; at += ZEROS.length)
-        writeAllAt(this.#descriptor, ZEROS.subarray(0, size - at), at);
+      for (let at = this.#dataEnd; at < allocatedEnd; at += ZEROS.length)
+        writeAllAt(this.#descriptor, ZEROS.subarray(0, allocatedEnd - at), at);
     } catch (error) {
       ignoreFailure(error);
       return;
     }
-    this.#size = size;
+    this.#allocatedEnd = allocatedEnd;
   }
 
   async sync(): Promise<void> {
     const beganMs = performance.now();
     try {
-      if (this.#predictor.isQuick) fdatasyncSync(this.#descriptor);
+      if (this.#predictor.recentWereQuick) fdatasyncSync(this.#descriptor);
       else await fdatasyncAsync(this.#descriptor);
     } catch (error) {
       throw storeError('sync', this.#path, error);
@@ -186,7 +189,7 @@ class FileSegment implements SegmentHandle {
   async close(): Promise<void> {
     try {
       // Cut off the preallocated zeros, so that other tools can read the file.
-      if (this.#size > this.#end) ftruncateSync(this.#descriptor, this.#end);
+      if (this.#allocatedEnd > this.#dataEnd) ftruncateSync(this.#descriptor, this.#dataEnd);
       await closeAsync(this.#descriptor);
     } catch (error) {
       // All data that had to be durable was synced earlier, and any error was reported then.
@@ -210,29 +213,29 @@ export class DirectoryJournalFiles implements JournalFiles {
 
   async prepare(): Promise<void> {
     await makeDirectoriesDurable(this.#livesPath);
-    for (const name of listOf(this.path))
+    for (const name of listNames(this.path))
       if (TEMPORARY_NAME.test(name)) await unlinkQuietly(`${this.path}/${name}`);
   }
 
   lives(): number[] {
-    return parseJournalGenerations(listOf(this.#livesPath));
+    return parseJournalGenerations(listNames(this.#livesPath));
   }
 
   segments(): SegmentName[] {
-    return segmentsIn(listOf(this.path));
+    return segmentsIn(listNames(this.path));
   }
 
   /** Claims the life with this number by creating its file. Returns false if it already exists. */
   async createLife(life: number, bytes: Uint8Array): Promise<boolean> {
     const target = `${this.#livesPath}/${life}.json`;
     // The temporary name begins with a dot, so that `prepare` removes it after a crash.
-    const made = await createOnceAt({
+    const creation = await createOnceAt({
       temporaryDirectory: this.path,
       temporaryPrefix: '.',
       target,
       bytes,
     });
-    return made.outcome === 'created';
+    return creation.outcome === 'created';
   }
 
   async removeLife(life: number): Promise<void> {
@@ -260,7 +263,7 @@ export class DirectoryJournalFiles implements JournalFiles {
    */
   async setAside(life: number, bytes: Uint8Array): Promise<void> {
     await makeDirectoriesDurable(this.#damagedPath);
-    const old = listOf(this.#damagedPath).toSorted((a, b) => parseInt(a) - parseInt(b));
+    const old = listNames(this.#damagedPath).toSorted((a, b) => parseInt(a) - parseInt(b));
     for (const name of old.slice(0, Math.max(0, old.length - DAMAGED_FILES_KEPT + 1)))
       await unlinkQuietly(`${this.#damagedPath}/${name}`);
     await appendChunks(`${this.#damagedPath}/${life}.ndjson`, [bytes]);

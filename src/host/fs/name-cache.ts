@@ -29,13 +29,13 @@ type Path = string | Buffer;
  * With these flags, opening a symbolic link fails, which signals that the path to its target must
  * be refreshed too.
  */
-const FLAGS = constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW;
+const DIRECTORY_FLAGS = constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW;
 const DIRECTORIES_REMEMBERED = 65_536;
 /** The maximum number of symbolic links that Linux follows in one path. */
 const LINKS_MAX = 40;
 
 const renewed = new BoundedMap<true>(DIRECTORIES_REMEMBERED);
-const renewing = new Map<string, Promise<void>>();
+const renewalsInProgress = new Map<string, Promise<void>>();
 
 /**
  * Forgets which directories were refreshed, so that each is refreshed again on its next use. Call
@@ -51,7 +51,7 @@ const keyOf = (directory: Path): string => {
 
 const markRenewed = (key: string): void => void renewed.set(key, true);
 
-const isTop = (path: Path): boolean => String(directoryOf(path)) === String(path);
+const hasNoParent = (path: Path): boolean => String(directoryOf(path)) === String(path);
 
 export const resolveLinkTarget = (path: Path, target: Buffer): Path =>
   target.indexOf('/') === 0 ? target : pathBelow(directoryOf(path), target);
@@ -66,16 +66,16 @@ export const linkTargetOfAsync = async (path: Path): Promise<Path | null> =>
     .readlink(path)
     .then((target) => resolveLinkTarget(path, target), onFailure(null));
 
-const renewDirectory = (directory: Path, links: number): void => {
+const renewDirectory = (directory: Path, linksFollowed: number): void => {
   const key = keyOf(directory);
   if (renewed.has(key)) return;
-  if (!isTop(directory)) renewDirectory(directoryOf(directory), links);
+  if (!hasNoParent(directory)) renewDirectory(directoryOf(directory), linksFollowed);
   try {
-    closeQuietly(openFresh(directory, FLAGS));
+    closeQuietly(openFresh(directory, DIRECTORY_FLAGS));
   } catch (error) {
     ignoreFailure(error);
-    const target = links < LINKS_MAX ? linkTargetOf(directory) : null;
-    if (target !== null) renewDirectory(target, links + 1);
+    const target = linksFollowed < LINKS_MAX ? linkTargetOf(directory) : null;
+    if (target !== null) renewDirectory(target, linksFollowed + 1);
   }
   markRenewed(key);
 };
@@ -84,10 +84,10 @@ const renewDirectory = (directory: Path, links: number): void => {
  * Refreshes the directories leading to a user-supplied path, following links. Call this before the
  * path is first accessed.
  */
-export const renewName = (path: Path, links = 0): void => {
-  renewDirectory(directoryOf(path), links);
-  const target = links < LINKS_MAX ? linkTargetOf(path) : null;
-  if (target !== null) renewName(target, links + 1);
+export const renewName = (path: Path, linksFollowed = 0): void => {
+  renewDirectory(directoryOf(path), linksFollowed);
+  const target = linksFollowed < LINKS_MAX ? linkTargetOf(path) : null;
+  if (target !== null) renewName(target, linksFollowed + 1);
 };
 
 /**
@@ -97,40 +97,41 @@ export const renewName = (path: Path, links = 0): void => {
  */
 export const renewNamesNow = async (calls: FileCalls, directory: Path): Promise<void> => {
   if (calls.isQuick) return;
-  const descriptor = await openWith(calls, directory, FLAGS).catch(onFailure(null));
+  const descriptor = await openWith(calls, directory, DIRECTORY_FLAGS).catch(onFailure(null));
   if (descriptor !== null) await closeWith(calls, descriptor);
 };
 
-const openDirectoryAsync = async (directory: Path, links: number): Promise<void> => {
-  if (!isTop(directory)) await renewDirectoryAsync(directoryOf(directory), links);
+const openDirectoryAsync = async (directory: Path, linksFollowed: number): Promise<void> => {
+  if (!hasNoParent(directory)) await renewDirectoryAsync(directoryOf(directory), linksFollowed);
   const calls = await callsInDirectory(directory);
   try {
-    await closeWith(calls, await openWith(calls, directory, FLAGS));
+    await closeWith(calls, await openWith(calls, directory, DIRECTORY_FLAGS));
   } catch (error) {
     ignoreFailure(error);
-    const target = links < LINKS_MAX ? await linkTargetOfAsync(directory) : null;
-    if (target !== null) await renewDirectoryAsync(target, links + 1);
+    const target = linksFollowed < LINKS_MAX ? await linkTargetOfAsync(directory) : null;
+    if (target !== null) await renewDirectoryAsync(target, linksFollowed + 1);
   }
   markRenewed(keyOf(directory));
 };
 
 /** Refreshes a directory and its ancestors. It blocks only on a local disk. */
-export const renewDirectoryAsync = async (directory: Path, links = 0): Promise<void> => {
+export const renewDirectoryAsync = async (directory: Path, linksFollowed = 0): Promise<void> => {
   const key = keyOf(directory);
   if (renewed.has(key)) return;
   // After following a link, do not wait for a refresh in progress: in a symbolic link loop, it
   // would be waiting for itself.
-  if (links > 0) return openDirectoryAsync(directory, links);
+  if (linksFollowed > 0) return openDirectoryAsync(directory, linksFollowed);
   const running =
-    renewing.get(key) ?? openDirectoryAsync(directory, 0).finally(() => renewing.delete(key));
-  renewing.set(key, running);
+    renewalsInProgress.get(key) ??
+    openDirectoryAsync(directory, 0).finally(() => renewalsInProgress.delete(key));
+  renewalsInProgress.set(key, running);
   return running;
 };
 
 /** Refreshes the directories leading to the target of an item's file that is a symbolic link. */
-export const renewLinkAsync = async (path: Path, links = 0): Promise<void> => {
-  const target = links < LINKS_MAX ? await linkTargetOfAsync(path) : null;
+export const renewLinkAsync = async (path: Path, linksFollowed = 0): Promise<void> => {
+  const target = linksFollowed < LINKS_MAX ? await linkTargetOfAsync(path) : null;
   if (target === null) return;
   await renewDirectoryAsync(directoryOf(target));
-  await renewLinkAsync(target, links + 1);
+  await renewLinkAsync(target, linksFollowed + 1);
 };

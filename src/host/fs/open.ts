@@ -61,7 +61,7 @@ const FIXED_DIRECTORIES: readonly string[] = [
   layout.epochs,
 ];
 
-const refuse = (path: string, why: string): FlockstepError =>
+const directoryError = (path: string, why: string): FlockstepError =>
   new FlockstepError('E_DIRECTORY', `${path} ${why}`, { details: { path } });
 
 const statusOf = (path: string): Stats | null => {
@@ -70,11 +70,11 @@ const statusOf = (path: string): Stats | null => {
   } catch (error) {
     const errno = errnoOf(error);
     if (errno === 'ENOTDIR')
-      throw refuse(path, 'has a parent that is not a directory; choose another path');
+      throw directoryError(path, 'has a parent that is not a directory; choose another path');
     if (errno === 'EACCES')
-      throw refuse(path, 'cannot be reached: permission denied on a parent directory');
+      throw directoryError(path, 'cannot be reached: permission denied on a parent directory');
     if (errno === 'ELOOP')
-      throw refuse(path, 'cannot be reached: symbolic links in its path form a loop');
+      throw directoryError(path, 'cannot be reached: symbolic links in its path form a loop');
     throw storeError('stat', path, error);
   }
 };
@@ -82,14 +82,15 @@ const statusOf = (path: string): Stats | null => {
 const createMissing = async (path: string, parents: boolean): Promise<void> => {
   const parent = dirname(path);
   if (statusOf(parent) === null) {
-    if (!parents) throw refuse(path, `does not exist, nor does ${parent}; create ${parent} first`);
+    if (!parents)
+      throw directoryError(path, `does not exist, nor does ${parent}; create ${parent} first`);
     await createMissing(parent, parents);
   }
   try {
     await makeDirectoryDurable(path);
   } catch (error) {
     if (errnoOf((error as Error).cause) === 'EACCES')
-      throw refuse(path, `cannot be created: ${parent} is not writable by this user`);
+      throw directoryError(path, `cannot be created: ${parent} is not writable by this user`);
     throw error;
   }
 };
@@ -146,7 +147,8 @@ export const findDirectoryProblem = (path: string, status: Stats): string | null
 
 /** Resolves symbolic links in the parents, but never in the last component. */
 const canonicalParent = (path: string): string => {
-  if (path === '/') throw refuse(path, 'is the root directory; choose a directory below it');
+  if (path === '/')
+    throw directoryError(path, 'is the root directory; choose a directory below it');
   // If this fails, statusOf reports the error.
   return unlessFailing(() => join(realpathSync(dirname(path)), basename(path))) ?? path;
 };
@@ -163,14 +165,15 @@ const validateDirectory = async (given: string, options: OpenOptions): Promise<s
     if (options.create !== true) {
       const remedy =
         options.create === false ? 'create it, set the `create` option,' : 'create it,';
-      throw refuse(path, `does not exist; ${remedy} or check the path`);
+      throw directoryError(path, `does not exist; ${remedy} or check the path`);
     }
     await createMissing(path, options.parents ?? false);
     status = statusOf(path);
-    if (status === null) throw refuse(path, 'was created but is not visible; is the mount stable?');
+    if (status === null)
+      throw directoryError(path, 'was created but is not visible; is the mount stable?');
   }
   const problem = findDirectoryProblem(path, status);
-  if (problem !== null) throw refuse(path, problem);
+  if (problem !== null) throw directoryError(path, problem);
   return path;
 };
 
@@ -178,7 +181,7 @@ const validateDirectory = async (given: string, options: OpenOptions): Promise<s
  * True for the entries that a coordination directory may contain before its marker exists or is
  * visible to this client.
  */
-const isOurName = (name: string): boolean =>
+const isFlockstepEntry = (name: string): boolean =>
   [...FIXED_DIRECTORIES, layout.requests, layout.submissions, layout.retired].includes(name) ||
   name.startsWith(layout.requiresPrefix) ||
   name.startsWith(JOB_LINKS.coordination) ||
@@ -222,11 +225,11 @@ const markDirectory = async (path: string): Promise<void> => {
   // caches a failed lookup for up to a minute. Listing has cleared that cache, so `createOnceAt`
   // below will find the existing marker.
   const isMarked = names.includes(layout.marker);
-  const foreign = names.filter((name) => !isOurName(name)).sort();
-  if (!isMarked && foreign.length > 0)
-    throw refuse(
+  const unrelatedNames = names.filter((name) => !isFlockstepEntry(name)).sort();
+  if (!isMarked && unrelatedNames.length > 0)
+    throw directoryError(
       path,
-      `is not empty (it contains ${JSON.stringify(foreign[0])}) and is not a flockstep ` +
+      `is not empty (it contains ${JSON.stringify(unrelatedNames[0])}) and is not a flockstep ` +
         'directory; choose an empty or new directory',
     );
   // The temporary file goes beside the marker, so that no subdirectory needs to exist yet.
@@ -259,8 +262,8 @@ export const openCoordinationDirectory = async (
 export const openForReading = (path: string): RealDirectory => {
   const root = canonicalParent(resolve(path));
   const status = statusOf(root);
-  if (status === null) throw refuse(root, 'does not exist; check the path');
-  if (!status.isDirectory()) throw refuse(root, 'is not a directory; choose another path');
+  if (status === null) throw directoryError(root, 'does not exist; check the path');
+  if (!status.isDirectory()) throw directoryError(root, 'is not a directory; choose another path');
   return new RealDirectory(root);
 };
 
@@ -268,7 +271,10 @@ export const openForReading = (path: string): RealDirectory => {
 export const openCoordinationForReading = (path: string): RealDirectory => {
   const directory = openForReading(path);
   if (readMarker(`${directory.root}/${layout.marker}`) === 'absent')
-    throw refuse(directory.root, `is not a flockstep directory: it has no ${layout.marker}`);
+    throw directoryError(
+      directory.root,
+      `is not a flockstep directory: it has no ${layout.marker}`,
+    );
   checkCapabilities(directory.root);
   return directory;
 };

@@ -8,7 +8,7 @@ import { readdir } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { contentDigest } from '../../base/records/content.ts';
 import { asStoreError, errnoOf, storeErrnoOf, storeError } from '../../base/errors/errors.ts';
-import { isOfFileSystem } from '../../base/errors/file-failure.ts';
+import { isFileSystemFault } from '../../base/errors/file-failure.ts';
 import type {
   AppendOnlyFile,
   Attributes,
@@ -89,9 +89,9 @@ const READ_AT_SYNC_BYTES_MAX = 64 * 1024;
  * less than this old. That is safe because purges only remove files that are days old, and it saves
  * a server request per item when many items have identical output.
  */
-const RECENT_US = 3_600_000_000;
+const MTIME_RENEWAL_AGE_US = 3_600_000_000;
 
-const temporaryIn = (directory: string): string =>
+const temporaryPathIn = (directory: string): string =>
   `${directory}/.${randomBytes(16).toString('hex')}`;
 
 /**
@@ -105,12 +105,12 @@ const ignoreGone = (error: unknown): null => {
 };
 
 /**
- * Throws if `found` reports a failure of the file system, as opposed to a problem with this
+ * Throws if `outcome` reports a failure of the file system, as opposed to a problem with this
  * particular file.
  */
-const checkFileSystem = (operation: string, path: FilePath, found: object): void => {
-  const errno = 'errno' in found ? String(found.errno) : '';
-  if (!isOfFileSystem(errno)) return;
+const checkFileSystem = (operation: string, path: FilePath, outcome: object): void => {
+  const errno = 'errno' in outcome ? String(outcome.errno) : '';
+  if (!isFileSystemFault(errno)) return;
   const cause = Object.assign(new Error('the file system failed'), { code: errno });
   throw storeError(operation, String(path), cause);
 };
@@ -171,11 +171,11 @@ const syncAndRead = (calls: FileCalls, path: FilePath, hashes: boolean): Promise
 const createSynced = async (path: string, bytes: Uint8Array): Promise<void> => {
   const calls = callsFor(path);
   const descriptor = await calls.open(path, 'wx', FILE_MODE);
-  const fill = async (): Promise<void> => {
+  const writeAndSync = async (): Promise<void> => {
     await writeAllWith(calls, descriptor, bytes);
     await withSyncSlot(() => fsyncDescriptor(descriptor, path));
   };
-  await closeAfter(descriptor, fill, calls.close);
+  await closeAfter(descriptor, writeAndSync, calls.close);
 };
 
 /** Removes the remains of a failed write, unless another process has put a complete file there. */
@@ -272,26 +272,26 @@ export class RealOutputFiles implements OutputFiles {
     onDirectory?: Parameters<OutputFiles['walk']>[2],
   ): Promise<TreeEntry[] | null> {
     const root = this.hostPath(path);
-    const start = Buffer.byteLength(`${root}/`);
-    const placeOf = ({
+    const rootPrefixBytes = Buffer.byteLength(`${root}/`);
+    const entryNameOf = ({
       name,
       path: exact,
     }: WalkDirectory): Pick<TreeEntry, 'name' | 'nameBytes'> =>
-      typeof exact === 'string' ? { name } : { name, nameBytes: exact.subarray(start) };
+      typeof exact === 'string' ? { name } : { name, nameBytes: exact.subarray(rootPrefixBytes) };
     const entries: TreeEntry[] = [];
     const top: WalkDirectory & { readonly status?: BigIntStats } = { name: '', path: root };
     let visited = 0;
-    const isWhole = await traverse(top, {
+    const isComplete = await traverse(top, {
       read: (current) => namesIn(current.path),
       visit: async (current, names) => {
         if ('errno' in names) {
-          entries.push({ ...placeOf(current), kind: 'closed', errno: names.errno });
+          entries.push({ ...entryNameOf(current), kind: 'closed', errno: names.errno });
           return [];
         }
         visited += names.size;
         if (visited > entriesMax) return null;
         if (current.status !== undefined)
-          onDirectory?.(placeOf(current), attributesOf(current.status));
+          onDirectory?.(entryNameOf(current), attributesOf(current.status));
         // Stat results are retained only for subdirectories, because a directory may contain a
         // million files.
         const examined = await examineEach(names, async (name) => {
@@ -300,7 +300,7 @@ export class RealOutputFiles implements OutputFiles {
           if (status?.isDirectory() === true) return { ...child, status };
           // An entry that cannot be examined is listed as a file, so that opening it later reports
           // the cause.
-          return { ...placeOf(child), kind: status === null ? 'file' : kindOf(status) };
+          return { ...entryNameOf(child), kind: status === null ? 'file' : kindOf(status) };
         });
         const pendingDirectories: (typeof top)[] = [];
         for (const [, found] of examined) {
@@ -310,7 +310,7 @@ export class RealOutputFiles implements OutputFiles {
         return pendingDirectories;
       },
     });
-    return isWhole ? entries.sort(byName) : null;
+    return isComplete ? entries.sort(byName) : null;
   }
 
   read(path: string, maxBytes: number): Promise<Uint8Array | null> {
@@ -370,10 +370,10 @@ export class RealOutputFiles implements OutputFiles {
 
   /**
    * Advances the mtime of the stored file `path` to that of `source`, a new file with the same
-   * content (see `RECENT_US`). `stored` holds the current attributes of `path`.
+   * content (see `MTIME_RENEWAL_AGE_US`). `stored` holds the current attributes of `path`.
    */
   async renewTime(path: string, stored: Attributes, source: FilePath): Promise<void> {
-    if (stored.modifiedUs > Date.now() * 1000 - RECENT_US) return;
+    if (stored.modifiedUs > Date.now() * 1000 - MTIME_RENEWAL_AGE_US) return;
     const status = await statusOf(this.#exactPath(source));
     if (status === null || modifiedUsOf(status) <= stored.modifiedUs) return;
     const target = this.hostPath(path);
@@ -400,7 +400,7 @@ export class RealOutputFiles implements OutputFiles {
   }
 
   async writeTemporary(directory: string, bytes: Uint8Array): Promise<string> {
-    const path = temporaryIn(directory);
+    const path = temporaryPathIn(directory);
     const options = { durable: true, isOwn: true };
     await withSyncSlot(() => writeNewFile(this.hostPath(path), bytes, options));
     return path;
@@ -411,7 +411,7 @@ export class RealOutputFiles implements OutputFiles {
     source: FilePath,
     expected: { readonly sha256: string; readonly bytes: number },
   ): Promise<string | null> {
-    const path = temporaryIn(directory);
+    const path = temporaryPathIn(directory);
     const copied = await withCopySlot(() =>
       copyFileDurable(this.#exactPath(source), this.hostPath(path), { maxBytes: expected.bytes }),
     );
@@ -460,10 +460,10 @@ export class RealOutputFiles implements OutputFiles {
   }
 
   removeTree(path: string, expected: readonly FilePath[] = []): Promise<void> {
-    const texts = expected.filter((each) => typeof each === 'string');
+    const stringPaths = expected.filter((each) => typeof each === 'string');
     return removeGradually(
       this.hostPath(path),
-      texts.map((each) => this.hostPath(each)),
+      stringPaths.map((each) => this.hostPath(each)),
     );
   }
 

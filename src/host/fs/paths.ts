@@ -11,20 +11,23 @@ import { invariant } from '../../base/errors/assert.ts';
 import type { SharedPath } from '../../base/ports/directory.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
-const SEGMENTS = /^(?!\.{1,2}(?:\/|$))[^/\0]+(?:\/(?!\.{1,2}(?:\/|$))[^/\0]+)*$/;
-const SEGMENT = /^(?!\.{1,2}$)[^/\0]+$/;
+const PLAIN_RELATIVE_PATH = /^(?!\.{1,2}(?:\/|$))[^/\0]+(?:\/(?!\.{1,2}(?:\/|$))[^/\0]+)*$/;
+const PLAIN_NAME = /^(?!\.{1,2}$)[^/\0]+$/;
 
 /**
  * Joins `path` to `root`. Asserts that `path` is relative and has no empty, '.' or '..' segment.
  */
 export const hostPathOf = (root: string, path: SharedPath): string => {
-  invariant(SEGMENTS.test(path), `shared path is relative and plain: ${JSON.stringify(path)}`);
+  invariant(
+    PLAIN_RELATIVE_PATH.test(path),
+    `shared path is relative and plain: ${JSON.stringify(path)}`,
+  );
   return `${root}/${path}`;
 };
 
 /** Asserts that `name` is a single path segment. */
 export const checkLeaf = (name: string): string => {
-  invariant(SEGMENT.test(name), `leaf is one plain name: ${JSON.stringify(name)}`);
+  invariant(PLAIN_NAME.test(name), `leaf is one plain name: ${JSON.stringify(name)}`);
   return name;
 };
 

@@ -32,7 +32,7 @@ import {
 } from '../../base/records/limits.ts';
 import {
   fsyncDirectory,
-  QUICK_BYTES_MAX,
+  BLOCKING_WRITE_BYTES_MAX,
   unlinkQuietly,
   writeNewFile,
   unlinkQuietlySync,
@@ -110,21 +110,21 @@ const seemsComplete = (found: Uint8Array, ours: Uint8Array): boolean =>
   found.length > 0 && (ours.at(-1) !== NEWLINE || found.at(-1) === NEWLINE);
 
 /**
- * Decides the outcome by the target's content. `reported` is the error of the publishing call, or
- * null if that call succeeded.
+ * Decides the outcome by the target's content. `publishError` is the error of the publishing call,
+ * or null if that call succeeded.
  */
-const verify = async (
+const readBackOutcome = async (
   request: CreateOnceRequest,
-  reported: unknown | null,
+  publishError: unknown | null,
   viaLink: boolean,
 ): Promise<CreateOnceOutcome> => {
   const { target, bytes } = request;
   const maxBytes = Math.max(request.maxBytes ?? RECORD_BYTES_MAX, bytes.length);
-  const mayBeThere = reported === null || errnoOf(reported) === 'EEXIST';
+  const mayBeThere = publishError === null || errnoOf(publishError) === 'EEXIST';
   const sinceMs = performance.now();
-  let prior: Uint8Array | null = null;
+  let previousContent: Uint8Array | null = null;
   const nextPauseMs = doublingPauses(1, POLL_MS_MAX);
-  const calls = isQuick(request) ? blockingCalls : callsFor(target);
+  const calls = usesBlockingCalls(request) ? blockingCalls : callsFor(target);
   for (;;) {
     let transientError: unknown;
     const found = await readWholeFile(target, maxBytes, calls).catch((error: unknown) => {
@@ -136,22 +136,25 @@ const verify = async (
       if (Buffer.compare(found, bytes) === 0) return { outcome: 'created' };
       // A linked file is complete from the start. A file created directly may still be growing, so
       // it must read the same twice in a row.
-      const stable = viaLink || (prior !== null && Buffer.compare(prior, found) === 0);
+      const stable =
+        viaLink || (previousContent !== null && Buffer.compare(previousContent, found) === 0);
       if (seemsComplete(found, bytes) && stable) return { outcome: 'exists', bytes: found };
     }
     // Choose how long to keep polling. A non-empty file is given time for its writer to finish. A
     // missing or empty file is given time to become visible, which may take longer if another
     // client created it.
-    const absentMs = reported === null ? OWN_NAME_TIMEOUT_MS : VISIBILITY_TIMEOUT_MS;
+    const absentMs = publishError === null ? OWN_NAME_TIMEOUT_MS : VISIBILITY_TIMEOUT_MS;
     const timeoutMs = (found?.length ?? 0) > 0 ? DAMAGE_TIMEOUT_MS : absentMs;
     if (performance.now() - sinceMs >= (mayBeThere ? timeoutMs : LOST_REPLY_MS)) {
       // The file's writer left it incomplete. The caller reports it as damaged.
       if (found !== null) return { outcome: 'exists', bytes: found };
       const cause =
-        reported ?? transientError ?? new Error('the file was written, but cannot be read back');
+        publishError ??
+        transientError ??
+        new Error('the file was written, but cannot be read back');
       throw storeError('publish', target, cause);
     }
-    prior = found;
+    previousContent = found;
     await delay(nextPauseMs());
     refreshNames(dirname(target));
   }
@@ -162,13 +165,13 @@ const verify = async (
  * are waiting for the file or for a lock that the caller holds, and a trip through the thread pool
  * costs more than the call itself.
  */
-const isQuick = (request: CreateOnceRequest): boolean =>
+const usesBlockingCalls = (request: CreateOnceRequest): boolean =>
   request.durable === false &&
-  request.bytes.length <= QUICK_BYTES_MAX &&
+  request.bytes.length <= BLOCKING_WRITE_BYTES_MAX &&
   (request.overlaps !== true || callsFor(request.target).isQuick);
 
 const discard = async (request: CreateOnceRequest, temporary: string): Promise<void> => {
-  if (isQuick(request)) unlinkQuietlySync(temporary);
+  if (usesBlockingCalls(request)) unlinkQuietlySync(temporary);
   else await unlinkQuietly(temporary);
 };
 
@@ -210,14 +213,14 @@ const publishByLink = async (
   temporary: string,
 ): Promise<CreateOnceOutcome | null> => {
   try {
-    if (isQuick(request)) linkSync(temporary, request.target);
+    if (usesBlockingCalls(request)) linkSync(temporary, request.target);
     else await linkAsync(temporary, request.target);
   } catch (error) {
     if (LINK_REFUSED.has(errnoOf(error) ?? '')) return publishByCreation(request);
     if (errnoOf(error) === 'ENOENT' && (await wasRemoved(temporary))) return null;
-    return verify(request, error, true);
+    return readBackOutcome(request, error, true);
   }
-  return verify(request, null, true);
+  return readBackOutcome(request, null, true);
 };
 
 /**
@@ -233,10 +236,10 @@ const publishByCreation = async (request: CreateOnceRequest): Promise<CreateOnce
   } catch (error) {
     const taken = isFlockstepError(error) && error.details.errno === 'EEXIST';
     if (!taken) throw error;
-    return verify(request, error.cause, false);
+    return readBackOutcome(request, error.cause, false);
   }
   // If no other process uses the name and every call succeeded, reading back would add nothing.
-  return request.alone === true ? { outcome: 'created' } : verify(request, null, false);
+  return request.alone === true ? { outcome: 'created' } : readBackOutcome(request, null, false);
 };
 
 /** Publishes `bytes` under `target` if and only if the name is free. */

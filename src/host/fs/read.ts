@@ -22,7 +22,7 @@ import type { FileReading } from '../../base/ports/directory.ts';
 import { readingProgress } from '../../base/async/reading-progress.ts';
 import { callsFor, type FileCalls } from './file-calls.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
-import { isOfFileSystem } from '../../base/errors/file-failure.ts';
+import { isFileSystemFault } from '../../base/errors/file-failure.ts';
 
 // With O_NONBLOCK, opening a FIFO cannot hang the master. Regular files ignore the flag, except
 // that an NFS delegation held by another client causes EAGAIN, which openForReading handles.
@@ -57,11 +57,11 @@ export const nullUnlessOutage =
   (operation: string, path: string | Buffer) =>
   (error: unknown): null => {
     ignoreFailure(error);
-    if (isOfFileSystem(errnoOf(error) ?? '')) throw storeError(operation, String(path), error);
+    if (isFileSystemFault(errnoOf(error) ?? '')) throw storeError(operation, String(path), error);
     return null;
   };
 
-export const notRegular = (path: string, cause?: unknown): FlockstepError =>
+export const notRegularError = (path: string, cause?: unknown): FlockstepError =>
   new FlockstepError('E_RECORD', `${path} is not a regular file; move it away`, {
     details: { path },
     cause,
@@ -70,7 +70,7 @@ export const notRegular = (path: string, cause?: unknown): FlockstepError =>
 /** Converts the error of an open(2) that expected a regular file. */
 export const openError = (operation: string, path: string, error: unknown): FlockstepError =>
   IRREGULAR_ERRNOS.has(errnoOf(error) ?? '')
-    ? notRegular(path, error)
+    ? notRegularError(path, error)
     : storeError(operation, path, error);
 
 const STALE_RETRIES = 2;
@@ -157,7 +157,7 @@ export const closeQuietly = (descriptor: number): void => {
   unlessFailing(() => closeSync(descriptor));
 };
 
-const tooLarge = (path: string, maxBytes: number): FlockstepError =>
+const tooLargeError = (path: string, maxBytes: number): FlockstepError =>
   new FlockstepError(
     'E_RECORD',
     `${path} is larger than ${maxBytes} bytes, the limit for this kind of file; move it away`,
@@ -172,12 +172,12 @@ const UNREADABLE_ERRNOS: ReadonlySet<string> = new Set(['ESPIPE', 'EISDIR', 'EAG
 /**
  * Reads the beginning of the file into `scratch`. The file's type is checked only if that fails.
  */
-const readFirst = (descriptor: number, path: string, room: number): number => {
+const readIntoScratch = (descriptor: number, path: string, room: number): number => {
   try {
     return readSync(descriptor, scratch, 0, room, 0);
   } catch (error) {
     if (UNREADABLE_ERRNOS.has(errnoOf(error) ?? '') && !fstatSync(descriptor).isFile())
-      throw notRegular(path, error);
+      throw notRegularError(path, error);
     throw error;
   }
 };
@@ -209,17 +209,17 @@ const readToEnd = (
 ): Uint8Array => {
   const room = Math.min(scratch.length, maxBytes + 1);
   // A regular file returns a short read only at its end, so one call is usually enough.
-  const filled = readFirst(descriptor, path, room);
-  if (filled > maxBytes) throw tooLarge(path, maxBytes);
+  const filled = readIntoScratch(descriptor, path, room);
+  if (filled > maxBytes) throw tooLargeError(path, maxBytes);
   if (filled > 0 && filled < room) {
     const found = scratch.subarray(0, filled);
     return known !== null && found.equals(known) ? known : Buffer.from(found);
   }
   const status = fstatSync(descriptor);
-  if (!status.isFile()) throw notRegular(path);
+  if (!status.isFile()) throw notRegularError(path);
   if (filled === 0) return Buffer.alloc(0);
   const content = status.size > maxBytes ? null : readLarge(descriptor, status.size, maxBytes);
-  if (content === null) throw tooLarge(path, maxBytes);
+  if (content === null) throw tooLargeError(path, maxBytes);
   return content;
 };
 
@@ -251,7 +251,7 @@ const withOpenFile = (
 export const readFilePart = (path: string, offset: number, length: number): Uint8Array | null =>
   withOpenFile(path, (descriptor) => {
     const status = fstatSync(descriptor);
-    if (!status.isFile()) throw notRegular(path);
+    if (!status.isFile()) throw notRegularError(path);
     const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(length, status.size - offset)));
     let filled = 0;
     // Loop until the buffer is full: a read may return fewer bytes than are available, and callers
@@ -298,7 +298,7 @@ const withPooledFile = async (
   }
   try {
     const status = await calls.fstat(descriptor);
-    if (!status.isFile()) throw notRegular(path);
+    if (!status.isFile()) throw notRegularError(path);
     const bytes = await read(descriptor, Number(status.size));
     readingProgress.listener?.onRead(path, bytes.length);
     return bytes;
@@ -318,13 +318,13 @@ export const readWholeFile = async (
 ): Promise<Uint8Array | null> => {
   if (calls.isQuick) return readRegularFile(path, maxBytes);
   return withPooledFile(calls, path, async (descriptor, size) => {
-    if (size > maxBytes) throw tooLarge(path, maxBytes);
+    if (size > maxBytes) throw tooLargeError(path, maxBytes);
     // One extra byte in the buffer reveals whether the file has grown.
     let target = Buffer.allocUnsafe(size + 1);
     for (let filled = 0; ;) {
       const count = await calls.read(descriptor, target.subarray(filled), filled);
       filled += count;
-      if (filled > maxBytes) throw tooLarge(path, maxBytes);
+      if (filled > maxBytes) throw tooLargeError(path, maxBytes);
       if (filled === target.length) target = Buffer.concat([target], 2 * filled + scratch.length);
       else if (count === 0 || filled === size) return target.subarray(0, filled);
     }

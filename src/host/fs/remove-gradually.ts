@@ -28,7 +28,7 @@ export const QUICK_REMOVAL_BYTES_MAX = 1024 * 1024;
  * Its contents could otherwise be unreachable: system calls reject paths of 4096 bytes or more, and
  * Node has no calls like unlinkat(2) that are relative to an open directory.
  */
-const ENTERED_PATH_BYTES_MAX = 2048;
+const DIRECTORY_PATH_BYTES_MAX = 2048;
 
 /**
  * The maximum number of times that one directory is listed. A file server may omit names from a
@@ -161,7 +161,7 @@ export class TreeRemoval {
 
   async #moveUpIfDeep(path: FilePath): Promise<boolean> {
     const bytes = Buffer.byteLength(path);
-    if (bytes <= ENTERED_PATH_BYTES_MAX) return false;
+    if (bytes <= DIRECTORY_PATH_BYTES_MAX) return false;
     const target = pathBelow(this.#root, randomBytes(8).toString('hex'));
     if (bytes <= Buffer.byteLength(target)) return false;
     // Record the target before the rename, because a rename that reports a failure may still have

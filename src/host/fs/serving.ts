@@ -11,9 +11,9 @@ import { forEachLine } from '../../base/strings/lines.ts';
 import { writeAllAt } from './durable.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
-const REQUESTS = 0;
-const ANSWERS = 1;
-const LIFELINE = 3;
+const REQUESTS_DESCRIPTOR = 0;
+const ANSWERS_DESCRIPTOR = 1;
+const LIFELINE_DESCRIPTOR = 3;
 const CHUNK_BYTES = 16 * 1024;
 
 /**
@@ -37,7 +37,7 @@ const SIGNALS_LEFT_TO_MASTER: readonly NodeJS.Signals[] = [
  */
 export const exitWithMaster = (): void => {
   for (const signal of SIGNALS_LEFT_TO_MASTER) process.on(signal, () => {});
-  exitWhenPipeCloses(LIFELINE);
+  exitWhenPipeCloses(LIFELINE_DESCRIPTOR);
 };
 
 /** Yields request lines until the input ends, blocking while it waits for each. */
@@ -48,7 +48,7 @@ export function* requestLines(): Generator<string> {
   for (;;) {
     let count: number;
     try {
-      count = readSync(REQUESTS, chunk);
+      count = readSync(REQUESTS_DESCRIPTOR, chunk);
     } catch (error) {
       ignoreFailure(error);
       if (errnoOf(error) === 'EINTR') continue;
@@ -60,4 +60,5 @@ export function* requestLines(): Generator<string> {
   }
 }
 
-export const answerLine = (text: string): void => writeAllAt(ANSWERS, Buffer.from(text), null);
+export const writeAnswer = (text: string): void =>
+  writeAllAt(ANSWERS_DESCRIPTOR, Buffer.from(text), null);

@@ -113,13 +113,13 @@ export const replaceRestricted = (path: string, bytes: Uint8Array): Promise<void
   replaceBy(path, async (temporary) => {
     const old = await stat(path).catch(onFailure(null));
     // Create an empty file to learn the mode and group that a new file gets in this directory.
-    const usual = await closeAfter(await openAsync(temporary, 'wx'), (descriptor) =>
+    const defaults = await closeAfter(await openAsync(temporary, 'wx'), (descriptor) =>
       fstatAsync(descriptor),
     );
     await unlinkQuietly(temporary);
     const isPublic = old === null || (old.mode & 0o044) === 0o044;
-    const isAsUsual = isPublic || (old.mode === usual.mode && old.gid === usual.gid);
-    const mode = (old?.mode ?? 0o666) & (isAsUsual ? 0o666 : 0o600);
+    const needsNoRestriction = isPublic || (old.mode === defaults.mode && old.gid === defaults.gid);
+    const mode = (old?.mode ?? 0o666) & (needsNoRestriction ? 0o666 : 0o600);
     await closeAfter(await openAsync(temporary, 'wx', mode), async (descriptor) => {
       await writeAll(descriptor, bytes);
       await syncData(descriptor);

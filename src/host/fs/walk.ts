@@ -6,7 +6,7 @@
  * 'closed'.
  */
 import { errnoOf, storeError } from '../../base/errors/errors.ts';
-import { fileName, pathBelow } from './file-names.ts';
+import { decodeFileName, pathBelow } from './file-names.ts';
 import { listEntries, type ListedEntry } from './listing.ts';
 import { isAbsent } from './read.ts';
 import type { TreeEntry } from '../../base/ports/output-files.ts';
@@ -44,7 +44,7 @@ export const childOf = (
   directory: WalkDirectory,
   bytes: Buffer,
 ): WalkDirectory & { readonly leaf: string } => {
-  const { text: leaf, isExact } = fileName(bytes);
+  const { text: leaf, isExact } = decodeFileName(bytes);
   const name = directory.name === '' ? leaf : `${directory.name}/${leaf}`;
   return { name, leaf, path: pathBelow(directory.path, isExact ? leaf : bytes) };
 };

@@ -18,16 +18,16 @@ import { ITEM_BYTES_MAX_DEFAULT, OUTPUT_FILES_MAX_DEFAULT } from '../../base/rec
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type {
   AttemptControl,
-  ConflictOf,
+  FindConflict,
   ListedItem,
   AppearedFiles,
   EnteredJob,
   EnteredStep,
   OpenedContent,
-  OpenedItem,
+  ItemToOpen,
   ScanEntry,
   ScanShare,
-  LaidOut,
+  LayoutOutcome,
   PreparedPaths,
   StartingAttempt,
   StepSource,
@@ -133,7 +133,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   /** Combines each input file with each of the values. Null unless the job has both. */
   private readonly product: MultipliedFiles | null;
   /** Detects items whose `--makes` paths collide. Null if those paths have no placeholders. */
-  private readonly owners: PathOwners | null;
+  private readonly pathOwners: PathOwners | null;
   private readonly outputRecords: OutputRecords;
   private readonly catalog: SourceCatalog;
   private readonly submittedInputs: DurableContents;
@@ -181,11 +181,13 @@ export class RealCorpus extends ResultStore implements CorpusPort {
       this.values?.multipliesFiles === true ? new MultipliedFiles(this.inputs, this.values) : null;
     const mayCollide =
       declared !== undefined && placeholdersIn(parseMakes(sourceOf(declared))).length > 0;
-    const read =
+    const inputPathsOf =
       options.outputs?.cleans === true
         ? (found: ListedItem) => possibleInputPathsOf(this.valuesOf(found))
         : undefined;
-    this.owners = mayCollide ? new PathOwners(declared, options.watch === true, read) : null;
+    this.pathOwners = mayCollide
+      ? new PathOwners(declared, options.watch === true, inputPathsOf)
+      : null;
     this.outputRecords = new OutputRecords(directory, epoch);
     this.submittedInputs = new DurableContents(output);
   }
@@ -216,8 +218,8 @@ export class RealCorpus extends ResultStore implements CorpusPort {
 
   scan(share: ScanShare): AsyncIterable<ScanEntry> {
     const scanAll = (part: ScanShare): AsyncIterable<ScanEntry> =>
-      this.step?.scan(part, (own) => this.scanOwn(own)) ?? this.scanOwn(part);
-    const scan: typeof scanAll = (part) => this.owners?.scan(part, scanAll) ?? scanAll(part);
+      this.step?.scan(part, (own) => this.scanFilesAndValues(own)) ?? this.scanFilesAndValues(part);
+    const scan: typeof scanAll = (part) => this.pathOwners?.scan(part, scanAll) ?? scanAll(part);
     const { selection, values } = this;
     const { storesOrderIn: directory, outputs, lists, epoch, declared } = this.settings;
     if (directory !== undefined && lists !== undefined && share.rank === 0)
@@ -232,24 +234,24 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     // This also excludes jobs with `--name`, for which `step` is set too. They need the full scan
     // to detect that a named item's values were edited.
     const isOnlyValues = values !== null && this.product === null && this.step === undefined;
-    if (!isOnlyValues || share.rank !== 0 || this.hasSpentPipe)
+    if (!isOnlyValues || share.rank !== 0 || this.hasConsumedPipe)
       return withStoredOrder(scan(share), share, job);
     // The settings on which the check for colliding `--makes` paths depends. If they change, the
     // scan must be repeated even for the same list.
-    const checks = this.owners && [declared, outputs?.cleans, process.cwd()];
+    const checks = this.pathOwners && [declared, outputs?.cleans, process.cwd()];
     return scanList({ values, checks, scan }, share, job);
   }
 
   /** True if the inputs come from a pipe that this master consumed before it was restarted. */
-  private get hasSpentPipe(): boolean {
+  private get hasConsumedPipe(): boolean {
     const { skipsPipes = false, watch = false } = this.settings;
     return skipsPipes && !watch && this.sources() === null;
   }
 
-  private scanOwn(given: ScanShare): AsyncIterable<ScanEntry> {
+  private scanFilesAndValues(given: ScanShare): AsyncIterable<ScanEntry> {
     // If this master consumed an input pipe before it was restarted, it must not read the pipe
     // again. Passing an out-of-range rank gives it an empty share of the inputs.
-    const share = this.hasSpentPipe ? { ...given, rank: given.size } : given;
+    const share = this.hasConsumedPipe ? { ...given, rank: given.size } : given;
     return (this.product ?? this.values)?.scan(share, this.catalog) ?? this.inputs.scan(share);
   }
 
@@ -262,7 +264,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     return this.inputs.findAppeared();
   }
 
-  async open(item: OpenedItem): Promise<OpenedContent> {
+  async open(item: ItemToOpen): Promise<OpenedContent> {
     // An adopted input is an output file of another item, so it is read from the stored results.
     if (item.adopted)
       return openStored(`${this.settings.output}/${outputLayout.file(item.id)}`, item.id);
@@ -275,7 +277,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   async layOut(
     { item, token, from }: Pick<Lease, 'item' | 'token' | 'from'>,
     isOver: () => boolean,
-  ): Promise<LaidOut> {
+  ): Promise<LayoutOutcome> {
     if (this.step === undefined)
       return { refusal: 'not run: this master was started without --from' };
     const results = from && { from, path: this.inputDirectory(item, token) };
@@ -299,7 +301,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   /** Prepares the item's `--makes` paths (its declared outputs) for an attempt. */
   async prepareDeclared(
     attempt: StartingAttempt,
-    conflictOf?: ConflictOf,
+    conflictOf?: FindConflict,
     control?: AttemptControl,
   ): Promise<PreparedPaths | null> {
     if (this.settings.outputs === undefined) return { findMade: async () => ({ made: [] }) };
@@ -307,11 +309,11 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   }
 
   settleSaved(warn: AttemptControl['warn']): Promise<void> {
-    return this.outputRecords.saved.settleAll(warn);
+    return this.outputRecords.saved.finalizeAll(warn);
   }
 
   /** Returns what `prepareDeclared` would do, without doing it. */
-  async planDeclared(item: CommandValues, conflictOf?: ConflictOf): Promise<OutputPlan> {
+  async planDeclared(item: CommandValues, conflictOf?: FindConflict): Promise<OutputPlan> {
     return this.settings.outputs?.plan(item, this.outputRecords, conflictOf) ?? { actions: [] };
   }
 

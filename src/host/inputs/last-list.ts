@@ -53,10 +53,10 @@ export async function* scanList(
   share: ScanShare,
   job: SelectionOfJob,
 ): AsyncIterable<ScanEntry> {
-  const list = await digestOfList(source, share.signal);
+  const listDigest = await digestOfList(source, share.signal);
   if (share.signal?.aborted === true) return;
   const last = share.known?.count === 0 ? null : readLastList(job);
-  const isUnchanged = last?.list === list && (await reuseOrder(last.orders, share, job));
+  const isUnchanged = last?.list === listDigest && (await reuseOrder(last.orders, share, job));
   if (isUnchanged && (await share.reselect?.(last)) === true) {
     await storeLastList(job, last);
     const known = { count: last.count, has: () => true };
@@ -67,5 +67,5 @@ export async function* scanList(
   yield* withStoredOrder(source.scan(share), share, job, orders);
   const selected = await share.finishList?.();
   if (selected?.selection === job.selection)
-    await storeLastList(job, { list, orders, ...selected });
+    await storeLastList(job, { list: listDigest, orders, ...selected });
 }

@@ -6,7 +6,7 @@ import { lstatSync, type BigIntStats } from 'node:fs';
 import { stampOf } from '../fs/file-stamp.ts';
 import { lstatAsync } from '../fs/input-calls.ts';
 import { errnoOf } from '../../base/errors/errors.ts';
-import { isOfFileSystem } from '../../base/errors/file-failure.ts';
+import { isFileSystemFault } from '../../base/errors/file-failure.ts';
 import type { NamedFile } from '../../base/records/items/item.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
@@ -18,7 +18,7 @@ export const namedFileOf = (name: string, status: BigIntStats | null): NamedFile
 
 const isOutage = (error: unknown): boolean => {
   ignoreFailure(error);
-  return isOfFileSystem(errnoOf(error) ?? '');
+  return isFileSystemFault(errnoOf(error) ?? '');
 };
 
 /**

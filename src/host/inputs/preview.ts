@@ -39,7 +39,7 @@ export interface Preview {
 }
 
 /** An item that still has to run. */
-export interface OpenItem {
+export interface PendingItem {
   /** The item's key, if the job has a ledger. */
   readonly item?: string;
   readonly name: string | null;
@@ -49,12 +49,12 @@ export interface OpenItem {
 }
 
 /** A callback that receives each item that would run. */
-export type OnOpen = (parameters: Parameters, item: OpenItem) => void;
+export type OnPendingItem = (parameters: Parameters, item: PendingItem) => void;
 
 export type PreviewOptions = Omit<CorpusOptions, 'epoch'>;
 
 /** Remembers the paths of the files that a run would copy, instead of copying them. */
-class NoStore extends InputStore {
+class PreviewStore extends InputStore {
   private readonly paths = new Map<string, string | Buffer>();
 
   override async add(source: string | Buffer): Promise<ContentFacts | ContentRefusal> {
@@ -70,9 +70,9 @@ class NoStore extends InputStore {
 }
 
 /** Finds and opens inputs as a run does, but copies none. */
-export const previewCorpus = (options: CorpusOptions): RealCorpus => {
+export const createPreviewInputs = (options: CorpusOptions): RealCorpus => {
   const { directory: root, epoch, itemBytesMax: bytesMax = ITEM_BYTES_MAX_DEFAULT } = options;
-  const store = new NoStore({ root, epoch, bytesMax });
+  const store = new PreviewStore({ root, epoch, bytesMax });
   return new RealCorpus({ ...options, isPreview: true, store });
 };
 
@@ -89,9 +89,9 @@ export const commandValuesOf = async (
   // An input that is another item's output (`adopted`) is not opened, because it may not exist yet:
   // if the master that produced it was killed before publishing it, it appears only during the next
   // run.
-  const left = input.adopted === true ? `${output}/${outputLayout.file(input.id)}` : null;
-  const staged = input.from && `${output}/${new StageLayout('').input(input.id, 1)}`;
-  const path = staged ?? textOfValues(input.parameters) ?? left;
+  const adoptedPath = input.adopted === true ? `${output}/${outputLayout.file(input.id)}` : null;
+  const stagedPath = input.from && `${output}/${new StageLayout('').input(input.id, 1)}`;
+  const path = stagedPath ?? textOfValues(input.parameters) ?? adoptedPath;
   const opened =
     path === null ? await corpus.open({ adopted: false, stored: false, ...input }) : { path };
   if (!('path' in opened)) return null;
@@ -130,16 +130,16 @@ const withDigest = async (corpus: InputPort, input: FoundInput): Promise<FoundIn
 };
 
 /**
- * Previews the inputs. `count` is the number of items to describe. `onOpen` is called for every
+ * Previews the inputs. `count` is the number of items to describe. `onPending` is called for every
  * item that would run. Items outside `scope` are counted in `items`, but would not run.
  */
 export const preview = async (
   options: PreviewOptions,
   count: number,
-  onOpen?: OnOpen,
+  onPending?: OnPendingItem,
   scope?: ItemScope,
 ): Promise<Preview> => {
-  const corpus = previewCorpus({ ...options, epoch: '', readFilesMax: count });
+  const corpus = createPreviewInputs({ ...options, epoch: '', readFilesMax: count });
   const described: FoundInput[] = [];
   const others: FoundInput[] = [];
   let [items, toRun] = [0, 0];
@@ -147,7 +147,7 @@ export const preview = async (
     const { name, origin, parameters } = input;
     items += 1;
     if (!isInScope(scope, input)) return;
-    onOpen?.(parameters ?? [], { name, origin, parameters });
+    onPending?.(parameters ?? [], { name, origin, parameters });
     if (toRun++ < count) described.push(input);
     else if (count > 0 && options.outputs?.cleans === true) others.push(input);
   });

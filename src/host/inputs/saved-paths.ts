@@ -13,7 +13,7 @@ import { printable } from '../../base/strings/words.ts';
 import { DIRECTORY_MODE, FILE_MODE, unlinkQuietly } from '../fs/durable.ts';
 import { freshStatusAsync } from '../fs/file-stamp.ts';
 import { listEntries } from '../fs/listing.ts';
-import { settleSaved } from './paths/saved-files.ts';
+import { finalizeBackups } from './paths/saved-files.ts';
 
 export class SavedPaths {
   /** The directory that holds the notes. */
@@ -26,22 +26,22 @@ export class SavedPaths {
   /** Adds a note for a path. A failure is ignored, because a missing note loses no data. */
   async add(path: string): Promise<void> {
     await mkdir(this.directory, { recursive: true, mode: DIRECTORY_MODE })
-      .then(() => writeFile(this.noteOf(path), this.nameOf(path), { mode: FILE_MODE }))
+      .then(() => writeFile(this.notePathOf(path), this.noteContentOf(path), { mode: FILE_MODE }))
       .catch(ignoreFailure);
   }
 
   remove(path: string): Promise<void> {
-    return unlinkQuietly(this.noteOf(path));
+    return unlinkQuietly(this.notePathOf(path));
   }
 
   /** Finalizes all remaining backups. Call this only while no command is running. */
-  async settleAll(warn: (text: string) => void): Promise<void> {
+  async finalizeAll(warn: (text: string) => void): Promise<void> {
     if ((await freshStatusAsync(this.directory)) === null) return;
     for (const { bytes } of await listEntries(this.directory).catch(onFailure([]))) {
       const note = `${this.directory}/${bytes.toString()}`;
       const name = await readFile(note).then(textOfBytes, onFailure(null));
       if (name)
-        await settleSaved(relative('.', resolve(this.directory, name)), (text) =>
+        await finalizeBackups(relative('.', resolve(this.directory, name)), (text) =>
           warn(printable(escapeRawBytes(text))),
         );
       if (name !== null) await unlinkQuietly(note);
@@ -52,11 +52,11 @@ export class SavedPaths {
    * Returns the content of a path's note: the path relative to the directory of notes, so that it
    * stays valid when the project moves.
    */
-  private nameOf(path: string): Buffer {
+  private noteContentOf(path: string): Buffer {
     return bytesOfText(relative(this.directory, path));
   }
 
-  private noteOf(path: string): string {
-    return `${this.directory}/${hash('sha256', this.nameOf(path)).slice(0, 32)}`;
+  private notePathOf(path: string): string {
+    return `${this.directory}/${hash('sha256', this.noteContentOf(path)).slice(0, 32)}`;
   }
 }

@@ -14,7 +14,7 @@ export type Lists = Pick<InputLists, 'files' | 'values'>;
 /**
  * The content of `Lists.values`: the arguments that `loadValues` needs to read the values again.
  */
-export interface ValuesReading {
+export interface LoadValuesArguments {
   readonly spec: ValuesSpec;
   readonly placeholders: Placeholders;
 }

@@ -36,7 +36,7 @@ const FILE_BYTES_MAX = 4 * FILE_CHARACTERS;
 const FILE_NAME = /^([1-9][0-9]{0,9})\.([0-9a-f]{64})$/;
 
 /** Lists the job's order files, of all selections. */
-const filesOf = async ({ directory, epoch }: Job): Promise<OrderFile[]> => {
+const listOrderFiles = async ({ directory, epoch }: Job): Promise<OrderFile[]> => {
   const ordersPath = layout.orders(epoch);
   return ((await listInJob(directory, epoch, ordersPath)) ?? []).flatMap((name) => {
     const [, selection, digest] = FILE_NAME.exec(name) ?? [];
@@ -48,14 +48,14 @@ const filesOf = async ({ directory, epoch }: Job): Promise<OrderFile[]> => {
 const pathOf = ({ epoch, selection }: SelectionOfJob, digest: string): string =>
   `${layout.orders(epoch)}/${selection}.${digest}`;
 
-const earlierFiles = async (job: SelectionOfJob): Promise<OrderFile[]> =>
-  (await filesOf(job)).filter((file) => file.selection < job.selection);
+const listEarlierFiles = async (job: SelectionOfJob): Promise<OrderFile[]> =>
+  (await listOrderFiles(job)).filter((file) => file.selection < job.selection);
 
 /**
  * Reuses an earlier selection's file with this digest by renaming it. Resolves to whether the
  * current selection now has the file.
  */
-const reuse = async (
+const reuseFile = async (
   job: SelectionOfJob,
   digest: string,
   earlier: readonly OrderFile[],
@@ -63,18 +63,18 @@ const reuse = async (
   const path = pathOf(job, digest);
   const same = earlier.find((file) => file.digest === digest);
   if (same !== undefined) await job.directory.move(same.path, path);
-  if (!(await filesOf(job)).some((file) => file.path === path)) return false;
+  if (!(await listOrderFiles(job)).some((file) => file.path === path)) return false;
   await job.directory.makeDurable(path);
   return true;
 };
 
 /** Stores one order file, and resolves to its digest. */
-const store = async (job: SelectionOfJob, text: string): Promise<string> => {
+const storeFile = async (job: SelectionOfJob, text: string): Promise<string> => {
   const { directory, epoch } = job;
   const bytes = Buffer.from(text);
   const digest = contentDigest(bytes);
-  const earlier = await earlierFiles(job);
-  if (await reuse(job, digest, earlier)) return digest;
+  const earlier = await listEarlierFiles(job);
+  if (await reuseFile(job, digest, earlier)) return digest;
   await directory.makeDirectory(layout.orders(epoch));
   await directory.createOnce(pathOf(job, digest), bytes, { maxBytes: FILE_BYTES_MAX });
   // Remove old files, but not those of the previous selection, which other masters may still reuse.
@@ -93,7 +93,8 @@ export const reuseOrder = async (
   job: SelectionOfJob,
 ): Promise<boolean> => {
   for (const digest of digests)
-    if (!(await persist(async () => reuse(job, digest, await earlierFiles(job))))) return false;
+    if (!(await persist(async () => reuseFile(job, digest, await listEarlierFiles(job)))))
+      return false;
   return true;
 };
 
@@ -112,7 +113,7 @@ async function* storingPositions(
 ): AsyncIterable<ScanEntry> {
   let text = '';
   const flush = async (): Promise<void> => {
-    if (text !== '') digests.push(await persist(() => store(job, text)));
+    if (text !== '') digests.push(await persist(() => storeFile(job, text)));
     text = '';
   };
   for await (const entry of entries) {
@@ -138,7 +139,7 @@ export const readOrder = async (job: Job): Promise<ReadonlyMap<string | null, nu
     if (!positions.has(name)) positions.set(name, position);
   }, Infinity);
   const last = await lastSelection(directory, epoch);
-  for (const { path, selection, digest } of await filesOf(job)) {
+  for (const { path, selection, digest } of await listOrderFiles(job)) {
     if (selection !== last.selection) continue;
     const bytes = directory.readFresh(path, FILE_BYTES_MAX);
     if (bytes === null || contentDigest(bytes) !== digest)

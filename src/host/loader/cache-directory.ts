@@ -31,7 +31,7 @@ import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 const { O_APPEND, O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;
 
-const OWN_NAME = /^[0-9a-f]{64}\.(code|runs|\d+\.partial)$/;
+const CACHE_FILE_NAME = /^[0-9a-f]{64}\.(code|runs|\d+\.partial)$/;
 const CHECKSUM_BYTES = 4;
 /** The cache's size limit, which is enough for all bundles of several installations. */
 const CACHE_BYTES_MAX = 64 * 2 ** 20;
@@ -125,12 +125,12 @@ export const hasSpaceForCache = (directory: string): boolean => {
 
 /** Evicts the least recently used files, to enforce the age and size limits. */
 export const removeOldFiles = (directory: string): void => {
-  const find = (name: string): Stats | undefined =>
+  const statEntry = (name: string): Stats | undefined =>
     lstatSync(join(directory, name), { throwIfNoEntry: false });
   const files = readdirSync(directory).flatMap((name) => {
-    const found = OWN_NAME.test(name) ? find(name) : undefined;
+    const found = CACHE_FILE_NAME.test(name) ? statEntry(name) : undefined;
     if (found === undefined) return [];
-    const runs = find(name.replace(/code$/, 'runs')) ?? found;
+    const runs = statEntry(name.replace(/code$/, 'runs')) ?? found;
     return [{ name, size: found.size, usedAtMs: Math.max(found.mtimeMs, runs.mtimeMs) }];
   });
   let bytes = 0;

@@ -23,7 +23,7 @@ import {
 /** Smaller bundles are not cached, because compiling them is faster than loading the cache. */
 const CACHED_LENGTH_MIN = 100_000;
 
-interface Entry {
+interface CacheEntry {
   /** The directory that contains the cache directory. */
   readonly parent: string;
   readonly key: string;
@@ -69,7 +69,7 @@ const keyOf = (path: string, source: string): string => {
   return process.getBuiltinModule('node:crypto').hash('sha256', JSON.stringify(facts));
 };
 
-const findEntry = (path: string, source: string): Entry | null => {
+const findEntry = (path: string, source: string): CacheEntry | null => {
   if (source.length < CACHED_LENGTH_MIN) return null;
   for (const parent of parentDirectories()) {
     const cacheDirectory = unlessFailing(() => openCacheDirectory(parent));
@@ -86,8 +86,8 @@ const findEntry = (path: string, source: string): Entry | null => {
  * has compiled more requires an expensive serialization, so it is done only when the run count is a
  * perfect square (1, 4, 9, 16, …).
  */
-const addsFunctions = (run: number | null): boolean =>
-  run !== null && Number.isInteger(Math.sqrt(run));
+const isUpdateDue = (runCount: number | null): boolean =>
+  runCount !== null && Number.isInteger(Math.sqrt(runCount));
 
 /**
  * Counts this run, and writes the script's compiled code if the cache is missing, was rejected by
@@ -97,11 +97,11 @@ const save = (parent: string, key: string, script: Script): void => {
   // Check the directory again, because it may have been removed or replaced since startup.
   const cacheDirectory = openCacheDirectory(parent);
   if (cacheDirectory === null) return;
-  const isAdding = addsFunctions(countRun(cacheDirectory, key));
-  if (script.cachedDataRejected === false && !isAdding) return;
+  const shouldUpdate = isUpdateDue(countRun(cacheDirectory, key));
+  if (script.cachedDataRejected === false && !shouldUpdate) return;
   // Another process may have written the code meanwhile.
   const stored = script.cachedDataRejected === true ? null : readCode(cacheDirectory, key);
-  if (stored !== null && !isAdding) return;
+  if (stored !== null && !shouldUpdate) return;
   removeOldFiles(cacheDirectory);
   if (!hasSpaceForCache(cacheDirectory)) return;
   const code = script.createCachedData();

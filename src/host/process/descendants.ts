@@ -28,8 +28,8 @@ const STOP_WAIT_MS_MAX = 1_000;
 const SEARCHES_MAX = 20;
 
 /** The start time of this process. No older process can belong to one of its commands. */
-let hostStartTicks: number | undefined;
-let tableOfTurn: readonly ProcessState[] | null = null;
+let ownStartTicks: number | undefined;
+let cachedTable: readonly ProcessState[] | null = null;
 /**
  * Caches the marks in each process's environment for one snapshot of the process table, so that
  * commands share the reads.
@@ -41,8 +41,8 @@ const knownMarks = new WeakMap<ProcessState, readonly string[]>();
  * together.
  */
 const currentTable = (): readonly ProcessState[] => {
-  if (tableOfTurn === null) setImmediate(() => (tableOfTurn = null));
-  return (tableOfTurn ??= readProcessTable());
+  if (cachedTable === null) setImmediate(() => (cachedTable = null));
+  return (cachedTable ??= readProcessTable());
 };
 
 const hasMark = (each: ProcessState, mark: string): boolean => {
@@ -51,15 +51,15 @@ const hasMark = (each: ProcessState, mark: string): boolean => {
   return marks.includes(mark);
 };
 
-const send = (each: ProcessState, signal: NodeJS.Signals): void => {
+const signalIfAlive = (each: ProcessState, signal: NodeJS.Signals): void => {
   if (stateNow(each) !== null) signalEach([each.pid], signal);
 };
 
 /** Blocks this thread until the process has stopped or exited, or until `untilMs`. */
 const awaitStop = (each: ProcessState, untilMs: number): void => {
-  const never = new Int32Array(new SharedArrayBuffer(4));
+  const sleepCell = new Int32Array(new SharedArrayBuffer(4));
   while (stateNow(each)?.isStopped === false && performance.now() < untilMs)
-    Atomics.wait(never, 0, 0, 1);
+    Atomics.wait(sleepCell, 0, 0, 1);
 };
 
 const parentsFirst = (processes: readonly ProcessState[]): ProcessState[] => {
@@ -94,18 +94,20 @@ export class Descendants {
   sample(): number[] {
     const leader = this.leader();
     if (leader === null) return [];
-    const found = this.among(recentProcessTable()).filter((each) => stateNow(each) !== null);
+    const found = this.selectMembers(recentProcessTable()).filter(
+      (each) => stateNow(each) !== null,
+    );
     return treeOf(leader, ...found.map(({ pid }) => pid));
   }
 
   private search(): readonly ProcessState[] {
-    this.known = this.among(currentTable());
+    this.known = this.selectMembers(currentTable());
     return this.known;
   }
 
   /** Returns the live processes in `table` that belong to the command. */
-  private among(table: readonly ProcessState[]): readonly ProcessState[] {
-    const since = (hostStartTicks ??= processState(process.pid)?.startTicks ?? 0);
+  private selectMembers(table: readonly ProcessState[]): readonly ProcessState[] {
+    const since = (ownStartTicks ??= processState(process.pid)?.startTicks ?? 0);
     const processes = table.filter(({ isAlive, startTicks }) => isAlive && startTicks >= since);
     const starts = new Map(this.known.map(({ pid, startTicks }) => [pid, startTicks]));
     const leader = this.leader();
@@ -122,11 +124,13 @@ export class Descendants {
   signalOutsideGroup(signal: NodeJS.Signals): boolean {
     const leader = this.leader();
     const outside = this.search().filter(({ group }) => group !== leader);
-    for (const each of outside) send(each, signal);
+    for (const each of outside) signalIfAlive(each, signal);
     return outside.length > 0;
   }
 
-  /** Searches again only when all known processes have ended, because a search reads all of /proc. */
+  /**
+   * Searches again only when all known processes have ended, because a search reads all of /proc.
+   */
   get isAnyAlive(): boolean {
     const isAlive = (each: ProcessState): boolean => stateNow(each) !== null;
     return this.known.some(isAlive) || this.search().length > 0;
@@ -140,7 +144,7 @@ export class Descendants {
    * Callers pass no arguments. The parameters carry the state of the repeated searches: the pids
    * handled so far, and the number of this search.
    */
-  suspend(seen = new Set<number>(), searches = 1): void {
+  suspend(seen = new Set<number>(), searchNumber = 1): void {
     const all = this.search();
     const found = parentsFirst(all.filter(({ pid }) => !seen.has(pid)));
     const untilMs = performance.now() + STOP_WAIT_MS_MAX;
@@ -156,8 +160,8 @@ export class Descendants {
     }
     // Search again, because a process may have forked after the table was read and before it was
     // stopped.
-    if ((found.length > 0 || searches === 1) && searches < SEARCHES_MAX)
-      this.nextSearch = setImmediate(() => this.suspend(seen, searches + 1));
+    if ((found.length > 0 || searchNumber === 1) && searchNumber < SEARCHES_MAX)
+      this.nextSearch = setImmediate(() => this.suspend(seen, searchNumber + 1));
   }
 
   /**
@@ -166,6 +170,6 @@ export class Descendants {
    */
   resume(): void {
     clearImmediate(this.nextSearch);
-    for (const each of this.suspended.splice(0).toReversed()) send(each, 'SIGCONT');
+    for (const each of this.suspended.splice(0).toReversed()) signalIfAlive(each, 'SIGCONT');
   }
 }

@@ -8,13 +8,13 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 /** The first bytes of every binary program and library. */
 export const ELF_MAGIC = '\x7fELF';
 
-interface NotExecutable {
+interface ExecutableProblem {
   readonly text: string;
   readonly isAbsent?: true;
 }
 
 /** Returns null if `path` is an executable regular file, otherwise the reason. */
-const whyNotExecutable = (path: string): NotExecutable | null => {
+const findExecutableProblem = (path: string): ExecutableProblem | null => {
   try {
     if (!statSync(bytesOfText(path)).isFile()) return { text: 'is not a regular file' };
     accessSync(bytesOfText(path), constants.X_OK);
@@ -39,21 +39,21 @@ type Located =
 /** Finds `program` as execvp does: as a path if it contains a slash, otherwise in PATH. */
 export const locateProgram = (program: string, path = PATH_DEFAULT): Located => {
   if (program.includes('/')) {
-    const why = whyNotExecutable(program);
-    return why === null
+    const problem = findExecutableProblem(program);
+    return problem === null
       ? { file: program, refusal: null }
-      : { file: null, refusal: `${program} ${why.text}` };
+      : { file: null, refusal: `${program} ${problem.text}` };
   }
   let refusal = `${program} is not found in PATH`;
   for (const directory of path.split(delimiter)) {
     const file = directory === '' ? program : `${directory}/${program}`;
-    const why = whyNotExecutable(file);
-    if (why === null) return { file, refusal: null };
-    if (why.isAbsent !== true) refusal = `${program} in ${directory} ${why.text}`;
+    const problem = findExecutableProblem(file);
+    if (problem === null) return { file, refusal: null };
+    if (problem.isAbsent !== true) refusal = `${program} in ${directory} ${problem.text}`;
   }
   return { file: null, refusal };
 };
 
 /** Finds `program` in the PATH of this process. */
-export const locateHere = (program: string): Located =>
+export const locateInOwnPath = (program: string): Located =>
   locateProgram(program, exactEnvironment()['PATH']);

@@ -21,27 +21,28 @@ export interface ProcessFacts {
 }
 
 /** The kernel functions in which an idle process waits for events or for its own threads. */
-const IDLE = /^(0|ep_poll|do_epoll_wait|futex_\w+|__futex_wait|do_poll\w*|pipe_read|)$/;
+const IDLE_FUNCTION = /^(0|ep_poll|do_epoll_wait|futex_\w+|__futex_wait|do_poll\w*|pipe_read|)$/;
 
 export const processFacts = (pid: number): ProcessFacts => {
   const status = processState(pid);
   if (status?.isAlive !== true) return { state: 'absent', waitsIn: '' };
   if (status.isStopped) return { state: 'stopped', waitsIn: '' };
   const waitsIn = textOrEmpty(`/proc/${pid}/wchan`).trim();
-  const isWaiting = status.letter === 'D' || (status.letter === 'S' && !IDLE.test(waitsIn));
+  const isWaiting =
+    status.letter === 'D' || (status.letter === 'S' && !IDLE_FUNCTION.test(waitsIn));
   return { state: isWaiting ? 'in-call' : 'there', waitsIn: isWaiting ? waitsIn : '' };
 };
 
 /** The first of `files` on which the process or one of its children holds a lock, or null. */
-export const lockedBy = (pid: number, files: readonly string[]): string | null => {
+export const findLockedFile = (pid: number, files: readonly string[]): string | null => {
   const own = new Set([pid, ...childrenOf(pid)]);
   const inodes = new Set<string>();
   for (const line of textOrEmpty('/proc/locks').split('\n')) {
     // A line reads "1: FLOCK ADVISORY WRITE 31549 fe:00:2154702 0 EOF". A waiter has "->" before
     // FLOCK.
-    const [, kind, , , holder, place = ''] = line.split(/\s+/);
+    const [, kind, , , holder, deviceAndInode = ''] = line.split(/\s+/);
     if ((kind === 'FLOCK' || kind === 'POSIX') && own.has(Number(holder)))
-      inodes.add(place.split(':')[2] ?? '');
+      inodes.add(deviceAndInode.split(':')[2] ?? '');
   }
   if (inodes.size === 0) return null;
   const isLocked = (path: string): boolean => {

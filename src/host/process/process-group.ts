@@ -89,9 +89,12 @@ export const groupsCatching = (signal: NodeJS.Signals): Set<number> => {
   return new Set(states.flatMap((state) => (state.caughtSignals & bit ? [state.group] : [])));
 };
 
-/** Kills every process whose environment has the mark and all variables of `more`. */
-export const killMarked = (mark: string, more: Readonly<Record<string, string>> = {}): void => {
-  const required = Object.entries(more).map(([name, value]) => `${name}=${value}`);
+/** Kills every process whose environment has the mark and all variables of `requiredVariables`. */
+export const killMarked = (
+  mark: string,
+  requiredVariables: Readonly<Record<string, string>> = {},
+): void => {
+  const required = Object.entries(requiredVariables).map(([name, value]) => `${name}=${value}`);
   for (const pid of listPids().filter((each) => each !== process.pid)) {
     const variables = readProcessEnvironment(pid);
     if (marksIn(variables).includes(mark) && required.every((each) => variables.includes(each)))

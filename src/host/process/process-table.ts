@@ -5,7 +5,7 @@ import { unlessFailing } from '../../base/errors/expected-failures.ts';
 /** The unit of the times in /proc, which is the same on all architectures that Node supports. */
 export const PROC_TICK_MS = 10;
 /** How long `recentProcessTable` caches the table. Reading all processes of a host is slow. */
-const SHARED_MS = 1_000;
+const TABLE_CACHE_MS = 1_000;
 
 export const listPids = (): number[] => readdirSync('/proc').map(Number).filter(Number.isInteger);
 
@@ -41,7 +41,7 @@ export const processState = (pid: number): ProcessState | null => {
   // The format is "pid (name) state parent group …". The name may contain any character, so search
   // from the end.
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-  const field = (numberInProc5: number): string => fields[numberInProc5 - 3] ?? '0';
+  const field = (numberInManPage: number): string => fields[numberInManPage - 3] ?? '0';
   return {
     pid,
     letter: field(3),
@@ -61,16 +61,16 @@ export const processState = (pid: number): ProcessState | null => {
 export const readProcessTable = (): ProcessState[] =>
   listPids().flatMap((pid) => processState(pid) ?? []);
 
-let shared = { atMs: Number.NEGATIVE_INFINITY, table: [] as readonly ProcessState[] };
+let cached = { atMs: Number.NEGATIVE_INFINITY, table: [] as readonly ProcessState[] };
 
 /**
- * Returns a cached table that may be up to `SHARED_MS` old. Recheck an entry with `stateNow` before
- * acting on it.
+ * Returns a cached table that may be up to `TABLE_CACHE_MS` old. Recheck an entry with `stateNow`
+ * before acting on it.
  */
 export const recentProcessTable = (): readonly ProcessState[] => {
-  if (performance.now() - shared.atMs >= SHARED_MS)
-    shared = { table: readProcessTable(), atMs: performance.now() };
-  return shared.table;
+  if (performance.now() - cached.atMs >= TABLE_CACHE_MS)
+    cached = { table: readProcessTable(), atMs: performance.now() };
+  return cached.table;
 };
 
 /** Reads a process's state again. Null if it has ended, even if another one has its pid now. */

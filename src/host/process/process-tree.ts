@@ -9,7 +9,7 @@ import { recentProcessTable, stateNow } from './process-table.ts';
 import { textOrEmpty } from './small-file.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
-let listsChildren: boolean | undefined;
+let hasChildrenFile: boolean | undefined;
 
 /** Returns '' if the process or thread is gone. */
 export const readProcFile = (pid: number, name: string): string =>
@@ -20,8 +20,8 @@ export const threadsOf = (pid: number): string[] =>
 
 export const childrenOf = (pid: number): number[] => {
   // The file exists only in kernels with CONFIG_PROC_CHILDREN.
-  listsChildren ??= existsSync(`/proc/self/task/${process.pid}/children`);
-  if (!listsChildren)
+  hasChildrenFile ??= existsSync(`/proc/self/task/${process.pid}/children`);
+  if (!hasChildrenFile)
     return recentProcessTable()
       .filter((each) => each.parent === pid && stateNow(each)?.parent === pid)
       .map((each) => each.pid);

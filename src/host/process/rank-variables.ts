@@ -21,7 +21,7 @@ type Group = Readonly<Record<string, readonly [given: string | null, former: str
  * Returns the environment with the original values restored. A group is left unchanged if the
  * program, or a launcher within the rank, has modified any of its variables.
  */
-export const outsideRank = (environment: Environment): Environment => {
+export const withoutRankVariables = (environment: Environment): Environment => {
   const replaced = environment[REPLACED_VARIABLE] ?? '';
   if (replaced === '') return environment;
   const restored = new Map(Object.entries(environment));

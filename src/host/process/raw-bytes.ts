@@ -20,7 +20,7 @@ const REPLACEMENT = '\ufffd';
 const asNodeDecodes = (text: string): string => bytesOfText(text).toString();
 
 /** Returns an empty list on systems without /proc, which support only the read-only commands. */
-const stringsIn = (file: 'cmdline' | 'environ'): string[] =>
+const readOwnProcStrings = (file: 'cmdline' | 'environ'): string[] =>
   unlessFailing(() =>
     textOfBytes(readFileSync(`/proc/self/${file}`))
       .split('\0')
@@ -30,7 +30,7 @@ const stringsIn = (file: 'cmdline' | 'environ'): string[] =>
 /** Restores the raw bytes in `words`, which must be the trailing elements of process.argv. */
 export const exactArguments = (words: readonly string[]): readonly string[] => {
   if (!words.some((word) => word.includes(REPLACEMENT))) return words;
-  const exact = stringsIn('cmdline').slice(-words.length);
+  const exact = readOwnProcStrings('cmdline').slice(-words.length);
   // Setting the process title overwrites /proc/self/cmdline, so check that it still matches.
   return exact.map(asNodeDecodes).join('\0') === words.join('\0') ? exact : words;
 };
@@ -42,7 +42,7 @@ export const exactArguments = (words: readonly string[]): readonly string[] => {
  */
 export const rawVariables = (): Record<string, string> =>
   Object.fromEntries(
-    stringsIn('environ')
+    readOwnProcStrings('environ')
       .filter(hasRawBytes)
       .flatMap((variable) => {
         const [, name = '', value = ''] = /^([^=]+)=(.*)$/s.exec(variable) ?? [];

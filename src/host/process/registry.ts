@@ -11,7 +11,7 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
  * The candidates for the registry's parent. TMPDIR comes last, because it may differ between
  * masters.
  */
-const parentsHere = ({ TMPDIR = '' } = process.env): string[] =>
+const defaultParents = ({ TMPDIR = '' } = process.env): string[] =>
   ['/tmp', '/var/tmp', '/dev/shm', TMPDIR].filter((path) => path.startsWith('/'));
 
 /**
@@ -27,10 +27,10 @@ const isPrivate = (path: string): boolean => {
  * Creates the registry in the first usable directory of `parents` if necessary, and returns its
  * path. Throws E_STORE if none is usable.
  */
-export const openRegistry = (parents: readonly string[] = parentsHere()): string => {
+export const openRegistry = (parents: readonly string[] = defaultParents()): string => {
   let cause = 'no temporary directory';
-  for (const place of parents) {
-    const path = join(place, `flockstep-${process.getuid?.()}`);
+  for (const parent of parents) {
+    const path = join(parent, `flockstep-${process.getuid?.()}`);
     try {
       mkdirSync(path, { recursive: true, mode: 0o700 });
       accessSync(path, constants.W_OK);

@@ -34,7 +34,7 @@ const TOGETHER_MS = 3_000;
  * to be some other program if it still has no mark when it has used `usedMs` of CPU time, when it
  * has slept for `asleepMs` without a break, or when `totalMs` has passed since our own start.
  */
-const LOADING = { usedMs: 2_000, asleepMs: 1_000, totalMs: 60_000 };
+const LOADING_LIMITS = { usedMs: 2_000, asleepMs: 1_000, totalMs: 60_000 };
 const POLL_INTERVAL_MS = 25;
 
 export interface MarkedRun extends ProcessState {
@@ -48,7 +48,7 @@ export interface MarkedRun extends ProcessState {
 }
 
 /** Lists the marks of live runs, and removes those left by killed processes. */
-const markedRuns = (): MarkedRun[] => {
+const listMarkedRuns = (): MarkedRun[] => {
   const registry = unlessFailing(openRegistry);
   if (registry === null) return [];
   return (unlessFailing(() => readdirSync(registry)) ?? []).flatMap((name) => {
@@ -82,7 +82,7 @@ const addMark = (dir: string, tag: string): void =>
 export const withStartMark = async <T>(dir: string, run: () => Promise<T>): Promise<T> => {
   // Called for its side effect of removing stale marks, which would otherwise accumulate on a host
   // that never runs a pipeline.
-  markedRuns();
+  listMarkedRuns();
   const marks: string[] = [];
   ownMarks.set(dir, marks);
   addMark(dir, 'start');
@@ -115,13 +115,13 @@ const olderAmong = <T extends ProcessState>(processes: readonly T[]): T[] => {
   );
 };
 
-export const olderRuns = (): MarkedRun[] => olderAmong(markedRuns());
+export const olderRuns = (): MarkedRun[] => olderAmong(listMarkedRuns());
 
 /** The older runs that read the job in `dir`. */
 export const olderReaders = (dir: string): MarkedRun[] =>
   olderRuns().filter(({ tag }) => tag === digestOf(dir));
 
-const sharesDirectory = (pid: number): boolean =>
+const hasSameWorkingDirectory = (pid: number): boolean =>
   unlessFailing(() => readlinkSync(`/proc/${pid}/cwd`) === readlinkSync('/proc/self/cwd')) === true;
 
 /**
@@ -131,12 +131,12 @@ const sharesDirectory = (pid: number): boolean =>
  */
 export const startedTogether = (): ProcessState[] => {
   const ownTicks = processState(process.pid)?.startTicks ?? 0;
-  const ofRuns = new Set(treeOf(...olderRuns().map(({ pid }) => pid)));
+  const pidsOfRuns = new Set(treeOf(...olderRuns().map(({ pid }) => pid)));
   return olderAmong(readProcessTable()).filter(
     ({ pid, parent, startTicks }) =>
       (ownTicks - startTicks) * PROC_TICK_MS < TOGETHER_MS &&
-      !ofRuns.has(pid) &&
-      (parent === process.ppid || sharesDirectory(pid)),
+      !pidsOfRuns.has(pid) &&
+      (parent === process.ppid || hasSameWorkingDirectory(pid)),
   );
 };
 
@@ -155,13 +155,13 @@ export const awaitMark = async (other: ProcessState): Promise<void> => {
   // When the other process was last seen awake. The initial 0 is the start of our own process, from
   // which `performance.now()` counts.
   let awakeAtMs = 0;
-  while (stateNow(other) !== null && performance.now() < LOADING.totalMs) {
+  while (stateNow(other) !== null && performance.now() < LOADING_LIMITS.totalMs) {
     const tree = treeOf(other.pid);
     const usedTicks = tree.reduce((sum, pid) => sum + (processState(pid)?.usedTicks ?? 0), 0);
-    if (usedTicks * PROC_TICK_MS > LOADING.usedMs) return;
-    if (markedRuns().some(({ pid }) => tree.includes(pid))) return;
+    if (usedTicks * PROC_TICK_MS > LOADING_LIMITS.usedMs) return;
+    if (listMarkedRuns().some(({ pid }) => tree.includes(pid))) return;
     if (tree.some(isAwake)) awakeAtMs = performance.now();
-    else if (performance.now() - awakeAtMs > LOADING.asleepMs) return;
+    else if (performance.now() - awakeAtMs > LOADING_LIMITS.asleepMs) return;
     await sleep(POLL_INTERVAL_MS);
   }
 };

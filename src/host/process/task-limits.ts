@@ -8,7 +8,7 @@ import { textOrEmpty } from './small-file.ts';
 import { listPids } from './process-table.ts';
 
 /** With a limit this high, counting the user's threads is not worth the time. */
-const TASKS_PLENTY = 16_384;
+const AMPLE_TASKS = 16_384;
 
 /** A soft limit, by its name in /proc/self/limits. Infinity if there is none, or it is unknown. */
 export const ownLimit = (name: string): number => {
@@ -26,12 +26,12 @@ const CAP_SYS_RESOURCE = 24n;
  */
 const isExempt = (status: string): boolean => {
   if (!/^(\s*0\s+0\s+4294967295\s*)?$/.test(textOrEmpty('/proc/self/uid_map'))) return false;
-  const rights = BigInt(`0x${/^CapEff:\s*([0-9a-f]+)$/m.exec(status)?.[1] ?? '0'}`);
-  const has = (right: bigint): boolean => ((rights >> right) & 1n) === 1n;
+  const capabilities = BigInt(`0x${/^CapEff:\s*([0-9a-f]+)$/m.exec(status)?.[1] ?? '0'}`);
+  const has = (capability: bigint): boolean => ((capabilities >> capability) & 1n) === 1n;
   return process.getuid?.() === 0 || has(CAP_SYS_ADMIN) || has(CAP_SYS_RESOURCE);
 };
 
-const threadsOfUser = (): number => {
+const countUserThreads = (): number => {
   const user = String(process.getuid?.());
   return (unlessFailing(listPids) ?? []).reduce((sum, pid) => {
     // The status is empty if the process has ended since the listing.
@@ -44,8 +44,8 @@ const threadsOfUser = (): number => {
 /** Returns the limit that `ulimit -u` sets, or null if it is ample or does not apply. */
 export const userTaskLimit = (): TaskLimit | null => {
   const max = ownLimit('Max processes');
-  if (max >= TASKS_PLENTY || isExempt(textOrEmpty('/proc/self/status'))) return null;
-  return { name: 'ulimit -u', max, free: Math.max(0, max - threadsOfUser()) };
+  if (max >= AMPLE_TASKS || isExempt(textOrEmpty('/proc/self/status'))) return null;
+  return { name: 'ulimit -u', max, free: Math.max(0, max - countUserThreads()) };
 };
 
 /**
@@ -53,9 +53,9 @@ export const userTaskLimit = (): TaskLimit | null => {
  * are ample.
  */
 export const tightestTaskLimit = (): TaskLimit | null =>
-  [userTaskLimit() ?? [], groupTaskLimits().filter(({ free }) => free < TASKS_PLENTY)]
+  [userTaskLimit() ?? [], groupTaskLimits().filter(({ free }) => free < AMPLE_TASKS)]
     .flat()
-    .sort((left, right) => left.free - right.free)[0] ?? null;
+    .sort((left, capability) => left.free - capability.free)[0] ?? null;
 
 /** base/records/proof-failure.ts decodes this text, so it must not change. */
 export const taskLimitText = ({ name, max, free }: TaskLimit): string =>

@@ -15,14 +15,14 @@ import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { groupTaskLimits } from './control-group.ts';
 import { textOrEmpty } from './small-file.ts';
 
-const SIZE = 'UV_THREADPOOL_SIZE';
+const SIZE_VARIABLE = 'UV_THREADPOOL_SIZE';
 /** Set when the pool size was chosen by flockstep rather than by the user. */
-const MARK = 'FLOCKSTEP_SIZED_POOL';
+const MARK_VARIABLE = 'FLOCKSTEP_SIZED_POOL';
 
 const THREADS_DEFAULT = 4;
 const THREADS_OF_MASTER = 64;
 /** The total thread budget for masters that are started together on one host. */
-const THREADS_IN_ALL = 256;
+const THREADS_PER_HOST = 256;
 
 /**
  * Matches a limit of fewer than 1000 processes or less than 10 GB of address space, in a line of
@@ -31,7 +31,9 @@ const THREADS_IN_ALL = 256;
  */
 const TIGHT_LIMIT = '^(Max processes +[0-9]{1,3} |Max address space +[0-9]{1,10} |[0-9]{1,3}$)';
 
-/** Prints pids.max of the shell's control group and its ancestors, as control-group.ts finds them. */
+/**
+ * Prints pids.max of the shell's control group and its ancestors, as control-group.ts finds them.
+ */
 export const PRINT_GROUP_LIMITS =
   'while IFS=: read -r _ kind group; do [ "${kind:-pids}" = pids ] || continue; group=$kind$group/; ' +
   'while [ "$group" != "${group%/*}" ]; do group=${group%/*}; ' +
@@ -39,9 +41,9 @@ export const PRINT_GROUP_LIMITS =
 
 /** A shell command that sets the pool variables before starting a master. */
 export const SIZE_POOL_IN_SHELL =
-  `[ -n "\${${SIZE}+set}" ] || ${PRINT_GROUP_LIMITS} | ` +
+  `[ -n "\${${SIZE_VARIABLE}+set}" ] || ${PRINT_GROUP_LIMITS} | ` +
   `grep -Eqs '${TIGHT_LIMIT}' - /proc/self/limits 2>/dev/null || ` +
-  `export ${SIZE}=${THREADS_OF_MASTER} ${MARK}=1`;
+  `export ${SIZE_VARIABLE}=${THREADS_OF_MASTER} ${MARK_VARIABLE}=1`;
 
 const hasTightLimit = (): boolean =>
   [textOrEmpty('/proc/self/limits'), ...groupTaskLimits().map(({ max }) => `${max}`)].some((text) =>
@@ -53,28 +55,30 @@ const hasTightLimit = (): boolean =>
  * tight limit applies.
  */
 export const variablesForPool = (threads: number): Record<string, string> =>
-  process.env[SIZE] !== undefined || hasTightLimit()
+  process.env[SIZE_VARIABLE] !== undefined || hasTightLimit()
     ? {}
-    : { [SIZE]: String(Math.max(THREADS_DEFAULT, threads)), [MARK]: '1' };
+    : { [SIZE_VARIABLE]: String(Math.max(THREADS_DEFAULT, threads)), [MARK_VARIABLE]: '1' };
 
 /** The size of the pool of each of `masters` masters that share a host. */
-export const threadsAmong = (masters: number): number =>
-  Math.min(THREADS_OF_MASTER, Math.floor(THREADS_IN_ALL / masters));
+export const threadsPerMaster = (masters: number): number =>
+  Math.min(THREADS_OF_MASTER, Math.floor(THREADS_PER_HOST / masters));
 
 /** The variables to add for each of `masters` masters that this process starts. */
 export const poolVariables = (masters = 1): Record<string, string> =>
-  variablesForPool(threadsAmong(masters));
+  variablesForPool(threadsPerMaster(masters));
 
-const ownThreads = (): number | null => unlessFailing(() => readdirSync('/proc/self/task').length);
+const countOwnThreads = (): number | null =>
+  unlessFailing(() => readdirSync('/proc/self/task').length);
 
 /** Starts this process's pool as if the process had been started with these variables. */
 export const startPool = (variables: Readonly<Record<string, string>>): void => {
-  const before = ownThreads();
+  const before = countOwnThreads();
   Object.assign(process.env, variables);
   access('/', () => {});
   // If no threads were added, the pool already existed, as it does with NODE_OPTIONS=--import. The
   // variables then had no effect, so remove them.
-  if (ownThreads() === before) for (const name of Object.keys(variables)) delete process.env[name];
+  if (countOwnThreads() === before)
+    for (const name of Object.keys(variables)) delete process.env[name];
 };
 
 /**
@@ -82,15 +86,15 @@ export const startPool = (variables: Readonly<Record<string, string>>): void => 
  * inherited them.
  */
 export const removePoolVariables = (): void => {
-  if (process.env[MARK] === undefined) return;
+  if (process.env[MARK_VARIABLE] === undefined) return;
   // Force libuv to create the pool before the variable is unset.
   access('/', () => {});
-  delete process.env[SIZE];
-  delete process.env[MARK];
+  delete process.env[SIZE_VARIABLE];
+  delete process.env[MARK_VARIABLE];
 };
 
 /** As in libuv, a non-numeric value means one thread. */
-const threadsOf = (poolSize: string | undefined): number =>
+const parsePoolSize = (poolSize: string | undefined): number =>
   poolSize === undefined ? THREADS_DEFAULT : Number.parseInt(poolSize, 10) || 1;
 
 /**
@@ -98,7 +102,7 @@ const threadsOf = (poolSize: string | undefined): number =>
  * Node's default size.
  */
 export const addedThreads = (masters: number): number =>
-  threadsOf(poolVariables(masters)[SIZE]) - THREADS_DEFAULT;
+  parsePoolSize(poolVariables(masters)[SIZE_VARIABLE]) - THREADS_DEFAULT;
 
 /** The size of this process's pool, according to its environment when this module was loaded. */
-export const poolThreads = threadsOf(process.env[SIZE]);
+export const poolThreads = parsePoolSize(process.env[SIZE_VARIABLE]);

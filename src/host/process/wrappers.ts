@@ -3,7 +3,7 @@
  * `timeout 90 ./app {}`.
  */
 import { basename } from 'node:path';
-import { locateHere } from './locate-program.ts';
+import { locateInOwnPath } from './locate-program.ts';
 
 /** Programs that take options of their own, and then a program with its arguments. */
 const WRAPPERS = [
@@ -20,6 +20,6 @@ const WRAPPER = new RegExp(`^(?:${WRAPPERS.join('|')})$`);
  */
 export const withoutWrappers = (command: readonly string[]): readonly string[] => {
   if (!WRAPPER.test(basename(command[0] ?? ''))) return command;
-  const at = command.findIndex((word, index) => index > 0 && locateHere(word).file !== null);
+  const at = command.findIndex((word, index) => index > 0 && locateInOwnPath(word).file !== null);
   return at < 0 ? command : withoutWrappers(command.slice(at));
 };

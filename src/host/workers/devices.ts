@@ -11,7 +11,7 @@ import type { Environment } from '../../base/records/environment.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /** Variables that list the visible devices. The first one with a non-empty list is used. */
-const VARIABLES = [
+const VISIBILITY_VARIABLES = [
   'CUDA_VISIBLE_DEVICES',
   'ROCR_VISIBLE_DEVICES',
   'HIP_VISIBLE_DEVICES',
@@ -24,9 +24,9 @@ const VARIABLES = [
  * devices, the visible ones are renumbered from 0. See srun(1), and gres_common.c in Slurm's
  * source.
  */
-const JOB_VARIABLES = ['SLURM_STEP_GPUS', 'SLURM_JOB_GPUS'];
+const ALLOCATION_VARIABLES = ['SLURM_STEP_GPUS', 'SLURM_JOB_GPUS'];
 const JOB_ID_VARIABLES = ['SLURM_JOB_ID', 'PBS_JOBID', 'LSB_JOBID'];
-const LISTING_MS_MAX = 30_000;
+const LISTING_TIMEOUT_MS = 30_000;
 
 export interface Devices {
   /** Identifiers that are the same for all masters on this host. */
@@ -44,7 +44,7 @@ export interface Devices {
  * Parses "0,1", "GPU-1f…" or "0-3". Like the driver, it ignores everything from the first invalid
  * name on.
  */
-const namesIn = (text: string): string[] => {
+const parseDeviceList = (text: string): string[] => {
   const words = text.split(',').map((word) => word.trim());
   const end = words.findIndex((word) => !/^([0-9]|GPU-|MIG-)/i.test(word));
   return words.slice(0, end < 0 ? undefined : end).flatMap((word) => {
@@ -56,11 +56,11 @@ const namesIn = (text: string): string[] => {
 };
 
 /** Parses the output of `nvidia-smi -L`. A partitioned device is replaced by its MIG instances. */
-const namesListed = (listing: string): string[] => {
+const parseDriverListing = (listing: string): string[] => {
   const names: string[] = [];
   for (const [, name = ''] of listing.matchAll(/\(UUID: ((?:GPU|MIG)-[^)]+)\)/g)) {
-    const isPart = name.startsWith('MIG-');
-    if (isPart && names.at(-1)?.startsWith('GPU-') === true) names.pop();
+    const isMigInstance = name.startsWith('MIG-');
+    if (isMigInstance && names.at(-1)?.startsWith('GPU-') === true) names.pop();
     names.push(name);
   }
   return names;
@@ -70,20 +70,22 @@ const namesListed = (listing: string): string[] => {
  * Whether Slurm binds devices to each task, through --gpus-per-task or --gpu-bind (srun(1)). A task
  * that sees fewer devices than the job has on this node is taken to be bound.
  */
-const isBoundToTask = (environment: Environment, visible: number): boolean =>
+const isBoundToTask = (environment: Environment, visibleCount: number): boolean =>
   environment['SLURM_GPUS_PER_TASK'] !== undefined ||
   /gpu/.test(environment['SLURM_TRES_PER_TASK'] ?? '') ||
-  Number(environment['SLURM_GPUS_ON_NODE']) > visible;
+  Number(environment['SLURM_GPUS_ON_NODE']) > visibleCount;
 
 /** Slurm's numbers of the devices of this step or, outside a step, of this job. */
-const allocatedIn = (environment: Environment): string[] =>
-  JOB_VARIABLES.map((name) => namesIn(environment[name] ?? '')).find((ids) => ids.length > 0) ?? [];
+const allocatedDevicesOf = (environment: Environment): string[] =>
+  ALLOCATION_VARIABLES.map((name) => parseDeviceList(environment[name] ?? '')).find(
+    (ids) => ids.length > 0,
+  ) ?? [];
 
 /**
  * Returns the batch job ID. The elements of an LSF array share an ID but have separate devices, so
  * the array index is appended. LSB_JOBINDEX is 0 outside arrays.
  */
-const jobIn = (environment: Environment): string => {
+const batchJobIdOf = (environment: Environment): string => {
   const variable = JOB_ID_VARIABLES.find((name) => environment[name] !== undefined);
   if (variable === undefined) return '';
   const index = variable === 'LSB_JOBID' ? Number(environment['LSB_JOBINDEX']) : 0;
@@ -97,8 +99,8 @@ const jobIn = (environment: Environment): string => {
  * instead. A UUID needs no prefix.
  */
 const identifiersOf = (names: readonly string[], environment: Environment): string[] => {
-  const job = jobIn(environment);
-  const allocated = allocatedIn(environment);
+  const job = batchJobIdOf(environment);
+  const allocated = allocatedDevicesOf(environment);
   const isWholeAllocation =
     allocated.length === names.length &&
     names.every((name, index) => name === `${index}` || name === allocated[index]);
@@ -115,8 +117,8 @@ const identifiersOf = (names: readonly string[], environment: Environment): stri
  * it lists more than were allocated, which means that other jobs' devices are visible too.
  */
 const namesFromDriver = (environment: Environment, listing: string): string[] => {
-  const allocated = allocatedIn(environment);
-  const listed = namesListed(listing);
+  const allocated = allocatedDevicesOf(environment);
+  const listed = parseDriverListing(listing);
   const isConfined = listed.length > 0 && listed.length <= allocated.length;
   return allocated.length === 0 || isConfined ? listed : allocated;
 };
@@ -130,26 +132,26 @@ export interface DeviceFacts {
 
 /** Returns the devices that a process with this environment may use, or null if there are none. */
 export const devicesIn = (environment: Environment, facts: DeviceFacts): Devices | null => {
-  const set = VARIABLES.filter((name) => environment[name] !== undefined);
-  const namesOf = (name: string): string[] => namesIn(environment[name] ?? '');
-  const source = set.find((name) => namesOf(name).length > 0);
+  const definedVariables = VISIBILITY_VARIABLES.filter((name) => environment[name] !== undefined);
+  const namesOf = (name: string): string[] => parseDeviceList(environment[name] ?? '');
+  const source = definedVariables.find((name) => namesOf(name).length > 0);
   // If the variables are set but name no device, all devices have been hidden deliberately.
-  if (set.length > 0 && source === undefined) return null;
+  if (definedVariables.length > 0 && source === undefined) return null;
   const names =
     source === undefined ? namesFromDriver(environment, facts.listing()) : namesOf(source);
   if (names.length === 0) return null;
   // On AMD, the other variables are indexes into the list in ROCR_VISIBLE_DEVICES.
-  const isLayered =
+  const indexesRocrList =
     environment['ROCR_VISIBLE_DEVICES'] !== undefined &&
     (facts.isAmd || source === 'ROCR_VISIBLE_DEVICES');
-  const variables = [...new Set(['CUDA_VISIBLE_DEVICES', ...set])];
+  const variables = [...new Set(['CUDA_VISIBLE_DEVICES', ...definedVariables])];
   return {
     ids: identifiersOf(names, environment),
     isOfTask: isBoundToTask(environment, names.length) || 'FLUX_TASK_RANK' in environment,
     environment: (indexes) =>
       Object.fromEntries(
         variables.map((variable) => {
-          if (isLayered && variable !== 'ROCR_VISIBLE_DEVICES')
+          if (indexesRocrList && variable !== 'ROCR_VISIBLE_DEVICES')
             return [variable, indexes.map((_, index) => index).join(',')];
           const own = namesOf(variable);
           const known = own.length === names.length ? own : names;
@@ -159,18 +161,18 @@ export const devicesIn = (environment: Environment, facts: DeviceFacts): Devices
   };
 };
 
-const listing = (): string =>
+const readDriverListing = (): string =>
   // The driver may not be installed.
   unlessFailing(() =>
     execFileSync('nvidia-smi', ['-L'], {
       encoding: 'utf8',
-      timeout: LISTING_MS_MAX,
+      timeout: LISTING_TIMEOUT_MS,
       stdio: ['ignore', 'pipe', 'ignore'],
     }),
   ) ?? '';
 
-export const devicesHere = (environment: Environment): Devices | null =>
+export const findLocalDevices = (environment: Environment): Devices | null =>
   devicesIn(environment, {
-    listing,
+    listing: readDriverListing,
     isAmd: existsSync('/dev/kfd') && !existsSync('/dev/nvidiactl'),
   });

@@ -26,13 +26,13 @@ import { truncateToJsonBytes } from '../../base/strings/error-text.ts';
 import { createCapturePipes, type CapturePipe } from './command/capture-pipe.ts';
 import { MemoryWarnings } from './command/memory-warnings.ts';
 import { CommandOutput, type StreamName } from './command/output.ts';
-import { usr1LastsMs } from './command/grid-engine-signal.ts';
+import { usr1BlamePeriodMs } from './command/grid-engine-signal.ts';
 import { CommandRun, WARNING_SIGNALS, type CommandOutcome } from './command/run.ts';
 import { withoutLauncher } from './launcher-variables.ts';
 import { LogWriter } from './log-writer.ts';
 import {
   MessageBatcher,
-  answerToRefused,
+  resultForMalformedAssignment,
   monotonicMs,
   parseToHost,
   refusedResult,
@@ -99,7 +99,7 @@ export interface HostGuard {
  * command ignores.
  */
 const POLL_MS = 250;
-const DESCRIPTOR = 3;
+const MASTER_PIPE_DESCRIPTOR = 3;
 /**
  * Once a command has run this long, the assignments queued behind it are handed back to the master,
  * so that another worker can take them.
@@ -109,7 +109,7 @@ const QUEUE_WAIT_MS_MAX = 50;
  * If a worker has at least this many queued assignments, its messages to the master are batched,
  * because it will not need new work soon.
  */
-const DELAY_FROM_QUEUED = 3;
+const BATCHING_QUEUE_LENGTH_MIN = 3;
 const MESSAGE_DELAY_MS = 50;
 /**
  * How long to wait for the Python helper that starts commands (python-starter.ts), which may be
@@ -117,9 +117,9 @@ const MESSAGE_DELAY_MS = 50;
  */
 const STARTER_WAIT_MS_MAX = 1_000;
 /** How long the host waits for its commands to end after the final KILL. */
-const ENDED_MS_MAX = 2_000;
+const KILL_WAIT_MS_MAX = 2_000;
 /** A file operation that delays the host's exit for this long is reported. */
-const LOG_LATE_MS = 3_000;
+const EXIT_HANG_REPORT_MS = 3_000;
 /** Limits an item's name in a notice. */
 const NAME_BYTES_MAX = 200;
 
@@ -157,7 +157,9 @@ class Host {
   private readonly log: LogWriter;
   private readonly workers: Worker[] = [];
   private readonly starter: PythonStarter;
-  private readonly memoryWarnings = new MemoryWarnings((text) => this.notice('above-memory', text));
+  private readonly memoryWarnings = new MemoryWarnings((text) =>
+    this.sendNotice('above-memory', text),
+  );
   private readonly hostname = hostname();
   /** The environment that all commands share. */
   private environment: Readonly<Record<string, string>>;
@@ -179,8 +181,8 @@ class Host {
     this.starter.onSignal = (signal) => this.noteSignal(signal);
     this.outbox = new MessageBatcher(socket);
     this.permit = new RunPermit(configuration.guard?.directories[0], () => this.applySuspension());
-    this.log = new LogWriter(configuration.logPath, (text) => this.notice('log-failed', text));
-    if (configuration.guard !== undefined) this.watchCalls(configuration.guard);
+    this.log = new LogWriter(configuration.logPath, (text) => this.sendNotice('log-failed', text));
+    if (configuration.guard !== undefined) this.watchFileOperations(configuration.guard);
     const pipes = createCapturePipes(2 * configuration.workers);
     // Open both ends of all pipes once, so that a shortage of file descriptors is detected before
     // any work is accepted.
@@ -193,17 +195,17 @@ class Host {
     // If the Python helper fails or is slow to launch, commands are spawned directly from Node.
     const launched = this.starter.launch(pipes[0] as CapturePipe).catch(ignoreFailure);
     void withinRealTime(STARTER_WAIT_MS_MAX, launched).then(() => {
-      for (const worker of this.workers) this.ready(worker);
+      for (const worker of this.workers) this.reportReady(worker);
     });
   }
 
-  private watchCalls({ directories, deadlineMs }: HostGuard): void {
+  private watchFileOperations({ directories, deadlineMs }: HostGuard): void {
     for (const directory of directories) watchDirectory(directory);
     watchPool(() => deadlineMs, {
       onHang: this.hung.resolve,
       onSlow: (call) => this.reportSlow(call),
     });
-    void this.hung.promise.then((text) => this.notice('call-hung', text));
+    void this.hung.promise.then((text) => this.sendNotice('call-hung', text));
   }
 
   private reportSlow(slow: SlowCall | null): void {
@@ -235,13 +237,13 @@ class Host {
    */
   private noteSignal(signal: string): void {
     // USR1 counts only if Grid Engine has sent it, and then possibly for a limited time.
-    const lastsMs = signal === 'SIGUSR1' ? usr1LastsMs() : Infinity;
+    const lastsMs = signal === 'SIGUSR1' ? usr1BlamePeriodMs() : Infinity;
     if (lastsMs === null) return;
     const warning = WARNING_SIGNALS.find((name) => name === signal);
-    const catching = warning === undefined ? null : groupsCatching(warning);
+    const catchingGroups = warning === undefined ? null : groupsCatching(warning);
     for (const { run } of this.workers) {
-      if (catching === null) run?.noteSignal(signal);
-      else run?.noteWarning(signal, catching, lastsMs);
+      if (catchingGroups === null) run?.noteSignal(signal);
+      else run?.noteWarning(signal, catchingGroups, lastsMs);
     }
   }
 
@@ -266,23 +268,23 @@ class Host {
    */
   receive(line: string | null): void {
     if (line === null)
-      return this.notice(
+      return this.sendNotice(
         'quarantined',
         'the process that runs the commands discarded an oversized message from its master; ' +
           "if the message assigned an item, that item's command was not started",
       );
     const parsed = parseToHost(line);
     if (parsed.ok) return this.handle(parsed.message);
-    this.notice(
+    this.sendNotice(
       'quarantined',
       'the process that runs the commands rejected an invalid message from its master ' +
         `(${parsed.schema ?? 'unknown type'}: ${parsed.reason})`,
     );
-    const answer = answerToRefused(line, parsed.reason);
+    const answer = resultForMalformedAssignment(line, parsed.reason);
     if (answer === null) return;
     this.outbox.send(answer);
     const worker = this.workers[answer.worker - 1];
-    if (worker !== undefined) this.ready(worker);
+    if (worker !== undefined) this.reportReady(worker);
   }
 
   private handle(message: ToHost): void {
@@ -317,7 +319,7 @@ class Host {
   private stop(number: number, token: string): void {
     const worker = this.workers[number - 1];
     if (worker === undefined || worker.phase !== 'idle')
-      return this.notice(
+      return this.sendNotice(
         'quarantined',
         `worker ${number} ignored its master's request to stop, because it is not idle`,
       );
@@ -332,7 +334,7 @@ class Host {
     const isExpired = monotonicMs() > (message.expiresAtMs ?? Infinity);
     if (worker === undefined || !isExpired) return this.assign(message);
     this.release(message);
-    this.ready(worker);
+    this.reportReady(worker);
   }
 
   private assign(message: WorkerAssign): void {
@@ -352,7 +354,7 @@ class Host {
       // the command finishes.
       if (worker?.lease !== lease)
         this.outbox.send(refusedResult({ worker: message.worker, item, token }, reason));
-      return this.notice('quarantined', reason);
+      return this.sendNotice('quarantined', reason);
     }
     worker.phase = 'running';
     worker.lease = lease;
@@ -366,7 +368,7 @@ class Host {
       log,
       spool: message.spool,
       onSpoolFailure: (stream, error) =>
-        this.notice(
+        this.sendNotice(
           'output-cut',
           `the stored ${stream} of item ${item} is incomplete: ${messageOf(error)}`,
         ),
@@ -419,9 +421,9 @@ class Host {
       isFenced: this.permit.hasExpired,
       memoryBytes: message.memoryBytes,
       commands: this.configuration.commands,
-      onStart: (pid) => queueMicrotask(() => this.follow(worker, message, pid)),
+      onStart: (pid) => queueMicrotask(() => this.onCommandStarted(worker, message, pid)),
       onEnd: finish,
-      ...this.memoryWarnings.watchOf(message),
+      ...this.memoryWarnings.watchOptionsFor(message),
     });
     if (this.isSuspended) worker.run.suspend();
   }
@@ -434,8 +436,8 @@ class Host {
 
   /** Hands an assignment back to the master without running it. */
   private release({ worker, item, token }: WorkerAssign): void {
-    const nothing = refusedResult({ worker, item, token }, 'not begun');
-    this.outbox.send({ ...nothing, released: true, startError: null });
+    const emptyResult = refusedResult({ worker, item, token }, 'not begun');
+    this.outbox.send({ ...emptyResult, released: true, startError: null });
   }
 
   /**
@@ -444,13 +446,13 @@ class Host {
    */
   private report(worker: Worker, message: FromHost): void {
     const mayHaveFailed = 'exitStatus' in message && message.exitStatus !== 0;
-    if (worker.queue.length >= DELAY_FROM_QUEUED && !mayHaveFailed)
+    if (worker.queue.length >= BATCHING_QUEUE_LENGTH_MIN && !mayHaveFailed)
       this.outbox.sendLater(message, MESSAGE_DELAY_MS);
     else this.outbox.send(message);
   }
 
   /** Reports the start and streams the output, unless the command has already ended. */
-  private follow(worker: Worker, { item, token }: WorkerAssign, pid: number): void {
+  private onCommandStarted(worker: Worker, { item, token }: WorkerAssign, pid: number): void {
     if (worker.run === null) return;
     worker.stdout.listen();
     worker.stderr.listen();
@@ -466,9 +468,10 @@ class Host {
     end: CommandOutcome,
   ): Promise<void> {
     const { item, token, name } = message;
-    this.memoryWarnings.noteEnd(message, end);
+    this.memoryWarnings.checkPeak(message, end);
     if (!end.isOutputClosed) this.drainPipes(worker, item);
-    if (end.leftoversKilled) this.notice('leftovers-killed', leftoversWarning(name ?? item, end));
+    if (end.leftoversKilled)
+      this.sendNotice('leftovers-killed', leftoversWarning(name ?? item, end));
     worker.run = null;
     const { exitStatus, signal, timedOut, startError } = end;
     const at = Math.round(end.durationMs);
@@ -521,7 +524,7 @@ class Host {
     await this.log.caughtUp();
     worker.phase = 'idle';
     const next = worker.queue.shift();
-    if (next === undefined) this.ready(worker);
+    if (next === undefined) this.reportReady(worker);
     else this.assign(next);
   }
 
@@ -538,18 +541,18 @@ class Host {
       worker[stream] = createCapturePipes(1)[0] as CapturePipe;
     }
     if (held.length > 0)
-      this.notice(
+      this.sendNotice(
         'escaped-process',
         `item ${item}: a background process detached from the command and still has ${held.join(' and ')} open`,
       );
   }
 
-  private ready(worker: Worker): void {
+  private reportReady(worker: Worker): void {
     if (worker.phase === 'idle')
       this.outbox.send({ schema: 'flockstep-worker-ready-v1', worker: worker.number });
   }
 
-  private notice(kind: WorkerNotice['kind'], text: string): void {
+  private sendNotice(kind: WorkerNotice['kind'], text: string): void {
     this.outbox.send({ schema: 'flockstep-worker-notice-v1', kind, text: boundedText(text) });
   }
 
@@ -569,8 +572,9 @@ class Host {
     void this.hung.promise.then(console.error);
     setTimeout(() => {
       const [call] = pooledCallsInProgress;
-      if (call !== undefined) console.error(hangText(call.name, call.target.path, LOG_LATE_MS));
-    }, LOG_LATE_MS);
+      if (call !== undefined)
+        console.error(hangText(call.name, call.target.path, EXIT_HANG_REPORT_MS));
+    }, EXIT_HANG_REPORT_MS);
     void this.endEverything().finally(() => {
       // process.exit() would block on the operations pending in the thread pool.
       if (pooledCallsInProgress.size > 0) process.kill(process.pid, 'SIGKILL');
@@ -584,19 +588,22 @@ class Host {
       worker.queue.length = 0;
       worker.run?.terminate(killGraceMs);
     }
-    const untilMs = performance.now() + killGraceMs + ENDED_MS_MAX;
+    const untilMs = performance.now() + killGraceMs + KILL_WAIT_MS_MAX;
     // killMarked ends whatever still runs after this wait.
     while (this.workers.some(({ run }) => run !== null) && performance.now() < untilMs)
       await new Promise((resolve) => setTimeout(resolve, 10));
     const reaped = Promise.all(this.workers.map(({ resident }) => resident.end()));
     killMarked(this.configuration.mark);
-    await withinRealTime(ENDED_MS_MAX, reaped);
-    await Promise.all([Promise.race([this.log.close(), this.hung.promise]), this.starter.reaped()]);
+    await withinRealTime(KILL_WAIT_MS_MAX, reaped);
+    await Promise.all([
+      Promise.race([this.log.close(), this.hung.promise]),
+      this.starter.awaitReaped(),
+    ]);
   }
 }
 
 const main = (): void => {
-  closeInherited(DESCRIPTOR + 1);
+  closeInherited(MASTER_PIPE_DESCRIPTOR + 1);
   let host: Host | null = null;
   // A launcher signals every process of a job, but only the master decides when the host ends.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', ...WARNING_SIGNALS] as const)
@@ -604,7 +611,7 @@ const main = (): void => {
   process.on('SIGTSTP', () => host?.setSuspended(true));
   process.on('SIGCONT', () => host?.setSuspended(false));
   process.on('SIGPIPE', () => {});
-  const socket = new Socket({ fd: DESCRIPTOR, readable: true, writable: true });
+  const socket = new Socket({ fd: MASTER_PIPE_DESCRIPTOR, readable: true, writable: true });
   const splitter = new LineSplitter((line) => {
     if (host !== null) return host.receive(line);
     host = new Host(JSON.parse(line ?? 'null') as HostConfiguration, socket);

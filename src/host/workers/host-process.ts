@@ -36,9 +36,9 @@ export const parseCrashOutput = (
   stderr: string,
 ): { readonly cause: string; readonly trace: string[] } => {
   const lines = stderr.split('\n').filter((line) => !/^(Node\.js v|\s*$)/.test(line));
-  const first = lines.findIndex((line) => CAUSE_LINE.test(line));
-  const trace = lines.slice(Math.max(0, first));
-  return { cause: (first < 0 ? trace.at(-1) : trace[0]) ?? '', trace };
+  const causeIndex = lines.findIndex((line) => CAUSE_LINE.test(line));
+  const trace = lines.slice(Math.max(0, causeIndex));
+  return { cause: (causeIndex < 0 ? trace.at(-1) : trace[0]) ?? '', trace };
 };
 
 /** Suspends or continues all commands of this process. */

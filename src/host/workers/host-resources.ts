@@ -15,7 +15,7 @@ import { isFraction, loadOf, takeDevices } from '../../runner/scheduler/rules/de
 import { FlockstepError, boundedText, messageOf, storeError } from '../../base/errors/errors.ts';
 import type { Assignment, CommandResult } from '../../base/ports/workers.ts';
 import { usesScratch } from '../../base/template/expansion.ts';
-import { below } from '../../base/template/working-directory.ts';
+import { resolveVerbatim } from '../../base/template/working-directory.ts';
 import { removeGradually } from '../fs/remove-gradually.ts';
 import { exactEnvironment } from '../process/raw-bytes.ts';
 import { checkCommand } from './command/check.ts';
@@ -24,8 +24,8 @@ import type { Devices } from './devices.ts';
 import { ranksNamedBy } from './launcher-variables.ts';
 import {
   Neighbours,
-  newScratch,
-  processMark,
+  newScratchPath,
+  processIdentity,
   type HeldResources,
   type Setup,
 } from './neighbours.ts';
@@ -48,7 +48,7 @@ const SETUP_NAME = 'setup';
 const SETUP_ITEM = createHash('sha256').update('--setup').digest('hex');
 /** How many output lines of a failed `--setup` its error quotes. */
 const QUOTED_LINES = 3;
-const ENVIRONMENT_LOST =
+const ENVIRONMENT_LOST_WARNING =
   'could not read the environment after --setup; commands will not inherit its variables';
 
 export interface ResourceOptions extends CommandSource {
@@ -117,7 +117,7 @@ const absoluteSearchPath = ({ PATH }: Readonly<NodeJS.ProcessEnv>): Record<strin
   const entries = PATH?.split(delimiter) ?? [];
   return entries.every(isAbsolute)
     ? {}
-    : { PATH: entries.map((entry) => below(process.cwd(), entry)).join(delimiter) };
+    : { PATH: entries.map((entry) => resolveVerbatim(process.cwd(), entry)).join(delimiter) };
 };
 
 const leaseKey = ({ item, token }: Pick<Assignment, 'item' | 'token'>): string =>
@@ -148,7 +148,7 @@ export class HostResources {
   private neighbours: Neighbours | null = null;
   private hostPid: number | null = null;
   /** FLOCKSTEP_WORKER of each worker, at index worker - 1. */
-  private numbers: readonly number[] = [];
+  private workerNumbers: readonly number[] = [];
   /** The indexes of each worker's devices in `options.devices.all`. */
   private readonly devices = new Map<number, readonly number[]>();
   /** The indexes of the pooled devices. */
@@ -157,17 +157,17 @@ export class HostResources {
    * Maps the lease of each unfinished command to its worker. Tracked only when commands use a
    * fraction of a device, to balance them across the devices.
    */
-  private readonly sharers = new Map<string, number>();
+  private readonly workerByLease = new Map<string, number>();
   /** Caches the result of `environmentOf` for each worker. */
   private readonly environments = new Map<number, Record<string, string>>();
   private readonly pinning: Pinning | null;
   /** The admitted workers that have been idle since the last poll. */
   private idle = new Set<number>();
   /** The environment that all commands share. */
-  private common: Readonly<NodeJS.ProcessEnv> = { ...process.env };
+  private sharedEnvironment: Readonly<NodeJS.ProcessEnv> = { ...process.env };
   private isSetUp = false;
   private isCancelled = false;
-  private devicePoll: NodeJS.Timeout | undefined;
+  private pollTimer: NodeJS.Timeout | undefined;
   private scratchRoot: string | null = null;
   private scratchCount = 0;
   /** The scratch directories of running commands, by lease. */
@@ -196,7 +196,7 @@ export class HostResources {
       const { devices, setup, pin } = this.options;
       if ((devices ?? setup ?? pin) !== undefined) throw error;
       this.pool.onNotice('neighbours-unknown', messageOf(error));
-      this.numbers = lowestFree(new Set(), this.pool.workers);
+      this.workerNumbers = lowestFree(new Set(), this.pool.workers);
     }
   }
 
@@ -212,14 +212,14 @@ export class HostResources {
         'processors-taken',
         '--pin: waiting for other masters on this host to release CPUs or other resources',
       );
-    this.devicePoll = setInterval(() => this.poll(), POLL_MS).unref();
+    this.pollTimer = setInterval(() => this.poll(), POLL_MS).unref();
   }
 
   private poll(): void {
     if (!this.admitsAll || this.idle.size > 0) this.tolerateLostRegistry(() => this.reserve());
     this.pool.onAdmitted();
     this.idle = new Set(this.workers.filter((each) => this.admits(each) && this.pool.isIdle(each)));
-    if (this.admitsAll && this.pinning === null) clearInterval(this.devicePoll);
+    if (this.admitsAll && this.pinning === null) clearInterval(this.pollTimer);
   }
 
   private get workers(): number[] {
@@ -234,13 +234,14 @@ export class HostResources {
   private reserve(): void {
     this.neighbours?.change((others, own) => {
       const taken = new Set(others.flatMap(({ numbers }) => numbers));
-      this.numbers = own.numbers.length > 0 ? own.numbers : lowestFree(taken, this.pool.workers);
+      this.workerNumbers =
+        own.numbers.length > 0 ? own.numbers : lowestFree(taken, this.pool.workers);
       return {
         ...own,
-        numbers: this.numbers,
+        numbers: this.workerNumbers,
         ...this.reserveDevices(others, own),
         ...this.reserveCpus(others),
-        host: this.hostPid === null ? null : processMark(this.hostPid),
+        host: this.hostPid === null ? null : processIdentity(this.hostPid),
       };
     });
   }
@@ -297,7 +298,7 @@ export class HostResources {
       update();
     } catch (error) {
       ignoreFailure(error);
-      if (this.admitsAll) clearInterval(this.devicePoll);
+      if (this.admitsAll) clearInterval(this.pollTimer);
       this.pool.onNotice('neighbours-unknown', messageOf(error));
     }
   }
@@ -312,7 +313,7 @@ export class HostResources {
     while (!this.isCancelled) {
       const setup = this.joinSetup(key);
       if (setup?.state === 'done') {
-        this.adopt(setup.changes ?? {});
+        this.applySetupChanges(setup.changes ?? {});
         return true;
       }
       if (setup?.state === 'failed') throw new FlockstepError('E_SETUP', setup.said);
@@ -326,9 +327,9 @@ export class HostResources {
    * Applies the environment changes of `--setup` to all later commands. Throws E_COMMAND if the
    * command's program is missing even after the setup.
    */
-  private adopt(changes: EnvironmentChanges): void {
-    this.common = withChanges(exactEnvironment(), changes);
-    checkCommand(this.options, this.common['PATH'] ?? PATH_DEFAULT);
+  private applySetupChanges(changes: EnvironmentChanges): void {
+    this.sharedEnvironment = withChanges(exactEnvironment(), changes);
+    checkCommand(this.options, this.sharedEnvironment['PATH'] ?? PATH_DEFAULT);
     this.pool.changeEnvironment(changes);
   }
 
@@ -342,7 +343,7 @@ export class HostResources {
       const known = others.flatMap((other) => (other.setup?.key === key ? [other.setup] : []));
       const ended = known.find(({ state }) => state !== 'runs');
       if (known.length > 0 && ended === undefined) return own;
-      const directory = newScratch(scratchParent());
+      const directory = newScratchPath(scratchParent());
       const joined: Setup = ended ?? { key, state: 'runs', directory, said: '' };
       return { ...own, setup: joined, directories: [...own.directories, joined.directory] };
     });
@@ -355,34 +356,41 @@ export class HostResources {
       this.warnOfUnusedTmpdir('the scratch directory of --setup');
     // These files capture the environment that `--setup` leaves. They go in the local registry
     // rather than in TMPDIR, which may be on a shared file system.
-    const files = newScratch(neighbours.directory);
-    neighbours.addDirectory(files);
-    for (const directory of [setup.directory, files]) createPrivateDirectory(directory);
+    const captureDirectory = newScratchPath(neighbours.directory);
+    neighbours.addDirectory(captureDirectory);
+    for (const directory of [setup.directory, captureDirectory]) createPrivateDirectory(directory);
     const result = await this.pool.runSetup({
       item: SETUP_ITEM,
       token: 1,
       name: SETUP_NAME,
       timeoutMs: 0,
-      argv: setupArguments(command, files, this.common['PATH']),
+      argv: setupArguments(command, captureDirectory, this.sharedEnvironment['PATH']),
       environment: { FLOCKSTEP_SCRATCH: setup.directory, FLOCKSTEP_HOST_SCRATCH: setup.directory },
     });
     if (this.isCancelled) return;
     const isDone = result.exitStatus === 0 && result.interruptedBy === undefined;
-    const changes = isDone ? readChanges(files) : {};
-    rmSync(files, { recursive: true, force: true });
-    if (changes === null) this.pool.onNotice('setup-environment', ENVIRONMENT_LOST);
-    const said = isDone
+    const changes = isDone ? readChanges(captureDirectory) : {};
+    rmSync(captureDirectory, { recursive: true, force: true });
+    if (changes === null) this.pool.onNotice('setup-environment', ENVIRONMENT_LOST_WARNING);
+    const failureText = isDone
       ? ''
       : boundedText(
           `--setup failed on ${hostname()} (${describeExit(result)}): ${lastLines(result)}`,
         );
     neighbours.change((_, own) => ({
       ...own,
-      setup: { ...setup, state: isDone ? 'done' : 'failed', said, changes: changes ?? {} },
+      setup: {
+        ...setup,
+        state: isDone ? 'done' : 'failed',
+        said: failureText,
+        changes: changes ?? {},
+      },
     }));
   }
 
-  /** Adds the worker's variables to an assignment, and tracks its scratch directory until `release`. */
+  /**
+   * Adds the worker's variables to an assignment, and tracks its scratch directory until `release`.
+   */
   configure(worker: number, assignment: Assignment): Assignment {
     this.idle.delete(worker);
     if (isFraction(this.options.devices?.perItem ?? 0))
@@ -393,21 +401,26 @@ export class HostResources {
     const environment = {
       ...assignment.environment,
       ...this.environmentOf(worker),
-      ...this.pooledDevices(assignment),
-      ...(assignment.directory !== undefined && absoluteSearchPath(this.common)),
+      ...this.pooledDeviceVariables(assignment),
+      ...(assignment.directory !== undefined && absoluteSearchPath(this.sharedEnvironment)),
     };
     return this.withCpus(worker, merged(assignment, { environment }));
   }
 
   private withCpus(worker: number, assignment: Assignment): Assignment {
-    const { pinning, common } = this;
+    const { pinning, sharedEnvironment } = this;
     const needed = assignment.cpus || this.options.cpus;
     if (needed === undefined) return assignment;
-    const own = pinning?.lend(worker, leaseKey(assignment), needed) ?? [];
-    const threads = threadVariables(own.length || needed, common, assignment.environment);
+    const commandCpus = pinning?.lend(worker, leaseKey(assignment), needed) ?? [];
+    const threads = threadVariables(
+      commandCpus.length || needed,
+      sharedEnvironment,
+      assignment.environment,
+    );
     return {
       ...assignment,
-      argv: pinning?.pinned(assignment.argv, own, common['PATH']) ?? assignment.argv,
+      argv:
+        pinning?.pinned(assignment.argv, commandCpus, sharedEnvironment['PATH']) ?? assignment.argv,
       environment: { ...assignment.environment, ...threads },
     };
   }
@@ -416,7 +429,7 @@ export class HostResources {
    * Returns the variables that give a command its share of the pooled devices. The assignment
    * identifies them by their positions in the pool.
    */
-  private pooledDevices({ devices: positions = [] }: Assignment): Record<string, string> {
+  private pooledDeviceVariables({ devices: positions = [] }: Assignment): Record<string, string> {
     const { devices } = this.options;
     if (devices?.pooled === undefined) return {};
     return devices.all.environment(this.pooled.filter((_, at) => positions.includes(at)));
@@ -427,8 +440,8 @@ export class HostResources {
    * running fewer commands than this worker's, the two workers swap devices.
    */
   private spreadOverDevices(worker: number, lease: string): void {
-    const busy = new Set(this.sharers.values());
-    this.sharers.set(lease, worker);
+    const busy = new Set(this.workerByLease.values());
+    this.workerByLease.set(lease, worker);
     if (busy.has(worker)) return;
     const deviceOf = (each: number): number | undefined => this.devices.get(each)?.[0];
     const running = new Map<number | undefined, number>();
@@ -449,7 +462,7 @@ export class HostResources {
     const devices = this.options.devices?.all.environment(this.devices.get(worker) ?? []);
     const environment = {
       ...ranksNamedBy(this.options.command, process.env),
-      FLOCKSTEP_WORKER: `${this.numbers[worker - 1]}`,
+      FLOCKSTEP_WORKER: `${this.workerNumbers[worker - 1]}`,
       ...(directory === undefined ? {} : { FLOCKSTEP_HOST_SCRATCH: directory }),
       ...devices,
     };
@@ -459,7 +472,7 @@ export class HostResources {
 
   /** Frees the device share, CPUs and scratch directory of a command that has ended. */
   release(result: CommandResult): void {
-    this.sharers.delete(leaseKey(result));
+    this.workerByLease.delete(leaseKey(result));
     this.pinning?.release(leaseKey(result));
     const scratch = this.scratches.get(leaseKey(result));
     if (scratch === undefined) return;
@@ -469,8 +482,8 @@ export class HostResources {
   }
 
   private warnOfUnusedTmpdir(what: string): void {
-    const { TMPDIR } = this.common;
-    const parent = scratchParent(this.common);
+    const { TMPDIR } = this.sharedEnvironment;
+    const parent = scratchParent(this.sharedEnvironment);
     if (!TMPDIR || TMPDIR === parent) return;
     const problem = TMPDIR.startsWith('/')
       ? `not a directory on ${hostname()}`
@@ -486,7 +499,7 @@ export class HostResources {
     if (!this.usesScratch) return null;
     if (this.scratchRoot === null) {
       this.warnOfUnusedTmpdir('{scratch}');
-      const root = newScratch(scratchParent(this.common));
+      const root = newScratchPath(scratchParent(this.sharedEnvironment));
       // Registered before it is created, so that the next master removes it after a crash.
       this.tolerateLostRegistry(() => this.neighbours?.addDirectory(root));
       this.scratchRoot = root;
@@ -497,10 +510,12 @@ export class HostResources {
     return path;
   }
 
-  /** Stops waiting for `--setup` and devices. A setup that is killed now is not recorded as failed. */
+  /**
+   * Stops waiting for `--setup` and devices. A setup that is killed now is not recorded as failed.
+   */
   cancel(): void {
     this.isCancelled = true;
-    clearInterval(this.devicePoll);
+    clearInterval(this.pollTimer);
   }
 
   /** Releases all resources. Call it after the last command has ended. */

@@ -7,11 +7,11 @@
  * variables are listed individually.
  */
 import { type Environment, withoutVariables } from '../../base/records/environment.ts';
-import { outsideRank } from '../process/rank-variables.ts';
+import { withoutRankVariables } from '../process/rank-variables.ts';
 
 const anyOf = (...patterns: readonly string[]): RegExp => new RegExp(`^(${patterns.join('|')})$`);
 
-const OF_MPI = anyOf(
+const MPI_VARIABLES = anyOf(
   // Set by Open MPI 4 (see schizo_ompi.c and odls_base_default_fns.c in its source) and Open MPI 5
   // (see pmdl_ompi.c in PMIx).
   'OMPI_(COMM_WORLD_.*|WORLD_(LOCAL_)?SIZE|UNIVERSE_SIZE|APP_CTX_NUM_PROCS|NUM_APP_CTX|FIRST_RANKS)',
@@ -41,7 +41,7 @@ const OF_MPI = anyOf(
  * Variables that indicate a launcher. If none is set, a variable such as OMPI_MCA_pmix was set by
  * the user and must be preserved.
  */
-const RANKS = anyOf(
+const RANK_VARIABLES = anyOf(
   'OMPI_COMM_WORLD_RANK|PMIX_RANK|PMI_(RANK|ID)|JSM_NAMESPACE_RANK|FLUX_TASK_RANK',
   'LSF_PM_TASKID|_CONDOR_PROCNO',
 );
@@ -50,7 +50,7 @@ const RANKS = anyOf(
  * The variables that Slurm sets only in a job step (env.c). SLURM_STEP_ID alone is enough for Open
  * MPI 4 to attach to the step.
  */
-const OF_STEP = anyOf(
+const SLURM_STEP_VARIABLES = anyOf(
   'SLURM_STEP(_?ID|_NODELIST|_NUM_NODES|_NUM_TASKS|_TASKS_PER_NODE|_LAUNCHER_PORT|_RESV_PORTS)',
   'SLURM_(SRUN_COMM_(HOST|PORT)|LAUNCH_NODE_IPADDR|PTY_(PORT|WIN_COL|WIN_ROW))',
   'SLURM_PMI2_(SRUN_PORT|STEP_NODES|PROC_MAPPING)|SLURM_PMIXP?_(MAPPING_SERV|ABORT_AGENT_PORT)',
@@ -60,11 +60,15 @@ const OF_STEP = anyOf(
  * Removes the Slurm step's variables but preserves the allocation's, so that a command can start
  * its own step.
  */
-const outsideStep = (environment: Environment): Environment => {
+const withoutSlurmStep = (environment: Environment): Environment => {
   // A nested srun would read SLURM_CPU_BIND as an option, but this step's CPU mask does not apply
   // to a new step.
   const hasMask = /mask_|map_/.test(environment['SLURM_CPU_BIND'] ?? '');
-  const remaining = withoutVariables(environment, OF_STEP, ...(hasMask ? [/^SLURM_CPU_BIND/] : []));
+  const remaining = withoutVariables(
+    environment,
+    SLURM_STEP_VARIABLES,
+    ...(hasMask ? [/^SLURM_CPU_BIND/] : []),
+  );
   // In an interactive shell started by `srun --pty`, leave SLURM_NTASKS alone: it is the number of
   // tasks that the user requested, not the number of masters.
   const isShell = environment['SLURM_PTY_PORT'] !== undefined;
@@ -81,16 +85,17 @@ const outsideStep = (environment: Environment): Environment => {
 export const withoutLauncher = (inherited: Environment): Environment => {
   // If flockstep was started by a rank of a `flockstep.mpi` program, first undo the changes that
   // were made to that rank's environment.
-  const given = outsideRank(inherited);
-  const environment = given['SLURM_STEP_ID'] === undefined ? given : outsideStep(given);
-  const isTask = Object.keys(environment).some((name) => RANKS.test(name));
-  return isTask ? withoutVariables(environment, OF_MPI) : environment;
+  const given = withoutRankVariables(inherited);
+  const environment = given['SLURM_STEP_ID'] === undefined ? given : withoutSlurmStep(given);
+  const hasLauncher = Object.keys(environment).some((name) => RANK_VARIABLES.test(name));
+  return hasLauncher ? withoutVariables(environment, MPI_VARIABLES) : environment;
 };
 
 /**
  * Rank variables that are safe to pass on: none of them alone makes an MPI library attach to a job.
  */
-const READABLE_RANKS = /\b(SLURM_(PROCID|LOCALID|NODEID)|OMPI_COMM_WORLD_(LOCAL_)?RANK)\b/g;
+const HARMLESS_RANK_VARIABLES =
+  /\b(SLURM_(PROCID|LOCALID|NODEID)|OMPI_COMM_WORLD_(LOCAL_)?RANK)\b/g;
 
 /**
  * Returns the master's values for any rank variables that the command mentions, as in
@@ -102,7 +107,7 @@ export const ranksNamedBy = (
   given: Environment,
 ): Record<string, string> =>
   Object.fromEntries(
-    (command.join(' ').match(READABLE_RANKS) ?? []).flatMap((name) => {
+    (command.join(' ').match(HARMLESS_RANK_VARIABLES) ?? []).flatMap((name) => {
       const value = given[name];
       return value === undefined ? [] : [[name, value]];
     }),

@@ -16,7 +16,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { closeAfter, fstatAsync, openAsync, writeAsync } from '../fs/descriptors.ts';
 import { errnoOf, messageOf } from '../../base/errors/errors.ts';
 import { retryBriefly } from '../../base/async/retry-policy.ts';
-import { isMomentary } from '../../base/errors/file-failure.ts';
+import { isServerErrno } from '../../base/errors/file-failure.ts';
 import type { LogIndex } from '../../base/records/generated/log-index.ts';
 import type { LogRecord } from '../../base/records/generated/log-record.ts';
 import type { Note } from '../../base/records/generated/note.ts';
@@ -59,7 +59,7 @@ export class LogWriter {
   private hasDirectory = false;
   private writtenAtMs = Number.NEGATIVE_INFINITY;
   /** True if a write stopped partway, so that the next one must begin with a newline. */
-  private torn = false;
+  private isTorn = false;
   private writing: Promise<void> | null = null;
   private readonly backlogShrank = new Condition();
   /** Ends the batching delay early. */
@@ -87,13 +87,13 @@ export class LogWriter {
     if (this.backlogBytes >= BATCH_BYTES) this.urgent.notifyAll();
   }
 
-  private get behind(): boolean {
+  private get isBehind(): boolean {
     return this.backlogBytes > LOG_BACKLOG_BYTES_MAX;
   }
 
   /** Returns null, or a promise that the caller should await before it appends more. */
   caughtUp(): Promise<void> | null {
-    return this.behind ? this.backlogShrank.wait() : null;
+    return this.isBehind ? this.backlogShrank.wait() : null;
   }
 
   /** Resolves when every record appended so far has been written or dropped. */
@@ -127,7 +127,7 @@ export class LogWriter {
         this.reportFailure(error);
       }
       this.backlogBytes -= batchBytes;
-      if (!this.behind) this.backlogShrank.notifyAll();
+      if (!this.isBehind) this.backlogShrank.notifyAll();
     }
     this.writtenAtMs = performance.now();
     this.writing = null;
@@ -138,8 +138,8 @@ export class LogWriter {
    * computed backwards from the current end of the file.
    */
   private appendToIndex(lines: readonly IndexedLine[]): void {
-    const from = lines.reduce((offset, { bytes }) => offset - bytes, this.fileBytes);
-    const record = buildLogIndex(from, lines);
+    const startOffset = lines.reduce((offset, { bytes }) => offset - bytes, this.fileBytes);
+    const record = buildLogIndex(startOffset, lines);
     if (record === null) return;
     // Index write failures are not reported, because readers scan any part of the log that is not
     // indexed.
@@ -153,9 +153,9 @@ export class LogWriter {
     const descriptor = await retryBriefly(
       () => this.open(),
       sleep,
-      (error) => isMomentary(errnoOf(error) ?? null),
+      (error) => isServerErrno(errnoOf(error) ?? null),
     );
-    const bytes = Buffer.from(this.torn ? `\n${text}` : text, 'utf8');
+    const bytes = Buffer.from(this.isTorn ? `\n${text}` : text, 'utf8');
     await closeAfter(descriptor, async () => {
       // Read the actual size, because an earlier process may have written to the same log.
       this.fileBytes = (await fstatAsync(descriptor)).size;
@@ -163,7 +163,7 @@ export class LogWriter {
         const { bytesWritten } = await writeAsync(descriptor, bytes, offset);
         offset += bytesWritten;
         this.fileBytes += bytesWritten;
-        this.torn = offset < bytes.length;
+        this.isTorn = offset < bytes.length;
       }
     });
   }

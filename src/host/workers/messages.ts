@@ -84,7 +84,7 @@ export const refusedResult = (
   lease: { readonly worker: number; readonly item: string; readonly token: number },
   reason: string,
 ): WorkerResult => {
-  const nothing = { bytes: 0, sha256: EMPTY_SHA256, truncated: false };
+  const emptyStream = { bytes: 0, sha256: EMPTY_SHA256, truncated: false };
   return {
     schema: 'flockstep-worker-result-v1',
     ...lease,
@@ -93,8 +93,8 @@ export const refusedResult = (
     timedOut: false,
     startError: boundedText(reason),
     durationMs: 0,
-    stdout: nothing,
-    stderr: nothing,
+    stdout: emptyStream,
+    stderr: emptyStream,
     stdoutBase64: '',
   };
 };
@@ -104,7 +104,7 @@ export const refusedResult = (
  * the master does not wait for it forever. Returns null if the line is not an assignment, or lacks
  * a valid worker, item and token.
  */
-export const answerToRefused = (line: string, reason: string): WorkerResult | null => {
+export const resultForMalformedAssignment = (line: string, reason: string): WorkerResult | null => {
   const { schema, worker, item, token } = (parseJson(line) ?? {}) as Record<string, unknown>;
   if (schema !== 'flockstep-worker-assign-v1') return null;
   const lease = { worker, item, token } as { worker: number; item: string; token: number };
@@ -115,7 +115,7 @@ export const answerToRefused = (line: string, reason: string): WorkerResult | nu
 /** Sends the messages of one event-loop turn in one write. */
 export class MessageBatcher {
   private lines: string[] = [];
-  private isDue = false;
+  private isFlushScheduled = false;
   private timer: NodeJS.Timeout | undefined;
   private readonly stream: Writable;
 
@@ -125,8 +125,8 @@ export class MessageBatcher {
 
   send(message: ToHost | FromHost): void {
     this.lines.push(JSON.stringify(message));
-    if (this.isDue) return;
-    this.isDue = true;
+    if (this.isFlushScheduled) return;
+    this.isFlushScheduled = true;
     setImmediate(() => this.flush());
   }
 
@@ -137,7 +137,7 @@ export class MessageBatcher {
   }
 
   flush(): void {
-    this.isDue = false;
+    this.isFlushScheduled = false;
     clearTimeout(this.timer);
     this.timer = undefined;
     if (this.lines.length === 0) return;

@@ -24,9 +24,9 @@ import { parseJson } from '../../base/strings/json.ts';
 import { textOrEmpty } from '../process/small-file.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
-const GUARD = 'guard';
-const GUARD_MS_MAX = 5_000;
-const PAUSE_MS = 2;
+const LOCK_FILE = 'guard';
+const LOCK_WAIT_MS_MAX = 5_000;
+const LOCK_RETRY_MS = 2;
 
 export interface Setup {
   /**
@@ -71,7 +71,7 @@ export interface HeldResources {
   readonly host: string | null;
 }
 
-const NOTHING: HeldResources = {
+const NO_RESOURCES: HeldResources = {
   numbers: [],
   devices: [],
   processors: [],
@@ -81,28 +81,28 @@ const NOTHING: HeldResources = {
 };
 
 /** Identifies a live process by its pid and start time, because pids are reused. */
-export const processMark = (pid: number): string | null => {
+export const processIdentity = (pid: number): string | null => {
   const state = processState(pid);
   return state?.isAlive === true ? `${pid} ${state.startTicks}` : null;
 };
 
-const isAlive = (mark: string | null): boolean =>
-  mark !== null && processMark(Number(mark.split(' ')[0])) === mark;
+const isAlive = (identity: string | null): boolean =>
+  identity !== null && processIdentity(Number(identity.split(' ')[0])) === identity;
 
 /** Only paths of this form are ever removed, whatever a registry file lists. */
 const isScratch = (path: string): boolean => /^\/.*\/flockstep-scratch-[0-9a-f]{12}$/.test(path);
 
 /** Returns a new path without creating it. */
-export const newScratch = (parent: string): string =>
+export const newScratchPath = (parent: string): string =>
   join(parent, `flockstep-scratch-${randomBytes(6).toString('hex')}`);
 
 /** Reads a master's file. A file left incomplete by a crash is treated as empty. */
 const read = (path: string): HeldResources => {
   const holding = {
-    ...NOTHING,
+    ...NO_RESOURCES,
     ...(parseJson(textOrEmpty(path)) as Partial<HeldResources> | undefined),
   };
-  if (!Array.isArray(holding.directories)) return NOTHING;
+  if (!Array.isArray(holding.directories)) return NO_RESOURCES;
   return { ...holding, directories: holding.directories.filter(isScratch) };
 };
 
@@ -116,20 +116,20 @@ const sleep = (ms: number): void => {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 };
 
-/** Runs `part` under the common lock of the registry in `directory`. */
-export const withGuard = <T>(directory: string, part: () => T): T => {
-  const descriptor = openSync(join(directory, GUARD), 'a', 0o600);
+/** Runs `action` under the common lock of the registry in `directory`. */
+export const withRegistryLock = <T>(directory: string, action: () => T): T => {
+  const descriptor = openSync(join(directory, LOCK_FILE), 'a', 0o600);
   try {
-    const untilMs = performance.now() + GUARD_MS_MAX;
+    const untilMs = performance.now() + LOCK_WAIT_MS_MAX;
     while (tryFlock(descriptor).kind !== 'acquired') {
       if (performance.now() > untilMs)
         throw new FlockstepError(
           'E_STORE',
-          `timed out waiting for another process to unlock ${directory}/${GUARD}`,
+          `timed out waiting for another process to unlock ${directory}/${LOCK_FILE}`,
         );
-      sleep(PAUSE_MS);
+      sleep(LOCK_RETRY_MS);
     }
-    return part();
+    return action();
   } finally {
     releaseFlock(descriptor);
     closeSync(descriptor);
@@ -137,7 +137,7 @@ export const withGuard = <T>(directory: string, part: () => T): T => {
 };
 
 /** The registry file of a master that has exited, and the directories that it left behind. */
-interface Dead {
+interface DeadMaster {
   readonly path: string;
   readonly descriptor: number;
   readonly directories: readonly string[];
@@ -147,7 +147,7 @@ export class Neighbours {
   readonly directory: string;
   private readonly path: string;
   private readonly descriptor: number;
-  private own = NOTHING;
+  private own = NO_RESOURCES;
   /** The removal of dead masters' directories that is in progress. */
   private removal: Promise<void> = Promise.resolve();
 
@@ -155,7 +155,7 @@ export class Neighbours {
   constructor(parents?: readonly string[]) {
     this.directory = openRegistry(parents);
     this.path = join(this.directory, `${randomBytes(8).toString('hex')}.json`);
-    this.descriptor = withGuard(this.directory, () => {
+    this.descriptor = withRegistryLock(this.directory, () => {
       const descriptor = openSync(this.path, 'wx+', 0o600);
       tryFlock(descriptor);
       return descriptor;
@@ -173,18 +173,18 @@ export class Neighbours {
   change(
     decide: (others: readonly HeldResources[], own: HeldResources) => HeldResources,
   ): HeldResources {
-    const dead: Dead[] = [];
-    withGuard(this.directory, () => {
-      const others = this.others(dead);
+    const dead: DeadMaster[] = [];
+    withRegistryLock(this.directory, () => {
+      const others = this.scanOtherMasters(dead);
       this.own = decide(others, this.own);
       write(this.descriptor, this.own);
-      const named = new Set([...others, this.own].flatMap(({ directories }) => directories));
+      const stillListed = new Set([...others, this.own].flatMap(({ directories }) => directories));
       for (const one of dead) {
-        const left = one.directories.filter((directory) => !named.has(directory));
+        const toRemove = one.directories.filter((directory) => !stillListed.has(directory));
         // Free the dead master's other resources now, but keep its directories in its file until
         // they have been removed.
-        write(one.descriptor, { ...NOTHING, directories: left });
-        this.removal = this.removal.then(() => removeDead({ ...one, directories: left }));
+        write(one.descriptor, { ...NO_RESOURCES, directories: toRemove });
+        this.removal = this.removal.then(() => removeDead({ ...one, directories: toRemove }));
       }
     });
     return this.own;
@@ -197,25 +197,25 @@ export class Neighbours {
 
   /** Releases all resources of this master. */
   async close(): Promise<void> {
-    let left = this.own.directories;
+    let toRemove = this.own.directories;
     // This fails if a /tmp cleanup job has deleted the registry. All of this master's directories
     // are then removed, because no other master has a record of them.
     unlessFailing(() => {
       this.change((others, { directories }) => {
-        const named = new Set(others.flatMap((other) => other.directories));
-        left = directories.filter((directory) => !named.has(directory));
-        return { ...NOTHING, directories: left };
+        const stillListed = new Set(others.flatMap((other) => other.directories));
+        toRemove = directories.filter((directory) => !stillListed.has(directory));
+        return { ...NO_RESOURCES, directories: toRemove };
       });
     });
     await this.removal;
-    await removeDead({ path: this.path, descriptor: this.descriptor, directories: left });
+    await removeDead({ path: this.path, descriptor: this.descriptor, directories: toRemove });
   }
 
   /**
    * Returns the resources of the other live masters, and appends the dead masters to `dead`. The
    * file of each dead master is left open and locked, so that no other master cleans up after it.
    */
-  private others(dead: Dead[]): HeldResources[] {
+  private scanOtherMasters(dead: DeadMaster[]): HeldResources[] {
     const living: HeldResources[] = [];
     for (const name of readdirSync(this.directory)) {
       const path = join(this.directory, name);
@@ -247,7 +247,7 @@ const openIfExists = (path: string): number | null => {
  * Removes an exited master's directories, and then its registry file. The file goes last, so that
  * if this is interrupted, the next master still finds the list of directories.
  */
-const removeDead = async ({ path, descriptor, directories }: Dead): Promise<void> => {
+const removeDead = async ({ path, descriptor, directories }: DeadMaster): Promise<void> => {
   try {
     for (const directory of directories) {
       returnAllMovedFiles(directory);

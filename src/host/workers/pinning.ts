@@ -39,8 +39,8 @@ export const allowedCpus = (isOneEach: boolean, read = textOrEmpty): number[] =>
 };
 
 /** Throws E_RESOURCES if this host has no taskset. */
-export const locateTaskset = (path: string | undefined): string => {
-  const file = locateProgram('taskset', path).file ?? locateProgram('taskset').file;
+export const locateTaskset = (searchPath: string | undefined): string => {
+  const file = locateProgram('taskset', searchPath).file ?? locateProgram('taskset').file;
   if (file !== null) return file;
   throw new FlockstepError('E_RESOURCES', '--pin needs taskset (util-linux), which is not in PATH');
 };
@@ -49,7 +49,7 @@ export class Pinning {
   private readonly options: PinOptions;
   private readonly perItem: number;
   /** The CPUs of each worker. With `pooled`, the whole pool is stored under worker 1. */
-  private readonly sets = new Map<number, readonly number[]>();
+  private readonly cpuSets = new Map<number, readonly number[]>();
   /** The pooled CPUs in use by running commands, by lease. */
   private readonly lent = new Map<string, readonly number[]>();
 
@@ -63,19 +63,19 @@ export class Pinning {
    * Reserves CPU sets for up to `workers` workers, avoiding CPUs held by other masters. Returns all
    * CPUs that this master now holds.
    */
-  reserve(workers: number, ofOthers: readonly number[]): number[] {
+  reserve(workers: number, heldByOthers: readonly number[]): number[] {
     const { all, pooled } = this.options;
-    const taken = new Set([ofOthers, ...this.sets.values()].flat());
+    const taken = new Set([heldByOthers, ...this.cpuSets.values()].flat());
     const free = all.filter((number) => !taken.has(number));
     const size = pooled ?? this.perItem;
     for (let worker = 1; worker <= workers && free.length >= size; worker += 1)
-      if (!this.admits(worker)) this.sets.set(worker, free.splice(0, size));
-    return [...this.sets.values()].flat();
+      if (!this.admits(worker)) this.cpuSets.set(worker, free.splice(0, size));
+    return [...this.cpuSets.values()].flat();
   }
 
   /** Whether the worker has its CPUs, and may therefore run commands. */
   admits(worker: number): boolean {
-    return this.sets.has(this.options.pooled === undefined ? worker : 1);
+    return this.cpuSets.has(this.options.pooled === undefined ? worker : 1);
   }
 
   /**
@@ -86,9 +86,10 @@ export class Pinning {
     idle: ReadonlySet<number>,
     recall: (worker: number) => boolean,
   ): void {
-    for (const first of this.sets.keys()) {
-      const users = this.options.pooled === undefined ? [first] : workers;
-      if (users.every((worker) => idle.has(worker)) && users.every(recall)) this.sets.delete(first);
+    for (const owner of this.cpuSets.keys()) {
+      const users = this.options.pooled === undefined ? [owner] : workers;
+      if (users.every((worker) => idle.has(worker)) && users.every(recall))
+        this.cpuSets.delete(owner);
     }
   }
 
@@ -98,10 +99,10 @@ export class Pinning {
    */
   lend(worker: number, lease: string, cpus: number): readonly number[] {
     const { pooled } = this.options;
-    if (pooled === undefined) return this.sets.get(worker) ?? [];
+    if (pooled === undefined) return this.cpuSets.get(worker) ?? [];
     const taken = new Set([...this.lent.values()].flat());
     const count = Math.min(cpus, pooled);
-    const lent = (this.sets.get(1) ?? []).filter((number) => !taken.has(number)).slice(0, count);
+    const lent = (this.cpuSets.get(1) ?? []).filter((number) => !taken.has(number)).slice(0, count);
     invariant(lent.length === count, 'an item is assigned only when its CPUs are free');
     this.lent.set(lease, lent);
     return lent;
@@ -115,8 +116,8 @@ export class Pinning {
    * Prefixes `argv` with taskset. A missing program is not wrapped, so that starting it fails with
    * the usual error.
    */
-  pinned(argv: readonly string[], cpus: readonly number[], path?: string): readonly string[] {
-    if (locateProgram(argv[0] ?? '', path).file === null) return argv;
+  pinned(argv: readonly string[], cpus: readonly number[], searchPath?: string): readonly string[] {
+    if (locateProgram(argv[0] ?? '', searchPath).file === null) return argv;
     return [this.options.program, '-c', cpus.join(','), ...argv];
   }
 }

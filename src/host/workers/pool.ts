@@ -40,7 +40,7 @@ import type {
 import type { Child } from '../process/child.ts';
 import type { HostConfiguration, HostGuard } from './host-main.ts';
 import { parseCrashOutput, startHostProcess, type SpareHost } from './host-process.ts';
-import { startChecker } from './command/check.ts';
+import { createLengthChecker } from './command/check.ts';
 import {
   MessageBatcher,
   monotonicMs,
@@ -63,7 +63,7 @@ import { TIMER_MS_MAX } from '../process/clock.ts';
 import { outages } from '../fs/hangs/outages.ts';
 
 /** How messages refer to the worker host. */
-const HOST = 'the process that runs the commands';
+const HOST_DESCRIPTION = 'the process that runs the commands';
 const START_MS_MAX = 30_000;
 /** How long the host may take to exit after a shutdown, in addition to the kill grace. */
 const EXIT_MS_MAX = 5000;
@@ -84,7 +84,7 @@ const ASSIGNMENT_TTL_MS = 250;
  * renews the permit. Heartbeats can be very frequent, so a renewal is sent only if it extends the
  * permit by this fraction of its duration, or by PERMIT_STEP_MS_MAX if that is less.
  */
-const PERMIT_STEP_SHARE = 1 / 20;
+const PERMIT_STEP_FRACTION = 1 / 20;
 const PERMIT_STEP_MS_MAX = 1_000;
 
 export interface PoolOptions {
@@ -168,7 +168,7 @@ export class HostedWorkerPool implements WorkerPool {
   /** The assignments without a result, at index worker - 1. */
   private readonly assigned: Assignment[][];
   /** Returns the reason why an assignment's command cannot be started, or null if it can. */
-  private checkStart = startChecker(this.mark);
+  private checkStart = createLengthChecker(this.mark);
   /** The process group of each running command, by lease. */
   private readonly groups = new Map<string, number>();
   private host: Child | null = null;
@@ -187,7 +187,7 @@ export class HostedWorkerPool implements WorkerPool {
   /** Deadlines for replies of the host, cleared when it is gone. */
   private readonly hostTimers: NodeJS.Timeout[] = [];
   /** True once the host has exited or been killed. */
-  private dead = false;
+  private isHostGone = false;
   /**
    * When the last run permit expires. Null if the master does not wait out file server outages, and
    * therefore issues no permits.
@@ -226,7 +226,8 @@ export class HostedWorkerPool implements WorkerPool {
     this.starting = deferred();
     const started = this.starting.promise;
     this.expectReplyWithin(START_MS_MAX, () => {
-      if (this.starting !== null) this.fail(`${HOST} was not ready within ${START_MS_MAX} ms`);
+      if (this.starting !== null)
+        this.fail(`${HOST_DESCRIPTION} was not ready within ${START_MS_MAX} ms`);
     });
     this.spawnHost();
     this.resources?.open(this.hostPid);
@@ -258,14 +259,14 @@ export class HostedWorkerPool implements WorkerPool {
   }
 
   private changeEnvironment(changes: EnvironmentChanges): void {
-    this.checkStart = startChecker(this.mark, withChanges(process.env, changes));
+    this.checkStart = createLengthChecker(this.mark, withChanges(process.env, changes));
     this.outbox?.send({ schema: 'flockstep-worker-environment-v1', changes });
     this.options.onSetUp?.(withChanges(exactEnvironment(), changes));
   }
 
   private send(worker: number, assignment: Assignment): void {
     // `died` has reported the cause already. An error from here would only hide it.
-    if (this.dead) return;
+    if (this.isHostGone) return;
     const assigned = this.assigned[worker - 1];
     invariant(assigned !== undefined, `the pool has a worker ${worker}`);
     invariant(this.shutdownState === null, 'no work is given after the shutdown began');
@@ -289,33 +290,35 @@ export class HostedWorkerPool implements WorkerPool {
    * the worker's state does not change.
    */
   private refuse(worker: number, { item, token }: Assignment, reason: string): void {
-    if (this.dead) return;
+    if (this.isHostGone) return;
     this.deliver(refusedResult({ worker, item, token }, reason));
     if (this.idle.has(worker)) this.noteReady(worker);
   }
 
   kill({ item, token }: Pick<Assignment, 'item' | 'token'>): void {
-    if (this.dead) return;
+    if (this.isHostGone) return;
     const { killGraceMs: graceMs } = this.commands;
     this.outbox?.send({ schema: 'flockstep-worker-kill-v1', lease: `${item} ${token}`, graceMs });
   }
 
   releaseQueued(): void {
-    if (this.dead || this.assigned.every(({ length }) => length <= 1)) return;
+    if (this.isHostGone || this.assigned.every(({ length }) => length <= 1)) return;
     this.outbox?.send({ schema: 'flockstep-worker-release-v1' });
     this.outbox?.flush();
   }
 
   killAll(): void {
     this.resources?.cancel();
-    if (this.dead) return;
+    if (this.isHostGone) return;
     const { killGraceMs: graceMs } = this.commands;
     this.outbox?.send({ schema: 'flockstep-worker-kill-v1', graceMs });
-    const asked = new Set(this.assigned.flat());
+    const beingKilled = new Set(this.assigned.flat());
     const boundMs = graceMs + KILL_ANSWER_MS_MAX;
     this.expectReplyWithin(boundMs, () => {
       const workers = this.assigned
-        .flatMap((assigned, index) => (assigned.some((each) => asked.has(each)) ? [index + 1] : []))
+        .flatMap((assigned, index) =>
+          assigned.some((each) => beingKilled.has(each)) ? [index + 1] : [],
+        )
         .join(', ');
       if (workers === '') return;
       this.fail(
@@ -326,7 +329,7 @@ export class HostedWorkerPool implements WorkerPool {
 
   permitRunning(forMs: number): void {
     const untilMs = Math.max(0, Math.floor(monotonicMs() + forMs));
-    const stepMs = Math.min(PERMIT_STEP_MS_MAX, PERMIT_STEP_SHARE * forMs);
+    const stepMs = Math.min(PERMIT_STEP_MS_MAX, PERMIT_STEP_FRACTION * forMs);
     if (this.permittedUntilMs !== null && untilMs < this.permittedUntilMs + stepMs) return;
     this.permittedUntilMs = untilMs;
     this.sendPermit();
@@ -334,7 +337,7 @@ export class HostedWorkerPool implements WorkerPool {
 
   private sendPermit(): void {
     const { permittedUntilMs: untilMs } = this;
-    if (untilMs === null || this.dead) return;
+    if (untilMs === null || this.isHostGone) return;
     const isOutage = outages.sinceLastMs === 0;
     this.outbox?.send({ schema: 'flockstep-worker-permit-v1', untilMs, isOutage });
     // Send it now, because the master's next file operation may block the event loop.
@@ -374,13 +377,15 @@ export class HostedWorkerPool implements WorkerPool {
     // If no worker has become ready yet, no command can be running, so there are no workers to
     // stop.
     const workers = this.startsOnDemand && this.unstarted.size === this.size ? 0 : this.size;
-    this.perform(startShutdown({ ...options, workers, ready: new Set(this.idle) }, startedAt));
-    if (this.dead || this.host === null) this.feed({ kind: 'gone' });
+    this.applyShutdownStep(
+      startShutdown({ ...options, workers, ready: new Set(this.idle) }, startedAt),
+    );
+    if (this.isHostGone || this.host === null) this.advanceShutdown({ kind: 'gone' });
     this.outbox?.flush();
     // Let the event loop deliver messages that have already arrived. With a grace period of 0, this
     // is their only chance.
     await new Promise((resolve) => setImmediate(resolve));
-    const timer = this.pollFrom(startedAt + options.graceMs);
+    const timer = this.pollShutdownDeadline(startedAt + options.graceMs);
     await this.shutdownEnded.promise;
     clearInterval(timer);
     const outcome = shutdownOutcome(this.shutdownState as ShutdownState, this.now());
@@ -393,9 +398,9 @@ export class HostedWorkerPool implements WorkerPool {
    * Checks periodically whether the shutdown deadline has passed. A single timeout would not do,
    * because a file server outage postpones the deadline.
    */
-  private pollFrom(deadlineMs: number): NodeJS.Timeout {
+  private pollShutdownDeadline(deadlineMs: number): NodeJS.Timeout {
     const poll = (): void => {
-      if (this.now() >= deadlineMs) this.feed({ kind: 'poll' });
+      if (this.now() >= deadlineMs) this.advanceShutdown({ kind: 'poll' });
     };
     poll();
     return setInterval(poll, Math.min(POLL_MS_MAX, Math.max(1, deadlineMs - this.now())));
@@ -416,10 +421,13 @@ export class HostedWorkerPool implements WorkerPool {
     // `host.ended` resolves only after the pipe from the host has been read to its end, so results
     // that the host sent before a crash are still delivered.
     void host.ended.then(({ status, signal, startError }) => {
-      if (startError !== null) return this.fail(`cannot start ${HOST}: ${messageOf(startError)}`);
+      if (startError !== null)
+        return this.fail(`cannot start ${HOST_DESCRIPTION}: ${messageOf(startError)}`);
       const { cause, trace } = parseCrashOutput(host.stderrTail);
       if (status !== 0 && signal !== 'SIGKILL' && trace.length > 1) this.options.onCrash?.(trace);
-      this.fail(`${HOST} exited (${signal ?? `status ${status}`})${cause && `: ${cause}`}`);
+      this.fail(
+        `${HOST_DESCRIPTION} exited (${signal ?? `status ${status}`})${cause && `: ${cause}`}`,
+      );
     });
     // Close our end of the host's standard error, which a process that the host left behind could
     // otherwise keep open.
@@ -432,7 +440,7 @@ export class HostedWorkerPool implements WorkerPool {
     this.sendPermit();
     const splitter = new LineSplitter((line) => this.receive(line));
     pipe.on('data', (chunk: Buffer) => splitter.push(chunk));
-    pipe.on('error', () => this.feed({ kind: 'communication-error' }));
+    pipe.on('error', () => this.advanceShutdown({ kind: 'communication-error' }));
   }
 
   private receive(line: string | null): void {
@@ -440,17 +448,17 @@ export class HostedWorkerPool implements WorkerPool {
     if (parsed?.ok === true) return this.handle(parsed.message);
     this.quarantinedMessages++;
     const reason = parsed === null ? 'the message is too long' : parsed.reason;
-    this.options.onNotice('quarantined', `invalid message from ${HOST}: ${reason}`);
+    this.options.onNotice('quarantined', `invalid message from ${HOST_DESCRIPTION}: ${reason}`);
     if (parsed?.schema === 'flockstep-worker-stop-ack-v1')
-      this.feed({ kind: 'ack', source: parsed.worker ?? 0, ack: null });
-    else this.fail(`${HOST} sent a malformed message (${reason})`);
+      this.advanceShutdown({ kind: 'ack', source: parsed.worker ?? 0, ack: null });
+    else this.fail(`${HOST_DESCRIPTION} sent a malformed message (${reason})`);
   }
 
   private handle(message: FromHost): void {
     switch (message.schema) {
       case 'flockstep-worker-ready-v1':
         if (message.worker > this.size)
-          return this.fail(`${HOST} sent a message about an unknown worker`);
+          return this.fail(`${HOST_DESCRIPTION} sent a message about an unknown worker`);
         // Ignore a stale READY: an assignment was sent while it was in transit, so the worker is
         // busy again.
         if (this.assigned[message.worker - 1]?.length !== 0) return;
@@ -461,7 +469,7 @@ export class HostedWorkerPool implements WorkerPool {
       case 'flockstep-worker-result-v1':
         return this.deliver(message);
       case 'flockstep-worker-stop-ack-v1':
-        this.feed({ kind: 'ack', source: message.worker, ack: message });
+        this.advanceShutdown({ kind: 'ack', source: message.worker, ack: message });
         return;
       case 'flockstep-worker-outage-v1':
         return outages.report(this, message.slowCall ?? null);
@@ -478,7 +486,7 @@ export class HostedWorkerPool implements WorkerPool {
 
   private noteReady(worker: number): void {
     this.idle.add(worker);
-    this.feed({ kind: 'ready', worker });
+    this.advanceShutdown({ kind: 'ready', worker });
     if (this.shutdownState !== null) return;
     this.announce(worker);
     if (!this.unstarted.delete(worker) || this.unstarted.size > 0) return;
@@ -488,7 +496,7 @@ export class HostedWorkerPool implements WorkerPool {
 
   /** Reports an idle worker to the master as ready, unless it is still waiting for resources. */
   private announce(worker: number): void {
-    if (this.dead || this.shutdownState !== null) return;
+    if (this.isHostGone || this.shutdownState !== null) return;
     if (this.resources?.admits(worker) === false) return void this.unadmitted.add(worker);
     this.unadmitted.delete(worker);
     this.events?.ready(worker);
@@ -515,18 +523,18 @@ export class HostedWorkerPool implements WorkerPool {
     const assigned = this.assigned[worker - 1] ?? [];
     const index = assigned.findIndex((each) => each.item === item && each.token === token);
     if (index >= 0) assigned.splice(index, 1);
-    const draining = this.shutdownState !== null;
+    const isShuttingDown = this.shutdownState !== null;
     // The outcome of the shutdown has been reported, so the caller expects no more results.
     if (this.shutdownState?.ended === true) return;
     let accepted = true;
     try {
       this.report(result);
     } catch (error) {
-      if (!draining || isProgrammingError(error)) throw error;
+      if (!isShuttingDown || isProgrammingError(error)) throw error;
       accepted = false;
       this.options.onNotice('result-refused', messageOf(error));
     }
-    this.feed({ kind: 'result', worker, accepted });
+    this.advanceShutdown({ kind: 'result', worker, accepted });
   }
 
   private report(result: CommandResult): void {
@@ -540,12 +548,12 @@ export class HostedWorkerPool implements WorkerPool {
   }
 
   /** Passes an event to the shutdown state machine. Does nothing before the shutdown has begun. */
-  private feed(event: ShutdownEvent): void {
+  private advanceShutdown(event: ShutdownEvent): void {
     if (this.shutdownState === null) return;
-    this.perform(stepShutdown(this.shutdownState, event, this.now()));
+    this.applyShutdownStep(stepShutdown(this.shutdownState, event, this.now()));
   }
 
-  private perform(step: ShutdownStep): void {
+  private applyShutdownStep(step: ShutdownStep): void {
     this.shutdownState = step.state;
     for (const effect of step.effects) {
       if (effect.kind === 'end') this.shutdownEnded.resolve();
@@ -558,8 +566,9 @@ export class HostedWorkerPool implements WorkerPool {
 
   private async endHost(clean: boolean): Promise<void> {
     const host = this.host;
-    if (host === null || this.dead) return;
-    // Closing the pipe makes the host end its commands and exit. After a clean shutdown it has none.
+    if (host === null || this.isHostGone) return;
+    // Closing the pipe makes the host end its commands and exit. After a clean shutdown it has
+    // none.
     (host.process.stdio?.[3] as Socket | undefined)?.end();
     host.setDeadline(EXIT_MS_MAX + (clean ? 0 : this.commands.killGraceMs), KILLED_MS_MAX);
     const { timedOut, signal } = await host.ended;
@@ -570,27 +579,27 @@ export class HostedWorkerPool implements WorkerPool {
 
   /** Kills the host, if it still runs, and every process that it started. */
   private fail(reason: string): void {
-    if (this.dead) return;
-    this.dead = true;
+    if (this.isHostGone) return;
+    this.isHostGone = true;
     outages.abandon(this);
     for (const timer of this.hostTimers) clearTimeout(timer);
     this.host?.signal('SIGKILL');
     for (const group of this.groups.values()) signalGroup(group, 'SIGKILL');
     // Also kill any commands whose start was never reported. There can be none if every worker has
     // acknowledged the stop.
-    if (this.hostPid !== null && !this.isStopped()) this.sweep();
+    if (this.hostPid !== null && !this.areAllWorkersStopped()) this.killMarkedProcesses();
     this.groups.clear();
     this.idle.clear();
-    if (this.shutdownState !== null) this.feed({ kind: 'gone' });
+    if (this.shutdownState !== null) this.advanceShutdown({ kind: 'gone' });
     else if (this.starting !== null) this.starting.reject(new FlockstepError('E_CONTROL', reason));
     else this.events?.died(reason);
   }
 
-  private isStopped(): boolean {
+  private areAllWorkersStopped(): boolean {
     return this.shutdownState?.phases.every((phase) => phase === 'stopped') ?? false;
   }
 
-  private sweep(): void {
+  private killMarkedProcesses(): void {
     killMarked(this.mark);
     // Search again shortly, because a child that is between fork and exec does not have the mark in
     // its environment yet.

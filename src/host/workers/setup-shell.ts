@@ -14,7 +14,7 @@ import { unlessFailing } from '../../base/errors/expected-failures.ts';
 export type EnvironmentChanges = Readonly<Record<string, string | null>>;
 
 /** A sentinel written last, to show that the file is complete. */
-const END = '__flockstep_end=1';
+const END_SENTINEL = '__flockstep_end=1';
 /**
  * Variables that are specific to the setup's own shell and are not passed to commands.
  * FLOCKSTEP_HOST identifies that shell's processes.
@@ -33,15 +33,15 @@ const NOT_PASSED: ReadonlySet<string> = new Set([
  * Shell code that saves the environment on exit. Standard error is redirected so that these
  * commands do not appear in a `set -x` trace.
  */
-const SAVING = `__flockstep_files=$2
-__flockstep_save() { /usr/bin/env -0 ${END} >|"$__flockstep_files/$1" || :; }
+const SAVE_ON_EXIT = `__flockstep_files=$2
+__flockstep_save() { /usr/bin/env -0 ${END_SENTINEL} >|"$__flockstep_files/$1" || :; }
 trap '{ __flockstep_save after; } 2>/dev/null' EXIT`;
 
 /**
  * Part of bash's DEBUG trap: appends each `export`, `unset` and `declare` outside a subshell to the
  * file `named`. Passing "$_" as the last argument preserves its value for the setup.
  */
-const LIST_NAMED =
+const RECORD_DECLARATIONS =
   'case $BASH_SUBSHELL$BASH_COMMAND in ' +
   '"0export "*|"0unset "*|"0declare -"*) __flockstep_list "$BASH_COMMAND" "$_";; esac';
 /** Part of bash's DEBUG trap: saves the environment before what may be an `exec` or `exit`. */
@@ -60,9 +60,9 @@ const SAVE_BEFORE_END =
  * - Define `module`, `conda` and `mamba`, which are shell functions that non-interactive shells may
  *   lack.
  */
-const OF_BASH = String.raw`set -T
+const BASH_INITIALIZATION = String.raw`set -T
 __flockstep_list() { printf '%s\0' "$1" >>"$__flockstep_files/named" || :; }
-trap '{ ${LIST_NAMED}; ${SAVE_BEFORE_END}; } 2>/dev/null' DEBUG
+trap '{ ${RECORD_DECLARATIONS}; ${SAVE_BEFORE_END}; } 2>/dev/null' DEBUG
 [ "$(/bin/sh -c 'echo "\0101"')" = A ] && shopt -s xpg_echo
 if ! type module && [ -r "$MODULESHOME/init/bash" ]; then
   module() { unset -f module; . "$MODULESHOME/init/bash"; module "$@"; }
@@ -97,7 +97,7 @@ done >/dev/null 2>&1`;
  * environments, and $3 the initialization code. It is a single line, so that line numbers in the
  * shell's error messages match those of the user's setup.
  */
-const RUNNING =
+const SETUP_SCRIPT =
   'eval "$3"; __flockstep_save before; eval "set --; $1"; ' +
   '{ set -- "$?"; __flockstep_save after; exit "$1"; } 2>/dev/null';
 
@@ -105,14 +105,27 @@ const RUNNING =
  * Returns the argv that runs `command` and saves its environment in `directory`. The directory must
  * be private, because the variables may hold secrets.
  */
-export const setupArguments = (command: string, directory: string, path?: string): string[] => {
-  const bash = locateProgram('bash', path).file ?? locateProgram('bash').file;
+export const setupArguments = (
+  command: string,
+  directory: string,
+  searchPath?: string,
+): string[] => {
+  const bash = locateProgram('bash', searchPath).file ?? locateProgram('bash').file;
   return bash === null
-    ? ['/bin/sh', '-c', RUNNING, 'sh', command, directory, SAVING]
-    : [bash, '--norc', '-c', RUNNING, 'bash', command, directory, `${SAVING}\n${OF_BASH}`];
+    ? ['/bin/sh', '-c', SETUP_SCRIPT, 'sh', command, directory, SAVE_ON_EXIT]
+    : [
+        bash,
+        '--norc',
+        '-c',
+        SETUP_SCRIPT,
+        'bash',
+        command,
+        directory,
+        `${SAVE_ON_EXIT}\n${BASH_INITIALIZATION}`,
+      ];
 };
 
-const readTexts = (file: string): string[] =>
+const readNulTerminated = (file: string): string[] =>
   unlessFailing(() => textOfBytes(readFileSync(file)).split('\0').slice(0, -1)) ?? [];
 
 const SHELL_WORD = /(?:"(?:\\.|[^"\\])*"|'[^']*'|\$\([^)]*\)|\\.|\S)+/gs;
@@ -126,8 +139,8 @@ const namesIn = (commands: readonly string[], start: RegExp): string[] =>
     .filter((name) => !NOT_PASSED.has(name));
 
 const readVariables = (file: string): Map<string, string> | null => {
-  const texts = readTexts(file);
-  if (texts.pop() !== END) return null;
+  const texts = readNulTerminated(file);
+  if (texts.pop() !== END_SENTINEL) return null;
   const pairs = texts.map((text): [string, string] => {
     const at = text.indexOf('=');
     return [text.slice(0, at), text.slice(at + 1)];
@@ -143,7 +156,7 @@ export const readChanges = (directory: string): EnvironmentChanges | null => {
   const before = readVariables(join(directory, 'before'));
   const after = readVariables(join(directory, 'after'));
   if (before === null || after === null) return null;
-  const commands = readTexts(join(directory, 'named'));
+  const commands = readNulTerminated(join(directory, 'named'));
   const names = [
     ...[...before.keys(), ...after.keys()].filter((name) => before.get(name) !== after.get(name)),
     ...namesIn(commands, /^(?:export (?!-f)|declare -g?x)/).filter((name) => after.has(name)),

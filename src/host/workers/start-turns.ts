@@ -13,7 +13,7 @@ import type { Assignment, StartTurns } from '../../base/ports/workers.ts';
 import { openRegistry } from '../process/registry.ts';
 import { errnoOf } from '../../base/errors/errors.ts';
 import { monotonicMs } from './messages.ts';
-import { withGuard } from './neighbours.ts';
+import { withRegistryLock } from './neighbours.ts';
 
 /** A master that is killed during a start holds up the others for this long. */
 const START_MS_MAX = 30_000;
@@ -68,14 +68,17 @@ export class HostTurns implements StartTurns {
   }
 
   waitMs(): number {
-    return this.locked((turn) =>
-      Math.min(this.leftOf(turn), turn?.isStarting === true ? STARTING_POLL_MS : Infinity),
+    return this.withLockedTurn((turn) =>
+      Math.min(
+        this.leftWithOwnDelayMs(turn),
+        turn?.isStarting === true ? STARTING_POLL_MS : Infinity,
+      ),
     );
   }
 
   take({ item, token }: Lease): boolean {
-    return this.locked((turn, write) => {
-      if (this.leftOf(turn) > 0) return false;
+    return this.withLockedTurn((turn, write) => {
+      if (this.leftWithOwnDelayMs(turn) > 0) return false;
       write(true);
       this.starting = `${item} ${token}`;
       return true;
@@ -85,14 +88,14 @@ export class HostTurns implements StartTurns {
   end({ item, token }: Lease): void {
     if (this.starting !== `${item} ${token}`) return;
     this.starting = null;
-    this.locked((_, write) => write(false));
+    this.withLockedTurn((_, write) => write(false));
   }
 
   /**
    * The time left in a turn, using this run's delay rather than the stored one, so that restarting
    * with a shorter --delay takes effect immediately.
    */
-  private leftOf(turn: Turn | undefined): number {
+  private leftWithOwnDelayMs(turn: Turn | undefined): number {
     return leftMs(turn && { ...turn, forMs: this.lengthMs(turn.isStarting) });
   }
 
@@ -101,19 +104,21 @@ export class HostTurns implements StartTurns {
   }
 
   /**
-   * Runs `part` under the registry lock, passing it the job's latest turn and a function that
+   * Runs `action` under the registry lock, passing it the job's latest turn and a function that
    * records a new one. Reopens the registry each time, because a /tmp cleanup job may have deleted
    * it.
    */
-  private locked<T>(part: (turn: Turn | undefined, write: (isStarting: boolean) => void) => T): T {
+  private withLockedTurn<T>(
+    action: (turn: Turn | undefined, write: (isStarting: boolean) => void) => T,
+  ): T {
     const directory = openRegistry(this.parents);
     const file = join(directory, 'turns');
-    return withGuard(directory, () => {
+    return withRegistryLock(directory, () => {
       const turns = readTurns(file);
-      return part(turns[this.job], (isStarting) => {
+      return action(turns[this.job], (isStarting) => {
         const own: Turn = { sinceMs: monotonicMs(), forMs: this.lengthMs(isStarting), isStarting };
-        const open = Object.entries(turns).filter(([, turn]) => leftMs(turn) > 0);
-        writeFileSync(file, JSON.stringify({ ...Object.fromEntries(open), [this.job]: own }));
+        const unexpired = Object.entries(turns).filter(([, turn]) => leftMs(turn) > 0);
+        writeFileSync(file, JSON.stringify({ ...Object.fromEntries(unexpired), [this.job]: own }));
       });
     });
   }

@@ -29,7 +29,7 @@ const ENTRIES_MAX = 10_000;
  * The name of every mirror directory. The mirror of `/` is in the scratch directory, and the mirror
  * of each other directory is inside that of its parent.
  */
-const LEVEL = '.flockstep-target';
+const MIRROR_NAME = '.flockstep-target';
 
 /**
  * Lists the names as Latin-1, which preserves their bytes. Null if there are too many or the
@@ -53,7 +53,7 @@ const namesIn = (directory: string): string[] | null => {
 };
 
 /** Joins a directory and a Latin-1 name from `namesIn` into a path of raw bytes. */
-const below = (parent: string | Buffer, name: string): Buffer =>
+const joinRawPath = (parent: string | Buffer, name: string): Buffer =>
   Buffer.concat([
     typeof parent === 'string' ? bytesOfText(parent === '/' ? '' : parent) : parent,
     Buffer.from(`/${name}`, 'latin1'),
@@ -61,9 +61,9 @@ const below = (parent: string | Buffer, name: string): Buffer =>
 
 const linkEntries = (source: string, names: readonly string[], directory: string): void => {
   withStoreError('make', directory, () => mkdirSync(directory, { recursive: true, mode: 0o700 }));
-  for (const name of names.filter((each) => each !== LEVEL))
+  for (const name of names.filter((each) => each !== MIRROR_NAME))
     try {
-      symlinkSync(below(source, name), below(directory, name));
+      symlinkSync(joinRawPath(source, name), joinRawPath(directory, name));
     } catch (error) {
       if (errnoOf(error) !== 'EEXIST') throw storeError('create a link in', directory, error);
     }
@@ -75,14 +75,14 @@ const withParents = (path: string): string[] =>
   path === '/' ? [path] : [...withParents(dirname(path)), path];
 
 const mirrorOf = (path: string, scratch: string): string =>
-  scratch + `/${LEVEL}`.repeat(withParents(path).length);
+  scratch + `/${MIRROR_NAME}`.repeat(withParents(path).length);
 
 /**
  * The path of the stamp file, which is written once the mirror is complete. It contains the path of
  * the user's working directory. Its mtime separates files that the target has created (newer) from
  * user files that the target has moved into the mirror (older).
  */
-const stampOf = (scratch: string): string => `${scratch}/${LEVEL}-made`;
+const stampOf = (scratch: string): string => `${scratch}/${MIRROR_NAME}-made`;
 
 /**
  * Directories that could not be mirrored. Cached so that later calls do not list a huge directory
@@ -111,27 +111,27 @@ export const targetDirectory = (scratch: string, source = workingDirectory()): s
 };
 
 /** The user's directories in whose mirrors the target has added, removed or renamed an entry. */
-const changedLevels = (scratch: string, source: string): string[] =>
+const changedDirectories = (scratch: string, source: string): string[] =>
   withParents(source).filter(
     (path) => (statSync(mirrorOf(path, scratch), { throwIfNoEntry: false })?.mtimeMs ?? 0) !== 0,
   );
 
 const entriesOf = (directory: string | Buffer): string[] =>
-  readdirSync(directory, 'latin1').filter((name) => name !== LEVEL);
+  readdirSync(directory, 'latin1').filter((name) => name !== MIRROR_NAME);
 
 /**
- * Whether the tree at `top` contains anything older than `thanMs`, which means that it was moved
+ * Whether the tree at `top` contains anything older than `cutoffMs`, which means that it was moved
  * there. A move preserves the birth time or, across file systems, the modification time.
  */
-const containsOlderFile = (top: Buffer, thanMs: number): boolean => {
+const containsOlderFile = (top: Buffer, cutoffMs: number): boolean => {
   // Iterate, because the target may have created a tree that is too deep for recursion.
   const paths = [top];
   for (let path = paths.pop(); path !== undefined; path = paths.pop()) {
     const found = lstatSync(path);
     if (found.isSymbolicLink()) continue;
-    if (Math.min(found.birthtimeMs || Infinity, found.mtimeMs) < thanMs) return true;
+    if (Math.min(found.birthtimeMs || Infinity, found.mtimeMs) < cutoffMs) return true;
     if (found.isDirectory())
-      for (const name of entriesOf(path).toReversed()) paths.push(below(path, name));
+      for (const name of entriesOf(path).toReversed()) paths.push(joinRawPath(path, name));
   }
   return false;
 };
@@ -160,16 +160,16 @@ const moveWithoutReplacing = (from: Buffer, wanted: Buffer): Buffer => {
  * scratch directory, so it survives the cleanup.
  */
 const fallbackPathOf = (scratch: string, name: string): Buffer =>
-  below(
+  joinRawPath(
     dirname(scratch.replace(/(?<=\/flockstep-scratch-\w+)\/.*/s, '')),
     `flockstep-moved-${name}`,
   );
 
-const rescueEntry = (scratch: string, level: string, name: string): void => {
-  const entry = below(mirrorOf(level, scratch), name);
+const rescueEntry = (scratch: string, userDirectory: string, name: string): void => {
+  const entry = joinRawPath(mirrorOf(userDirectory, scratch), name);
   let to: Buffer;
   try {
-    to = moveWithoutReplacing(entry, below(level, name));
+    to = moveWithoutReplacing(entry, joinRawPath(userDirectory, name));
   } catch (error) {
     ignoreFailure(error);
     to = moveWithoutReplacing(entry, fallbackPathOf(scratch, name));
@@ -185,11 +185,11 @@ const rescueEntry = (scratch: string, level: string, name: string): void => {
  */
 export const returnMovedFiles = (scratch: string, source = workingDirectory()): void => {
   unlessFailing(() => {
-    for (const path of changedLevels(scratch, source)) {
+    for (const path of changedDirectories(scratch, source)) {
       const { mtimeMs } = statSync(stampOf(scratch));
       for (const name of entriesOf(mirrorOf(path, scratch)))
         unlessFailing(() => {
-          if (containsOlderFile(below(mirrorOf(path, scratch), name), mtimeMs))
+          if (containsOlderFile(joinRawPath(mirrorOf(path, scratch), name), mtimeMs))
             rescueEntry(scratch, path, name);
         });
     }
@@ -214,7 +214,7 @@ export const returnAllMovedFiles = (root: string, depth = 0): void => {
   if (depth === SCRATCH_DEPTH_MAX) return;
   unlessFailing(() => {
     for (const entry of readdirSync(root, { withFileTypes: true }))
-      if (entry.isDirectory() && entry.name !== LEVEL)
+      if (entry.isDirectory() && entry.name !== MIRROR_NAME)
         returnAllMovedFiles(`${root}/${entry.name}`, depth + 1);
   });
 };
@@ -225,9 +225,9 @@ export const clearTargetDirectory = async (
   source = workingDirectory(),
 ): Promise<void> => {
   returnMovedFiles(scratch, source);
-  for (const path of changedLevels(scratch, source)) {
+  for (const path of changedDirectories(scratch, source)) {
     const directory = mirrorOf(path, scratch);
-    for (const name of entriesOf(directory)) await removeGradually(below(directory, name));
+    for (const name of entriesOf(directory)) await removeGradually(joinRawPath(directory, name));
     linkEntries(path, namesIn(path) ?? [], directory);
   }
 };

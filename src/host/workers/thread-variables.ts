@@ -9,7 +9,7 @@ const OPENMP = 'OMP_NUM_THREADS';
  * count. If the user has set one of those, flockstep does not set the variable, which could
  * override the user's choice.
  */
-const COUNTS: Readonly<Record<string, readonly string[]>> = table;
+const THREAD_VARIABLE_ALTERNATIVES: Readonly<Record<string, readonly string[]>> = table;
 
 /** NumExpr refuses more threads unless NUMEXPR_MAX_THREADS is set. */
 const NUMEXPR_THREADS_MAX = 64;
@@ -37,11 +37,12 @@ const BATCH_COUNTS: Readonly<Record<string, readonly string[]>> = {
  * user. PBS sets OMP_NUM_THREADS to NCPUS. HTCondor sets many variables, including CUBACORES, to
  * the same value (STARTER_NUM_THREADS_ENV_VARS).
  */
-const isOfBatchJob = (name: string, environment: Environment, cpus: number): boolean => {
+const isSetByBatchSystem = (name: string, environment: Environment, cpus: number): boolean => {
   const value = environment[name];
-  const isOfPbs = 'PBS_JOBID' in environment && name === OPENMP && value === environment['NCPUS'];
-  const isOfCondor = '_CONDOR_SLOT' in environment && value === environment['CUBACORES'];
-  return (isOfPbs || isOfCondor) && Number(value) > cpus;
+  const isSetByPbs =
+    'PBS_JOBID' in environment && name === OPENMP && value === environment['NCPUS'];
+  const isSetByCondor = '_CONDOR_SLOT' in environment && value === environment['CUBACORES'];
+  return (isSetByPbs || isSetByCondor) && Number(value) > cpus;
 };
 
 /**
@@ -71,13 +72,14 @@ export const threadVariables = (
   common: Environment,
   own: Environment,
 ): Record<string, string> => {
-  const isChosen = (name: string): boolean =>
-    own[name] !== undefined || (common[name] !== undefined && !isOfBatchJob(name, common, cpus));
+  const isSetByUser = (name: string): boolean =>
+    own[name] !== undefined ||
+    (common[name] !== undefined && !isSetByBatchSystem(name, common, cpus));
   const variables = loweredCounts(cpus, common);
-  for (const [name, others] of Object.entries(COUNTS)) {
+  for (const [name, others] of Object.entries(THREAD_VARIABLE_ALTERNATIVES)) {
     const count = name === 'NUMEXPR_NUM_THREADS' ? Math.min(cpus, NUMEXPR_THREADS_MAX) : cpus;
-    if (!isChosen(name) && !others.some(isChosen)) variables[name] = `${count}`;
+    if (!isSetByUser(name) && !others.some(isSetByUser)) variables[name] = `${count}`;
   }
-  if (!BINDINGS.some(isChosen)) for (const name of BINDINGS) variables[name] = 'none';
+  if (!BINDINGS.some(isSetByUser)) for (const name of BINDINGS) variables[name] = 'none';
   return variables;
 };

@@ -66,7 +66,7 @@ export interface AllocationPlan {
 }
 
 /** The fields of a submission that identify its batch jobs, which are matched by user and name. */
-export type BatchJobs = Pick<Submission, 'name' | 'user' | 'options' | 'cluster'> &
+export type BatchJobSelector = Pick<Submission, 'name' | 'user' | 'options' | 'cluster'> &
   Partial<Pick<Submission, 'schema' | 'identity'>>;
 
 export interface BatchSubmitOptions {
@@ -219,13 +219,13 @@ export interface BatchSystem<Name extends SystemName = SystemName> extends Enclo
   /** The resources of a batch job with these options. Resources that vary by node are omitted. */
   roomOf?(options: readonly string[]): Partial<Resources>;
   /** The command that `submit` runs. */
-  submitCommand(jobs: BatchJobs, script: string, options: BatchSubmitOptions): string[];
+  submitCommand(jobs: BatchJobSelector, script: string, options: BatchSubmitOptions): string[];
   /**
    * Submits a batch job and resolves to its id. It must be submitted so that the batch system
    * restarts it if its node fails. On failure, the error has `details.isRefusal` if it is certain
    * that nothing was queued.
    */
-  submit(jobs: BatchJobs, script: string, options: BatchSubmitOptions): Promise<string>;
+  submit(jobs: BatchJobSelector, script: string, options: BatchSubmitOptions): Promise<string>;
   /**
    * Classifies a failed request by the batch system's error text. Null if it matches no
    * `RefusalKind`.
@@ -235,32 +235,32 @@ export interface BatchSystem<Name extends SystemName = SystemName> extends Enclo
    * Whether the site has accepted this batch job, but will never start it because it requests too
    * much memory.
    */
-  exceedsMemoryLimit?(jobs: BatchJobs, id: string): Promise<boolean>;
+  exceedsMemoryLimit?(jobs: BatchJobSelector, id: string): Promise<boolean>;
   /**
    * Whether the batch system killed processes of this finished batch job for exceeding their memory
    * limit. Never contacts a server.
    */
-  ranOutOfMemory?(jobs: BatchJobs, id: string): Promise<boolean>;
+  ranOutOfMemory?(jobs: BatchJobSelector, id: string): Promise<boolean>;
   /**
    * Lists the submission's unfinished batch jobs. Throws if the site may be hiding them from this
    * user.
    */
-  queue(jobs: BatchJobs): Promise<BatchJob[]>;
+  queue(jobs: BatchJobSelector): Promise<BatchJob[]>;
   /** The user's batch jobs that have not ended, whatever their name. */
-  queueOfUser(jobs: BatchJobs): Promise<{ id: string; name: string }[]>;
+  queueOfUser(jobs: BatchJobSelector): Promise<{ id: string; name: string }[]>;
   /** Cancelling a batch job that has already ended is not an error. */
-  cancel(jobs: BatchJobs, ids: readonly string[]): Promise<void>;
+  cancel(jobs: BatchJobSelector, ids: readonly string[]): Promise<void>;
   /** The id of the enclosing batch job, as `submit` and `queue` give it. */
-  ownId(jobs: BatchJobs): string | undefined;
+  ownId(jobs: BatchJobSelector): string | undefined;
   /**
    * Whether the enclosing batch job was cancelled by a person, rather than by a limit or
    * preemption. `signals` are the stop signals that this process has received, in order of first
    * arrival.
    */
-  isCancelled(jobs: BatchJobs, signals?: ReadonlySet<NodeJS.Signals>): Promise<boolean>;
+  isCancelled(jobs: BatchJobSelector, signals?: ReadonlySet<NodeJS.Signals>): Promise<boolean>;
   /**
    * Puts the enclosing batch job back into the queue. Makes one attempt; the caller is responsible
    * for retries.
    */
-  requeue(jobs: BatchJobs): Promise<Requeue>;
+  requeue(jobs: BatchJobSelector): Promise<Requeue>;
 }

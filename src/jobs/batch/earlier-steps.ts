@@ -45,7 +45,7 @@ interface SubmittedStep {
  * directory, and `upstream` is its latest submission, if any. The last argument is the step that
  * waits.
  */
-const awaitedIn = async (
+const findAwaitedJobs = async (
   directory: RealDirectory,
   upstream: SubmittedStep | null,
   { record }: SubmittedStep,
@@ -83,7 +83,7 @@ export const findBatchDependencies = async (
   for (const link of (await submission.step())?.from ?? []) {
     const directory = followLink(submission.directory, link);
     const awaited =
-      directory === null ? [] : await awaitedIn(directory, await open(directory), submission);
+      directory === null ? [] : await findAwaitedJobs(directory, await open(directory), submission);
     if (awaited === null) return null;
     ids.push(...awaited);
   }

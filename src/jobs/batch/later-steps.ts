@@ -37,15 +37,15 @@ interface LaterStep {
   readonly upstreamName: string;
 }
 
-const laterStepOf = async (directory: RealDirectory, file: string): Promise<LaterStep | null> => {
+const readLaterStep = async (directory: RealDirectory, file: string): Promise<LaterStep | null> => {
   const bytes = directory.readFresh(`${layout.laterSteps}/${file}`, RECORD_BYTES_MAX) ?? [];
   const [relative = '', path = ''] = Buffer.from(bytes).toString().split('\0');
   const downstream = followLink(directory, { relative, path });
   const submission = downstream && (await StoredSubmission.open(downstream));
   if (submission?.isClosed !== false || submission.record.user !== process.getuid?.()) return null;
-  const own = realpathSync(directory.root);
+  const upstreamRoot = realpathSync(directory.root);
   const link = (await submission.step())?.from.find(
-    (each) => followLink(submission.directory, each)?.root === own,
+    (each) => followLink(submission.directory, each)?.root === upstreamRoot,
   );
   return link === undefined ? null : { submission, upstreamName: link.name };
 };
@@ -62,7 +62,7 @@ export const laterSteps = async (
   for (const file of directory.listFresh(layout.laterSteps) ?? []) {
     // Skip unreadable steps, so that they do not prevent pausing or stopping this job and its other
     // steps.
-    const step = await laterStepOf(directory, file).catch(onFailure(null));
+    const step = await readLaterStep(directory, file).catch(onFailure(null));
     if (step === null || seen.has(step.submission.directory.root)) continue;
     seen.add(step.submission.directory.root);
     steps.unshift(step, ...(await laterSteps(step.submission.directory, seen)));

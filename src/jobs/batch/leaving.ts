@@ -12,7 +12,7 @@ import { isBatchError, batchOptionsDigest, reconcile, type Reconcilable } from '
 import { doublingPauses } from '../../base/async/waiting.ts';
 
 /** Describes the batch job that is exiting. */
-export interface Leaving {
+export interface LeavingBatchJob {
   /**
    * The number of this batch job's ticket. Null if the job was submitted in the oldest stored
    * format (version 1), which has no tickets.
@@ -32,12 +32,12 @@ const RETRY_MS_MAX = 3_600_000;
  * The attempt limit is low: a rejection is rarely temporary, and each unanswered submit request may
  * leave an untracked batch job in the queue.
  */
-const ROUNDS_MAX = 3;
+const ATTEMPTS_MAX = 3;
 /**
  * The attempt limit when the user has too many batch jobs. The attempts span 15 s, which gives the
  * other exiting batch jobs time to leave the queue.
  */
-const ROUNDS_AT_LIMIT_MAX = 5;
+const ATTEMPTS_AT_JOB_LIMIT_MAX = 5;
 
 /**
  * Whether the batch job may be requeued as it is. It may not if its ticket is revoked, the job is
@@ -55,7 +55,7 @@ const mayRequeue = async (submission: Reconcilable, ticket: number | null): Prom
  * Returns the slot's latest ticket. It is newer than `ticket` if an earlier attempt to submit a
  * successor failed.
  */
-const latestOf = async ({ tickets }: Reconcilable, ticket: number): Promise<number> => {
+const latestTicketOfSlot = async ({ tickets }: Reconcilable, ticket: number): Promise<number> => {
   const { slot } = await tickets.record(ticket);
   return (await tickets.read()).open.findLast((each) => each.slot === slot)?.number ?? ticket;
 };
@@ -70,23 +70,24 @@ const isKnownClosed = (submission: Reconcilable): boolean =>
 
 export class Replacement {
   private readonly submission: Reconcilable;
-  private readonly leaving: Leaving;
+  private readonly leaving: LeavingBatchJob;
   /**
    * The number of failed attempts that count towards the limit: those that were rejected, or that
    * sent a submit request.
    */
-  private rounds = 0;
+  private failedAttempts = 0;
   /** Whether the latest attempt got as far as sending a submit request. */
   private hasSubmitted = false;
 
-  constructor(submission: Reconcilable, leaving: Leaving) {
+  constructor(submission: Reconcilable, leaving: LeavingBatchJob) {
     this.submission = submission;
     this.leaving = leaving;
   }
 
   /**
-   * If the batch system requeues a job by its exit status, resolves to that status. Resolves to null
-   * if the job was requeued directly, was replaced or needs no replacement. Throws E_BATCH on failure.
+   * If the batch system requeues a job by its exit status, resolves to that status. Resolves to
+   * null if the job was requeued directly, was replaced or needs no replacement. Throws E_BATCH on
+   * failure.
    */
   async run(): Promise<number | null> {
     const { submission } = this;
@@ -100,11 +101,11 @@ export class Replacement {
         return await this.attempt();
       } catch (error) {
         if (!isBatchError(error)) throw error;
-        if (this.hasSubmitted || error.details.isRefusal === true) this.rounds += 1;
+        if (this.hasSubmitted || error.details.isRefusal === true) this.failedAttempts += 1;
         // Mark the node as needing a replacement, so that if this allocation ends before a retry
         // succeeds, the root master or the next `resume` submits the successor.
         if (ticket !== null) await tickets.mark(ticket, 'due').catch(ignoreFailure);
-        if (this.rounds >= (await this.roundsAfter(error)) || clock.now() > untilMs) {
+        if (this.failedAttempts >= (await this.attemptLimitFor(error)) || clock.now() > untilMs) {
           await this.noteRefusal(error).catch(ignoreFailure);
           throw error;
         }
@@ -115,7 +116,7 @@ export class Replacement {
     return null;
   }
 
-  private kindOf({ details, message }: FlockstepError): RefusalKind | null {
+  private refusalKindOf({ details, message }: FlockstepError): RefusalKind | null {
     return details.isNotInPath === true
       ? 'host-denied'
       : this.submission.system.refusalKind(message);
@@ -129,15 +130,15 @@ export class Replacement {
    * the others exit to make room. That master's successor later requests replacements for the nodes
    * that the others gave up.
    */
-  private async roundsAfter(error: FlockstepError): Promise<number> {
+  private async attemptLimitFor(error: FlockstepError): Promise<number> {
     const { submission } = this;
     const { ticket } = this.leaving;
-    const kind = this.kindOf(error);
+    const kind = this.refusalKindOf(error);
     if (kind === 'host-denied') return 0;
-    if (ticket === null || kind !== 'job-limit') return ROUNDS_MAX;
+    if (ticket === null || kind !== 'job-limit') return ATTEMPTS_MAX;
     const { last, open } = await submission.tickets.read();
-    return open.length > 1 && (await latestOf(submission, ticket)) === last
-      ? ROUNDS_AT_LIMIT_MAX
+    return open.length > 1 && (await latestTicketOfSlot(submission, ticket)) === last
+      ? ATTEMPTS_AT_JOB_LIMIT_MAX
       : 0;
   }
 
@@ -148,7 +149,11 @@ export class Replacement {
    */
   private async noteRefusal(error: FlockstepError): Promise<void> {
     const { submission } = this;
-    if (this.leaving.ticket !== null && !this.hasSubmitted && this.kindOf(error) === 'host-denied')
+    if (
+      this.leaving.ticket !== null &&
+      !this.hasSubmitted &&
+      this.refusalKindOf(error) === 'host-denied'
+    )
       await submission.noteRefusal?.((await submission.tickets.read()).last, error.message);
   }
 
@@ -168,15 +173,15 @@ export class Replacement {
     }
     if (ticket === null) {
       // Do not retry: without a ticket, a duplicate batch job would also start working.
-      this.rounds = ROUNDS_MAX;
+      this.failedAttempts = ATTEMPTS_MAX;
       const id = await system.submit(record, script, { ticket: slot, isReplacement: true });
       log(`submitted batch job ${id}`);
       return null;
     }
     await tickets.revoke(ticket, 'due');
-    const leaving = await latestOf(submission, ticket);
+    const leaving = await latestTicketOfSlot(submission, ticket);
     const { submitted, trouble } = await reconcile(submission, { leaving });
-    this.hasSubmitted = (await latestOf(submission, ticket)) !== leaving;
+    this.hasSubmitted = (await latestTicketOfSlot(submission, ticket)) !== leaving;
     for (const id of submitted) log(`submitted batch job ${id}`);
     if (trouble !== null && submitted.length === 0) throw trouble;
     return null;

@@ -6,19 +6,19 @@
 import { createHash, randomBytes } from 'node:crypto';
 
 const WANTED_CHARACTERS_MAX = 40;
-const END = /-([0-9a-f]{4})[0-9a-f]{4}$/;
+const NAME_SUFFIX = /-([0-9a-f]{4})[0-9a-f]{4}$/;
 
 export const generateBatchJobName = (wanted: string, directory: string): string => {
-  const start = wanted.replaceAll(/[^\w.-]+/g, '_').slice(0, WANTED_CHARACTERS_MAX);
-  const place = createHash('sha256').update(directory).digest('hex').slice(0, 4);
-  return `${start}-${place}${randomBytes(2).toString('hex')}`;
+  const prefix = wanted.replaceAll(/[^\w.-]+/g, '_').slice(0, WANTED_CHARACTERS_MAX);
+  const directoryHash = createHash('sha256').update(directory).digest('hex').slice(0, 4);
+  return `${prefix}-${directoryHash}${randomBytes(2).toString('hex')}`;
 };
 
 /** Returns a different name with the same prefix and directory hash. */
 export const regenerateBatchJobName = (name: string): string => {
-  const drawn = `${name.slice(0, -4)}${randomBytes(2).toString('hex')}`;
-  return drawn === name ? regenerateBatchJobName(name) : drawn;
+  const candidate = `${name.slice(0, -4)}${randomBytes(2).toString('hex')}`;
+  return candidate === name ? regenerateBatchJobName(name) : candidate;
 };
 
 export const haveSameDirectoryHash = (name: string, other: string): boolean =>
-  END.test(name) && END.exec(name)?.[1] === END.exec(other)?.[1];
+  NAME_SUFFIX.test(name) && NAME_SUFFIX.exec(name)?.[1] === NAME_SUFFIX.exec(other)?.[1];

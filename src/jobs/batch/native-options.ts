@@ -8,23 +8,23 @@ export const refuseOption = (text: string): never => {
   throw new FlockstepError('E_USAGE', `--batch-option: ${text}`, { details });
 };
 
-const AMOUNTS: Readonly<Record<keyof Resources, (amount: number) => string>> = {
+const AMOUNT_FORMATTERS: Readonly<Record<keyof Resources, (amount: number) => string>> = {
   cpus: (amount) => plural(amount, 'CPU'),
   memoryBytes: (amount) => `${sizeText(amount)} of memory`,
   gpus: (amount) => plural(amount, 'GPU'),
 };
 
 /**
- * Explains why a batch job with the resources in `room` cannot run an item that requires `needs`.
- * Null if it can.
+ * Explains why a batch job with the resources in `available` cannot run an item that requires
+ * `needs`. Null if it can.
  */
 export const describeResourceShortage = (
-  room: Partial<Resources>,
+  available: Partial<Resources>,
   needs: Resources,
 ): string | null => {
-  const lacking = RESOURCES.find((resource) => (room[resource] ?? Infinity) < needs[resource]);
+  const lacking = RESOURCES.find((resource) => (available[resource] ?? Infinity) < needs[resource]);
   if (lacking === undefined) return null;
-  const [has, needed] = [room[lacking] ?? 0, needs[lacking]].map(AMOUNTS[lacking]);
+  const [has, needed] = [available[lacking] ?? 0, needs[lacking]].map(AMOUNT_FORMATTERS[lacking]);
   return `each batch job has ${has}, but an item needs ${needed}`;
 };
 
@@ -63,8 +63,8 @@ export const groupOptions = (words: readonly string[]): NativeOption[] => {
  */
 export const parseNativeOptions = (program: string, texts: readonly string[]): NativeOption[] => {
   const words = texts.flatMap(wordsIn);
-  const foreign = words.find((word) => word.startsWith('--'));
-  if (foreign !== undefined) refuseOption(`${foreign} is not an option of ${program}`);
+  const longOption = words.find((word) => word.startsWith('--'));
+  if (longOption !== undefined) refuseOption(`${longOption} is not an option of ${program}`);
   return groupOptions(words);
 };
 

@@ -2,16 +2,16 @@
  * Manages the ticket of the batch job that this process runs in. A ticket is the stored record that
  * authorizes one batch job to run; once it is revoked ("void"), the batch job must exit.
  */
-import { type Leaving, Replacement } from './leaving.ts';
+import { type LeavingBatchJob, Replacement } from './leaving.ts';
 import { reconcile, type Reconcilable } from './reconcile.ts';
 import type { RecallPolicy } from './rules/queue-plan.ts';
 import { ignoreFailure, onFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
 export class OwnTicket {
   private readonly submission: Reconcilable;
-  private readonly leaving: Leaving;
+  private readonly leaving: LeavingBatchJob;
 
-  constructor(submission: Reconcilable, leaving: Leaving) {
+  constructor(submission: Reconcilable, leaving: LeavingBatchJob) {
     this.submission = submission;
     this.leaving = leaving;
   }
@@ -59,12 +59,13 @@ export class OwnTicket {
   }
 
   /**
-   * Revokes the ticket. `returns` says when to request the node again, or is null for never. Does
-   * nothing if the ticket is already revoked, because whoever revoked it has made that decision.
+   * Revokes the ticket. `recallPolicy` says when to request the node again, or is null for never.
+   * Does nothing if the ticket is already revoked, because whoever revoked it has made that
+   * decision.
    */
-  async revoke(returns: RecallPolicy | null): Promise<void> {
+  async revoke(recallPolicy: RecallPolicy | null): Promise<void> {
     const { ticket } = this.leaving;
-    if (ticket !== null && !this.isVoid) await this.submission.tickets.revoke(ticket, returns);
+    if (ticket !== null && !this.isVoid) await this.submission.tickets.revoke(ticket, recallPolicy);
   }
 
   /**

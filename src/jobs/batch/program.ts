@@ -41,7 +41,7 @@ export interface ProgramOptions {
   readonly stop?: AbortSignal;
 }
 
-const causeIn = (stderr: string, program: string): string =>
+const summarizeStderr = (stderr: string, program: string): string =>
   stderr
     .split('\n')
     .map((line) => line.replace(new RegExp(`^(${program}: )?((error|fatal): )?`), '').trim())
@@ -67,7 +67,9 @@ const start = (program: string, words: readonly string[], options: ProgramOption
   }
 };
 
-/** Resolves to the lines of the output. Throws E_BATCH, whose details say how the program has ended. */
+/**
+ * Resolves to the lines of the output. Throws E_BATCH, whose details say how the program has ended.
+ */
 export const runProgram = async (
   [program = '', ...words]: readonly string[],
   { environment, directory, timeoutMs = QUERY_TIMEOUT_MS, stop }: ProgramOptions,
@@ -96,7 +98,7 @@ export const runProgram = async (
     });
   if (lacksDirectory) throw failure(`the working directory ${directory} does not exist`);
   if (startError !== null) throw failure(isNotInPath ? 'not found in PATH' : messageOf(startError));
-  const stderrCause = causeIn(child.stderrTail, program);
+  const stderrCause = summarizeStderr(child.stderrTail, program);
   if (timedOut)
     throw failure(
       `no answer in ${timeoutMs / 1000} s${stderrCause === '' ? '' : `; ${stderrCause}`}`,

@@ -13,7 +13,7 @@ import { isFlockstepError } from '../../base/errors/errors.ts';
 import type { Status } from '../../base/records/generated/status.ts';
 import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { QUEUE } from '../../base/records/record-kinds.ts';
-import { outOfMemoryEnd } from '../../base/strings/error-text.ts';
+import { outOfMemoryMessage } from '../../base/strings/error-text.ts';
 import { printable } from '../../base/strings/words.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { SUSPENDED, type BatchJob } from './batch-system.ts';
@@ -22,7 +22,7 @@ import { ALLOCATION_LOGS, StoredSubmission } from './submission.ts';
 type Allocations = NonNullable<Status['allocations']>;
 
 /** How long a cached response is used by default. */
-const SHARED_MS = 10_000;
+const CACHE_AGE_MS_MAX = 10_000;
 /**
  * The batch system's error text is truncated to this length, so that our advice still fits in the
  * message after it.
@@ -51,10 +51,10 @@ const readCachedQueue = (submission: StoredSubmission, ageMsMax: number): BatchJ
  */
 export const queryBatchQueue = async (
   submission: StoredSubmission,
-  ageMsMax = SHARED_MS,
+  ageMsMax = CACHE_AGE_MS_MAX,
 ): Promise<BatchJob[]> => {
-  const shared = readCachedQueue(submission, ageMsMax);
-  if (shared !== null) return shared;
+  const cached = readCachedQueue(submission, ageMsMax);
+  if (cached !== null) return cached;
   const jobs = await submission.system.queue(submission.record);
   await submission.directory
     .replace(submission.path('queue'), sealRecord({ schema: QUEUE.schema, jobs }))
@@ -105,17 +105,17 @@ const outOfMemoryText = async (submission: StoredSubmission): Promise<string | n
   const { system, record, tickets } = submission;
   for (const { id } of (await tickets.read()).open.slice(-LOGS_READ_MAX))
     if (id !== null && (await system.ranOutOfMemory?.(record, id)) === true)
-      return outOfMemoryEnd(printable(id), system.name);
+      return outOfMemoryMessage(printable(id), system.name);
   return null;
 };
 
 /** Explains to the user why an unfinished submission has no batch jobs in the queue. */
-const lastEndText = async (submission: StoredSubmission): Promise<string> => {
+const explainEmptyQueue = async (submission: StoredSubmission): Promise<string> => {
   if (await submission.isPaused())
     return 'the job is paused; run `flockstep resume` to submit new batch jobs';
   const refusal = await submission.lastRefusal();
   if (refusal !== null) return refusalText(submission, refusal.text);
-  const end = await submission.lastEndOfStart();
+  const end = await submission.lastAllocationFailure();
   if (end !== null) return printable(`batch job ${end.batchJob}: ${end.text}`);
   return (
     (await outOfMemoryText(submission)) ??
@@ -151,9 +151,9 @@ export const allocationsOf = async (
         lastEnd:
           'the earlier step has not submitted batch jobs for it; run `flockstep resume` to submit them',
       };
-    if (jobs.length === 0) return { ...summary, lastEnd: await lastEndText(submission) };
+    if (jobs.length === 0) return { ...summary, lastEnd: await explainEmptyQueue(submission) };
     // Also report a node that was turned away because its file system failed the lock proof.
-    const refused = await submission.lastEndOfStart('E_NOT_QUALIFIED');
+    const refused = await submission.lastAllocationFailure('E_NOT_QUALIFIED');
     return refused === null ? summary : { ...summary, refusal: printable(refused.text) };
   } catch (error) {
     if (!isFlockstepError(error) || error.code !== 'E_BATCH') throw error;

@@ -8,7 +8,7 @@
  */
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
-import type { OpenItem } from '../../host/inputs/preview.ts';
+import type { PendingItem } from '../../host/inputs/preview.ts';
 import type { ResultsDirs } from '../reader/locate.ts';
 import { findJob, portsOf, type JobReader } from '../reader/open.ts';
 import type { ItemResult } from '../reader/results/item-result.ts';
@@ -33,10 +33,13 @@ const UNCHECKED = {
   request: 0,
 };
 
-export const queuedItemIdentity = ({ name, origin }: Pick<OpenItem, 'name' | 'origin'>): string =>
+export const queuedItemIdentity = ({
+  name,
+  origin,
+}: Pick<PendingItem, 'name' | 'origin'>): string =>
   origin === undefined ? `name ${name}` : `origin ${origin}`;
 
-export interface QueuedItem extends OpenItem {
+export interface QueuedItem extends PendingItem {
   readonly isCancelled: boolean;
 }
 
@@ -51,21 +54,21 @@ function* withQueued(
 ): Generator<ItemResult> {
   const retained = new Set<string>();
   // Maps the key of each queued item to the details of its stored result, if it has one.
-  const named = new Map<string, Pick<ItemResult, 'content' | 'parameters'> | undefined>();
-  if (stored !== null) for (const { item = '' } of queued) named.set(item, undefined);
+  const storedDetails = new Map<string, Pick<ItemResult, 'content' | 'parameters'> | undefined>();
+  if (stored !== null) for (const { item = '' } of queued) storedDetails.set(item, undefined);
   for (const result of stored ?? []) {
     const { item, content, parameters } = result;
-    if (named.has(item) && keepsResults && result.status === 'done' && !result.superseded) {
+    if (storedDetails.has(item) && keepsResults && result.status === 'done' && !result.superseded) {
       retained.add(item);
       yield { ...result, ...AWAITS_RERUN, current: true };
-    } else if (named.has(item)) named.set(item, { content, parameters });
+    } else if (storedDetails.has(item)) storedDetails.set(item, { content, parameters });
     // Waiting items that are not part of the submission will be set aside.
     else yield result.status === 'waiting' ? { ...result, current: false } : result;
   }
   for (const { item = '', isCancelled, name, origin = null, parameters = [] } of queued) {
     if (retained.has(item)) continue;
-    const before = named.get(item);
-    named.delete(item);
+    const before = storedDetails.get(item);
+    storedDetails.delete(item);
     yield {
       ...buildResultRow(before === undefined ? '' : item, {
         status: isCancelled ? 'failed' : 'waiting',
@@ -125,10 +128,10 @@ export class QueuedJob {
   }
 
   /** The items that requests have added or requeued since the check. */
-  private async requested(): Promise<Record<'added' | 'retried', QueuedItem[]>> {
+  private async readRequestedItems(): Promise<Record<'added' | 'retried', QueuedItem[]>> {
     const ports = portsOf(this.submission.directory);
     const { request: since } = this.checked;
-    const additions = new Map<string, OpenItem>();
+    const additions = new Map<string, PendingItem>();
     for (const { request } of await readItemRequests(ports, this.end, since))
       if (request.kind === 'add')
         for (const item of await readAddition(ports, this.end.state.epoch, request.addition))
@@ -144,11 +147,11 @@ export class QueuedJob {
       for (const item of [...pending, ...failed]) {
         const state = items.get(item);
         if (state === undefined) continue;
-        const isSteered = (state.request ?? 0) > since;
+        const isChangedByRequest = (state.request ?? 0) > since;
         const row = { ...state, item, isCancelled: state.phase === 'failed' };
-        if (row.isCancelled && !isSteered) continue;
+        if (row.isCancelled && !isChangedByRequest) continue;
         if (additions.has(queuedItemIdentity(state))) added.push(row);
-        else if (isSteered) retried.push(row);
+        else if (isChangedByRequest) retried.push(row);
       }
     return { added, retried };
   }
@@ -160,17 +163,18 @@ export class QueuedJob {
   private async read(): Promise<{ items: Iterable<QueuedItem>; added: number; retried: number }> {
     const checked = this.checked === UNCHECKED ? [] : readCheckedItems(this.submission);
     // The names of items that were cancelled before they were in the ledger.
-    const held = await readHeldCancels(portsOf(this.submission.directory), this.end);
-    const requested = await this.requested();
+    const cancelledNames = await readHeldCancels(portsOf(this.submission.directory), this.end);
+    const requested = await this.readRequestedItems();
     const unchecked = new Set([...requested.added, ...requested.retried].map(queuedItemIdentity));
     if (unchecked.size > 0) for (const item of checked) unchecked.delete(queuedItemIdentity(item));
     const added = requested.added.filter((item) => unchecked.has(queuedItemIdentity(item)));
     const retried = requested.retried.filter((item) => unchecked.has(queuedItemIdentity(item)));
     const items = {
       *[Symbol.iterator](): Generator<QueuedItem> {
-        for (const item of checked) yield { isCancelled: held.has(item.name ?? ''), ...item };
+        for (const item of checked)
+          yield { isCancelled: cancelledNames.has(item.name ?? ''), ...item };
         for (const item of [...added, ...retried])
-          yield { ...item, isCancelled: item.isCancelled || held.has(item.name ?? '') };
+          yield { ...item, isCancelled: item.isCancelled || cancelledNames.has(item.name ?? '') };
       },
     };
     return { items, added: added.length, retried: retried.length };

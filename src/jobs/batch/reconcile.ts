@@ -15,10 +15,10 @@ import type { Submission, Wanted } from '../../base/records/record-kinds.ts';
 import type { BatchJob, BatchSystem } from './batch-system.ts';
 import {
   matchUnconfirmedTicket,
-  nextSubmission,
+  chooseNextBatchJob,
   recallPolicyOf,
   reviewTickets,
-  toCancel,
+  jobIdsToCancel,
   validTicketsOf,
   type NodeDemand,
   type OpenTicket,
@@ -93,7 +93,7 @@ const POLL_INTERVAL_MS = 2_000;
  * How many times one call may resubmit batch jobs that never reached the queue or disappeared from
  * it.
  */
-const REPEATS_MAX = 2;
+const RESUBMISSIONS_MAX = 2;
 
 export const batchOptionsDigest = (options: readonly string[]): string =>
   createHash('sha256').update(JSON.stringify(options)).digest('hex');
@@ -120,7 +120,7 @@ class Reconciler implements ReconcileProgress {
    * job.
    */
   private emptySinceMs: number | null = null;
-  private count = 0;
+  private validTicketCount = 0;
   /**
    * The upstream batch jobs that new ones must wait for. Cached until the next poll of the queue.
    */
@@ -128,7 +128,7 @@ class Reconciler implements ReconcileProgress {
   /** The error from the last submit request whose outcome is unknown. */
   private unanswered: FlockstepError | null = null;
   /** How many of its own tickets this call has had to revoke. */
-  private lost = 0;
+  private revokedOwnCount = 0;
   /** Once this is set, no more batch jobs are submitted. */
   private refusal: FlockstepError | null = null;
 
@@ -156,13 +156,13 @@ class Reconciler implements ReconcileProgress {
       if (!isBatchError(error)) throw error;
       trouble = error;
     }
-    const { queue, cancelled, count } = this;
+    const { queue, cancelled, validTicketCount } = this;
     const running = queue.filter(({ id, state }) => state === 'running' && !cancelled.has(id));
     return {
       submitted: [...this.submitted].filter((id) => !cancelled.has(id)),
       cancelled: cancelled.size,
       running: running.map(({ id }) => id),
-      count,
+      count: validTicketCount,
       trouble: this.refusal ?? trouble,
     };
   }
@@ -170,7 +170,7 @@ class Reconciler implements ReconcileProgress {
   private async converge(): Promise<void> {
     const { submission } = this;
     // If no ticket exists yet, nothing can be queued, so submit without querying first.
-    if ((await submission.tickets.read()).last === 0) await this.fill();
+    if ((await submission.tickets.read()).last === 0) await this.submitMissing();
     let { onWait } = this.options;
     for (;;) {
       this.queue = await submission.system.queue(submission.record);
@@ -179,7 +179,7 @@ class Reconciler implements ReconcileProgress {
       this.emptySinceMs = this.queue.length === 0 ? (this.emptySinceMs ?? nowMs) : null;
       if (submission.isClosed) return this.cancelAll();
       await this.prune();
-      if (await this.fill()) continue;
+      if (await this.submitMissing()) continue;
       if (this.doubtedSince.size === 0) return;
       onWait?.();
       onWait = undefined;
@@ -191,12 +191,12 @@ class Reconciler implements ReconcileProgress {
    * Reads the desired state and the tickets. Resolves to null if the submission is closed, or is in
    * a format without tickets.
    */
-  private async situation(): Promise<(Situation & { readonly wanted: Nodes }) | null> {
+  private async readSituation(): Promise<(Situation & { readonly wanted: Nodes }) | null> {
     const { submission } = this;
     const wanted = submission.isClosed ? null : await submission.wanted();
     if (wanted === null) return null;
     const tickets = await submission.tickets.read();
-    this.count = validTicketsOf(tickets).length;
+    this.validTicketCount = validTicketsOf(tickets).length;
     if (this.awaited === undefined && submission.awaited) this.awaited = await submission.awaited();
     // A step that cannot yet depend on its upstream batch jobs is treated as paused.
     const isPaused = this.awaited === null || (await submission.isPaused());
@@ -224,83 +224,88 @@ class Reconciler implements ReconcileProgress {
    */
   private async prune(): Promise<void> {
     const { system, record, tickets, clock } = this.submission;
-    const situation = await this.situation();
+    const situation = await this.readSituation();
     const { voidings = [], doubts = [] } =
       situation === null ? {} : reviewTickets(situation, this.queue, this.options, this);
     const { doubtedSince: since } = this;
     this.doubtedSince = new Map(doubts.map((each) => [each, since.get(each) ?? clock.now()]));
     if (situation === null) return;
     for (const { ticket, returns } of voidings) await tickets.revoke(ticket.number, returns);
-    this.lost += voidings.filter(({ ticket }) => this.own.has(ticket.number)).length;
-    const now = await tickets.read();
-    const ids = toCancel(this.queue, now);
+    this.revokedOwnCount += voidings.filter(({ ticket }) => this.own.has(ticket.number)).length;
+    const latestTickets = await tickets.read();
+    const ids = jobIdsToCancel(this.queue, latestTickets);
     await system.cancel(record, ids);
     for (const id of ids) this.cancelled.add(id);
-    await this.identify(now);
+    await this.identifyUnconfirmedJob(latestTickets);
   }
 
   /**
    * If one of this call's submit requests got no response, looks for the resulting batch job in the
    * queue and records its id.
    */
-  private async identify(now: Tickets): Promise<void> {
+  private async identifyUnconfirmedJob(latestTickets: Tickets): Promise<void> {
     const { system, record, tickets } = this.submission;
-    const { ticket, id = '' } = matchUnconfirmedTicket(this.queue, now) ?? {};
+    const { ticket, id = '' } = matchUnconfirmedTicket(this.queue, latestTickets) ?? {};
     if (ticket === undefined || !this.own.has(ticket.number)) return;
-    if (this.lost > 0) {
+    if (this.revokedOwnCount > 0) {
       // This call has already given up on an earlier submit request and revoked its ticket. The
       // batch job that was found may come from that request instead, and would then do no work. The
       // two cannot be told apart, so cancel it and submit again.
       await system.cancel(record, [id]);
       await tickets.revoke(ticket.number, recallPolicyOf(ticket));
-      this.lost += 1;
-    } else if (!now.mayHaveStrays) {
+      this.revokedOwnCount += 1;
+    } else if (!latestTickets.mayHaveStrays) {
       await tickets.mark(ticket.number, `id.${id}`);
       this.submitted.add(id);
     }
   }
 
   /** Submits the batch jobs that are missing. Resolves to true if it tried to submit any. */
-  private async fill(): Promise<boolean> {
+  private async submitMissing(): Promise<boolean> {
     const before = this.own.size;
     const { tickets } = this.submission;
     for (;;) {
-      const situation = await this.situation();
-      const next = situation === null ? null : nextSubmission(situation, this.options, this);
+      const situation = await this.readSituation();
+      const next = situation === null ? null : chooseNextBatchJob(situation, this.options, this);
       if (situation === null || next === null || this.refusal !== null) break;
-      if (this.lost > REPEATS_MAX || this.own.size >= situation.nodes + REPEATS_MAX) {
+      if (
+        this.revokedOwnCount > RESUBMISSIONS_MAX ||
+        this.own.size >= situation.nodes + RESUBMISSIONS_MAX
+      ) {
         const text = 'the submitted batch jobs keep disappearing from the queue';
         this.refusal = this.unanswered ?? new FlockstepError('E_BATCH', text);
         break;
       }
-      const earlier = next === 'new' ? null : next;
+      const replaced = next === 'new' ? null : next;
       const number = situation.tickets.last + 1;
-      const { slot = number, number: replaces = 0 } = earlier ?? {};
+      const { slot = number, number: replaces = 0 } = replaced ?? {};
       if (!(await tickets.create({ number, slot, replaces, options: situation.options }))) continue;
       this.own.add(number);
-      if (earlier?.returns !== 'due') this.recalled += 1;
-      if (!(await this.submit(number, earlier, situation.wanted))) break;
+      if (replaced?.returns !== 'due') this.recalled += 1;
+      if (!(await this.submit(number, replaced, situation.wanted))) break;
     }
     return this.own.size > before;
   }
 
   /**
-   * Submits the batch job for ticket `number`, which replaces the ticket `earlier`, if any.
+   * Submits the batch job for ticket `number`, which replaces the ticket `replaced`, if any.
    * Resolves to true if the batch system returned a batch job id.
    */
   private async submit(
     number: number,
-    earlier: OpenTicket | null,
+    replaced: OpenTicket | null,
     { options }: Nodes,
   ): Promise<boolean> {
     const { system, record, tickets, script, hasBegun, environment } = this.submission;
     const { isTyped = false, after = [] } = this.options;
-    const leaving = this.queue.filter(({ id, state }) => id === earlier?.id && state !== 'waiting');
+    const predecessors = this.queue.filter(
+      ({ id, state }) => id === replaced?.id && state !== 'waiting',
+    );
     try {
       const id = await system.submit({ ...record, options }, script, {
         ticket: `${record.number}-${number}`,
         isReplacement: hasBegun && !isTyped,
-        after: [...after, ...(this.awaited ?? []), ...leaving.map((job) => job.id)],
+        after: [...after, ...(this.awaited ?? []), ...predecessors.map((job) => job.id)],
         environment: isTyped ? undefined : environment,
       });
       this.submitted.add(id);
@@ -312,7 +317,7 @@ class Reconciler implements ReconcileProgress {
       if (error.details.isRefusal === true) {
         this.refusal = error;
         await this.submission.noteRefusal?.(number, error.message);
-        await tickets.revoke(number, earlier?.returns ?? null);
+        await tickets.revoke(number, replaced?.returns ?? null);
       } else this.unanswered = error;
       return false;
     }

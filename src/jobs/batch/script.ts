@@ -23,7 +23,7 @@ const quoted = (word: string): string => {
   return `$'${bytes.join('')}'`;
 };
 
-const line = (words: readonly string[]): string => words.map(quoted).join(' ');
+const quoteWords = (words: readonly string[]): string => words.map(quoted).join(' ');
 
 /**
  * The environment variable that counts the script's restarts within one batch job. A successor
@@ -69,13 +69,13 @@ export const batchScript = (parts: ScriptParts): string => {
   const master = [
     `"\${program[@]}" master --join --allocation="${identity}.${ticket}"`,
     ...parts.options.map(quoted),
-    `-- ${line(parts.command)}`,
+    `-- ${quoteWords(parts.command)}`,
   ];
   return `#!/bin/bash
 # For each node, flockstep submit runs:
-#   ${line(parts.submitCommand)}
+#   ${quoteWords(parts.submitCommand)}
 ${logs === null ? '' : `exec >>${quoted(logs)}/"${id}.log" 2>&1\n`}cd ${quoted(parts.directory)} || exit 69
-${system.script.preamble ?? ''}program=(${line(program)})
+${system.script.preamble ?? ''}program=(${quoteWords(program)})
 [ -x "\${program[0]}" ] && [ -r "\${program[1]}" ] || program=(flockstep)
 ${SIZE_POOL_IN_SHELL}
 

@@ -178,9 +178,14 @@ export class StoredSubmission implements Reconcilable {
     if (capability !== undefined) await directory.makeDirectory(capabilityMark(capability));
     for (const name of ['starts', 'views', 'tickets', 'wants'] as const)
       await directory.makeDirectory(`${submissionPath}/${SUBMISSION_FILES[name]}`);
-    const present = { view, request: await listedPosition(directory), ...placeOf(directory) };
+    const currentState = { view, request: await listedPosition(directory), ...placeOf(directory) };
     const required = capability && { requires: [capability] };
-    const bytes = sealRecord({ schema: SUBMISSION.schema, ...required, ...fields, ...present });
+    const bytes = sealRecord({
+      schema: SUBMISSION.schema,
+      ...required,
+      ...fields,
+      ...currentState,
+    });
     const { outcome } = await directory.createOnce(
       `${submissionPath}/${SUBMISSION_FILES.record}`,
       bytes,
@@ -269,7 +274,7 @@ export class StoredSubmission implements Reconcilable {
     return existsInFreshListing(this.directory, this.path('exports'));
   }
 
-  private get lastWants(): number {
+  private get lastWantsNumber(): number {
     return highestNumber(this.directory.listFresh(this.path('wants')) ?? [], WANTS_NAME);
   }
 
@@ -280,15 +285,15 @@ export class StoredSubmission implements Reconcilable {
   async wanted(): Promise<Nodes | null> {
     const { nodes, options } = this.record;
     if (nodes === undefined) return null;
-    const last = this.lastWants;
+    const last = this.lastWantsNumber;
     if (last === 0) return { nodes, options };
     return readRecord(this, `${this.path('wants')}/${last}.json`, WANTED);
   }
 
   /** Stores a new node count and batch options, which supersede the earlier ones. */
-  async want({ nodes, options }: Nodes): Promise<void> {
+  async storeWanted({ nodes, options }: Nodes): Promise<void> {
     const bytes = sealRecord({ schema: WANTED.schema, nodes, options });
-    for (let number = this.lastWants + 1; ; number += 1) {
+    for (let number = this.lastWantsNumber + 1; ; number += 1) {
       const path = `${this.path('wants')}/${number}.json`;
       if ((await this.directory.createOnce(path, bytes)).outcome === 'created') return;
     }
@@ -361,7 +366,7 @@ export class StoredSubmission implements Reconcilable {
   }
 
   /** Records how one allocation ended. */
-  async endStart(start: Start, end: End): Promise<void> {
+  async recordAllocationEnd(start: Start, end: End): Promise<void> {
     await this.writeEnd(`${this.path('starts')}/${markName(start, 'json')}`, end);
   }
 
@@ -369,7 +374,7 @@ export class StoredSubmission implements Reconcilable {
    * Considers the last allocation of each requested node, and returns the outcome of the one that
    * failed most recently, or null. If `code` is given, only failures with that error code count.
    */
-  async lastEndOfStart(code?: string): Promise<AllocationEnd | null> {
+  async lastAllocationFailure(code?: string): Promise<AllocationEnd | null> {
     const names = new Set(this.marks);
     const isLastOfSlot = (name: string): boolean => {
       const [slot = '', number, kind] = name.split('.');

@@ -24,17 +24,17 @@ import type { OpenTicket, RecallPolicy, Tickets } from './rules/queue-plan.ts';
 
 type Mark = RecallPolicy | 'void' | 'followed' | `id.${string}`;
 
-const NAME = /^([1-9][0-9]{0,14})\.(.+)$/;
+const MARK_NAME = /^([1-9][0-9]{0,14})\.(.+)$/;
 /**
  * A ticket that has no batch job id after this long is no longer being submitted. This exceeds the
  * timeout for a submit request in every supported batch system.
  */
-const SUBMITTING_MS = 150_000;
+const SUBMITTING_MS_MAX = 150_000;
 
 const idIn = (marks: readonly string[]): string | null =>
   marks.find((mark) => mark.startsWith('id.'))?.slice('id.'.length) ?? null;
 
-const returnIn = (marks: readonly string[]): RecallPolicy | null =>
+const recallPolicyIn = (marks: readonly string[]): RecallPolicy | null =>
   (['due', 'idle'] as const).find((kind) => marks.includes(kind)) ?? null;
 
 export class TicketLog {
@@ -45,21 +45,21 @@ export class TicketLog {
    * Names that this process has seen or created. They are remembered because a later listing may be
    * stale.
    */
-  private readonly known = new Set<string>();
+  private readonly knownNames = new Set<string>();
 
-  private readonly isGone: () => boolean;
+  private readonly isSubmissionRemoved: () => boolean;
 
   /**
-   * `isGone` reports that the submission was removed. Nothing is written after that, because the
-   * path may belong to another submission.
+   * `isSubmissionRemoved` reports that the submission was removed. Nothing is written after that,
+   * because the path may belong to another submission.
    */
   constructor(
     directory: SharedDirectory,
     clock: Clock,
     ticketsPath: string,
-    isGone: () => boolean,
+    isSubmissionRemoved: () => boolean,
   ) {
-    this.isGone = isGone;
+    this.isSubmissionRemoved = isSubmissionRemoved;
     this.ports = { directory, clock };
     this.ticketsPath = ticketsPath;
   }
@@ -74,29 +74,30 @@ export class TicketLog {
     return record;
   }
 
-  private marks(): Map<number, string[]> {
+  private listMarks(): Map<number, string[]> {
     const marks = new Map<number, string[]>();
-    for (const name of this.ports.directory.listFresh(this.ticketsPath) ?? []) this.known.add(name);
-    for (const name of this.known) {
-      const [, number, mark = ''] = NAME.exec(name) ?? [];
+    for (const name of this.ports.directory.listFresh(this.ticketsPath) ?? [])
+      this.knownNames.add(name);
+    for (const name of this.knownNames) {
+      const [, number, mark = ''] = MARK_NAME.exec(name) ?? [];
       if (number !== undefined) marks.set(+number, [...(marks.get(+number) ?? []), mark]);
     }
     return marks;
   }
 
   isVoid(number: number): boolean {
-    return this.marks().get(number)?.includes('void') === true;
+    return this.listMarks().get(number)?.includes('void') === true;
   }
 
   /** Whether some process may still have a submit request in flight. */
   get isSubmitting(): boolean {
-    return [...this.marks()].some(([number, marks]) => {
+    return [...this.listMarks()].some(([number, marks]) => {
       if (marks.includes('void') || idIn(marks) !== null) return false;
       const file = this.ports.directory.examine(
         `${this.ticketsPath}/${number}.json`,
         RECORD_BYTES_MAX,
       );
-      return file.kind === 'bytes' && Math.abs(file.ageMs ?? Infinity) < SUBMITTING_MS;
+      return file.kind === 'bytes' && Math.abs(file.ageMs ?? Infinity) < SUBMITTING_MS_MAX;
     });
   }
 
@@ -106,7 +107,7 @@ export class TicketLog {
    * either valid or still eligible for replacement.
    */
   async read(): Promise<Tickets> {
-    const all = this.marks();
+    const all = this.listMarks();
     const last = [...all.keys()].reduce((a, b) => Math.max(a, b), 0);
     const open: OpenTicket[] = [];
     const voidIds = new Set<string>();
@@ -114,7 +115,11 @@ export class TicketLog {
     let slots = 0;
     for (let number = 1; number <= last; number += 1) {
       const marks = all.get(number) ?? [];
-      const state = { id: idIn(marks), isVoid: marks.includes('void'), returns: returnIn(marks) };
+      const state = {
+        id: idIn(marks),
+        isVoid: marks.includes('void'),
+        returns: recallPolicyIn(marks),
+      };
       if (state.isVoid && state.id !== null) voidIds.add(state.id);
       mayHaveStrays ||= state.isVoid && state.id === null && !marks.includes('refused.json');
       if (!marks.includes('followed')) slots += 1;
@@ -128,21 +133,21 @@ export class TicketLog {
 
   /** Resolves to false if another writer has already taken the number. */
   async create(fields: Pick<Ticket, 'number' | 'slot' | 'replaces' | 'options'>): Promise<boolean> {
-    if (this.isGone()) return false;
+    if (this.isSubmissionRemoved()) return false;
     const name = `${fields.number}.json`;
     const nonce = randomBytes(16).toString('hex');
     const bytes = sealRecord({ schema: TICKET.schema, ...fields, nonce });
     const { outcome } = await this.ports.directory.createOnce(`${this.ticketsPath}/${name}`, bytes);
-    this.known.add(name);
+    this.knownNames.add(name);
     if (outcome !== 'created') return false;
     if (fields.replaces > 0) await this.mark(fields.replaces, 'followed');
     return true;
   }
 
   async mark(number: number, mark: Mark): Promise<void> {
-    if (this.isGone()) return;
+    if (this.isSubmissionRemoved()) return;
     await this.ports.directory.makeDirectory(`${this.ticketsPath}/${number}.${mark}`);
-    this.known.add(`${number}.${mark}`);
+    this.knownNames.add(`${number}.${mark}`);
   }
 
   /** Records that the batch job is running, and clears any pending request to replace it. */
@@ -152,16 +157,16 @@ export class TicketLog {
   }
 
   private async clearDue(number: number): Promise<void> {
-    if (!this.known.delete(`${number}.due`) || this.isGone()) return;
+    if (!this.knownNames.delete(`${number}.due`) || this.isSubmissionRemoved()) return;
     await this.ports.directory.removeDirectory(`${this.ticketsPath}/${number}.due`);
   }
 
   /**
-   * Revokes a ticket. `returns` says when a replacement batch job may be submitted: as soon as the
-   * job can use it ('due'), only if there is a backlog of items ('idle'), or not at all (null).
+   * Revokes a ticket. `recallPolicy` says when a replacement batch job may be submitted: as soon as
+   * the job can use it ('due'), only if there is a backlog of items ('idle'), or not at all (null).
    */
-  async revoke(number: number, returns: RecallPolicy | null): Promise<void> {
-    await (returns === null ? this.clearDue(number) : this.mark(number, returns));
+  async revoke(number: number, recallPolicy: RecallPolicy | null): Promise<void> {
+    await (recallPolicy === null ? this.clearDue(number) : this.mark(number, recallPolicy));
     await this.mark(number, 'void');
   }
 }

@@ -15,7 +15,7 @@ import type { StoredSubmission } from './submission.ts';
 /**
  * Cancels stuck batch jobs and submits enough new ones to reach `nodes`. Resolves to the new ids.
  */
-export const addMissing = async (
+export const submitMissingNodes = async (
   submission: StoredSubmission,
   { nodes, options }: Nodes,
 ): Promise<string[]> => {

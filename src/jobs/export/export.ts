@@ -40,10 +40,11 @@ import { groupBy } from '../../base/records/collections.ts';
 import type { ResultsDirs } from '../reader/locate.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
-const HAS_FAILED =
+const FAILED_ITEM_REASON =
   'it failed, and the export directory still holds files from its last successful attempt; ' +
   'to export the failed attempt, move those files elsewhere';
-const TOO_LONG = 'the path of a file in {out} would be too long; use a shorter export path';
+const PATH_TOO_LONG_REASON =
+  'the path of a file in {out} would be too long; use a shorter export path';
 
 /**
  * Identifies the attempt that produced a result. The manifest stores this text as `of`, so its
@@ -98,7 +99,7 @@ export class Export {
    * item key. Empty unless `isCurrentOnly`.
    */
   private readonly plainNames: ReadonlyMap<string, string>;
-  private readonly begin: ReturnType<typeof createManifestAppender>;
+  private readonly appendBegunEntry: ReturnType<typeof createManifestAppender>;
   /**
    * Manifest entries by their `stdout` path. A path can have several, because all versions of an
    * input file export to the same directory.
@@ -112,12 +113,12 @@ export class Export {
   /** The items whose files this export has written, or has checked for the user's changes. */
   private readonly checked = new Set<string>();
   /** The items selected for export that are not current. */
-  private readonly chosenEarlier = new Set<string>();
+  private readonly chosenNonCurrent = new Set<string>();
   /**
    * The entries whose files this export has written, each with the directories of its {out}.
    * `finish` adds the entries to the manifest and sets the directories' attributes.
    */
-  readonly fresh = new Map<ManifestEntry, ItemLayout['directories']>();
+  readonly newEntries = new Map<ManifestEntry, ItemLayout['directories']>();
   /** A message for each item that was not exported because of a conflict or an overlong path. */
   readonly refused: string[] = [];
   /** The entries of other jobs whose files this export has overwritten. */
@@ -142,7 +143,7 @@ export class Export {
     this.plainNames = source.isCurrentOnly ? plainNamesIn(source.listing) : new Map();
     this.names = new ExportNames(competingItemsOf(chosen, source.listing, this.plainNames));
     this.guard = new ExportGuard(this.tree, this.written.values());
-    this.begin = createManifestAppender(root);
+    this.appendBegunEntry = createManifestAppender(root);
     this.occupants = groupBy(this.written.values(), ({ paths }) => paths[0]);
     this.byItem = groupBy(this.written.values(), ({ item }) => item);
     for (const entry of this.written.values())
@@ -164,7 +165,7 @@ export class Export {
     if (this.written.size === 0) await this.tree.put(MANIFEST, { bytes: Buffer.alloc(0) });
     await this.moveAsideOldResults();
     await forEachConcurrently(withProgress('exporting', chosen), this.tree.lanes, (result) =>
-      this.put(result),
+      this.exportItem(result),
     );
     await this.finish();
   }
@@ -255,20 +256,24 @@ export class Export {
    */
   private async moveAsideOldResults(): Promise<void> {
     if (this.plainNames.size === 0) return;
-    const present = this.latestResults();
+    const latestByItem = this.latestResults();
     for (const item of this.plainNames.keys()) {
       const directory = this.names.directoryOf(item);
       const occupants = this.occupants.get(`${directory}/stdout`) ?? [];
       const entry = occupants.find(
-        (each) => present.get(each.item)?.current === false && !isBegun(each),
+        (each) => latestByItem.get(each.item)?.current === false && !isBegun(each),
       );
       if (entry === undefined || this.isForeign(entry) || this.source.prunes) continue;
-      const aside = (path: string): string =>
+      const suffixedPath = (path: string): string =>
         `${directory}~${entry.item.slice(0, 12)}${path.slice(directory.length)}`;
       const { paths, directories = [] } = entry;
-      const moved = { ...entry, paths: paths.map(aside), directories: directories.map(aside) };
-      await this.begin(moved);
-      for (const path of paths) this.guard.move(path, aside(path));
+      const moved = {
+        ...entry,
+        paths: paths.map(suffixedPath),
+        directories: directories.map(suffixedPath),
+      };
+      await this.appendBegunEntry(moved);
+      for (const path of paths) this.guard.move(path, suffixedPath(path));
       for (const path of moved.directories) this.tree.makeDirectory(path);
       for (const path of everyPathOf(entry)) this.guard.remove(path);
       this.written.set(entry.item, moved);
@@ -280,71 +285,81 @@ export class Export {
   }
 
   /** Writes the files of one result, unless its export is already up to date. */
-  private async put(result: ItemResult): Promise<void> {
+  private async exportItem(result: ItemResult): Promise<void> {
     const { tree, guard, names, counts, source } = this;
     const { item } = result;
     counts.chosen += 1;
-    if (!result.current) this.chosenEarlier.add(item);
-    const before = this.written.get(item);
-    if (before !== undefined) await tree.prefetch(before.paths);
+    if (!result.current) this.chosenNonCurrent.add(item);
+    const previousEntry = this.written.get(item);
+    if (previousEntry !== undefined) await tree.prefetch(previousEntry.paths);
     const directory = names.directoryOf(item);
     const of = attemptOf(result);
     const occupants = this.occupants.get(`${directory}/stdout`) ?? [];
-    const isCurrent = before?.of === of && occupants.length === 1 && before === occupants[0];
+    const isUpToDate =
+      previousEntry?.of === of && occupants.length === 1 && previousEntry === occupants[0];
     // Export a Python call again if its entry comes from an older release, which did not export
     // pickled return values.
-    const isComplete = before?.withPickles === true || pythonCallOf(result) === null;
-    if (isCurrent && isComplete && this.isIntact(before) && !this.mayBeEdited(before, result))
-      return this.noteChanged(before);
-    const hadSucceeded = before !== undefined && isDoneAttempt(before.of);
-    if (result.status === 'failed' && hadSucceeded && this.hasOutFiles(before))
-      return this.refuse(result, HAS_FAILED);
+    const isComplete = previousEntry?.withPickles === true || pythonCallOf(result) === null;
+    if (
+      isUpToDate &&
+      isComplete &&
+      this.isIntact(previousEntry) &&
+      !this.mayBeEdited(previousEntry, result)
+    )
+      return this.noteChanged(previousEntry);
+    const hadSucceeded = previousEntry !== undefined && isDoneAttempt(previousEntry.of);
+    if (result.status === 'failed' && hadSucceeded && this.hasOutFiles(previousEntry))
+      return this.refuse(result, FAILED_ITEM_REASON);
     const record = await this.readIntactRecord(result);
     if (record === 'unusable') return;
-    const pathsOf = (left: readonly string[]): string[] => names.filesOf(item, left);
+    const pathsOf = (outNames: readonly string[]): string[] => names.filesOf(item, outNames);
     const place = { output: source.output, folder: directory, pathsOf };
     const layout = withResultPickle(itemLayout(record, place), record, place);
     if (layout === null) return void (counts.missing += 1);
     const [paths, directories] = [[...layout.files.keys()], [...layout.directories.keys()]];
     const fits = [...paths, ...directories].every((path) => fitsBelow(tree.root, path));
-    if (!fits) return this.refuse(result, TOO_LONG);
+    if (!fits) return this.refuse(result, PATH_TOO_LONG_REASON);
     const job = source.epoch ?? record?.epoch;
     const sizes = [...layout.files.values()].map(({ size }) => size);
-    const errors = `${directory}/stderr`;
-    const isInLogs = record === null && (result.stderrBytes ?? 0) > 0;
+    const stderrPath = `${directory}/stderr`;
+    const isStderrInLogs = record === null && (result.stderrBytes ?? 0) > 0;
     const digests = [...layout.files].map(([path, { digest }]) =>
-      isInLogs && path === errors ? '' : digest,
+      isStderrInLogs && path === stderrPath ? '' : digest,
     );
     // A repair restores only the missing or truncated files of a result that was exported before.
-    const isRepair = isCurrent && before.paths.join('\0') === paths.join('\0');
-    const about = {
+    const isRepair = isUpToDate && previousEntry.paths.join('\0') === paths.join('\0');
+    const commonFields = {
       item,
       of,
       ...(job && { job }),
       ...(pythonCallOf(result) && { withPickles: true }),
     };
-    const planned = { ...about, paths, sizes, digests, directories };
-    const entry = isRepair ? { ...planned, ...before } : planned;
-    const due = new Set(paths.filter((path, at) => !isRepair || !tree.has(path, entry.sizes[at])));
+    const planned = { ...commonFields, paths, sizes, digests, directories };
+    const entry = isRepair ? { ...planned, ...previousEntry } : planned;
+    const pathsToWrite = new Set(
+      paths.filter((path, at) => !isRepair || !tree.has(path, entry.sizes[at])),
+    );
     this.noteChanged(
       entry,
-      paths.filter((path) => !due.has(path)),
+      paths.filter((path) => !pathsToWrite.has(path)),
     );
     if (isRepair && this.isIntact(entry)) return void this.written.set(item, entry);
     counts.cut += record === null ? 0 : [record.stdout, record.stderr].filter(isCut).length;
-    if (isInLogs && due.delete(errors)) this.stderrFromLogs.set(item, { path: errors, isRepair });
-    const earlier = this.earlierThan(entry);
+    if (isStderrInLogs && pathsToWrite.delete(stderrPath))
+      this.stderrFromLogs.set(item, { path: stderrPath, isRepair });
+    const earlier = this.entriesReplacedBy(entry);
     for (const old of [...earlier, ...paths.flatMap((path) => this.foreign.get(path) ?? [])])
       if (this.isForeign(old, job)) this.overwritten.add(old);
-    if (!isRepair) await this.begin(entry);
+    if (!isRepair) await this.appendBegunEntry(entry);
     this.removeReplacedDirectories(earlier, layout);
     await forEachConcurrently(layout.files, tree.lanes, async ([path, content]) => {
-      if (due.has(path)) await guard.put(path, content, isRepair);
+      if (pathsToWrite.has(path)) await guard.put(path, content, isRepair);
     });
-    const isEdited = due.size > 0 && [...due].every((path) => guard.kept.has(path));
+    const isEdited =
+      pathsToWrite.size > 0 && [...pathsToWrite].every((path) => guard.kept.has(path));
     if (isEdited && directories.every((path) => tree.isDirectory(path)))
       this.written.set(item, entry);
-    else this.fresh.set(entry, layout.directories);
+    else this.newEntries.set(entry, layout.directories);
   }
 
   private refuse({ name, item }: ItemResult, reason: string): void {
@@ -361,7 +376,7 @@ export class Export {
   }
 
   /** Returns the entries of the previous manifest that have the same item or directory. */
-  private earlierThan({ item, paths }: ManifestEntry): ManifestEntry[] {
+  private entriesReplacedBy({ item, paths }: ManifestEntry): ManifestEntry[] {
     return [
       ...new Set([...(this.byItem.get(item) ?? []), ...(this.occupants.get(paths[0]) ?? [])]),
     ];
@@ -396,11 +411,11 @@ export class Export {
    * export.
    */
   leftovers(): Map<LeftoverKind, Set<string>> {
-    const present = this.latestResults();
+    const latestByItem = this.latestResults();
     const found = new Map<LeftoverKind, Set<string>>();
     for (const entry of this.written.values()) {
-      const kind = this.leftoverKindOf(entry, present.get(entry.item));
-      if (kind === null || (kind === 'earlier' && this.chosenEarlier.has(entry.item))) continue;
+      const kind = this.leftoverKindOf(entry, latestByItem.get(entry.item));
+      if (kind === null || (kind === 'earlier' && this.chosenNonCurrent.has(entry.item))) continue;
       const directory = dirname(entry.paths[0] ?? '');
       if (this.tree.isDirectory(directory))
         found.set(kind, (found.get(kind) ?? new Set<string>()).add(directory));
@@ -425,7 +440,7 @@ export class Export {
    * written before storage format 5 do not identify their job, so they count as this job's only if
    * they match the item's latest attempt.
    */
-  private unwanted(): ManifestEntry[] {
+  private entriesToPrune(): ManifestEntry[] {
     const { epoch, prunes } = this.source;
     if (!prunes || epoch === null) return [];
     const known = this.latestResults();
@@ -445,7 +460,7 @@ export class Export {
     const { tree, guard, written } = this;
     const isLeft = (path: string): boolean => !listed.has(path) && tree.has(path);
     for (const [key, entry] of written) {
-      const earlier = this.earlierThan(entry);
+      const earlier = this.entriesReplacedBy(entry);
       const changed = earlier.flatMap(({ paths }) => paths.filter((path) => guard.kept.has(path)));
       const left = [...changed, ...earlier.flatMap((each) => each.left ?? [])].filter(isLeft);
       for (const path of left) guard.kept.add(path);
@@ -459,37 +474,38 @@ export class Export {
    * directories that a concurrent write may need.
    */
   private async finish(): Promise<void> {
-    const { tree, guard, written, fresh } = this;
+    const { tree, guard, written, newEntries } = this;
     const logged = await writeErrorsFromLogs(this.source.dir, guard, this.stderrFromLogs);
-    const old = new Set([...fresh.keys()].flatMap((entry) => this.earlierThan(entry)));
+    const old = new Set([...newEntries.keys()].flatMap((entry) => this.entriesReplacedBy(entry)));
     for (const entry of old) written.delete(manifestKeyOf(entry));
-    for (const entry of fresh.keys()) {
+    for (const entry of newEntries.keys()) {
       const { item, sizes = [], digests = [] } = entry;
       // Index 1 of `sizes` and `digests` is stderr, whose content was unknown until the logs were
       // read.
-      const errors = logged.get(item);
-      const known = errors && {
-        sizes: sizes.with(1, errors.size),
-        digests: digests.with(1, errors.digest),
+      const loggedStderr = logged.get(item);
+      const stderrFields = loggedStderr && {
+        sizes: sizes.with(1, loggedStderr.size),
+        digests: digests.with(1, loggedStderr.digest),
       };
-      written.set(item, { ...entry, ...known });
+      written.set(item, { ...entry, ...stderrFields });
     }
-    const unwanted = this.unwanted();
+    const unwanted = this.entriesToPrune();
     this.counts.removed = new Set(unwanted.map(({ item }) => item)).size;
     for (const entry of unwanted) written.delete(manifestKeyOf(entry));
-    const kept = new Set([...written.values()].flatMap(everyPathOf));
+    const listedPaths = new Set([...written.values()].flatMap(everyPathOf));
     // These entries are leaving the manifest, so later exports cannot warn about them. Rename any
     // edited files so that they are not mistaken for current results.
     for (const path of unwanted.flatMap(({ paths }) => paths))
-      if (!kept.has(path) && !tree.isDirectory(path)) guard.moveAsideIfUsers(path);
+      if (!listedPaths.has(path) && !tree.isDirectory(path)) guard.moveAsideUserFile(path);
     const gone = [...old, ...unwanted];
     for (const directory of new Set(
       gone.filter(isBegun).flatMap(({ paths }) => paths.map(dirname)),
     ))
-      for (const path of tree.temporariesIn(directory)) if (!kept.has(path)) tree.remove(path);
-    for (const path of gone.flatMap(everyPathOf)) if (!kept.has(path)) guard.remove(path);
-    this.noteLeftFiles(kept);
-    await forEachConcurrently(fresh.values(), tree.lanes, (directories) =>
+      for (const path of tree.temporariesIn(directory))
+        if (!listedPaths.has(path)) tree.remove(path);
+    for (const path of gone.flatMap(everyPathOf)) if (!listedPaths.has(path)) guard.remove(path);
+    this.noteLeftFiles(listedPaths);
+    await forEachConcurrently(newEntries.values(), tree.lanes, (directories) =>
       guard.putDirectories(directories),
     );
     const entries = Array.from(written.values(), (entry) => this.withCheckTime(entry));

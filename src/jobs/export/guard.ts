@@ -25,7 +25,7 @@ import { validateExportPath, type Content, type ExportTree } from './tree.ts';
 const digestOfBytes = (bytes: Uint8Array, kind = ''): string =>
   kind + shortDigest(createHash('sha256').update(bytes).digest('hex'));
 
-const LINK = 'link ';
+const LINK_DIGEST_PREFIX = 'link ';
 
 /** The digest of in-memory content, or of its first `size` bytes. */
 export const exportDigestOf = (
@@ -34,7 +34,7 @@ export const exportDigestOf = (
 ): string =>
   'bytes' in content
     ? digestOfBytes(content.bytes.subarray(0, size))
-    : digestOfBytes(bytesOfText(content.target), LINK);
+    : digestOfBytes(bytesOfText(content.target), LINK_DIGEST_PREFIX);
 
 export class ExportGuard {
   /** The paths of the user's files that the export left in place. */
@@ -56,10 +56,11 @@ export class ExportGuard {
   }
 
   private digestAt(path: string): string | null {
-    const [status, host] = [this.tree.statusOf(path), this.tree.hostPath(path)];
-    if (status?.isSymbolicLink() === true) return digestOfBytes(readlinkSync(host, 'buffer'), LINK);
+    const [status, hostFilePath] = [this.tree.statusOf(path), this.tree.hostPath(path)];
+    if (status?.isSymbolicLink() === true)
+      return digestOfBytes(readlinkSync(hostFilePath, 'buffer'), LINK_DIGEST_PREFIX);
     if (status?.isFile() !== true) return null;
-    const digest = digestOfFile(host, status.size);
+    const digest = digestOfFile(hostFilePath, status.size);
     // Check the size again: the file may have grown meanwhile, and a FUSE client refreshes its
     // cached size only after a read.
     return this.tree.statusOf(path)?.size === status.size ? digest : null;
@@ -83,13 +84,13 @@ export class ExportGuard {
     const known = this.digests.get(path);
     if (tree.calls.isQuick || known === undefined) return false;
     await renewDirectoryAsync(tree.hostPath(dirname(path)));
-    const host = tree.hostPath(path);
-    const before = await tree.calls.lstat(host).catch(onFailure(null));
+    const hostFilePath = tree.hostPath(path);
+    const before = await tree.calls.lstat(hostFilePath).catch(onFailure(null));
     if (before?.isFile() !== true) return false;
-    const found = await hashFile(host, { maxBytes: Number(before.size) });
+    const found = await hashFile(hostFilePath, { maxBytes: Number(before.size) });
     if (found.kind !== 'content' || !known.includes(shortDigest(found.sha256))) return false;
     // As in `digestAt`, only the size after the read is reliable.
-    const after = await tree.calls.lstat(host).catch(onFailure(null));
+    const after = await tree.calls.lstat(hostFilePath).catch(onFailure(null));
     return after?.size === BigInt(found.bytes);
   }
 
@@ -101,14 +102,14 @@ export class ExportGuard {
     return found !== null && found === wanted;
   }
 
-  moveAsideIfUsers(path: string): void {
+  moveAsideUserFile(path: string): void {
     if (this.belongsToUser(path)) this.moved.push(this.tree.moveAside(path));
   }
 
   private makeDirectory(path: string): void {
     if (this.tree.isDirectory(path)) return;
     this.makeDirectory(dirname(path));
-    this.moveAsideIfUsers(path);
+    this.moveAsideUserFile(path);
     this.tree.makeDirectory(path);
   }
 
@@ -159,7 +160,7 @@ export class ExportGuard {
   move(path: string, target: string): void {
     if (!this.tree.has(path)) return;
     this.makeDirectory(dirname(validateExportPath(target)));
-    this.moveAsideIfUsers(target);
+    this.moveAsideUserFile(target);
     this.tree.move(path, target);
   }
 
@@ -167,8 +168,8 @@ export class ExportGuard {
    * Removes a path and any parents that become empty, stopping at the directory given as the second
    * argument. A user's file is left in place and recorded instead.
    */
-  remove(path: string, kept?: string): void {
+  remove(path: string, stopDirectory?: string): void {
     if (this.belongsToUser(path)) this.kept.add(path);
-    else this.tree.remove(path, kept);
+    else this.tree.remove(path, stopDirectory);
   }
 }

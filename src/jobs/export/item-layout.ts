@@ -88,7 +88,12 @@ const nameInOut = ({ epoch, item, token }: Result, link: string, target: string)
  * located while the command ran. Such a link, as created by `ln -sr INPUT {out}`, would otherwise
  * break in the export directory.
  */
-const anchored = (output: string, record: Result, link: string, target: string): string => {
+const anchorOutsideTarget = (
+  output: string,
+  record: Result,
+  link: string,
+  target: string,
+): string => {
   if (target.startsWith('/')) return target;
   const out = new StageLayout(record.epoch).out(record.item, record.token);
   const path = posix.join(out, posix.dirname(link), target);
@@ -115,9 +120,12 @@ export const itemLayout = (
   const { directories = [] } = record;
   const names = [...record.files, ...directories].map(exactNameOf);
   const paths = pathsOf(names);
-  const topOf = (path: string): string => path.split('/', 1)[0] as string;
-  const tops = new Map(
-    names.map((name, at) => [topOf(name), topOf((paths[at] as string).slice(folder.length + 1))]),
+  const firstComponentOf = (path: string): string => path.split('/', 1)[0] as string;
+  const exportedTopNames = new Map(
+    names.map((name, at) => [
+      firstComponentOf(name),
+      firstComponentOf((paths[at] as string).slice(folder.length + 1)),
+    ]),
   );
   /**
    * Adjusts a symbolic link's target so that it resolves in the export directory. A target that
@@ -125,13 +133,14 @@ export const itemLayout = (
    */
   const retarget = (link: string, target: string): string => {
     const name = nameInOut(record, link, target);
-    if (name === null) return anchored(output, record, link, target);
-    const moved = (each: string): string =>
-      (tops.get(topOf(each)) ?? topOf(each)) + each.slice(topOf(each).length);
-    const from = posix.dirname(`/${folder}/${moved(link)}`);
-    const to = posix.resolve(`/${folder}`, moved(name));
-    const isKept = !target.startsWith('/') && posix.resolve(from, target) === to;
-    return isKept ? target : posix.relative(from, to) || '.';
+    if (name === null) return anchorOutsideTarget(output, record, link, target);
+    const exportedNameOf = (each: string): string =>
+      (exportedTopNames.get(firstComponentOf(each)) ?? firstComponentOf(each)) +
+      each.slice(firstComponentOf(each).length);
+    const from = posix.dirname(`/${folder}/${exportedNameOf(link)}`);
+    const to = posix.resolve(`/${folder}`, exportedNameOf(name));
+    const stillResolves = !target.startsWith('/') && posix.resolve(from, target) === to;
+    return stillResolves ? target : posix.relative(from, to) || '.';
   };
   for (const [at, file] of record.files.entries()) {
     const { link, mode, modifiedUs } = file;

@@ -58,8 +58,8 @@ export const leftoverText = async (
   const text = 'these directories hold results that are not current';
   if (job === null || (await hasUnlistedInputs(job)) || (await whyItemsAreMissing(job)) !== null)
     return text;
-  const near = relative('.', output);
-  const place = /^(?:\.\.|-|$)/.test(near) ? output : near;
-  const line = `flockstep results ${shellWords([place, '--done', '--current', '--export', typed])}`;
-  return `${text} (\`${line}\` removes them)`;
+  const relativeOutput = relative('.', output);
+  const outputArgument = /^(?:\.\.|-|$)/.test(relativeOutput) ? output : relativeOutput;
+  const pruneCommand = `flockstep results ${shellWords([outputArgument, '--done', '--current', '--export', typed])}`;
+  return `${text} (\`${pruneCommand}\` removes them)`;
 };

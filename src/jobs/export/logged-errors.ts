@@ -5,7 +5,7 @@ import { extractLog } from '../reader/logs/log-reader.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
 /** Standard error of the last execution of each item. */
-function* lastErrors(
+function* lastStderrOfItems(
   job: JobReader | null,
   items: Pick<ReadonlySet<string>, 'has' | 'size'>,
 ): Generator<readonly [string, Buffer]> {
@@ -26,29 +26,30 @@ function* lastErrors(
 export const readLoggedErrors = (
   job: JobReader | null,
   items: ReadonlySet<string>,
-): ReadonlyMap<string, Buffer> => new Map(lastErrors(job, items));
+): ReadonlyMap<string, Buffer> => new Map(lastStderrOfItems(job, items));
 
 /**
  * Exports stderr from the logs in the coordination directory `dir`. A command that succeeds without
- * other output has no result record, so the logs hold the only copy. `places` gives the arguments
- * of `ExportGuard.put` for each item. An item that is not in the logs gets an empty file. Resolves
- * to each item's stderr size and digest.
+ * other output has no result record, so the logs hold the only copy. `destinations` gives the
+ * arguments of `ExportGuard.put` for each item. An item that is not in the logs gets an empty file.
+ * Resolves to each item's stderr size and digest.
  */
 export const writeErrorsFromLogs = async (
   dir: string | null,
   guard: ExportGuard,
-  places: ReadonlyMap<string, { readonly path: string; readonly isRepair: boolean }>,
+  destinations: ReadonlyMap<string, { readonly path: string; readonly isRepair: boolean }>,
 ): Promise<ReadonlyMap<string, { readonly size: number; readonly digest: string }>> => {
   const written = new Map<string, { size: number; digest: string }>();
-  if (places.size === 0) return written;
+  if (destinations.size === 0) return written;
   const write = async ([item, bytes]: readonly [string, Buffer]): Promise<void> => {
-    const place = places.get(item);
+    const destination = destinations.get(item);
     written.set(item, { size: bytes.length, digest: exportDigestOf({ bytes }) });
-    if (place !== undefined) await guard.put(place.path, { bytes }, place.isRepair);
+    if (destination !== undefined)
+      await guard.put(destination.path, { bytes }, destination.isRepair);
   };
   const job = dir === null ? null : await findJob(dir);
-  await forEachConcurrently(lastErrors(job, places), guard.tree.lanes, write);
-  await forEachConcurrently(places.keys(), guard.tree.lanes, async (item) => {
+  await forEachConcurrently(lastStderrOfItems(job, destinations), guard.tree.lanes, write);
+  await forEachConcurrently(destinations.keys(), guard.tree.lanes, async (item) => {
     if (!written.has(item)) await write([item, Buffer.alloc(0)]);
   });
   return written;

@@ -40,10 +40,10 @@ export class ExportLosses {
    * Whether any lost result belongs to a failed or non-current item. The final message then also
    * explains how to skip such items.
    */
-  private hasUnnamed = false;
+  private hasSkippableLoss = false;
   /** Whether any lost result belongs to a current item, which a new run could recreate. */
-  private hasCurrent = false;
-  private opened: Promise<JobReader | null> | undefined;
+  private hasCurrentLoss = false;
+  private jobReader: Promise<JobReader | null> | undefined;
 
   constructor(source: Source, tree: ExportTree | null) {
     this.source = source;
@@ -54,7 +54,7 @@ export class ExportLosses {
 
   async job(): Promise<JobReader | null> {
     const { dir, epoch } = this.source;
-    return dir === null || epoch === null ? null : (this.opened ??= findJob(dir));
+    return dir === null || epoch === null ? null : (this.jobReader ??= findJob(dir));
   }
 
   private async stateOf(job: JobReader, item: string): Promise<ItemState | undefined> {
@@ -69,10 +69,10 @@ export class ExportLosses {
    */
   async recordOf(result: ItemResult, records: ResultRecords): Promise<Result | 'lost' | 'unread'> {
     const found = await records.read(result);
-    const isOther =
+    const isOtherAttempt =
       found?.epoch === this.source.epoch &&
       (result.startedAt ?? found.startedAt) !== found.startedAt;
-    const record = found === null || isOther ? await this.committedRecord(result) : found;
+    const record = found === null || isOtherAttempt ? await this.committedRecord(result) : found;
     if (record !== null) return record;
     if (!(await this.hasLostRecord(result))) return 'unread';
     this.note(result, LOST_RECORD);
@@ -115,8 +115,8 @@ export class ExportLosses {
   }
 
   note({ name, item, status, current }: ItemResult, loss: Loss): void {
-    if (status === 'failed' || !current) this.hasUnnamed = true;
-    this.hasCurrent ||= current;
+    if (status === 'failed' || !current) this.hasSkippableLoss = true;
+    this.hasCurrentLoss ||= current;
     this.found.push({ name: name ?? item, loss });
   }
 
@@ -159,7 +159,7 @@ export class ExportLosses {
    * lost, also discards the job's index of stored files. Otherwise the next run would trust that
    * index instead of reading the records, and would not notice the loss.
    */
-  async conclude(written: 'exported' | 'printed' = 'exported'): Promise<string[]> {
+  async conclude(verb: 'exported' | 'printed' = 'exported'): Promise<string[]> {
     const { found } = this;
     if (found.length === 0) return [];
     const job = await this.job();
@@ -167,20 +167,20 @@ export class ExportLosses {
       await new ContentIndex(job.directory, job.view.epoch).discard();
     const lines = found
       .map(({ name, loss }) =>
-        printable(`the result of ${name} is ${loss.state} and was not ${written}: ${loss.reason}`),
+        printable(`the result of ${name} is ${loss.state} and was not ${verb}: ${loss.reason}`),
       )
       .toSorted();
     const more = lines.splice(NAMES_SHOWN).length;
     if (more > 0)
       lines.push(
-        `${plural(more, 'more result')} could not be ${written}; ` +
+        `${plural(more, 'more result')} could not be ${verb}; ` +
           '`flockstep results` shows the state of each result',
       );
-    if (this.hasUnnamed)
+    if (this.hasSkippableLoss)
       lines.push(
         'use --done --current to skip failed items and items that the last run did not select',
       );
-    if (!this.hasCurrent) return lines;
+    if (!this.hasCurrentLoss) return lines;
     const state = found.some(({ loss }) => loss.state === 'freed') ? 'freed' : 'lost';
     const advice = remakeAdvice(job, 'the job', state);
     return [...lines, `to remake ${found.length === 1 ? 'it' : 'them'}, ${advice}`];

@@ -64,7 +64,7 @@ export const isBegun = ({ of }: ManifestEntry): boolean => of.startsWith(BEGUN);
 export const manifestKeyOf = (entry: ManifestEntry): string =>
   isBegun(entry) ? `${entry.item} ${entry.of} ${entry.paths[0]}` : entry.item;
 
-const arePaths = (paths: unknown): boolean =>
+const areSafeRelativePaths = (paths: unknown): boolean =>
   Array.isArray(paths) &&
   paths.every(
     (path) => typeof path === 'string' && !path.startsWith('/') && !path.split('/').includes('..'),
@@ -85,9 +85,9 @@ const isManifestEntry = (value: unknown): value is ManifestEntry => {
   return (
     [item, of, job].every((text) => typeof text === 'string') &&
     typeof uncheckedSinceMs === 'number' &&
-    arePaths(paths) &&
-    arePaths(directories) &&
-    arePaths(left) &&
+    areSafeRelativePaths(paths) &&
+    areSafeRelativePaths(directories) &&
+    areSafeRelativePaths(left) &&
     Array.isArray(digests) &&
     digests.every((digest) => typeof digest === 'string') &&
     Array.isArray(sizes) &&

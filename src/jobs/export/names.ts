@@ -19,7 +19,7 @@ const STREAMS: ReadonlySet<string> = new Set(['stdout', 'stderr']);
 const digestOf = (text: string): string =>
   createHash('sha256').update(text).digest('hex').slice(0, 12);
 
-const cut = (text: string): string => {
+const shortenComponent = (text: string): string => {
   if (Buffer.byteLength(text) <= COMPONENT_BYTES_MAX) return text;
   let kept = '';
   for (const character of text) {
@@ -35,13 +35,17 @@ const cut = (text: string): string => {
  * `stderr` of an item exported to the parent directory.
  */
 const componentOf = (text: string, index: number): string =>
-  text === '..' || (index > 0 ? STREAMS.has(text) : text === MANIFEST) ? `${text}~` : cut(text);
+  text === '..' || (index > 0 ? STREAMS.has(text) : text === MANIFEST)
+    ? `${text}~`
+    : shortenComponent(text);
 
 export const exportDirectoryName = (name: string): string => {
   const parts = name.split('/').filter((part) => part !== '' && part !== '.');
   const directory = parts.map(componentOf).join('/');
   if (directory === '') return `~${digestOf(name)}`;
-  return Buffer.byteLength(directory) <= PATH_BYTES_MAX ? directory : cut(parts.join(' '));
+  return Buffer.byteLength(directory) <= PATH_BYTES_MAX
+    ? directory
+    : shortenComponent(parts.join(' '));
 };
 
 type Named = Pick<ItemResult, 'item' | 'name' | 'origin'>;
@@ -56,7 +60,7 @@ const directoriesOf = ({ item, name, origin }: Named): string[] =>
  * Returns a predicate that matches items whose directory may equal, or be nested in, the directory
  * of one of `items`.
  */
-export const directoryOverlapTest = (items: Iterable<Named>): ((other: Named) => boolean) => {
+export const createDirectoryOverlapTest = (items: Iterable<Named>): ((other: Named) => boolean) => {
   const itemDirectories = new Set<string>();
   for (const item of items)
     for (const directory of directoriesOf(item)) itemDirectories.add(directory);
@@ -80,7 +84,7 @@ export const plainNamesIn = (listing: ResultListing): Map<string, string> => {
   );
 };
 
-const topOf = (name: string): string => name.split('/', 1)[0] ?? '';
+const firstComponentOf = (name: string): string => name.split('/', 1)[0] ?? '';
 
 export class ExportNames {
   private readonly itemDirectories = new Map<string, string>();
@@ -88,8 +92,8 @@ export class ExportNames {
   private readonly directories = new Set<string>();
 
   /**
-   * `items` must include every item that `directoryOverlapTest` matches for the exported items, so
-   * that paths do not depend on which items are exported.
+   * `items` must include every item that `createDirectoryOverlapTest` matches for the exported
+   * items, so that paths do not depend on which items are exported.
    */
   constructor(items: Iterable<Pick<ItemResult, 'item' | 'name'>>) {
     const taken = new Set<string>();
@@ -109,22 +113,22 @@ export class ExportNames {
   /** The paths for all files that the command left in {out}, in the order of `names`. */
   filesOf(item: string, names: readonly string[]): string[] {
     const directory = this.directoryOf(item);
-    const tops = new Set(names.map(topOf));
+    const tops = new Set(names.map(firstComponentOf));
     const taken = new Set(tops);
     const renamed = new Map<string, string>();
     for (const top of tops) {
-      let free = top;
+      let freeName = top;
       while (
-        STREAMS.has(free) ||
-        this.directories.has(`${directory}/${free}`) ||
-        (free !== top && taken.has(free))
+        STREAMS.has(freeName) ||
+        this.directories.has(`${directory}/${freeName}`) ||
+        (freeName !== top && taken.has(freeName))
       )
-        free += '~';
-      taken.add(free);
-      renamed.set(top, free);
+        freeName += '~';
+      taken.add(freeName);
+      renamed.set(top, freeName);
     }
     return names.map((name) => {
-      const top = topOf(name);
+      const top = firstComponentOf(name);
       return `${directory}/${renamed.get(top)}${name.slice(top.length)}`;
     });
   }

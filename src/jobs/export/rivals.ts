@@ -7,17 +7,17 @@ import type { ItemResult } from '../reader/results/item-result.ts';
 import type { ListOptions } from '../reader/results/job-listing.ts';
 import type { ResultListing } from '../reader/results/listing.ts';
 import { withProgress } from '../../base/async/reading-progress.ts';
-import { directoryOverlapTest } from './names.ts';
+import { createDirectoryOverlapTest } from './names.ts';
 
 /**
  * Selects the unfinished items that matter to an export: those whose paths may collide, and those
  * that have run before and so may be in an earlier export.
  */
-export const openItemsOfExport: NonNullable<ListOptions['alsoOpen']> = (ended) => {
-  const isNear = directoryOverlapTest(ended);
+export const unfinishedItemsOfExport: NonNullable<ListOptions['alsoOpen']> = (finishedResults) => {
+  const mayCollide = createDirectoryOverlapTest(finishedResults);
   return function* (items) {
     for (const [item, state] of items)
-      if (state.grants > 0 || isNear({ item, name: state.name, origin: state.origin ?? null }))
+      if (state.grants > 0 || mayCollide({ item, name: state.name, origin: state.origin ?? null }))
         yield [item, state];
   };
 };
@@ -38,9 +38,9 @@ export function* competingItemsOf(
       yield name === undefined ? row : { ...row, name };
     }
   }
-  const isNear = directoryOverlapTest(renamed(chosen));
+  const mayCollide = createDirectoryOverlapTest(renamed(chosen));
   for (const current of [true, false])
     if (listing.samples().some((sample) => sample.current === current))
       for (const row of renamed(withProgress('choosing export paths', listing.latest())))
-        if (row.current === current && isNear(row)) yield row;
+        if (row.current === current && mayCollide(row)) yield row;
 }

@@ -29,7 +29,7 @@ import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { FlockstepError, errnoOf, storeError, withStoreError } from '../../base/errors/errors.ts';
 import { ignoreFailure, unlessFailing, onFailure } from '../../base/errors/expected-failures.ts';
-import { HOST_NAME_BYTES_MAX, HOST_PATH_BYTES_MAX } from '../../base/records/limits.ts';
+import { FILE_NAME_BYTES_MAX, HOST_PATH_BYTES_MAX } from '../../base/records/limits.ts';
 import type { Attributes } from '../../base/ports/output-files.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
 import {
@@ -41,7 +41,7 @@ import {
   TEMPORARY_NAME_BYTES,
 } from '../../host/fs/user-files.ts';
 import { freshStatus, modifiedUsOf } from '../../host/fs/file-stamp.ts';
-import { yoursName } from '../../base/strings/yours.ts';
+import { backupNameOf } from '../../base/strings/yours.ts';
 import { RemovedPaths } from './removed-paths.ts';
 import { renewName, renewDirectoryAsync } from '../../host/fs/name-cache.ts';
 import { SMALL_CONTENT_BYTES_MAX } from '../store/file-digests.ts';
@@ -81,11 +81,11 @@ const textOfName = (latin1: string): string => {
 export const exportPathOf = (bytes: Buffer): string =>
   bytes.toString('latin1').split('/').map(textOfName).join('/');
 
-const isPlain = (path: string): boolean =>
+const isSafeRelativePath = (path: string): boolean =>
   path.split('/').every((name) => name !== '' && name !== '.' && name !== '..');
 
 export const validateExportPath = (path: string): string => {
-  if (isPlain(path)) return path;
+  if (isSafeRelativePath(path)) return path;
   throw new FlockstepError(
     'E_RECORD',
     `a result contains the invalid path ${JSON.stringify(path)}`,
@@ -115,7 +115,7 @@ export const fitsBelow = (root: string, path: string): boolean => {
   const temporaryBytes = bytesOf(dirname(path)) + 1 + TEMPORARY_NAME_BYTES;
   return (
     Math.max(bytesOf(path), temporaryBytes) <= HOST_PATH_BYTES_MAX &&
-    path.split('/').every((name) => bytesOfText(name).length <= HOST_NAME_BYTES_MAX)
+    path.split('/').every((name) => bytesOfText(name).length <= FILE_NAME_BYTES_MAX)
   );
 };
 
@@ -140,12 +140,12 @@ export class ExportTree {
    * Paths known to be real directories. This can be cached, because a rename cannot replace a
    * directory with a symbolic link.
    */
-  private readonly made = new Set<string>();
+  private readonly knownDirectories = new Set<string>();
   /**
    * The directories that `prepare` has created. They are new, so this client cannot have stale
    * cache entries for their contents.
    */
-  private readonly created = new Set<string>();
+  private readonly newDirectories = new Set<string>();
   private readonly preparing = new SerialQueue();
   /**
    * The paths that `put` is currently writing. `moveAside` must not choose one of them, even if it
@@ -154,7 +154,7 @@ export class ExportTree {
   private readonly writing = new Set<string>();
   private readonly removed = new RemovedPaths((path) => this.hostPath(path));
   /** If the root directory is setgid, the group that new files inherit. Otherwise null. */
-  private readonly group: bigint | null;
+  private readonly inheritedGroupId: bigint | null;
   private supportsLinks: boolean | undefined;
   private readonly verifyFile: FileVerifier | undefined;
 
@@ -166,7 +166,7 @@ export class ExportTree {
     this.calls = isLocalFileSystem(root) ? blockingCalls : pooledCalls;
     this.lanes = { spare: (this.calls.isQuick ? LOCAL_WRITES_MAX : REMOTE_WRITES_MAX) - 1 };
     const { mode, gid } = statSync(root, { bigint: true });
-    this.group = (mode & 0o2000n) === 0n ? null : gid;
+    this.inheritedGroupId = (mode & 0o2000n) === 0n ? null : gid;
   }
 
   /** Whether `put` will hard-link this stored file instead of reading it. */
@@ -179,7 +179,7 @@ export class ExportTree {
   }
 
   private needsOtherGroup({ gid }: BigIntStats): boolean {
-    return this.group !== null && this.group !== gid;
+    return this.inheritedGroupId !== null && this.inheritedGroupId !== gid;
   }
 
   /**
@@ -200,7 +200,9 @@ export class ExportTree {
   }
 
   isDirectory(path: string): boolean {
-    return path === '.' || this.made.has(path) || this.statusOf(path)?.isDirectory() === true;
+    return (
+      path === '.' || this.knownDirectories.has(path) || this.statusOf(path)?.isDirectory() === true
+    );
   }
 
   /**
@@ -208,14 +210,14 @@ export class ExportTree {
    * symbolic link.
    */
   statusOf(path: string): Stats | undefined {
-    if (!isPlain(path) || !this.isDirectory(dirname(path))) return undefined;
+    if (!isSafeRelativePath(path) || !this.isDirectory(dirname(path))) return undefined;
     const status = lstatSync(this.hostPath(path), { throwIfNoEntry: false });
     return status === undefined || this.removed.has(path, status) ? undefined : status;
   }
 
   /** Refreshes this client's caches, so that `statusOf` sees other clients' changes to the path. */
   refresh(path: string): void {
-    if (!this.created.has(dirname(path))) renewName(this.hostPath(path));
+    if (!this.newDirectories.has(dirname(path))) renewName(this.hostPath(path));
     if (this.statusOf(path)?.isFile() === true) freshStatus(this.hostPath(path));
   }
 
@@ -236,14 +238,14 @@ export class ExportTree {
    * handle.
    */
   async prepare(path: string): Promise<void> {
-    if (this.calls.isQuick || path === '.' || this.made.has(path)) return;
+    if (this.calls.isQuick || path === '.' || this.knownDirectories.has(path)) return;
     await this.prepare(dirname(path));
     await this.preparing.run(async () => {
-      if (this.made.has(path) || !this.isDirectory(dirname(path))) return;
+      if (this.knownDirectories.has(path) || !this.isDirectory(dirname(path))) return;
       const target = this.hostPath(path);
       if (await this.calls.mkdir(target).then(() => true, onFailure(false))) {
-        this.made.add(path);
-        this.created.add(path);
+        this.knownDirectories.add(path);
+        this.newDirectories.add(path);
       } else if (this.isDirectory(path)) await renewDirectoryAsync(target);
     }, path);
   }
@@ -307,20 +309,20 @@ export class ExportTree {
 
   /**
    * Removes a file, link or empty directory, and then any parent directories that become empty.
-   * Stops at the directory `kept`, which is never removed.
+   * Stops at the directory `stopDirectory`, which is never removed.
    */
-  remove(path: string, kept = '.'): void {
+  remove(path: string, stopDirectory = '.'): void {
     try {
       const status = this.statusOf(path);
       if (status === undefined) return;
       if (!status.isDirectory()) unlinkSync(this.hostPath(path));
       for (
         let directory = status.isDirectory() ? path : dirname(path);
-        directory !== kept && directory !== '.';
+        directory !== stopDirectory && directory !== '.';
         directory = dirname(directory)
       ) {
         rmdirSync(this.hostPath(directory));
-        this.made.delete(directory);
+        this.knownDirectories.delete(directory);
       }
     } catch (error) {
       // The file is already gone, or a directory has other entries.
@@ -330,11 +332,15 @@ export class ExportTree {
 
   /** Renames a file or link to an unused name in the same directory, and returns the new path. */
   moveAside(path: string): string {
-    let free = yoursName(path, 1);
-    for (let count = 2; this.writing.has(free) || this.statusOf(free) !== undefined; count += 1)
-      free = yoursName(path, count);
-    this.move(path, free);
-    return free;
+    let freePath = backupNameOf(path, 1);
+    for (
+      let count = 2;
+      this.writing.has(freePath) || this.statusOf(freePath) !== undefined;
+      count += 1
+    )
+      freePath = backupNameOf(path, count);
+    this.move(path, freePath);
+    return freePath;
   }
 
   move(path: string, target: string): void {
@@ -350,7 +356,7 @@ export class ExportTree {
   }
 
   makeDirectory(path: string): void {
-    if (path === '.' || this.made.has(path)) return;
+    if (path === '.' || this.knownDirectories.has(path)) return;
     this.makeDirectory(dirname(path));
     const target = this.hostPath(path);
     const found = this.statusOf(path);
@@ -361,7 +367,7 @@ export class ExportTree {
         makeUnlessPresent(target);
       });
     }
-    this.made.add(path);
+    this.knownDirectories.add(path);
   }
 }
 

@@ -8,12 +8,12 @@ import { COLLECTION, type Collection } from '../../base/records/generated/collec
 import { printable } from '../../base/strings/words.ts';
 import { planLeftovers, planReplacedIterations } from './leftovers.ts';
 import { CollectionPlan, type CollectionPorts } from './plan.ts';
-import { noJobToRetire, openItems, planFence, planRetired } from './retirement.ts';
+import { noJobToRetireError, countUnfinishedItems, planFence, planRetired } from './retirement.ts';
 import { planStages } from './stages.ts';
 import { survey, type Survey } from './survey.ts';
 import type { StoreCollection } from './store-collection.ts';
 
-const ACTIONS_MAX = 100_000;
+const REPORTED_ACTIONS_MAX = 100_000;
 
 export interface CollectionOptions {
   readonly isDry: boolean;
@@ -32,7 +32,7 @@ export interface CollectionOptions {
   readonly store?: StoreCollection;
 }
 
-const fill = (plan: CollectionPlan, found: Survey, options: CollectionOptions): void => {
+const planCollection = (plan: CollectionPlan, found: Survey, options: CollectionOptions): void => {
   const { retire, unfinished, replaced = false } = options;
   const fence = retire ? planFence(plan, found, unfinished) : null;
   const retired = planRetired(plan, found, { fence, hasSubmissions: retire });
@@ -42,8 +42,8 @@ const fill = (plan: CollectionPlan, found: Survey, options: CollectionOptions): 
     planReplacedIterations(plan, found.job.view.epoch);
   // After an interrupted --retire the job no longer exists, but repeating the command must still
   // remove the remaining files.
-  const isBegun = found.views.length > 0 && plan.actions.length > 0;
-  if (retire && !isBegun) throw noJobToRetire(plan.ports.directory);
+  const hasRetirementWork = found.views.length > 0 && plan.actions.length > 0;
+  if (retire && !hasRetirementWork) throw noJobToRetireError(plan.ports.directory);
 };
 
 /**
@@ -59,7 +59,7 @@ export const collectGarbage = async (
   const bounds = { filesMax, secondsMax: durationMsMax / 1000 };
   const budget = new CollectionBudget(bounds, () => ports.clock.now());
   const plan = new CollectionPlan(ports, budget);
-  fill(plan, found, options);
+  planCollection(plan, found, options);
   await options.store?.perform(found, budget);
   if (!isDry) await plan.perform();
   const committing =
@@ -70,10 +70,10 @@ export const collectGarbage = async (
     dryRun: isDry,
     live: found.live.length,
     epoch: found.job?.view.epoch ?? '',
-    open: found.ledger === null ? null : openItems(found.ledger.states),
+    open: found.ledger === null ? null : countUnfinishedItems(found.ledger.states),
     ...(committing > 0 && { committing }),
     actions: plan.actions
-      .slice(0, ACTIONS_MAX)
+      .slice(0, REPORTED_ACTIONS_MAX)
       .map(({ kind, path }) => ({ kind, path: printable(path) })),
     removed: budget.removed,
     budgetEnded: budget.ended,
@@ -81,7 +81,7 @@ export const collectGarbage = async (
       path: printable(path),
       text: printable(text),
     })),
-    ...(await options.store?.figures()),
+    ...(await options.store?.summarizeUsage()),
   };
   assertValid(record, COLLECTION);
   return record;

@@ -23,13 +23,13 @@ import {
   readNewestRecords,
 } from '../../coordinator/group/iterate/records.ts';
 
-type Latest = Pick<View, 'view' | 'members'>;
+type LatestView = Pick<View, 'view' | 'members'>;
 
 /**
  * The masters that asked to join and whose process is known to be dead. Masters that are merely
  * silent are excluded, because they may still create a view.
  */
-const missingCandidates = ({ directory, isMissing }: CollectionPorts): string[] =>
+const deadJoiners = ({ directory, isMissing }: CollectionPorts): string[] =>
   (directory.listFresh(layout.rosters) ?? []).flatMap((run) =>
     listIncarnationFiles(directory, layout.roster(run)).filter((incarnation) => {
       const opened = readRecordOnce(directory, layout.rosterRecord(run, incarnation), ROSTER);
@@ -41,8 +41,8 @@ const missingCandidates = ({ directory, isMissing }: CollectionPorts): string[] 
  * The masters that can never be in a view again. Members of the latest view are excluded, because
  * the next run reads their files to check whether they are alive.
  */
-const formerMasters = (ports: CollectionPorts, found: Survey, latest: Latest): Set<string> => {
-  const former = new Set(missingCandidates(ports));
+const formerMasters = (ports: CollectionPorts, found: Survey, latest: LatestView): Set<string> => {
+  const former = new Set(deadJoiners(ports));
   for (const { members } of found.views)
     for (const { incarnation } of members) former.add(incarnation);
   for (const register of found.registers) {
@@ -64,29 +64,32 @@ const stemOf = (name: string): string => name.split('.')[0] ?? '';
  * Plans the removal of former masters' files, which are named after the master's ID (its
  * incarnation). A run's roster is the directory in which masters ask to join it.
  */
-const planMasters = (plan: CollectionPlan, found: Survey, latest: Latest): void => {
+const planMasters = (plan: CollectionPlan, found: Survey, latest: LatestView): void => {
   const { directory } = plan.ports;
   const former = formerMasters(plan.ports, found, latest);
-  const removeIn = (parent: string, isDead: (name: string) => boolean): void => {
+  const removeIn = (parent: string, isRemovable: (name: string) => boolean): void => {
     for (const name of directory.listFresh(parent) ?? [])
-      if (isDead(name)) plan.remove(`${parent}/${name}`);
+      if (isRemovable(name)) plan.remove(`${parent}/${name}`);
   };
   // Payload files hold the bodies of large messages. In storage formats 1 to 4, their names are
   // only a digest and do not identify the sender, so they are removed only when no master is alive.
-  const isOld = (name: string): boolean => found.live.length === 0 && stemOf(name).length === 64;
+  const isRemovableLegacyPayload = (name: string): boolean =>
+    found.live.length === 0 && stemOf(name).length === 64;
   // Whether a master's call files and non-JSON payload files can no longer be needed. Even after
   // that master has left, the other members may read its messages or exit status, so this requires
   // that no member is alive.
-  const isOver = (id: string): boolean =>
+  const areMessagesUnneeded = (id: string): boolean =>
     found.live.length === 0 &&
     (former.has(id) || latest.members.some(({ incarnation }) => incarnation === id));
   removeIn(layout.payloads, (name) =>
-    name.endsWith('.json') ? former.has(stemOf(name)) || isOld(name) : isOver(stemOf(name)),
+    name.endsWith('.json')
+      ? former.has(stemOf(name)) || isRemovableLegacyPayload(name)
+      : areMessagesUnneeded(stemOf(name)),
   );
   if (found.job !== null) {
     const calls = layout.calls(found.job.view.epoch);
     for (const id of directory.listFresh(calls) ?? [])
-      if (isOver(id) && former.has(id)) plan.remove(`${calls}/${id}`);
+      if (areMessagesUnneeded(id) && former.has(id)) plan.remove(`${calls}/${id}`);
   }
   // A master's register (its state file) is removed last, because a later collection may need it to
   // decide about the master's other files.
@@ -110,8 +113,8 @@ const planMasters = (plan: CollectionPlan, found: Survey, latest: Latest): void 
  */
 const planLocks = (plan: CollectionPlan, { epoch, view }: View): void => {
   for (const name of plan.ports.directory.listFresh(layout.locks(epoch)) ?? []) {
-    const [, older] = /^(?:0|[1-9][0-9]*)\.([1-9][0-9]*)\.(?:lock|held)$/.exec(name) ?? [];
-    if (Number(older) < view) plan.remove(`${layout.locks(epoch)}/${name}`);
+    const [, lockView] = /^(?:0|[1-9][0-9]*)\.([1-9][0-9]*)\.(?:lock|held)$/.exec(name) ?? [];
+    if (Number(lockView) < view) plan.remove(`${layout.locks(epoch)}/${name}`);
   }
 };
 
@@ -166,7 +169,7 @@ export const planReplacedIterations = (plan: CollectionPlan, epoch: string): voi
 export const planLeftovers = (
   plan: CollectionPlan,
   found: Survey,
-  retirement: Latest | null,
+  retirement: LatestView | null,
 ): void => {
   planMasters(plan, found, retirement ?? found.views.at(-1) ?? { view: 0, members: [] });
   if (retirement === null && found.job !== null) planLocks(plan, found.job.view);

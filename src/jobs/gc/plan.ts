@@ -54,11 +54,12 @@ export class CollectionPlan {
     const { budget } = this;
     this.actions = [];
     for (const { step, action } of this.#steps) {
-      const [removed, failures] = [budget.removed, budget.failures.length];
+      const [removedBefore, failuresBefore] = [budget.removed, budget.failures.length];
       const isSkipped = (await step()) === 'skipped';
-      const isCut = budget.ended && action?.kind !== 'retire';
-      const hasFailed = budget.failures.length > failures && budget.removed === removed;
-      if (action !== undefined && !isSkipped && !isCut && !hasFailed) this.actions.push(action);
+      const isOverBudget = budget.ended && action?.kind !== 'retire';
+      const hasFailed = budget.failures.length > failuresBefore && budget.removed === removedBefore;
+      if (action !== undefined && !isSkipped && !isOverBudget && !hasFailed)
+        this.actions.push(action);
     }
   }
 }

@@ -43,7 +43,7 @@ import type { CollectionPorts } from './plan.ts';
 import type { Removable, RemovableFile } from './store-survey.ts';
 import { type Survey, hasWaitingRequest, endedMasters } from './survey.ts';
 import { addUsage, noUsage, measureTree } from './usage.ts';
-import { checkNoneLive, inUse, stillNeeded } from './retirement.ts';
+import { checkNoneLive, inUseError, stillNeeded } from './retirement.ts';
 import { laterSteps } from '../batch/later-steps.ts';
 import { olderReaders } from '../../host/process/start-marks.ts';
 
@@ -54,7 +54,7 @@ export interface StorePorts extends JobPorts, Pick<CollectionPorts, 'removeTree'
 const FILES_PER_BIN_CHECK = 256;
 
 const concurrentRunError = (): FlockstepError =>
-  inUse('gc stopped removing results because a run or another gc started in the meantime');
+  inUseError('gc stopped removing results because a run or another gc started in the meantime');
 
 /**
  * Step 1. Throws E_IN_USE unless the job is idle. Resolves to the current end of the request log,
@@ -64,7 +64,7 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
   const { directory } = ports;
   checkNoneLive(directory.root, found);
   if ((await StoredSubmission.open(directory))?.isClosed === false)
-    throw inUse(
+    throw inUseError(
       'gc cannot remove results from a submitted job until it finishes ' +
         'or is stopped with `flockstep stop`',
     );
@@ -80,8 +80,8 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
   // views older than the last one that wrote to it. If the ledger was created lazily, a shard may
   // never have been written, so use the view recorded in the request log for it [P-321].
   const log = found.ledger?.isDeferred === true ? found.requests : null;
-  const ofUnwritten = log?.ledgerSince ?? log?.view ?? 0;
-  const oldest = Math.min(latest, ...states.map(({ view }) => view || ofUnwritten));
+  const viewOfUnwrittenShards = log?.ledgerSince ?? log?.view ?? 0;
+  const oldest = Math.min(latest, ...states.map(({ view }) => view || viewOfUnwrittenShards));
   const silent = found.views
     .filter(({ epoch, view }) => epoch === found.job?.view.epoch && view >= oldest)
     .flatMap(({ members }) => members)
@@ -107,7 +107,7 @@ export const checkNoDownstreamReader = async (directory: RealDirectory): Promise
   );
   const reader = olderReaders(realpathSync(directory.root))[0]?.dir ?? submitted[0];
   if (reader !== undefined)
-    throw inUse(
+    throw inUseError(
       `the later step ${reader.replace(/\/\.flockstep$/, '')} has not finished, ` +
         'and may need the files that gc would remove',
     );
@@ -120,7 +120,7 @@ export class Removal {
   readonly directoriesFreed = noUsage();
   private readonly ports: StorePorts;
   private readonly budget: CollectionBudget;
-  private readonly name: string;
+  private readonly binName: string;
   private readonly bin: string;
   /** The directories from which files were removed. */
   private readonly directories = new Set<string>();
@@ -128,8 +128,8 @@ export class Removal {
   constructor(ports: StorePorts, budget: CollectionBudget) {
     this.ports = ports;
     this.budget = budget;
-    this.name = ports.random.hex(16);
-    this.bin = outputLayout.bin(this.name);
+    this.binName = ports.random.hex(16);
+    this.bin = outputLayout.bin(this.binName);
   }
 
   /**
@@ -161,7 +161,7 @@ export class Removal {
       await this.removeEmptyDirectories();
       this.checkBin();
     } finally {
-      await endRemoval(output, clock, this.name).catch((error: unknown) => {
+      await endRemoval(output, clock, this.binName).catch((error: unknown) => {
         if (!isExpectedFailure(error)) throw error;
         this.budget.noteFailure(output.hostPath(this.bin), error);
       });
@@ -170,7 +170,7 @@ export class Removal {
 
   /** Steps 2 and 3. Throws E_IN_USE if the request log has changed since `end` was read. */
   private async fence(end: LogEnd): Promise<void> {
-    const { ports, name: removal } = this;
+    const { ports, binName: removal } = this;
     await ports.directory.makeDirectory(capabilityMark('freed-results'));
     await endRemoval(ports.output, ports.clock, end.state.removal);
     await ports.output.makeDirectory(this.bin);

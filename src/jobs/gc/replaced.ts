@@ -35,18 +35,20 @@ export const stateIn = (states: readonly ShardState[], item: string): ItemState 
  */
 const olderCalls = (job: JobReader, states: readonly ShardState[]): string[] => {
   const reused = new Set(job.directory.listFresh(layout.reusedVersions(job.view.epoch)));
-  const latest = new Map<string, number>();
+  const latestGenerations = new Map<string, number>();
   const calls: string[] = [];
-  const rivalsOf = (item: string): string =>
+  const comparisonKeyOf = (item: string): string =>
     identityIn(item) + (reused.has(versionIn(item)) ? versionIn(item) : '');
   for (const { items } of states)
     for (const [item] of items.doneWhere()) {
       if (item !== callKeyOf(identityIn(item), versionIn(item), generationIn(item))) continue;
       calls.push(item);
-      for (const key of [identityIn(item), rivalsOf(item)])
-        latest.set(key, Math.max(latest.get(key) ?? 0, generationIn(item)));
+      for (const key of [identityIn(item), comparisonKeyOf(item)])
+        latestGenerations.set(key, Math.max(latestGenerations.get(key) ?? 0, generationIn(item)));
     }
-  return calls.filter((item) => generationIn(item) < (latest.get(rivalsOf(item)) ?? 0));
+  return calls.filter(
+    (item) => generationIn(item) < (latestGenerations.get(comparisonKeyOf(item)) ?? 0),
+  );
 };
 
 /**
@@ -69,7 +71,10 @@ const successorsIn = (listing: ResultListing): [item: string, successor: string]
  * Items with the same name but different upstream jobs are separate data, and do not replace each
  * other.
  */
-const sourcesIn = ({ directory, view }: JobReader): ((selection: number) => Promise<string>) => {
+const createUpstreamLookup = ({
+  directory,
+  view,
+}: JobReader): ((selection: number) => Promise<string>) => {
   const known = new Map<number, string>();
   return async (selection) => {
     if (!known.has(selection)) {
@@ -100,13 +105,13 @@ export const replacedItems = async (
   if (!(await lastSelection(job.directory, job.view.epoch)).isIncomplete) {
     const dirs = { output: output.root, dir: job.directory.root };
     const listing = await readListing({ ...dirs, lastLines: false, storedRowsMin: Infinity }, job);
-    const sourcesOf = sourcesIn(job);
+    const upstreamJobsOf = createUpstreamLookup(job);
     for (const [item, successor] of successorsIn(listing)) {
       const [older, newer] = [selectionOf(item), selectionOf(successor)];
       // Require the successor to come from the same or a later selection. After an input directory
       // is moved, the results for its old location are not marked as superseded, so they could be
       // mistaken for successors.
-      if (older <= newer && (await sourcesOf(older)) === (await sourcesOf(newer)))
+      if (older <= newer && (await upstreamJobsOf(older)) === (await upstreamJobsOf(newer)))
         replaced.push(item);
     }
   }

@@ -36,7 +36,7 @@ import { type Survey, hasWaitingRequest } from './survey.ts';
  * Counts the unfinished items, including those set aside, because a later run may select them
  * again.
  */
-export const openItems = (states: readonly ShardState[]): number => {
+export const countUnfinishedItems = (states: readonly ShardState[]): number => {
   const { pending, leased, committing } = countsOf(states);
   const setAside = states.flatMap(({ setAside: keys, items }) =>
     [...keys].filter((item) => items.get(item)?.phase === 'pending'),
@@ -47,24 +47,25 @@ export const openItems = (states: readonly ShardState[]): number => {
 const rootOf = (directory: SharedDirectory): string =>
   directory.hostPath(layout.marker).slice(0, -layout.marker.length - 1);
 
-export const inUse = (text: string): FlockstepError => new FlockstepError('E_IN_USE', text);
+export const inUseError = (text: string): FlockstepError => new FlockstepError('E_IN_USE', text);
 
 /** For a job that is idle but still needed, where the advice to wait for a run would mislead. */
 export const stillNeeded = (text: string): FlockstepError =>
   new FlockstepError('E_IN_USE', text, { details: { remedy: null } });
 
 export const checkNoneLive = (root: string, { live }: Survey): void => {
-  if (live.length > 0) throw inUse(`${root} is in use by ${plural(live.length, 'live master')}`);
+  if (live.length > 0)
+    throw inUseError(`${root} is in use by ${plural(live.length, 'live master')}`);
 };
 
-const noClobber = (directory: SharedDirectory, path: string): FlockstepError =>
+const noClobberError = (directory: SharedDirectory, path: string): FlockstepError =>
   new FlockstepError(
     'E_NO_CLOBBER',
     `${directory.hostPath(path)} already exists and will not be replaced`,
     { details: { path } },
   );
 
-export const noJobToRetire = (directory: SharedDirectory): FlockstepError =>
+export const noJobToRetireError = (directory: SharedDirectory): FlockstepError =>
   new FlockstepError('E_DIRECTORY', `${rootOf(directory)} holds no job to retire`);
 
 /** Throws if the job may not be retired. `isForced` (--unfinished) allows work to be left over. */
@@ -72,13 +73,13 @@ const checkRetirable = (directory: SharedDirectory, found: Survey, isForced: boo
   const root = rootOf(directory);
   const states = found.ledger?.states ?? [];
   checkNoneLive(root, found);
-  const open = openItems(states);
+  const open = countUnfinishedItems(states);
   const { pending, leased, committing } = countsOf(states);
-  const aside = open - pending - leased - committing;
+  const setAsideCount = open - pending - leased - committing;
   const refuseUnlessForced = (reason: string): void => {
     if (!isForced) throw stillNeeded(`${reason}; pass --unfinished to retire the job anyway`);
   };
-  const left = `${plural(open, 'item')} left${aside > 0 ? ` (${aside} set aside)` : ''}`;
+  const left = `${plural(open, 'item')} left${setAsideCount > 0 ? ` (${setAsideCount} set aside)` : ''}`;
   if (open > 0) refuseUnlessForced(`the job has ${left} and can be resumed`);
   if (hasWaitingRequest(found))
     refuseUnlessForced('a request (such as add or cancel) has not been applied yet');
@@ -108,11 +109,11 @@ export const planFence = (
   checkRetirable(directory, found, isForced);
   const { epoch } = found.job.view;
   if (directory.listFresh(layout.retired)?.includes(epoch) === true)
-    throw noClobber(directory, layout.retiredEpoch(epoch));
+    throw noClobberError(directory, layout.retiredEpoch(epoch));
   const retirement = retirementAfter(found.job.view, random.hex(16));
   const held = found.ledger?.held ?? [];
   const leases = held.map(({ item, state }) => ({ item, token: state.grants }));
-  const conflictError = inUse(
+  const conflictError = inUseError(
     `cannot retire the job, because a run or another gc changed ${rootOf(directory)} ` +
       'in the meantime',
   );
@@ -144,7 +145,11 @@ export const planFence = (
  * directory, `isRetired` means that it has a view with no members (step 2), and `isFenced` means
  * that this `gc` is about to perform steps 1 and 2 for the current job.
  */
-const isOver = (names: readonly string[], isRetired: boolean, isFenced: boolean): boolean => {
+const isEpochAbandoned = (
+  names: readonly string[],
+  isRetired: boolean,
+  isFenced: boolean,
+): boolean => {
   // Up to storage format 4, retirement started by moving the views into the epoch's directory, so
   // this is an interrupted retirement.
   if (names.includes(layout.views)) return true;
@@ -175,7 +180,8 @@ const classifyEpochs = (
     if (epoch === current) continue;
     const names = directory.listFresh(layout.state(epoch)) ?? [];
     // If its name already exists in `retired/`, the epoch is left for the next collection.
-    if (isOver(names, retired.has(epoch), fence !== null) && !taken.has(epoch)) over.push(epoch);
+    if (isEpochAbandoned(names, retired.has(epoch), fence !== null) && !taken.has(epoch))
+      over.push(epoch);
     else if (names.includes('job.json')) retired.delete(epoch);
   }
   return { over, retired: new Set([...retired, ...over]) };
@@ -200,7 +206,8 @@ export const planRetired = (
       await directory.makeDirectory(layout.retired);
       // A missing source is not an error: either another `gc` moved it, or this rename succeeded
       // and was retransmitted after a lost reply.
-      if ((await directory.retire(source, target)) === 'taken') throw noClobber(directory, target);
+      if ((await directory.retire(source, target)) === 'taken')
+        throw noClobberError(directory, target);
     };
     plan.add(step, { kind: 'retire', path: directory.hostPath(source) });
     taken.add(name);
@@ -213,8 +220,8 @@ export const planRetired = (
     move(layout.submission(number), `submission-${number}`);
   }
   for (const name of taken) plan.remove(`${layout.retired}/${name}`, 'collect');
-  const last = (fence ?? found.views.findLast(isRetirement))?.view ?? 0;
+  const lastRetirementView = (fence ?? found.views.findLast(isRetirement))?.view ?? 0;
   for (const name of directory.listFresh(layout.aborts) ?? [])
-    if (Number.parseInt(name, 10) < last) plan.remove(`${layout.aborts}/${name}`);
+    if (Number.parseInt(name, 10) < lastRetirementView) plan.remove(`${layout.aborts}/${name}`);
   return retired;
 };

@@ -12,7 +12,7 @@ import type { CollectionPorts } from './plan.ts';
  */
 const DERIVED = /^(?:derived|overview\.[0-9]+\.json)$/;
 /** Files that no run needs, and that --retire would remove anyway. */
-const RETIRED = /^(?:logs|evidence|command-line\.json)$/;
+const REMOVED_ON_RETIREMENT = /^(?:logs|evidence|command-line\.json)$/;
 
 /**
  * Removes the job's derived files and, if it is being retired, its logs and other inessential
@@ -27,6 +27,6 @@ export const makeRoom = async (
     clock.now(),
   );
   for (const name of directory.listFresh(layout.state(epoch)) ?? [])
-    if (DERIVED.test(name) || (isRetiring && RETIRED.test(name)))
+    if (DERIVED.test(name) || (isRetiring && REMOVED_ON_RETIREMENT.test(name)))
       await removeTree(directory.hostPath(`${layout.state(epoch)}/${name}`), budget);
 };

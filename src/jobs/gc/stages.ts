@@ -78,18 +78,22 @@ const itemsOfExitedHolders = async (
   const ended = endedMasters(found);
   for (const member of job.view.members)
     if (job.ports.isMissing(member)) ended.add(member.incarnation);
-  const { states, shards } = await job.afresh().ledger();
-  const isOfEnded = ({ item, token }: TakenLease): boolean => {
+  const { states, shards } = await job.withoutCache().ledger();
+  const isHeldByExitedMaster = ({ item, token }: TakenLease): boolean => {
     const state = states[shardOf(item, shards)]?.items.get(item);
     return state?.phase === 'leased' && state.grants === token && ended.has(state.owner);
   };
-  return new Set(stages.filter(isOfEnded).map(({ item }) => item));
+  return new Set(stages.filter(isHeldByExitedMaster).map(({ item }) => item));
 };
 
 /**
  * Plans to revoke the leases of these stages, and then to remove each stage whose lease has ended.
  */
-const planLeased = (plan: CollectionPlan, found: Survey, stages: readonly LeasedStage[]): void => {
+const planLeasedStages = (
+  plan: CollectionPlan,
+  found: Survey,
+  stages: readonly LeasedStage[],
+): void => {
   const { ports, budget } = plan;
   let revoked = new Set<string>();
   plan.add(async () => {
@@ -149,7 +153,7 @@ export const planStages = (
   const epoch = found.job?.view.epoch ?? '';
   const isRetiring = retired.has(epoch);
   const retiredOwners = new Set([...retired].map(stageOwnerOf));
-  const isOfThisDirectory = (directory: string): boolean => {
+  const belongsToThisOrRetiredJob = (directory: string): boolean => {
     const owner = stageOwnerOf(basename(directory));
     return owner === stageOwnerOf(epoch) || retiredOwners.has(owner);
   };
@@ -160,7 +164,8 @@ export const planStages = (
     if (dirname(staged) === PRINT_DIRECTORY) return isRetiring ? 'goes' : 'stays';
     // These are copies made for `--with`. If their master was only stalled, it detects their
     // removal and fails the attempts that used them.
-    if (dirname(staged) === SHARED_DIRECTORY) return isOfThisDirectory(staged) ? 'goes' : 'stays';
+    if (dirname(staged) === SHARED_DIRECTORY)
+      return belongsToThisOrRetiredJob(staged) ? 'goes' : 'stays';
     const name = parseStageName(basename(staged));
     if (name === null) return 'stays';
     if (name.owner !== '' && name.owner !== stageOwnerOf(epoch))
@@ -175,7 +180,8 @@ export const planStages = (
     const name = parseStageName(basename(staged));
     if (decision === 'leased' && name !== null) leased.push({ ...name, path });
   }
-  planLeased(plan, found, leased);
+  planLeasedStages(plan, found, leased);
   for (const staged of found.staged)
-    if (isMasterDirectory(staged) && isOfThisDirectory(staged)) planMasterDirectory(plan, staged);
+    if (isMasterDirectory(staged) && belongsToThisOrRetiredJob(staged))
+      planMasterDirectory(plan, staged);
 };

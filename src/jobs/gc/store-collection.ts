@@ -29,7 +29,7 @@ import { addUsage, noUsage, measureTree } from './usage.ts';
 import { linkedFrom } from '../../host/fs/job-links.ts';
 import { writeNewFile } from '../../host/fs/durable.ts';
 import { FOR_PEOPLE } from '../../base/ports/log.ts';
-import { inUse, stillNeeded } from './retirement.ts';
+import { inUseError, stillNeeded } from './retirement.ts';
 
 interface StoreOptions {
   readonly isDry: boolean;
@@ -64,7 +64,7 @@ export class StoreCollection {
   /** Call this before the other steps of the collection, which may retire the ledger. */
   async perform(found: Survey, budget: CollectionBudget): Promise<void> {
     const { isDry, replaced, files, retire, measures, warn } = this.options;
-    const warnOf =
+    const warnOnFailure =
       (consequence: string) =>
       (thrown: unknown): void => {
         const error = wrapFileError(thrown);
@@ -73,9 +73,13 @@ export class StoreCollection {
       };
     if (replaced || files) await this.free(found, budget);
     else if (measures)
-      await this.measure(found).catch(warnOf('cannot measure the disk usage of the results'));
+      await this.measure(found).catch(
+        warnOnFailure('cannot measure the disk usage of the results'),
+      );
     if (retire && !isDry)
-      await this.noteCurrent(found).catch(warnOf('cannot record which results are current'));
+      await this.recordCurrentResults(found).catch(
+        warnOnFailure('cannot record which results are current'),
+      );
   }
 
   private jobOf({ job, ledger }: Survey): JobReader | null {
@@ -89,7 +93,7 @@ export class StoreCollection {
   private async measure(found: Survey): Promise<void> {
     const store = await StoreSurvey.of(this.jobOf(found), this.ports.output);
     this.store = store;
-    if (found.job?.explores() !== true) return;
+    if (found.job?.isExploration() !== true) return;
     for (const { usage } of [store.files, store.replaced]) {
       addUsage(store.kept, usage);
       addUsage(usage, usage, -1);
@@ -102,11 +106,11 @@ export class StoreCollection {
    */
   private async free(found: Survey, budget: CollectionBudget): Promise<void> {
     const { ports, options } = this;
-    if (found.job?.explores() === true)
+    if (found.job?.isExploration() === true)
       refuseUsage(
         '--replaced and --files cannot be used on an exploration, because they would delete its corpus',
       );
-    const end = await checkIdle(ports, found);
+    const requestLogEnd = await checkIdle(ports, found);
     if (options.files) await checkNoDownstreamReader(ports.directory);
     if (!options.isDry) await this.awaitVisible(found);
     const store = await StoreSurvey.of(
@@ -115,7 +119,7 @@ export class StoreCollection {
       options.files && !options.isDry,
     );
     this.store = store;
-    this.checkAlone(found, store);
+    this.checkOutputNotShared(found, store);
     if (options.replaced && store.unreadable > 0)
       throw new FlockstepError(
         'E_RECORD',
@@ -132,7 +136,7 @@ export class StoreCollection {
     await this.removeOldBins();
     if (parts.every(({ entries, lines }) => entries.length + lines.length === 0)) return;
     const removal = new Removal(ports, budget);
-    await removal.perform(parts, end);
+    await removal.perform(parts, requestLogEnd);
     addUsage(this.freed, removal.freed);
     addUsage(store.kept, removal.directoriesFreed, -1);
   }
@@ -162,7 +166,7 @@ export class StoreCollection {
    * new run can stop it (removal.ts). Runs of the other job do not read that log, so they would be
    * unprotected.
    */
-  private checkAlone({ views, staged }: Survey, store: StoreSurvey): void {
+  private checkOutputNotShared({ views, staged }: Survey, store: StoreSurvey): void {
     const { directory, output } = this.ports;
     const own = new Set(views.map(({ epoch }) => stageOwnerOf(epoch)));
     const stage = staged.find((path) => {
@@ -170,15 +174,15 @@ export class StoreCollection {
       return owner !== undefined && owner !== '' && !own.has(owner);
     });
     if (stage !== undefined)
-      throw inUse(
+      throw inUseError(
         `gc cannot remove results, because another job may be running in ${output.root}. ` +
           `If that job has finished, remove ${output.hostPath(STAGE_DIRECTORY)} and try again`,
       );
     // Whether `--dir` has placed a coordination directory outside this output directory: either
     // this job's, or that of the last run here, which then left a file that points to it.
-    const isLinked =
+    const hasExternalCoordination =
       dirname(directory.root) !== output.root || linkedFrom(output.root, 'output') !== null;
-    if (isLinked && [...store.epochs].some((epoch) => !own.has(stageOwnerOf(epoch))))
+    if (hasExternalCoordination && [...store.epochs].some((epoch) => !own.has(stageOwnerOf(epoch))))
       throw stillNeeded(
         `${output.root} also holds results of a job with a different --dir, so gc removes no results`,
       );
@@ -199,7 +203,7 @@ export class StoreCollection {
    * Records in the output directory which results are current, because retiring the job removes the
    * ledger, which would otherwise tell.
    */
-  private async noteCurrent(found: Survey): Promise<void> {
+  private async recordCurrentResults(found: Survey): Promise<void> {
     const { directory, output } = this.ports;
     const job = this.jobOf(found);
     if (job === null) return;
@@ -220,7 +224,7 @@ export class StoreCollection {
   }
 
   /** The job's current disk usage, if it was measured, and the amount freed. */
-  async figures(): Promise<Pick<Collection, 'space' | 'freed'>> {
+  async summarizeUsage(): Promise<Pick<Collection, 'space' | 'freed'>> {
     const { store, ports } = this;
     if (store === undefined) return {};
     const { directory, output } = ports;

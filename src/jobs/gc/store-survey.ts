@@ -74,7 +74,7 @@ export class StoreSurvey {
   /** The number of current results whose record cannot be read, so that their files are unknown. */
   unreadable = 0;
   private readonly output: RealDirectory;
-  private readonly ahead: ReadAhead;
+  private readonly readAhead: ReadAhead;
   /** Undefined if the job has no ledger, as after it was retired. */
   private readonly epoch: string | undefined;
   private readonly states: readonly ShardState[];
@@ -84,17 +84,17 @@ export class StoreSurvey {
   /** The items whose successful result in `results/` will be preserved. */
   private readonly published = new ShortKeys();
   /** The attempts whose records were found and will be kept. */
-  private readonly seen = new ShortKeys();
+  private readonly keptAttempts = new ShortKeys();
   /**
    * The content files that are referred to, grouped by the option that may remove them (`kept` if
    * none may). A file may be in several groups; `classifyContent` picks the most protective.
    */
-  private readonly named = {
+  private readonly referencedFiles = {
     kept: new ShortKeys(),
     files: new ShortKeys(),
     replaced: new ShortKeys(),
   };
-  private names = 0;
+  private visitedCount = 0;
   /**
    * Set only if files will really be freed. Finds the last line of a stdout, which is preserved.
    */
@@ -106,7 +106,7 @@ export class StoreSurvey {
     replaced: ReadonlySet<string>,
   ) {
     this.output = output;
-    this.ahead = new ReadAhead(output);
+    this.readAhead = new ReadAhead(output);
     this.epoch = states[0]?.epoch;
     this.states = states;
     this.replacedItems = replaced;
@@ -143,11 +143,11 @@ export class StoreSurvey {
     for (const depth of [0, 1, 2])
       for await (const paths of depth === 0
         ? [[top]]
-        : this.ahead.pathsIn(directories.splice(0), isRecord))
+        : this.readAhead.pathsIn(directories.splice(0), isRecord))
         for (const path of paths) {
           const status = lstatSync(this.output.hostPath(path), { throwIfNoEntry: false });
           if (status === undefined) continue;
-          noteItem('measuring disk usage', ++this.names);
+          noteItem('measuring disk usage', ++this.visitedCount);
           const shouldDescend = depth === 0 || (depth === 1 && /\/[0-9a-f]{2}$/.test(path));
           // Symbolic links are not followed. Records behind one count as `unreadable`, which
           // protects their files.
@@ -159,7 +159,7 @@ export class StoreSurvey {
   }
 
   private *recordsIn(path: string): Generator<Result | null> {
-    if (!isTableName(basename(path))) return yield readResultFile(this.ahead, path);
+    if (!isTableName(basename(path))) return yield readResultFile(this.readAhead, path);
     const table = this.output.readFresh(path, TABLE_BYTES_MAX) ?? Buffer.alloc(0);
     for (const line of linesOfTable(table)) yield parseResultOrNull(line);
   }
@@ -190,7 +190,7 @@ export class StoreSurvey {
         this.keep(record);
       } else if (this.epoch === undefined)
         for (const content of storedContentsOf(record, this.output.root))
-          this.named.replaced.add(basename(content.path));
+          this.referencedFiles.replaced.add(basename(content.path));
     }
     if (isKept) addUsage(this.kept, diskUsageOf(status));
     else this.replaced.add(path, diskUsageOf(status));
@@ -247,10 +247,10 @@ export class StoreSurvey {
     // The stored targets of symbolic links are preserved, because downstream steps need them to
     // identify their inputs.
     for (const { path, link } of contents)
-      this.named[isFreeable && link !== true ? 'files' : 'kept'].add(basename(path));
-    for (const name of this.pickles.findNewFiles(record)) this.named.kept.add(name);
+      this.referencedFiles[isFreeable && link !== true ? 'files' : 'kept'].add(basename(path));
+    for (const name of this.pickles.findNewFiles(record)) this.referencedFiles.kept.add(name);
     const key = attemptKey(record);
-    this.seen.add(key);
+    this.keptAttempts.add(key);
     if (isFreeable && contents.some(({ link }) => link !== true))
       this.files.lines.push(formatFreedLine('files', key, this.lastLines?.lineToRetain(record)));
   }
@@ -274,10 +274,11 @@ export class StoreSurvey {
       }
     for (const { epoch, items, selection } of this.states)
       for (const [item, state] of items) {
-        for (const name of this.pickles.findNewFiles(state)) this.named.kept.add(name);
+        for (const name of this.pickles.findNewFiles(state)) this.referencedFiles.kept.add(name);
         const { phase, record, grants: token } = items.retainedResult(item) ?? state;
         const isExpected = phase === 'done' && record !== '' && isSelected(state, selection);
-        if (isExpected && !this.seen.has(attemptKey({ epoch, item, token }))) this.unreadable += 1;
+        if (isExpected && !this.keptAttempts.has(attemptKey({ epoch, item, token })))
+          this.unreadable += 1;
       }
   }
 
@@ -288,7 +289,7 @@ export class StoreSurvey {
    */
   private mayBeInput(name: string): boolean {
     if (this.epoch === undefined)
-      return !this.named.files.has(name) && !this.named.replaced.has(name);
+      return !this.referencedFiles.files.has(name) && !this.referencedFiles.replaced.has(name);
     // An item created from a stored file is keyed by the file's SHA-256. Shorter names belong to
     // pickles.
     return name.length === 64 && shardWith(this.states, name)?.items.mayBeAdopted(name) === true;
@@ -300,9 +301,10 @@ export class StoreSurvey {
     if (!status.isFile() || !CONTENT_NAME.test(name))
       addUsage(this.kept, await measureTree(this.output.hostPath(path)));
     else if (name.endsWith(DAMAGED_SUFFIX)) this.replaced.add(path, diskUsageOf(status), isLinked);
-    else if (this.named.kept.has(name) || this.mayBeInput(name))
+    else if (this.referencedFiles.kept.has(name) || this.mayBeInput(name))
       addUsage(this.kept, diskUsageOf(status));
-    else if (this.named.files.has(name)) this.files.add(path, diskUsageOf(status), isLinked);
+    else if (this.referencedFiles.files.has(name))
+      this.files.add(path, diskUsageOf(status), isLinked);
     else this.replaced.add(path, diskUsageOf(status), isLinked);
   }
 }

@@ -75,7 +75,7 @@ const readViews = async (ports: CollectionPorts): Promise<View[]> => {
   return views;
 };
 
-const ttlOfJob = async (ports: CollectionPorts): Promise<number> => {
+const readJobMemberTtlMs = async (ports: CollectionPorts): Promise<number> => {
   const view = await latestView(ports);
   return view === null ? MEMBERSHIP_DEFAULTS.memberTtlMs : readMemberTtl(ports.directory, view);
 };
@@ -94,7 +94,7 @@ export const survey = async (
   const partialPickles = (ports.output?.listFresh(PYTHON_DIRECTORY) ?? [])
     .filter(isPartialPickle)
     .map((name) => `${PYTHON_DIRECTORY}/${name}`);
-  await watchForHeartbeats(registers, clock, memberTtlMs ?? (await ttlOfJob(ports)));
+  await watchForHeartbeats(registers, clock, memberTtlMs ?? (await readJobMemberTtlMs(ports)));
   const staged = listStaged(ports);
   const epochs = (directory.listFresh(layout.epochs) ?? []).filter(isHex256);
   const views = await readViews(ports);

@@ -44,8 +44,8 @@ export const measureTree = async (
       if (status !== null) addUsage(sum, diskUsageOf(status));
       return status?.isDirectory() === true ? await readdir(path, 'buffer') : [];
     } catch (error) {
-      const isClosed = ['EACCES', 'ENAMETOOLONG', 'ENOTDIR'].includes(errnoOf(error) ?? '');
-      if (!isGone(error) && !isClosed) throw storeError('measure', path.toString(), error);
+      const isInaccessible = ['EACCES', 'ENAMETOOLONG', 'ENOTDIR'].includes(errnoOf(error) ?? '');
+      if (!isGone(error) && !isInaccessible) throw storeError('measure', path.toString(), error);
       return [];
     }
   };

@@ -33,7 +33,7 @@ export interface JobActivity {
  * How long to cache the batch system's queue listing. This can be long, because the end of a job is
  * usually visible in its own files.
  */
-const QUEUE_AGE_MS = 30_000;
+const QUEUE_CACHE_MS = 30_000;
 
 export const isJobActive = ({ kind }: Pick<JobActivity, 'kind'>): boolean =>
   kind === 'running' || kind === 'queued' || kind === 'paused';
@@ -42,7 +42,10 @@ export const isJobActive = ({ kind }: Pick<JobActivity, 'kind'>): boolean =>
  * Whether `flockstep submit` has given the job inputs that no master has started to list, so that
  * the ledger does not reflect them yet.
  */
-const isAhead = async (submission: StoredSubmission, job: JobReader | null): Promise<boolean> => {
+const hasUnlistedInputs = async (
+  submission: StoredSubmission,
+  job: JobReader | null,
+): Promise<boolean> => {
   const { checked } = submission.record;
   if (checked === undefined || job === null) return false;
   if ((await lastSelection(job.directory, job.view.epoch)).selection > checked.view) return false;
@@ -56,7 +59,7 @@ const isAhead = async (submission: StoredSubmission, job: JobReader | null): Pro
  */
 const kindInQueue = async (submission: StoredSubmission): Promise<JobActivity['kind']> => {
   if (await submission.isPaused()) return 'paused';
-  const { running, waiting, reasons, trouble } = await allocationsOf(submission, QUEUE_AGE_MS);
+  const { running, waiting, reasons, trouble } = await allocationsOf(submission, QUEUE_CACHE_MS);
   if (running === 0 && waiting > 0 && reasons.every(({ isStuck }) => isStuck)) return 'stuck';
   if (running + waiting > 0 || trouble !== undefined || submission.tickets.isSubmitting)
     return 'queued';
@@ -84,9 +87,10 @@ const inactiveStates = new Map<string, { readonly position: string; readonly sta
 const stateAt = async (job: JobReader, position: string): Promise<JobState> => {
   const known = inactiveStates.get(job.directory.root);
   if (known?.position === position) return known.state;
-  const state = await readState(job.afresh());
-  const haveLeft = state.masters.every(hasMasterExited);
-  if (haveLeft && !state.isIncomplete) inactiveStates.set(job.directory.root, { position, state });
+  const state = await readState(job.withoutCache());
+  const haveAllExited = state.masters.every(hasMasterExited);
+  if (haveAllExited && !state.isIncomplete)
+    inactiveStates.set(job.directory.root, { position, state });
   return state;
 };
 
@@ -96,14 +100,14 @@ export const readActivity = async (directory: RealDirectory): Promise<JobActivit
   const request = (await job?.requests())?.lastOnItems ?? 0;
   const position = `${job?.view.digest ?? 0} ${request} ${submission?.record.digest ?? 0}`;
   const state = job === null ? null : await stateAt(job, position);
-  const isCurrent = submission === null || !(await isAhead(submission, job));
+  const isCurrent = submission === null || !(await hasUnlistedInputs(submission, job));
   const found = { job, state, submission, position, isCurrent };
   if (state?.phase === 'running') {
     // The root master starts the run's selection before it publishes its first progress report
     // (`activity`). Once there is such a report, the ledger therefore has this run's selection.
-    const isOpen = state.masters.some(({ activity }) => activity !== null);
+    const hasStartedSelection = state.masters.some(({ activity }) => activity !== null);
     const kind = state.isPaused === true ? 'paused' : 'running';
-    return { ...found, kind, isCurrent: isCurrent && isOpen };
+    return { ...found, kind, isCurrent: isCurrent && hasStartedSelection };
   }
   const kind = submission?.isClosed === false ? await kindInQueue(submission) : 'ended';
   if (kind !== 'ended') return { ...found, kind };

@@ -1,17 +1,17 @@
 /** Decides which results of a step are outdated because of changes in its upstream steps. */
 import type { InputFacts } from '../../runner/plan/versions.ts';
 import { type StepRecord } from '../reader/step-record.ts';
-import type { Named } from './earlier-results.ts';
+import type { NamedItem } from './earlier-results.ts';
 import { columnValueIn } from './items.ts';
 import { itemSourcesOf } from './step.ts';
 
 /** Returns why the result for this input is outdated, or undefined if it is not affected. */
-export type WhyAffected = (input: InputFacts) => string | undefined;
+export type OutdatedExplainer = (input: InputFacts) => string | undefined;
 
 /** The results of an upstream job that its next run will replace. */
 export interface ReplacedResults {
   /** Keyed by item name. `reason` explains why the result will be replaced. */
-  readonly items: Map<string, Pick<Named, 'parameters'> & { readonly reason: string }>;
+  readonly items: Map<string, Pick<NamedItem, 'parameters'> & { readonly reason: string }>;
   /**
    * Set if rerunning the upstream steps may add or remove items, and gives the reason. That can
    * affect every --group-by group.
@@ -25,7 +25,7 @@ export interface ReplacedResults {
  * matches the upstream item "a.txt".
  */
 const byName =
-  ({ items }: ReplacedResults, { multiplies }: StepRecord): WhyAffected =>
+  ({ items }: ReplacedResults, { multiplies }: StepRecord): OutdatedExplainer =>
   ({ name }) => {
     const words = multiplies === true ? (name ?? '').split(' ') : [name];
     return words.map((_, at) => items.get(words.slice(0, at + 1).join(' '))).find(Boolean)?.reason;
@@ -34,7 +34,7 @@ const byName =
 const byGroup = (
   { items, whyOtherItems }: ReplacedResults,
   { groupBy }: StepRecord,
-): WhyAffected => {
+): OutdatedExplainer => {
   const reasons = new Map(
     Array.from(items.values(), ({ parameters, reason }) => [
       columnValueIn(parameters, groupBy),
@@ -48,7 +48,7 @@ const byGroup = (
 };
 
 /** Treats every result as affected, for a step whose items cannot be matched to upstream items. */
-const forAll = ({ items, whyOtherItems }: ReplacedResults): WhyAffected => {
+const forAll = ({ items, whyOtherItems }: ReplacedResults): OutdatedExplainer => {
   const [first] = items.values();
   return () => first?.reason ?? whyOtherItems;
 };
@@ -57,11 +57,11 @@ const forAll = ({ items, whyOtherItems }: ReplacedResults): WhyAffected => {
  * Returns a function that explains why one of the step's results is outdated by the changes in the
  * upstream job `link`. `record` describes the step. Null if that job has no changes.
  */
-export const whyAffected = (
+export const createOutdatedExplainer = (
   replaced: ReplacedResults,
   record: StepRecord,
   link: StepRecord['from'][number],
-): WhyAffected | null => {
+): OutdatedExplainer | null => {
   if (replaced.items.size === 0 && replaced.whyOtherItems === undefined) return null;
   if (!itemSourcesOf(record).includes(link)) return forAll(replaced);
   if (record.gathers) return byGroup(replaced, record);

@@ -13,16 +13,16 @@ import { groupResults, parametersOf } from './items.ts';
 import { Product } from './product.ts';
 import { itemSourcesOf, readCurrentStep, type EarlierJob, type ResolvedStep } from './step.ts';
 
-type Known = Pick<UpstreamRow, 'name' | 'origin' | 'parameters'>;
+type KnownItem = Pick<UpstreamRow, 'name' | 'origin' | 'parameters'>;
 
 /**
  * Returns up to `count` items of an upstream job: its done items if it has ended, or its submitted
  * items if it is queued. Returns none if the items of its latest run are not known yet, because
  * those of the previous run may have different columns.
  */
-const knownItemsOf = async ({ directory }: EarlierJob, count: number): Promise<Known[]> => {
+const knownItemsOf = async ({ directory }: EarlierJob, count: number): Promise<KnownItem[]> => {
   const activity = await readActivity(directory);
-  const known: Known[] = [];
+  const known: KnownItem[] = [];
   if (isJobActive(activity)) {
     if (itemSourcesOf(await readCurrentStep(directory)).length > 0) return [];
     for (const item of (await (await QueuedJob.open(directory))?.items()) ?? []) {
@@ -40,36 +40,36 @@ const knownItemsOf = async ({ directory }: EarlierJob, count: number): Promise<K
 
 /**
  * Builds the step's items from the upstream items known so far, only to detect usage errors. `rows`
- * are the step's own input values, such as those after `:::`, and `used` are the names of the
- * placeholders in its command line. Throws E_USAGE.
+ * are the step's own input values, such as those after `:::`, and `placeholderNames` are the names
+ * of the placeholders in its command line. Throws E_USAGE.
  */
 export const checkColumns = async (
   step: ResolvedStep,
   rows: readonly FoundInput[] | null,
-  used: readonly string[],
+  placeholderNames: readonly string[],
 ): Promise<void> => {
   const { from, gathers, groupBy, nameTemplate, shared } = step;
-  const column = gathers
+  const namedPlaceholder = gathers
     ? undefined
-    : used.find((name) => !/^(?:\d+|out|scratch)[/.]*$/.test(name));
-  if ((groupBy ?? nameTemplate ?? rows ?? shared[0] ?? column) === undefined) return;
+    : placeholderNames.find((name) => !/^(?:\d+|out|scratch)[/.]*$/.test(name));
+  if ((groupBy ?? nameTemplate ?? rows ?? shared[0] ?? namedPlaceholder) === undefined) return;
   // One item per job is enough to check the columns. A name template is checked against them all.
   const count = nameTemplate === undefined ? 1 : Infinity;
   const [first = [], ...others] = await Promise.all(from.map((job) => knownItemsOf(job, count)));
-  const partners = others.map((items) => new Map(items.map((item) => [item.name, item])));
-  const matches = first.flatMap((item): (readonly [Known, ...Known[]])[] => {
+  const otherJobsByName = others.map((items) => new Map(items.map((item) => [item.name, item])));
+  const matches = first.flatMap((item): (readonly [KnownItem, ...KnownItem[]])[] => {
     const found =
-      count === 1 ? others.flat() : partners.flatMap((each) => each.get(item.name) ?? []);
+      count === 1 ? others.flat() : otherJobsByName.flatMap((each) => each.get(item.name) ?? []);
     return found.length === others.length ? [[item, ...found]] : [];
   });
-  const bases = gathers
+  const baseItems = gathers
     ? groupResults(matches, groupBy, []).map((group) => ({ ...group, origin: group.name }))
     : matches.map((match) => ({ ...match[0], parameters: parametersOf(match) }));
   const product = new Product(step, rows);
-  for (const base of bases)
+  for (const base of baseItems)
     for (const { parameters } of product.itemsOf({ ...base, id: '', bytes: 0 }))
       rejectAmbiguousColumns(
-        used,
+        placeholderNames,
         parameters.map(({ name }) => name),
       );
 };

@@ -35,7 +35,7 @@ interface DoneItem {
 }
 
 /** Dummy file metadata, because a step's items have no input file. */
-const NO_FILE = { bytes: 0, modifiedNs: '0' };
+const NO_FILE_METADATA = { bytes: 0, modifiedNs: '0' };
 
 const readDoneItems = async (directory: string): Promise<Map<string, DoneItem>> => {
   const done = new Map<string, DoneItem>();
@@ -64,10 +64,10 @@ export class Corrections {
   }
 
   /** Whether a done item is reused in place of `item`. If so, `conclude` returns it later. */
-  async take(item: StepItem): Promise<boolean> {
+  async tryReuse(item: StepItem): Promise<boolean> {
     const { job, persist } = this.context;
     if (item.idWith === undefined) return false;
-    const versions = job?.files?.versionsOf(item.origin, NO_FILE) ?? [];
+    const versions = job?.files?.versionsOf(item.origin, NO_FILE_METADATA) ?? [];
     const finished = versions.filter(({ isFinished }) => isFinished);
     if (finished.length === 0) return false;
     const { key = item.id } = await this.sources.withKey(item);

@@ -80,14 +80,14 @@ const createPlaceholder = (parent: string): string | null => {
 /** The truncated streams of one attempt. They share a placeholder. */
 export class CutStreams {
   private directory: string | null = null;
-  private first = '';
+  private firstLabel = '';
   private count = 0;
   private wasRead = false;
 
   /** The failure message, which names the first truncated stream and counts the others. */
   get cause(): string {
     const others = this.count > 1 ? `, like ${this.count - 1} more` : '';
-    return `${this.first} is cut${others} (${REMEDY_FOR_CUT})`;
+    return `${this.firstLabel} is cut${others} (${REMEDY_FOR_CUT})`;
   }
 
   /**
@@ -95,22 +95,22 @@ export class CutStreams {
    * link to. Null if this host cannot detect reads.
    */
   add(label: string): string | null {
-    this.first ||= label;
+    this.firstLabel ||= label;
     this.count += 1;
     this.directory ??= createPlaceholder('/dev/shm') ?? createPlaceholder(tmpdir());
     return this.directory === null ? null : placeholderIn(this.directory);
   }
 
   /** Returns a failure reason if the placeholder may have been read, otherwise null. */
-  findRead(): string | null {
+  checkForRead(): string | null {
     if (this.directory !== null)
       this.wasRead = cachedStatus(placeholderIn(this.directory))?.atimeNs !== 0n;
     return this.wasRead ? this.cause : null;
   }
 
-  /** Like `findRead`, and removes the placeholder. */
+  /** Like `checkForRead`, and removes the placeholder. */
   end(): string | null {
-    const cause = this.findRead();
+    const cause = this.checkForRead();
     if (this.directory !== null) remove(this.directory);
     this.directory = null;
     return cause;

@@ -32,7 +32,7 @@ class FileHistory {
   links = 0;
   private readonly path: string;
   /** The cached verification, and the file's status when it began. */
-  private read: {
+  private lastVerification: {
     readonly status: BigIntStats;
     readonly fault: Promise<ContentFault | null>;
   } | null = null;
@@ -47,12 +47,15 @@ class FileHistory {
    */
   verify(status: BigIntStats | null): Promise<ContentFault | null> {
     if (status === null) return verifyStoredFile(this.path);
-    if (this.read !== null && changeBetween(this.read.status, status) !== 'written')
-      return this.read.fault;
+    if (
+      this.lastVerification !== null &&
+      changeBetween(this.lastVerification.status, status) !== 'written'
+    )
+      return this.lastVerification.fault;
     const problem = verifyStoredFile(this.path);
-    const forget = (): void => void (this.read = null);
+    const forget = (): void => void (this.lastVerification = null);
     problem.then((found) => (found === null ? undefined : forget()), forget);
-    this.read = { status, fault: problem };
+    this.lastVerification = { status, fault: problem };
     return problem;
   }
 }
@@ -65,7 +68,7 @@ export class FileHistories {
   }
 }
 
-interface Linked {
+interface LinkedFile {
   readonly label: string;
   /** The file's status just after it was linked, before the command started. */
   readonly before: BigIntStats | null;
@@ -76,20 +79,20 @@ interface Linked {
 
 const checkSinceLink = async (
   path: string,
-  { before, history, links }: Linked,
+  { before, history, links }: LinkedFile,
 ): Promise<ContentFault | null> => {
   const now = await freshStatusAsync(path);
   if (before === null || now === null || before.mode !== now.mode) return verifyStoredFile(path);
   const change = changeBetween(before, now);
-  const isExplained = before.nlink !== now.nlink || history.links !== links;
-  return change === 'none' || (change === 'touched' && isExplained) ? null : history.verify(now);
+  const wasRelinked = before.nlink !== now.nlink || history.links !== links;
+  return change === 'none' || (change === 'touched' && wasRelinked) ? null : history.verify(now);
 };
 
 /** Checks the upstream files that one attempt receives. */
 export class DamageCheck {
   private readonly histories: FileHistories;
-  private readonly whole = new Set<string>();
-  private readonly linked = new Map<string, Linked>();
+  private readonly verifiedPaths = new Set<string>();
+  private readonly linked = new Map<string, LinkedFile>();
 
   constructor(histories: FileHistories) {
     this.histories = histories;
@@ -107,8 +110,8 @@ export class DamageCheck {
   }
 
   async beforeCopy(path: string): Promise<ContentFault | null> {
-    const problem = this.whole.has(path) ? null : await verifyStoredFile(path);
-    if (problem === null) this.whole.add(path);
+    const problem = this.verifiedPaths.has(path) ? null : await verifyStoredFile(path);
+    if (problem === null) this.verifiedPaths.add(path);
     return problem;
   }
 

@@ -7,10 +7,13 @@ import { isAbsolute, relative, resolve } from 'node:path';
 import { Batcher } from '../../base/async/queues.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';
 import type { AttemptResult } from '../../base/records/items/item.ts';
-import { declaredByAttempts, currentDeclarations } from '../../base/template/declared-paths.ts';
+import {
+  makesExpanderForAttempts,
+  currentDeclarations,
+} from '../../base/template/declared-paths.ts';
 import { pathsUpFrom } from '../../base/strings/paths.ts';
 import { listNamesSync } from '../../host/fs/read.ts';
-import { faultOfMade } from '../../host/inputs/paths/made-paths.ts';
+import { checkDeclaredPath } from '../../host/inputs/paths/made-paths.ts';
 import { LedgerFollower } from '../../runner/ledger/follower.ts';
 import { readAllRevisions } from '../../runner/ledger/selection/revisions.ts';
 import { findJob, portsOf } from '../reader/open.ts';
@@ -29,7 +32,7 @@ type PlacesOf = (result: AttemptResult, item: string) => string[][];
  * A done upstream item's declared output. `made` describes the paths as its command left them, and
  * `places` holds the result of `PlacesOf`.
  */
-interface Declared extends Required<
+interface DeclaredOutput extends Required<
   Pick<AttemptResult, 'name' | 'startedAt' | 'durationMs' | 'made'>
 > {
   readonly places: readonly (readonly string[])[];
@@ -50,8 +53,8 @@ export class UpstreamDeclaredOutputs {
   private readonly follower: LedgerFollower;
   /** Lets concurrent callers share one poll of the ledger. The values added to it are ignored. */
   private readonly polls = new Batcher(() => this.poll());
-  private readonly byItem = new Map<string, Declared>();
-  /** The places that `overlapping` has not yet put into its index. */
+  private readonly byItem = new Map<string, DeclaredOutput>();
+  /** The places that `findOverlappingPath` has not yet put into its index. */
   private readonly unindexed: string[] = [];
   /**
    * `at` indexes the places by absolute path. `above` maps each ancestor directory to one of the
@@ -78,15 +81,18 @@ export class UpstreamDeclaredOutputs {
     const workingDirectory = reader && workingDirectoryOfJob(reader);
     if (reader === null || workingDirectory === null) return null;
     const revisions = await readAllRevisions(reader.ports, reader.view.epoch);
-    const [declared, declaredBy] = [currentDeclarations(revisions), declaredByAttempts(revisions)];
-    if (declared === undefined || declaredBy === null) return null;
+    const [declared, expandDeclarations] = [
+      currentDeclarations(revisions),
+      makesExpanderForAttempts(revisions),
+    ];
+    if (declared === undefined || expandDeclarations === null) return null;
     return new UpstreamDeclaredOutputs(job, workingDirectory, (result, item) => {
       const recorded = (result.made ?? []).map(({ template, name }) => ({ template, path: name }));
       // Also expand the current declarations, because the attempt may predate them or have run in
       // another directory. Skip this for an attempt that was terminated at a limit, which need not
       // have created its paths.
-      const isExpanded = declared.items !== undefined && result.cause === undefined;
-      const expanded = isExpanded ? declaredBy(result, item) : [];
+      const shouldExpand = declared.items !== undefined && result.cause === undefined;
+      const expanded = shouldExpand ? expandDeclarations(result, item) : [];
       // Only paths of kind `own`, which belong to this item alone, are checked.
       const all = [...recorded, ...expanded.filter(({ kind }) => kind === 'own')];
       return declared.makes.map((template) => [
@@ -118,7 +124,7 @@ export class UpstreamDeclaredOutputs {
   }
 
   /** The item's declared paths that are still as its command left them. Call `examine` first. */
-  async intactOf(item: string): Promise<string[]> {
+  async listIntactPaths(item: string): Promise<string[]> {
     const intact: string[] = [];
     for (const made of this.byItem.get(item)?.made ?? [])
       if ((await this.checkPath(made)) === null) intact.push(made.name);
@@ -129,7 +135,7 @@ export class UpstreamDeclaredOutputs {
    * Finds a done item's declared path that equals or is inside this absolute path. With
    * `includesAncestors`, a declared path that contains it also matches.
    */
-  async overlapping(path: string, includesAncestors: boolean): Promise<string | null> {
+  async findOverlappingPath(path: string, includesAncestors: boolean): Promise<string | null> {
     await this.polls.add('');
     const { at, above } = this.index;
     for (const place of this.unindexed.splice(0))
@@ -141,7 +147,7 @@ export class UpstreamDeclaredOutputs {
 
   private async firstPresent(
     places: readonly string[],
-    { made }: Declared,
+    { made }: DeclaredOutput,
   ): Promise<{ name: string; isEdited: boolean } | null> {
     for (const name of places) {
       const problem = await this.checkPath(made.find((each) => each.name === name) ?? { name });
@@ -150,8 +156,10 @@ export class UpstreamDeclaredOutputs {
     return null;
   }
 
-  private checkPath(made: Parameters<typeof faultOfMade>[0]): ReturnType<typeof faultOfMade> {
-    return faultOfMade({ ...made, name: resolve(this.workingDirectory, made.name) });
+  private checkPath(
+    made: Parameters<typeof checkDeclaredPath>[0],
+  ): ReturnType<typeof checkDeclaredPath> {
+    return checkDeclaredPath({ ...made, name: resolve(this.workingDirectory, made.name) });
   }
 
   private async poll(): Promise<void> {
@@ -190,7 +198,8 @@ export const earlierResultFinder = (step: ResolvedStep): Protected['earlierResul
   const declaredIn = declaredOutputsOpener();
   return async (path, includesAncestors) => {
     for (const job of jobsOf(step)) {
-      const result = (await (await declaredIn(job))?.overlapping(path, includesAncestors)) ?? null;
+      const result =
+        (await (await declaredIn(job))?.findOverlappingPath(path, includesAncestors)) ?? null;
       if (result !== null) return `${result}, a result of ${job.name}`;
     }
     return null;

@@ -33,7 +33,7 @@ import {
   namesText,
   problem,
   readUpstreamProblems,
-  refusalIn,
+  describeRefusedInput,
 } from './problems.ts';
 import { goneError, type EarlierJob } from './step.ts';
 import { invariant } from '../../base/errors/assert.ts';
@@ -41,13 +41,13 @@ import { shardOf } from '../../runner/ledger/rules/ledger.ts';
 import { hasStoredFiles, readLinkTargets } from './earlier-files.ts';
 
 /** An item's name and column values. */
-export interface Named {
+export interface NamedItem {
   readonly name: string;
   readonly parameters: Parameters;
 }
 
 /** One finished item of the upstream job. */
-export interface UpstreamRow extends Named {
+export interface UpstreamRow extends NamedItem {
   readonly epoch: string;
   readonly item: string;
   /**
@@ -77,14 +77,14 @@ export interface Conclusion {
   readonly read: StepEnd['read'][number];
   readonly problems: readonly Problem[];
   /** The items that have no result because of a failure in this job or further upstream. */
-  readonly missing: readonly Named[];
+  readonly missing: readonly NamedItem[];
 }
 
 /**
  * A stand-in for an input that the upstream job rejected. Its columns are unknown, so it may belong
  * to any --group-by group.
  */
-const REFUSED_INPUT: Named = { name: 'a refused input', parameters: [] };
+const REFUSED_INPUT: NamedItem = { name: 'a refused input', parameters: [] };
 
 export const upstreamRowOf = (ended: EndedItem): UpstreamRow => {
   const { epoch, item, token, state, status, ending, isCurrent } = ended;
@@ -117,7 +117,7 @@ export class EarlierResults {
    * The keys (item names or origins, according to `keyedBy`) that have new results. The caller
    * clears this set.
    */
-  readonly news = new Set<string>();
+  readonly changedKeys = new Set<string>();
   private readonly keyedBy: 'name' | 'origin';
   private readonly warn: (text: string) => void;
   private readonly follower: LedgerFollower;
@@ -132,8 +132,8 @@ export class EarlierResults {
   /** The ledger position at which `corrected` was read. */
   private correctedAt = '';
   /** Whether the ledger, as read so far, reflects the job's latest selection. */
-  private isCurrent = false;
-  private hasWarnedOfCut = false;
+  private isLedgerCurrent = false;
+  private hasWarnedOfTruncation = false;
   private idleSinceMs: number | null = null;
 
   constructor(job: EarlierJob, keyedBy: 'name' | 'origin', warn: (text: string) => void) {
@@ -154,7 +154,7 @@ export class EarlierResults {
    */
   rowsOf(key: string): UpstreamRow[] {
     const latest = new Map<string, UpstreamRow>();
-    for (const row of this.isCurrent ? (this.byKey.get(key) ?? []) : []) {
+    for (const row of this.isLedgerCurrent ? (this.byKey.get(key) ?? []) : []) {
       const { watchedNs } = latest.get(row.origin) ?? row;
       if (row.isCurrent && BigInt(row.watchedNs) >= BigInt(watchedNs)) latest.set(row.origin, row);
     }
@@ -190,13 +190,13 @@ export class EarlierResults {
     const { epoch } = this.follower;
     const selection = epoch === null ? 0 : (await lastSelection(directory, epoch)).selection;
     if (epoch !== null) await this.readCorrected(epoch);
-    const wasCurrent = this.isCurrent;
-    this.isCurrent =
+    const wasCurrent = this.isLedgerCurrent;
+    this.isLedgerCurrent =
       activity.isCurrent && this.follower.states().every((shard) => shard.selection >= selection);
     // The ledger has just caught up with the job's latest selection. Until now, `rowsOf` hid all
     // results from the caller, so report them all as new.
-    if (this.isCurrent && !wasCurrent) for (const key of this.keys) this.news.add(key);
-    if (this.isCurrent) await this.readOutputs(isJobActive(activity), signal);
+    if (this.isLedgerCurrent && !wasCurrent) for (const key of this.keys) this.changedKeys.add(key);
+    if (this.isLedgerCurrent) await this.readOutputs(isJobActive(activity), signal);
     const after = isJobActive(activity) ? activity : await readActivity(directory);
     const isIdle = !isJobActive(after) && after.position === activity.position;
     this.activity = after;
@@ -220,7 +220,7 @@ export class EarlierResults {
     this.correctedAt = position;
     for (const item of [...before.keys(), ...this.corrected.keys()]) {
       const row = this.rows.get(item);
-      if (row !== undefined) this.news.add(row[this.keyedBy]);
+      if (row !== undefined) this.changedKeys.add(row[this.keyedBy]);
     }
   }
 
@@ -233,14 +233,14 @@ export class EarlierResults {
     if (state?.phase !== 'done') return isOver();
     if (hasUnendedMaster(state) && !isOver()) return false;
     // The job is done, but give its remaining results time to become visible on this host.
-    return !this.isCurrent || this.unread.size === 0 || idleMs >= VISIBILITY_TIMEOUT_MS;
+    return !this.isLedgerCurrent || this.unread.size === 0 || idleMs >= VISIBILITY_TIMEOUT_MS;
   }
 
   private apply(change: ItemChange): void {
     const known = this.rows.get(change.item);
     if (known !== undefined) {
       known.isCurrent = change.kind === 'selection' && change.isCurrent;
-      this.note(known);
+      this.updateUnread(known);
     }
     if (change.kind === 'selection') return;
     this.rows.delete(change.item);
@@ -249,10 +249,10 @@ export class EarlierResults {
     this.rows.set(row.item, row);
     const key = row[this.keyedBy];
     this.byKey.set(key, (this.byKey.get(key) ?? []).concat(row));
-    this.note(row);
+    this.updateUnread(row);
   }
 
-  private note(row: UpstreamRow): void {
+  private updateUnread(row: UpstreamRow): void {
     if (row.isCurrent && !row.isFailed) this.unread.add(row);
     else this.unread.delete(row);
   }
@@ -273,7 +273,7 @@ export class EarlierResults {
         : row;
     for await (const row of readConcurrently(this.unreadRows(signal), { read })) {
       this.unread.delete(row);
-      this.news.add(row[this.keyedBy]);
+      this.changedKeys.add(row[this.keyedBy]);
     }
   }
 
@@ -299,8 +299,8 @@ export class EarlierResults {
       return null;
     const targets = await readLinkTargets(record, output);
     if (targets === null) return null;
-    if (isCut(record.stdout) && !this.hasWarnedOfCut) {
-      this.hasWarnedOfCut = true;
+    if (isCut(record.stdout) && !this.hasWarnedOfTruncation) {
+      this.hasWarnedOfTruncation = true;
       this.warn(
         `the earlier step ${name} stored only part of the standard output of ${row.name}, ` +
           `so this step does not receive that output; if it is needed, ${REMEDY_FOR_CUT}`,
@@ -310,13 +310,13 @@ export class EarlierResults {
   }
 
   /** Returns the text that follows the job's name in a message. Null if the job has finished. */
-  private whyUnfinished(activity: JobActivity): string | null {
+  private describeUnfinished(activity: JobActivity): string | null {
     const { kind, state, submission } = activity;
     if (isJobActive(activity)) return `is still ${kind}`;
     if (kind === 'stuck') return 'has batch jobs that never start';
-    if (!this.isCurrent && submission?.isUnlisted === true)
+    if (!this.isLedgerCurrent && submission?.isUnlisted === true)
       return 'was submitted with other inputs and nothing to run; `flockstep run` with those inputs records them';
-    if (state === null || !this.isCurrent) return 'stopped before it listed its inputs';
+    if (state === null || !this.isLedgerCurrent) return 'stopped before it listed its inputs';
     if (state.phase === 'done') return null;
     const left = openCount(state.items);
     if (left === 0) return 'stopped before it had all its inputs';
@@ -333,11 +333,14 @@ export class EarlierResults {
   }
 
   /** Reads the items that the upstream job itself lacked, because of failures further upstream. */
-  private async missingBefore(): Promise<Iterable<Named>> {
+  private async readInheritedMissing(): Promise<Iterable<NamedItem>> {
     const { name, directory } = this.job;
     const digest = (await readStep(directory))?.end?.missing;
     if (digest === undefined) return [];
-    const list = await readStepList<Named>({ directory, epoch: this.follower.epoch ?? '' }, digest);
+    const list = await readStepList<NamedItem>(
+      { directory, epoch: this.follower.epoch ?? '' },
+      digest,
+    );
     if (list !== null) return list;
     throw new FlockstepError(
       'E_RECORD',
@@ -391,10 +394,10 @@ export class EarlierResults {
     );
     const failed = lacking.filter(({ isFailed }) => isFailed).map((row) => row.name);
     const lost = lacking.filter(({ isFailed }) => !isFailed).map((row) => row.name);
-    const why = this.whyUnfinished(activity);
-    const problems = this.isCurrent ? await readUpstreamProblems(directory, name) : [];
+    const why = this.describeUnfinished(activity);
+    const problems = this.isLedgerCurrent ? await readUpstreamProblems(directory, name) : [];
     const fail = (text: string): void => void problems.push(problem('failed', text));
-    const refusal = await refusalIn(activity);
+    const refusal = await describeRefusedInput(activity);
     if (refusal !== null) fail(`${name} ${refusal}`);
     if (why === null && problems.length === 0) this.warnOfLeftOut();
     if (why !== null) problems.push(problem('unfinished', `${name} ${why}`));
@@ -409,7 +412,7 @@ export class EarlierResults {
       );
     const endings = await itemOutcomesDigest(activity, this.follower.states());
     const refused = refusal === null ? [] : [REFUSED_INPUT];
-    const missing = [...lacking, ...refused, ...(await this.missingBefore())];
+    const missing = [...lacking, ...refused, ...(await this.readInheritedMissing())];
     return { read: { position: activity.position, endings }, problems, missing };
   }
 }

@@ -1,7 +1,7 @@
 /** Checks whether an upstream step's results, and its `--with` files, are still up to date. */
 import { realpathSync } from 'node:fs';
 import { join, normalize, resolve } from 'node:path';
-import { withText } from '../../base/records/shared-names.ts';
+import { describeWithOption } from '../../base/records/shared-names.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { printable } from '../../base/strings/words.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
@@ -18,7 +18,7 @@ import type { EarlierJob } from './step.ts';
 
 export type NamedJob = Pick<EarlierJob, 'name' | 'directory'>;
 
-export const isOutdatedText = (name: string, reason: string): string =>
+export const describeOutdatedStep = (name: string, reason: string): string =>
   printable(`${name === THIS_STEP ? name : `the earlier step ${name}`} is outdated: ${reason}`);
 
 /**
@@ -34,7 +34,7 @@ export const endedJobIn = async (directory: RealDirectory): Promise<JobReader | 
  * Describes the changes to `--with` paths. A missing path is not reported as a change, because
  * rerunning the items without it could only fail.
  */
-export const changedShared = async (directory: RealDirectory): Promise<string[]> => {
+export const describeSharedChanges = async (directory: RealDirectory): Promise<string[]> => {
   const view = (await endedJobIn(directory))?.view;
   if (view === undefined) return [];
   const reasons: string[] = [];
@@ -48,7 +48,7 @@ export const changedShared = async (directory: RealDirectory): Promise<string[]>
     const file = changed ?? (await firstAdded(path, files));
     const what = changed === null ? 'was added' : 'has changed';
     if (file !== null)
-      reasons.push(`${escapeRawBytes(join(given, file))} (${withText(name)}) ${what}`);
+      reasons.push(`${escapeRawBytes(join(given, file))} (${describeWithOption(name)}) ${what}`);
   }
   return reasons;
 };
@@ -68,7 +68,7 @@ const workingDirectoryOf = ({ name, directory }: NamedJob): string => {
  * Compares an upstream job's results with the files as they are now. Shell functions are not
  * compared, because a script may define the same function differently for each step.
  */
-export const earlierFacts = (
+export const compareEarlierJob = (
   earlier: NamedJob,
   job: JobReader,
   inputBytesMax?: number,

@@ -29,8 +29,8 @@ export interface ScanContext {
 }
 
 /**
- * Yields after each poll. Each job's `news` set then identifies the items with new results, and is
- * cleared when the generator resumes.
+ * Yields after each poll. Each job's `changedKeys` set then identifies the items with new results,
+ * and is cleared when the generator resumes.
  */
 export async function* followUpstreamJobs(
   earlier: readonly EarlierResults[],
@@ -40,9 +40,9 @@ export async function* followUpstreamJobs(
   const logged = new Set<string>();
   for (let pauseMs = POLL_MS.least; signal?.aborted !== true;) {
     for (const each of earlier) await persist(() => each.poll(signal));
-    const hasNews = earlier.some(({ news }) => news.size > 0);
+    const hasNews = earlier.some(({ changedKeys }) => changedKeys.size > 0);
     yield;
-    for (const { news } of earlier) news.clear();
+    for (const { changedKeys } of earlier) changedKeys.clear();
     if (storage === null || earlier.every(({ hasEnded }) => hasEnded)) return;
     for (const { job, activity } of earlier) {
       if (activity === null || !isJobActive(activity)) continue;

@@ -10,7 +10,7 @@ import { isCoordination } from '../reader/locate.ts';
 import { findJob } from '../reader/open.ts';
 import { fitsBelow } from '../export/tree.ts';
 import { ResultRecords } from '../store/records.ts';
-import type { LaidOut } from '../../base/ports/inputs.ts';
+import type { LayoutOutcome } from '../../base/ports/inputs.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
 import type { Result } from '../../base/records/result.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
@@ -19,11 +19,11 @@ import { CutStreams } from './cut-streams.ts';
 import { DamageCheck, FileHistories } from './damage.ts';
 import { declaredOutputsOpener } from './declared-outputs.ts';
 import { InputTree } from './input-tree.ts';
-import { labelsOf, type ResultGroupMember, type References } from './items.ts';
+import { subdirectoryNamesOf, type ResultGroupMember, type References } from './items.ts';
 import { readStepList, type StepStorage } from './lists.ts';
 import { layoutOf, type LinkTargets } from './output.ts';
 import { goneError, type EarlierJob, type ResolvedStep } from './step.ts';
-import { NEEDED } from '../store/lost-results.ts';
+import { FREED_BUT_NEEDED } from '../store/lost-results.ts';
 import type { Loss } from '../../base/ports/store.ts';
 import {
   requestFreedResults,
@@ -36,7 +36,7 @@ import { mapConcurrently } from '../../base/async/concurrency.ts';
 import { batchesOf } from '../../base/records/collections.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
 import {
-  putParts,
+  writeUpstreamResults,
   Refusal,
   type InputDestination,
   type UpstreamPart,
@@ -65,7 +65,7 @@ class LostInput extends Refusal {
  * cleans up, so the directory must not be used afterwards.
  */
 type CreatedDirectory =
-  | (Exclude<LaidOut, { refusal: string }> & { readonly findCutRead: () => string | null })
+  | (Exclude<LayoutOutcome, { refusal: string }> & { readonly findCutRead: () => string | null })
   | { readonly refusal: string };
 
 /**
@@ -101,12 +101,12 @@ const findRecord = async (
   return appended ?? records.ofAttempt(attempt);
 };
 
-const WATCHED_ITEMS = 10;
+const SAMPLED_ITEMS_MAX = 10;
 /**
  * On a network file system, upstream results are processed in batches of this size: their records
  * are read concurrently, and then their files are written.
  */
-const PARTS_PER_BATCH = 128;
+const RESULTS_PER_BATCH = 128;
 
 export class InputDirectories {
   private readonly step: Pick<ResolvedStep, 'from'>;
@@ -121,7 +121,7 @@ export class InputDirectories {
    * How many more upstream items to check for in-place modification of their --makes paths. Only
    * the first few are sampled.
    */
-  private watchesLeft = WATCHED_ITEMS;
+  private samplesLeft = SAMPLED_ITEMS_MAX;
   private hasWarned = false;
 
   constructor(
@@ -132,15 +132,19 @@ export class InputDirectories {
     this.warn = warn;
     this.step = step;
     this.storage = storage;
-    this.labels = labelsOf(step);
+    this.labels = subdirectoryNamesOf(step);
   }
 
   /**
    * Builds an item's input directory at `path`, from the upstream results that `from` refers to.
-   * Stops early, leaving the directory incomplete, once `isOver` returns true. Throws
+   * Stops early, leaving the directory incomplete, once `shouldStop` returns true. Throws
    * E_EARLIER_GONE.
    */
-  async create(path: string, from: References, isOver: () => boolean): Promise<CreatedDirectory> {
+  async create(
+    path: string,
+    from: References,
+    shouldStop: () => boolean,
+  ): Promise<CreatedDirectory> {
     await removeGradually(path);
     const target: InputDestination = {
       tree: new InputTree(dirname(path)),
@@ -151,22 +155,23 @@ export class InputDirectories {
       edited: [],
     };
     await target.tree.makeDirectory(basename(path));
-    const watches: (() => Promise<void>)[] = [];
+    const modificationChecks: (() => Promise<void>)[] = [];
     try {
       const { tree } = target;
       const all = this.partsOf(await this.membersOf(from), basename(path));
-      for (const batch of batchesOf(all, tree.calls.isQuick ? 1 : PARTS_PER_BATCH)) {
-        if (isOver()) break;
+      for (const batch of batchesOf(all, tree.calls.isQuick ? 1 : RESULTS_PER_BATCH)) {
+        if (shouldStop()) break;
         const parts = await mapConcurrently(batch, tree.lanes, (part) =>
           this.resolve(part, tree.root),
         );
-        await putParts(parts, target, isOver);
+        await writeUpstreamResults(parts, target, shouldStop);
         for (const { job, reference, edited } of parts) {
           target.edited.push(...edited);
-          if (this.watchesLeft > 0) watches.push(await this.watchDeclared(job, reference.item));
+          if (this.samplesLeft > 0)
+            modificationChecks.push(await this.watchDeclared(job, reference.item));
         }
       }
-      if (isOver()) return { refusal: 'the command was not started' };
+      if (shouldStop()) return { refusal: 'the command was not started' };
     } catch (error) {
       target.cut.end();
       if (error instanceof Refusal) return { refusal: NOT_RUN + (await this.explain(error, from)) };
@@ -174,7 +179,7 @@ export class InputDirectories {
     }
     const findDamage = async (): Promise<string | null> => {
       const cut = target.cut.end();
-      for (const watch of watches) await watch();
+      for (const watch of modificationChecks) await watch();
       return (await target.damage.afterCommand()) ?? cut;
     };
     return {
@@ -182,7 +187,7 @@ export class InputDirectories {
       files: target.files,
       edited: target.edited,
       findDamage,
-      findCutRead: () => target.cut.findRead(),
+      findCutRead: () => target.cut.checkForRead(),
     };
   }
 
@@ -202,8 +207,9 @@ export class InputDirectories {
           ? []
           : [{ epoch, item, token }];
       });
-      const isAsked = await requestFreedResults(job, attempts);
-      if (isAsked && job === refusal.job && loss.state === 'freed') loss = NEEDED;
+      const isRequestRecorded = await requestFreedResults(job, attempts);
+      if (isRequestRecorded && job === refusal.job && loss.state === 'freed')
+        loss = FREED_BUT_NEEDED;
     }
     const text = `${refusal.message} in ${refusal.job.name} is ${loss.state}: ${loss.reason}`;
     return withRemakeAdvice(text, refusal.job, loss.state);
@@ -233,8 +239,8 @@ export class InputDirectories {
     this.records.set(job, records);
     return awaitVisible(`the result ${item.slice(0, 12)} of ${name}`, async (isLast) => {
       const record = await findRecord(records, { epoch, item, token });
-      const isWhole = record !== null && (await hasStoredFiles(records, record, output));
-      const targets = isWhole ? await readLinkTargets(record, output) : null;
+      const hasAllFiles = record !== null && (await hasStoredFiles(records, record, output));
+      const targets = hasAllFiles ? await readLinkTargets(record, output) : null;
       if (record !== null && targets !== null) return { record, targets };
       if (!isCoordination(directory.root)) throw goneError(name);
       if ((await findJob(directory))?.view.epoch !== epoch)
@@ -266,11 +272,11 @@ export class InputDirectories {
    * upstream item's --makes paths.
    */
   private async watchDeclared(job: EarlierJob, item = ''): Promise<() => Promise<void>> {
-    this.watchesLeft -= 1;
+    this.samplesLeft -= 1;
     const declared = await this.declaredIn(job);
-    const before = (await declared?.intactOf(item)) ?? [];
+    const before = (await declared?.listIntactPaths(item)) ?? [];
     return async () => {
-      const after = (await declared?.intactOf(item)) ?? [];
+      const after = (await declared?.listIntactPaths(item)) ?? [];
       const path = before.find((each) => !after.includes(each));
       if (path === undefined || this.hasWarned) return;
       this.hasWarned = true;

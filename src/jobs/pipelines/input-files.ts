@@ -130,13 +130,13 @@ const planFiles = (
 };
 
 /**
- * Writes the files and directories of these results. Skips the remaining files once `isOver`
+ * Writes the files and directories of these results. Skips the remaining files once `shouldStop`
  * returns true.
  */
-export const putParts = async (
+export const writeUpstreamResults = async (
   parts: readonly ResolvedPart[],
   target: InputDestination,
-  isOver: () => boolean,
+  shouldStop: () => boolean,
 ): Promise<void> => {
   const { tree } = target;
   // Link identical large files one after another. They share one stored file, and each new link
@@ -148,7 +148,7 @@ export const putParts = async (
   await forEachConcurrently(filesBySource.values(), tree.lanes, async (files) => {
     for (const { path, file, label, job } of files) {
       await yieldIfDue();
-      if (isOver()) return;
+      if (shouldStop()) return;
       await tree.makeDirectory(dirname(path));
       await putFile(tree.hostPath(path), file, label, target).catch(async (error: unknown) => {
         if (error instanceof BadFile)

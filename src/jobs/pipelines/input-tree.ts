@@ -24,8 +24,8 @@ export class InputTree {
   readonly root: string;
   readonly calls: FileCalls;
   readonly lanes: Concurrency;
-  private readonly made = new Set<string>();
-  private readonly making = new Map<string, Promise<void>>();
+  private readonly createdDirectories = new Set<string>();
+  private readonly pendingDirectories = new Map<string, Promise<void>>();
 
   constructor(root: string) {
     this.root = root;
@@ -38,16 +38,16 @@ export class InputTree {
   }
 
   async makeDirectory(path: string): Promise<void> {
-    if (path === '.' || this.made.has(path)) return;
+    if (path === '.' || this.createdDirectories.has(path)) return;
     const making =
-      this.making.get(path) ??
+      this.pendingDirectories.get(path) ??
       this.makeDirectory(dirname(validateExportPath(path))).then(() =>
         this.make(join(this.root, path)),
       );
-    this.making.set(path, making);
+    this.pendingDirectories.set(path, making);
     await making;
-    this.made.add(path);
-    this.making.delete(path);
+    this.createdDirectories.add(path);
+    this.pendingDirectories.delete(path);
   }
 
   /**

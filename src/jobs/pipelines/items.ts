@@ -13,7 +13,7 @@ import { ITEM_NUMBER, valuesOf } from '../../base/records/items/values.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { truncateToJsonBytes } from '../../base/strings/error-text.ts';
 import { compareNames } from '../../base/strings/name-order.ts';
-import type { Named, UpstreamRow } from './earlier-results.ts';
+import type { NamedItem, UpstreamRow } from './earlier-results.ts';
 import { storeList, type StepStorage } from './lists.ts';
 import type { ResolvedStep } from './step.ts';
 
@@ -33,14 +33,14 @@ export interface ResultGroupMember {
   readonly from: References;
 }
 
-type NamedMatch = readonly [Named, ...Named[]];
+type NamedMatch = readonly [NamedItem, ...NamedItem[]];
 
-export interface ResultGroup<M = MatchedResults> extends Named {
+export interface ResultGroup<M = MatchedResults> extends NamedItem {
   readonly matches: M[];
 }
 
 export type StepItem = FoundInput &
-  Named & {
+  NamedItem & {
     readonly origin: string;
     /**
      * Computes the `id` that the item would have with other column values, so that corrections.ts
@@ -67,7 +67,7 @@ const flatName = (name: string): string => name.replaceAll('/', '%2F').replace(/
  * The names of the subdirectories of `{}`, one per upstream job. Empty if there is only one
  * upstream job, which needs no subdirectory.
  */
-export const labelsOf = ({ from }: Pick<ResolvedStep, 'from'>): string[] => {
+export const subdirectoryNamesOf = ({ from }: Pick<ResolvedStep, 'from'>): string[] => {
   if (from.length === 1) return [];
   const names = new ExportNames(
     from.map(({ output }, at) => ({ item: `${at + 1}`, name: flatName(basename(output)) })),
@@ -90,7 +90,11 @@ export const referencesOf = (match: MatchedResults): References =>
  * The digest that identifies an item. It covers everything that the command receives, except `{#}`,
  * and does not depend on column order.
  */
-const contentOf = ({ name, parameters }: Named, origin: string, outputs: unknown): string => {
+const itemDigestOf = (
+  { name, parameters }: NamedItem,
+  origin: string,
+  outputs: unknown,
+): string => {
   const values = valuesOf(parameters).map((each) => JSON.stringify([each.name, each.value]));
   return hash(
     'sha256',
@@ -108,7 +112,7 @@ export const itemOfMatch = (match: MatchedResults, labels: readonly string[]): S
   const parameters = parametersOf(match).map(({ origin: _, ...column }) => column);
   const outputs = outputsOf(match, labels);
   const idWith = (values: Parameters): string =>
-    contentOf({ name, parameters: values }, origin, outputs);
+    itemDigestOf({ name, parameters: values }, origin, outputs);
   const item = { name, parameters, origin, id: idWith(parameters), bytes: 0 };
   return { ...item, from: referencesOf(match), ...(valuesOf(parameters).length > 0 && { idWith }) };
 };
@@ -119,15 +123,15 @@ export const columnValueIn = (
 ): string | undefined => valuesOf(parameters).find(({ name }) => name === column)?.value;
 
 /** Throws E_USAGE if the item lacks the column. */
-export const groupValueOf = ({ name, parameters }: Named, column: string): string => {
+export const groupValueOf = ({ name, parameters }: NamedItem, column: string): string => {
   const value = columnValueIn(parameters, column);
   if (value !== undefined) return value;
   const columns = [...new Set(valuesOf(parameters).map((each) => each.name))];
-  const has =
+  const columnsText =
     columns.length === 0
       ? 'is a file, which has no columns'
       : `has only these columns: ${columns.join(', ')}`;
-  return refuseUsage(`--group-by ${column}: the earlier item ${name} ${has}`);
+  return refuseUsage(`--group-by ${column}: the earlier item ${name} ${columnsText}`);
 };
 
 /**
@@ -186,7 +190,7 @@ export const itemOfGroup = async (
   }
   const list = await storeList(storage, members());
   const { name: origin } = named;
-  const id = contentOf(named, origin, outputs.digest('hex'));
+  const id = itemDigestOf(named, origin, outputs.digest('hex'));
   const from = sorted[0]?.map(({ epoch }) => ({ epoch, list })) ?? [];
   return { ...named, origin, id, bytes: 0, from };
 };

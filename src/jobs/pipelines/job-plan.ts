@@ -20,12 +20,16 @@ import { visitCurrent, type StoredItem } from '../reader/states/current-items.ts
 import { addChange } from '../reader/states/input-matching.ts';
 import { readJobFacts, type FactOptions, type ComparedJob } from '../reader/states/job-facts.ts';
 import { followLink, mayBeStep, readStep, type StepRecord } from '../reader/step-record.ts';
-import { whyAffected, type ReplacedResults, type WhyAffected } from './affected-items.ts';
 import {
-  changedShared,
-  earlierFacts,
+  createOutdatedExplainer,
+  type ReplacedResults,
+  type OutdatedExplainer,
+} from './affected-items.ts';
+import {
+  describeSharedChanges,
+  compareEarlierJob,
   endedJobIn,
-  isOutdatedText,
+  describeOutdatedStep,
   type NamedJob,
 } from './earlier-states.ts';
 import { THIS_STEP, unreadLinks, unreadText } from './problems.ts';
@@ -65,10 +69,10 @@ export interface PlanOptions extends FactOptions {
 }
 
 /** The part of a plan that comes from upstream runs that the step has not read yet. */
-type Unread = Pick<JobPlan, 'returning' | 'values' | 'hasAllResults' | 'whyOtherItems'> &
+type UnreadRunEffects = Pick<JobPlan, 'returning' | 'values' | 'hasAllResults' | 'whyOtherItems'> &
   Partial<Pick<JobPlan, 'unlisted'>>;
 
-const NOTHING_UNREAD: Unread = {
+const NOTHING_UNREAD: UnreadRunEffects = {
   returning: [],
   values: new Map(),
   hasAllResults: false,
@@ -76,20 +80,20 @@ const NOTHING_UNREAD: Unread = {
 };
 
 /** Null for an unknown item. */
-export const planIn = ({ facts }: ComparedJob, item: string): ItemPlan | null => {
+export const itemPlanIn = ({ facts }: ComparedJob, item: string): ItemPlan | null => {
   const state = itemStateIn(facts.states, item);
   return state === undefined ? null : planItem(item, state, facts);
 };
 
-/** Records a reason of this kind for each current item for which `why` returns a text. */
+/** Records a reason of this kind for each current item for which `explain` returns a text. */
 const addReasons = (
   { job, facts }: ComparedJob,
   kind: Reason['kind'],
-  why: WhyAffected,
+  explain: OutdatedExplainer,
 ): Promise<void> => {
   const seen = new Set<string>();
   const add = ({ item, input }: StoredItem): void => {
-    const text = seen.has(item) ? undefined : why(input);
+    const text = seen.has(item) ? undefined : explain(input);
     seen.add(item);
     if (text !== undefined) addChange(facts.inputs, item, { reasons: [{ kind, text }] });
   };
@@ -100,7 +104,11 @@ const addReasons = (
  * If an upstream step has run again since this step last read it, predicts which of this step's
  * items will change, and records that in `own.facts`.
  */
-const addUnread = async (own: ComparedJob, name: string, record: StepRecord): Promise<Unread> => {
+const addUnreadRunEffects = async (
+  own: ComparedJob,
+  name: string,
+  record: StepRecord,
+): Promise<UnreadRunEffects> => {
   const { job, facts } = own;
   const unread = await unreadLinks(job.directory, record);
   if (unread[0] === undefined) return NOTHING_UNREAD;
@@ -128,7 +136,7 @@ const addUnread = async (own: ComparedJob, name: string, record: StepRecord): Pr
     addChange(facts.inputs, item, { reasons, returnsTo, ...(isDropped && { isDropped }) });
   }
   const isUpToDate = (item: string | null): item is string =>
-    item !== null && planIn(own, item)?.state === 'up-to-date';
+    item !== null && itemPlanIn(own, item)?.state === 'up-to-date';
   const hasAllResults =
     isComplete && [...added, ...mismatches.map(({ item }) => item)].every(isUpToDate);
   const returning = added.filter(isUpToDate);
@@ -148,15 +156,15 @@ const replacedIn = async (plan: JobPlan): Promise<ReplacedResults> => {
   if (!mayHaveChanges(facts)) return { items, whyOtherItems };
   await visitCurrent(job, ({ item, input, state }) => {
     const found = planItem(item, state, facts);
-    const isCurrent =
+    const isUnchanged =
       found.state !== 'outdated' && found.state !== 'edited' && found.state !== 'lost';
     // If an input has reverted to an older version, the next run reuses that version's stored
     // result. The item then counts as up to date, but downstream steps still receive a different
     // result, so report the change of input.
-    const reasons = isCurrent ? (facts.inputs.get(item)?.reasons ?? []) : found.reasons;
+    const reasons = isUnchanged ? (facts.inputs.get(item)?.reasons ?? []) : found.reasons;
     if (reasons.length === 0) return;
     const inherited = reasons.find(({ kind }) => kind === 'earlier-step')?.text;
-    const reason = inherited ?? isOutdatedText(name, reasonsText(reasons));
+    const reason = inherited ?? describeOutdatedStep(name, reasonsText(reasons));
     items.set(input.name ?? item, { parameters: input.parameters ?? [], reason });
   });
   return { items, whyOtherItems };
@@ -190,7 +198,7 @@ export class PlanReader {
     if (job === null) return null;
     const { earlierBytesMax, inputBytesMax } = this.options;
     const { items } = countsOf((await job.ledger()).states);
-    const facts = await earlierFacts(earlier, job, earlierBytesMax?.(items) ?? inputBytesMax);
+    const facts = await compareEarlierJob(earlier, job, earlierBytesMax?.(items) ?? inputBytesMax);
     const plan = await this.withEarlierSteps(facts, name);
     this.plans.set(directory.root, plan);
     return plan;
@@ -200,13 +208,15 @@ export class PlanReader {
   private async withEarlierSteps(own: ComparedJob, name: string): Promise<JobPlan> {
     const { directory } = own.job;
     const [earlier, unreadable]: [JobPlan[], string[]] = [[], []];
-    let whyOtherItems = own.lists.map((list) => isOutdatedText(name, `${list} has changed`))[0];
+    let whyOtherItems = own.lists.map((list) =>
+      describeOutdatedStep(name, `${list} has changed`),
+    )[0];
     let unread = NOTHING_UNREAD;
     // Catch errors, because a step's results must stay readable even if its upstream jobs are
     // damaged or gone.
     try {
       const record = mayBeStep(directory) ? await readStep(directory) : null;
-      for (const text of record === null ? [] : await changedShared(directory))
+      for (const text of record === null ? [] : await describeSharedChanges(directory))
         await addReasons(own, 'shared', () => text);
       for (const link of record?.from ?? []) {
         const linked = followLink(directory, link);
@@ -214,10 +224,10 @@ export class PlanReader {
         if (plan === null || record === null) continue;
         earlier.push(plan);
         whyOtherItems ??= plan.whyOtherItems;
-        const why = whyAffected(await replacedIn(plan), record, link);
-        if (why !== null) await addReasons(own, 'earlier-step', why);
+        const explain = createOutdatedExplainer(await replacedIn(plan), record, link);
+        if (explain !== null) await addReasons(own, 'earlier-step', explain);
       }
-      if (record !== null) unread = await addUnread(own, name, record);
+      if (record !== null) unread = await addUnreadRunEffects(own, name, record);
     } catch (error) {
       const text = unreadableText(error);
       unreadable.push(text);

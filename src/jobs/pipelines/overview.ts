@@ -9,13 +9,13 @@ import { readActivity, isJobActive } from './activity.ts';
 import { readUpstreamProblems, problem, isUnfinished } from './problems.ts';
 import { ancestorsOf, goneError } from './step.ts';
 
-type From = NonNullable<Status['from']>;
+type UpstreamStatus = NonNullable<Status['from']>;
 
 /**
  * Size limits for commands that must respond quickly. Finding outdated results requires reading the
  * whole ledger and checking every item's files.
  */
-export const QUICK_PLAN = { itemsMax: 10_000, inputBytesMax: 256 * 2 ** 20 };
+export const QUICK_PLAN_LIMITS = { itemsMax: 10_000, inputBytesMax: 256 * 2 ** 20 };
 
 /**
  * Returns the reasons why the step is incomplete. Normally, one reason is that an upstream job has
@@ -26,17 +26,23 @@ export const problemsOfResults = async (directory: RealDirectory): Promise<Probl
   const problems = await readUpstreamProblems(directory);
   const activity = isUnfinished(problems) ? await readActivity(directory) : null;
   const { job, state } = activity ?? {};
-  if (!job?.hasLedger() || state?.phase !== 'done' || state.items.items > QUICK_PLAN.itemsMax)
+  if (
+    !job?.hasLedger() ||
+    state?.phase !== 'done' ||
+    state.items.items > QUICK_PLAN_LIMITS.itemsMax
+  )
     return problems;
   const { PlanReader } = await import('./job-plan.ts');
-  const plan = await new PlanReader(QUICK_PLAN).read(job, locateJob(directory.root).output);
+  const plan = await new PlanReader(QUICK_PLAN_LIMITS).read(job, locateJob(directory.root).output);
   return plan.hasAllResults ? [] : problems;
 };
 
 /** Null if the job has no upstream steps. */
-export const readEarlierSteps = async (directory: RealDirectory): Promise<From | null> => {
-  const steps: From['steps'] = [];
-  const gone: From['problems'] = [];
+export const readEarlierSteps = async (
+  directory: RealDirectory,
+): Promise<UpstreamStatus | null> => {
+  const steps: UpstreamStatus['steps'] = [];
+  const gone: UpstreamStatus['problems'] = [];
   for (const { names, directory: earlier } of await ancestorsOf(directory)) {
     const state = earlier === null ? 'missing' : (await readActivity(earlier)).kind;
     steps.push({ name: printable(names.at(-1) ?? ''), state });
@@ -44,7 +50,7 @@ export const readEarlierSteps = async (directory: RealDirectory): Promise<From |
       gone.push(problem('unfinished', goneError(names.join()).message));
   }
   if (steps.length === 0) return null;
-  const awaits = steps.some(({ state }) => isJobActive({ kind: state }));
+  const isUpstreamActive = steps.some(({ state }) => isJobActive({ kind: state }));
   // A step that is still submitted to the batch system will read its upstream steps again, so the
   // only problems worth reporting are upstream jobs that no longer exist.
   const isSubmitted = (await StoredSubmission.open(directory))?.isClosed === false;
@@ -52,6 +58,6 @@ export const readEarlierSteps = async (directory: RealDirectory): Promise<From |
     steps,
     problems: isSubmitted
       ? gone
-      : await (awaits ? readUpstreamProblems : problemsOfResults)(directory),
+      : await (isUpstreamActive ? readUpstreamProblems : problemsOfResults)(directory),
   };
 };

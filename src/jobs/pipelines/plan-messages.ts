@@ -4,7 +4,7 @@
  */
 import { HASHED_BYTES_MAX } from '../../base/records/limits.ts';
 import { printable } from '../../base/strings/words.ts';
-import { doubtsIn, doubtsTexts } from '../../runner/changes/rules/doubts.ts';
+import { collectDoubts, describeDoubts } from '../../runner/changes/rules/doubts.ts';
 import { purposeText } from '../../runner/plan/advice.ts';
 import { buildPlanNotices } from '../../runner/plan/notices.ts';
 import { mayHaveChanges } from '../../runner/plan/plan.ts';
@@ -13,7 +13,7 @@ import { locateJob } from '../reader/locate.ts';
 import { isAnyMasterAlive, readLosses } from '../reader/states/job-facts.ts';
 import { SuggestedCommands } from '../reader/states/suggested-commands.ts';
 import type { NamedJob } from './earlier-states.ts';
-import { PlanReader, planIn, unreadableText, type JobPlan } from './job-plan.ts';
+import { PlanReader, itemPlanIn, unreadableText, type JobPlan } from './job-plan.ts';
 
 export interface PlanMessage {
   /**
@@ -32,15 +32,15 @@ export interface PlanMessage {
  */
 const COMPARED_BY_RUN_MAX = 1000;
 
-const IN_ORDER = 'then run the later steps again in order, with --rerun changed';
+const RERUN_LATER_STEPS_ADVICE = 'then run the later steps again in order, with --rerun changed';
 
-const plain = (kind: PlanMessage['kind'], text: string): PlanMessage => ({
+const messageWithoutRemedy = (kind: PlanMessage['kind'], text: string): PlanMessage => ({
   kind,
   text,
   remedies: [],
 });
 
-const UNREAD_INPUTS = plain(
+const INPUTS_NOT_COMPARED = messageWithoutRemedy(
   'not compared',
   'large input files have new timestamps, but their contents were not checked; ' +
     '`flockstep why` shows whether results are outdated',
@@ -56,7 +56,7 @@ export const messageLines = ({ text, remedies }: PlanMessage): string =>
 export const reusesResults = (plan: JobPlan): boolean =>
   [...plan.facts.inputs].some(
     ([item, { returnsTo }]) =>
-      returnsTo !== undefined && planIn(plan, item)?.state === 'up-to-date',
+      returnsTo !== undefined && itemPlanIn(plan, item)?.state === 'up-to-date',
   );
 
 /**
@@ -66,19 +66,19 @@ export const reusesResults = (plan: JobPlan): boolean =>
  */
 const ownMessages = async (plan: JobPlan, isEarlier: boolean): Promise<PlanMessage[]> => {
   const { job, facts, name, otherLists, unlisted } = plan;
-  const mustSelect = isEarlier && (plan.hasAllResults || reusesResults(plan));
-  if (!mayHaveChanges(facts) && otherLists.length === 0 && !mustSelect) return [];
-  const line = new SuggestedCommands(job, isEarlier ? name : null);
+  const needsNewSelection = isEarlier && (plan.hasAllResults || reusesResults(plan));
+  if (!mayHaveChanges(facts) && otherLists.length === 0 && !needsNewSelection) return [];
+  const commands = new SuggestedCommands(job, isEarlier ? name : null);
   const notices = await buildPlanNotices(job.ports, facts, {
-    mayName: line.mayName,
+    mayNameItems: commands.supportsItemOptions,
     unlisted,
     unseen: plan.isComplete ? 'new-inputs' : 'changed-inputs',
   });
   const isRunning = notices.length > 0 && (await isAnyMasterAlive(job));
-  const update = (text: string): PlanMessage => ({
+  const outdatedMessage = (text: string): PlanMessage => ({
     kind: 'outdated',
     text,
-    remedies: [`to update the job: ${line.commandFor({ purpose: 'rerun', options: [] })}`],
+    remedies: [`to update the job: ${commands.commandFor({ purpose: 'rerun', options: [] })}`],
   });
   return [
     ...notices
@@ -89,17 +89,17 @@ const ownMessages = async (plan: JobPlan, isEarlier: boolean): Promise<PlanMessa
         text,
         remedies: isRunning
           ? []
-          : advice.map((each) => `${purposeText(each, count)}: ${line.commandFor(each)}`),
+          : advice.map((each) => `${purposeText(each, count)}: ${commands.commandFor(each)}`),
       })),
     ...otherLists.map((list) =>
-      update(
+      outdatedMessage(
         `${list} has changed since the last run, ` +
           'so the job may lack new items or still include removed ones',
       ),
     ),
-    ...(mustSelect
+    ...(needsNewSelection
       ? [
-          update(
+          outdatedMessage(
             'the inputs have changed; results for them already exist, but the job must be run ' +
               'again to make those results current',
           ),
@@ -124,20 +124,20 @@ const messagesOfEarlier = async (plan: JobPlan): Promise<PlanMessage[]> => {
   const { name, facts } = plan;
   const hasMessages = (await ownMessages(plan, true)).length > 0;
   const messages = hasMessages ? await ownMessages(await withStoredLosses(plan), true) : [];
-  const { doubted, gone } = doubtsIn(facts.states, facts.verdicts);
+  const { doubted, gone } = collectDoubts(facts.states, facts.verdicts);
   const step = `the earlier step ${name}`;
   return [
     ...messages.map(({ text, remedies }): PlanMessage => ({
       kind: 'outdated',
       text: `in ${step}, ${text}`,
-      remedies: [...remedies, IN_ORDER],
+      remedies: [...remedies, RERUN_LATER_STEPS_ADVICE],
     })),
-    ...plan.unreadable.map((text) => plain('outdated', text)),
-    ...doubtsTexts({ doubted, unlisted: [], gone: [] }, `the command line that ran ${name}`).map(
-      (text) => plain('doubt', `in ${step}, a path is ${text}`),
+    ...plan.unreadable.map((text) => messageWithoutRemedy('outdated', text)),
+    ...describeDoubts({ doubted, unlisted: [], gone: [] }, `the command line that ran ${name}`).map(
+      (text) => messageWithoutRemedy('doubt', `in ${step}, a path is ${text}`),
     ),
-    ...doubtsTexts({ doubted: [], unlisted: [], gone }).map((text) =>
-      plain('doubt', `in ${step}, flockstep ${text}`),
+    ...describeDoubts({ doubted: [], unlisted: [], gone }).map((text) =>
+      messageWithoutRemedy('doubt', `in ${step}, flockstep ${text}`),
     ),
   ];
 };
@@ -152,12 +152,12 @@ const messagesOfSteps = async (plans: readonly JobPlan[]): Promise<PlanMessage[]
 
 export const messagesOfPlan = async (plan: JobPlan): Promise<PlanMessage[]> => [
   ...(await messagesOfSteps(plan.earlier)),
-  ...plan.unreadable.map((text) => plain('outdated', text)),
+  ...plan.unreadable.map((text) => messageWithoutRemedy('outdated', text)),
   ...(await ownMessages(plan, false)),
-  ...doubtsTexts(doubtsIn(plan.facts.states, plan.facts.verdicts)).map((text) =>
-    plain('doubt', text),
+  ...describeDoubts(collectDoubts(plan.facts.states, plan.facts.verdicts)).map((text) =>
+    messageWithoutRemedy('doubt', text),
   ),
-  ...(inStepOrder([plan]).every(({ isComplete }) => isComplete) ? [] : [UNREAD_INPUTS]),
+  ...(inStepOrder([plan]).every(({ isComplete }) => isComplete) ? [] : [INPUTS_NOT_COMPARED]),
 ];
 
 /**

@@ -61,7 +61,10 @@ export const distinctProblems = (problems: readonly Problem[]): Problem[] =>
  * Returns the text that follows the job's name in a message about a rejected input. Null if the job
  * rejected none of its latest inputs.
  */
-export const refusalIn = async ({ job, isCurrent }: JobActivity): Promise<string | null> => {
+export const describeRefusedInput = async ({
+  job,
+  isCurrent,
+}: JobActivity): Promise<string | null> => {
   const first =
     job === null || !isCurrent ? null : await readRefusal(job.directory, job.view.epoch);
   if (first === null) return null;
@@ -79,17 +82,17 @@ export const itemOutcomesDigest = async (
   states: readonly ShardState[],
 ): Promise<string> => {
   const { job, state, isCurrent } = activity;
-  let sum = 0n;
+  let xorOfOutcomes = 0n;
   for (const { items, selection } of isCurrent ? states : [])
     for (const [item, each] of items) {
       if (isSelected(each, selection) && each.phase !== 'withdrawn')
-        sum ^= BigInt(`0x${hash('sha256', `${item} ${each.grants} ${each.phase}`)}`);
+        xorOfOutcomes ^= BigInt(`0x${hash('sha256', `${item} ${each.grants} ${each.phase}`)}`);
       await yieldIfDue();
     }
   const problems = job === null ? [] : (await readStep(job.directory))?.end?.problems;
-  const refused = (await refusalIn(activity)) === null ? [] : ['refused'];
+  const refused = (await describeRefusedInput(activity)) === null ? [] : ['refused'];
   const corrected = job && (await digestOfCorrected({ ...job.view, directory: job.directory }));
-  const facts = [job?.view.epoch, state?.phase, `${sum}`, problems, ...refused];
+  const facts = [job?.view.epoch, state?.phase, `${xorOfOutcomes}`, problems, ...refused];
   if (typeof corrected === 'string') facts.push(corrected);
   return hash('sha256', JSON.stringify(facts));
 };

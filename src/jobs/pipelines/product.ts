@@ -15,7 +15,7 @@ import {
   valuesOf,
 } from '../../base/records/items/values.ts';
 import { truncateToJsonBytes } from '../../base/strings/error-text.ts';
-import type { Named } from './earlier-results.ts';
+import type { NamedItem } from './earlier-results.ts';
 import { PARAMETERS_MAX, type StepItem } from './items.ts';
 import type { ResolvedStep } from './step.ts';
 
@@ -28,13 +28,15 @@ const numberOf = (column: string): number => (/^[1-9][0-9]*$/.test(column) ? Num
  * example, if the upstream item has {1}, the row's {1} becomes {2}.
  */
 const joinedValues = (earlier: Parameters, row: Parameters): Parameters => {
-  const first = row.length - numberOf(row.at(-1)?.name ?? '');
+  const firstNumberedIndex = row.length - numberOf(row.at(-1)?.name ?? '');
   const isNumbered =
-    first >= 0 && row.slice(first).every(({ name }, at) => numberOf(name) === at + 1);
-  const last = Math.max(0, ...earlier.map(({ name }) => numberOf(name)));
+    firstNumberedIndex >= 0 &&
+    row.slice(firstNumberedIndex).every(({ name }, at) => numberOf(name) === at + 1);
+  const highestEarlierNumber = Math.max(0, ...earlier.map(({ name }) => numberOf(name)));
   const added = isNumbered
     ? row.map(({ name, value }, at) => ({
-        name: at < first ? name : `${last + at - first + 1}`,
+        name:
+          at < firstNumberedIndex ? name : `${highestEarlierNumber + at - firstNumberedIndex + 1}`,
         value,
       }))
     : row;
@@ -66,7 +68,7 @@ export class Product {
   }
 
   /** The number of items that each result or group becomes. */
-  get factor(): number {
+  get itemsPerResult(): number {
     return this.rows?.length ?? 1;
   }
 
@@ -88,7 +90,7 @@ export class Product {
    * column values, it is returned unexpanded: it may stand for a failure further upstream, in which
    * case its columns are unknown.
    */
-  missingOf({ name, parameters }: Named): Named[] {
+  expandMissing({ name, parameters }: NamedItem): NamedItem[] {
     const base = { name, parameters, origin: name, id: '', bytes: 0 };
     const items = valuesOf(parameters).length === 0 ? null : this.rows;
     return (items?.map((row, at) => this.combine(base, row, at)) ?? [base]).map((item) => ({
@@ -98,9 +100,10 @@ export class Product {
   }
 
   private combine(base: StepItem, row: FoundInput, at: number): StepItem {
-    const isAll = this.step.gathers && this.step.groupBy === undefined;
-    const joined = (text: string): string => (isAll ? `${row.name}` : `${text} ${row.name}`);
-    const number = (numberIn(base.parameters) - 1) * this.factor + at + 1;
+    const gathersAllResults = this.step.gathers && this.step.groupBy === undefined;
+    const joined = (text: string): string =>
+      gathersAllResults ? `${row.name}` : `${text} ${row.name}`;
+    const number = (numberIn(base.parameters) - 1) * this.itemsPerResult + at + 1;
     const idOf = (baseId: string): string =>
       hash('sha256', `flockstep-product-v1\0${baseId}\0${row.id}\0${row.name}`);
     const { idWith } = base;

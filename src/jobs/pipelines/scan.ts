@@ -11,7 +11,7 @@ import { storeList } from './lists.ts';
 import { warningsOfEarlierSteps } from './plan-messages.ts';
 import { distinctProblems } from './problems.ts';
 import { tagOf, type SharedVersions } from './shared/versions.ts';
-import { StepScan, type Findings, type ItemSources } from './step-inputs.ts';
+import { StepScan, type UpstreamFindings, type ItemSources } from './step-inputs.ts';
 import { jobsOf, recordOf } from './step.ts';
 
 interface Sources extends ItemSources {
@@ -26,13 +26,13 @@ interface Sources extends ItemSources {
   readonly own: () => AsyncIterable<ScanEntry>;
 }
 
-const NO_FINDINGS: Findings = { read: [], problems: [], missing: [] };
+const NO_FINDINGS: UpstreamFindings = { read: [], problems: [], missing: [] };
 
 /**
  * Stores the step's record for this selection. `end` is the state in which the upstream jobs were
  * found, and is absent until the scan has finished.
  */
-const store = async (
+const storeStepRecord = async (
   { step, storage, job, persist }: ScanContext,
   versions?: SharedVersions,
   end?: StepEnd,
@@ -46,13 +46,13 @@ const store = async (
 const conclude = async (
   context: ScanContext,
   versions: SharedVersions,
-  { read, missing, ...findings }: Findings,
+  { read, missing, ...findings }: UpstreamFindings,
 ): Promise<Problem[]> => {
   const { step, storage, warn, persist } = context;
   const problems = distinctProblems([...findings.problems, ...(versions.end?.problems ?? [])]);
   for (const text of await persist(() => warningsOfEarlierSteps(jobsOf(step)))) warn(text);
   const list = missing.length > 0 && { missing: await persist(() => storeList(storage, missing)) };
-  await store(context, versions, {
+  await storeStepRecord(context, versions, {
     read: [...read, ...(versions.end?.read ?? [])],
     problems,
     ...list,
@@ -63,7 +63,7 @@ const conclude = async (
 export async function* scanStep(context: ScanContext, sources: Sources): AsyncGenerator<ScanEntry> {
   const { step, share } = context;
   const isRoot = share.rank === 0;
-  if (isRoot) await store(context);
+  if (isRoot) await storeStepRecord(context);
   else if (step.from.length > 0) return;
   const versions = await sources.versions();
   if (versions === null) return;

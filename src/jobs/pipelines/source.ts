@@ -2,7 +2,7 @@
  * Implements a master's input interface for a pipeline step: listing its items (scan.ts), and
  * building their input directories.
  */
-import { withText } from '../../base/records/shared-names.ts';
+import { describeWithOption } from '../../base/records/shared-names.ts';
 import {
   shellSyntaxWarner,
   suspectPlaceholders,
@@ -14,7 +14,7 @@ import type {
   EnteredJob,
   EnteredStep,
   FoundInput,
-  LaidOut,
+  LayoutOutcome,
   ResultsToLayOut,
   ScanEntry,
   ScanShare,
@@ -76,7 +76,7 @@ const valuesChecker = (
   };
 };
 
-const NOTHING_SHARED: LaidOut = { findDamage: () => Promise.resolve(null) };
+const NOTHING_SHARED: LayoutOutcome = { findDamage: () => Promise.resolve(null) };
 
 type Scan = (share: ScanShare) => AsyncIterable<ScanEntry>;
 
@@ -84,7 +84,7 @@ type Scan = (share: ScanShare) => AsyncIterable<ScanEntry>;
  * The step's settings and caches, which last as long as the process. The inherited `directory` and
  * `output` are this step's coordination and output directories, which need not exist yet.
  */
-interface Host extends Pick<ScanContext, 'step' | 'log' | 'warn'>, OwnDirectories {
+interface StepState extends Pick<ScanContext, 'step' | 'log' | 'warn'>, OwnDirectories {
   readonly source: StepCommand;
   readonly onValues: (parameters: Parameters) => void;
   /** The prepared `--with` inputs, by epoch and selection. */
@@ -104,7 +104,7 @@ const previewOf = async ({
   directory,
   problems = [],
   versions,
-}: Host): Promise<StepPreview> => {
+}: StepState): Promise<StepPreview> => {
   const isCompared = step.shared.length > 0 && isCoordination(directory);
   const last = isCompared
     ? await readStep(openCoordinationForReading(resolveFinalLink(directory)))
@@ -117,54 +117,57 @@ const previewOf = async ({
   });
   return {
     problems: problems.map(({ text }) => text),
-    changed: changed.map(({ name, given }) => `${given} (${withText(name)})`),
+    changed: changed.map(({ name, given }) => `${given} (${describeWithOption(name)})`),
   };
 };
 
 /** A step attached to one job. `epoch` is null in a dry run. */
 class StepInJob implements EnteredStep {
   readonly job: EnteredJob | null;
-  private readonly host: Host;
+  private readonly state: StepState;
   private readonly epoch: string | null;
-  private opened: StepStorage | undefined;
+  private cachedStorage: StepStorage | undefined;
   private directories: InputDirectories | undefined;
   private tag: string | null = null;
 
-  constructor(host: Host, job: EnteredJob | null, epoch: string | null) {
-    this.host = host;
+  constructor(state: StepState, job: EnteredJob | null, epoch: string | null) {
+    this.state = state;
     this.epoch = epoch;
-    this.job = job !== null && this.shares ? jobWithTag(job, () => this.tag) : job;
+    this.job = job !== null && this.hasSharedInputs ? jobWithTag(job, () => this.tag) : job;
   }
 
-  private get shares(): boolean {
-    return this.host.step.shared.length > 0;
+  private get hasSharedInputs(): boolean {
+    return this.state.step.shared.length > 0;
   }
 
   private get storage(): StepStorage {
-    const { epoch, host } = this;
+    const { epoch, state } = this;
     invariant(epoch !== null, 'a dry run must not store data or start commands');
-    return (this.opened ??= { directory: openCoordinationForReading(host.directory), epoch });
+    return (this.cachedStorage ??= {
+      directory: openCoordinationForReading(state.directory),
+      epoch,
+    });
   }
 
   /** Lists the step's items. `own` lists the job's own files or values, without `--from`. */
   async *scan(share: ScanShare, own: Scan): AsyncGenerator<ScanEntry> {
-    const { host, job } = this;
+    const { state, job } = this;
     const { persist = (action) => action() } = share;
     const context = {
-      ...host,
+      ...state,
       job,
       share,
       persist,
       storage: this.epoch === null ? null : this.storage,
     };
     const entries = scanStep(context, {
-      versions: () => this.agree(context),
+      versions: () => this.resolveVersions(context),
       rows: () => this.rows(context, own),
       own: () => own(share),
-      onValues: host.onValues,
+      onValues: state.onValues,
       withKey: (input) => this.withKey(input),
-      findUsedColumns: () => findUsedColumns(host.source),
-      onProblems: (problems) => (host.problems = problems),
+      findUsedColumns: () => findUsedColumns(state.source),
+      onProblems: (problems) => (state.problems = problems),
     });
     for await (const entry of entries)
       yield entry.kind === 'input' ? { ...entry, input: await this.withKey(entry.input) } : entry;
@@ -176,7 +179,7 @@ class StepInJob implements EnteredStep {
    * versions, in which case it reads those that another master has stored.
    */
   async withKey(input: FoundInput): Promise<FoundInput> {
-    if (!this.shares) return input;
+    if (!this.hasSharedInputs) return input;
     const stored = () => storedVersions(this.storage, this.job?.selection ?? 0);
     if (this.epoch !== null) this.tag ??= tagOf(await awaitVisible('the record of --with', stored));
     return this.tag === null ? input : withTag(input, this.tag, this.job);
@@ -186,13 +189,13 @@ class StepInJob implements EnteredStep {
   async layOut(
     item: string,
     results: ResultsToLayOut | undefined,
-    isOver: () => boolean,
-  ): Promise<LaidOut> {
-    const shared = this.shares ? await this.prepared().layOut(item) : NOTHING_SHARED;
+    shouldStop: () => boolean,
+  ): Promise<LayoutOutcome> {
+    const shared = this.hasSharedInputs ? await this.prepared().layOut(item) : NOTHING_SHARED;
     if ('refusal' in shared) return shared;
     if (results !== undefined)
-      this.directories ??= new InputDirectories(this.host.step, this.storage, this.host.warn);
-    const own = results && (await this.directories?.create(results.path, results.from, isOver));
+      this.directories ??= new InputDirectories(this.state.step, this.storage, this.state.warn);
+    const own = results && (await this.directories?.create(results.path, results.from, shouldStop));
     if (own !== undefined && 'refusal' in own) return own;
     const findDamage = async (): Promise<string | null> => {
       const damage = (await own?.findDamage()) ?? (await shared.findDamage());
@@ -203,7 +206,7 @@ class StepInJob implements EnteredStep {
   }
 
   private prepared(): PreparedShared {
-    const { prepared, step, output, warn } = this.host;
+    const { prepared, step, output, warn } = this.state;
     const selection = this.job?.selection ?? 0;
     const key = `${this.epoch} ${selection}`;
     const known =
@@ -213,10 +216,10 @@ class StepInJob implements EnteredStep {
     return known;
   }
 
-  private async agree(context: ScanContext): Promise<SharedVersions | null> {
-    if (!this.shares) return {};
+  private async resolveVersions(context: ScanContext): Promise<SharedVersions | null> {
+    if (!this.hasSharedInputs) return {};
     const versions = await agreeOnVersions(context);
-    this.host.versions = versions;
+    this.state.versions = versions;
     if (versions !== null) this.tag = tagOf(versions);
     return versions;
   }
@@ -225,12 +228,12 @@ class StepInJob implements EnteredStep {
     { share: { signal }, persist }: ScanContext,
     own: Scan,
   ): Promise<readonly ScanEntry[] | null> {
-    const { host } = this;
-    if (host.step.multiplies !== true) return null;
-    if (host.rows !== undefined) return host.rows;
+    const { state } = this;
+    if (state.step.multiplies !== true) return null;
+    if (state.rows !== undefined) return state.rows;
     const entries = await allEntries(own({ rank: 0, size: 1, persist, ...(signal && { signal }) }));
     // Cache only the valid rows, so that a rejected row is reported only once.
-    if (signal?.aborted !== true) host.rows = entries.filter(({ kind }) => kind === 'input');
+    if (signal?.aborted !== true) state.rows = entries.filter(({ kind }) => kind === 'input');
     return entries;
   }
 }
@@ -248,11 +251,11 @@ export const stepSource = (
     warned.add(text);
   };
   const onValues = valuesChecker(source, log, namesFile);
-  const host: Host = { ...own, step, source, log, warn, onValues, prepared: new Map() };
+  const state: StepState = { ...own, step, source, log, warn, onValues, prepared: new Map() };
   return {
     hasResults: step.from.length > 0,
-    enter: (job, epoch) => new StepInJob(host, job, epoch),
-    previewed: () => previewOf(host),
-    close: () => Promise.all([...host.prepared.values()].map((each) => each.close())),
+    enter: (job, epoch) => new StepInJob(state, job, epoch),
+    previewed: () => previewOf(state),
+    close: () => Promise.all([...state.prepared.values()].map((each) => each.close())),
   };
 };

@@ -22,7 +22,7 @@ import { realPathOf } from '../../host/fs/paths.ts';
 
 const POLL_INTERVAL_MS = 250;
 /** How long a wait may last before the user is told about it. */
-const SILENT_MS = 2_000;
+const ANNOUNCE_AFTER_MS = 2_000;
 
 /**
  * The real path of the job's coordination directory, or its default location if it does not exist
@@ -53,7 +53,7 @@ export const awaitStartingRuns = async (
   notify: (text: string) => void,
 ): Promise<void> => {
   const announcing = (wait: Promise<void>, text: string): Promise<void> => {
-    const timer = setTimeout(() => notify(text), SILENT_MS);
+    const timer = setTimeout(() => notify(text), ANNOUNCE_AFTER_MS);
     return wait.finally(() => clearTimeout(timer));
   };
   // A process that started at about the same time as this one may not have left its marker yet.

@@ -12,13 +12,13 @@ import type { FoundInput, ScanEntry } from '../../base/ports/inputs.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
 import { plural } from '../../base/strings/words.ts';
 import { Corrections, type CorrectionSources } from './corrections.ts';
-import { EarlierResults, type Conclusion, type Named } from './earlier-results.ts';
+import { EarlierResults, type Conclusion, type NamedItem } from './earlier-results.ts';
 import {
   groupResults,
   groupValueOf,
   itemOfGroup,
   itemOfMatch,
-  labelsOf,
+  subdirectoryNamesOf,
   parametersOf,
   columnValueIn,
   type ResultGroup,
@@ -38,7 +38,7 @@ export interface ItemSources extends CorrectionSources {
 }
 
 /** The combined conclusions about all `--from` jobs. `read` has one entry per job. */
-export interface Findings extends Omit<Conclusion, 'read'> {
+export interface UpstreamFindings extends Omit<Conclusion, 'read'> {
   readonly read: StepEnd['read'];
 }
 
@@ -62,13 +62,13 @@ export class StepScan {
   private readonly offered = new Set<string>();
   private readonly problems: Problem[] = [];
   /** The items or groups that cannot run, because an upstream result is missing. */
-  private missing: Named[] = [];
+  private missing: NamedItem[] = [];
 
   constructor(context: ScanContext, sources: ItemSources) {
     const { step, warn } = context;
     this.context = context;
     this.sources = sources;
-    this.labels = labelsOf(step);
+    this.labels = subdirectoryNamesOf(step);
     this.corrections = new Corrections(context, sources);
     const keyedBy = step.from.length === 1 ? 'origin' : 'name';
     this.earlier = step.from.map((job) => new EarlierResults(job, keyedBy, warn));
@@ -78,40 +78,40 @@ export class StepScan {
    * Yields no items if `isBlocked` (a `--with` input is unavailable). Returns null if the scan was
    * aborted.
    */
-  async *entries(isBlocked: boolean): AsyncGenerator<ScanEntry, Findings | null> {
+  async *entries(isBlocked: boolean): AsyncGenerator<ScanEntry, UpstreamFindings | null> {
     const { step, storage, job, share, persist } = this.context;
     const rows = isBlocked ? [] : await this.sources.rows();
     yield* rows?.filter(({ kind }) => kind === 'refused') ?? [];
     const product = new Product(step, rows && inputsAmong(rows));
     for await (const _ of followUpstreamJobs(this.earlier, this.context)) {
-      yield* this.offerNews(product);
+      yield* this.offerNewResults(product);
       await share.flush?.('all');
     }
     if (share.signal?.aborted === true) return null;
-    for (const input of await this.corrections.conclude()) yield* this.ifWanted(input);
+    for (const input of await this.corrections.conclude()) yield* this.yieldIfIncluded(input);
     const read = await this.conclude();
     const matches = await this.allMatches();
     const groups = step.gathers ? this.completeGroups(matches) : null;
     for (const group of groups ?? [])
       yield* this.offer(await persist(() => itemOfGroup(group, this.labels, storage)), product);
     await share.flush?.('all');
-    const expected = (groups ?? matches).length * product.factor;
+    const expected = (groups ?? matches).length * product.itemsPerResult;
     if (storage !== null && ((await job?.countSelected?.()) ?? 0) > expected) {
       const names = step.from.map(({ name }) => name).join(' or ');
       this.problems.push(
         problem('unfinished', `results of ${names} changed while the next step read them`),
       );
     }
-    const missing = this.missing.flatMap((each) => product.missingOf(each));
+    const missing = this.missing.flatMap((each) => product.expandMissing(each));
     return { read, problems: this.problems, missing };
   }
 
   /** Yields the items for the results of the latest poll, unless the step gathers them. */
-  private async *offerNews(product: Product): AsyncGenerator<ScanEntry> {
+  private async *offerNewResults(product: Product): AsyncGenerator<ScanEntry> {
     const { gathers, groupBy } = this.context.step;
     const matches: MatchedResults[] = [];
-    for (const { news } of this.earlier) {
-      for (const key of news) {
+    for (const { changedKeys } of this.earlier) {
+      for (const key of changedKeys) {
         const match = this.matchOf(key);
         if (match !== null) matches.push(match);
         await yieldIfDue();
@@ -133,11 +133,11 @@ export class StepScan {
     this.offered.add(base.id);
     for (const input of product.itemsOf(base)) {
       this.sources.onValues(input.parameters);
-      if (!(await this.corrections.take(input))) yield* this.ifWanted(input);
+      if (!(await this.corrections.tryReuse(input))) yield* this.yieldIfIncluded(input);
     }
   }
 
-  private *ifWanted(input: StepItem): Generator<ScanEntry> {
+  private *yieldIfIncluded(input: StepItem): Generator<ScanEntry> {
     if (this.context.share.only?.(input.name, input.origin) !== false)
       yield { kind: 'input', input };
   }
@@ -148,8 +148,8 @@ export class StepScan {
    */
   private matchOf(key: string): MatchedResults | null {
     const found = this.earlier.map((each) => each.rowsOf(key));
-    const isWhole = found.every((rows) => rows.length === 1 && rows[0]?.output !== null);
-    return isWhole ? (found.map(([row]) => row) as unknown as MatchedResults) : null;
+    const hasOneResultPerJob = found.every((rows) => rows.length === 1 && rows[0]?.output !== null);
+    return hasOneResultPerJob ? (found.map(([row]) => row) as unknown as MatchedResults) : null;
   }
 
   private async conclude(): Promise<StepEnd['read']> {
@@ -169,7 +169,7 @@ export class StepScan {
   private async allMatches(): Promise<MatchedResults[]> {
     const explained = new Set(this.missing.map(({ name }) => name));
     const matches: MatchedResults[] = [];
-    const unpaired: Named[] = [];
+    const unpaired: NamedItem[] = [];
     for (const key of new Set(this.earlier.flatMap(({ keys }) => [...keys]))) {
       const match = this.matchOf(key);
       if (match !== null) matches.push(match);

@@ -29,8 +29,8 @@ export interface Prediction extends Matching {
 
 /** If the full command line was not stored, every column is assumed to be used. */
 const usedColumnsOf = async (job: JobReader): Promise<UsesColumn> => {
-  const line = readStoredLine(job.directory, job.view.epoch)?.line.text;
-  if (line === undefined) return () => true;
+  const commandLine = readStoredLine(job.directory, job.view.epoch)?.line.text;
+  if (commandLine === undefined) return () => true;
   const { programs = [] } = (await readAllRevisions(job.ports, job.view.epoch)).at(-1) ?? {};
   const pathOf = jobPathResolver(job);
   const files = programs.flatMap(({ name }) => [
@@ -42,7 +42,7 @@ const usedColumnsOf = async (job: JobReader): Promise<UsesColumn> => {
   const functions = programs.map(({ name }) => functionDefinition(name, exactEnvironment()) ?? '');
   // In flockstep's own options (before `--`), only placeholders can refer to a column, so the rest
   // is not searched.
-  const [options = '', ...command] = line.split(' -- ');
+  const [options = '', ...command] = commandLine.split(' -- ');
   return columnsMentionedIn(
     [...(options.match(/\{[^{}]*\}/g) ?? []), ...command, ...functions],
     files,

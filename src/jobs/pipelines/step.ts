@@ -88,7 +88,7 @@ export const itemSourcesOf = (record: StepRecord | null): Link[] => {
  * How long to wait for an upstream directory to appear. Steps that a script starts together with
  * `&` create their directories in any order.
  */
-const START_MS = 3_000;
+const START_TIMEOUT_MS = 3_000;
 const POLL_INTERVAL_MS = 100;
 
 export const goneError = (name: string, what = 'was removed or renamed'): FlockstepError =>
@@ -141,7 +141,7 @@ const awaitJob = async (name: string): Promise<EarlierJob> => {
       return earlierJobAt(name, name);
     } catch (error) {
       if (!isFlockstepError(error) || error.code !== 'E_DIRECTORY') throw error;
-      if (waitedMs >= START_MS)
+      if (waitedMs >= START_TIMEOUT_MS)
         throw new FlockstepError('E_EARLIER_GONE', `--from: ${error.message}`);
     }
     await sleep(POLL_INTERVAL_MS);
@@ -213,7 +213,7 @@ const openShared = async (
     refuseUsage(`${option}: this job writes to that path, but a job cannot read its own results`);
   for (
     let waitedMs = 0;
-    waitedMs < START_MS && (await mayBecomeJob(path));
+    waitedMs < START_TIMEOUT_MS && (await mayBecomeJob(path));
     waitedMs += POLL_INTERVAL_MS
   )
     await sleep(POLL_INTERVAL_MS);
@@ -288,7 +288,7 @@ export const stepOfRecord = (directory: RealDirectory, record: StepRecord): Reso
  * Returns the step to resume when a run has no input options. Null unless the last run in `dir` was
  * a step.
  */
-export const continuedStep = async (dir: string): Promise<ResolvedStep | null> => {
+export const findStepToResume = async (dir: string): Promise<ResolvedStep | null> => {
   if (!isCoordination(dir)) return null;
   const directory = openCoordinationForReading(realpathSync(dir));
   const record = (await readCurrentStep(directory)) ?? (await readStep(directory));
@@ -311,12 +311,12 @@ export const recordOf = (
   versions: readonly Pick<SharedLink, 'name' | 'version'>[] = [],
 ): StepRecord => {
   const { shared, tables = [], ...options } = step;
-  const placeOf = (path: string): string => relative(realpathSync(own.root), path) || '.';
+  const relativePathOf = (path: string): string => relative(realpathSync(own.root), path) || '.';
   const links = shared.map(({ job, ...each }): SharedLink => {
     const version = versions.find(({ name }) => name === each.name)?.version;
     return {
       ...each,
-      relative: placeOf(each.path),
+      relative: relativePathOf(each.path),
       isJob: job !== null,
       ...(version && { version }),
     };
@@ -329,7 +329,7 @@ export const recordOf = (
     })),
     ...(links.length > 0 && { with: links }),
     ...(tables.length > 0 && {
-      tables: tables.map(({ path, ...table }) => ({ ...table, relative: placeOf(path) })),
+      tables: tables.map(({ path, ...table }) => ({ ...table, relative: relativePathOf(path) })),
     }),
   };
 };

@@ -49,9 +49,9 @@ export const columnsMentionedIn = async (
 export const findUsedColumns = async (source: StepCommand): Promise<UsesColumn> => {
   const { command, workdir = [], makes = [], needs } = source;
   const files = [...(await programFiles(command)).values()].filter((file) => file !== '');
-  const ofNeeds = (needs?.columns ?? []).map(({ column }) => column);
+  const resourceColumns = (needs?.columns ?? []).map(({ column }) => column);
   const functions = textsAsPrograms(command).flatMap(
     ({ name }) => functionDefinition(name, exactEnvironment()) ?? [],
   );
-  return columnsMentionedIn(command.concat(workdir, makes, ofNeeds, functions), files);
+  return columnsMentionedIn(command.concat(workdir, makes, resourceColumns, functions), files);
 };

@@ -53,8 +53,9 @@ const lostIn = (views: readonly DatedView[]): AbsentHost[] => {
     // When a master joins, assume that it replaces one lost master on the same host, preferably one
     // with the same pid, and remove that master from the list.
     for (const { host, pid } of joinersOf(view)) {
-      const own = lost.findIndex((each) => each.host === host && each.pid === pid);
-      const replaced = own >= 0 ? own : lost.findIndex((each) => each.host === host);
+      const samePidIndex = lost.findIndex((each) => each.host === host && each.pid === pid);
+      const replaced =
+        samePidIndex >= 0 ? samePidIndex : lost.findIndex((each) => each.host === host);
       if (replaced >= 0) lost.splice(replaced, 1);
     }
   }
@@ -89,20 +90,20 @@ const refusedIn = (
   views: readonly DatedView[],
 ): AbsentHost[] => {
   const members = new Set(views.flatMap(({ view }) => view.members.map((it) => it.incarnation)));
-  const isCurrent = ({ host, agoMs }: AbsentHost): boolean =>
+  const isStillAbsent = ({ host, agoMs }: AbsentHost): boolean =>
     agoMs <= (views[0]?.agoMs ?? 0) &&
     !views.some((it) => it.agoMs < agoMs && joinersOf(it.view).some((one) => one.host === host));
   const refused = candidates
     .filter((incarnation) => !members.has(incarnation))
     .slice(0, CANDIDATES_MAX)
     .flatMap((incarnation) => refusalOf(directory, run, incarnation) ?? [])
-    .filter(isCurrent)
+    .filter(isStillAbsent)
     .toSorted((a, b) => b.agoMs - a.agoMs);
   // A host that was rejected repeatedly is listed once, with the latest cause.
   return [...new Map(refused.map((each) => [each.host, each])).values()];
 };
 
-const find = (directory: SharedDirectory, latest: View): AbsentHost[] => {
+const findAbsentHosts = (directory: SharedDirectory, latest: View): AbsentHost[] => {
   const members = new Set(latest.members.map(({ incarnation }) => incarnation));
   const arrived = listIncarnationFiles(directory, layout.roster(latest.run));
   const candidates = arrived.filter((name) => !members.has(name));
@@ -119,4 +120,4 @@ const find = (directory: SharedDirectory, latest: View): AbsentHost[] => {
  * Newest first. Returns an empty list on read errors, because this information is only for display.
  */
 export const absentHosts = (directory: SharedDirectory, latest: View): AbsentHost[] =>
-  unlessExpectedFailure(() => find(directory, latest)) ?? [];
+  unlessExpectedFailure(() => findAbsentHosts(directory, latest)) ?? [];

@@ -110,7 +110,7 @@ export interface Audit {
 }
 
 /** Names that start with a dot, such as those of temporary files, are not audited. */
-const isOwnName = (name: string): boolean => !name.startsWith('.');
+const isAuditedName = (name: string): boolean => !name.startsWith('.');
 
 /**
  * A generator that lets the same synchronous audit code run with or without prefetching. Before
@@ -241,13 +241,13 @@ const evidenceMemberFindings = (
 ): InspectionFinding[] =>
   records.flatMap(({ epoch, view, generation, clean, members }) => {
     const path = `${layout.evidences(epoch)}/${view}.${generation}.json`;
-    const stated = views.get(view);
-    if (stated === undefined)
+    const provedView = views.get(view);
+    if (provedView === undefined)
       return [{ path, text: `belongs to view ${view}, which cannot be read` }];
-    const ranks = new Set(stated.members.map(({ rank }) => rank));
+    const ranks = new Set(provedView.members.map(({ rank }) => rank));
     // A failed proof may list only the members that responded.
-    const isWhole = !clean || members.length === ranks.size;
-    return isWhole && members.every(({ rank }) => ranks.has(rank))
+    const hasExpectedCount = !clean || members.length === ranks.size;
+    return hasExpectedCount && members.every(({ rank }) => ranks.has(rank))
       ? []
       : [{ path, text: `does not list the members of view ${view}` }];
   });
@@ -287,7 +287,7 @@ function* auditLedger(
   const states: ShardState[] = [];
   const path = layout.job(epoch);
   const job = readRecordOrReason(directory, path, JOB);
-  const shardNames = (directory.listFresh(layout.ledger(epoch)) ?? []).filter(isOwnName);
+  const shardNames = (directory.listFresh(layout.ledger(epoch)) ?? []).filter(isAuditedName);
   if (job === null || typeof job === 'string') {
     // A directory that only `qualify` has used has no job record.
     if (job !== null || shardNames.length > 0)
@@ -301,7 +301,7 @@ function* auditLedger(
       findings.push({ path: `${layout.ledger(epoch)}/${name}`, text: 'is not a shard of the job' });
   for (let shard = 0; shard < job.shards; shard++) {
     const empty = emptyShard(epoch, shard, job.shards, job.incarnation);
-    const found = yield* auditedShard(directory, empty, views);
+    const found = yield* auditShard(directory, empty, views);
     findings.push(...found.findings);
     states.push(found.state);
   }
@@ -309,72 +309,75 @@ function* auditLedger(
 }
 
 /** Replays one shard, starting from the `empty` state, and reports its damaged or stray files. */
-function* auditedShard(
+function* auditShard(
   directory: SharedDirectory,
   empty: ShardState,
   views: ReadonlyMap<number, View>,
 ): Steps<Pick<ShardAudit, 'state' | 'findings'>> {
   const { epoch, shard } = empty;
   const subdirectory = layout.shard(epoch, shard);
-  const foreign: InspectionFinding[] = [];
+  const strayEntries: InspectionFinding[] = [];
   const snapshots: number[] = [];
-  const names = (directory.listFresh(subdirectory) ?? []).filter(isOwnName);
+  const names = (directory.listFresh(subdirectory) ?? []).filter(isAuditedName);
   for (const name of names) {
     const number = snapshotNumber(name);
     if (number > 0) snapshots.push(number);
     else if (segmentStart(name.replace(/^retired-/, '')) === 0 && !isCompletionsFileName(name))
-      foreign.push({
+      strayEntries.push({
         path: `${subdirectory}/${name}`,
         text: 'is an unexpected entry in the ledger directory',
       });
   }
-  const ahead = new ReadAhead(directory);
+  const readAhead = new ReadAhead(directory);
   function* transactions(): Generator<string> {
     for (const segment of names.filter((name) => segmentStart(name) > 0))
       for (const name of directory.listFresh(`${subdirectory}/${segment}`) ?? [])
         if (TRANSACTION_NAME.test(name)) yield `${subdirectory}/${segment}/${name}`;
   }
-  const prefetch = (): Promise<void> => ahead.load(transactions(), (path) => path);
+  const prefetch = (): Promise<void> => readAhead.load(transactions(), (path) => path);
   const highest = new Map<string, number>();
   const highestIn = (segment: string): number => {
     let known = 0;
     const path = layout.segment(epoch, shard, segment);
-    for (const name of (directory.listFresh(path) ?? []).filter(isOwnName))
+    for (const name of (directory.listFresh(path) ?? []).filter(isAuditedName))
       if (/^[1-9][0-9]{0,15}\.json$/.test(name)) known = Math.max(known, Number.parseInt(name, 10));
       else
-        foreign.push({ path: `${path}/${name}`, text: 'is not a transaction file of the ledger' });
+        strayEntries.push({
+          path: `${path}/${name}`,
+          text: 'is not a transaction file of the ledger',
+        });
     highest.set(segment, known);
     return known;
   };
   const files: ShardFiles = {
     snapshots: snapshots.toSorted((a, b) => a - b),
-    restore: (number) => restoredAt(directory, empty, number),
+    restore: (number) => restoreSnapshot(directory, empty, number),
     highest: (segment) => highest.get(segment) ?? highestIn(segment),
-    read: (path) => readRecordOrReason(ahead, path, TRANSACTION, TRANSACTION_BYTES_MAX),
+    read: (path) => readRecordOrReason(readAhead, path, TRANSACTION, TRANSACTION_BYTES_MAX),
   };
   const audited = new ShardAudit(empty, files, views);
   yield prefetch;
   audited.walk();
-  const findings = [...foreign, ...audited.findings];
+  const findings = [...strayEntries, ...audited.findings];
   if (snapshots.length === 0) return { state: audited.state, findings };
   yield prefetch;
   const prefetched: Readable = {
-    readFresh: (path, maxBytes) => ahead.readFresh(path, maxBytes),
+    readFresh: (path, maxBytes) => readAhead.readFresh(path, maxBytes),
     listFresh: (path) => directory.listFresh(path),
     hostPath: (path) => directory.hostPath(path),
   };
-  const named = new Set(audited.findings.map(({ path }) => path));
+  const reportedPaths = new Set(audited.findings.map(({ path }) => path));
   // The audit above skips the transactions before the snapshot from which it started.
   // `flockstep results` still reads the summaries of the attempts that finished in that period
   // (completion records, stored as `endings`), so check those too.
   const older = findDamagedCompletions(prefetched, { epoch, shard }).filter(
-    ({ path }) => !named.has(path),
+    ({ path }) => !reportedPaths.has(path),
   );
   return { state: audited.state, findings: [...findings, ...older] };
 }
 
 /** Decodes the shard's snapshot with this number, or returns the reason why it cannot be used. */
-const restoredAt = (
+const restoreSnapshot = (
   directory: SharedDirectory,
   { epoch, shard, shards }: ShardState,
   number: number,
@@ -397,7 +400,7 @@ const restoredAt = (
  * Returns a function that checks whether a file with a given digest is stored. Each directory is
  * listed only once.
  */
-const existenceIn = (output: Pick<Output, 'listFresh'>): Expected['exists'] => {
+const createExistenceCheck = (output: Pick<Output, 'listFresh'>): ResultContext['exists'] => {
   const contents = new Map<string, ReadonlySet<string>>();
   return (sha256: string): boolean => {
     const path = outputLayout.file(sha256);
@@ -420,19 +423,19 @@ const itemOfRecord = (path: string): string | null => {
  * is itself passed to `visit`.
  */
 function* visitDirectories(
-  ahead: ReadAhead,
+  readAhead: ReadAhead,
   subdirectories: readonly string[],
   visit: (path: string) => void,
 ): Steps<void> {
   const pathsIn = (subdirectory: string): string[] =>
-    ahead
+    readAhead
       .listFresh(subdirectory)
-      ?.filter(isOwnName)
+      ?.filter(isAuditedName)
       .map((name) => `${subdirectory}/${name}`) ?? [subdirectory];
   for (const listed of batchesOf(subdirectories, DIRECTORIES_PER_BATCH)) {
-    yield () => ahead.loadListings(listed);
+    yield () => readAhead.loadListings(listed);
     for (const paths of batchesOf(listed.flatMap(pathsIn), FILES_PER_BATCH)) {
-      yield () => ahead.load(paths, (path) => (itemOfRecord(path) === null ? null : path));
+      yield () => readAhead.load(paths, (path) => (itemOfRecord(path) === null ? null : path));
       for (const path of paths) visit(path);
     }
   }
@@ -444,22 +447,22 @@ function* visitDirectories(
  */
 function* auditResults(
   output: Output,
-  { epoch, retired }: Pick<Expected, 'epoch' | 'retired'>,
+  { epoch, retired }: Pick<ResultContext, 'epoch' | 'retired'>,
   states: Shards,
   kept: Iterable<string>,
 ): Steps<{ readonly count: number; readonly findings: readonly ResultFinding[] }> {
   const findings: ResultFinding[] = [];
   const visible = new Set<string>();
-  const ahead = new ReadAhead(output);
+  const readAhead = new ReadAhead(output);
   const subdirectoriesIn = (top: string): string[] =>
     (output.listFresh(top) ?? [])
-      .filter((name) => isOwnName(name) && !isTableName(name))
+      .filter((name) => isAuditedName(name) && !isTableName(name))
       .map((name) => `${top}/${name}`);
   yield () =>
-    ahead.loadListings(
+    readAhead.loadListings(
       subdirectoriesIn(outputLayout.files).filter((path) => /\/[0-9a-f]{2}$/.test(path)),
     );
-  const exists = existenceIn(ahead);
+  const exists = createExistenceCheck(readAhead);
   const pickles = new PickleAudit(dirname(output.hostPath(outputLayout.results)));
   const freed = readFreed(output);
   const isReplaced = (attempt: AttemptIdentity): boolean =>
@@ -475,10 +478,10 @@ function* auditResults(
     for (const text of checkResult(result, bytes, { ...known, item }))
       findings.push({ path, text, items: [item] });
   }
-  yield* visitDirectories(ahead, subdirectoriesIn(outputLayout.results), (path) => {
+  yield* visitDirectories(readAhead, subdirectoriesIn(outputLayout.results), (path) => {
     const item = itemOfRecord(path);
     if (item === null) return void findings.push({ path, text: 'is not a result file' });
-    const found = resultFindings(path, ahead, { ...known, item });
+    const found = resultFindings(path, readAhead, { ...known, item });
     if (found !== null) visible.add(item);
     for (const finding of found ?? []) findings.push({ ...finding, items: [item] });
   });
@@ -487,10 +490,10 @@ function* auditResults(
   for (const { items } of states)
     for (const [item, state] of items) {
       pickles.noteItem(item, state);
-      const decided = items.retainedResult(item) ?? state;
-      if (decided.phase !== 'done' || visible.has(item)) continue;
-      if (decided.record === '') inLedger += 1;
-      else if (!isReplaced({ epoch, item, token: decided.grants }))
+      const resultState = items.retainedResult(item) ?? state;
+      if (resultState.phase !== 'done' || visible.has(item)) continue;
+      if (resultState.record === '') inLedger += 1;
+      else if (!isReplaced({ epoch, item, token: resultState.grants }))
         findings.push({
           path: outputLayout.result(item),
           text: 'is missing, but the ledger records the item as done',
@@ -508,7 +511,7 @@ function* auditResults(
 }
 
 /** What a published result is checked against. */
-interface Expected {
+interface ResultContext {
   readonly item: string;
   readonly epoch: string;
   readonly states: Shards;
@@ -527,13 +530,13 @@ interface Expected {
  */
 const resultFindings = (
   path: string,
-  ahead: ReadAhead,
-  known: Expected,
+  readAhead: ReadAhead,
+  known: ResultContext,
 ): ResultFinding[] | null => {
   const { retired, states, item } = known;
   let bytes: Uint8Array | null = null;
   const readFresh: Readable['readFresh'] = (_, maxBytes) =>
-    (bytes = ahead.readFresh(path, maxBytes));
+    (bytes = readAhead.readFresh(path, maxBytes));
   const result = readRecordOrReason({ readFresh }, path, RESULT, RESULT_BYTES_MAX);
   if (result === null) return [];
   if (typeof result === 'string') {
@@ -548,7 +551,7 @@ const resultFindings = (
   return checkResult(result, bytes, known).map((text) => ({ path, text }));
 };
 
-const checkResult = (result: Result, bytes: Uint8Array | null, known: Expected): string[] => {
+const checkResult = (result: Result, bytes: Uint8Array | null, known: ResultContext): string[] => {
   known.pickles.noteResult(result);
   const sha256 = bytes === null ? '' : contentDigest(bytes);
   const state = stateFor(known.states, known.item, result.token);

@@ -32,7 +32,7 @@ import { hasMasterExited } from '../../coordinator/members/rules/register.ts';
 import { MemberStateReader, type MemberStates } from './member-states.ts';
 import { openJob, type JobReader } from './open.ts';
 import { readState, stateFromOverview, type JobState } from './state.ts';
-import { notesOf } from './why/logs.ts';
+import { readMasterNotes } from './why/logs.ts';
 
 /**
  * How long an overview may be overdue before the follower switches from `live` to `searching` mode.
@@ -41,29 +41,29 @@ const OVERDUE_MS = 5_000;
 const POLL_MS = { live: 1_000, searching: 2_000, ended: 3_000 };
 /** Time without a new overview after which the full state is read. It doubles with each read. */
 const RECHECK_MS = 10_000;
-const ABSENT_MS = 30_000;
-const COVERAGE_MS = 2_000;
-const MEMBER_STATES_MS = 2_000;
+const ABSENT_HOSTS_POLL_MS = 30_000;
+const COVERAGE_POLL_MS = 2_000;
+const MEMBER_STATES_POLL_MS = 2_000;
 
 export class JobFollower {
   /** The result of `mayContinue` when the full state was last read. */
-  private hasSuspended = false;
+  private mayMasterResume = false;
   private job: JobReader;
   private latest: JobState;
   private latestAtMs: number;
   /** The polling mode, as described at the top of this file. */
-  private stage: keyof typeof POLL_MS;
+  private mode: keyof typeof POLL_MS;
   private overview: SeenOverview | null = null;
   /** The estimated time at which the root master wrote `overview`. */
   private overviewAtMs: number;
-  private root: PeerRegister | null = null;
+  private rootRegister: PeerRegister | null = null;
   private polledAtMs = Number.NEGATIVE_INFINITY;
-  private absentAtMs = performance.now();
+  private absentHostsReadAtMs = performance.now();
   private recheckMs = RECHECK_MS;
   /** When the full state was last read; null if a new overview or view has appeared since. */
   private recheckedAtMs: number | null = null;
   private coverage: CoverageTotals | null = null;
-  private coverageAtMs = Number.NEGATIVE_INFINITY;
+  private coverageReadAtMs = Number.NEGATIVE_INFINITY;
   private readonly stateReader = new MemberStateReader();
   private memberStatesAtMs = performance.now();
 
@@ -72,8 +72,8 @@ export class JobFollower {
     this.latest = state;
     this.overviewAtMs = performance.now();
     this.latestAtMs = this.overviewAtMs;
-    this.hasSuspended = this.mayContinue();
-    this.stage = state.phase === 'running' || this.hasSuspended ? 'searching' : 'ended';
+    this.mayMasterResume = this.mayContinue();
+    this.mode = state.phase === 'running' || this.mayMasterResume ? 'searching' : 'ended';
   }
 
   static async open(dir: string): Promise<JobFollower> {
@@ -87,7 +87,7 @@ export class JobFollower {
     const failures = this.latest.failures.map((each) => ({ ...each, agoMs: each.agoMs + sinceMs }));
     const campaign =
       this.coverage === null ? this.latest.campaign : campaignOf(this.coverage, Date.now());
-    const absentMs = performance.now() - this.absentAtMs;
+    const absentMs = performance.now() - this.absentHostsReadAtMs;
     const absent = this.latest.absent.map((each) => ({ ...each, agoMs: each.agoMs + absentMs }));
     return { ...this.latest, failures, absent, ...(campaign === undefined ? {} : { campaign }) };
   }
@@ -96,7 +96,7 @@ export class JobFollower {
    * True if no master is sending heartbeats, but one may just be suspended, for example by Ctrl-Z.
    */
   get isSuspended(): boolean {
-    return this.hasSuspended && this.latest.phase !== 'running';
+    return this.mayMasterResume && this.latest.phase !== 'running';
   }
 
   /**
@@ -112,7 +112,7 @@ export class JobFollower {
       const member = view.members[rank];
       if (lifecycle === null || hasMasterExited({ lifecycle })) return false;
       if (member === undefined || this.job.ports.isMissing(member)) return false;
-      const begun = notesOf(job, incarnation).find(({ kind }) => kind === 'begins');
+      const begun = readMasterNotes(job, incarnation).find(({ kind }) => kind === 'begins');
       return Math.max(silentMs ?? 0, this.overviewAgeMs) < (begun?.memberTtlMs ?? 0);
     });
   }
@@ -120,22 +120,22 @@ export class JobFollower {
   /** Cheap to call often, because it accesses files only when a poll is due. */
   async poll(): Promise<void> {
     const now = performance.now();
-    const wasEnded = this.stage === 'ended';
+    const wasEnded = this.mode === 'ended';
     if (now - this.polledAtMs >= this.pauseMs) {
       this.polledAtMs = now;
-      if (this.stage === 'live') this.accept(readOverviewAgain(this.job.directory, this.job.view));
+      if (this.mode === 'live') this.accept(readOverviewAgain(this.job.directory, this.job.view));
       else await this.search();
     }
-    if (this.stage !== 'ended') this.applyOverview();
-    const isFinal = this.stage === 'ended' && (!wasEnded || this.coverage === null);
-    const isDue = this.stage !== 'ended' && now - this.coverageAtMs >= COVERAGE_MS;
-    if (!isFinal && !isDue) return;
-    this.coverageAtMs = now;
+    if (this.mode !== 'ended') this.applyOverview();
+    const needsFinalCoverage = this.mode === 'ended' && (!wasEnded || this.coverage === null);
+    const isDue = this.mode !== 'ended' && now - this.coverageReadAtMs >= COVERAGE_POLL_MS;
+    if (!needsFinalCoverage && !isDue) return;
+    this.coverageReadAtMs = now;
     this.coverage = await this.job.coverage();
   }
 
   private get pauseMs(): number {
-    if (this.stage !== 'live' || this.overview === null) return POLL_MS[this.stage];
+    if (this.mode !== 'live' || this.overview === null) return POLL_MS[this.mode];
     const dueMs = this.overviewAtMs + 0.9 * overviewPauseMs(this.overview.overview.beatMs);
     return Math.max(POLL_MS.live, dueMs - this.polledAtMs);
   }
@@ -158,9 +158,9 @@ export class JobFollower {
       this.overview = read;
       this.recheckedAtMs = null;
       this.recheckMs = RECHECK_MS;
-      this.stage = 'live';
+      this.mode = 'live';
     } else if (read === null || this.overviewAgeMs > overviewPauseMs(beatMs) + OVERDUE_MS)
-      this.stage = 'searching';
+      this.mode = 'searching';
   }
 
   /** Checks for a new view, then for a new overview, then for the end of the job. */
@@ -168,32 +168,36 @@ export class JobFollower {
     const { directory, ports } = this.job;
     if (latestViewNumber(directory.listFresh(layout.views) ?? []) > this.job.view.view) {
       this.job = await openJob(directory, 'status');
-      this.root = null;
+      this.rootRegister = null;
       this.overview = null;
       this.overviewAtMs = performance.now();
       this.recheckedAtMs = null;
-      this.stage = 'searching';
+      this.mode = 'searching';
     }
-    if (this.stage === 'ended') return;
+    if (this.mode === 'ended') return;
     const { view } = this.job;
     this.accept(readOverview(directory, view));
-    if (this.stage === 'live') return;
-    this.root ??= new PeerRegister(directory, ports.clock, view.members[0]?.incarnation ?? '');
-    pollQuietly(this.root);
+    if (this.mode === 'live') return;
+    this.rootRegister ??= new PeerRegister(
+      directory,
+      ports.clock,
+      view.members[0]?.incarnation ?? '',
+    );
+    pollQuietly(this.rootRegister);
     const quietMs = performance.now() - (this.recheckedAtMs ?? this.overviewAtMs);
-    if (hasMasterExited(this.root.frame) || quietMs > this.recheckMs) await this.recheck();
+    if (hasMasterExited(this.rootRegister.frame) || quietMs > this.recheckMs) await this.recheck();
   }
 
   /** Reads the full state, and switches to `ended` mode if no master is running or may resume. */
   private async recheck(): Promise<void> {
-    this.latest = await readState(this.job.afresh());
+    this.latest = await readState(this.job.withoutCache());
     this.latestAtMs = performance.now();
     this.recheckedAtMs = this.latestAtMs;
-    this.absentAtMs = this.latestAtMs;
-    this.hasSuspended = this.mayContinue();
-    if (this.hasSuspended) return;
+    this.absentHostsReadAtMs = this.latestAtMs;
+    this.mayMasterResume = this.mayContinue();
+    if (this.mayMasterResume) return;
     this.recheckMs *= 2;
-    if (this.latest.phase !== 'running') this.stage = 'ended';
+    if (this.latest.phase !== 'running') this.mode = 'ended';
   }
 
   /**
@@ -208,9 +212,10 @@ export class JobFollower {
     const isSameView = latest.view.view === job.view.view;
     const records = isSameView
       ? latest
-      : { view: job.view, proof: job.proof(), abort: job.abort() };
-    const isDue = !isSameView || performance.now() - this.absentAtMs >= ABSENT_MS;
-    if (isDue) this.absentAtMs = performance.now();
+      : { view: job.view, proof: job.readProof(), abort: job.readAbort() };
+    const isDue =
+      !isSameView || performance.now() - this.absentHostsReadAtMs >= ABSENT_HOSTS_POLL_MS;
+    if (isDue) this.absentHostsReadAtMs = performance.now();
     const absent = isDue ? absentHosts(job.directory, job.view) : latest.absent;
     const liveness = { members, ageMs, watchedMs: 0 };
     const memberStates = this.memberStates(isSameView);
@@ -225,7 +230,7 @@ export class JobFollower {
    */
   private memberStates(isSameView: boolean): MemberStates | null {
     const { memberStates = null } = this.latest;
-    const isDue = performance.now() - this.memberStatesAtMs >= MEMBER_STATES_MS;
+    const isDue = performance.now() - this.memberStatesAtMs >= MEMBER_STATES_POLL_MS;
     if (isSameView && (memberStates === null || !isDue)) return memberStates;
     this.memberStatesAtMs = performance.now();
     return this.stateReader.read(this.job, 'view');

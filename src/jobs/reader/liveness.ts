@@ -162,9 +162,9 @@ export const checkLiveness = async (
     watchedMs: clock.now() - fromMs,
   });
   const [root] = view.members;
-  const isMissing =
+  const isRootGoneOrStopped =
     root !== undefined && (ports.isMissing?.(root) === true || ports.isStopped?.(root) === true);
-  if (overviewRead !== null && isRecent(overviewRead) && !isMissing)
+  if (overviewRead !== null && isRecent(overviewRead) && !isRootGoneOrStopped)
     return fromOverview(overviewRead);
   const names = new Set(directory.listFresh(layout.registers) ?? []);
   const watched = new Map<string, RegisterWatch>();
@@ -183,9 +183,9 @@ export const checkLiveness = async (
     const poll = (): void => undecided().forEach((each) => each.poll());
     await watchUntil(clock, poll, (waitedMs) => undecided().length === 0 || isEnough(waitedMs));
   };
-  const first = root?.incarnation ?? '';
+  const rootId = root?.incarnation ?? '';
   if (overviewRead !== null) {
-    const isRootAlive = (): boolean => watched.get(first)?.liveness === 'alive';
+    const isRootAlive = (): boolean => watched.get(rootId)?.liveness === 'alive';
     await watch(view.members.slice(0, 1), overviewRead.overview.beatMs, (ms) => ms > ROOT_ALONE_MS);
     if (!isRootAlive()) await watch(view.members, BEAT_MS_MAX, isRootAlive);
     const again = isRootAlive() ? readOverviewAgain(directory, view) : null;
@@ -196,7 +196,7 @@ export const checkLiveness = async (
     members: view.members.map(({ incarnation }) => livenessOf(watched.get(incarnation))),
     overview: null,
     ageMs: 0,
-    root: watched.get(first)?.register.frame ?? null,
+    root: watched.get(rootId)?.register.frame ?? null,
     watchedMs: clock.now() - fromMs,
   };
 };

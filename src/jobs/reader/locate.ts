@@ -51,7 +51,7 @@ export interface ResultsDirs {
   readonly dir: string | null;
 }
 
-const WITHIN_OUTPUT = '.flockstep';
+const COORDINATION_DEFAULT = '.flockstep';
 export const OUTPUT_DEFAULT = 'flockstep-out';
 
 export const isCoordination = (path: string): boolean => existsNow(join(path, layout.marker));
@@ -79,7 +79,7 @@ export const resolveFinalLink = (typed: string): string => {
   return isLink(path) ? realPathOf(path) : path;
 };
 
-const isSame = (one: string | null, other: string | null): boolean =>
+const isSamePath = (one: string | null, other: string | null): boolean =>
   one !== null && other !== null && realPathOf(one) === realPathOf(other);
 
 /**
@@ -87,11 +87,12 @@ const isSame = (one: string | null, other: string | null): boolean =>
  * says which kind of directory `path` is. The stored path is relative to the real directory, so
  * symbolic links are resolved first; otherwise `..` would lead elsewhere.
  */
-const linkedAt = (path: string, side: 'output' | 'coordination'): string | null =>
+const readLinkFile = (path: string, side: 'output' | 'coordination'): string | null =>
   linkedFrom(realPathOf(path), side);
 
 const outputOf = (dir: string): string | null => {
-  const output = basename(dir) === WITHIN_OUTPUT ? dirname(dir) : linkedAt(dir, 'coordination');
+  const output =
+    basename(dir) === COORDINATION_DEFAULT ? dirname(dir) : readLinkFile(dir, 'coordination');
   return output === null ? null : resolveFinalLink(output);
 };
 
@@ -104,12 +105,12 @@ const locateFromDir = (typed: string): JobDirs => {
 
 const locateFromOutput = (output: string, dir: string): JobDirs => {
   const dirs = { dir, output, isDirNamed: false };
-  if (dir === join(output, WITHIN_OUTPUT)) return dirs;
+  if (dir === join(output, COORDINATION_DEFAULT)) return dirs;
   const original = outputOf(dir);
-  if (original === null || original === output || isSame(original, output)) return dirs;
+  if (original === null || original === output || isSamePath(original, output)) return dirs;
   // `dir` points back to a different output directory, so `output` was either copied or moved from
   // there. It is a copy if that directory still exists and still points to `dir`.
-  return isSame(coordinationOf(original), dir) ? { ...dirs, original } : dirs;
+  return isSamePath(coordinationOf(original), dir) ? { ...dirs, original } : dirs;
 };
 
 /**
@@ -120,21 +121,21 @@ const locateAt = (typed: string): JobDirs | null => {
   // Do this first, to invalidate any negative cache entries for the directory and the links in it.
   if (freshStatus(resolve(typed)) === null) return null;
   const path = resolveFinalLink(typed);
-  for (const dir of [linkedAt(path, 'output'), join(path, WITHIN_OUTPUT)])
+  for (const dir of [readLinkFile(path, 'output'), join(path, COORDINATION_DEFAULT)])
     if (dir !== null && isCoordination(dir)) return locateFromOutput(path, resolveFinalLink(dir));
   return isCoordination(path) ? locateFromDir(typed) : null;
 };
 
 /** The path of an output directory's coordination directory, whether or not it still exists. */
 export const coordinationOf = (output: string): string =>
-  linkedAt(output, 'output') ?? resolve(output, WITHIN_OUTPUT);
+  readLinkFile(output, 'output') ?? resolve(output, COORDINATION_DEFAULT);
 
 const locateHere = (): JobDirs | null => locateAt('.') ?? locateAt(OUTPUT_DEFAULT);
 
 /** The first directory on the path to a job that this user may not search, or null. */
-const deniedAt = (path: string): string | null => {
-  const linked = linkedAt(path, 'output');
-  for (const dir of [path, join(path, WITHIN_OUTPUT), ...(linked === null ? [] : [linked])])
+const findDeniedDirectory = (path: string): string | null => {
+  const linked = readLinkFile(path, 'output');
+  for (const dir of [path, join(path, COORDINATION_DEFAULT), ...(linked === null ? [] : [linked])])
     try {
       accessSync(join(dir, layout.marker));
     } catch (error) {
@@ -144,8 +145,8 @@ const deniedAt = (path: string): string | null => {
   return null;
 };
 
-const DIRECTORIES_SEARCHED = 100;
-const JOBS_NAMED = 3;
+const SEARCHED_DIRECTORIES_MAX = 100;
+const EXAMPLE_JOBS_MAX = 3;
 
 /**
  * Names a few jobs in subdirectories of the working directory, for the "no job found" error. Users
@@ -155,19 +156,19 @@ const examplesText = (): string =>
   unlessFailing(() => {
     const names = readdirSync('.', { withFileTypes: true })
       .filter((entry) => entry.isDirectory())
-      .slice(0, DIRECTORIES_SEARCHED)
+      .slice(0, SEARCHED_DIRECTORIES_MAX)
       .map(({ name }) => name)
-      .filter((name) => isCoordination(join(name, WITHIN_OUTPUT)));
-    return names.length === 0 ? '' : `, such as ${names.slice(0, JOBS_NAMED).join(' or ')}`;
+      .filter((name) => isCoordination(join(name, COORDINATION_DEFAULT)));
+    return names.length === 0 ? '' : `, such as ${names.slice(0, EXAMPLE_JOBS_MAX).join(' or ')}`;
   }) ?? '';
 
 const ADVICE = 'specify the output directory of a run, or its coordination directory';
 
-const noJob = (typed: string | undefined, advice = ADVICE): FlockstepError => {
+const buildNoJobError = (typed: string | undefined, advice = ADVICE): FlockstepError => {
   const denied =
     typed === undefined
-      ? (deniedAt(resolve('.')) ?? deniedAt(resolve(OUTPUT_DEFAULT)))
-      : deniedAt(resolve(typed));
+      ? (findDeniedDirectory(resolve('.')) ?? findDeniedDirectory(resolve(OUTPUT_DEFAULT)))
+      : findDeniedDirectory(resolve(typed));
   if (denied !== null)
     return new FlockstepError(
       'E_DIRECTORY',
@@ -188,16 +189,18 @@ const noJob = (typed: string | undefined, advice = ADVICE): FlockstepError => {
   return new FlockstepError('E_DIRECTORY', `${typed} ${why}: ${advice}`);
 };
 
-const fromFlags = (typed: string | undefined, { dir, output }: NamedDirs): JobDirs => {
-  const own = output === undefined ? {} : { output: resolveFinalLink(output), isDirNamed: false };
+const locateFromFlags = (typed: string | undefined, { dir, output }: NamedDirs): JobDirs => {
+  const outputOverride =
+    output === undefined ? {} : { output: resolveFinalLink(output), isDirNamed: false };
   if (dir !== undefined) {
-    if (!isCoordination(dir)) throw noJob(dir, '--dir must be the coordination directory of a run');
-    return { ...locateFromDir(dir), ...own };
+    if (!isCoordination(dir))
+      throw buildNoJobError(dir, '--dir must be the coordination directory of a run');
+    return { ...locateFromDir(dir), ...outputOverride };
   }
   const given = typed ?? output;
   const dirs = given === undefined ? locateHere() : locateAt(given);
-  if (dirs === null) throw noJob(given);
-  return { ...dirs, ...own };
+  if (dirs === null) throw buildNoJobError(given);
+  return { ...dirs, ...outputOverride };
 };
 
 /**
@@ -210,10 +213,10 @@ const withoutConflictingVariables = (typed: string, named: NamedDirs): NamedDirs
   if (dirs === null) return named;
   const isOtherDir =
     dir !== undefined &&
-    (dirs.original !== undefined || !isSame(dir, dirs.dir)) &&
-    !isSame(locateFromDir(dir).output, typed);
+    (dirs.original !== undefined || !isSamePath(dir, dirs.dir)) &&
+    !isSamePath(locateFromDir(dir).output, typed);
   const isOtherOutput =
-    output !== undefined && dirs.output !== null && !isSame(output, dirs.output);
+    output !== undefined && dirs.output !== null && !isSamePath(output, dirs.output);
   return {
     ...named,
     ...(isOtherDir && inherited.includes('dir') ? { dir: undefined } : {}),
@@ -226,11 +229,11 @@ const withoutConflictingVariables = (typed: string, named: NamedDirs): NamedDirs
  * E_DIRECTORY if there is no job.
  */
 export const locateJob = (typed: string | undefined, named: NamedDirs = {}): JobDirs => {
-  if (typed === undefined) return fromFlags(typed, named);
+  if (typed === undefined) return locateFromFlags(typed, named);
   const flags = withoutConflictingVariables(typed, named);
-  const dirs = fromFlags(typed, flags);
-  if (flags.dir === undefined || isSame(typed, dirs.dir)) return dirs;
-  if (isSame(typed, dirs.output)) return { ...dirs, isDirNamed: false };
+  const dirs = locateFromFlags(typed, flags);
+  if (flags.dir === undefined || isSamePath(typed, dirs.dir)) return dirs;
+  if (isSamePath(typed, dirs.output)) return { ...dirs, isDirNamed: false };
   named.warn?.(`the argument '${typed}' is ignored, because --dir selects the job in ${flags.dir}`);
   return dirs;
 };
@@ -254,7 +257,7 @@ export const changeableDirs = (dirs: JobDirs): JobDirs => {
         'Pass both --dir and --output to specify which job to change',
     );
   const owner = coordinationOf(output);
-  if (!isDirNamed || isSame(owner, dir)) return dirs;
+  if (!isDirNamed || isSamePath(owner, dir)) return dirs;
   // The output directory points to another coordination directory, `owner`. If the two have an
   // epoch in common, `dir` is a copy of it. Otherwise they are separate jobs that share an output
   // directory.
@@ -271,14 +274,16 @@ export const locateResults = (typed: string | undefined, named: NamedDirs): Resu
     if (!isFlockstepError(error) || named.dir !== undefined) throw error;
     const isInherited = named.inherited?.includes('output') === true;
     const asked = isInherited ? (typed ?? named.output) : (named.output ?? typed);
-    const left = (asked === undefined ? ['.', OUTPUT_DEFAULT] : [asked]).find(hasResults);
-    if (left === undefined) throw error;
-    const denied = deniedAt(resolve(left));
+    const remainingOutput = (asked === undefined ? ['.', OUTPUT_DEFAULT] : [asked]).find(
+      hasResults,
+    );
+    if (remainingOutput === undefined) throw error;
+    const denied = findDeniedDirectory(resolve(remainingOutput));
     if (denied !== null)
       named.warn?.(
         `this user may not access ${denied}, so items that produced no output are not listed`,
       );
-    return { dir: null, output: resolveFinalLink(left) };
+    return { dir: null, output: resolveFinalLink(remainingOutput) };
   }
   refuseUsage('cannot find the output directory of this job; specify it with --output');
 };
@@ -287,17 +292,17 @@ export const locateResults = (typed: string | undefined, named: NamedDirs): Resu
  * Like `locateJob`, for commands that also take an item. The first of two operands is the
  * directory. A single operand is the directory if it holds a job, and otherwise the item.
  */
-export const locateAmong = (
+export const locateJobInOperands = (
   operands: readonly string[],
   named: NamedDirs,
 ): { readonly dirs: JobDirs; readonly rest: readonly string[] } => {
   const [first, ...others] = operands;
   if (first === undefined) return { dirs: locateJob(undefined, named), rest: [] };
   const isJob = locateAt(first) !== null;
-  if (others.length > 0 && !isJob) throw noJob(first);
+  if (others.length > 0 && !isJob) throw buildNoJobError(first);
   if (isJob) return { dirs: locateJob(first, named), rest: others };
   const isNamed = named.dir !== undefined || named.output !== undefined;
   const dirs = isNamed ? locateJob(undefined, named) : locateHere();
-  if (dirs === null) throw noJob(first);
+  if (dirs === null) throw buildNoJobError(first);
   return { dirs, rest: operands };
 };

@@ -9,7 +9,7 @@ import type { CompletionRecord } from '../../runner/ledger/completions.ts';
 import {
   maybeMentioning,
   maybeNamed,
-  maybeWithLastPart,
+  maybeWithBasename,
 } from '../../runner/ledger/rules/item-search.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { hasResult } from '../../runner/ledger/rules/selection.ts';
@@ -22,7 +22,7 @@ import {
   findAmong,
   matchesQuery,
   isIdPrefix,
-  mentionOf,
+  requiredSubstringOf,
   type Searchable,
 } from './results/item-query.ts';
 import type { ItemResult } from './results/item-result.ts';
@@ -30,9 +30,9 @@ import { ListingBuilder } from './results/listing.ts';
 import { mayShareName } from './results/duplicate-names.ts';
 import { buildResultRow } from './results/rows.ts';
 
-type Test = (item: string, known: Searchable) => boolean;
+type ItemPredicate = (item: string, known: Searchable) => boolean;
 
-class Search {
+class CandidateSearch {
   readonly builder = new ListingBuilder();
   readonly rows = new Map<string, ItemResult>();
   readonly #ports: LedgerPorts;
@@ -50,23 +50,24 @@ class Search {
    */
   async addNamed(queries: readonly string[], hasFiles: boolean): Promise<ReadonlySet<string>> {
     const wanted = new Set<unknown>(queries);
-    const test: Test = (_, { name }) => wanted.has(name);
+    const test: ItemPredicate = (_, { name }) => wanted.has(name);
     for (const shard of this.#states) this.#addAll(shard, maybeNamed(shard.items, queries), test);
     const rows = [...this.rows.values()];
     const names = new Set(rows.flatMap(({ name }) => name ?? []));
     // If names are unique, the ledger identifies done items by a digest of the name. A shard that
     // has none of these digests can then be skipped without reading its completion records.
-    const areIdentities = !hasFiles && !rows.some(mayShareName);
+    const areNamesUnique = !hasFiles && !rows.some(mayShareName);
     for (const shard of names.size === 0 ? [] : this.#states)
-      if (!areIdentities || shard.items.mayHaveDone(Array.from(names, nameDigest)))
+      if (!areNamesUnique || shard.items.mayHaveDone(Array.from(names, nameDigest)))
         await this.#addDone(shard, [...names], test);
     return names;
   }
 
   /** Adds every item that matches one of the queries in any way (item-query.ts). */
   async addMatching(queries: readonly string[]): Promise<void> {
-    const test: Test = (item, known) => queries.some((query) => matchesQuery(query, item, known));
-    const texts = queries.map(mentionOf);
+    const test: ItemPredicate = (item, known) =>
+      queries.some((query) => matchesQuery(query, item, known));
+    const texts = queries.map(requiredSubstringOf);
     for (const shard of this.#states) {
       const { items } = shard;
       this.#addAll(shard, maybeMentioning(items, texts), test);
@@ -74,8 +75,8 @@ class Search {
       // In storage format 1, the ledger has no completion records (the summaries of finished
       // attempts), so a done item may be known only by its key.
       for (const prefix of queries.filter(isIdPrefix)) {
-        const start = Number.parseInt(prefix.slice(0, 4), 16);
-        const done = items.doneWhere((entry) => items.done.keyStart(entry) >>> 16 === start);
+        const keyPrefix = Number.parseInt(prefix.slice(0, 4), 16);
+        const done = items.doneWhere((entry) => items.done.keyStart(entry) >>> 16 === keyPrefix);
         this.#addAll(shard, done, test);
       }
     }
@@ -86,17 +87,18 @@ class Search {
    * current.
    */
   async addDuplicateNames(): Promise<void> {
-    const partsOf = ({ name, origin }: Searchable): string[] =>
+    const baseNamesOf = ({ name, origin }: Searchable): string[] =>
       [name, origin].flatMap((path) => (typeof path === 'string' ? [basename(path)] : []));
-    const parts = new Set([...this.rows.values()].filter(mayShareName).flatMap(partsOf));
-    const test: Test = (_, known) => partsOf(known).some((part) => parts.has(part));
-    for (const shard of parts.size === 0 ? [] : this.#states) {
-      this.#addAll(shard, maybeWithLastPart(shard.items, parts), test);
-      await this.#addDone(shard, [...parts], test);
+    const baseNames = new Set([...this.rows.values()].filter(mayShareName).flatMap(baseNamesOf));
+    const test: ItemPredicate = (_, known) =>
+      baseNamesOf(known).some((part) => baseNames.has(part));
+    for (const shard of baseNames.size === 0 ? [] : this.#states) {
+      this.#addAll(shard, maybeWithBasename(shard.items, baseNames), test);
+      await this.#addDone(shard, [...baseNames], test);
     }
   }
 
-  #addAll(shard: ShardState, entries: Iterable<[string, ItemState]>, test: Test): void {
+  #addAll(shard: ShardState, entries: Iterable<[string, ItemState]>, test: ItemPredicate): void {
     for (const [item, state] of entries)
       if (state.phase !== 'withdrawn' && test(item, state)) this.#add(shard, item, state);
   }
@@ -105,7 +107,7 @@ class Search {
    * Adds the matching done items. The ledger stores a done item's name only in its completion
    * record, so those records are searched.
    */
-  async #addDone(shard: ShardState, texts: readonly string[], test: Test): Promise<void> {
+  async #addDone(shard: ShardState, texts: readonly string[], test: ItemPredicate): Promise<void> {
     if (shard.items.done.count === 0) return;
     const query = {
       mentioning: texts,
@@ -142,7 +144,7 @@ export const rowsForQueries = async (
   queries: readonly string[],
 ): Promise<ItemResult[]> => {
   const { roots } = await readSources(ports, epoch);
-  const search = new Search(ports, states);
+  const search = new CandidateSearch(ports, states);
   // An exact name takes precedence over every other interpretation of a query.
   const names = await search.addNamed(queries, roots.length > 0);
   const others = queries.filter((query) => !names.has(query));

@@ -18,7 +18,7 @@ import { silentLog } from '../../base/ports/log.ts';
 import { readRecordOnce } from '../../base/async/record-reader.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { FileLocks } from '../../host/fs/locks/locks.ts';
-import { isMissingHere } from '../../host/fs/mount/identity.ts';
+import { isDeadOnThisHost } from '../../host/fs/mount/identity.ts';
 import { RealClock } from '../../host/process/clock.ts';
 import { processFacts } from '../../host/process/process-facts.ts';
 import { realRandom } from '../../host/process/random.ts';
@@ -94,7 +94,7 @@ export const portsOf = (directory: RealDirectory): JobPorts => ({
   locks: new FileLocks(directory.root),
   random: realRandom,
   log: silentLog,
-  isMissing: isMissingHere,
+  isMissing: isDeadOnThisHost,
   isStopped,
   outages,
   clockLeadMs: () => clockLeadMs(directory),
@@ -158,7 +158,7 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
   }
 
   /** A reader of the same view that has nothing cached. */
-  afresh(): JobReader<D> {
+  withoutCache(): JobReader<D> {
     return new JobReader(this.#given, this.view, this.#onStep);
   }
 
@@ -167,13 +167,13 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
     return this.#has('job.json');
   }
 
-  explores(): boolean {
+  isExploration(): boolean {
     return this.#has('coverage');
   }
 
   /** An exploration's totals, reread on every call. Null for any other job. */
   async coverage(): Promise<CoverageTotals | null> {
-    if (!this.explores()) return null;
+    if (!this.isExploration()) return null;
     return (await readLastCoverageEntry(this.ports, this.view.epoch))?.totals ?? NO_TOTALS;
   }
 
@@ -235,13 +235,13 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
   }
 
   /** The newest readable record of a lock proof. */
-  proof(): Evidence | null {
+  readProof(): Evidence | null {
     this.#step('reading the lock proof records', layout.evidences(this.view.epoch));
     return readNewestEvidence(this.directory, this.view.epoch);
   }
 
   /** The failure that ended this view, if any. */
-  abort(): Abort | null {
+  readAbort(): Abort | null {
     const { view } = this.view;
     if (this.directory.listFresh(layout.aborts)?.includes(`${view}.json`) !== true) return null;
     const opened = readRecordOnce(this.directory, layout.abort(view), ABORT);
@@ -254,7 +254,7 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
 }
 
 /** The job as of the latest view, or null if there is no view. It may have no ledger yet. */
-export const findJobOver = async <D extends SharedDirectory>(
+export const findJobWithPorts = async <D extends SharedDirectory>(
   ports: JobPorts<D>,
   onStep?: OnStep,
 ): Promise<JobReader<D> | null> => {
@@ -262,12 +262,14 @@ export const findJobOver = async <D extends SharedDirectory>(
   return view === null ? null : new JobReader(ports, view, onStep);
 };
 
-const opened = (dir: string | RealDirectory): RealDirectory =>
+const openIfPath = (dir: string | RealDirectory): RealDirectory =>
   typeof dir === 'string' ? openCoordinationForReading(dir) : dir;
 
-/** Like `findJobOver`, but takes a directory and uses this host's real services (`portsOf`). */
+/**
+ * Like `findJobWithPorts`, but takes a directory and uses this host's real services (`portsOf`).
+ */
 export const findJob = async (dir: string | RealDirectory): Promise<JobReader | null> =>
-  findJobOver(portsOf(opened(dir)));
+  findJobWithPorts(portsOf(openIfPath(dir)));
 
 /**
  * Returns `job`, or throws E_DIRECTORY if it is null or has no ledger. `wanted` completes the
@@ -286,6 +288,6 @@ export const requireJob = (job: JobReader | null, dir: string, wanted: string): 
 
 /** Like `findJob`, but throws as `requireJob` does if there is no job or it has no ledger. */
 export const openJob = async (dir: string | RealDirectory, wanted: string): Promise<JobReader> => {
-  const directory = opened(dir);
+  const directory = openIfPath(dir);
   return requireJob(await findJob(directory), directory.root, wanted);
 };

@@ -29,7 +29,7 @@ const writtenAt = (directory: RealDirectory, path: string): number | null =>
   unlessFailing(() => Math.round(statSync(directory.hostPath(path)).mtimeMs));
 
 /** The readable records of one epoch in a subdirectory, in numerical order. */
-const numbered = <T extends { digest: string; epoch: string }>(
+const readNumberedRecords = <T extends { digest: string; epoch: string }>(
   directory: RealDirectory,
   epoch: string,
   subdirectory: string,
@@ -48,7 +48,7 @@ const numbered = <T extends { digest: string; epoch: string }>(
 /**
  * Reads the stored lock proofs. Empty if they are missing or unreadable, which `verify` reports.
  */
-const evidenceOf = (directory: RealDirectory, epoch: string): Dated<Evidence>[] =>
+const readProofRecords = (directory: RealDirectory, epoch: string): Dated<Evidence>[] =>
   (unlessExpectedFailure(() => auditEvidence(directory, epoch))?.records ?? []).map((record) => {
     const key = { view: record.view, generation: BigInt(record.generation) };
     const path = layout.evidence(epoch, evidenceName(key));
@@ -60,18 +60,18 @@ const evidenceOf = (directory: RealDirectory, epoch: string): Dated<Evidence>[] 
  * too, because views are never removed.
  */
 export const hasViewsOf = (directory: RealDirectory, epoch: string): boolean =>
-  numbered(directory, epoch, layout.views, VIEW).length > 0;
+  readNumberedRecords(directory, epoch, layout.views, VIEW).length > 0;
 
 /** `commands` has one entry per version of the job's command, oldest first. */
 export const recordsOf = (
   directory: RealDirectory,
   epoch: string,
 ): Omit<JobRecords, 'losses'> & { readonly commands: readonly string[] } => ({
-  views: numbered(directory, epoch, layout.views, VIEW),
-  aborts: numbered(directory, epoch, layout.aborts, ABORT),
-  evidence: evidenceOf(directory, epoch),
+  views: readNumberedRecords(directory, epoch, layout.views, VIEW),
+  aborts: readNumberedRecords(directory, epoch, layout.aborts, ABORT),
+  evidence: readProofRecords(directory, epoch),
   outages: readOutages(directory, epoch),
-  commands: numbered(directory, epoch, layout.revisions(epoch), REVISION).map(
+  commands: readNumberedRecords(directory, epoch, layout.revisions(epoch), REVISION).map(
     ({ record }) => record.command,
   ),
 });

@@ -138,7 +138,7 @@ const finalTotals = (root: Frame | null): LedgerCounts | null => {
  * to finish.
  */
 const isUnfinishedExploration = (job: JobReader, root: Frame | null): boolean =>
-  root !== null && (root.lifecycle !== 'left' || root.stop !== null) && job.explores();
+  root !== null && (root.lifecycle !== 'left' || root.stop !== null) && job.isExploration();
 
 /**
  * Checks the members before reading the ledger, so that if none is alive, the counts are final.
@@ -181,8 +181,8 @@ const withFailedRanks = (job: JobReader, state: JobState): JobState => {
 const withIteration = (job: JobReader, state: JobState): JobState => {
   const iteration = state.phase === 'running' ? undefined : job.iterations()[0];
   if (iteration === undefined) return state;
-  const isLeftOpen = state.phase === 'done' && !iteration.isLast;
-  return { ...state, iteration, ...(isLeftOpen && { phase: 'resumable' }) };
+  const isUnfinished = state.phase === 'done' && !iteration.isLast;
+  return { ...state, iteration, ...(isUnfinished && { phase: 'resumable' }) };
 };
 
 /**
@@ -209,8 +209,8 @@ const readProgress = async (job: JobReader, isDiagnosis: boolean): Promise<JobSt
   const { view } = job;
   const liveness = await job.members();
   const { members, overview, root, watchedMs } = liveness;
-  const proof = isDiagnosis ? unlessExpectedFailure(() => job.proof()) : job.proof();
-  const abort = job.abort();
+  const proof = isDiagnosis ? unlessExpectedFailure(() => job.readProof()) : job.readProof();
+  const abort = job.readAbort();
   const absent = (): AbsentHost[] => absentHosts(job.directory, view);
   if (overview !== null && !isDiagnosis)
     return stateFromOverview(overview, liveness, { view, proof, abort, absent: absent() });
@@ -233,10 +233,13 @@ const readProgress = async (job: JobReader, isDiagnosis: boolean): Promise<JobSt
   const isIncomplete =
     hasWaitingRequests || (await lastSelection(job.directory, view.epoch)).isIncomplete;
   const phase = phaseOf({ masters, items, abort });
-  const wasNeverOpened =
+  const isLedgerUnwritten =
     ledger?.isDeferred === false && ledger.states.every(({ view }) => view === 0);
   const mayGrow =
-    isIncomplete || wasNeverOpened || diedWhileListing(root) || isUnfinishedExploration(job, root);
+    isIncomplete ||
+    isLedgerUnwritten ||
+    diedWhileListing(root) ||
+    isUnfinishedExploration(job, root);
   return {
     view,
     phase: phase === 'done' && mayGrow ? 'resumable' : phase,

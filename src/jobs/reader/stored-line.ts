@@ -30,7 +30,7 @@ export const readHint = <T extends { digest: string }>(
   return opened?.ok === true ? opened.value : null;
 };
 
-const readIn = (directory: RealDirectory, parent: string): CommandLine | null =>
+const readCommandLineIn = (directory: RealDirectory, parent: string): CommandLine | null =>
   readHint(directory, layout.commandLine(parent), COMMAND_LINE);
 
 /**
@@ -42,11 +42,11 @@ export const readStoredLine = (
   epoch: string | null,
   submission = highestNumber(directory.listFresh(layout.submissions) ?? [], /^[0-9]{1,10}$/),
 ): CommandLine | null => {
-  const ofRun = epoch === null ? null : readIn(directory, layout.state(epoch));
+  const ofRun = epoch === null ? null : readCommandLineIn(directory, layout.state(epoch));
   // Search backwards, because a submission that flockstep created to continue an earlier one has no
   // command line of its own.
   for (let number = submission; number > (ofRun?.submission ?? 0); number--) {
-    const submitted = readIn(directory, layout.submission(number));
+    const submitted = readCommandLineIn(directory, layout.submission(number));
     if (submitted !== null) return submitted;
   }
   return ofRun;
@@ -61,8 +61,8 @@ export const workingDirectoryOfJob = ({ directory, view }: JobReader): string | 
   if (line === undefined) return null;
   // If the job's directory still ends in the path that led to it from the working directory, assume
   // that the two were moved together.
-  const hasMovedAlong = directory.root.endsWith(`/${relative(line.directory, line.job)}`);
-  const path = hasMovedAlong
+  const hasSameRelativePath = directory.root.endsWith(`/${relative(line.directory, line.job)}`);
+  const path = hasSameRelativePath
     ? resolve(directory.root, relative(line.job, line.directory))
     : line.directory;
   return existsSync(path) ? path : null;

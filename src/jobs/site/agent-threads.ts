@@ -9,7 +9,7 @@ import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { staysOnLocalMounts } from '../../host/fs/mount/mount.ts';
 import type { TaskLimit } from '../../host/process/control-group.ts';
 import { taskLimitText, tightestTaskLimit } from '../../host/process/task-limits.ts';
-import { threadsAmong, variablesForPool } from '../../host/process/thread-pool.ts';
+import { threadsPerMaster, variablesForPool } from '../../host/process/thread-pool.ts';
 import { memberPlacementOf } from './launcher.ts';
 
 /**
@@ -37,8 +37,8 @@ export interface AgentSite {
 
 /** Returns the desired pool size. If it is below Node's default, the default is used instead. */
 export const agentThreads = ({ isLocal, localSize, size, limit }: AgentSite): number => {
-  const onServer = Math.max(THREADS_FOR_SYNCS, threadsAmong(localSize ?? 1));
-  const wanted = isLocal ? THREADS_FOR_SYNCS : onServer;
+  const wantedForFileServer = Math.max(THREADS_FOR_SYNCS, threadsPerMaster(localSize ?? 1));
+  const wanted = isLocal ? THREADS_FOR_SYNCS : wantedForFileServer;
   if (limit === null) return wanted;
   // Together, the members' pools may use a quarter of the limit on threads. Each takes an equal
   // share instead of relying on the free count, because members that start together would all see
@@ -49,8 +49,13 @@ export const agentThreads = ({ isLocal, localSize, size, limit }: AgentSite): nu
   return Math.floor(Math.min(wanted, share, spare));
 };
 
-const TEXTS = { type: 'string', multiple: true } as const;
-const OPTIONS = { dir: TEXTS, output: TEXTS, input: TEXTS, size: TEXTS };
+const REPEATABLE_STRING = { type: 'string', multiple: true } as const;
+const OPTIONS = {
+  dir: REPEATABLE_STRING,
+  output: REPEATABLE_STRING,
+  input: REPEATABLE_STRING,
+  size: REPEATABLE_STRING,
+};
 
 /**
  * Returns the environment variables that set the size of an agent's thread pool. `words` are the

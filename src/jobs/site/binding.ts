@@ -14,7 +14,8 @@ import { processState } from '../../host/process/process-table.ts';
 import { LAUNCHERS, type Launched } from './launcher.ts';
 
 /** Matches the variables that Open MPI 4 sets if the user has chosen a binding or a mapping. */
-const CHOICE = /^OMPI_MCA_(hwloc_base_(bind|cpu_|slot_)|orte_rankfile|rmaps_(?!.*oversubscribe))/;
+const USER_BINDING_VARIABLE =
+  /^OMPI_MCA_(hwloc_base_(bind|cpu_|slot_)|orte_rankfile|rmaps_(?!.*oversubscribe))/;
 
 /**
  * Returns the CPUs that the launcher's own process on this host may use. That process is the
@@ -22,9 +23,9 @@ const CHOICE = /^OMPI_MCA_(hwloc_base_(bind|cpu_|slot_)|orte_rankfile|rmaps_(?!.
  */
 const launcherAffinity = (launched: Launched): readonly number[] => {
   if (launched.kind !== 'task' || launched.placement.localSize === null) return [];
-  const rank = LAUNCHERS.find(({ name }) => name === launched.placement.launcher)?.rank;
+  const rankVariable = LAUNCHERS.find(({ name }) => name === launched.placement.launcher)?.rank;
   let pid = process.ppid;
-  while (readProcessEnvironment(pid).some((variable) => variable.startsWith(`${rank}=`)))
+  while (readProcessEnvironment(pid).some((variable) => variable.startsWith(`${rankVariable}=`)))
     pid = processState(pid)?.parent ?? 0;
   return affinityOf(pid);
 };
@@ -49,15 +50,17 @@ export const undoDefaultBinding = (environment: Environment, launched: Launched)
   if (launched.kind !== 'task' || launched.placement.launcher !== 'Open MPI') return null;
   const isVersion4 = environment['OMPI_MCA_orte_bound_at_launch'] !== undefined;
   if (!isVersion4 && environment['PRTE_LAUNCHED'] === undefined) return null;
-  if (Object.keys(environment).some((name) => CHOICE.test(name))) return null;
-  const all = launcherAffinity(launched);
-  if (all.length <= availableParallelism()) return null;
+  if (Object.keys(environment).some((name) => USER_BINDING_VARIABLE.test(name))) return null;
+  const launcherCpus = launcherAffinity(launched);
+  if (launcherCpus.length <= availableParallelism()) return null;
   const taskset = isVersion4 ? locateProgram('taskset').file : null;
   if (taskset !== null)
-    spawnSync(taskset, ['-a', '-c', '-p', all.join(), `${process.pid}`], { stdio: 'ignore' });
+    spawnSync(taskset, ['-a', '-c', '-p', launcherCpus.join(), `${process.pid}`], {
+      stdio: 'ignore',
+    });
   const bound = boundCpus(launched);
-  return bound >= all.length
+  return bound >= launcherCpus.length
     ? null
-    : `mpirun has bound the masters of this host and their commands to ${bound} of ${all.length} ` +
+    : `mpirun has bound the masters of this host and their commands to ${bound} of ${launcherCpus.length} ` +
         'CPUs; `mpirun --bind-to none` makes all CPUs available';
 };

@@ -8,7 +8,7 @@ import type { Environment } from '../../base/records/environment.ts';
 import { boundCpus } from './binding.ts';
 import { condorSlot } from './condor-slot.ts';
 import { cgroupCpuQuota, type ReadFile } from '../../host/process/control-group.ts';
-import { outsideRank } from '../../host/process/rank-variables.ts';
+import { withoutRankVariables } from '../../host/process/rank-variables.ts';
 import { textOrEmpty } from '../../host/process/small-file.ts';
 import { isSlurmStep, tasksOnNode, type Launched } from './launcher.ts';
 
@@ -27,7 +27,7 @@ const parseCount = (value: string | undefined): number | null =>
  * daemon rather than this task.
  */
 const isTaskOfStep = (inherited: Environment, launched: Launched): boolean => {
-  const environment = outsideRank(inherited);
+  const environment = withoutRankVariables(inherited);
   if (!isSlurmStep(environment)) return false;
   if (launched.kind !== 'task') return true;
   const size = environment['SLURM_STEP_NUM_TASKS'] ?? environment['SLURM_NTASKS'];

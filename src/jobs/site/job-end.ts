@@ -53,10 +53,14 @@ export const jobEndIn = (environment: Environment, clock: JobClock): BatchJobDea
  */
 const elapsedMs = (variable: string): number => {
   const uptimeMs = 1000 * Number(readFileSync('/proc/uptime', 'utf8').split(' ')[0]);
-  const ofJob = `${variable}=${process.env[variable]}`;
+  const jobAssignment = `${variable}=${process.env[variable]}`;
   let startedMs = uptimeMs;
   let state = processState(process.pid);
-  while (state !== null && state.pid > 1 && readProcessEnvironment(state.pid).includes(ofJob)) {
+  while (
+    state !== null &&
+    state.pid > 1 &&
+    readProcessEnvironment(state.pid).includes(jobAssignment)
+  ) {
     startedMs = state.startTicks * PROC_TICK_MS;
     state = processState(state.parent);
   }

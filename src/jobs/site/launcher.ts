@@ -14,7 +14,7 @@ import { MASTERS_MAX } from '../../base/records/limits.ts';
 import { isRunId } from '../../base/records/ids.ts';
 import { readProcessEnvironment } from '../../host/process/process-group.ts';
 import { processState } from '../../host/process/process-table.ts';
-import { outsideRank } from '../../host/process/rank-variables.ts';
+import { withoutRankVariables } from '../../host/process/rank-variables.ts';
 
 /** The environment variables by which one launcher describes its tasks. */
 interface Launcher {
@@ -52,7 +52,7 @@ interface Launcher {
  * Entries for `Launcher.run` that identify the enclosing batch job or step. They are the fallback
  * for a launch that has no id of its own.
  */
-const BATCH_JOBS: readonly (readonly string[])[] = [
+const BATCH_JOB_RUN_VARIABLES: readonly (readonly string[])[] = [
   ['SLURM_JOB_ID', 'SLURM_STEP_ID'],
   ['PBS_JOBID'],
   ['LSB_JOBID'],
@@ -73,7 +73,7 @@ export const LAUNCHERS: readonly Launcher[] = [
       ['PMIX_NAMESPACE'],
       ['OMPI_MCA_ess_base_jobid'],
       ['OMPI_MCA_orte_ess_jobid'],
-      ...BATCH_JOBS,
+      ...BATCH_JOB_RUN_VARIABLES,
     ],
   },
   {
@@ -81,7 +81,7 @@ export const LAUNCHERS: readonly Launcher[] = [
     rank: 'JSM_NAMESPACE_RANK',
     size: ['JSM_NAMESPACE_SIZE'],
     local: ['JSM_NAMESPACE_LOCAL_SIZE'],
-    run: [['LSB_JOBID', 'JSM_NAMESPACE_ID'], ...BATCH_JOBS],
+    run: [['LSB_JOBID', 'JSM_NAMESPACE_ID'], ...BATCH_JOB_RUN_VARIABLES],
   },
   {
     name: 'Flux',
@@ -96,7 +96,7 @@ export const LAUNCHERS: readonly Launcher[] = [
     size: ['PMI_SIZE'],
     // The first is set by Intel MPI and MPICH, and the second by HPE's PALS.
     local: ['MPI_LOCALNRANKS', 'PMI_LOCAL_SIZE'],
-    run: [['PMI_JOBID'], ['PALS_APID'], ...BATCH_JOBS],
+    run: [['PMI_JOBID'], ['PALS_APID'], ...BATCH_JOB_RUN_VARIABLES],
   },
   {
     name: 'MVAPICH2',
@@ -163,7 +163,7 @@ const TORCHRUN = {
  * Variables that identify a batch job or job array. They provide the run id for tasks that were not
  * started by a launcher. If `when` is given, that variable must be set too.
  */
-const JOBS: readonly { readonly run: string; readonly when?: string }[] = [
+const JOB_ID_VARIABLES: readonly { readonly run: string; readonly when?: string }[] = [
   { run: 'SLURM_ARRAY_JOB_ID' },
   { run: 'SLURM_JOB_ID' },
   { run: 'LSB_JOBID' },
@@ -192,7 +192,7 @@ export interface Placement {
  * Formats the error message. `flag` is the option that sets the number of masters in the current
  * command.
  */
-type Reason = (flag: '--size' | '--masters') => string;
+type FormatRefusal = (flag: '--size' | '--masters') => string;
 
 /** What the environment reveals about how this process was started. */
 export type Launched =
@@ -204,9 +204,9 @@ export type Launched =
    * The environment is inconsistent. This is an error only if the user has not given the number of
    * masters.
    */
-  | { readonly kind: 'refused'; readonly reason: Reason; readonly run: string | null };
+  | { readonly kind: 'refused'; readonly reason: FormatRefusal; readonly run: string | null };
 
-const count = (value: string | undefined): number | null =>
+const parseCount = (value: string | undefined): number | null =>
   value !== undefined && /^(0|[1-9][0-9]{0,8})$/.test(value) ? Number(value) : null;
 
 /**
@@ -239,17 +239,17 @@ const runOf = (environment: Environment, lists: Launcher['run']): string | null 
  * Derives a run id from the enclosing batch job. A PBS array element such as 123[4].server is
  * mapped to its array, 123[].server, so that all elements share the id.
  */
-const batchRun = (environment: Environment): string | null => {
-  for (const { run, when = run } of JOBS) {
+const batchJobRunId = (environment: Environment): string | null => {
+  for (const { run, when = run } of JOB_ID_VARIABLES) {
     const [value] = valuesOf(environment, [run, when]) ?? [];
     if (value !== undefined) return runIdOf([value.replace(/\[[0-9]+\]/, '[]')]);
   }
   return null;
 };
 
-type Answer = Placement | { readonly refusal: Reason };
+type LauncherReading = Placement | { readonly refusal: FormatRefusal };
 
-const refuse = (launcher: Launcher, what: string): Answer => ({
+const refuse = (launcher: Launcher, what: string): LauncherReading => ({
   refusal: (flag) =>
     `cannot get the rank and process count from ${launcher.name}, because ${what}; pass ${flag}`,
 });
@@ -259,24 +259,24 @@ const firstSet = (environment: Environment, names: readonly string[]): string | 
 
 const localSizeOf = (launcher: Launcher, environment: Environment, size: number): number | null => {
   const localName = firstSet(environment, launcher.local ?? []);
-  if (localName !== undefined) return count(environment[localName]) || null;
-  const hosts = launcher.hosts === undefined ? null : count(environment[launcher.hosts]);
+  if (localName !== undefined) return parseCount(environment[localName]) || null;
+  const hosts = launcher.hosts === undefined ? null : parseCount(environment[launcher.hosts]);
   return hosts === null || hosts === 0 ? null : Math.ceil(size / hosts);
 };
 
 /** Reads one launcher's variables. Returns null if they show no sign of that launcher. */
-const readLauncher = (launcher: Launcher, environment: Environment): Answer | null => {
+const readLauncher = (launcher: Launcher, environment: Environment): LauncherReading | null => {
   const { name, firstRank = 0 } = launcher;
   const sizeName = firstSet(environment, launcher.size);
   const rankText = environment[launcher.rank] ?? '';
-  const ownSize = launcher.size[0] ?? '';
+  const primarySizeName = launcher.size[0] ?? '';
   if (launcher.when !== undefined) {
     if (valuesOf(environment, launcher.when) === null) return null;
-  } else if (rankText === '' && (environment[ownSize] ?? '') === '') return null;
+  } else if (rankText === '' && (environment[primarySizeName] ?? '') === '') return null;
   if (rankText === '') return refuse(launcher, `${launcher.rank} is not set`);
   if (sizeName === undefined) return refuse(launcher, `${launcher.size.join(' or ')} is not set`);
-  const rank = count(rankText);
-  const size = count(environment[sizeName]);
+  const rank = parseCount(rankText);
+  const size = parseCount(environment[sizeName]);
   if (rank === null)
     return refuse(launcher, `${launcher.rank}=${rankText.slice(0, 40)} is not a rank`);
   if (size === null || size < 1 || size > MASTERS_MAX)
@@ -313,12 +313,12 @@ const contradicts = (chosen: Placement, other: Placement, isBatchSystem: boolean
     : chosen.rank !== other.rank || chosen.size !== other.size;
 
 /** Slurm reserves step ids from this value on, for batch scripts, shells of `salloc` and others. */
-const SLURM_STEP_IDS = 0xfffffff0;
+const FIRST_RESERVED_STEP_ID = 0xfffffff0;
 
 /** Whether this process is a task of srun, or a descendant of one. */
 export const isSlurmStep = (environment: Environment): boolean => {
   const id = environment['SLURM_STEP_ID'] ?? '';
-  return /^[0-9]+$/.test(id) && Number(id) < SLURM_STEP_IDS;
+  return /^[0-9]+$/.test(id) && Number(id) < FIRST_RESERVED_STEP_ID;
 };
 
 /**
@@ -327,11 +327,12 @@ export const isSlurmStep = (environment: Environment): boolean => {
  */
 export const tasksOnNode = (environment: Environment): number => {
   const groups = (environment['SLURM_STEP_TASKS_PER_NODE'] ?? '').split(',');
-  let before = 0;
+  let nodesSeen = 0;
   for (const group of groups) {
     const [, tasks, nodes = '1'] = /^([0-9]+)(?:\(x([0-9]+)\))?$/.exec(group) ?? [];
-    before += Number(nodes);
-    if (Number(environment['SLURM_NODEID'] ?? 0) < before) return Math.max(1, Number(tasks ?? 1));
+    nodesSeen += Number(nodes);
+    if (Number(environment['SLURM_NODEID'] ?? 0) < nodesSeen)
+      return Math.max(1, Number(tasks ?? 1));
   }
   return 1;
 };
@@ -351,12 +352,12 @@ const isStartedBySrun = (chosen: Placement, other: Placement, environment: Envir
  * is chosen, and the later ones are checked against it.
  */
 export const placementOf = (inherited: Environment): Launched => {
-  const given = outsideRank(inherited);
+  const given = withoutRankVariables(inherited);
   // Hide a reserved step id, so that a batch script or a `salloc` shell is not taken for a task.
   const environment = isSlurmStep(given) ? given : { ...given, SLURM_STEP_ID: undefined };
-  const job = batchRun(environment);
+  const job = batchJobRunId(environment);
   let chosen: Placement | null = null;
-  let hasOwnShare = false;
+  let hasSrunDividedCpus = false;
   for (const launcher of LAUNCHERS) {
     const answer = readLauncher(launcher, environment);
     if (answer === null) continue;
@@ -375,10 +376,14 @@ export const placementOf = (inherited: Environment): Launched => {
           `unset them, or pass ${flag}`,
         run: job,
       };
-    } else hasOwnShare ||= isStartedBySrun(chosen, answer, environment);
+    } else hasSrunDividedCpus ||= isStartedBySrun(chosen, answer, environment);
   }
   if (chosen === null) return { kind: 'none', run: job };
-  return { kind: 'task', placement: hasOwnShare ? { ...chosen, localSize: null } : chosen, job };
+  return {
+    kind: 'task',
+    placement: hasSrunDividedCpus ? { ...chosen, localSize: null } : chosen,
+    job,
+  };
 };
 
 /**
@@ -413,9 +418,9 @@ const hasTorchrunOfMaster = (environment: Environment): boolean => {
  */
 const runOfTorchrun = (environment: Environment, task: Placement, job: string | null): string => {
   const { TORCHELASTIC_RUN_ID: id = '', MASTER_PORT: port = '' } = environment;
-  const [logs = ''] =
+  const [logDirectory = ''] =
     /^.*(?=\/attempt_\d+\/)/.exec(environment['TORCHELASTIC_ERROR_FILE'] ?? '') ?? [];
-  if (task.localSize === task.size) return runIdOf([id, port, logs]);
+  if (task.localSize === task.size) return runIdOf([id, port, logDirectory]);
   return runIdOf(id === 'none' && job !== null ? [id, port, job] : [id, port]);
 };
 
@@ -425,11 +430,11 @@ const runOfTorchrun = (environment: Environment, task: Placement, job: string | 
  * it.
  */
 export const memberPlacementOf = (inherited: Environment): Launched => {
-  const environment = outsideRank(inherited);
+  const environment = withoutRankVariables(inherited);
   const task = readLauncher(TORCHRUN, environment);
   if (task === null || environment['WORLD_SIZE'] === '1' || hasTorchrunOfMaster(environment))
     return placementOf(environment);
-  const job = batchRun(environment);
+  const job = batchJobRunId(environment);
   if ('refusal' in task) return { kind: 'refused', reason: task.refusal, run: job };
   return { kind: 'task', placement: { ...task, run: runOfTorchrun(environment, task, job) }, job };
 };
@@ -438,10 +443,10 @@ export const memberPlacementOf = (inherited: Environment): Launched => {
  * Whether the run id is specific to this launch. False if it identifies only the enclosing batch
  * job or step, which may contain several launches.
  */
-export const isLaunchNamed = (environment: Environment, task: Placement): boolean => {
+export const hasLaunchSpecificRunId = (environment: Environment, task: Placement): boolean => {
   const launcher = LAUNCHERS.find(({ name }) => name === task.launcher);
   if (launcher === undefined) return task.run !== null;
-  const ownNames = launcher.run.filter((names) => !BATCH_JOBS.includes(names));
+  const ownNames = launcher.run.filter((names) => !BATCH_JOB_RUN_VARIABLES.includes(names));
   return launcher.name !== 'LSF' && runOf(environment, ownNames) !== null;
 };
 

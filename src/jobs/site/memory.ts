@@ -14,16 +14,23 @@ const MEGABYTE = 2 ** 20;
  * The memory allocated to all of the batch job's tasks on this host, or null if the environment
  * does not specify it.
  */
-export const memoryGiven = (environment: Environment, read = textOrEmpty): number | null => {
+export const allocatedMemoryBytes = (
+  environment: Environment,
+  read = textOrEmpty,
+): number | null => {
   const ofSlot = condorSlot(environment, 'Memory', read);
   if (ofSlot !== null) return ofSlot * MEGABYTE;
   return ENCLOSING_JOBS.flatMap((system) => system.memoryBytes?.(environment) ?? [])[0] ?? null;
 };
 
-const available = (): number => {
+const readAvailableBytes = (): number => {
   const kilobytes = /^MemAvailable: +([0-9]+) kB$/m.exec(textOrEmpty('/proc/meminfo'))?.[1];
   return kilobytes === undefined ? Infinity : Number(kilobytes) * 1024;
 };
 
 export const memoryHere = (environment: Environment): number =>
-  Math.min(available(), cgroupMemoryLimit(), memoryGiven(environment) ?? Infinity);
+  Math.min(
+    readAvailableBytes(),
+    cgroupMemoryLimit(),
+    allocatedMemoryBytes(environment) ?? Infinity,
+  );

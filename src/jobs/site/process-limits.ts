@@ -28,10 +28,10 @@ const FILES_OF_MASTER = 96;
  * Files that the worker host (the child process that starts commands) has open, excluding the
  * per-worker files.
  */
-const FILES_OF_HOST = 32;
+const FILES_OF_WORKER_HOST = 32;
 const FILES_OF_WORKER = 6;
 /** The number of threads in one Node process. Each counts against the process limit. */
-const THREADS = 12;
+const THREADS_PER_PROCESS = 12;
 /** The master itself and its two child processes: one makes lock calls, and one starts commands. */
 const PROCESSES_OF_MASTER = 3;
 
@@ -40,25 +40,26 @@ export const validateProcessLimits = (
   { masters, workers }: PlannedProcesses,
   limits: ProcessLimits,
 ): string | null => {
-  const who =
+  const planText =
     masters === 1
       ? `a master with ${plural(workers, 'worker')}`
       : `${masters} masters with ${plural(workers, 'worker')} each`;
-  const files = Math.max(FILES_OF_MASTER, FILES_OF_HOST + workers * FILES_OF_WORKER);
+  const files = Math.max(FILES_OF_MASTER, FILES_OF_WORKER_HOST + workers * FILES_OF_WORKER);
   if (limits.files < files)
     return (
-      `the limit on open files is ${limits.files}, but ${who} may need ${files}; ` +
+      `the limit on open files is ${limits.files}, but ${planText} may need ${files}; ` +
       `raise it with ulimit -n ${files}`
     );
   // Adjust the thread count per master. A lone master runs in this process, whose threads already
   // exist, so they are subtracted. With several masters, each also needs the threads that are added
   // to Node's default pool.
-  const others = masters === 1 ? -THREADS : addedThreads(masters);
-  const processes = masters * (PROCESSES_OF_MASTER * THREADS + workers + others);
+  const threadAdjustment = masters === 1 ? -THREADS_PER_PROCESS : addedThreads(masters);
+  const processes =
+    masters * (PROCESSES_OF_MASTER * THREADS_PER_PROCESS + workers + threadAdjustment);
   if (limits.processes < processes)
     return (
       `this user may start only ${limits.processes} more processes and threads here, ` +
-      `but ${who} may need ${processes} (ulimit -u)`
+      `but ${planText} may need ${processes} (ulimit -u)`
     );
   return null;
 };

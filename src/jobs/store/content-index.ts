@@ -31,7 +31,7 @@ import { attemptKey, shortKey } from './short-keys.ts';
 export const ENTRIES_PER_LINE = 256;
 
 const INTACT_MARKER_PREFIX = 'whole-';
-const CUT = 'cut/';
+const CUT_LIMIT_PREFIX = 'cut/';
 
 const checksumOf = (text: string): string => shortKey(hash('sha256', text));
 
@@ -55,11 +55,11 @@ interface Entry {
 /** One digest of the successful attempts, and one of the names of the stored files. */
 type SearchBasis = Readonly<Record<'attempts' | 'store', string>>;
 
-const markOf = (parts: readonly string[], { attempts, store }: SearchBasis): string =>
+const markerNameOf = (parts: readonly string[], { attempts, store }: SearchBasis): string =>
   INTACT_MARKER_PREFIX + hash('sha256', JSON.stringify([parts, attempts, store]));
 
 export const isMarkedIntact = ({ parts, marks }: IndexFiles, basis: SearchBasis): boolean =>
-  marks.includes(markOf(parts, basis));
+  marks.includes(markerNameOf(parts, basis));
 
 export class ContentIndex {
   private readonly directory: SharedDirectory;
@@ -85,7 +85,7 @@ export class ContentIndex {
       ({ path }) => `${dirname(path)}/${shortKey(basename(path))}`,
     );
     const cutLimit = cutLimitOf(record);
-    if (cutLimit !== Infinity) paths.push(CUT + cutLimit);
+    if (cutLimit !== Infinity) paths.push(CUT_LIMIT_PREFIX + cutLimit);
     if (this.unwritten.push([attemptKey(record), ...paths].join(' ')) < ENTRIES_PER_LINE) return;
     await this.append(this.unwritten.splice(0).join(',')).catch(ignoreFailure);
   }
@@ -122,7 +122,7 @@ export class ContentIndex {
     if (parts.length === 0) return;
     try {
       for (const name of used.marks) await directory.remove(`${indexDirectory}/${name}`);
-      await directory.append(`${indexDirectory}/${markOf(parts, basis)}`, new Uint8Array());
+      await directory.append(`${indexDirectory}/${markerNameOf(parts, basis)}`, new Uint8Array());
     } catch (error) {
       ignoreFailure(error);
     }
@@ -136,8 +136,8 @@ export class ContentIndex {
         if (entries === undefined || checksum !== checksumOf(entries)) continue;
         for (const entry of entries.split(',')) {
           const [key, ...paths] = entry.split(' ') as [string, ...string[]];
-          const cut = paths.at(-1)?.startsWith(CUT) === true ? paths.pop() : undefined;
-          yield { key, paths, cutLimit: Number(cut?.slice(CUT.length) ?? Infinity) };
+          const cut = paths.at(-1)?.startsWith(CUT_LIMIT_PREFIX) === true ? paths.pop() : undefined;
+          yield { key, paths, cutLimit: Number(cut?.slice(CUT_LIMIT_PREFIX.length) ?? Infinity) };
         }
       }
     }

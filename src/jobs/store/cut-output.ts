@@ -17,11 +17,11 @@ const SPLIT_BYTES_MAX = 3;
 const limitOfStream = (stream: Result['stdout' | 'stderr']): number => {
   if (!isCut(stream)) return Infinity;
   if (stream.file !== undefined) return stream.file.bytes + SPLIT_BYTES_MAX;
-  const kept = inlineBytesOf(stream);
+  const storedBytes = inlineBytesOf(stream);
   // Output without a truncation marker comes from an older release, which stored only a prefix
   // regardless of `--max-output`. Treat it as truncated at the default limit, so that upgrading
   // does not cause reruns.
-  return tailOf(kept) === null ? STREAM_BYTES_MAX_DEFAULT : kept.length;
+  return tailOf(storedBytes) === null ? STREAM_BYTES_MAX_DEFAULT : storedBytes.length;
 };
 
 /**

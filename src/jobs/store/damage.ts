@@ -9,7 +9,7 @@ import { hashFile } from '../../host/fs/content.ts';
 import { freshStatus, isSameFile, modifiedUsOf } from '../../host/fs/file-stamp.ts';
 import { storeError } from '../../base/errors/errors.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
-import { isOfFileSystem } from '../../base/errors/file-failure.ts';
+import { isFileSystemFault } from '../../base/errors/file-failure.ts';
 import { DAMAGED_SUFFIX, outputLayout } from '../../base/records/output-layout.ts';
 import { SMALL_CONTENT_BYTES_MAX, digestOfFile } from './file-digests.ts';
 import type { ContentName, Result } from '../../base/records/result.ts';
@@ -33,10 +33,10 @@ export const matchesRecordedStatus = (
 ): boolean => Number(status.size) === bytes && modifiedUsOf(status) === modifiedUs;
 
 /**
- * Renames a damaged file. `read` is the file's status when it was read, and is used to check that
- * no run has replaced the file since.
+ * Renames a damaged file. `statusWhenRead` is the file's status when it was read, and is used to
+ * check that no run has replaced the file since.
  */
-const renameDamaged = (path: string, read: BigIntStats | null): void => {
+const renameDamaged = (path: string, statusWhenRead: BigIntStats | null): void => {
   // The rename fails if the job belongs to another user. Each reader then has to detect the damage
   // itself.
   unlessFailing(() => {
@@ -45,7 +45,7 @@ const renameDamaged = (path: string, read: BigIntStats | null): void => {
     // the name to it from its cache. The check below would then pass, and the rename would move the
     // good file.
     freshStatus(dirname(path));
-    if (isSameFile(read, freshStatus(path))) renameSync(path, path + DAMAGED_SUFFIX);
+    if (isSameFile(statusWhenRead, freshStatus(path))) renameSync(path, path + DAMAGED_SUFFIX);
   });
 };
 
@@ -87,14 +87,14 @@ export const verifyContent = async (
   if (found.kind === 'content') return found.sha256.startsWith(digest) ? null : DAMAGED;
   if (found.kind === 'absent') return MISSING;
   const { text, errno } = found;
-  if (errno === undefined || !isOfFileSystem(errno)) return { kind: 'unreadable', text };
+  if (errno === undefined || !isFileSystemFault(errno)) return { kind: 'unreadable', text };
   throw storeError('read', path, Object.assign(new Error(text), { code: errno }));
 };
 
 /** Applies `verifyContent` to a stored file, and renames the file if it is damaged. */
 export const verifyStoredFile = async (path: string): Promise<ContentFault | null> => {
-  let read: BigIntStats | null = null;
-  const problem = await verifyContent(path, basename(path), (status) => (read = status));
-  if (problem?.kind === 'damaged') renameDamaged(path, read);
+  let statusWhenRead: BigIntStats | null = null;
+  const problem = await verifyContent(path, basename(path), (status) => (statusWhenRead = status));
+  if (problem?.kind === 'damaged') renameDamaged(path, statusWhenRead);
   return problem?.kind === 'missing' && existsSync(path + DAMAGED_SUFFIX) ? DAMAGED : problem;
 };

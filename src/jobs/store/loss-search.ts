@@ -32,7 +32,7 @@ import {
   FREED,
   LOST_RECORD,
   Losses,
-  NEEDED,
+  FREED_BUT_NEEDED,
   REMOVED_AS_REPLACED,
   storedNames,
 } from './lost-results.ts';
@@ -49,9 +49,9 @@ import {
 /** The failures that mean that one of the item's input files was missing, truncated or modified. */
 const INPUT_FAILURES = new Set<StoredFailure>(['not-run', 'not-counted']);
 
-type Found = NonNullable<ReturnType<LostAttempts['get']>>;
+type LostAttempt = NonNullable<ReturnType<LostAttempts['get']>>;
 
-interface Job {
+interface SearchOptions {
   readonly output: string;
   readonly epoch: string;
   readonly index: ContentIndex;
@@ -86,7 +86,7 @@ class Search {
    * notice changes only in those listings and tables.
    */
   isConfirmed: boolean;
-  readonly #job: Job;
+  readonly #job: SearchOptions;
   readonly #output: RealDirectory;
   readonly #listings: Listings;
   readonly #losses: Losses;
@@ -104,7 +104,7 @@ class Search {
    */
   readonly #cut = new ShortKeys();
 
-  constructor(job: Job, output: RealDirectory, listings: Listings) {
+  constructor(job: SearchOptions, output: RealDirectory, listings: Listings) {
     this.isConfirmed = listings.listsRecords;
     this.#job = job;
     this.#output = output;
@@ -136,13 +136,15 @@ class Search {
    * `classifyIndexed` first. Attempts that the index does not show to be intact are checked in
    * concurrent batches.
    */
-  async addLosses(items: FinishedItems, losses: Map<string, Found>): Promise<void> {
+  async addLosses(items: FinishedItems, losses: Map<string, LostAttempt>): Promise<void> {
     await this.#records.indexTables();
-    const lanes = lanesFor(callsFor(this.#output.root));
+    const concurrency = lanesFor(callsFor(this.#output.root));
     const doubtful: AttemptIdentity[] = [];
     const checkDoubtful = async (): Promise<void> => {
       const attempts = doubtful.splice(0);
-      const all = await mapConcurrently(attempts, lanes, (attempt) => this.#checkAttempt(attempt));
+      const all = await mapConcurrently(attempts, concurrency, (attempt) =>
+        this.#checkAttempt(attempt),
+      );
       for (const [at, found] of all.entries())
         if (found !== null) losses.set((attempts[at] as AttemptIdentity).item, found);
       await yieldIfDue();
@@ -166,7 +168,7 @@ class Search {
     return this.#intact.has(key) && unlessExpectedFailure(() => this.#hasRecord(attempt)) === true;
   }
 
-  async #checkAttempt(attempt: AttemptIdentity): Promise<Found | null> {
+  async #checkAttempt(attempt: AttemptIdentity): Promise<LostAttempt | null> {
     try {
       return await this.#lossOf(attempt);
     } catch (error) {
@@ -179,7 +181,7 @@ class Search {
     }
   }
 
-  async #lossOf(attempt: AttemptIdentity): Promise<Found | null> {
+  async #lossOf(attempt: AttemptIdentity): Promise<LostAttempt | null> {
     const { index, extendsIndex } = this.#job;
     const { freed } = this.#losses;
     const { token } = attempt;
@@ -228,19 +230,22 @@ class Search {
   }
 }
 
-const fillsIndexLine = (items: FinishedItems): boolean => {
+const hasEnoughResultsToIndex = (items: FinishedItems): boolean => {
   let count = 0;
   for (const _ of items.done()) if (++count === ENTRIES_PER_LINE) return true;
   return false;
 };
 
-const markNeededAsLost = async (losses: Map<string, Found>, job: Job): Promise<void> => {
+const markNeededAsLost = async (
+  losses: Map<string, LostAttempt>,
+  job: SearchOptions,
+): Promise<void> => {
   let needed: ShortKeys | undefined;
   for (const [item, found] of losses) {
     if (found.loss !== FREED) continue;
     needed ??= await job.needed();
     if (needed.has(attemptKey({ epoch: job.epoch, item, token: found.token })))
-      losses.set(item, { ...found, loss: NEEDED });
+      losses.set(item, { ...found, loss: FREED_BUT_NEEDED });
   }
 };
 
@@ -249,31 +254,38 @@ const markNeededAsLost = async (losses: Map<string, Found>, job: Job): Promise<v
  * truncated or modified also counts as lost, so that `--rerun changed` repairs a whole pipeline.
  * The output directory need not exist.
  */
-export const findStoreLosses = async (items: FinishedItems, job: Job): Promise<LostAttempts> => {
-  const losses = new Map<string, Found>();
+export const findStoreLosses = async (
+  items: FinishedItems,
+  job: SearchOptions,
+): Promise<LostAttempts> => {
+  const losses = new Map<string, LostAttempt>();
   for (const [item, { phase, grants: token, reason }] of items.failed())
     if (phase === 'failed' && INPUT_FAILURES.has(decodeAttemptFailure(reason)))
       losses.set(item, { token, loss: { state: 'lost', reason } });
-  const notRun = losses.size;
+  const inputFailureCount = losses.size;
   const output = new RealDirectory(resolve(job.output));
-  const attempts = items.digest();
+  const attemptsDigest = items.digest();
   const files = job.index.list();
-  const listsRecords = files.parts.length > 0 || fillsIndexLine(items);
+  const listsRecords = files.parts.length > 0 || hasEnoughResultsToIndex(items);
   const directories = new Map<string, ShortKeys>();
-  const store = await listStore(
+  const storeDigest = await listStore(
     output.root,
     (directory, names) => directories.set(directory, storedNames(names)),
     listsRecords,
   );
-  if (store !== null && isMarkedIntact(files, { attempts, store })) return losses;
-  const search = new Search(job, output, { directories: directories, listsRecords });
+  if (
+    storeDigest !== null &&
+    isMarkedIntact(files, { attempts: attemptsDigest, store: storeDigest })
+  )
+    return losses;
+  const search = new Search(job, output, { directories, listsRecords });
   await search.classifyIndexed(files);
   await search.addLosses(items, losses);
   await markNeededAsLost(losses, job);
-  const isIntact = losses.size === notRun && search.isConfirmed;
+  const isIntact = losses.size === inputFailureCount && search.isConfirmed;
   // Compare the digests, because the marker would be wrong if the set of successful attempts had
   // changed during the search.
-  if (job.extendsIndex && isIntact && store !== null && attempts === items.digest())
-    await job.index.markIntact(files, { attempts, store });
+  if (job.extendsIndex && isIntact && storeDigest !== null && attemptsDigest === items.digest())
+    await job.index.markIntact(files, { attempts: attemptsDigest, store: storeDigest });
   return losses;
 };

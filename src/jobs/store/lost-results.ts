@@ -23,7 +23,10 @@ export const LOST_RECORD: Loss = { state: 'lost', reason: 'its record is missing
  */
 export const REMOVED_AS_REPLACED: Loss = { state: 'lost', reason: 'gc --replaced has removed it' };
 export const FREED: Loss = { state: 'freed', reason: 'gc --files has removed its files' };
-export const NEEDED: Loss = { state: 'lost', reason: `${FREED.reason}, which a later step needs` };
+export const FREED_BUT_NEEDED: Loss = {
+  state: 'lost',
+  reason: `${FREED.reason}, which a later step needs`,
+};
 
 const STORED_NAME = /^(?:[0-9a-f]{32}){1,2}(?:\.json)?$/;
 
@@ -34,7 +37,7 @@ export const storedNames = (names: readonly string[]): ShortKeys =>
 export class Losses {
   private readonly output: RealDirectory;
   private readonly listings: Map<string, ShortKeys>;
-  private readonly listing = new SerialQueue();
+  private readonly listingQueue = new SerialQueue();
   private freedList: Freed | undefined;
 
   /**
@@ -74,7 +77,7 @@ export class Losses {
       dirname(path),
     );
     for (const directory of new Set(directories))
-      await this.listing.run(async () => {
+      await this.listingQueue.run(async () => {
         const names = this.listings.has(directory)
           ? null
           : await withResultSlot(() => prefetcher.list(directory));

@@ -65,7 +65,7 @@ const verifyPickle = (path: string): string | null => {
   return digest === basename(path) ? null : 'is damaged';
 };
 
-interface CallFiles {
+interface CallPickles {
   /** The call's name, for messages. */
   readonly call: string;
   /**
@@ -89,7 +89,7 @@ export class PickleAudit {
    * stored under the call's identity, the part of the key that stays the same across reruns, so
    * that a newer result replaces an older one.
    */
-  private readonly needs = new Map<string, CallFiles>();
+  private readonly needs = new Map<string, CallPickles>();
 
   constructor(output: string) {
     this.output = output;

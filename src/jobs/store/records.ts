@@ -40,7 +40,7 @@ type Row = { readonly path: string | null; readonly item: string };
 const fileOf = ({ item }: Attempt, status: Status): string =>
   status === 'done' ? outputLayout.result(item) : outputLayout.failure(item);
 
-const isOf = ({ epoch, token }: Attempt, record: Result | null): boolean =>
+const isRecordOf = ({ epoch, token }: Attempt, record: Result | null): boolean =>
   record?.epoch === epoch && record.token === token;
 
 export class ResultRecords {
@@ -88,12 +88,12 @@ export class ResultRecords {
 
   /** Prefetches the record files for these rows, so that `of` need not wait for the file server. */
   async prefetchRows(rows: readonly Row[]): Promise<void> {
-    const lanes = this.#output.prefetcher?.()?.lanes;
-    if (lanes === undefined) return;
+    const concurrency = this.#output.prefetcher?.()?.lanes;
+    if (concurrency === undefined) return;
     const paths = rows.flatMap(({ path }) =>
       path === null || path.endsWith('.jsonl') ? [] : path,
     );
-    await forEachConcurrently(new Set(paths.map(dirname)), lanes, (directory) =>
+    await forEachConcurrently(new Set(paths.map(dirname)), concurrency, (directory) =>
       renewDirectoryAsync(this.#output.hostPath(directory)),
     );
     await this.ahead.load(paths, (path) => path);
@@ -122,9 +122,9 @@ export class ResultRecords {
   ofEnded(ended: EndedItem, isThorough = true): Result | null | 'unseen' {
     const { state, status, ending } = ended;
     if (state.cancelled === true || (status === 'done' && state.record === '')) return null;
-    const held = state.sealed === undefined ? null : parseInlineResult(state.sealed);
+    const inlineRecord = state.sealed === undefined ? null : parseInlineResult(state.sealed);
     const found =
-      held ?? (isThorough ? this.ofAttempt(ended, status) : this.#published(ended, status));
+      inlineRecord ?? (isThorough ? this.ofAttempt(ended, status) : this.#published(ended, status));
     if (found !== null) return found;
     // A failed command that printed nothing has a record only if it created files. The ledger does
     // not show whether it did, so assume that there is no record.
@@ -140,15 +140,15 @@ export class ResultRecords {
    * table while the files are being searched.
    */
   ofAttempt(attempt: Attempt, status: Status = 'done'): Result | null {
-    const inNewLines = (): Result | null => {
+    const findInNewLines = (): Result | null => {
       this.expireTables();
       return this.#inTables(attempt, status);
     };
     return (
       this.#published(attempt, status) ??
-      inNewLines() ??
+      findInNewLines() ??
       this.#inFiles(attempt, status) ??
-      inNewLines()
+      findInNewLines()
     );
   }
 
@@ -211,7 +211,7 @@ export class ResultRecords {
     const record = parseResultOrNull(
       await withResultSlot(() => readWholeFile(path, RESULT_BYTES_MAX)),
     );
-    return isOf(attempt, record) ? record : null;
+    return isRecordOf(attempt, record) ? record : null;
   }
 
   /** Whether all files that the record refers to are in `files/`. */
@@ -259,7 +259,7 @@ export class ResultRecords {
 
   #inFile(attempt: Attempt, path: string): Result | null {
     const record = readResultFile(this.ahead, path);
-    return isOf(attempt, record) ? record : null;
+    return isRecordOf(attempt, record) ? record : null;
   }
 
   /** Looks in every file that may hold the attempt's record, bypassing cached lookups. */

@@ -14,7 +14,7 @@ import { outputLayout } from '../../base/records/output-layout.ts';
 import { listedPosition, readAt, type LogPorts } from '../../runner/steering/log.ts';
 import { existsNow } from '../../host/fs/file-stamp.ts';
 
-const PAUSE_MS = 20;
+const RETRY_INTERVAL_MS = 20;
 
 /**
  * The names that `gc` uses inside its bin. They are fixed, so that the bin can be emptied without
@@ -45,7 +45,7 @@ export const endRemoval = async (
     await output.remove(`${bin}/${IN_BIN.list}`);
     await output.removeDirectory(`${bin}/${IN_BIN.folder}`);
     if (await output.removeDirectory(bin)) return;
-    await clock.sleep(PAUSE_MS);
+    await clock.sleep(RETRY_INTERVAL_MS);
   }
   throw new FlockstepError(
     'E_IN_USE',
@@ -58,7 +58,7 @@ export const endRemoval = async (
  * Removes the bin of the latest `gc`. Masters already do this at the start of each view. Call this
  * only from a process that stores files before the view has started, as the Python executor does.
  */
-export const endRemovals = async (ports: LogPorts, output: string): Promise<void> => {
+export const endLatestRemoval = async (ports: LogPorts, output: string): Promise<void> => {
   const { state } = await readAt(ports, await listedPosition(ports.directory));
   await endRemoval(openForReading(output), ports.clock, state.removal);
 };

@@ -48,7 +48,7 @@ export const listStore = async (
     onDirectory(path, names);
     return hash('sha256', names.join('/'));
   };
-  const below = async (directory: string): Promise<string[]> =>
+  const listSubdirectoriesAndTables = async (directory: string): Promise<string[]> =>
     (await listSorted(calls, `${output}/${directory}`))
       .filter((name) => DIRECTORY_NAME.test(name) || isTableName(name))
       .map((name) => `${directory}/${name}`);
@@ -58,8 +58,12 @@ export const listStore = async (
     isComplete = false;
     return [];
   };
-  const tops = listsRecords ? [outputLayout.results, outputLayout.files] : [outputLayout.files];
-  const found = await Promise.all(tops.map((directory) => below(directory).catch(noteFailure)));
+  const topDirectories = listsRecords
+    ? [outputLayout.results, outputLayout.files]
+    : [outputLayout.files];
+  const found = await Promise.all(
+    topDirectories.map((directory) => listSubdirectoriesAndTables(directory).catch(noteFailure)),
+  );
   const paths = [PYTHON_DIRECTORY, ...found.flat()];
   const digests: unknown[] = [];
   await forEachConcurrently(paths, lanesFor(calls), async (path, at) => {

@@ -38,7 +38,7 @@ const PAGE_LINES = 4096;
  * there is none.
  */
 const FIELD = { high: 0, low: 1, token: 2, table: 3, offset: 4, bytes: 5, previous: 6 } as const;
-const FIELDS = Object.keys(FIELD).length;
+const FIELDS_PER_LINE = Object.keys(FIELD).length;
 const BUCKETS = 2 ** 18;
 
 /**
@@ -66,13 +66,13 @@ const readChunk = (files: TableFiles, path: string, offset: number, length: numb
 
 /** Yields a table in chunks of complete lines, starting at byte offset `start`. */
 function* readLineChunks(files: TableFiles, path: string, start: number): Generator<Buffer> {
-  for (let [offset, wanted] = [start, WINDOW_BYTES]; ;) {
-    const part = readChunk(files, path, offset, wanted);
+  for (let [offset, readBytes] = [start, WINDOW_BYTES]; ;) {
+    const part = readChunk(files, path, offset, readBytes);
     const end = part.lastIndexOf('\n') + 1;
     yield part.subarray(0, end);
-    if (part.length < wanted || wanted >= TABLE_BYTES_MAX) return;
+    if (part.length < readBytes || readBytes >= TABLE_BYTES_MAX) return;
     offset += end;
-    wanted = end === 0 ? 2 * wanted : SCAN_BYTES;
+    readBytes = end === 0 ? 2 * readBytes : SCAN_BYTES;
   }
 }
 
@@ -185,15 +185,15 @@ export class TableIndex {
   }
 
   async #scanWith(reader: PartReader, table: Table): Promise<void> {
-    for (let wanted = SCAN_BYTES; ;) {
+    for (let readBytes = SCAN_BYTES; ;) {
       const from = table.indexedBytes;
-      const part = await reader.part(table.path, from, wanted);
+      const part = await reader.part(table.path, from, readBytes);
       // Another update indexed more of the table during the read, so start again from where it
       // ended.
       if (table.indexedBytes !== from) continue;
       this.#addAll(table, part);
-      if (part.length < wanted || wanted >= TABLE_BYTES_MAX) return;
-      wanted = table.indexedBytes === from ? 2 * wanted : SCAN_BYTES;
+      if (part.length < readBytes || readBytes >= TABLE_BYTES_MAX) return;
+      readBytes = table.indexedBytes === from ? 2 * readBytes : SCAN_BYTES;
     }
   }
 
@@ -216,7 +216,7 @@ export class TableIndex {
     const [high, low] = [highOf(item), lowOf(item)];
     for (let line = (this.#buckets[bucketOf(item)] ?? 0) - 1; line >= 0;) {
       const page = this.#pages[Math.floor(line / PAGE_LINES)] as Uint32Array;
-      const start = (line % PAGE_LINES) * FIELDS;
+      const start = (line % PAGE_LINES) * FIELDS_PER_LINE;
       const field = (at: number): number => page[start + at] as number;
       const table = this.#tables[field(FIELD.table)] as Table;
       if (
@@ -262,8 +262,8 @@ export class TableIndex {
     const bucket = bucketOf(item);
     // Skip a damaged line, whose key or token cannot be parsed.
     if (Number.isNaN(bucket + token)) return;
-    const start = (this.#lines % PAGE_LINES) * FIELDS;
-    if (start === 0) this.#pages.push(new Uint32Array(PAGE_LINES * FIELDS));
+    const start = (this.#lines % PAGE_LINES) * FIELDS_PER_LINE;
+    if (start === 0) this.#pages.push(new Uint32Array(PAGE_LINES * FIELDS_PER_LINE));
     const page = this.#pages.at(-1) as Uint32Array;
     page[start + FIELD.high] = highOf(item);
     page[start + FIELD.low] = lowOf(item);

@@ -110,7 +110,7 @@ const CLOSE_MS = 1_000;
 const CLEAN_CLOSE_MS = 5_000;
 /** Limits concurrent `publish` requests, because each may hold a file open. */
 const PUBLISHES_AT_ONCE = 256;
-const DIED = 'its program died while it held the item';
+const CLIENT_DIED_REASON = 'its program died while it held the item';
 
 const whenAborted = (signal: AbortSignal, action: (reason: unknown) => void): void => {
   if (signal.aborted) action(signal.reason);
@@ -144,7 +144,7 @@ const refusalOf = (id: number, error: unknown): AgentMessage => {
   return { type: 'refused', id, code, text, ...(reason !== undefined && { reason }) };
 };
 
-const waitOf = (request: OpenRequest, clock: Clock): OperationWait => {
+const createWait = (request: OpenRequest, clock: Clock): OperationWait => {
   const deadlineMs = 'deadlineMs' in request ? request.deadlineMs : undefined;
   // Set no deadline here. The code that makes remote calls enforces it, because only that code can
   // report whether a call that timed out had been sent.
@@ -185,9 +185,9 @@ export class Agent {
   /** Resolves when the remote call interface (`Calls`) of the next view is available. */
   private nextCalls = deferred();
   private state: 'new' | 'greeted' | 'running' | 'ended' = 'new';
-  private line = 0;
+  private lineNumber = 0;
   private badLines = 0;
-  private failed = false;
+  private hasTooManyBadLines = false;
   private isClientGone = false;
   private hello: AgentRequestOf<'hello'> | null = null;
   /**
@@ -199,7 +199,7 @@ export class Agent {
    * to either true or false. A `leave` without that field counts as an interruption, and the exit
    * status reflects that.
    */
-  private isProgramOver = false;
+  private hasLeftDeliberately = false;
   /** Whether `--fail-fast` is ending this member because another member's program finished. */
   private hasOtherFinished = false;
   private readonly termination = deferred<number>();
@@ -223,7 +223,7 @@ export class Agent {
    * its beginning.
    */
   receive(line: string | null, head = ''): void {
-    this.line += 1;
+    this.lineNumber += 1;
     if (this.state === 'ended') return;
     const parsed = parseRequest(line);
     if (!parsed.ok) return this.refuseLine(parsed.reason, line ?? head);
@@ -247,16 +247,18 @@ export class Agent {
       return this.end({ exitCode: 0, error: null, rank: null, summary: null });
     this.group?.locks.onClientGone();
     const { hasClientDied, leave } = this.world;
-    const wasLeaving = this.askedToLeave !== null || this.drain.signal.aborted || this.failed;
+    const wasLeaving =
+      this.askedToLeave !== null || this.drain.signal.aborted || this.hasTooManyBadLines;
     const hasItems = this.pool.disconnect();
-    const left = this.askedToLeave ?? Promise.resolve(this.leaving.abort('the client is gone'));
+    const leaveStarted =
+      this.askedToLeave ?? Promise.resolve(this.leaving.abort('the client is gone'));
     const endItems = (hasDied: boolean): void => {
       // Do not count a failed attempt if the agent also received a stop signal. A batch system
       // signals both processes, so the item did not cause the program's death.
-      this.pool.endHeld(hasDied && !leave.aborted ? DIED : undefined);
+      this.pool.endHeld(hasDied && !leave.aborted ? CLIENT_DIED_REASON : undefined);
       // `now` stops the master without waiting for items. Trigger it only once the master is
       // leaving, because otherwise it would stop the whole job instead of just this member.
-      void left.then(() => this.now.abort('the client is gone'));
+      void leaveStarted.then(() => this.now.abort('the client is gone'));
     };
     if (hasItems && !wasLeaving && hasClientDied !== undefined) void hasClientDied().then(endItems);
     else endItems(false);
@@ -264,7 +266,7 @@ export class Agent {
 
   // --- Requests ---
 
-  private dispatch(request: AgentRequest, characters: number): void {
+  private dispatch(request: AgentRequest, lineLength: number): void {
     if (request.type === 'hello') return this.greet(request);
     if (this.state === 'new') refuseUsage('the first line must be a hello request');
     if (request.type === 'serve' || request.type === 'join') {
@@ -315,7 +317,7 @@ export class Agent {
         if (request.kind === 'now') this.now.abort('asked to stop now');
         return;
       default:
-        return this.startRequest(request, characters);
+        return this.startRequest(request, lineLength);
     }
   }
 
@@ -341,7 +343,8 @@ export class Agent {
     };
     this.world.run(this.pool, control).then(
       async (outcome) => {
-        const isOrderly = this.isProgramOver || this.drain.signal.aborted || outcome.error === null;
+        const isOrderly =
+          this.hasLeftDeliberately || this.drain.signal.aborted || outcome.error === null;
         const closed = this.group?.close({ isInterrupted: !isOrderly });
         const limitMs = outcome.error === null ? CLEAN_CLOSE_MS : CLOSE_MS;
         await within(this.world.clock, limitMs, closed);
@@ -409,7 +412,7 @@ export class Agent {
           client: this.hello ?? {},
           isLeaving: () => this.askedToLeave !== null || this.isClientGone,
           callBuiltIn: async (procedure, args) => {
-            const calls = await this.openCalls();
+            const calls = await this.awaitCalls();
             return calls.call(calls.endpoint, procedure, args);
           },
           notify: (text) =>
@@ -428,7 +431,7 @@ export class Agent {
       hasLeft: async () => {
         const { link, rosters } = await this.joined.promise;
         if (this.drain.signal.aborted) return false;
-        if (this.isProgramOver) return true;
+        if (this.hasLeftDeliberately) return true;
         // With `--fail-fast`, all members exit as soon as one finishes. If that is why this member
         // is exiting, treat it as having left normally too.
         this.hasOtherFinished =
@@ -440,7 +443,7 @@ export class Agent {
 
   private async leave({ finished }: AgentRequestOf<'leave'>): Promise<void> {
     const { group } = this;
-    this.isProgramOver = finished !== undefined;
+    this.hasLeftDeliberately = finished !== undefined;
     // Tell the program that it is losing its locks, and let the code that runs under them finish.
     // If it still holds items, it keeps its locks until they are done (see `forwardEvent`).
     if (group !== null && group.locks.held.length > 0 && !this.pool.holdsItems) {
@@ -473,7 +476,7 @@ export class Agent {
 
   // --- Requests that are answered asynchronously ---
 
-  private startRequest(request: OpenRequest, characters: number): void {
+  private startRequest(request: OpenRequest, lineLength: number): void {
     const { id } = request;
     if (this.openRequests.has(id)) refuseUsage(`id ${id} is in use by a pending request`);
     const refusal = this.openRequests.refusalOf(request.type);
@@ -481,11 +484,11 @@ export class Agent {
       if ('packed' in request) this.group?.store.discard([{ json: null, packed: request.packed }]);
       throw refusal;
     }
-    const wait = waitOf(request, this.world.clock);
-    this.openRequests.add(request, wait, characters);
+    const wait = createWait(request, this.world.clock);
+    this.openRequests.add(request, wait, lineLength);
     void this.answer(request, wait).then(
-      (message) => this.close(id, message),
-      (error: unknown) => this.close(id, refusalOf(id, error)),
+      (message) => this.finishRequest(id, message),
+      (error: unknown) => this.finishRequest(id, refusalOf(id, error)),
     );
   }
 
@@ -512,15 +515,15 @@ export class Agent {
     request: AgentRequestOf<'receive'>,
     wait: OperationWait,
   ): Promise<AgentMessage> {
-    for (let left = request.count ?? 1; ; left -= 1) {
+    for (let remaining = request.count ?? 1; ; remaining -= 1) {
       const message = (await group.answer(request, wait)) as AgentMessageOf<'received'>;
       const isOver = wait.signal.aborted || this.state === 'ended';
-      if (left === 1 || isOver || message.packed !== undefined) return message;
+      if (remaining === 1 || isOver || message.packed !== undefined) return message;
       this.world.send({ ...message, more: true });
     }
   }
 
-  private close(id: number, answer: AgentMessage): void {
+  private finishRequest(id: number, answer: AgentMessage): void {
     const wasFull = !this.hasRoom;
     if (!this.openRequests.remove(id)) return;
     this.world.send(answer);
@@ -533,17 +536,18 @@ export class Agent {
     if (given.length !== 1)
       refuseUsage('publish requires exactly one of content, contentBase64 and path');
     const bytes = decodeTextOrBase64(content, contentBase64);
-    await this.openCalls();
-    const brought = await this.pool.bring({
+    await this.awaitCalls();
+    const submission = await this.pool.bring({
       name,
       content: path === undefined ? { bytes } : { path },
     });
-    if (brought.kind === 'refused') refuseUsage(`publish ${name ?? path ?? ''}: ${brought.text}`);
-    return { type: 'published', id, item: brought.item, added: brought.kind === 'added' };
+    if (submission.kind === 'refused')
+      refuseUsage(`publish ${name ?? path ?? ''}: ${submission.text}`);
+    return { type: 'published', id, item: submission.item, added: submission.kind === 'added' };
   }
 
   /** Waits for the current view's `Calls`; there is none during a view change. */
-  private async openCalls(): Promise<Calls> {
+  private async awaitCalls(): Promise<Calls> {
     while (this.calls === null || this.calls.isClosed) await this.nextCalls.promise;
     return this.calls;
   }
@@ -571,21 +575,22 @@ export class Agent {
     const notice = this.failFastNotice(outcome);
     const cause = outcome.error === null ? '' : `: ${outcome.error.message}`;
     const code = outcome.error?.code ?? 'E_INTERRUPTED';
-    const termination = this.isProgramOver
+    const explanation = this.hasLeftDeliberately
       ? 'this member left while the operation was pending'
       : 'the agent has exited';
-    const gone = new FlockstepError(code, notice?.text ?? `${termination}${cause}`);
+    const pendingRequestError = new FlockstepError(code, notice?.text ?? `${explanation}${cause}`);
     if (notice !== null) this.world.send(notice);
-    for (const id of this.openRequests.removeAll()) this.world.send(refusalOf(id, gone));
+    for (const id of this.openRequests.removeAll())
+      this.world.send(refusalOf(id, pendingRequestError));
     this.maps.close();
     this.lifetime.end();
-    const error = this.failed
+    const error = this.hasTooManyBadLines
       ? {
           code: 'E_USAGE',
           message: `the agent exited after ${BAD_LINES_MAX} invalid request lines`,
         }
       : outcome.error;
-    const exitCode = this.failed ? 2 : outcome.exitCode;
+    const exitCode = this.hasTooManyBadLines ? 2 : outcome.exitCode;
     const report = this.world.reportOf?.(outcome) ?? null;
     const boundedError = error === null ? null : { ...error, message: boundedText(error.message) };
     const ended = { type: 'ended', exitCode, error: boundedError, report };
@@ -599,8 +604,8 @@ export class Agent {
    * time.
    */
   private failFastNotice({ error }: MasterOutcome): AgentMessageOf<'notice'> | null {
-    const isOwnEnd = this.leaving.signal.aborted || this.drain.signal.aborted;
-    if (this.group?.link.isFailFast !== true || isOwnEnd) return null;
+    const isEndRequested = this.leaving.signal.aborted || this.drain.signal.aborted;
+    if (this.group?.link.isFailFast !== true || isEndRequested) return null;
     return failFastNoticeOf(error, this.hasOtherFinished);
   }
 
@@ -612,7 +617,7 @@ export class Agent {
       // The invalid line was meant to be a collective, so take part in that collective and make it
       // fail. Collectives are matched by their order: if this one were skipped, the other members
       // would pair it with this client's next one.
-      const round = {
+      const failingCollective = {
         type: 'exchange',
         id: 0,
         kind: 'exchange',
@@ -620,16 +625,19 @@ export class Agent {
         refused: reason,
       } as const;
       this.group
-        ?.answer(round, new OperationWait(round.kind, this.world.clock, undefined))
+        ?.answer(
+          failingCollective,
+          new OperationWait(failingCollective.kind, this.world.clock, undefined),
+        )
         .catch(ignoreRequestFailure);
     }
     this.badLines += 1;
     if (this.badLines < BAD_LINES_MAX) return;
-    this.failed = true;
+    this.hasTooManyBadLines = true;
     this.clientGone();
   }
 
   private sendError({ code, message: text }: FlockstepError): void {
-    this.world.send({ type: 'error', line: this.line, code, text: boundedText(text) });
+    this.world.send({ type: 'error', line: this.lineNumber, code, text: boundedText(text) });
   }
 }

@@ -5,7 +5,7 @@
 import type { CommandResult, OutputSpool, StreamDigest } from '../../base/ports/workers.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { boundedText, errnoOf, messageOf } from '../../base/errors/errors.ts';
-import { isMomentary } from '../../base/errors/file-failure.ts';
+import { isServerErrno } from '../../base/errors/file-failure.ts';
 import { RESULT_TAIL_BYTES, STDOUT_KEPT_BYTES } from '../../base/records/limits.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { REASON_CHARACTERS_MAX, withoutMiddle } from '../../coordinator/wire/reasons.ts';
@@ -43,7 +43,7 @@ const spoolStreams = (
   } catch (error) {
     ignoreFailure(error);
     const errno = errnoOf(error) ?? '';
-    return isMomentary(errno)
+    return isServerErrno(errno)
       ? { spoolErrno: errno }
       : { failed: boundedText(`its output could not be stored: ${messageOf(error)}`) };
   }

@@ -48,18 +48,18 @@ export class OpenMaps {
     if (this.isClosed) throw new FlockstepError('E_INTERRUPTED', `map ${map} was cancelled`);
     if (open.isAwaited) refuseUsage(`map ${map} already has a pending map-wait request`);
     open.isAwaited = true;
-    const over = new AbortController();
+    const waitEnded = new AbortController();
     for (const each of [signal, open.closed.signal])
-      each.addEventListener('abort', () => over.abort(), { signal: over.signal });
+      each.addEventListener('abort', () => waitEnded.abort(), { signal: waitEnded.signal });
     try {
       const followed = await (open.followed ??= this.follow(map, open.calls));
-      const outcomes = await followed.next(over.signal);
+      const outcomes = await followed.next(waitEnded.signal);
       if (outcomes.length === 0)
         throw new FlockstepError('E_INTERRUPTED', `map ${map} was cancelled`);
       return { type: 'mapped', id, outcomes };
     } finally {
       open.isAwaited = false;
-      over.abort();
+      waitEnded.abort();
     }
   }
 

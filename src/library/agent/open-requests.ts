@@ -17,7 +17,7 @@ export const OPEN_REQUESTS_MAX = 100_000;
 const OPEN_CHARACTERS_MAX = 512 * 1024 * 1024;
 
 /** The number and total length of the open requests that share a limit. */
-class Load {
+class RequestTotals {
   count = 0;
   characters = 0;
 
@@ -28,15 +28,15 @@ class Load {
 
 interface OpenRequest {
   readonly wait: OperationWait;
-  readonly load: Load | null;
+  readonly load: RequestTotals | null;
   /** The length of the request's line. */
   readonly characters: number;
 }
 
 export class OpenRequests {
   private readonly requests = new Map<number, OpenRequest>();
-  private readonly publishes = new Load();
-  private readonly operations = new Load();
+  private readonly publishes = new RequestTotals();
+  private readonly operations = new RequestTotals();
 
   /** Backpressure: the agent should stop reading lines while this is false. */
   get hasRoom(): boolean {
@@ -50,7 +50,7 @@ export class OpenRequests {
   /** The error for a request of this type that is over the limit, or null. */
   refusalOf(type: string): FlockstepError | null {
     const { operations } = this;
-    if (this.loadOf(type) !== operations || !operations.isFull) return null;
+    if (this.totalsFor(type) !== operations || !operations.isFull) return null;
     const megabytes = Math.round(operations.characters / 1e6);
     return new FlockstepError(
       'E_BUDGET',
@@ -60,7 +60,7 @@ export class OpenRequests {
   }
 
   add({ id, type }: { id: number; type: string }, wait: OperationWait, characters: number): void {
-    const load = this.loadOf(type);
+    const load = this.totalsFor(type);
     this.requests.set(id, { wait, load, characters });
     if (load === null) return;
     load.count += 1;
@@ -93,7 +93,7 @@ export class OpenRequests {
    * Collectives are not limited, because rejecting one would leave the members disagreeing about
    * which collective comes next.
    */
-  private loadOf(type: string): Load | null {
+  private totalsFor(type: string): RequestTotals | null {
     if (type === 'publish') return this.publishes;
     return ['send', 'receive', 'call', 'lock'].includes(type) ? this.operations : null;
   }

@@ -38,7 +38,7 @@ type Lease = Pick<Assignment, 'item' | 'token'>;
 /** How an attempt ended. */
 type AttemptOutcome = Partial<CommandResult>;
 
-interface Held {
+interface HeldItem {
   readonly worker: number;
   readonly assignment: Assignment;
   readonly sinceMs: number;
@@ -56,9 +56,9 @@ export interface ClientPoolOptions {
 }
 
 /** The set of items that a claim accepts. */
-type Wanted = Pick<ReadonlySet<string>, 'has'>;
+type ItemFilter = Pick<ReadonlySet<string>, 'has'>;
 
-const PLAIN: Wanted = { has: (item) => !isMapCall(item) };
+const PLAIN_ITEMS: ItemFilter = { has: (item) => !isMapCall(item) };
 const EMPTY = new Uint8Array(0);
 /**
  * How long the client may still complete an item that it has abandoned, by leaving its loop over
@@ -66,7 +66,7 @@ const EMPTY = new Uint8Array(0);
  * afterwards.
  */
 const ABANDONED_MS = 5_000;
-const ABANDONED = 'its loop exited before the item was finished; claim() keeps an item';
+const ABANDONED_REASON = 'its loop exited before the item was finished; claim() keeps an item';
 
 export class ClientPool implements WorkerPool {
   readonly size: number;
@@ -74,15 +74,15 @@ export class ClientPool implements WorkerPool {
   readonly bringsInputs = true;
   private readonly options: ClientPoolOptions;
   /** The numbers of the workers that are neither ready nor holding an item. */
-  private readonly unclaimed: number[];
+  private readonly freeWorkers: number[];
   /** The workers that have been reported to the master as ready. */
-  private readonly waiting = new Set<number>();
+  private readonly readyWorkers = new Set<number>();
   /**
    * The number of open claims, keyed by the set of items that they accept. There is one entry for
    * plain claims, and one for each map in progress.
    */
-  private readonly claims = new Map<Wanted, number>([[PLAIN, 0]]);
-  private readonly held = new Set<Held>();
+  private readonly claims = new Map<ItemFilter, number>([[PLAIN_ITEMS, 0]]);
+  private readonly held = new Set<HeldItem>();
   private readonly emptied = new Condition();
   private events: WorkerEvents | null = null;
   private readonly started = deferred<WorkerEvents>();
@@ -93,13 +93,13 @@ export class ClientPool implements WorkerPool {
    */
   private hold: boolean | null = null;
   private ended = false;
-  private gone = false;
+  private isClientGone = false;
   private takesClaims = true;
 
   constructor(options: ClientPoolOptions) {
     this.options = options;
     this.size = options.size;
-    this.unclaimed = Array.from({ length: options.size }, (_, index) => index + 1);
+    this.freeWorkers = Array.from({ length: options.size }, (_, index) => index + 1);
   }
 
   /** Whether the client has asked for an item, and holds none. */
@@ -115,26 +115,26 @@ export class ClientPool implements WorkerPool {
 
   /** Throws E_USAGE if open claims plus held items would exceed `size`. */
   claim(count: number): void {
-    const held = [...this.held].filter(({ assignment }) => PLAIN.has(assignment.item));
-    const open = held.length + this.claimsOf(PLAIN);
+    const held = [...this.held].filter(({ assignment }) => PLAIN_ITEMS.has(assignment.item));
+    const open = held.length + this.claimsOf(PLAIN_ITEMS);
     if (open + count > this.size)
       refuseUsage(
         `cannot claim ${count} more ${count === 1 ? 'item' : 'items'}: this member already holds ` +
           `or has requested ${open}, and its limit is ${this.size} (--workers)`,
       );
-    this.claimAmong(PLAIN, count);
+    this.claimAmong(PLAIN_ITEMS, count);
   }
 
   /**
    * Adds `count` claims that accept only `items`. If these are a map's items, the job is also kept
    * from finishing until `endClaims` is called, even if `count` is 0.
    */
-  claimAmong(items: Wanted, count: number): void {
+  claimAmong(items: ItemFilter, count: number): void {
     this.claims.set(items, this.takesClaims ? this.claimsOf(items) + count : 0);
     this.matchWorkers();
   }
 
-  endClaims(items: Wanted): void {
+  endClaims(items: ItemFilter): void {
     this.claims.delete(items);
     this.matchWorkers();
   }
@@ -156,13 +156,13 @@ export class ClientPool implements WorkerPool {
 
   /** Throws E_LEASE if the client does not hold the item. */
   complete(request: AgentRequestOf<'complete'>): void {
-    const held = this.heldUnder(request);
+    const held = this.requireHeld(request);
     this.end(held, resultOfCompletion(request, held.assignment.spool, this.options.writeFile));
   }
 
   /** Throws E_LEASE if the client does not hold the item. */
   release(lease: Lease): void {
-    this.end(this.heldUnder(lease), { released: true });
+    this.end(this.requireHeld(lease), { released: true });
   }
 
   /**
@@ -172,7 +172,7 @@ export class ClientPool implements WorkerPool {
   abandon(lease: Lease): void {
     const held = this.find(lease);
     if (held === undefined) return;
-    void this.revokeAfter(held, ABANDONED_MS, ABANDONED, { failed: ABANDONED });
+    void this.revokeAfter(held, ABANDONED_MS, ABANDONED_REASON, { failed: ABANDONED_REASON });
   }
 
   /**
@@ -180,7 +180,7 @@ export class ClientPool implements WorkerPool {
    * Returns whether the client still holds items.
    */
   disconnect(): boolean {
-    this.gone = true;
+    this.isClientGone = true;
     return this.held.size > 0;
   }
 
@@ -193,8 +193,8 @@ export class ClientPool implements WorkerPool {
    * Releases the client's items or, if `failed` is given, fails their attempts with that reason.
    */
   endHeld(failed?: string): void {
-    const how = failed === undefined ? ({ released: true } as const) : { failed };
-    for (const held of this.held) this.end(held, how);
+    const attemptOutcome = failed === undefined ? ({ released: true } as const) : { failed };
+    for (const held of this.held) this.end(held, attemptOutcome);
   }
 
   setHold(hold: boolean | null): void {
@@ -213,7 +213,7 @@ export class ClientPool implements WorkerPool {
   async start(events: WorkerEvents): Promise<void> {
     this.events = events;
     this.started.resolve(events);
-    for (const worker of this.waiting) events.ready(worker);
+    for (const worker of this.readyWorkers) events.ready(worker);
   }
 
   wants(item: string): boolean {
@@ -223,7 +223,7 @@ export class ClientPool implements WorkerPool {
   assign(worker: number, assignment: Assignment): void {
     if (this.ended) return;
     invariant(
-      this.waiting.delete(worker),
+      this.readyWorkers.delete(worker),
       `worker ${worker} must request an item before receiving one`,
     );
     const { clock, send } = this.options;
@@ -231,7 +231,7 @@ export class ClientPool implements WorkerPool {
     this.held.add(held);
     const claim = this.claimFor(assignment.item);
     if (claim !== undefined) this.claims.set(claim, this.claimsOf(claim) - 1);
-    if (this.gone || claim === undefined) {
+    if (this.isClientGone || claim === undefined) {
       this.end(held, { released: true });
       return this.matchWorkers();
     }
@@ -255,9 +255,9 @@ export class ClientPool implements WorkerPool {
   }
 
   expectsInputs(): boolean {
-    if (this.ended || this.gone) return false;
+    if (this.ended || this.isClientGone) return false;
     const hasOpenMap = this.claims.size > 1;
-    return hasOpenMap || (this.hold ?? this.claimsOf(PLAIN) === 0);
+    return hasOpenMap || (this.hold ?? this.claimsOf(PLAIN_ITEMS) === 0);
   }
 
   settled({ item, token }: Lease, outcome: Settlement): void {
@@ -284,11 +284,11 @@ export class ClientPool implements WorkerPool {
     };
   }
 
-  private claimsOf(items: Wanted): number {
+  private claimsOf(items: ItemFilter): number {
     return this.claims.get(items) ?? 0;
   }
 
-  private claimFor(item: string): Wanted | undefined {
+  private claimFor(item: string): ItemFilter | undefined {
     for (const [items, count] of this.claims) if (count > 0 && items.has(item)) return items;
     return undefined;
   }
@@ -299,26 +299,26 @@ export class ClientPool implements WorkerPool {
    */
   private matchWorkers(): void {
     const open = [...this.claims.values()].reduce((sum, count) => sum + count, 0);
-    while (this.waiting.size < open) {
-      const worker = this.unclaimed.shift() ?? this.waiting.size + this.held.size + 1;
-      this.waiting.add(worker);
+    while (this.readyWorkers.size < open) {
+      const worker = this.freeWorkers.shift() ?? this.readyWorkers.size + this.held.size + 1;
+      this.readyWorkers.add(worker);
       this.events?.ready(worker);
     }
-    for (const worker of this.waiting) {
-      if (this.waiting.size === open) return;
+    for (const worker of this.readyWorkers) {
+      if (this.readyWorkers.size === open) return;
       if (this.events?.recall?.(worker) !== true) continue;
-      this.waiting.delete(worker);
-      this.unclaimed.push(worker);
+      this.readyWorkers.delete(worker);
+      this.freeWorkers.push(worker);
     }
   }
 
-  private find({ item, token }: Lease): Held | undefined {
+  private find({ item, token }: Lease): HeldItem | undefined {
     for (const held of this.held)
       if (held.assignment.item === item && held.assignment.token === token) return held;
     return undefined;
   }
 
-  private heldUnder({ item, token }: Lease): Held {
+  private requireHeld({ item, token }: Lease): HeldItem {
     const held = this.find({ item, token });
     if (held !== undefined) return held;
     throw new FlockstepError(
@@ -327,12 +327,12 @@ export class ClientPool implements WorkerPool {
     );
   }
 
-  private end(held: Held, how: AttemptOutcome): void {
+  private end(held: HeldItem, attemptOutcome: AttemptOutcome): void {
     if (!this.held.delete(held)) return;
     const { worker } = held;
     held.timer.abort();
     if (this.held.size === 0) this.emptied.notifyAll();
-    this.unclaimed.push(worker);
+    this.freeWorkers.push(worker);
     const nothing = streamDigestOf(EMPTY);
     this.events?.result({
       worker,
@@ -346,23 +346,23 @@ export class ClientPool implements WorkerPool {
       stdout: nothing,
       stderr: nothing,
       stdoutBase64: '',
-      ...how,
+      ...attemptOutcome,
     });
   }
 
   private async revokeAfter(
-    held: Held,
+    held: HeldItem,
     delayMs: number,
     why: string,
-    how: AttemptOutcome,
+    attemptOutcome: AttemptOutcome,
   ): Promise<void> {
     await sleepExcludingOutages(this.options, delayMs, held.timer.signal);
-    if (this.held.has(held)) this.revoke(held, why, how);
+    if (this.held.has(held)) this.revoke(held, why, attemptOutcome);
   }
 
-  private revoke(held: Held, reason: string, how: AttemptOutcome): void {
+  private revoke(held: HeldItem, reason: string, attemptOutcome: AttemptOutcome): void {
     const { item, token } = held.assignment;
     this.options.send({ type: 'revoked', item, token, reason });
-    this.end(held, how);
+    this.end(held, attemptOutcome);
   }
 }

@@ -22,7 +22,7 @@ import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 import type { HostOptions } from '../options/host-options.ts';
 import { fileWordsOf } from '../../base/template/file-words.ts';
 import { listFilesBesideScripts } from '../../host/workers/command/neighbours.ts';
-import { companionsOf } from '../../jobs/pipelines/shared/files.ts';
+import { listCompanionFiles } from '../../jobs/pipelines/shared/files.ts';
 import { deferred } from '../../base/async/queues.ts';
 import { openJobPorts } from './host.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
@@ -64,13 +64,13 @@ const dependencyPorts = (
   options: MasterOptions,
   { equipment: { setup } = {} }: HostOptions,
 ): Pick<MasterPorts, 'programs' | 'versions'> & Required<Pick<PoolOptions, 'onSetUp'>> => {
-  let changed: Readonly<NodeJS.ProcessEnv> | undefined;
+  let setupEnvironment: Readonly<NodeJS.ProcessEnv> | undefined;
   const { promise: setUp, resolve: markSetUp } = deferred();
   // The files named PATH.* next to each `--with` path, such as its index.
-  const companions = Object.values(options.shared ?? {}).flatMap(companionsOf);
+  const companions = Object.values(options.shared ?? {}).flatMap(listCompanionFiles);
   const findPrograms = (): Promise<Map<string, string>> =>
-    programFiles(options.command, changed, options.workdir);
-  const found = realDependencies(findPrograms, {
+    programFiles(options.command, setupEnvironment, options.workdir);
+  const baseDependencies = realDependencies(findPrograms, {
     constants: textsAsPrograms(options.command, setup),
     fileWords: (isPath) =>
       fileWordsOf(
@@ -80,10 +80,10 @@ const dependencyPorts = (
         companions,
       ),
   });
-  const named = [...Object.values(options.shared ?? {}), ...companions, ...process.argv];
+  const knownPaths = [...Object.values(options.shared ?? {}), ...companions, ...process.argv];
   const port = {
-    ...found,
-    besideScripts: async () => listFilesBesideScripts(await findPrograms(), named),
+    ...baseDependencies,
+    besideScripts: async () => listFilesBesideScripts(await findPrograms(), knownPaths),
   };
   return {
     versions: setup === undefined ? port : { ...port, setUp },
@@ -92,7 +92,7 @@ const dependencyPorts = (
     // recorded only with each attempt.
     programs: async () => (await readCurrentPrograms(port)).filter((each) => !isFromSetup(each)),
     onSetUp: (environment) => {
-      changed = environment;
+      setupEnvironment = environment;
       port.forget();
       markSetUp();
     },
@@ -123,23 +123,23 @@ export const openCommandPorts = async (
   checkCommand(options, searchPathOf(host));
   const ports = await openJobPorts(host, options, corpus);
   const { directory, log } = ports;
-  const spare = new SpareHost();
+  const earlyWorkerHost = new SpareHost();
   const realOutput = await realpath(host.output);
   const startsOnDemand = !expectsWork(host, options, directory);
   const { onSetUp, ...dependencies } = dependencyPorts(options, host);
   return {
     ...ports,
     probes: (kind) => {
-      if (!startsOnDemand) spare.launch();
+      if (!startsOnDemand) earlyWorkerHost.launch();
       return ports.probes(kind);
     },
     close: () => {
-      spare.close();
+      earlyWorkerHost.close();
       return ports.close?.();
     },
     workers: (epoch, incarnation) =>
       new HostedWorkerPool({
-        spare,
+        spare: earlyWorkerHost,
         startsOnDemand,
         onSetUp,
         size: options.workers,

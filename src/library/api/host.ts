@@ -14,7 +14,7 @@ import { loadFlock } from '../../host/fs/locks/flock.ts';
 import { parseInputSources } from '../../host/inputs/files/source.ts';
 import { linkJobDirectories } from '../../host/fs/job-links.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
-import { directoryIdentity, isMissingHere, RealIdentity } from '../../host/fs/mount/identity.ts';
+import { directoryIdentity, isDeadOnThisHost, RealIdentity } from '../../host/fs/mount/identity.ts';
 import { DirectoryJournalFiles } from '../../host/fs/journal.ts';
 import { COORDINATION_DIRECTORY } from '../../host/inputs/files/job-directories.ts';
 import { LockProcess } from '../../host/fs/locks/lock-process.ts';
@@ -130,7 +130,7 @@ const controlPorts = (
     reach: (reach) => medium.setReach(reach),
     readsQuickly: () => medium.isQuick,
     lacksRoom: () => findSpaceShortage(dir) ?? '',
-    isMissing: isMissingHere,
+    isMissing: isDeadOnThisHost,
     ...(outageTimeoutMs !== null && { outages }),
     random: realRandom,
     identity: new RealIdentity(dir),
@@ -309,7 +309,7 @@ const corpusPorts = (
  * `journals` is a local directory for the journals, or null to store them in the coordination
  * directory.
  */
-const callFiles = (directory: RealDirectory, journals: string | null) => {
+const locateCallLogs = (directory: RealDirectory, journals: string | null) => {
   const journal = (epoch: string, endpoint: string): JournalFiles =>
     new DirectoryJournalFiles(
       journals === null
@@ -341,17 +341,17 @@ export const openJobPorts = async (
   const output = await openOutputDirectory(corpus.output, { create });
   const directory = await openCoordinationDirectory(corpus.directory, { create });
   linkJobDirectories(directory.root, output);
-  const { nextIncarnation: draw, ...ports } = controlPorts(
+  const { nextIncarnation: randomIncarnation, ...ports } = controlPorts(
     { ...host, dir: corpus.directory, output: corpus.output },
     directory,
     options,
     outageTimeoutOf(options),
   );
-  const { corpusOf, nextIncarnation } = corpusPorts(corpus, ports, draw);
+  const { corpusOf, nextIncarnation } = corpusPorts(corpus, ports, randomIncarnation);
   return {
     ...ports,
     close: () => corpus.step?.close(),
-    calls: { clusterKey, ...callFiles(directory, journals) },
+    calls: { clusterKey, ...locateCallLogs(directory, journals) },
     corpus: corpusOf,
     store: realStore(ports, output, { extendsIndex: true, streamBytesMax: options.outputBytesMax }),
     nextIncarnation,

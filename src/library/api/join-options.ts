@@ -25,20 +25,25 @@ const flag =
   (value) => ({ [name]: convert(value) });
 
 const isTrue = (value?: boolean): boolean => value === true;
-const seconds = (ms?: number): number | undefined => (ms === undefined ? undefined : ms / 1000);
-const list = (values: readonly unknown[] = []): string | undefined =>
+const toSeconds = (ms?: number): number | undefined => (ms === undefined ? undefined : ms / 1000);
+const commaSeparated = (values: readonly unknown[] = []): string | undefined =>
   values.length === 0 ? undefined : values.join(',');
 
 /** Appends the time limits for retries to the `--timeout` flag that `timeoutMs` produced. */
 const laterTimeouts: Option<readonly number[]> = (later, { timeout }) =>
-  timeout === undefined ? {} : { timeout: list([timeout, ...(later ?? []).map(seconds)]) };
+  timeout === undefined
+    ? {}
+    : { timeout: commaSeparated([timeout, ...(later ?? []).map(toSeconds)]) };
 
 const OPTIONS = {
   /** The coordination directory, on a file system that every member sees. */
   dir: flag<string>('dir'),
   /** The directory for the results of items. */
   output: flag<string>('output'),
-  /** Directories of input files, or files that list paths. By default, the members publish the items. */
+  /**
+   * Directories of input files, or files that list paths. By default, the members publish the
+   * items.
+   */
   input: flag<string | readonly string[]>('input'),
   /** Creates `dir` and `output` if they are missing. Default: false. */
   create: flag<boolean>('create', isTrue),
@@ -54,23 +59,25 @@ const OPTIONS = {
    */
   rank: flag<number>('rank'),
   /**
-   * Ignores the launcher: the program joins the members in the directory, or starts alone. It cannot be
-   * combined with `size`. Default: true if there is neither a launcher nor `size`.
+   * Ignores the launcher: the program joins the members in the directory, or starts alone. It
+   * cannot be combined with `size`. Default: true if there is neither a launcher nor `size`.
    */
   join: flag<boolean>('join'),
   /**
-   * Stops all members as soon as one is lost or leaves (docs/reference/groups.md#when-a-member-fails).
-   * Default: false.
+   * Stops all members as soon as one is lost or leaves
+   * (docs/reference/groups.md#when-a-member-fails). Default: false.
    */
   failFast: flag<boolean>('fail-fast', isTrue),
-  /** The name under which the members meet. Default: the launcher's job and step, or else 'default'. */
+  /**
+   * The name under which the members meet. Default: the launcher's job and step, or else 'default'.
+   */
   run: flag<string>('run-id'),
   /** Fails unless the job has this id. */
   epoch: flag<string>('epoch'),
   /** The maximum number of items that this member holds or waits for at once. Default: 64. */
   workers: flag<number>('workers'),
   /** An item that is not completed within this time is taken back. Default: no limit. */
-  timeoutMs: flag<number>('timeout', seconds),
+  timeoutMs: flag<number>('timeout', toSeconds),
   /**
    * The successive time limits for retries after a timeout. It needs
    * `timeoutMs`.
@@ -79,9 +86,14 @@ const OPTIONS = {
   /** The number of attempts before an item, or a call of `map`, counts as failed. Default: 3. */
   maxAttempts: flag<number>('max-attempts'),
   /** Which failures to retry. 'exit' stands for `item.fail`. Default: both. */
-  retryOn: flag<readonly ('exit' | 'timeout')[]>('retry-on', list),
-  /** The delays before the second attempt, the third and so on. The last value repeats. Default: no delay. */
-  retryDelaysMs: flag<readonly number[]>('retry-delay', (delays) => list(delays?.map(seconds))),
+  retryOn: flag<readonly ('exit' | 'timeout')[]>('retry-on', commaSeparated),
+  /**
+   * The delays before the second attempt, the third and so on. The last value repeats. Default: no
+   * delay.
+   */
+  retryDelaysMs: flag<readonly number[]>('retry-delay', (delays) =>
+    commaSeparated(delays?.map(toSeconds)),
+  ),
   /**
    * Stops the job when too many items have failed permanently. Give a count, such as 100, or a
    * percentage, such as '10%'. Default: no limit.
@@ -90,27 +102,30 @@ const OPTIONS = {
   /** Creates an item from each file that is left in `item.out`. Default: false. */
   feedback: flag<boolean>('feedback', isTrue),
   /** A member whose agent writes no heartbeat for this long counts as dead. Default: 30 s. */
-  memberTtlMs: flag<number>('member-ttl', seconds),
+  memberTtlMs: flag<number>('member-ttl', toSeconds),
   /** How long the members wait for each other at the start. Default: 60 s. */
-  joinTimeoutMs: flag<number>('join-timeout', seconds),
+  joinTimeoutMs: flag<number>('join-timeout', toSeconds),
   /** How long one proof of the lock may take. Default: 30 s. */
-  clusterTimeoutMs: flag<number>('cluster-timeout', seconds),
+  clusterTimeoutMs: flag<number>('cluster-timeout', toSeconds),
   /**
    * How long to wait for a file server that does not respond. Default: 30 minutes. If you set
    * `failFast`, or lower `memberTtlMs` or `clusterTimeoutMs`, the default is about `memberTtlMs`
    * instead.
    */
-  outageTimeoutMs: flag<number>('outage-timeout', seconds),
+  outageTimeoutMs: flag<number>('outage-timeout', toSeconds),
   /**
-   * The time between two proofs of the lock. With 0, the lock is proved only at the start and when the
-   * members change. Default: 60 s.
+   * The time between two proofs of the lock. With 0, the lock is proved only at the start and when
+   * the members change. Default: 60 s.
    */
-  renewIntervalMs: flag<number>('renew-interval', seconds),
+  renewIntervalMs: flag<number>('renew-interval', toSeconds),
   /** The kind of lock. Default: 'auto'. */
   lock: flag<LockOption>('lock'),
   /** How long held items may still be completed when the member ends. Default: 30 s. */
-  shutdownGraceMs: flag<number>('shutdown-grace', seconds),
-  /** A file with a secret that authenticates calls and messages (docs/reference/calls.md#authentication). */
+  shutdownGraceMs: flag<number>('shutdown-grace', toSeconds),
+  /**
+   * A file with a secret that authenticates calls and messages
+   * (docs/reference/calls.md#authentication).
+   */
   clusterKey: flag<string>('cluster-key'),
   /** A file that is kept up to date with this member's metrics, in Prometheus format. */
   metrics: flag<string>('metrics'),

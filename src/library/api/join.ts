@@ -64,7 +64,7 @@ const isInUse = (error: unknown): boolean => isFlockstepError(error) && error.co
  * A resumed `map` reuses stored results even if variables captured by its function have changed.
  * For programs without `onEvent`, this listener reports the reuse once, as a process warning.
  */
-const warnOfReuse = (): ((event: ClusterEvent) => void) => {
+const createReuseWarner = (): ((event: ClusterEvent) => void) => {
   let hasWarned = false;
   return (event) => {
     if (hasWarned || event.type !== 'notice' || event.kind !== 'reused') return;
@@ -139,13 +139,13 @@ class ProcessChannel implements AgentChannel {
   }
 
   listen(onLine: (line: string) => void, onEnd: (why: string) => void): void {
-    let hasStarted = false;
-    this.child.process.stdout?.once('data', () => (hasStarted = true));
+    let hasWrittenOutput = false;
+    this.child.process.stdout?.once('data', () => (hasWrittenOutput = true));
     this.child.process.stdout?.on('data', forEachLine(onLine));
     void this.child.ended.then(({ status, signal, startError }) => {
-      const words = startError === null ? this.child.stderrTail.trim() : messageOf(startError);
-      const why = words === '' ? (signal ?? `exit status ${status}`) : words;
-      onEnd(hasStarted ? why : withTaskLimit(why));
+      const errorText = startError === null ? this.child.stderrTail.trim() : messageOf(startError);
+      const why = errorText === '' ? (signal ?? `exit status ${status}`) : errorText;
+      onEnd(hasWrittenOutput ? why : withTaskLimit(why));
     });
   }
 
@@ -184,16 +184,17 @@ class ProcessChannel implements AgentChannel {
 }
 
 /**
- * Makes this program a member of a group that shares only a directory. It resolves when the members have
- * met (docs/reference/groups.md#joining-a-group). It installs no signal handler, and keeps the process alive
- * until the member ends. The program may block its event loop.
+ * Makes this program a member of a group that shares only a directory. It resolves when the members
+ * have met (docs/reference/groups.md#joining-a-group). It installs no signal handler, and keeps the
+ * process alive until the member ends. The program may block its event loop.
  *
  * @throws `E_USAGE` if an option has an invalid value. An unknown option only causes a warning.
  * @throws `E_DIRECTORY` if a directory is missing or cannot be used.
  * @throws `E_IN_USE` if another group is running in the directory.
- * @throws `E_RENDEZVOUS` if the members do not meet within `joinTimeoutMs`, or their options conflict.
- * @throws `E_NOT_QUALIFIED` if a lock on one host does not exclude the others. The rarer codes are in
- * docs/reference/errors.md.
+ * @throws `E_RENDEZVOUS` if the members do not meet within `joinTimeoutMs`, or their options
+ * conflict.
+ * @throws `E_NOT_QUALIFIED` if a lock on one host does not exclude the others. The rarer codes are
+ * in docs/reference/errors.md.
  *
  * @example
  * // Start it with `mpirun -n 4 node sum.js` or `srun -n 4 node sum.js`.
@@ -207,7 +208,7 @@ export const join = async <P extends Procedures = Procedures>(
   if (options.dir === '' || options.output === '')
     refuseUsage('join: the options `dir` and `output` must not be empty strings');
   warnOfUnknownOptions(options);
-  const listener = options.onEvent ?? warnOfReuse();
+  const listener = options.onEvent ?? createReuseWarner();
   const onEvent = (event: ClusterEvent): void => {
     if (event.type === 'notice' && event.kind === EXTRA_MEMBER_NOTICE)
       process.emitWarning(event.text, 'ExtraMemberWarning');

@@ -7,7 +7,7 @@ import { silentLog } from '../../base/ports/log.ts';
 import { identityRuleOf } from '../../base/records/legacy/identity-rule.ts';
 import { RealCorpus } from '../../host/inputs/corpus.ts';
 import { SLOW_READ_BYTES } from '../../host/inputs/files/identifier.ts';
-import { previewCorpus, scanInputs, type Preview } from '../../host/inputs/preview.ts';
+import { createPreviewInputs, scanInputs, type Preview } from '../../host/inputs/preview.ts';
 import { ledgerCopy, storedPositionsOf } from '../../runner/ledger/copy.ts';
 import { emptyShard, type ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { lastSelection } from '../../runner/ledger/selection/selections.ts';
@@ -48,20 +48,24 @@ export const listInCopy = async (
   options: MasterOptions,
   { hashesLargeFiles }: { readonly hashesLargeFiles: boolean },
 ): Promise<ListedCopy> => {
-  const sources = {
+  const previewOptions = {
     ...(await corpusOptions(host, options)),
     isLocal: true,
     ...(!hashesLargeFiles && { hashedBytesMax: SLOW_READ_BYTES }),
   };
-  const stored = await findStoredJob(sources.directory, host.log ?? silentLog);
+  const stored = await findStoredJob(previewOptions.directory, host.log ?? silentLog);
   const epoch = stored?.job.epoch ?? '';
   const { states, corpus, next } = stored
-    ? await copyJob(stored, sources)
-    : { states: [emptyShard(epoch, 0, 1)], corpus: previewCorpus({ ...sources, epoch }), next: 1 };
+    ? await copyJob(stored, previewOptions)
+    : {
+        states: [emptyShard(epoch, 0, 1)],
+        corpus: createPreviewInputs({ ...previewOptions, epoch }),
+        next: 1,
+      };
   const atStoredPositions = storedPositionsOf(states);
-  const last =
+  const continuedSelection =
     stored && !corpus.namesInputs() ? await lastSelection(stored.ports.directory, epoch) : null;
-  const selection = last?.selection ?? next;
+  const selection = continuedSelection?.selection ?? next;
   const selector = new Selector(
     { selection },
     ledgerCopy(states, { view: next, selection }, silentLog),
@@ -79,7 +83,7 @@ export const listInCopy = async (
   const take = (input: FoundInput): void => void inputs.push(input);
   const refused = await scanInputs(corpus, take, knownInputsLookup(selector, selector.count));
   await selector.add(inputs.map(newItemOf));
-  const { problems = [] } = (await sources.step?.previewed()) ?? {};
+  const { problems = [] } = (await previewOptions.step?.previewed()) ?? {};
   return {
     stored,
     selector,

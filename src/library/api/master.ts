@@ -39,7 +39,12 @@ import { createDeclaredOutputs } from './declared-outputs.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
 import { stepSource } from '../../jobs/pipelines/source.ts';
 import { awaitStartingRuns } from '../../jobs/pipelines/starting-runs.ts';
-import { continuedStep, jobsOf, openStep, type ResolvedStep } from '../../jobs/pipelines/step.ts';
+import {
+  findStepToResume,
+  jobsOf,
+  openStep,
+  type ResolvedStep,
+} from '../../jobs/pipelines/step.ts';
 import { openCheckedValues, hashInputLists, hashValueFiles } from './values.ts';
 import { markReading } from '../../host/process/start-marks.ts';
 import { cachedStatus } from '../../host/fs/file-stamp.ts';
@@ -53,7 +58,7 @@ export const resolvePipelineStep = async (
   host: StepHostOptions,
   options: MasterOptions,
 ): Promise<ResolvedStep | null> => {
-  const own = directoriesOf(host);
+  const directories = directoriesOf(host);
   const report = (text: string): void => host.log?.info(FOR_PEOPLE, text);
   if (host.step !== undefined) {
     const shared = (host.step.shared ?? []).map(({ given }) => given);
@@ -62,9 +67,10 @@ export const resolvePipelineStep = async (
       ...shared.filter((path) => cachedStatus(path)?.isFile() !== true),
     ];
     if (paths.length > 0) await awaitStartingRuns(paths, report);
-    return { ...(await openStep(host.step, own)), tables: await hashValueFiles(host) };
+    return { ...(await openStep(host.step, directories)), tables: await hashValueFiles(host) };
   }
-  const step = options.continuesSelection === true ? await continuedStep(own.directory) : null;
+  const step =
+    options.continuesSelection === true ? await findStepToResume(directories.directory) : null;
   if (step !== null)
     await awaitStartingRuns(
       step.from.map(({ output }) => output),
@@ -81,7 +87,7 @@ export const corpusOptions = async (
   host: HostOptions,
   options: MasterOptions,
 ): Promise<Omit<CorpusOptions, 'epoch'>> => {
-  const files = await fileCorpusOptions(host, options);
+  const fileOptions = await fileCorpusOptions(host, options);
   const { log = silentLog } = host;
   const step = await resolvePipelineStep(host, options);
   if (step !== null)
@@ -89,13 +95,13 @@ export const corpusOptions = async (
       realPathOf(directoriesOf(host).directory),
       jobsOf(step).map(({ directory }) => directory.root),
     );
-  const lists = await hashInputLists(host, options, { step, directory: files.directory });
+  const lists = await hashInputLists(host, options, { step, directory: fileOptions.directory });
   const values = await openCheckedValues(host, options, step);
   return {
-    ...files,
+    ...fileOptions,
     ...(step && {
       step: stepSource(step, directoriesOf(host), options, log, namesFile),
-      outputs: createDeclaredOutputs(host, options, files, earlierResultFinder(step)),
+      outputs: createDeclaredOutputs(host, options, fileOptions, earlierResultFinder(step)),
     }),
     values,
     lists,
@@ -117,8 +123,8 @@ const explorationPorts = async (
 };
 
 /**
- * Prepares the directories, locks and workers of a master on this host, for `runMaster`. A `pool` does
- * the work in place of commands.
+ * Prepares the directories, locks and workers of a master on this host, for `runMaster`. A `pool`
+ * does the work in place of commands.
  *
  * @throws `E_USAGE`, `E_COMMAND` or `E_DIRECTORY` if an option, the command or a path is invalid.
  * @throws `E_RECORD` if a stored file is damaged, and `E_NATIVE` if the addon for locks cannot be
@@ -149,8 +155,8 @@ export const openHost = async (
 };
 
 /**
- * Compiles the schemas of a procedure that other masters may call. Pass the result to `runMaster` in
- * `calls.procedures` (docs/reference/calls.md#with-runmaster).
+ * Compiles the schemas of a procedure that other masters may call. Pass the result to `runMaster`
+ * in `calls.procedures` (docs/reference/calls.md#with-runmaster).
  *
  * @throws `E_USAGE` if the definition is invalid.
  *
@@ -160,10 +166,9 @@ export const openHost = async (
  *   name: 'tickets.take',
  *   effect: 'journal',
  *   arguments: { type: 'object', additionalProperties: false },
- *   result: { type: 'object', additionalProperties: false, properties: { n: { type: 'integer' } } },
- *   initialState: { n: 0 },
- *   decide: (state) => ({ outcome: { ok: true, result: state as { n: number } }, effect: {} }),
- *   reduce: (state) => ({ n: (state as { n: number }).n + 1 }),
+ *   result: { type: 'object', additionalProperties: false, properties: { n: { type: 'integer' } }
+ *   }, initialState: { n: 0 }, decide: (state) => ({ outcome: { ok: true, result: state as { n:
+ *   number } }, effect: {} }), reduce: (state) => ({ n: (state as { n: number }).n + 1 }),
  * });
  * ```
  */
@@ -171,9 +176,9 @@ export const defineProcedure = async (spec: ProcedureSpec): Promise<Procedure> =
   compileProcedure(spec, await loadSchemaCompiler());
 
 /**
- * Runs `flockstep master` inside this process, with the options that `openHost` was given. The program
- * must not block its event loop meanwhile. On several hosts, give all masters the same `size` and `run`.
- * It never rejects: if the run fails, the outcome has the `error`.
+ * Runs `flockstep master` inside this process, with the options that `openHost` was given. The
+ * program must not block its event loop meanwhile. On several hosts, give all masters the same
+ * `size` and `run`. It never rejects: if the run fails, the outcome has the `error`.
  *
  * @example
  * ```ts

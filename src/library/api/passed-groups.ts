@@ -14,7 +14,7 @@ import { isCoordination } from '../../jobs/reader/locate.ts';
 import { findJob } from '../../jobs/reader/open.ts';
 import { revisionRequest } from '../../runner/ledger/rules/revisions.ts';
 import { readAllRevisions } from '../../runner/ledger/selection/revisions.ts';
-import { GNU_PARALLEL, mayLeaveGroups, splitOperands } from '../options/groups.ts';
+import { GNU_PARALLEL, mayPassGroupsToCommand, splitOperands } from '../options/groups.ts';
 import type { Parsed } from '../options/parse.ts';
 import { coordinationPathOf } from '../options/settings.ts';
 import { workingDirectory } from '../../host/process/raw-bytes.ts';
@@ -29,17 +29,17 @@ const LITERAL_GROUPS_WARNING =
 
 /**
  * Whether the job has recorded a version of its command that includes `:::` and the values after
- * it. `given` is the coordination directory, if the caller already knows it.
+ * it. `knownDir` is the coordination directory, if the caller already knows it.
  */
 const hasRunWithLiteralGroups = async (
   { operands, values }: Parsed,
-  given?: string,
+  knownDir?: string,
 ): Promise<boolean> => {
   const { placeholder, workdir } = values;
-  const whole = commandIdentity({ command: operands, placeholder, workdir });
-  const { sha256 } = revisionRequest(whole, [], null);
+  const literalCommand = commandIdentity({ command: operands, placeholder, workdir });
+  const { sha256 } = revisionRequest(literalCommand, [], null);
   try {
-    const dir = given ?? coordinationPathOf(values, workingDirectory());
+    const dir = knownDir ?? coordinationPathOf(values, workingDirectory());
     const job = isCoordination(dir) ? await findJob(dir) : null;
     const revisions = job === null ? [] : await readAllRevisions(job.ports, job.view.epoch);
     return revisions.some((revision) => revision.sha256 === sha256);
@@ -68,8 +68,8 @@ export const resolveValueGroups = async (
   dir?: string,
 ): Promise<{ parsed: Parsed; warnings: string[] }> => {
   const { command, combinations } = splitOperands(parsed);
-  const isOpen = parsed.command.takesCommand === true && combinations.length > 0;
-  if (!isOpen || !mayLeaveGroups(parsed)) return { parsed, warnings: [] };
+  const hasValueGroups = parsed.command.takesCommand === true && combinations.length > 0;
+  if (!hasValueGroups || !mayPassGroupsToCommand(parsed)) return { parsed, warnings: [] };
   if (await hasRunWithLiteralGroups(parsed, dir))
     return { parsed: { ...parsed, leavesGroups: true }, warnings: [LITERAL_GROUPS_WARNING] };
   // The script is either the first word, or the second after an interpreter.

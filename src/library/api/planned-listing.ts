@@ -6,7 +6,7 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { ITEM_NUMBER, differingColumns } from '../../base/records/items/values.ts';
-import { PlanReader, planIn, type JobPlan } from '../../jobs/pipelines/job-plan.ts';
+import { PlanReader, itemPlanIn, type JobPlan } from '../../jobs/pipelines/job-plan.ts';
 import { JobReader } from '../../jobs/reader/open.ts';
 import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
 import { listsRetained, type ListOptions } from '../../jobs/reader/results/job-listing.ts';
@@ -59,7 +59,7 @@ const withoutState = ({ state: _state, stateReason: _reason, ...row }: ItemResul
   row;
 
 const withState = (row: ItemResult, plan: JobPlan): ItemResult => {
-  const { state, reasons = [] } = (row.status === 'done' ? planIn(plan, row.item) : null) ?? {};
+  const { state, reasons = [] } = (row.status === 'done' ? itemPlanIn(plan, row.item) : null) ?? {};
   // An `undone` item was marked for a rerun that it no longer needs, so remove that state.
   if (state === 'up-to-date') return plan.undone.has(row.item) ? withoutState(row) : row;
   if (state === undefined || state === 'waiting' || state === 'failed') return row;
@@ -76,11 +76,11 @@ const withState = (row: ItemResult, plan: JobPlan): ItemResult => {
 export const listingWithPlan = (listing: ResultListing, plan: JobPlan): ResultListing => {
   const { facts, undone, values } = plan;
   if (!mayHaveChanges(facts) && undone.size + values.size === 0) return listing;
-  const [returning, leaving] = [new Set(plan.returning), new Set<string>()];
+  const [restoredItems, supersededItems] = [new Set(plan.returning), new Set<string>()];
   for (const [item, { returnsTo }] of facts.inputs) {
-    if (returnsTo === undefined || planIn(plan, item)?.state !== 'up-to-date') continue;
-    leaving.add(item).add(facts.predecessors.get(item)?.item ?? item);
-    returning.add(returnsTo);
+    if (returnsTo === undefined || itemPlanIn(plan, item)?.state !== 'up-to-date') continue;
+    supersededItems.add(item).add(facts.predecessors.get(item)?.item ?? item);
+    restoredItems.add(returnsTo);
   }
   // While an edited input waits to run again, its old result is normally still listed. The
   // exception is an input that was edited twice: the run on version 2 may have overwritten the
@@ -88,19 +88,24 @@ export const listingWithPlan = (listing: ResultListing, plan: JobPlan): ResultLi
   const predecessors = new Set(Array.from(facts.predecessors.values(), ({ item }) => item));
   for (const [item, state] of listing.parts.retained ?? [])
     if (state === AWAITS_NEW_CONTENT && !predecessors.has(item) && facts.losses.has(item))
-      leaving.add(item);
+      supersededItems.add(item);
   const revise = (stored: ItemResult): ItemResult => {
     const { item, parameters } = stored;
-    const present = values.get(item);
+    const currentValues = values.get(item);
     const row =
-      present === undefined || differingColumns(parameters, present).length === 0
+      currentValues === undefined || differingColumns(parameters, currentValues).length === 0
         ? stored
         : {
             ...stored,
-            parameters: [...parameters.filter(({ name }) => name === ITEM_NUMBER), ...present],
+            parameters: [
+              ...parameters.filter(({ name }) => name === ITEM_NUMBER),
+              ...currentValues,
+            ],
           };
-    if (returning.has(item)) return { ...withoutState(row), current: true, superseded: false };
-    return leaving.has(item) ? { ...row, current: false, superseded: true } : withState(row, plan);
+    if (restoredItems.has(item)) return { ...withoutState(row), current: true, superseded: false };
+    return supersededItems.has(item)
+      ? { ...row, current: false, superseded: true }
+      : withState(row, plan);
   };
   return new ResultListing({ ...listing.parts, samples: undefined, revise });
 };
@@ -130,7 +135,9 @@ export const readPlannedListing = async (
   const plan = await new PlanReader({ extendsIndex }).read(job, output);
   // An item whose pending rerun is no longer needed still has its old result. If the listing left
   // such results out, list again to include them.
-  const upToDate = [...plan.undone].filter((item) => planIn(plan, item)?.state === 'up-to-date');
+  const upToDate = [...plan.undone].filter(
+    (item) => itemPlanIn(plan, item)?.state === 'up-to-date',
+  );
   if (upToDate.length > 0 && !listsRetained(options))
     listing = await list({ ...options, alsoRetained: new Set(upToDate) });
   return { listing: listingWithPlan(listing, plan), plan };

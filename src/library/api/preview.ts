@@ -5,15 +5,15 @@
  * depends on its digest.
  */
 import { resolve } from 'node:path';
-import { doubtsIn } from '../../runner/changes/rules/doubts.ts';
+import { collectDoubts } from '../../runner/changes/rules/doubts.ts';
 import { itemsOf } from '../../runner/explore/adoption.ts';
 import { entriesOf } from '../../runner/explore/log.ts';
 import {
   commandValuesOf,
   preview,
-  previewCorpus,
+  createPreviewInputs,
   scanInputs,
-  type OnOpen,
+  type OnPendingItem,
   type Preview,
   type PreviewOptions,
 } from '../../host/inputs/preview.ts';
@@ -44,7 +44,7 @@ import {
   knownInputsLookup,
   newItemOf,
 } from '../../runner/scheduler/input-import.ts';
-import { readJob, warnOfUnusedIdentity } from '../../runner/ledger/selection/job-record.ts';
+import { readJob, warnIfOncePerContentIgnored } from '../../runner/ledger/selection/job-record.ts';
 import { ledgerCopy, storedPositionsOf } from '../../runner/ledger/copy.ts';
 import { readLedger } from '../../runner/ledger/reader.ts';
 import { Selector } from '../../runner/ledger/selection/selector.ts';
@@ -60,7 +60,7 @@ import { previewRevision } from '../../runner/ledger/selection/revisions.ts';
 import { PathComparison } from '../../host/inputs/paths/path-states.ts';
 import type { Doubts } from '../../runner/ledger/rules/rerun-decision.ts';
 import {
-  checkContinued,
+  checkCanContinue,
   lastSelection,
   readRefusal,
 } from '../../runner/ledger/selection/selections.ts';
@@ -74,7 +74,7 @@ import { realStore } from '../../jobs/store/store-port.ts';
 import { declarationsOf } from '../../base/template/declared-paths.ts';
 import type { RealCorpus } from '../../host/inputs/corpus.ts';
 import { PlannedActions } from '../../host/inputs/paths/planned-actions.ts';
-import { faultOfMade } from '../../host/inputs/paths/made-paths.ts';
+import { checkDeclaredPath } from '../../host/inputs/paths/made-paths.ts';
 import { DeclaredOwners } from '../../runner/changes/declared-owners.ts';
 import { evaluateResults, type ResultsEvaluation } from '../../runner/changes/evaluation.ts';
 import type { JobPaths } from '../../runner/changes/rules/job-paths.ts';
@@ -173,10 +173,10 @@ const selectInputs = async (
   const stateOf = (item: NewItem): ItemState | undefined => selector.stateOf(selector.keyOf(item));
   const select = async (items: readonly NewItem[]): Promise<void> => {
     for (const item of items) oldest = Math.min(oldest, stateOf(item)?.selection ?? -1);
-    const before = items.map(stateOf);
+    const statesBefore = items.map(stateOf);
     await selector.add(items);
     for (const [at, item] of items.entries()) {
-      const state = before[at];
+      const state = statesBefore[at];
       const hadFinished = state?.phase === 'done' || state?.phase === 'failed';
       if (hadFinished && stateOf(item)?.phase === 'pending')
         reopened.set(selector.keyOf(item), state);
@@ -208,16 +208,16 @@ const firstPending = (
   count: number,
   scope?: ItemScope,
 ): Pending[] => {
-  const firstOf = (all: readonly Pending[]): Pending[] =>
+  const lowestNumbered = (all: readonly Pending[]): Pending[] =>
     all.toSorted((a, b) => numberIn(a.parameters) - numberIn(b.parameters) || 0).slice(0, count);
   let found: Pending[] = [];
   for (const { pending, items } of count === 0 ? [] : states)
     for (const item of pending) {
       const state = items.get(item) as ItemState;
       if (isInScope(scope, state)) found.push({ item, ...state });
-      if (found.length > count + IMPORT_BATCH_SIZE) found = firstOf(found);
+      if (found.length > count + IMPORT_BATCH_SIZE) found = lowestNumbered(found);
     }
-  return firstOf(found);
+  return lowestNumbered(found);
 };
 
 /**
@@ -248,8 +248,8 @@ const describePending = async (
     if (values === null) continue;
     const refusal = await planned.addShown(values, owners.conflictsOf(item));
     const { reasons } = planItem(item.item, reopened.get(item.item) ?? item, facts);
-    const isRequested = reasons.length === 0 || (options.rerun === 'all' && item.grants > 0);
-    const reason = isRequested ? `--rerun ${options.rerun}` : reasonsText(reasons);
+    const isForcedRerun = reasons.length === 0 || (options.rerun === 'all' && item.grants > 0);
+    const reason = isForcedRerun ? `--rerun ${options.rerun}` : reasonsText(reasons);
     first.push({ ...values, reason, ...(refusal && { refusal }) });
   }
   for (const item of pending.slice(count))
@@ -259,7 +259,7 @@ const describePending = async (
 
 /** Warns about options that conflict with the stored job. */
 const warnOfConflictingOptions = (job: Job, options: MasterOptions, log: Log): void => {
-  warnOfUnusedIdentity(job, options.oncePerContent, log);
+  warnIfOncePerContentIgnored(job, options.oncePerContent, log);
   for (const name of ['epoch', 'shards'] as const)
     if (options[name] !== null && options[name] !== job[name])
       log.warn(
@@ -269,12 +269,16 @@ const warnOfConflictingOptions = (job: Job, options: MasterOptions, log: Log): v
       );
 };
 
-const selectedIn = (states: readonly ShardState[]): number => {
+const countSelected = (states: readonly ShardState[]): number => {
   const { items, earlier = 0 } = countsOf(states);
   return items - earlier;
 };
 
-const reportOpen = (states: readonly ShardState[], onOpen: OnOpen, scope?: ItemScope): void => {
+const reportUnfinished = (
+  states: readonly ShardState[],
+  onOpen: OnPendingItem,
+  scope?: ItemScope,
+): void => {
   for (const { pending, leased, items } of states)
     for (const item of [...pending, ...leased]) {
       if (!isInScope(scope, items.get(item))) continue;
@@ -289,8 +293,8 @@ export const selectRequested = async (
   end: LogEnd,
   options: MasterOptions,
 ): Promise<void> => {
-  const unpublished = { results: {}, onCancelled: () => Promise.resolve() };
-  await applyRequests({ ports, run, selector, selectsDone: true, ...unpublished }, end);
+  const withoutPublishing = { results: {}, onCancelled: () => Promise.resolve() };
+  await applyRequests({ ports, run, selector, selectsDone: true, ...withoutPublishing }, end);
   for await (const { items, kept } of readAdditionsOfRun(ports, run, {
     end,
     until: end.position,
@@ -342,10 +346,15 @@ export const evaluateJob = async (
     revisions: (await previewRevision(ports, epoch, request, options.scope)).revisions,
     files: new PathComparison().port,
     store: realStore(ports, resolve(host.output), { streamBytesMax: options.outputBytesMax }),
-    faultOfMade,
+    faultOfMade: checkDeclaredPath,
     limits: commandLimitsOf(options),
   });
-  const context = { ports, revisions: judgement.revisions, faultOfMade, absolute: resolve };
+  const context = {
+    ports,
+    revisions: judgement.revisions,
+    faultOfMade: checkDeclaredPath,
+    absolute: resolve,
+  };
   const owners = new DeclaredOwners({ ...context, readStates: async () => states });
   return { ports, epoch, states, judgement, owners };
 };
@@ -368,7 +377,7 @@ export const copyJob = async (
   const states = await readLedger({ epoch, shards }, ports);
   const catalog = catalogInMemory(await readSources(ports, epoch));
   const next = Math.max(view, ...states.map((state) => state.view)) + 1;
-  return { states, corpus: previewCorpus({ ...inputs, epoch, catalog }), next };
+  return { states, corpus: createPreviewInputs({ ...inputs, epoch, catalog }), next };
 };
 
 /**
@@ -394,77 +403,86 @@ const describePlan = async (
   const { states, verdicts } = facts;
   // Whether the advice may suggest `--only` and `--touch`, which these kinds of job do not support.
   const mayName = !feedback && explore === undefined && host.watch !== true;
-  const isRequested = rerun === 'all' && scope === undefined;
+  const isForcedRerun = rerun === 'all' && scope === undefined;
   return {
-    notices: isRequested ? [] : await buildPlanNotices(ports, facts, { mayName }),
+    notices: isForcedRerun ? [] : await buildPlanNotices(ports, facts, { mayNameItems: mayName }),
     failures: countInScope(scope, states, 'failed'),
-    doubts: doubtsIn(states, verdicts),
+    doubts: collectDoubts(states, verdicts),
   };
 };
 
 /** Previews a run of an existing job, by replaying the start of the run on a copy of its ledger. */
 const previewInJob = async (
   stored: StoredJob,
-  line: PreviewedRun,
+  previewedRun: PreviewedRun,
   count: number,
-  onOpen?: OnOpen,
+  onOpen?: OnPendingItem,
 ): Promise<RunPreview> => {
   const { ports, job, view } = stored;
   const { epoch } = job;
-  const { inputs, options } = line;
+  const { inputs, options } = previewedRun;
   warnOfConflictingOptions(job, options, ports.log);
   const { states, corpus, next } = await copyJob(stored, inputs);
   const timeMarks = countsOf(states).leased > 0 ? null : timeMarksOf(ports.directory, epoch, null);
-  const before = { ...(await lastSelection(ports.directory, epoch)), items: selectedIn(states) };
+  const previousSelection = {
+    ...(await lastSelection(ports.directory, epoch)),
+    items: countSelected(states),
+  };
   // A run without input options continues the previous selection. Null if the run makes a new one.
-  const last = corpus.namesInputs() ? null : before;
-  if (last !== null) checkContinued(last);
-  const selection = last?.selection ?? next;
+  const continuedSelection = corpus.namesInputs() ? null : previousSelection;
+  if (continuedSelection !== null) checkCanContinue(continuedSelection);
+  const selection = continuedSelection?.selection ?? next;
   const { rerun = null, retryFailed = false, feedback, scope } = options;
-  const restoresResults = last === null && restoreRetained(states).size > 0;
-  const evaluated = await evaluateJob({ ports, epoch, states }, line.host, options);
+  const restoresResults = continuedSelection === null && restoreRetained(states).size > 0;
+  const evaluated = await evaluateJob({ ports, epoch, states }, previewedRun.host, options);
   const { judgement } = evaluated;
   const verdicts = rerun === 'changed' ? mergeRerunDecisions(judgement) : undefined;
-  const rule = { outdated: judgement.outdated, verdicts, scope };
+  const rerunRule = { outdated: judgement.outdated, verdicts, scope };
   const storedStates = storedPositionsOf(states);
   const end = await readLogEnd(ports, epoch);
-  const held = await readHeldCancels(ports, end);
+  const heldCancellations = await readHeldCancels(ports, end);
   const selector = new Selector(
     {
       selection,
-      ...rule,
+      ...rerunRule,
       retriesFailed: retryFailed,
-      heldCancels: () => Promise.resolve(held),
+      heldCancels: () => Promise.resolve(heldCancellations),
       ...(feedback ? { filesOf: (...result) => corpus.resultFiles(...result) } : {}),
     },
-    ledgerCopy(states, { view: next, selection, ...rule }, ports.log),
+    ledgerCopy(states, { view: next, selection, ...rerunRule }, ports.log),
   );
   selector.identity = identityRuleOf(job);
   corpus.enterJob(enteredJob(selector));
   const run = { epoch, selection, inputOptions: corpus.inputOptions() };
   await selectRequested({ ports, run, selector }, end, options);
   const reopened = new Map<string, ItemState>();
-  const { refused, oldest, ...named } = await selectInputs(corpus, selector, count, reopened);
-  if (last !== null && retryFailed) await selector.retryFailed();
-  if (last === null) await warnOfAbandonedRerun(evaluated);
-  if (onOpen !== undefined) reportOpen(states, onOpen, scope);
-  const items = selectedIn(states);
-  const hasRefused = (await readRefusal(ports.directory, epoch)) !== null;
-  const refusesAlike = last !== null || hasRefused === refused.length > 0;
-  const hasSameItems = oldest >= before.selection && items === before.items;
+  const { refused, oldest, ...inputSummary } = await selectInputs(
+    corpus,
+    selector,
+    count,
+    reopened,
+  );
+  if (continuedSelection !== null && retryFailed) await selector.retryFailed();
+  if (continuedSelection === null) await warnOfAbandonedRerun(evaluated);
+  if (onOpen !== undefined) reportUnfinished(states, onOpen, scope);
+  const items = countSelected(states);
+  const didPreviousRunRefuse = (await readRefusal(ports.directory, epoch)) !== null;
+  const hasSameRefusalStatus =
+    continuedSelection !== null || didPreviousRunRefuse === refused.length > 0;
+  const hasSameItems = oldest >= previousSelection.selection && items === previousSelection.items;
   const { changed } = (await inputs.step?.previewed()) ?? {};
   const facts = await planFactsOf({ ...evaluated, states: storedStates() }, changed);
   return {
     items,
-    ...(await describePending(evaluated, { corpus, facts, reopened }, line, count)),
+    ...(await describePending(evaluated, { corpus, facts, reopened }, previewedRun, count)),
     refused,
     job: {
       counts: countsOf(states),
-      isSameSelection: !before.isIncomplete && hasSameItems && refusesAlike,
+      isSameSelection: !previousSelection.isIncomplete && hasSameItems && hasSameRefusalStatus,
       restoresResults,
-      ...named,
+      ...inputSummary,
       timeMarks,
-      ...(await describePlan(evaluated, facts, line)),
+      ...(await describePlan(evaluated, facts, previewedRun)),
       paths: judgement.paths,
       view,
       request: end.position,
@@ -480,7 +498,7 @@ export const previewHost = async (
   host: HostOptions,
   options: MasterOptions,
   count: number,
-  onOpen?: OnOpen,
+  onOpen?: OnPendingItem,
 ): Promise<RunPreview> => {
   const inputs = {
     ...(await corpusOptions(host, options)),

@@ -11,7 +11,7 @@ import { Child } from '../../host/process/child.ts';
 type Listener = (failure: string | Error | null, status: number) => void;
 
 /** The statuses with which a program exits after HUP, INT and TERM. */
-const STATUSES_OF_STOPPED = [129, 130, 143];
+const STOP_SIGNAL_EXIT_STATUSES = [129, 130, 143];
 
 /**
  * All members share one pair of handlers, because Node warns when an event has more than ten
@@ -27,7 +27,7 @@ const onUncaught = (error: Error): void => {
 };
 
 const onExit = (status: number): void => {
-  const isOrderly = status === 0 || STATUSES_OF_STOPPED.includes(status);
+  const isOrderly = status === 0 || STOP_SIGNAL_EXIT_STATUSES.includes(status);
   const failure = uncaught ?? (isOrderly ? null : `its program exited with status ${status}`);
   for (const listener of listeners) listener(failure, status);
 };
@@ -47,7 +47,7 @@ export const onProgramExit = (listener: Listener): (() => void) => {
  * A shell script that sends URG to process $0 on each stop signal. A trap interrupts `read`, so the
  * loop restarts it, and exits only at end of input.
  */
-const RELAY = `trap 'kill -s URG "$0"; again=1' HUP INT TERM
+const RELAY_SCRIPT = `trap 'kill -s URG "$0"; again=1' HUP INT TERM
 again=1; while [ "$again" ]; do again=; read -r line; done`;
 
 /**
@@ -62,7 +62,7 @@ again=1; while [ "$again" ]; do again=; read -r line; done`;
 export const relayStopSignals = (agent: Child): void => {
   const { pid } = agent.process;
   if (pid === undefined) return;
-  const relay = new Child('/bin/sh', ['-c', RELAY, String(pid)], {
+  const relay = new Child('/bin/sh', ['-c', RELAY_SCRIPT, String(pid)], {
     env: {},
     stdio: ['pipe', 'ignore', 'ignore'],
   });

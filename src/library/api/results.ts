@@ -9,8 +9,8 @@ import { readPlannedListing } from './planned-listing.ts';
 
 /**
  * Yields each finished item once, with its newest result, in the order of the inputs. It also
- * works while the job runs. If the coordination directory was removed, it reads the files in `results/`
- * and `failures/`.
+ * works while the job runs. If the coordination directory was removed, it reads the files in
+ * `results/` and `failures/`.
  *
  * @throws `E_DIRECTORY` or `E_RECORD` if the job cannot be read.
  *
@@ -22,17 +22,17 @@ import { readPlannedListing } from './planned-listing.ts';
  */
 export async function* readResults(options: ResultsOptions): AsyncGenerator<ItemResult> {
   const dirs = locateResults(undefined, options);
-  const wanted = { ...options, ...dirs, ignoresStored: options.lastLines === false };
+  const listingOptions = { ...options, ...dirs, ignoresStored: options.lastLines === false };
   const { job, list } = await openResults(dirs);
-  const { listing } = await readPlannedListing(job, list, wanted);
+  const { listing } = await readPlannedListing(job, list, listingOptions);
   yield* listing.rows(statusesOf(options));
   // Several jobs with different --dir values may share this output directory. It links only to the
   // latest job's coordination directory, so the other jobs' results are read directly from the
   // result files.
-  const isLinked =
+  const isDirFromLink =
     options.dir === undefined && dirs.dir !== null && dirname(dirs.dir) !== dirs.output;
-  if (!isLinked || !hasResults(dirs.output)) return;
+  if (!isDirFromLink || !hasResults(dirs.output)) return;
   const listed = new Set(Array.from(listing.rows(statusesOf(options)), ({ item }) => item));
-  for (const result of (await readListing({ ...wanted, dir: null })).rows())
+  for (const result of (await readListing({ ...listingOptions, dir: null })).rows())
     if (!listed.has(result.item)) yield result;
 }

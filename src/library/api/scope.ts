@@ -82,10 +82,10 @@ export const resolveOnlyScope = async (settings: Settings): Promise<Settings> =>
     hashesLargeFiles: false,
   });
   const candidates = await findCandidates(copy);
-  const exact = groupBy(candidates, ([, { name }]) => name);
+  const candidatesByName = groupBy(candidates, ([, { name }]) => name);
   const itemsOfFile = fileLookup(copy);
   const named = only.flatMap((query) => {
-    const byName = itemsMatching(exact.get(query) ?? candidates, query);
+    const byName = itemsMatching(candidatesByName.get(query) ?? candidates, query);
     const found = byName.length > 0 ? byName : itemsOfFile(query);
     return found.length > 0 ? found : refuseUnmatched(candidates, query);
   });

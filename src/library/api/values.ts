@@ -12,7 +12,7 @@ import { hashFile } from '../../host/fs/content.ts';
 import { cachedStatus } from '../../host/fs/file-stamp.ts';
 import { copyOf, type Copies } from '../../host/inputs/copies.ts';
 import { realPathOf } from '../../host/fs/paths.ts';
-import type { Lists, ValuesReading } from '../../host/inputs/stored-lists.ts';
+import type { Lists, LoadValuesArguments } from '../../host/inputs/stored-lists.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
 import { filesOf, type Placeholders } from '../../host/inputs/values/load.ts';
 import type { LoadedValues } from '../../host/inputs/values/loaded.ts';
@@ -47,13 +47,13 @@ export const openCheckedValues = async (
     remark: (text: string) => log.info(FOR_PEOPLE, text),
     copies,
   };
-  const hasFiles = spec?.kind === 'combinations' && spec.multiplies === 'files';
-  const hasResults = step !== null && step.from.length > 0;
+  const combinesWithFiles = spec?.kind === 'combinations' && spec.multiplies === 'files';
+  const combinesWithResults = step !== null && step.from.length > 0;
   const onColumns = (
     { columns, added = [] }: Pick<LoadedValues, 'columns' | 'added'>,
     areNew: boolean,
   ): void => {
-    const others = hasResults ? 'results' : hasFiles ? 'files' : 'values';
+    const others = combinesWithResults ? 'results' : combinesWithFiles ? 'files' : 'values';
     const notice = noticeOfUnnamed(options, { others, columns, added });
     // The notice is about a `:::` column that has no placeholder in the command. It is a warning
     // unless the command receives the values anyway (`isPassed`), for example through `{}`. It is
@@ -64,18 +64,23 @@ export const openCheckedValues = async (
   };
   // Validate the values only on a master whose rank is 0 or not yet assigned, because only the root
   // master reads them.
-  const checks = (options.rank ?? 0) === 0;
-  if (!hasResults) {
+  const shouldValidate = (options.rank ?? 0) === 0;
+  if (!combinesWithResults) {
     const onValues = shellSyntaxWarner(
       options,
       namesFile,
       (text, fields) => log.warn(fields, text),
-      hasFiles ? [] : undefined,
+      combinesWithFiles ? [] : undefined,
     );
-    const ofItems = { onValues, onColumns, needs: options.needs, nameTemplate: step?.nameTemplate };
-    const values = spec && new Values(spec, { ...common, ...ofItems });
-    const isRegular = checks && (await values?.check());
-    if (checks && isRegular === false && watch === true)
+    const itemOptions = {
+      onValues,
+      onColumns,
+      needs: options.needs,
+      nameTemplate: step?.nameTemplate,
+    };
+    const values = spec && new Values(spec, { ...common, ...itemOptions });
+    const isRegular = shouldValidate && (await values?.check());
+    if (shouldValidate && isRegular === false && watch === true)
       refuseUsage(
         '--watch requires the list or table to be a regular file, ' +
           'because any master may need to read it',
@@ -85,10 +90,14 @@ export const openCheckedValues = async (
   // With `--from`, a row of values is not an item by itself, but is combined with upstream results.
   // The pipeline code names and validates the resulting items, so only the columns are checked
   // here.
-  const trial = spec && new Values(spec, { ...common, remark: () => undefined });
-  if (trial === null) await checkColumns(step, null, used);
-  else if (checks && (await trial.check()))
-    await checkColumns(step, inputsAmong(await allEntries(trial.scan({ rank: 0, size: 1 }))), used);
+  const valuesForCheck = spec && new Values(spec, { ...common, remark: () => undefined });
+  if (valuesForCheck === null) await checkColumns(step, null, used);
+  else if (shouldValidate && (await valuesForCheck.check()))
+    await checkColumns(
+      step,
+      inputsAmong(await allEntries(valuesForCheck.scan({ rank: 0, size: 1 }))),
+      used,
+    );
   return spec && new Values(spec, { ...common, onColumns });
 };
 
@@ -131,15 +140,15 @@ export const hashInputLists = async (
   { step, directory }: { readonly step: ResolvedStep | null; readonly directory: string },
 ): Promise<Lists | undefined> => {
   const { input, values: spec, copies } = host;
-  const ofPaths = [input ?? []]
+  const inputPaths = [input ?? []]
     .flat()
     .map((path) => (path === '-' ? path : relative('.', path) || '.'));
   const tables = step?.tables ?? (await hashValueFiles(host));
-  const found = [...tables, ...(await hashRegularFiles(ofPaths, copies))].slice(0, TABLES_MAX);
+  const found = [...tables, ...(await hashRegularFiles(inputPaths, copies))].slice(0, TABLES_MAX);
   if (found.length === 0) return undefined;
   const root = realPathOf(directory);
   const files = found.map(({ path, ...file }) => ({ ...file, relative: relative(root, path) }));
   if (!spec) return { files };
-  const reading: ValuesReading = { spec, placeholders: placeholdersOf(options, step) };
+  const reading: LoadValuesArguments = { spec, placeholders: placeholdersOf(options, step) };
   return { files, values: JSON.stringify(reading) };
 };

@@ -17,7 +17,7 @@ import {
   type AgentMessageOf,
 } from '../../coordinator/wire/messages.ts';
 import { Item } from './item.ts';
-import { Lines, errorOfEnd } from './lines.ts';
+import { AgentConnection, errorOfEnd } from './lines.ts';
 import { LockClient, type HeldLock } from './locks.ts';
 import { Maps, type MapOptions } from './map/maps.ts';
 import { deferred, type Deferred } from '../../base/async/queues.ts';
@@ -85,8 +85,8 @@ export interface ClusterEnd {
 }
 
 /**
- * An input for `Cluster.publish`: its content or the path of a file, and optionally a name. A `content`
- * may be up to 1 MiB.
+ * An input for `Cluster.publish`: its content or the path of a file, and optionally a name. A
+ * `content` may be up to 1 MiB.
  */
 export type NewInput = { readonly name?: string | null } & (
   { readonly content: string | Uint8Array } | { readonly path: string }
@@ -100,20 +100,25 @@ export interface Recovery {
   readonly size: number;
   /** The ids of the members, by rank. */
   readonly members: readonly string[];
-  /** The members that took part in the last completed operation and are gone, with their former ranks. */
+  /**
+   * The members that took part in the last completed operation and are gone, with their former
+   * ranks.
+   */
   readonly gone: readonly { readonly id: string; readonly rank: number; readonly host: string }[];
-  /** The ids of the new members. They run their program from the beginning, so send them your state. */
+  /**
+   * The ids of the new members. They run their program from the beginning, so send them your state.
+   */
   readonly joined: readonly string[];
 }
 
 /**
- * One member of a group of programs that share a directory. `join` creates one. In `Cluster<P>`, `P` is
- * the type of the option `procedures`, from which `call` takes its types.
+ * One member of a group of programs that share a directory. `join` creates one. In `Cluster<P>`,
+ * `P` is the type of the option `procedures`, from which `call` takes its types.
  *
  * Every operation settles, at the latest when the member ends. Besides the errors that each method
  * lists, an operation rejects with the member's own error if the member has failed
- * (docs/reference/groups.md#when-a-member-fails). An operation that carries a value can also reject with
- * `E_USAGE`, `E_BUDGET` or `E_RECORD` (docs/reference/groups.md#values).
+ * (docs/reference/groups.md#when-a-member-fails). An operation that carries a value can also reject
+ * with `E_USAGE`, `E_BUDGET` or `E_RECORD` (docs/reference/groups.md#values).
  *
  * @example
  * await using cluster = await join({ dir: 'job', output: 'out', create: true });
@@ -139,7 +144,7 @@ export class Cluster<P = any> {
   private readonly locks: LockClient;
   private readonly maps: Maps;
   private readonly iterations: IterationClient;
-  private readonly lines: Lines;
+  private readonly lines: AgentConnection;
   private readonly files: ItemFiles;
   private readonly options: MemberOptions;
   /** The calls of `claim` that are waiting for an item, oldest first. */
@@ -151,7 +156,7 @@ export class Cluster<P = any> {
    * The number of claims that are still open in the agent although their callers have aborted. The
    * next `claim` reuses such a claim instead of sending another.
    */
-  private spareClaims = 0;
+  private abandonedClaimCount = 0;
   private end: ClusterEnd | null = null;
   /**
    * The error that ended this member. Null if the job finished, or the member left or was stopped
@@ -160,11 +165,11 @@ export class Cluster<P = any> {
   private failure: FlockstepError | null = null;
   private isFailureReported = false;
   /** False until the agent has opened the job. A failure before that is reported by `join`. */
-  private isOpen = false;
-  private readonly opened = deferred();
+  private isJobOpen = false;
+  private readonly jobOpened = deferred();
   private readonly ending = deferred<ClusterEnd>();
-  private readonly gone = deferred();
-  private isSignalled = false;
+  private readonly channelClosed = deferred();
+  private hasReceivedStopSignal = false;
   /**
    * Settles when this member can claim no more items, because a stop signal has arrived or the
    * member has ended.
@@ -177,7 +182,7 @@ export class Cluster<P = any> {
     this.options = options;
     if (options.onEvent !== undefined) this.listeners.add(options.onEvent);
     this.ended = this.ending.promise;
-    this.lines = new Lines(
+    this.lines = new AgentConnection(
       channel,
       (message) => this.receive(message),
       (error) => this.channelEnded(error),
@@ -240,21 +245,21 @@ export class Cluster<P = any> {
       return cluster;
     } catch (error) {
       channel.close();
-      await cluster.gone.promise;
+      await cluster.channelClosed.promise;
       throw error;
     }
   }
 
   /**
-   * Resolves to this member's next item, which the member holds until you finish it. It resolves to null
-   * once the job is over, the member has left, or a stop signal has arrived.
+   * Resolves to this member's next item, which the member holds until you finish it. It resolves to
+   * null once the job is over, the member has left, or a stop signal has arrived.
    *
    * @throws `E_USAGE` if the member would hold or wait for more than `workers` items.
    */
   async claim({ signal }: { readonly signal?: AbortSignal } = {}): Promise<Item | null> {
     signal?.throwIfAborted();
     if (this.end !== null || this.failure !== null) return this.claimAfterEnd();
-    if (this.isSignalled) return null;
+    if (this.hasReceivedStopSignal) return null;
     const site = new CallSite();
     const claimant = deferred<Item | null>();
     const withdraw = (error: unknown): void => {
@@ -264,13 +269,13 @@ export class Cluster<P = any> {
     };
     const abandon = (): void => {
       if (!this.claimants.includes(claimant)) return;
-      this.spareClaims += 1;
+      this.abandonedClaimCount += 1;
       withdraw(signal?.reason);
     };
     this.claimants.push(claimant);
     signal?.addEventListener('abort', abandon, { once: true });
     try {
-      if (this.spareClaims > 0) this.spareClaims -= 1;
+      if (this.abandonedClaimCount > 0) this.abandonedClaimCount -= 1;
       else this.lines.send({ type: 'claim', count: 1 }, withdraw);
       return await claimant.promise;
     } catch (error) {
@@ -281,11 +286,11 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Yields items until the job is over (docs/reference/groups.md#items). The end of the job ends this
-   * member too, so use collectives before then.
+   * Yields items until the job is over (docs/reference/groups.md#items). The end of the job ends
+   * this member too, so use collectives before then.
    *
-   * If `break` or an exception leaves the loop, you have 5 s to finish the last item, and then its attempt
-   * fails. To keep an item for longer, take it with `claim`.
+   * If `break` or an exception leaves the loop, you have 5 s to finish the last item, and then its
+   * attempt fails. To keep an item for longer, take it with `claim`.
    *
    * @example
    * for await (const item of cluster.work()) {
@@ -297,12 +302,12 @@ export class Cluster<P = any> {
     for (;;) {
       const item = await this.claim(options);
       if (item === null) return;
-      let isLeft = true;
+      let didExitLoop = true;
       try {
         yield item;
-        isLeft = false;
+        didExitLoop = false;
       } finally {
-        if (isLeft) item.abandon();
+        if (didExitLoop) item.abandon();
       }
     }
   }
@@ -313,13 +318,13 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Calls `fn`, which may be async, for each value, and resolves to all results in order. The members
-   * that run the same map share the calls, and a dead member's calls move to the others. Values and
-   * results may be anything that members can exchange.
+   * Calls `fn`, which may be async, for each value, and resolves to all results in order. The
+   * members that run the same map share the calls, and a dead member's calls move to the others.
+   * Values and results may be anything that members can exchange.
    *
    * The results are stored, and the next run of the program reuses them. **flockstep compares no
-   * variable, function or file that `fn` uses,** so put whatever may change into `version`. The rules
-   * are in docs/reference/library.md#clustermap.
+   * variable, function or file that `fn` uses,** so put whatever may change into `version`. The
+   * rules are in docs/reference/library.md#clustermap.
    *
    * @throws A `MapError` on every member if a call fails all `maxAttempts` attempts.
    * @throws `E_USAGE` inside a call of another map, or during `iterate`.
@@ -369,8 +374,8 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Adds an input to the job. `added` is false if an item with the same content exists. You can publish
-   * a name again with different content (docs/reference/agent.md#republishing-an-input).
+   * Adds an input to the job. `added` is false if an item with the same content exists. You can
+   * publish a name again with different content (docs/reference/agent.md#republishing-an-input).
    *
    * @example
    * await cluster.publish({ name: 'first', content: 'a line of text' });
@@ -400,10 +405,11 @@ export class Cluster<P = any> {
 
   /**
    * Runs a procedure on the member with this rank or id. A call that fails or is aborted does not
-   * reject, but resolves to an outcome (docs/reference/calls.md#outcomes), such as `unknown` if this
-   * member fails meanwhile. Other members may join or leave during the call.
+   * reject, but resolves to an outcome (docs/reference/calls.md#outcomes), such as `unknown` if
+   * this member fails meanwhile. Other members may join or leave during the call.
    *
-   * @throws `E_USAGE` if there is no such rank, the name is invalid, or the arguments cannot be sent.
+   * @throws `E_USAGE` if there is no such rank, the name is invalid, or the arguments cannot be
+   * sent.
    *
    * @example
    * const procedures = { square: { effect: 'none', run: ({ x }: { x: number }) => x * x } } as const;
@@ -424,7 +430,8 @@ export class Cluster<P = any> {
 
   /**
    * Resolves to the payloads of all members, by rank, like `MPI_Allgather`. Every member reads all
-   * payloads and holds them in memory, so with large values, `gather` and `broadcast` move less data.
+   * payloads and holds them in memory, so with large values, `gather` and `broadcast` move less
+   * data.
    *
    * @throws `E_EXCHANGE` if the round fails.
    */
@@ -468,8 +475,8 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Resolves to `values[rank]` of the member `root`, which passes one value for each member. The others'
-   * `values` are ignored.
+   * Resolves to `values[rank]` of the member `root`, which passes one value for each member. The
+   * others' `values` are ignored.
    *
    * @throws `E_EXCHANGE` if the round fails.
    * @throws `E_USAGE` on the root, unless it passes an array with one value for each member.
@@ -504,12 +511,13 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Combines the values of all members in the order of their ranks. With three members and the reducer
-   * `f`, every member gets `f(f(v0, v1), v2)`. The reducer gets copies, so it may change them.
+   * Combines the values of all members in the order of their ranks. With three members and the
+   * reducer `f`, every member gets `f(f(v0, v1), v2)`. The reducer gets copies, so it may change
+   * them.
    *
    * For values above 32 KiB, a reducer that uses no variable or function of your program is faster,
-   * because rank 0 can run it for all. The others then wait for rank 0's program, so await the result
-   * before you start a long computation.
+   * because rank 0 can run it for all. The others then wait for rank 0's program, so await the
+   * result before you start a long computation.
    *
    * @throws `E_EXCHANGE` if the round fails.
    * @throws If the reducer throws, you get that exception, and the group needs no recovery.
@@ -523,8 +531,8 @@ export class Cluster<P = any> {
 
   /**
    * Brings the members back into the same round after a collective fails, so that they can repeat
-   * it. It resolves when all current members have called it, even if further members die meanwhile. See
-   * docs/reference/groups.md#recovery for the rules.
+   * it. It resolves when all current members have called it, even if further members die meanwhile.
+   * See docs/reference/groups.md#recovery for the rules.
    *
    * If `recover` fails at its deadline, call it again. The others may have completed the recovery
    * meanwhile, and the second call then returns the group that they formed.
@@ -547,17 +555,18 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Waits for the lock `name`, runs `block`, releases the lock, and resolves to the block's result. The
-   * name is any string of 1 to 1024 characters. Members and their tasks get the lock in the order of
-   * their requests. The rules are in docs/reference/groups.md#locks.
+   * Waits for the lock `name`, runs `block`, releases the lock, and resolves to the block's result.
+   * The name is any string of 1 to 1024 characters. Members and their tasks get the lock in the
+   * order of their requests. The rules are in docs/reference/groups.md#locks.
    *
-   * `options` limit only the wait, and a `deadlineMs` of 0 tries once. **A holder that is paused or cut
-   * off can lose the lock before its `signal` aborts,** so have the resource check `token` where that
-   * matters.
+   * `options` limit only the wait, and a `deadlineMs` of 0 tries once. **A holder that is paused or
+   * cut off can lose the lock before its `signal` aborts,** so have the resource check `token`
+   * where that matters.
    *
    * @throws `E_EXCHANGE` with the reason `deadline` if the lock was not acquired in time.
    * @throws `E_USAGE` if the name is invalid, or inside a block that holds the same lock.
-   * @throws `E_EVICTED`, `E_CONTROL` or `E_INTERRUPTED` if the lock was lost, once the block has ended.
+   * @throws `E_EVICTED`, `E_CONTROL` or `E_INTERRUPTED` if the lock was lost, once the block has
+   * ended.
    *
    * @example
    * const page = await cluster.withLock(
@@ -582,8 +591,8 @@ export class Cluster<P = any> {
 
   /**
    * Tells the others that this member has finished, and ends it once its items are completed or
-   * released. Await every `send` first. If the member has failed, this still resolves, to the exit code
-   * and the error of that failure.
+   * released. Await every `send` first. If the member has failed, this still resolves, to the exit
+   * code and the error of that failure.
    *
    * @example
    * process.exitCode = (await cluster.leave()).exitCode;
@@ -608,8 +617,9 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Tells all members to stop, and resolves when this one has ended. A later run resumes the job. With
-   * 'drain', the members may still complete the items that they hold. With 'now', those are taken back.
+   * Tells all members to stop, and resolves when this one has ended. A later run resumes the job.
+   * With 'drain', the members may still complete the items that they hold. With 'now', those are
+   * taken back.
    *
    * @throws `E_USAGE` for any other `kind`.
    */
@@ -626,8 +636,8 @@ export class Cluster<P = any> {
     void this.ended
       .catch(handledElsewhere)
       .finally(() => signal?.removeEventListener('abort', abort));
-    const refused = (error: Error): void => {
-      this.opened.reject(error);
+    const onRefused = (error: Error): void => {
+      this.jobOpened.reject(error);
       this.channel.close();
     };
     this.lines.greet();
@@ -636,11 +646,11 @@ export class Cluster<P = any> {
       const { effect, deadlineMs } = { deadlineMs: undefined, ...served };
       this.lines.send(
         { type: 'serve', procedure, effect, ...(deadlineMs === undefined ? {} : { deadlineMs }) },
-        refused,
+        onRefused,
       );
     }
-    this.lines.send({ type: 'join' }, refused);
-    await this.opened.promise;
+    this.lines.send({ type: 'join' }, onRefused);
+    await this.jobOpened.promise;
   }
 
   private receive(message: AgentMessage): void {
@@ -662,8 +672,8 @@ export class Cluster<P = any> {
         );
       case 'open':
         this.transfer.prefix = message.valuePrefix;
-        this.isOpen = true;
-        return this.opened.resolve();
+        this.isJobOpen = true;
+        return this.jobOpened.resolve();
       case 'joined':
       case 'view':
         this.membership.current = message;
@@ -694,16 +704,16 @@ export class Cluster<P = any> {
   private deliverItem(message: AgentMessageOf<'item'>): void {
     const item = new Item(message, this.lines, this.files);
     this.items.set(keyOf(message), item);
-    if (this.maps.take(item)) return;
+    if (this.maps.runIfMapCall(item)) return;
     const claimant = this.claimants.shift();
     if (claimant !== undefined) return claimant.resolve(item);
-    this.spareClaims -= 1;
+    this.abandonedClaimCount -= 1;
     // The caller that claimed this item has aborted, and no other is waiting.
     void item.release().catch(ignoreRequestFailure);
   }
 
   private endClaims(why: string): void {
-    this.isSignalled = true;
+    this.hasReceivedStopSignal = true;
     this.claimsEnded.resolve({ error: { code: 'E_INTERRUPTED', message: why } });
     for (const { resolve } of this.claimants.splice(0)) resolve(null);
     // A program that loops over items need not call `leave`, because the member normally ends with
@@ -719,7 +729,9 @@ export class Cluster<P = any> {
     const { exitCode, error, failedRenewal } = ended;
     this.end = { exitCode, error, ...(failedRenewal && { failedRenewal }) };
     const cause = errorOfEnd(ended);
-    this.opened.reject(cause ?? new FlockstepError('E_INTERRUPTED', 'this member has shut down'));
+    this.jobOpened.reject(
+      cause ?? new FlockstepError('E_INTERRUPTED', 'this member has shut down'),
+    );
     this.locks.loseAll(cause ?? new FlockstepError('E_INTERRUPTED', 'this member has shut down'));
     if (cause?.code !== 'E_INTERRUPTED') this.failure = cause;
     for (const { resolve, reject } of this.claimants.splice(0))
@@ -746,10 +758,10 @@ export class Cluster<P = any> {
 
   private warnIfUnreported(): void {
     const { failure, end } = this;
-    if (failure === null || !this.isOpen) return;
+    if (failure === null || !this.isJobOpen) return;
     if (this.isFailureReported || this.lines.hasReportedEnd) return;
-    const named = Object.entries(end?.failedRenewal ?? {}).map((entry) => entry.join(' '));
-    const counts = named.length === 0 ? '' : `; lock renewals: ${named.join(', ')}`;
+    const renewalFields = Object.entries(end?.failedRenewal ?? {}).map((entry) => entry.join(' '));
+    const counts = renewalFields.length === 0 ? '' : `; lock renewals: ${renewalFields.join(', ')}`;
     this.warn(`this member has failed: ${failure.message} [${failure.code}]${counts}`);
   }
 
@@ -771,11 +783,11 @@ export class Cluster<P = any> {
   }
 
   private channelEnded(error: FlockstepError): void {
-    this.gone.resolve();
+    this.channelClosed.resolve();
     if (this.end !== null) return;
     this.failure = error;
     this.locks.loseAll(error);
-    this.opened.reject(error);
+    this.jobOpened.reject(error);
     this.isFailureReported = this.claimants.length > 0;
     for (const { reject } of this.claimants.splice(0)) reject(error);
     for (const item of this.items.values()) item.revoke(error.message);

@@ -5,7 +5,7 @@ import type { GroupClient } from './group-client.ts';
 import type { AgentRequestOf } from '../../coordinator/wire/messages.ts';
 import { checkFilter, checkPeer, checkTag } from './operands.ts';
 import type { Ranks } from './membership.ts';
-import { noSuchRank, type WaitOptions } from '../../coordinator/wire/wait.ts';
+import { noSuchRankText, type WaitOptions } from '../../coordinator/wire/wait.ts';
 
 /** A message that `Communicator.receive` returned. */
 export interface ReceivedMessage<Data = unknown> {
@@ -37,10 +37,11 @@ export interface MessageFilter {
 type Wrapped = { readonly json: unknown } | { readonly base64: string };
 
 /** Byte arrays up to this size are small enough to send inline as base64. */
-const PLAIN_BYTES_MAX = 23 * 1024;
+const BASE64_DATA_BYTES_MAX = 23 * 1024;
 
 const wrapData = (data: unknown): Wrapped => {
-  if (!types.isUint8Array(data) || data.length > PLAIN_BYTES_MAX) return { json: data ?? null };
+  if (!types.isUint8Array(data) || data.length > BASE64_DATA_BYTES_MAX)
+    return { json: data ?? null };
   const base64 = Buffer.from(data).toString('base64');
   return { base64, ...(Buffer.isBuffer(data) && { isBuffer: true }) };
 };
@@ -87,12 +88,12 @@ export class Communicator {
   }
 
   /**
-   * Sends `data` to the member with this rank or id. The tag is a whole number from 0 to 2³¹ − 1. The
-   * promise resolves when the message is in the receiver's inbox, and waits while that is full.
+   * Sends `data` to the member with this rank or id. The tag is a whole number from 0 to 2³¹ − 1.
+   * The promise resolves when the message is in the receiver's inbox, and waits while that is full.
    *
-   * Messages that wait for the same receiver travel together, so `Promise.all` over many sends is far
-   * faster than awaiting each in turn. A value above 32 KiB is written only while the event loop runs,
-   * so await such a send before you start a long computation.
+   * Messages that wait for the same receiver travel together, so `Promise.all` over many sends is
+   * far faster than awaiting each in turn. A value above 32 KiB is written only while the event
+   * loop runs, so await such a send before you start a long computation.
    *
    * @throws `E_EXCHANGE` with the reason `view` if the receiver is gone.
    * @throws `E_USAGE` if the communicator has no such rank.
@@ -106,14 +107,14 @@ export class Communicator {
     checkPeer('send', to, this.size);
     checkTag('send', tag);
     if (typeof to === 'number' && this.members[to] === undefined)
-      refuseUsage(`send: ${noSuchRank(to, this.size)}`);
+      refuseUsage(`send: ${noSuchRankText(to, this.size)}`);
     const receiver = typeof to === 'string' ? { member: to } : { to };
     await this.client.send({ ...receiver, tag, view: this.view }, wrapData(data), options);
   }
 
   /**
-   * Takes the first matching message, and waits if there is none. Without `from`, it takes a message
-   * from any member (docs/reference/groups.md#receiving-from-any-sender).
+   * Takes the first matching message, and waits if there is none. Without `from`, it takes a
+   * message from any member (docs/reference/groups.md#receiving-from-any-sender).
    *
    * @throws `E_EXCHANGE` with the reason `view` instead of waiting for a member that is gone, with
    * `broken` for one that is recovering, and with `deadline` when `deadlineMs` has passed.
@@ -127,7 +128,7 @@ export class Communicator {
     options: WaitOptions = {},
   ): Promise<ReceivedMessage<Data>> {
     const message = await this.client.receive(
-      { type: 'receive', ...this.fieldsOf('receive', filter) },
+      { type: 'receive', ...this.requestFieldsOf('receive', filter) },
       options,
     );
     const { from, sender, tag, data } = message;
@@ -139,8 +140,8 @@ export class Communicator {
   /**
    * Describes the first matching message without removing it. It resolves to null if none matches.
    *
-   * @throws `E_EXCHANGE` if the sender has died or is recovering, or if the program polls only members
-   * that have left (docs/reference/groups.md#polling).
+   * @throws `E_EXCHANGE` if the sender has died or is recovering, or if the program polls only
+   * members that have left (docs/reference/groups.md#polling).
    *
    * @example
    * const shouldStop = (await world.probe({ from: 0, tag: 9 })) !== null;
@@ -148,17 +149,17 @@ export class Communicator {
   async probe(
     filter: MessageFilter = {},
   ): Promise<{ readonly from: number; readonly tag: number; readonly bytes: number } | null> {
-    return this.client.probe({ type: 'probe', ...this.fieldsOf('probe', filter) });
+    return this.client.probe({ type: 'probe', ...this.requestFieldsOf('probe', filter) });
   }
 
-  private fieldsOf(
-    what: string,
+  private requestFieldsOf(
+    operation: string,
     filter: MessageFilter,
   ): Omit<AgentRequestOf<'probe'>, 'type' | 'id'> {
-    checkFilter(what, filter);
+    checkFilter(operation, filter);
     const { from = null, tag } = filter;
-    if (from !== null) checkPeer(what, from, this.size);
-    if (tag !== undefined) checkTag(what, tag);
+    if (from !== null) checkPeer(operation, from, this.size);
+    if (tag !== undefined) checkTag(operation, tag);
     return {
       view: this.view,
       recovery: this.recovery,

@@ -11,7 +11,7 @@ import type { CallOptions, CallResult } from '../../coordinator/rpc/index.ts';
 import { deferred } from '../../base/async/queues.ts';
 import { isFlockstepError, messageOf, refuseUsage } from '../../base/errors/errors.ts';
 import { CallSite } from './call-site.ts';
-import { orAbort, type Lines, type AgentQuestion } from './lines.ts';
+import { orAbort, type AgentConnection, type AgentQuestion } from './lines.ts';
 import {
   VIEW_STATUS,
   type AgentMessage,
@@ -53,10 +53,10 @@ export interface Collective {
 }
 
 /** The fields that carry one value in a request to the agent. */
-type Share = NonNullable<AgentRequestOf<'read'>['result']>;
+type PayloadFields = NonNullable<AgentRequestOf<'read'>['result']>;
 
-export const toPayloadFields = ({ json, packed }: LineValue): Share =>
-  ({ payload: json, packed }) as Share;
+export const toPayloadFields = ({ json, packed }: LineValue): PayloadFields =>
+  ({ payload: json, packed }) as PayloadFields;
 
 /**
  * Extracts all members' values from the agent's answer. Where a value refers to a file that this
@@ -74,7 +74,7 @@ const valuesOf = (
     return sent.find((own) => pathOfValue(own) === path) ?? value;
   });
 
-interface RoundResult extends AgentMessageOf<'exchanged'> {
+interface CollectiveAnswer extends AgentMessageOf<'exchanged'> {
   readonly values: readonly LineValue[];
 }
 
@@ -95,11 +95,11 @@ export class GroupClient {
    * 0 before the first.
    */
   recovery = 0;
-  private readonly lines: Lines;
+  private readonly lines: AgentConnection;
   private readonly transfer: Transfer;
   private readonly membership: ObservedMembership;
   /** Resolves when the newest request has been sent or has failed. Null if no request is queued. */
-  private lastTurn: Promise<void> | null = null;
+  private lastRequestSent: Promise<void> | null = null;
   /**
    * Records which membership changes the program knows about, so that ranks never change meaning
    * without its knowledge. The program learns of a change when an operation fails with the reason
@@ -112,7 +112,7 @@ export class GroupClient {
    */
   private readonly notifiedViews = { collectives: 0, ranks: 0 };
 
-  constructor(lines: Lines, transfer: Transfer, membership: ObservedMembership) {
+  constructor(lines: AgentConnection, transfer: Transfer, membership: ObservedMembership) {
     this.lines = lines;
     this.transfer = transfer;
     this.membership = membership;
@@ -131,13 +131,13 @@ export class GroupClient {
    * this member does not need.
    */
   async exchange(collective: Collective, options: WaitOptions): Promise<unknown[]> {
-    const answer = await this.round(collective, options);
+    const answer = await this.runCollective(collective, options);
     return this.read(answer.values, answer.receipt);
   }
 
   async allreduce<T>(value: T, reducer: Reducer<T>, options: WaitOptions): Promise<T> {
     const collective = { kind: 'allreduce', value, reducer: reducerDigest(reducer) };
-    const answer = await this.round(collective, options);
+    const answer = await this.runCollective(collective, options);
     const { receipt, reduction } = answer;
     // Normally, each member reduces the values itself. If `reduction` is `wanted`, the others are
     // waiting for this member to do so for all, and to return the result in its `read` request.
@@ -145,22 +145,22 @@ export class GroupClient {
     // isolation. If that fails, no result is shared and each member reduces the values after all.
     if (reduction !== 'wanted' || receipt === undefined)
       return reduce((await this.read(answer.values, receipt)) as T[], reducer);
-    const read: AgentRequestOf<'read'> = { type: 'read', receipt, ok: false };
+    const readReport: AgentRequestOf<'read'> = { type: 'read', receipt, ok: false };
     const readAll = async (): Promise<T[]> => (await this.read(answer.values)) as T[];
     let values: T[];
     try {
       const reduced = reduceInIsolation(await readAll(), reducer);
       if (reduced !== null) {
-        read.ok = true;
+        readReport.ok = true;
         const shared = await prepareSharedResult(reduced.result, this.transfer);
-        if (shared !== null) read.result = toPayloadFields(shared);
+        if (shared !== null) readReport.result = toPayloadFields(shared);
         return reduced.result;
       }
       // Read the values again, because the failed reducer may have modified them.
       values = await readAll();
-      read.ok = true;
+      readReport.ok = true;
     } finally {
-      this.lines.send(read);
+      this.lines.send(readReport);
     }
     return reduce(values, reducer);
   }
@@ -169,7 +169,10 @@ export class GroupClient {
    * Sends this member's contribution to a collective, and resolves to the agent's answer. The
    * values in the answer are not decoded yet.
    */
-  private async round(collective: Collective, options: WaitOptions): Promise<RoundResult> {
+  private async runCollective(
+    collective: Collective,
+    options: WaitOptions,
+  ): Promise<CollectiveAnswer> {
     const { value, contribution = () => ({ value }), ...fields } = collective;
     const { kind, root } = fields;
     const { collectives: toldView } = this.notifiedViews;
@@ -184,7 +187,7 @@ export class GroupClient {
     // If this member cannot contribute, for example because its value cannot be serialized, it must
     // still take part by reporting the failure. Collectives are matched by their order, so its next
     // one would otherwise be paired with the other members' current one.
-    const refuse = (cause: unknown): void => {
+    const reportFailure = (cause: unknown): void => {
       const refused = withoutMiddle(messageOf(cause), REASON_CHARACTERS_MAX);
       this.lines.ask({ ...head, refused }).catch(ignoreRequestFailure);
     };
@@ -199,7 +202,7 @@ export class GroupClient {
       const bytesMax = INLINE_BYTES_MAX / values.length;
       outgoing = Array.from(values, (each) => this.transfer.prepare(each, bytesMax));
     } catch (error) {
-      await this.sendInOrder({ send: () => refuse(error) });
+      await this.sendInOrder({ send: () => reportFailure(error) });
       throw error;
     }
     const site = new CallSite();
@@ -210,7 +213,7 @@ export class GroupClient {
       const question = { ...head, ...fields, ...('value' in given ? shares[0] : { shares }) };
       return this.lines.startRequest(question, options, site);
     };
-    const answer = this.sendInOrder({ outgoing, send, onFailure: refuse });
+    const answer = this.sendInOrder({ outgoing, send, onFailure: reportFailure });
     const message = await this.trackViewChange(orAbort(answer, options), true);
     const exchanged = message as AgentMessageOf<'exchanged'>;
     return { ...exchanged, values: valuesOf(exchanged, sent) };
@@ -314,9 +317,9 @@ export class GroupClient {
    * Each `await` is conditional, so a request with nothing to wait for is sent before this returns.
    */
   private async sendInOrder<T>(request: PreparedRequest<T | Promise<T>>): Promise<T> {
-    const earlier = this.lastTurn;
+    const earlier = this.lastRequestSent;
     const turn = deferred();
-    this.lastTurn = turn.promise;
+    this.lastRequestSent = turn.promise;
     let answer: T | Promise<T>;
     try {
       if (earlier !== null) await earlier;
@@ -330,7 +333,7 @@ export class GroupClient {
       request.onFailure?.(error);
       throw error;
     } finally {
-      if (this.lastTurn === turn.promise) this.lastTurn = null;
+      if (this.lastRequestSent === turn.promise) this.lastRequestSent = null;
       turn.resolve();
     }
     return answer;

@@ -7,7 +7,7 @@ import { FlockstepError, hasCode } from '../../base/errors/errors.ts';
 import type { Settlement } from '../../base/ports/workers.ts';
 import { CallSite } from './call-site.ts';
 import type { ItemFiles } from '../../coordinator/wire/channel.ts';
-import type { Lines } from './lines.ts';
+import type { AgentConnection } from './lines.ts';
 import type { AgentMessageOf, AgentRequest } from '../../coordinator/wire/messages.ts';
 import { deferred, type Deferred } from '../../base/async/queues.ts';
 import { DETAILS_CHARACTERS_MAX, withoutMiddle } from '../../coordinator/wire/reasons.ts';
@@ -15,7 +15,9 @@ import { isError } from '../../base/errors/is-error.ts';
 
 /** The data that `Item.complete` stores in addition to the files in `out`. */
 export interface CompletionOptions {
-  /** The standard output of the result, up to 1 MiB. Write larger output to a file. Default: empty. */
+  /**
+   * The standard output of the result, up to 1 MiB. Write larger output to a file. Default: empty.
+   */
   readonly stdout?: string | Uint8Array;
   /** The exit status to record for the attempt. Default: 0. */
   readonly exitStatus?: number;
@@ -30,8 +32,8 @@ export const stacksOf = (error: Error): string => {
 };
 
 /**
- * One attempt at an item of the job. Finish it with `complete`, `fail` or `release`, each of which resolves
- * once the outcome is durable.
+ * One attempt at an item of the job. Finish it with `complete`, `fail` or `release`, each of which
+ * resolves once the outcome is durable.
  */
 export class Item {
   /** The key of the item: the SHA-256 of its content, unless several inputs have that content. */
@@ -44,14 +46,14 @@ export class Item {
   readonly path: string;
   /** An empty directory for the item's output files. */
   readonly out: string;
-  private readonly lines: Lines;
+  private readonly lines: AgentConnection;
   private readonly files: ItemFiles;
-  private readonly revoked = new AbortController();
+  private readonly revocation = new AbortController();
   /** The outcome of `complete`, `fail` or `release`. Null until one of them has been called. */
   private outcome: Deferred<Settlement> | null = null;
 
   /** @internal Items come from `Cluster.claim`. */
-  constructor(given: AgentMessageOf<'item'>, lines: Lines, files: ItemFiles) {
+  constructor(given: AgentMessageOf<'item'>, lines: AgentConnection, files: ItemFiles) {
     this.id = given.item;
     this.token = given.token;
     this.name = given.name;
@@ -63,7 +65,7 @@ export class Item {
 
   /** Aborts when flockstep takes the item back, for example after `timeoutMs`. */
   get signal(): AbortSignal {
-    return this.revoked.signal;
+    return this.revocation.signal;
   }
 
   /** Reads the item's whole content. */
@@ -92,8 +94,8 @@ export class Item {
   }
 
   /**
-   * Fails this attempt. Any member may retry the item, up to `maxAttempts` times in total. `flockstep
-   * logs --failed` shows the reason, or the stack of an Error.
+   * Fails this attempt. Any member may retry the item, up to `maxAttempts` times in total.
+   * `flockstep logs --failed` shows the reason, or the stack of an Error.
    *
    * @throws `E_LEASE` if this member no longer holds the item.
    */
@@ -120,7 +122,7 @@ export class Item {
    * @internal Called by `Cluster` when the program breaks out of the loop that yielded this item.
    */
   abandon(): void {
-    if (this.outcome !== null || this.revoked.signal.aborted) return;
+    if (this.outcome !== null || this.revocation.signal.aborted) return;
     this.lines.send({ type: 'abandon', ...this.lease });
   }
 
@@ -132,7 +134,7 @@ export class Item {
   /** @internal Called by `Cluster` when the item is revoked or the member ends. */
   revoke(reason: string): void {
     const error = new FlockstepError('E_LEASE', `item ${this.name ?? this.id}: ${reason}`);
-    this.revoked.abort(error);
+    this.revocation.abort(error);
     this.outcome?.reject(error);
   }
 
@@ -141,12 +143,12 @@ export class Item {
   }
 
   private async finish(request: AgentRequest): Promise<Settlement> {
-    this.revoked.signal.throwIfAborted();
+    this.revocation.signal.throwIfAborted();
     if (this.outcome !== null)
       throw new FlockstepError('E_LEASE', `item ${this.name ?? this.id} was already finished`);
     this.outcome = deferred();
     const site = new CallSite();
-    const forget = this.lines.send(request, this.outcome.reject);
+    const stopListeningForRefusal = this.lines.send(request, this.outcome.reject);
     try {
       return await this.outcome.promise;
     } catch (error) {
@@ -155,7 +157,7 @@ export class Item {
       if (hasCode(error, 'E_USAGE')) this.outcome = null;
       throw error === this.signal.reason ? error : site.locate(error);
     } finally {
-      forget();
+      stopListeningForRefusal();
     }
   }
 }

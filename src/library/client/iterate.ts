@@ -39,15 +39,18 @@ export interface IterateOptions<State> {
    * value that members can exchange. If it changes, the computation restarts from scratch.
    */
   readonly version?: unknown;
-  /** If false, the computation resumes from its stored state after an edit of `step`. Default: true. */
+  /**
+   * If false, the computation resumes from its stored state after an edit of `step`. Default: true.
+   */
   readonly compareCode?: boolean;
   /** The minimum time between two stored states. The last state is always stored. Default: 0. */
   readonly storeIntervalMs?: number;
 }
 
 /**
- * The error with which `Cluster.iterate` rejects on every member if `step` or `until` throws. It has
- * the `name` and `message` of the thrown error. It is only a type, so `instanceof` cannot test for it.
+ * The error with which `Cluster.iterate` rejects on every member if `step` or `until` throws. It
+ * has the `name` and `message` of the thrown error. It is only a type, so `instanceof` cannot test
+ * for it.
  */
 export interface IterationError extends Error {
   /** The rank of the member that threw. On that member, `cause` is the thrown value. */
@@ -100,7 +103,7 @@ const checkArguments = (step: unknown, options?: Partial<IterateOptions<never>>)
 };
 
 /** Serializes a value. `name` identifies it in the error if that is impossible. */
-const packAs = (name: string, value: unknown): Uint8Array[] => {
+const packNamedValue = (name: string, value: unknown): Uint8Array[] => {
   try {
     return pack(value);
   } catch (error) {
@@ -112,7 +115,7 @@ const packAs = (name: string, value: unknown): Uint8Array[] => {
 const digestOf = (chunks: readonly Uint8Array[]): string =>
   chunks.reduce((digest, chunk) => digest.update(chunk), createHash('sha256')).digest('hex');
 
-const fieldsOf = (thrown: unknown): Thrown => {
+const errorFieldsOf = (thrown: unknown): Thrown => {
   const error: Error & { code?: unknown } = isError(thrown) ? thrown : new Error(inspect(thrown));
   const short = (text: unknown): string => withoutMiddle(String(text), REASON_CHARACTERS_MAX);
   const code = typeof error.code === 'string' && { code: short(error.code) };
@@ -122,11 +125,11 @@ const fieldsOf = (thrown: unknown): Thrown => {
 const errorOf = ({ rank, host, error }: InstructionOf<'throw'>, cause: unknown): IterationError => {
   const { name, message, code } = error;
   const options = cause === undefined ? {} : { cause };
-  const made =
+  const rebuilt =
     name === 'FlockstepError'
       ? new FlockstepError(knownCode(code ?? ''), message, options)
       : Object.assign(new Error(message, options), error);
-  return Object.assign(made, { rank, host });
+  return Object.assign(rebuilt, { rank, host });
 };
 
 /**
@@ -140,7 +143,7 @@ const FIELD_NAME = /^[ -~]{0,54}$/;
  * Hashes each field of the initial state, so that the agent can say which ones differ from the
  * stored computation. Returns nothing unless the state is a plain object within the limits.
  */
-const describeFirst = (first: unknown): Pick<Report, 'firstParts'> => {
+const digestInitialFields = (first: unknown): Pick<Report, 'firstParts'> => {
   if (typeof first !== 'object' || first === null || !isPlain(first)) return {};
   const fields = Object.entries(first).filter(([key]) => FIELD_NAME.test(key));
   if (fields.length > FIRST_PARTS_MAX) return {};
@@ -184,7 +187,7 @@ export class IterationClient {
    * The state that this member's last step returned and wrote for the others. Retaining it lets
    * `readState` take it from memory instead of from its file.
    */
-  private shared: LineValue | null = null;
+  private lastSharedState: LineValue | null = null;
 
   constructor(group: GroupClient, transfer: Transfer, history: MapHistory, channel: AgentChannel) {
     this.group = group;
@@ -212,13 +215,13 @@ export class IterationClient {
     this.isRunning = true;
     try {
       return await this.followInstructions(
-        Buffer.concat(packAs('the first state', first)),
+        Buffer.concat(packNamedValue('the first state', first)),
         step,
         options,
       );
     } finally {
       this.isRunning = false;
-      this.shared = null;
+      this.lastSharedState = null;
     }
   }
 
@@ -234,7 +237,7 @@ export class IterationClient {
     const program = {
       first: digestOf([first]),
       step: hash('sha256', sourceOf(step)),
-      version: digestOf(packAs('version', version)),
+      version: digestOf(packNamedValue('version', version)),
       earlier: this.history.digest,
     };
     const main = this.channel.mainProgram?.();
@@ -242,7 +245,7 @@ export class IterationClient {
       program,
       compareCode,
       used: main === undefined ? [] : describeMainProgram(main, sourceOf(step)),
-      ...describeFirst(unpack(first)),
+      ...digestInitialFields(unpack(first)),
       canHold: true,
       storeIntervalMs: Math.ceil(storeIntervalMs),
     };
@@ -253,17 +256,20 @@ export class IterationClient {
     // returned.
     let returned = first;
     let held = first;
-    let own: { readonly rank: number; readonly thrown: unknown } | null = null;
+    let ownFailure: { readonly rank: number; readonly thrown: unknown } | null = null;
     for (;;) {
       const instruction = await this.group.iterate(report);
       if (instruction.action === 'throw')
-        throw errorOf(instruction, own?.rank === instruction.rank ? own.thrown : undefined);
+        throw errorOf(
+          instruction,
+          ownFailure?.rank === instruction.rank ? ownFailure.thrown : undefined,
+        );
       if (instruction.action === 'return') {
         this.history.end(instruction.digest, []);
         return state as State;
       }
-      let isReading = instruction.action === 'until';
-      own = null;
+      let isReadingState = instruction.action === 'until';
+      ownFailure = null;
       try {
         if (instruction.action === 'step') {
           const next = await this.runStep(instruction, (place) => step(state as State, place));
@@ -279,12 +285,12 @@ export class IterationClient {
         held = instruction.isHeld === true ? returned : first;
         const { payload: json, packed } = instruction.state ?? {};
         state = instruction.state ? await this.readState({ json, packed }) : unpack(held);
-        isReading = false;
+        isReadingState = false;
         const answer: unknown = await until(state as State);
         report = { isLast: Boolean(answer) };
       } catch (thrown) {
-        own = { rank: instruction.rank, thrown };
-        report = { error: fieldsOf(thrown), isUnreadable: isReading };
+        ownFailure = { rank: instruction.rank, thrown };
+        report = { error: errorFieldsOf(thrown), isUnreadable: isReadingState };
       }
     }
   }
@@ -294,8 +300,8 @@ export class IterationClient {
   }
 
   private async shareState(state: unknown): Promise<Report> {
-    this.shared = await this.writeState(state);
-    return toPayloadFields(this.shared);
+    this.lastSharedState = await this.writeState(state);
+    return toPayloadFields(this.lastSharedState);
   }
 
   /**
@@ -303,11 +309,12 @@ export class IterationClient {
    * must be compared, because after a failed round the agent supplies an earlier state.
    */
   private readState(offered: LineValue): Promise<unknown> {
-    const { shared } = this;
-    this.shared = null;
+    const { lastSharedState } = this;
+    this.lastSharedState = null;
     const digest = sha256Of(offered);
-    const isOwn = shared !== null && digest !== undefined && digest === sha256Of(shared);
-    return this.transfer.read(isOwn ? shared : offered);
+    const isOwn =
+      lastSharedState !== null && digest !== undefined && digest === sha256Of(lastSharedState);
+    return this.transfer.read(isOwn ? lastSharedState : offered);
   }
 
   private async runStep(

@@ -61,31 +61,31 @@ const cancelsOf = (signal: AbortSignal): Set<() => void> => {
   return cancels;
 };
 
-export class Lines {
+export class AgentConnection {
   /** Whether the program has already learned of the agent's exit through a rejected request. */
   hasReportedEnd = false;
   private readonly channel: AgentChannel;
   private readonly onMessage: (message: AgentMessage) => void;
   private readonly onEnd: (error: FlockstepError) => void;
-  private readonly questions = new Map<number, Deferred<AgentMessage>>();
+  private readonly pendingAnswers = new Map<number, Deferred<AgentMessage>>();
   /**
    * The callback to run if the agent rejects a request, keyed by the request's line number. The
    * agent's `error` message identifies the request by that number.
    */
-  private readonly onRefused = new Map<number, (error: Error) => void>();
-  private sent = 0;
+  private readonly refusalCallbacks = new Map<number, (error: Error) => void>();
+  private sentLineCount = 0;
   private lastId = 0;
   /** The error code of the most recent message if it was a refusal, and null otherwise. */
   private refusedCode: string | null = null;
   /** The error from the agent's `ended` message. */
-  private cause: FlockstepError | null = null;
+  private endCause: FlockstepError | null = null;
   /**
    * If the `failFast` option ended this member because another member exited, the agent's
    * explanation.
    */
   private failFastText: string | null = null;
   /** Once the channel has closed, every request fails with this error. */
-  private gone: FlockstepError | null = null;
+  private closeError: FlockstepError | null = null;
 
   constructor(
     channel: AgentChannel,
@@ -122,15 +122,15 @@ export class Lines {
     refused: ((error: Error) => void) | null,
     signal?: AbortSignal,
   ): () => void {
-    if (this.gone !== null) {
-      refused?.(this.gone);
+    if (this.closeError !== null) {
+      refused?.(this.closeError);
       return () => undefined;
     }
-    this.sent += 1;
-    const line = this.sent;
-    if (refused !== null) this.onRefused.set(line, refused);
+    this.sentLineCount += 1;
+    const lineNumber = this.sentLineCount;
+    if (refused !== null) this.refusalCallbacks.set(lineNumber, refused);
     this.channel.send(text, signal);
-    return () => void this.onRefused.delete(line);
+    return () => void this.refusalCallbacks.delete(lineNumber);
   }
 
   /** Sends `hello`, which tells the agent this client's protocol version and capabilities. */
@@ -170,23 +170,23 @@ export class Lines {
     const text = serializeRequest({ ...question, ...deadline, id } as AgentRequest);
     const answer = deferred<AgentMessage>();
     const cancel = (): void => void this.send({ type: 'cancel', id });
-    this.questions.set(id, answer);
-    this.hasReportedEnd ||= this.gone !== null;
-    const forget = this.sendText(text, answer.reject, signal);
+    this.pendingAnswers.set(id, answer);
+    this.hasReportedEnd ||= this.closeError !== null;
+    const unregisterCallback = this.sendText(text, answer.reject, signal);
     const cancels = signal === undefined ? null : cancelsOf(signal);
     if (signal?.aborted === true) cancel();
     else cancels?.add(cancel);
     return answer.promise
       .catch((error: unknown) => Promise.reject(site.locate(error) as Error))
       .finally(() => {
-        forget();
-        this.questions.delete(id);
+        unregisterCallback();
+        this.pendingAnswers.delete(id);
         cancels?.delete(cancel);
       });
   }
 
   get hasOpenQuestions(): boolean {
-    return this.questions.size > 0;
+    return this.pendingAnswers.size > 0;
   }
 
   private receive(line: string): void {
@@ -195,22 +195,22 @@ export class Lines {
     if (message.type === 'notice' && Object.values<string>(FAIL_FAST).includes(message.kind))
       this.failFastText = message.text;
     if (message.type === 'ended') {
-      this.cause = errorOfEnd(message);
+      this.endCause = errorOfEnd(message);
       // When the agent ends, it rejects all open requests with its final error, and then sends
       // `ended`. If the previous message was such a rejection, the program has already received the
       // error and needs no separate warning.
-      this.hasReportedEnd = this.refusedCode === this.cause?.code;
+      this.hasReportedEnd = this.refusedCode === this.endCause?.code;
     }
     this.refusedCode = message.type === 'refused' ? message.code : null;
     if ('id' in message && message.type !== 'request') {
-      const waiting = this.questions.get(message.id);
+      const waiting = this.pendingAnswers.get(message.id);
       if (message.type !== 'refused') waiting?.resolve(message);
       else waiting?.reject(errorOf(message));
       return;
     }
     if (message.type === 'error') {
-      const refused = this.onRefused.get(message.line);
-      this.onRefused.delete(message.line);
+      const refused = this.refusalCallbacks.get(message.line);
+      this.refusalCallbacks.delete(message.line);
       refused?.(new FlockstepError(knownCode(message.code), message.text));
       return;
     }
@@ -223,23 +223,23 @@ export class Lines {
    */
   private failOnInvalid(line: string): void {
     const text = boundedText(`invalid message from the agent (${AGENT_MESSAGE.why()}): ${line}`);
-    this.cause = new FlockstepError('E_CONTROL', text);
+    this.endCause = new FlockstepError('E_CONTROL', text);
     this.channel.close();
     this.end(text);
   }
 
   private end(why: string): void {
-    if (this.gone !== null) return;
-    const { cause, failFastText } = this;
-    const text = failFastText ?? cause?.message ?? `the agent exited: ${why}`;
-    const error = new FlockstepError(cause?.code ?? 'E_CONTROL', text, {
-      details: cause?.details ?? {},
+    if (this.closeError !== null) return;
+    const { endCause, failFastText } = this;
+    const text = failFastText ?? endCause?.message ?? `the agent exited: ${why}`;
+    const error = new FlockstepError(endCause?.code ?? 'E_CONTROL', text, {
+      details: endCause?.details ?? {},
     });
-    this.gone = error;
-    this.hasReportedEnd ||= this.questions.size > 0;
-    for (const { reject } of this.questions.values()) reject(error);
-    for (const refused of this.onRefused.values()) refused(error);
-    this.onRefused.clear();
+    this.closeError = error;
+    this.hasReportedEnd ||= this.pendingAnswers.size > 0;
+    for (const { reject } of this.pendingAnswers.values()) reject(error);
+    for (const refused of this.refusalCallbacks.values()) refused(error);
+    this.refusalCallbacks.clear();
     this.onEnd(error);
   }
 }

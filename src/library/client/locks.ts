@@ -8,7 +8,7 @@ import { describeLock, LOCK_NAME_CHARACTERS_MAX } from '../../base/records/lock-
 import type { AgentMessageOf } from '../../coordinator/wire/messages.ts';
 import type { WaitOptions } from '../../coordinator/wire/wait.ts';
 import { CallSite } from './call-site.ts';
-import { orAbort, type Lines } from './lines.ts';
+import { orAbort, type AgentConnection } from './lines.ts';
 
 /** What the block of `Cluster.withLock` receives. */
 export interface HeldLock {
@@ -17,7 +17,9 @@ export interface HeldLock {
    * name, even in earlier runs. Tokens are not consecutive.
    */
   readonly token: number;
-  /** Aborts when this member learns that it has lost the lock. `withLock` rejects with its reason. */
+  /**
+   * Aborts when this member learns that it has lost the lock. `withLock` rejects with its reason.
+   */
   readonly signal: AbortSignal;
 }
 
@@ -59,18 +61,21 @@ const checkArguments = (name: unknown, block: unknown, options: WaitOptions): vo
     );
 };
 
-const abort = ({ name, site, lost }: Block, { code, message, details }: FlockstepError): void => {
+const signalLockLost = (
+  { name, site, lost }: Block,
+  { code, message, details }: FlockstepError,
+): void => {
   const error = new FlockstepError(code, `${describeLock(name)} was lost: ${message}`, { details });
   lost.abort(site.locate(error));
 };
 
 export class LockClient {
-  private readonly lines: Lines;
+  private readonly lines: AgentConnection;
   private readonly running = new Set<Block>();
   /** Why this member can no longer hold locks, or null. */
   private loss: FlockstepError | null = null;
 
-  constructor(lines: Lines) {
+  constructor(lines: AgentConnection) {
     this.lines = lines;
   }
 
@@ -96,7 +101,7 @@ export class LockClient {
     this.running.add(block);
     try {
       // The lock may have been lost, or the request cancelled, while the grant was in transit.
-      if (this.loss !== null) abort(block, this.loss);
+      if (this.loss !== null) signalLockLost(block, this.loss);
       signal.throwIfAborted();
       options.signal?.throwIfAborted();
       return await enclosingBlocks.run([...enclosing, block], run, { token, signal });
@@ -107,7 +112,7 @@ export class LockClient {
 
   loseAll(cause: FlockstepError): void {
     this.loss ??= cause;
-    for (const block of this.running) abort(block, cause);
+    for (const block of this.running) signalLockLost(block, cause);
   }
 
   /**
@@ -121,7 +126,7 @@ export class LockClient {
       await this.lines.startRequest({ type: 'unlock', lock: block.id }, {}, block.site);
     } catch (error) {
       if (!isFlockstepError(error)) throw error;
-      abort(block, error);
+      signalLockLost(block, error);
     }
     block.lost.signal.throwIfAborted();
   }

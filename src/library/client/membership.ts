@@ -14,8 +14,8 @@ export interface Ranks {
 export class ObservedMembership {
   /** For internal use. Reading this field does not affect `seenView`. */
   current: Ranks = { view: 0, rank: 0, size: 1, members: [] };
-  private viewOfRank: number | null = null;
-  private viewOfMembers: number | null = null;
+  private viewAtRankRead: number | null = null;
+  private viewAtMembersRead: number | null = null;
 
   /**
    * The view on which the program's knowledge of the group is based. This is the view in which it
@@ -24,16 +24,16 @@ export class ObservedMembership {
    * that new members have joined.
    */
   get seenView(): number {
-    return this.viewOfMembers ?? this.viewOfRank ?? this.current.view;
+    return this.viewAtMembersRead ?? this.viewAtRankRead ?? this.current.view;
   }
 
   readRank(): number {
-    this.viewOfRank = this.current.view;
+    this.viewAtRankRead = this.current.view;
     return this.current.rank;
   }
 
   readMembers(): Ranks {
-    this.viewOfMembers = this.current.view;
+    this.viewAtMembersRead = this.current.view;
     return this.current;
   }
 

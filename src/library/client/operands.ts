@@ -6,7 +6,7 @@
 import { inspect } from 'node:util';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { isIncarnation } from '../../base/records/ids.ts';
-import { noSuchRank } from '../../coordinator/wire/wait.ts';
+import { noSuchRankText } from '../../coordinator/wire/wait.ts';
 
 /**
  * Includes `bytes` and `data`, so that the result of `probe` or `receive` can be reused as a
@@ -16,7 +16,7 @@ const FILTER_KEYS = new Set(['from', 'tag', 'bytes', 'data']);
 
 const warned = new Set<string>();
 
-const shown = (value: unknown): string =>
+const formatValue = (value: unknown): string =>
   inspect(value, { depth: 0, breakLength: Infinity }).slice(0, 80);
 
 /** Each distinct warning is printed only once. */
@@ -29,15 +29,15 @@ export const warnOfIgnored = (text: string): void => {
  * Throws E_USAGE unless `peer` has the form of a rank or member ID. The agent checks whether that
  * member exists.
  */
-export const checkPeer = (what: string, peer: unknown, size: number): void => {
+export const checkPeer = (operation: string, peer: unknown, size: number): void => {
   if (typeof peer === 'string' ? isIncarnation(peer) : Number.isInteger(peer)) {
-    if (Number(peer) < 0) refuseUsage(`${what}: ${noSuchRank(Number(peer), size)}`);
-  } else refuseUsage(`${what}: ${shown(peer)} is neither a rank nor the id of a member`);
+    if (Number(peer) < 0) refuseUsage(`${operation}: ${noSuchRankText(Number(peer), size)}`);
+  } else refuseUsage(`${operation}: ${formatValue(peer)} is neither a rank nor the id of a member`);
 };
 
-export const checkTag = (what: string, tag: unknown): void => {
+export const checkTag = (operation: string, tag: unknown): void => {
   if (!Number.isInteger(tag) || Number(tag) < 0)
-    refuseUsage(`${what}: the tag must be a non-negative integer, not ${shown(tag)}`);
+    refuseUsage(`${operation}: the tag must be a non-negative integer, not ${formatValue(tag)}`);
 };
 
 /**
@@ -45,16 +45,18 @@ export const checkTag = (what: string, tag: unknown): void => {
  * that key may be a misspelling of `from`. Otherwise, an unknown key causes only a warning, as does
  * a misplaced `deadlineMs` or `signal`.
  */
-export const checkFilter = (what: string, filter: unknown): void => {
+export const checkFilter = (operation: string, filter: unknown): void => {
   if (typeof filter !== 'object' || filter === null)
-    refuseUsage(`${what} takes an object such as { from: 1, tag: 7 }, not ${shown(filter)}`);
-  const unknown = Object.keys(filter).find((key) => !FILTER_KEYS.has(key));
-  if (unknown === undefined) return;
-  const isOption = unknown === 'deadlineMs' || unknown === 'signal';
+    refuseUsage(
+      `${operation} takes an object such as { from: 1, tag: 7 }, not ${formatValue(filter)}`,
+    );
+  const unknownKey = Object.keys(filter).find((key) => !FILTER_KEYS.has(key));
+  if (unknownKey === undefined) return;
+  const isOption = unknownKey === 'deadlineMs' || unknownKey === 'signal';
   const remedy = isOption
     ? 'pass it in the second argument of receive'
     : 'a filter accepts only `from` and `tag`';
   if (!isOption && !('from' in filter))
-    refuseUsage(`${what}: unknown filter key \`${unknown}\`; ${remedy}`);
-  warnOfIgnored(`${what} ignores \`${unknown}\` in its filter; ${remedy}`);
+    refuseUsage(`${operation}: unknown filter key \`${unknownKey}\`; ${remedy}`);
+  warnOfIgnored(`${operation} ignores \`${unknownKey}\` in its filter; ${remedy}`);
 };

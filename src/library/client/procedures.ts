@@ -3,15 +3,15 @@
  * calls.
  */
 import { messageOf, refuseUsage } from '../../base/errors/errors.ts';
-import type { Lines } from './lines.ts';
+import type { AgentConnection } from './lines.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../../coordinator/wire/messages.ts';
 import { REASON_CHARACTERS_MAX, withoutMiddle } from '../../coordinator/wire/reasons.ts';
 import { partsOf, describePath } from '../../coordinator/wire/values/pack.ts';
 import type { Transfer } from '../../coordinator/wire/values/transfer.ts';
 
 /**
- * A procedure without a stored state. Its arguments and its result may be any value that members can
- * exchange. If it returns nothing, its caller gets an empty object.
+ * A procedure without a stored state. Its arguments and its result may be any value that members
+ * can exchange. If it returns nothing, its caller gets an empty object.
  */
 export interface ServedProcedure<Arguments = object, Result = unknown> {
   /**
@@ -25,8 +25,8 @@ export interface ServedProcedure<Arguments = object, Result = unknown> {
    */
   readonly deadlineMs?: number;
   /**
-   * Returns the result. If it throws, the caller gets the status SERVERFAULT with the error's message.
-   * `from` is the caller's rank, as in 'rank-1', and `caller` is its id.
+   * Returns the result. If it throws, the caller gets the status SERVERFAULT with the error's
+   * message. `from` is the caller's rank, as in 'rank-1', and `caller` is its id.
    */
   run(args: Arguments, from: string, caller: string): Promise<Result> | Result;
 }
@@ -36,7 +36,9 @@ export interface ServedProcedure<Arguments = object, Result = unknown> {
  * caller, and a description of the change to make.
  */
 export interface Decision<Result = unknown, Effect = unknown> {
-  /** The reply. With `ok: false`, the caller gets the status `REFUSED_BY_PROCEDURE` and the text. */
+  /**
+   * The reply. With `ok: false`, the caller gets the status `REFUSED_BY_PROCEDURE` and the text.
+   */
   readonly outcome:
     | { readonly ok: true; readonly result: Result }
     | { readonly ok: false; readonly text: string; readonly result?: object };
@@ -53,8 +55,8 @@ export interface PersistentCall {
 }
 
 /**
- * A procedure with a state that outlives the program. The state is stored before the caller gets its
- * reply, and belongs to this member's rank. It is JSON of up to 1 MB.
+ * A procedure with a state that outlives the program. The state is stored before the caller gets
+ * its reply, and belongs to this member's rank. It is JSON of up to 1 MB.
  *
  * @example
  * const take: JournalProcedure<{ count: number }, number, number, number> = {
@@ -101,7 +103,9 @@ export interface MarkedProcedure<Arguments = object, Result = unknown, Effect = 
     args: Arguments,
     call: PersistentCall,
   ): Promise<Decision<Result, Effect>> | Decision<Result, Effect>;
-  /** Performs the effect and stores the mark with it, atomically. If it throws, it is called again. */
+  /**
+   * Performs the effect and stores the mark with it, atomically. If it throws, it is called again.
+   */
   apply(effect: Effect, mark: string): Promise<void> | void;
   /** Returns whether this mark is stored. If so, `apply` is not called. */
   isApplied(effect: Effect, mark: string): Promise<boolean> | boolean;
@@ -149,13 +153,16 @@ type ResultOfOne<P> = P extends { decide(...all: never[]): infer D }
 type Defines<P, Name> = string extends keyof P ? false : Name extends keyof P ? true : false;
 
 /**
- * `ArgumentsOf<P, Name>` is the type of the arguments of the procedure `Name`, or `object` if `P` lacks
- * it.
+ * `ArgumentsOf<P, Name>` is the type of the arguments of the procedure `Name`, or `object` if `P`
+ * lacks it.
  */
 export type ArgumentsOf<P, Name> =
   Defines<P, Name> extends true ? ArgumentsOfOne<P[Name & keyof P]> : object;
 
-/** `ResultOf<P, Name>` is the type of the result of the procedure `Name`, or `object` if `P` lacks it. */
+/**
+ * `ResultOf<P, Name>` is the type of the result of the procedure `Name`, or `object` if `P` lacks
+ * it.
+ */
 export type ResultOf<P, Name> =
   Defines<P, Name> extends true ? ResultOfOne<P[Name & keyof P]> : object;
 
@@ -175,7 +182,7 @@ type Request = AgentMessageOf<'request'>;
  * The reply of a procedure, with what the agent must store: the new `state` of a `journal`
  * procedure, or the `effect` that a `marked` procedure has prepared.
  */
-type Ran = Pick<Decision, 'outcome'> & Partial<Record<'state' | 'effect', unknown>>;
+type ProcedureResult = Pick<Decision, 'outcome'> & Partial<Record<'state' | 'effect', unknown>>;
 
 /** Throws E_USAGE unless the value is plain JSON, which is all that the call journal can store. */
 const requirePlainJson = (what: string, value: unknown): unknown => {
@@ -191,7 +198,11 @@ const requirePlainJson = (what: string, value: unknown): unknown => {
   return json;
 };
 
-const run = async (procedure: Procedures[string], request: Request, args: object): Promise<Ran> => {
+const run = async (
+  procedure: Procedures[string],
+  request: Request,
+  args: object,
+): Promise<ProcedureResult> => {
   const { from, caller = '', mark = '', step } = request;
   if (procedure.effect === 'journal') {
     const state = 'state' in request ? request.state : structuredClone(procedure.initialState);
@@ -218,16 +229,16 @@ const run = async (procedure: Procedures[string], request: Request, args: object
 export const serve = async (
   request: Request,
   procedures: Procedures,
-  lines: Lines,
+  lines: AgentConnection,
   transfer: Transfer,
 ): Promise<void> => {
   const { id, procedure: name } = request;
-  const textOf = (text: string): string => withoutMiddle(text, REASON_CHARACTERS_MAX);
+  const shorten = (text: string): string => withoutMiddle(text, REASON_CHARACTERS_MAX);
   try {
     const procedure = Object.hasOwn(procedures, name) ? procedures[name] : undefined;
     if (procedure === undefined) throw new Error(`${name} is not served`);
     const args = await transfer.read({ json: request.arguments, packed: request.packed });
-    const { outcome, ...kept } = await run(procedure, request, args as object);
+    const { outcome, ...fieldsToStore } = await run(procedure, request, args as object);
     const value =
       outcome.result === undefined ? null : await transfer.prepareObject(outcome.result)();
     const response = {
@@ -236,11 +247,11 @@ export const serve = async (
       ok: outcome.ok,
       ...(value && { result: value.json }),
       ...(value?.packed && { packed: value.packed }),
-      ...(outcome.ok ? {} : { text: textOf(outcome.text) }),
-      ...kept,
+      ...(outcome.ok ? {} : { text: shorten(outcome.text) }),
+      ...fieldsToStore,
     };
     lines.send(response as AgentRequestOf<'respond'>);
   } catch (error) {
-    lines.send({ type: 'respond', id, ok: false, thrown: true, text: textOf(messageOf(error)) });
+    lines.send({ type: 'respond', id, ok: false, thrown: true, text: shorten(messageOf(error)) });
   }
 };

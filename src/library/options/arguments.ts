@@ -31,10 +31,10 @@ export interface HelpRequest {
 export type HelpOrVersion =
   ({ readonly kind: 'help' } & HelpRequest) | { readonly kind: 'version' };
 
-type Line =
+type SplitLine =
   HelpOrVersion | { readonly kind: 'command'; readonly name: string; readonly spec: JobSpec };
 
-const camel = (name: string): string =>
+const toCamelCase = (name: string): string =>
   name.replaceAll(/-([a-z])/g, (_, letter: string) => letter.toUpperCase());
 
 const optionOf = (name: FlagName, spelling?: string): Option => {
@@ -45,7 +45,10 @@ const optionOf = (name: FlagName, spelling?: string): Option => {
   // Commander would read --no-header as the negation of a flag --header.
   option.negate = false;
   if (spec.value === null) return option;
-  return option.argParser((word, before?: readonly string[]) => [...(before ?? []), word]);
+  return option.argParser((word, earlierValues?: readonly string[]) => [
+    ...(earlierValues ?? []),
+    word,
+  ]);
 };
 
 /**
@@ -56,7 +59,7 @@ const spellingsOf = (name: FlagName): Option[] => {
   const { alias }: FlagSpec = FLAGS[name];
   if (alias === undefined) return [optionOf(name)];
   const other = optionOf(name, `--${alias}`);
-  other.attributeName = () => camel(name);
+  other.attributeName = () => toCamelCase(name);
   return [optionOf(name), other];
 };
 
@@ -66,7 +69,7 @@ const usageError = (error: CommanderError, words: readonly string[]): FlockstepE
   // Extract the unknown option from the message, to look up a hint. It may differ from the typed
   // word: for combined short options such as `-kX`, Commander reports only `-X`.
   const [, typed] = (error.code === 'commander.unknownOption' && /'(.*)'/.exec(original)) || [];
-  const command = COMMANDS.find(({ name }) => name === commandNamed(words));
+  const command = COMMANDS.find(({ name }) => name === findCommandName(words));
   const hint = typed === undefined || command === undefined ? null : hintForOption(typed, command);
   const message = hint === null ? original : `unknown option '${typed}': ${hint}`;
   return new FlockstepError('E_USAGE', message, { cause: error });
@@ -84,14 +87,17 @@ const quietCommand = (name: string): Command =>
  * Finds the subcommand, even if the line does not parse. It is the first non-option word, because
  * global options take no values.
  */
-export const commandNamed = (words: readonly string[]): string | undefined => {
+export const findCommandName = (words: readonly string[]): string | undefined => {
   const word = words.slice(words[0] === 'help' ? 1 : 0).find((each) => !each.startsWith('-'));
   return COMMANDS.find(({ name }) => name === word)?.name;
 };
 
 /** Splits `words`, the arguments after `flockstep`. Throws E_USAGE if they do not parse. */
-export const splitCommandLine = (words: readonly string[], warn?: (text: string) => void): Line => {
-  let result: Line | null = null;
+export const splitCommandLine = (
+  words: readonly string[],
+  warn?: (text: string) => void,
+): SplitLine => {
+  let result: SplitLine | null = null;
   if (words[0] === 'help') words = ['--help', ...words.slice(1)];
   const program = quietCommand('flockstep')
     .enablePositionalOptions()
@@ -104,22 +110,25 @@ export const splitCommandLine = (words: readonly string[], warn?: (text: string)
     for (const name of new Set<FlagName>([...command.flags, 'all']))
       for (const option of spellingsOf(name)) sub.addOption(option);
     sub.action((operands: string[], options: Record<string, unknown>) => {
-      const before = program.opts();
+      const globalOptions = program.opts();
       const isAll = options['all'] === true;
-      if (options['help'] === true || before['help'] === true) {
-        const isWhole = isAll || before['all'] === true;
+      if (options['help'] === true || globalOptions['help'] === true) {
+        const isWhole = isAll || globalOptions['all'] === true;
         result = { kind: 'help', command, isWhole, subject: operands[0] };
         return;
       }
-      if (before['version'] === true) {
+      if (globalOptions['version'] === true) {
         result = { kind: 'version' };
         return;
       }
-      if (before['all'] === true) warn?.('--all before the command has no effect without --help');
+      if (globalOptions['all'] === true)
+        warn?.('--all before the command has no effect without --help');
       if (isAll && !command.flags.includes('all'))
         refuseUsage(`${command.name} accepts --all only with --help`);
-      const typed = command.flags.filter((name) => options[camel(name)] !== undefined);
-      const flags: JobFlags = Object.fromEntries(typed.map((name) => [name, options[camel(name)]]));
+      const typed = command.flags.filter((name) => options[toCamelCase(name)] !== undefined);
+      const flags: JobFlags = Object.fromEntries(
+        typed.map((name) => [name, options[toCamelCase(name)]]),
+      );
       result = { kind: 'command', name: command.name, spec: { flags, operands } };
     });
     program.addCommand(sub);

@@ -9,13 +9,13 @@ import {
   type NeedColumn,
   type Needs,
 } from '../../base/records/items/needs.ts';
-import { orGrowing } from './value-lists.ts';
+import { orIncreasingList } from './value-lists.ts';
 import {
   bareMemoryNotice,
   bytes,
   integer,
   orColumn,
-  plainValue,
+  firstPlainValue,
   seconds,
   type ValueKind,
 } from './values.ts';
@@ -32,17 +32,18 @@ const DEVICE_FRACTION_MIN = 0.01;
  * Parses a GPU count or fraction. Accepts "1.0", because pandas writes integers that way in a
  * column that also has fractions.
  */
-const devices = (min: 0 | 1): ValueKind<number> => {
+const gpuAmount = (min: 0 | 1): ValueKind<number> => {
   const whole = integer('N', min, 64);
   return {
     placeholder: 'N',
     accepts: `${whole.accepts}, or a fraction such as 0.5 or 1/3`,
     range: `${whole.range}, or a fraction between ${DEVICE_FRACTION_MIN} and 1`,
     read: (value) => {
-      const [text, above, below = 1] = /^(0?\.\d+|\d+(?=\/))(?:\/(\d+))?$/.exec(value) ?? [];
-      const part = text === undefined ? 0 : Number(above) / Number(below);
-      return part >= DEVICE_FRACTION_MIN && part < 1
-        ? part
+      const [text, numerator, denominator = 1] =
+        /^(0?\.\d+|\d+(?=\/))(?:\/(\d+))?$/.exec(value) ?? [];
+      const fraction = text === undefined ? 0 : Number(numerator) / Number(denominator);
+      return fraction >= DEVICE_FRACTION_MIN && fraction < 1
+        ? fraction
         : whole.read(value.replace(/\.0+$/, ''));
     },
   };
@@ -51,16 +52,16 @@ const devices = (min: 0 | 1): ValueKind<number> => {
 /** The accepted syntax for each flag's value, and for the cells of a column that the flag names. */
 export const NEED_VALUES = {
   timeout: orColumn(
-    orGrowing(seconds(0, ITEM_SECONDS_MAX), { example: '1h,4h', needsUnits: false }),
-    orGrowing(seconds(0, ITEM_SECONDS_MAX), { example: '1h,4h', needsUnits: true }),
+    orIncreasingList(seconds(0, ITEM_SECONDS_MAX), { example: '1h,4h', needsUnits: false }),
+    orIncreasingList(seconds(0, ITEM_SECONDS_MAX), { example: '1h,4h', needsUnits: true }),
   ),
   'cpus-per-item': orColumn(integer('N', 1, 4096)),
-  'memory-per-item': orColumn(orGrowing(bytes(), { example: '4G,16G', needsUnits: true })),
-  'gpus-per-item': orColumn(devices(1), devices(0)),
+  'memory-per-item': orColumn(orIncreasingList(bytes(), { example: '4G,16G', needsUnits: true })),
+  'gpus-per-item': orColumn(gpuAmount(1), gpuAmount(0)),
 };
 
 /** The field of `Needs` that each flag sets. */
-const NEEDS = {
+const NEED_FIELDS = {
   timeout: 'timeoutMs',
   'cpus-per-item': 'cpus',
   'memory-per-item': 'memoryBytes',
@@ -71,9 +72,9 @@ const NEEDS = {
  * The field of `Needs` that holds a list of increasing limits, such as `1h,4h`. An item that
  * exceeds one limit is retried with the next.
  */
-const STEPS = { timeout: 'timeoutSteps', 'memory-per-item': 'memorySteps' } as const;
+const LIMIT_LIST_FIELDS = { timeout: 'timeoutSteps', 'memory-per-item': 'memorySteps' } as const;
 
-export type NeedFlag = keyof typeof NEEDS;
+export type NeedFlag = keyof typeof NEED_FIELDS;
 
 const CELL_CHARACTERS_SHOWN = 80;
 
@@ -101,9 +102,9 @@ const needsReader =
         const shown = JSON.stringify(text.slice(0, CELL_CHARACTERS_SHOWN));
         return { refusal: `${source}: ${shown} is not ${kind.accepts}` };
       }
-      needs[NEEDS[flag]] = plainValue(amount) ?? 0;
+      needs[NEED_FIELDS[flag]] = firstPlainValue(amount) ?? 0;
       if (typeof amount !== 'number' && (flag === 'timeout' || flag === 'memory-per-item'))
-        needs[STEPS[flag]] = amount;
+        needs[LIMIT_LIST_FIELDS[flag]] = amount;
     }
     return needs;
   };
@@ -120,7 +121,7 @@ const noticeReader =
 export const needsOfColumns = (columns: readonly NeedColumn[]): ItemNeeds => ({
   of: needsReader(
     columns.flatMap(({ flag, column }) =>
-      Object.hasOwn(NEEDS, flag) ? [{ flag: flag as NeedFlag, column }] : [],
+      Object.hasOwn(NEED_FIELDS, flag) ? [{ flag: flag as NeedFlag, column }] : [],
     ),
   ),
   noticeOf: noticeReader(columns),

@@ -1,6 +1,6 @@
 /**
- * The flag table: what each flag accepts, means and defaults to. A flag in one of JOB_FLAG_GROUPS is
- * accepted by `run`, `master` and `agent`, and appears in help, the reference and completion.
+ * The flag table: what each flag accepts, means and defaults to. A flag in one of JOB_FLAG_GROUPS
+ * is accepted by `run`, `master` and `agent`, and appears in help, the reference and completion.
  */
 import { MASTER_DEFAULTS, type MasterOptions } from '../../runner/master/options.ts';
 import { CARRIER_OPTIONS } from '../../coordinator/members/rules/write-mode.ts';
@@ -24,7 +24,7 @@ import {
   fileExtension,
   integer,
   memoryLimitValue,
-  limit,
+  failureLimit,
   path,
   PATH_NAME,
   runId,
@@ -353,7 +353,7 @@ const FAILURES = {
     { option: 'acceptExit', fallback: String(MASTER_DEFAULTS.acceptExit) },
   ),
   'max-failures': flag(
-    limit(),
+    failureLimit(),
     'stop with exit status 75 (resumable) once N items have failed in this run, or P% of the finished ' +
       'items; a percentage applies after 20 items have finished (default: never)',
     { option: 'maxFailures' },

@@ -50,15 +50,22 @@ export const hintForOption = (
   const hints = Object.entries(meanings)
     .filter(([flag]) => flags.includes(flag as FlagName))
     .map(([flag, what]) => `--${flag} sets ${what}`);
-  const own = hints.length === 0 ? null : hints.join(', and ');
-  const [, advice] = PARALLEL_OPTIONS.find(([names]) => names.split(' ').includes(name)) ?? [];
-  if (advice === undefined || takesCommand !== true) return own;
-  const named = Array.from(advice.matchAll(/(?<!\S)--([a-z-]+)/g), ([, flag]) => flag as FlagName);
-  if (!named.every((flag) => flags.includes(flag)))
-    return own ?? 'this flockstep command has no equivalent';
-  const guess = `If you meant GNU parallel’s ${name}, ${advice}`;
+  const flagHint = hints.length === 0 ? null : hints.join(', and ');
+  const [, parallelAdvice] =
+    PARALLEL_OPTIONS.find(([names]) => names.split(' ').includes(name)) ?? [];
+  if (parallelAdvice === undefined || takesCommand !== true) return flagHint;
+  const flagsInAdvice = Array.from(
+    parallelAdvice.matchAll(/(?<!\S)--([a-z-]+)/g),
+    ([, flag]) => flag as FlagName,
+  );
+  if (!flagsInAdvice.every((flag) => flags.includes(flag)))
+    return flagHint ?? 'this flockstep command has no equivalent';
+  const parallelHint = `If you meant GNU parallel’s ${name}, ${parallelAdvice}`;
   // For `submit`, a single letter is more likely an option of the batch system.
   if (flags.includes('batch-option') && name.length === 2)
-    return own ?? `to pass it to the batch system, write --batch-option='${name} …'. ${guess}`;
-  return own === null ? advice : `${own}. ${guess}`;
+    return (
+      flagHint ??
+      `to pass it to the batch system, write --batch-option='${name} …'. ${parallelHint}`
+    );
+  return flagHint === null ? parallelAdvice : `${flagHint}. ${parallelHint}`;
 };

@@ -15,7 +15,7 @@ export const GNU_PARALLEL = /(?:^|[\s/;&|(])(?:(?:env_)?parallel|parset|sem)(?:\
  * syntax. That is possible if --input, --table or --each-line already supplies the items, and
  * --header is not given.
  */
-export const mayLeaveGroups = ({ values }: Parsed): boolean =>
+export const mayPassGroupsToCommand = ({ values }: Parsed): boolean =>
   values.header === undefined &&
   (values.input ?? values.table ?? values['each-line']) !== undefined;
 
@@ -27,7 +27,7 @@ export const leavesGroupsToCommand = (parsed: Parsed): boolean => {
   const at = indexOfSourceMarker(parsed.operands);
   return (
     at >= 0 &&
-    mayLeaveGroups(parsed) &&
+    mayPassGroupsToCommand(parsed) &&
     parsed.operands.slice(0, at).some((word) => GNU_PARALLEL.test(word))
   );
 };
@@ -52,12 +52,12 @@ export const splitOperands = (
 /** Throws E_USAGE if an option conflicts with the `:::` groups. */
 export const checkGroups = (parsed: Parsed, combinations: readonly string[]): void => {
   const { values } = parsed;
-  const [mark] = combinations;
-  if (mark === undefined) return;
+  const [firstMarker] = combinations;
+  if (firstMarker === undefined) return;
   const option = values.input === undefined ? '--table' : '--input';
-  if ((values.input ?? values.table) !== undefined && mark.endsWith('+'))
+  if ((values.input ?? values.table) !== undefined && firstMarker.endsWith('+'))
     refuseUsage(
-      `${mark} cannot pair values with the items from ${option}; list each pair as a row of a --table file`,
+      `${firstMarker} cannot pair values with the items from ${option}; list each pair as a row of a --table file`,
     );
   if (values.input !== undefined && (values.feedback === true || isExploring(parsed)))
     refuseUsage(
@@ -66,7 +66,7 @@ export const checkGroups = (parsed: Parsed, combinations: readonly string[]): vo
     );
 };
 
-const POSITION = /(?<!\$)\{([1-9]\d*)(\/\/|\/\.|\/|\.)?\}/g;
+const POSITIONAL_PLACEHOLDER = /(?<!\$)\{([1-9]\d*)(\/\/|\/\.|\/|\.)?\}/g;
 
 /**
  * Rewrites positional placeholders to column names under `--header :`, where the first value of
@@ -86,9 +86,9 @@ export const withNamedPositions = (
     names.push(from.words[0]?.trim() ?? '');
   }
   return command.map((word) =>
-    word.replaceAll(POSITION, (whole, position: string, part: string = '') => {
+    word.replaceAll(POSITIONAL_PLACEHOLDER, (whole, position: string, modifier: string = '') => {
       const name = names[Number(position) - 1];
-      return name === undefined ? whole : `{${name}${part}}`;
+      return name === undefined ? whole : `{${name}${modifier}}`;
     }),
   );
 };

@@ -62,12 +62,12 @@ export const itemNeedsOf = (
       `--${first.flag} {${first.column}} refers to a column, but --input files have no columns. ` +
         'List the files and their values in a CSV file, and pass it to --table',
     );
-  const amount = (flag: NeedFlag, share: number): number =>
+  const amountIfColumn = (flag: NeedFlag, share: number): number =>
     isColumn(values[flag]) ? Math.min(Number.MAX_SAFE_INTEGER, Math.floor(share)) : 0;
   const capacity = {
-    cpus: amount('cpus-per-item', allProcessors),
-    memoryBytes: amount('memory-per-item', memory / masters / siblings),
-    gpus: amount(
+    cpus: amountIfColumn('cpus-per-item', allProcessors),
+    memoryBytes: amountIfColumn('memory-per-item', memory / masters / siblings),
+    gpus: amountIfColumn(
       'gpus-per-item',
       Math.max(Math.min(1, devices), devices / deviceMasters / siblings),
     ),
@@ -75,7 +75,7 @@ export const itemNeedsOf = (
   return {
     columns,
     ...needsOfColumns(columns),
-    cpuShare: amount('cpus-per-item', Math.max(1, processors / siblings)),
+    cpuShare: amountIfColumn('cpus-per-item', Math.max(1, processors / siblings)),
     ...(columns.some(({ flag }) => flag !== 'timeout') ? { capacity } : {}),
     ...(isColumn(values.timeout) ? { timeoutColumn: values.timeout.column } : {}),
   };

@@ -18,16 +18,17 @@ export const limitOptionsOf = (
   const { values, typed } = parsed;
   const laterTimeoutsMs = plainValues(values.timeout).slice(1);
   const memoryPerItemBytes = plainValues(values['memory-per-item']);
-  const enforces = typed.has('enforce-memory') && values['enforce-memory'] === true;
-  if (isExploring(parsed) && (enforces || memoryPerItemBytes.length > 1))
+  const enforcesMemory = typed.has('enforce-memory') && values['enforce-memory'] === true;
+  if (isExploring(parsed) && (enforcesMemory || memoryPerItemBytes.length > 1))
     refuseUsage(
       'an exploration does not support --enforce-memory or multiple --memory-per-item values; ' +
         'use --memory-limit to limit memory instead',
     );
-  if (enforces && values['memory-per-item'] === undefined)
+  if (enforcesMemory && values['memory-per-item'] === undefined)
     refuseUsage('--enforce-memory needs --memory-per-item, which sets the limit');
-  const isSearch = isExploring(parsed) || (values.feedback && parsed.command.name !== 'agent');
-  if (laterTimeoutsMs.length > 0 && isSearch === true)
+  const generatesItems =
+    isExploring(parsed) || (values.feedback && parsed.command.name !== 'agent');
+  if (laterTimeoutsMs.length > 0 && generatesItems === true)
     refuseUsage(
       '--timeout takes one value in an exploration or with --feedback, ' +
         'because an item that times out does not count as failed and is not retried',

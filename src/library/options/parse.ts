@@ -17,7 +17,7 @@ import { flagNamesOf, textsOf, type JobFlags, type JobSpec } from './job-spec.ts
 import { printable } from '../../base/strings/words.ts';
 
 /** Matches a leading `~` or `~user` that refers to a home directory. */
-const HOME = /^~$|^~[\w.-]*(?=\/)/;
+const HOME_PREFIX = /^~$|^~[\w.-]*(?=\/)/;
 
 /**
  * A parsed command line. `flags` includes values from the environment, and omits values that a
@@ -40,7 +40,7 @@ export interface Parsed extends JobSpec {
   readonly leavesGroups?: true;
 }
 
-export type Parse = HelpOrVersion | { readonly kind: 'command'; readonly parsed: Parsed };
+export type ParseOutcome = HelpOrVersion | { readonly kind: 'command'; readonly parsed: Parsed };
 
 /**
  * Flags whose environment variable clashes with a variable that flockstep sets for the user's
@@ -97,7 +97,7 @@ const readValue = (name: FlagName, source: string, raw: string): unknown => {
  * flag or variable given in `source`.
  */
 const expandHome = (path: string, source: string, environment: Environment): string => {
-  const [start] = HOME.exec(path) ?? [];
+  const [start] = HOME_PREFIX.exec(path) ?? [];
   if (start === undefined || existsSync(start)) return path;
   if (start !== '~')
     refuseUsage(
@@ -126,31 +126,31 @@ const expandFlagValue = (
  * Merges repeated `--rerun` flags instead of taking the last. A wrapper script may append
  * `--rerun changed`, which must not override its caller's `--rerun all`.
  */
-const withWidestRerun = (line: JobFlags): JobFlags => {
-  const asked = new Set(textsOf(line, 'rerun'));
-  if (asked.size < 2) return line;
-  for (const text of asked) readValue('rerun', '--rerun', text);
-  if (asked.has('all')) return { ...line, rerun: ['all'] };
-  return { ...line, rerun: ['changed'], 'retry-failed': true };
+const withWidestRerun = (typedFlags: JobFlags): JobFlags => {
+  const rerunModes = new Set(textsOf(typedFlags, 'rerun'));
+  if (rerunModes.size < 2) return typedFlags;
+  for (const text of rerunModes) readValue('rerun', '--rerun', text);
+  if (rerunModes.has('all')) return { ...typedFlags, rerun: ['all'] };
+  return { ...typedFlags, rerun: ['changed'], 'retry-failed': true };
 };
 
 const readFlags = (
   command: CommandSpec,
-  line: JobFlags,
+  typedFlags: JobFlags,
   environment: Environment,
 ): Omit<Parsed, 'command' | 'operands'> => {
   const values: Partial<Record<FlagName, unknown>> = {};
   const flags = new Map<FlagName, boolean | string[]>();
-  const typed = new Set(flagNamesOf(line));
+  const typed = new Set(flagNamesOf(typedFlags));
   const repeated = new Set<FlagName>();
   for (const name of command.flags) {
     const spec: FlagSpec = FLAGS[name];
     const variable = fromEnvironment(environment, name, command);
-    if (line[name] === true) {
+    if (typedFlags[name] === true) {
       values[name] = true;
       flags.set(name, true);
     } else if (typed.has(name)) {
-      const all = textsOf(line, name).map((text) =>
+      const all = textsOf(typedFlags, name).map((text) =>
         expandFlagValue(name, `--${name}`, text, environment),
       );
       const texts = spec.many === true ? all : all.slice(-1);
@@ -193,7 +193,7 @@ export const parse = (
   words: readonly string[],
   environment: Environment,
   warn?: (text: string) => void,
-): Parse => {
+): ParseOutcome => {
   const line = splitCommandLine(words, warn);
   if (line.kind !== 'command') return line;
   return { kind: 'command', parsed: readSpec(line.name, line.spec, environment) };

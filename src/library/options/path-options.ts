@@ -44,20 +44,21 @@ const checkDeclaration = (
   )
     refuse('output cannot be in {scratch}, which is removed when the command exits');
   const stores = [outputLayout.results, outputLayout.files].map((it) => `${context.output}/${it}`);
-  const own = [context.dir, ...stores].find((it) =>
+  const reservedDirectory = [context.dir, ...stores].find((it) =>
     isWithinDirectory(resolve(context.directory, text), it),
   );
-  if (own !== undefined) refuse(`${own} is reserved for flockstep; choose a path outside it`);
+  if (reservedDirectory !== undefined)
+    refuse(`${reservedDirectory} is reserved for flockstep; choose a path outside it`);
 };
 
-const checkCleaned = (makes: readonly string[], placeholder: string | undefined): void => {
+const checkCleanOption = (makes: readonly string[], placeholder: string | undefined): void => {
   if (makes.length === 0) refuseUsage('--clean requires --makes');
-  const common = makes.find(
+  const sharedPath = makes.find(
     (text) => placeholdersIn(parseMakes({ placeholder, makes: [text] })).length === 0,
   );
-  if (common !== undefined)
+  if (sharedPath !== undefined)
     refuseUsage(
-      `--clean cannot be used with --makes ${common}, which has no placeholder ` +
+      `--clean cannot be used with --makes ${sharedPath}, which has no placeholder ` +
         'and is therefore shared by all items',
     );
 };
@@ -66,7 +67,7 @@ const checkCleaned = (makes: readonly string[], placeholder: string | undefined)
  * Returns a path relative to `here` if it is inside that directory, and an absolute path otherwise.
  * This matches how `{}` is expanded in --makes.
  */
-const spelledFrom = (here: string, typed: string): string => {
+const relativeIfInside = (here: string, typed: string): string => {
   const path = resolve(here, typed);
   return isWithinDirectory(path, here) ? relative(here, path) || '.' : path;
 };
@@ -86,7 +87,7 @@ export const pathOptionsOf = (
         'have the command write its files to {out} instead',
     );
   for (const text of makes) checkDeclaration(text, values.placeholder, context);
-  if (values.clean === true) checkCleaned(makes, values.placeholder);
+  if (values.clean === true) checkCleanOption(makes, values.placeholder);
   const usesRel = [...operands, ...makes, values.workdir ?? ''].some((it) => it.includes('{rel'));
   const { inputs, hasValues } = context;
   const prefixes = inputs.length === 0 ? undefined : inputPrefixesOf(inputs);
@@ -103,6 +104,6 @@ export const pathOptionsOf = (
     ...(gathersAll && !hasValues && { hasOneItem: true }),
     ...(prefixes && { inputPrefixes: prefixes }),
     ...(items && { items }),
-    ...(input !== undefined && { input: spelledFrom(context.directory, input) }),
+    ...(input !== undefined && { input: relativeIfInside(context.directory, input) }),
   };
 };

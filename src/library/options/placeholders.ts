@@ -14,15 +14,18 @@ const LEFT_TO_COMMAND =
 export const placeholderWarnings = (parsed: Parsed): string[] => {
   const { values } = parsed;
   if (parsed.command.takesCommand !== true) return [];
-  const left = leavesGroupsToCommand(parsed) ? [LEFT_TO_COMMAND] : [];
-  if (values.placeholder !== undefined) return left;
+  const parallelWarnings = leavesGroupsToCommand(parsed) ? [LEFT_TO_COMMAND] : [];
+  if (values.placeholder !== undefined) return parallelWarnings;
   const { command, combinations } = splitOperands(parsed);
-  const count =
+  const columnCount =
     parseValueSources(combinations).length + (values['each-line'] === undefined ? 0 : 1);
   const hasFile = values.input !== undefined;
   // With --table, --from or --header, the number of columns is not known yet, so positional
   // placeholders are checked later.
-  const isKnown =
-    (values.table ?? values.from ?? values.header) === undefined && (count > 0 || hasFile);
-  return [...left, ...foreignPlaceholders(command, isKnown ? count : Infinity, hasFile)];
+  const isColumnCountKnown =
+    (values.table ?? values.from ?? values.header) === undefined && (columnCount > 0 || hasFile);
+  return [
+    ...parallelWarnings,
+    ...foreignPlaceholders(command, isColumnCountKnown ? columnCount : Infinity, hasFile),
+  ];
 };

@@ -15,7 +15,7 @@ import { isOneOfSeveral, type Launched } from '../../jobs/site/launcher.ts';
 import { parseOnlyOption } from './only.ts';
 import type { Parsed } from './parse.ts';
 import { FLAGS, optionsOfFlags, WORKERS_MAX, type FlagValues } from './flags.ts';
-import { isColumn, plainValue } from './values.ts';
+import { isColumn, firstPlainValue } from './values.ts';
 import { checkGroups, splitOperands, withNamedPositions } from './groups.ts';
 import { limitOptionsOf } from './limit-options.ts';
 import { stepOptionsOf } from './step-options.ts';
@@ -91,7 +91,7 @@ export interface SettingsContext {
 }
 
 /** Unwraps the value of a flag that has a default, and should therefore always be defined. */
-const present = <T>(value: T | undefined, what: string): T =>
+const requireValue = <T>(value: T | undefined, what: string): T =>
   value === undefined ? refuseUsage(`${what} is missing`) : value;
 
 /** This process's place in the run. */
@@ -112,7 +112,7 @@ interface Membership {
  * commands, such as several `srun` calls, have different step IDs, so only the batch job's ID lets
  * them find each other.
  */
-const jobOf = (launched: Launched): string | null =>
+const batchJobIdOf = (launched: Launched): string | null =>
   launched.kind === 'task' ? launched.job : launched.run;
 
 /**
@@ -144,12 +144,12 @@ export const membershipOfMaster = (values: FlagValues, launched: Launched): Memb
       'the number of masters is unknown; pass --size N, or start flockstep with srun, mpirun or a similar launcher',
     );
   // If the launcher's size differs from --size, its rank and run ID do not apply to this run.
-  const fits = task !== null && task.size === size ? task : null;
-  const rank = rankGiven ?? fits?.rank ?? null;
+  const matchingPlacement = task !== null && task.size === size ? task : null;
+  const rank = rankGiven ?? matchingPlacement?.rank ?? null;
   if (rank !== null && rank >= size)
     return refuseUsage(`--rank ${rank} must be less than the number of masters, ${size}`);
-  const run = runGiven ?? fits?.run ?? jobOf(launched) ?? 'default';
-  return { localMasters: 1, rank, size, run, onHost: fits?.localSize ?? 1 };
+  const run = runGiven ?? matchingPlacement?.run ?? batchJobIdOf(launched) ?? 'default';
+  return { localMasters: 1, rank, size, run, onHost: matchingPlacement?.localSize ?? 1 };
 };
 
 const membershipOfRun = (parsed: Parsed, launched: Launched, host: SettingsContext): Membership => {
@@ -182,9 +182,9 @@ export const AGENT_COMMAND = ['agent', '{}', '{out}'] as const;
  */
 const AGENT_WORKERS = 64;
 
-export const STDIN = /^(?:\/dev\/stdin|\/(?:dev|proc\/self)\/fd\/0)$/;
+export const STDIN_PATH = /^(?:\/dev\/stdin|\/(?:dev|proc\/self)\/fd\/0)$/;
 
-const fileOf = (path: string): string => (STDIN.test(path) ? '-' : path);
+const normalizeStdinPath = (path: string): string => (STDIN_PATH.test(path) ? '-' : path);
 
 /** Where the items come from. With both `inputs` and `values`, each file runs with all values. */
 interface Sources {
@@ -205,8 +205,8 @@ const checkGlob = (input: string | undefined, operands: readonly string[]): void
   const [program = ''] = operands;
   if (input === undefined || operands.indexOf('--') < 1 || dirname(input) !== dirname(program))
     return;
-  const isAlike = extname(input) !== '' && extname(input) === extname(program);
-  if (!isAlike && dirname(program) === '.') return;
+  const hasSameExtension = extname(input) !== '' && extname(input) === extname(program);
+  if (!hasSameExtension && dirname(program) === '.') return;
   refuseUsage(
     `unexpected argument ${JSON.stringify(program)} before --, probably because the shell ` +
       `expanded a pattern. To select files by pattern, write --input DIR --include 'PATTERN'`,
@@ -238,32 +238,34 @@ const valuesSpecOf = (values: FlagValues, combinations: readonly string[]): Valu
   const { 'each-line': lines, table: file, null: endsWithNul = false } = values;
   const options = tableOptionsOf(values);
   const table =
-    file === undefined ? null : ({ kind: 'table', file: fileOf(file), ...options } as const);
+    file === undefined
+      ? null
+      : ({ kind: 'table', file: normalizeStdinPath(file), ...options } as const);
   const hasHeader = values.header !== undefined;
   if (combinations.length === 0 && lines === undefined) return table;
   if (combinations.length === 0 && lines !== undefined && !hasHeader)
-    return { kind: 'lines', file: fileOf(lines), endsWithNul };
+    return { kind: 'lines', file: normalizeStdinPath(lines), endsWithNul };
   const words = lines === undefined ? combinations : ['::::', lines, ...combinations];
   const sources = parseValueSources(words).map(({ from, ...source }) => ({
     ...source,
-    from: 'file' in from ? { file: fileOf(from.file) } : from,
+    from: 'file' in from ? { file: normalizeStdinPath(from.file) } : from,
   }));
   if (sources.some(({ from }) => 'words' in from && from.words.length === 0))
     return refuseUsage('::: must be followed by at least one value');
-  const others = values.input === undefined ? lines && 'lines' : 'files';
+  const combinedWith = values.input === undefined ? lines && 'lines' : 'files';
   return {
     kind: 'combinations',
     sources,
     endsWithNul,
     ...(hasHeader && { hasHeader }),
     ...(table && { table }),
-    ...(others && { multiplies: others }),
+    ...(combinedWith && { multiplies: combinedWith }),
   };
 };
 
 export const sourcesOfItems = (parsed: Parsed): Sources => {
   const { values, operands } = parsed;
-  const inputs = [values.input ?? []].flat().map(fileOf);
+  const inputs = [values.input ?? []].flat().map(normalizeStdinPath);
   const { 'each-line': lines, table } = values;
   const given = [
     ...(inputs.length > 0 ? ['--input'] : []),
@@ -283,12 +285,12 @@ export const sourcesOfItems = (parsed: Parsed): Sources => {
       'standard input (-) is given more than once, but only one list of inputs can be read ' +
         'from it; pass the others as files',
     );
-  const hasPositions =
+  const mustNamePositions =
     spec.hasHeader === true && (values.from ?? values.placeholder ?? table) === undefined;
   return {
     inputs,
     values: spec,
-    command: hasPositions ? withNamedPositions(command, spec.sources) : command,
+    command: mustNamePositions ? withNamedPositions(command, spec.sources) : command,
     combinations,
   };
 };
@@ -298,10 +300,10 @@ export const sourcesOfItems = (parsed: Parsed): Sources => {
  * job.
  */
 const checkNoInputs = (values: FlagValues, holdsJob: boolean): void => {
-  const narrows = (['include', 'exclude', 'watch'] as const).some(
+  const needsInputOption = (['include', 'exclude', 'watch'] as const).some(
     (name) => (values[name] ?? false) !== false,
   );
-  if (!holdsJob || narrows)
+  if (!holdsJob || needsInputOption)
     refuseUsage(
       'no inputs given; pass --input with a directory or a list of paths, ' +
         '--each-line or --table with a file, or ::: and values after the command',
@@ -343,7 +345,7 @@ export const workersPerMaster = (processors: number, mastersOnHost: number): num
  */
 const masterOptionsOf = (
   parsed: Parsed,
-  words: readonly string[],
+  commandWords: readonly string[],
   membership: Membership,
   host: SettingsContext,
 ): MasterOptions => {
@@ -363,12 +365,12 @@ const masterOptionsOf = (
     workers:
       values.workers ??
       (isAgent ? AGENT_WORKERS : workersPerMaster(host.processors, membership.onHost)),
-    command: isAgent ? AGENT_COMMAND : words,
+    command: isAgent ? AGENT_COMMAND : commandWords,
     ...((values.table ?? values.with) === undefined ? {} : { inherited: new Set(host.variables) }),
     ...(values.rerun === undefined || values.rerun === 'failed' ? {} : { rerun: values.rerun }),
     ...(values.workdir === undefined ? {} : { here: host.directory }),
     retryFailed: values.rerun === 'failed' || (values['retry-failed'] ?? false),
-    timeoutMs: plainValue(values.timeout) ?? 0,
+    timeoutMs: firstPlainValue(values.timeout) ?? 0,
     ...limitOptionsOf(parsed),
     ...(values.join === true ? { join: { anyRun: values['run-id'] === undefined } } : {}),
     ...(hasKillGrace ? { killGraceMs: direct.shutdownGraceMs } : {}),
@@ -376,7 +378,7 @@ const masterOptionsOf = (
 };
 
 export const coordinationPathOf = ({ dir, output }: FlagValues, directory: string): string =>
-  resolve(directory, dir ?? join(present(output, '--output'), '.flockstep'));
+  resolve(directory, dir ?? join(requireValue(output, '--output'), '.flockstep'));
 
 /**
  * The flags that `run` forwards to its masters. Only flags from the command line are included,
@@ -393,8 +395,8 @@ const forwardedFlags = ({ flags, typed }: Parsed): JobFlags =>
  */
 export const withJoinByDefault = (parsed: Parsed, launched: Launched): Parsed => {
   const { values } = parsed;
-  const isPlaced = isOneOfSeveral(launched) || (values.size ?? values.rank) !== undefined;
-  return isPlaced || values.join === true
+  const hasSizeOrRank = isOneOfSeveral(launched) || (values.size ?? values.rank) !== undefined;
+  return hasSizeOrRank || values.join === true
     ? parsed
     : { ...parsed, values: { ...values, join: true } };
 };
@@ -427,10 +429,10 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: SettingsCon
   const { inputs } = items;
   if (isAgent) checkAgentInputs(inputs);
   checkWatch(values, items);
-  const outputAsTyped = present(values.output, '--output');
+  const outputAsTyped = requireValue(values.output, '--output');
   const output = resolve(host.directory, outputAsTyped);
   const dir = coordinationPathOf(values, host.directory);
-  const callJournal = present(values['call-journal'], '--call-journal');
+  const callJournal = requireValue(values['call-journal'], '--call-journal');
   const stored = values['stored-input'];
   const step = stepOptionsOf(parsed, items.values !== null);
   const shared = step?.shared?.map(
@@ -466,7 +468,7 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: SettingsCon
     localMasters: membership.localMasters,
     master,
     results: values.results ?? 'files',
-    maxOutFiles: present(values['max-out-files'], '--max-out-files'),
+    maxOutFiles: requireValue(values['max-out-files'], '--max-out-files'),
     ...(values['max-out-bytes'] === undefined ? {} : { maxOutBytes: values['max-out-bytes'] }),
     // An agent ignores an inherited FLOCKSTEP_WATCH, because the program that started it expects it
     // to finish.

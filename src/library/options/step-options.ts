@@ -11,17 +11,17 @@ import { PATH_NAME } from './values.ts';
  * Limits on --from, --with and --group-by. Their values are stored with the job, so they must fit
  * the schema of that record.
  */
-const JOBS_MAX = 64;
+const FROM_AND_WITH_MAX = 64;
 const PATH_CHARACTERS_MAX = 4096;
 const COLUMN_CHARACTERS_MAX = 256;
 
-const PLACEHOLDERS: ReadonlySet<string> = new Set(['id', 'out', 'scratch']);
+const RESERVED_PLACEHOLDERS: ReadonlySet<string> = new Set(['id', 'out', 'scratch']);
 
 /**
  * Parses the `--with` options, which name data that all items share. Returns the placeholder name
  * of each, and its path as the user typed it (`given`).
  */
-const sharedOf = (parsed: Parsed): NonNullable<StepOptions['shared']> => {
+const parseWithOptions = (parsed: Parsed): NonNullable<StepOptions['shared']> => {
   const shared = new Map<string, string>();
   for (const text of [parsed.values.with ?? []].flat()) {
     const [start = '', name = nameOfPath(text)] = PATH_NAME.exec(text) ?? [];
@@ -30,7 +30,7 @@ const sharedOf = (parsed: Parsed): NonNullable<StepOptions['shared']> => {
       refuseUsage('--with takes PATH or NAME=PATH, such as ref=genome.fa');
     // Without `NAME=`, the name is derived from the path, so this is the same path given twice.
     if (isUnnamed(name) && shared.has(name)) continue;
-    if (PLACEHOLDERS.has(name) || shared.has(name))
+    if (RESERVED_PLACEHOLDERS.has(name) || shared.has(name))
       refuseUsage(`--with ${name}: {${name}} is already a placeholder, so choose a different name`);
     if (isExploring(parsed) || parsed.values.feedback === true)
       refuseUsage(
@@ -48,10 +48,14 @@ const fromOptionsOf = (parsed: Parsed): StepOptions | undefined => {
   const { 'group-by': groupBy, gather = false, 'allow-failed': allowsFailed = false } = values;
   const from = [values.from ?? []].flat();
   if (from.length === 0) {
-    const alone = (['gather', 'group-by', 'allow-failed'] as const).find((name) => typed.has(name));
-    return alone === undefined
+    const flagNeedingFrom = (['gather', 'group-by', 'allow-failed'] as const).find((name) =>
+      typed.has(name),
+    );
+    return flagNeedingFrom === undefined
       ? undefined
-      : refuseUsage(`--${alone} requires --from, which names the earlier job to read results from`);
+      : refuseUsage(
+          `--${flagNeedingFrom} requires --from, which names the earlier job to read results from`,
+        );
   }
   if (isExploring(parsed))
     refuseUsage(
@@ -78,11 +82,11 @@ const fromOptionsOf = (parsed: Parsed): StepOptions | undefined => {
  */
 export const stepOptionsOf = (parsed: Parsed, hasValues: boolean): StepOptions | undefined => {
   const options = fromOptionsOf(parsed);
-  const shared = sharedOf(parsed);
+  const shared = parseWithOptions(parsed);
   const { name: nameTemplate, input } = parsed.values;
   if ((options ?? shared[0] ?? nameTemplate) === undefined) return undefined;
-  if ((options?.from.length ?? 0) + shared.length > JOBS_MAX)
-    refuseUsage(`--from and --with may be given at most ${JOBS_MAX} times in total`);
+  if ((options?.from.length ?? 0) + shared.length > FROM_AND_WITH_MAX)
+    refuseUsage(`--from and --with may be given at most ${FROM_AND_WITH_MAX} times in total`);
   if (options === undefined && !hasValues) {
     if (nameTemplate !== undefined)
       refuseUsage(

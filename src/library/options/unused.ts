@@ -11,7 +11,7 @@ import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { EXPLORATION_FLAGS, type FlagName, type FlagValues } from './flags.ts';
 import type { Parsed } from './parse.ts';
 
-interface Line extends Parsed {
+interface CommandLine extends Parsed {
   /** For each --input, true if it is a directory and false if it is a list. */
   readonly areDirectories: readonly boolean[];
 }
@@ -21,14 +21,14 @@ interface Rule {
   readonly flags: readonly FlagName[];
   /** The text that follows "has no effect" in the warning. */
   readonly why: string;
-  readonly holds: (values: FlagValues, line: Line) => boolean;
+  readonly isUnused: (values: FlagValues, commandLine: CommandLine) => boolean;
 }
 
 export const isExploring = ({ command, given, values }: Parsed): boolean =>
   command.name === 'explore' ||
   EXPLORATION_FLAGS.some((name) => given.has(name) && values[name] !== false);
 
-const readsLines = (values: FlagValues, { areDirectories, operands }: Line): boolean =>
+const readsLines = (values: FlagValues, { areDirectories, operands }: CommandLine): boolean =>
   areDirectories.includes(false) ||
   values['each-line'] !== undefined ||
   operands.some((word) => word.startsWith('::::') && indexOfSourceMarker([word]) === 0);
@@ -37,101 +37,105 @@ const readsLines = (values: FlagValues, { areDirectories, operands }: Line): boo
  * Whether any items are files: from --input, produced by a command (feedback or exploration), or
  * published by an agent.
  */
-const hasFileItems = (values: FlagValues, line: Line): boolean =>
+const hasFileItems = (values: FlagValues, commandLine: CommandLine): boolean =>
   values.input !== undefined ||
   values.feedback === true ||
-  line.command.name === 'agent' ||
-  isExploring(line);
+  commandLine.command.name === 'agent' ||
+  isExploring(commandLine);
 
 const RULES: readonly Rule[] = [
   {
     flags: ['include', 'exclude', 'watch', 'watch-idle'],
     why: 'unless --input is a directory',
-    holds: (_, { areDirectories }) => !areDirectories.includes(true),
+    isUnused: (_, { areDirectories }) => !areDirectories.includes(true),
   },
   {
     flags: ['allow-failed'],
     why: 'without --gather or --group-by',
-    holds: (values) =>
+    isUnused: (values) =>
       values.from !== undefined && values.gather !== true && values['group-by'] === undefined,
   },
   {
     flags: ['header'],
     why: 'without ::: or --each-line',
-    holds: (values, { operands }) =>
+    isUnused: (values, { operands }) =>
       values['each-line'] === undefined && indexOfSourceMarker(operands) < 0,
   },
-  { flags: ['rehash'], why: 'without --input', holds: ({ input }) => input === undefined },
+  { flags: ['rehash'], why: 'without --input', isUnused: ({ input }) => input === undefined },
   {
     flags: ['null'],
     why: 'unless a list is read with --input, --each-line or ::::',
-    holds: (values, line) => !readsLines(values, line),
+    isUnused: (values, commandLine) => !readsLines(values, commandLine),
   },
   {
     flags: ['max-item-bytes'],
     why: 'without --input or --feedback',
-    holds: (values, line) => !hasFileItems(values, line),
+    isUnused: (values, commandLine) => !hasFileItems(values, commandLine),
   },
   {
     flags: ['max-out-bytes', 'max-out-files'],
     why: 'in an exploration, which does not store {out}',
-    holds: (_, line) => isExploring(line),
+    isUnused: (_, commandLine) => isExploring(commandLine),
   },
   {
     flags: ['accept-exit'],
     why: 'for the value "memory" unless you also pass --enforce-memory',
-    holds: (values) =>
+    isUnused: (values) =>
       accepts(values['accept-exit'] ?? [], 'memory') && values['enforce-memory'] !== true,
   },
-  { flags: ['fuzzer-options'], why: 'with --fuzzers 0', holds: ({ fuzzers }) => fuzzers === 0 },
+  { flags: ['fuzzer-options'], why: 'with --fuzzers 0', isUnused: ({ fuzzers }) => fuzzers === 0 },
   {
     flags: ['renew-jitter', 'renew-whole'],
     why: 'with --renew-interval 0',
-    holds: (values) => values['renew-interval'] === 0,
+    isUnused: (values) => values['renew-interval'] === 0,
   },
   {
     flags: ['leave-idle'],
     why: 'with --fail-fast or --fuzzers',
-    holds: ({ 'leave-idle': idleMs, 'fail-fast': failsFast, fuzzers = 0 }) =>
+    isUnused: ({ 'leave-idle': idleMs, 'fail-fast': failsFast, fuzzers = 0 }) =>
       idleMs !== 0 && (failsFast === true || fuzzers > 0),
   },
   {
     flags: ['steal'],
     why: 'because a master always releases items that it cannot start soon',
-    holds: () => true,
+    isUnused: () => true,
   },
   {
     flags: ['progress'],
     why: 'with --quiet',
     // `submit` does not pass --quiet on to its masters, so --progress still applies to them.
-    holds: ({ quiet, progress }, { command }) =>
+    isUnused: ({ quiet, progress }, { command }) =>
       quiet === true && (progress === 'live' || progress === 'lines') && command.name !== 'submit',
   },
   {
     flags: ['csv', 'raw', 'jsonl', 'columns', 'fields', 'all'],
     why: 'with --export, which writes the outputs of finished items',
-    holds: (values) => values.export !== undefined,
+    isUnused: (values) => values.export !== undefined,
   },
-  { flags: ['notify-bugs'], why: 'without --notify', holds: ({ notify }) => notify === undefined },
+  {
+    flags: ['notify-bugs'],
+    why: 'without --notify',
+    isUnused: ({ notify }) => notify === undefined,
+  },
   {
     flags: ['notify-bugs'],
     why: 'outside an exploration',
-    holds: ({ notify }, line) => notify !== undefined && !isExploring(line),
+    isUnused: ({ notify }, commandLine) => notify !== undefined && !isExploring(commandLine),
   },
-  { flags: ['yes'], why: 'with -o -', holds: (values) => values['report-file'] === '-' },
+  { flags: ['yes'], why: 'with -o -', isUnused: (values) => values['report-file'] === '-' },
   {
     flags: ['max-seconds'],
     why: 'without --minimize',
-    holds: ({ minimize }, { command }) => command.name === 'findings' && minimize !== true,
+    isUnused: ({ minimize }, { command }) => command.name === 'findings' && minimize !== true,
   },
-  { flags: ['unfinished'], why: 'without --retire', holds: ({ retire }) => retire !== true },
+  { flags: ['unfinished'], why: 'without --retire', isUnused: ({ retire }) => retire !== true },
 ];
 
 /**
  * Options that a user might expect to accumulate when repeated, so a warning explains that only the
  * last counts. Repeating any other option is assumed to be a deliberate override.
  */
-const SEEM_TO_ADD_UP: readonly FlagName[] = [
+const SEEMINGLY_CUMULATIVE_FLAGS: readonly FlagName[] = [
   'each-line',
   'table',
   'sheet',
@@ -161,14 +165,14 @@ const mayBeDirectory = (path: string): boolean =>
 export const findUnusedOptions = (parsed: Parsed, isDirectory = mayBeDirectory): string[] => {
   const { values, typed, repeated } = parsed;
   const areDirectories = [values.input ?? []].flat().map((it) => it !== '-' && isDirectory(it));
-  const line = { ...parsed, areDirectories };
+  const commandLine = { ...parsed, areDirectories };
   const isShown = (name: FlagName): boolean => values.quiet !== true || name === 'progress';
-  const unused = RULES.flatMap(({ flags, why, holds }) => {
+  const unused = RULES.flatMap(({ flags, why, isUnused }) => {
     const names = flags.filter((name) => typed.has(name) && isShown(name)).map((it) => `--${it}`);
-    if (names.length === 0 || !holds(values, line)) return [];
+    if (names.length === 0 || !isUnused(values, commandLine)) return [];
     return [`${names.join(' and ')} ${names.length === 1 ? 'has' : 'have'} no effect ${why}`];
   });
-  const dropped = SEEM_TO_ADD_UP.filter((name) => repeated.has(name) && isShown(name));
+  const dropped = SEEMINGLY_CUMULATIVE_FLAGS.filter((name) => repeated.has(name) && isShown(name));
   return [
     ...unused,
     ...dropped.map((name) => `--${name} was repeated; only the last value is used`),

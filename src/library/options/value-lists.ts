@@ -7,7 +7,7 @@ import { integer, type ValueKind } from './values.ts';
 
 const VALUES_MAX = 16;
 
-const isBare = (word: string): boolean => /^[0-9.]+$/.test(word);
+const lacksUnit = (word: string): boolean => /^[0-9.]+$/.test(word);
 
 const parseList = <T>(text: string, read: (word: string) => T | undefined): T[] | undefined => {
   const values = text.split(',').map((word) => read(word.trim()));
@@ -27,17 +27,18 @@ const parseAmounts = (
 ): number[] | undefined => {
   const words = text.split(',').map((word) => word.trim());
   // A 0 after a comma needs no unit, as in "1h,0", unless the list also starts with 0.
-  const counted = words.filter((word) => word !== '0' || word === words[0]);
-  const isClear = !counted.some(isBare) || (!needsUnits && words.every(isBare));
-  return isClear && words.length <= VALUES_MAX ? parseList(text, kind.read) : undefined;
+  const wordsNeedingUnit = words.filter((word) => word !== '0' || word === words[0]);
+  const isUnambiguous =
+    !wordsNeedingUnit.some(lacksUnit) || (!needsUnits && words.every(lacksUnit));
+  return isUnambiguous && words.length <= VALUES_MAX ? parseList(text, kind.read) : undefined;
 };
 
 /** 0 means no limit, so it counts as larger than any other value. */
-const isGrowing = (values: readonly number[]): boolean =>
+const isIncreasing = (values: readonly number[]): boolean =>
   values.every((value, at) => at === 0 || (values[at - 1] || Infinity) < (value || Infinity));
 
 /** Accepts either one value or a list of increasing values, such as `example`. */
-export const orGrowing = (
+export const orIncreasingList = (
   kind: ValueKind<number>,
   { example, needsUnits }: { readonly example: string; readonly needsUnits: boolean },
 ): ValueKind<number | readonly number[]> => ({
@@ -46,7 +47,7 @@ export const orGrowing = (
   read: (text) => {
     if (!text.includes(',')) return kind.read(text);
     const values = parseAmounts(text, kind, needsUnits);
-    return values !== undefined && isGrowing(values) ? values : undefined;
+    return values !== undefined && isIncreasing(values) ? values : undefined;
   },
 });
 

@@ -69,7 +69,7 @@ export const fraction = (min: number, max: number): ValueKind<number> => ({
     /^[0-9](\.[0-9]{1,6})?$/.test(value) ? inRange(Number(value), min, max) : undefined,
 });
 
-const SECONDS_OF: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
+const SECONDS_PER_UNIT: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
 
 /**
  * The formats of sbatch's --time that contain `:` or `-`. Each pattern captures days, hours,
@@ -83,7 +83,7 @@ const CLOCK_TIMES = [
 
 const parseSeconds = (value: string): number | undefined => {
   const [, number, unit = ''] = /^([0-9]{1,8}(?:\.[0-9]{1,3})?)([smhd]?)$/.exec(value) ?? [];
-  if (number !== undefined) return Number(number) * (SECONDS_OF[unit] ?? 1);
+  if (number !== undefined) return Number(number) * (SECONDS_PER_UNIT[unit] ?? 1);
   const clock = CLOCK_TIMES.map((form) => form.exec(value)).find((match) => match !== null);
   if (clock === undefined) return undefined;
   const [, days = 0, hours = 0, minutes = 0, rest = 0] = clock;
@@ -113,7 +113,7 @@ export const allocationTime = (): ValueKind<number> => ({
   read: (value) => (/^[\d.]*$/.test(value) ? undefined : seconds(60, YEAR_SECONDS).read(value)),
 });
 
-const UNITS: Readonly<Record<string, number>> = {
+const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
   '': 1,
   k: 2 ** 10,
   m: 2 ** 20,
@@ -133,7 +133,7 @@ export const bytes = (): ValueKind<number> => ({
   accepts: 'a size from 1 byte to 1 TiB, such as 500M, 1.5G or 4GB',
   read: (value) => {
     const [, whole, number = whole, unit = ''] = SIZE.exec(value) ?? [];
-    const count = Math.ceil(Number(number) * (UNITS[unit.toLowerCase()] ?? 1));
+    const count = Math.ceil(Number(number) * (BYTES_PER_UNIT[unit.toLowerCase()] ?? 1));
     return inRange(count, 1, BYTES_MAX);
   },
 });
@@ -183,7 +183,7 @@ export const plainValues = (value: Amount | ColumnReference | undefined): number
   value === undefined || isColumn(value) ? [] : [value].flat();
 
 /** The first value of a flag, unless it names a column. */
-export const plainValue = (value: Amount | ColumnReference | undefined): number | undefined =>
+export const firstPlainValue = (value: Amount | ColumnReference | undefined): number | undefined =>
   plainValues(value)[0];
 
 /**
@@ -205,7 +205,7 @@ export const orColumn = <T extends Amount>(
 });
 
 /** A number of items, or a percentage. */
-export const limit = (): ValueKind<MaxFailures> => ({
+export const failureLimit = (): ValueKind<MaxFailures> => ({
   placeholder: 'N|P%',
   accepts: 'a whole number from 1 to 1000000000, or a percentage from 1% to 100%',
   read: (value) => {

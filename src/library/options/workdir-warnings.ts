@@ -15,7 +15,7 @@ import type { Parsed } from './parse.ts';
  * Whether the word is a relative path that exists from the current directory, and is not a
  * directory.
  */
-const isFileHere = (word: string): boolean =>
+const isRelativePathOfFile = (word: string): boolean =>
   !isAbsolute(word) && namesFile(word) && !namesFile(`${word}/`);
 
 /**
@@ -23,7 +23,7 @@ const isFileHere = (word: string): boolean =>
  * resolves it against its --workdir instead.
  */
 const argumentWarnings = (command: readonly string[]): string[] => {
-  const word = command.slice(1).find(isFileHere);
+  const word = command.slice(1).find(isRelativePathOfFile);
   if (word === undefined) return [];
   const shown = shellLine([word]);
   return [
@@ -36,7 +36,7 @@ const argumentWarnings = (command: readonly string[]): string[] => {
  * Warns about a relative file name inside a shell script. The warning suggests `--with` rather than
  * `$PWD`, because inside the script `$PWD` is already the --workdir.
  */
-const scriptWarnings = (command: readonly string[], shared: readonly string[]): string[] => {
+const scriptWarnings = (command: readonly string[], withValues: readonly string[]): string[] => {
   const words = scriptsIn(command).flatMap(
     ({ index }) => command[index]?.replaceAll(/>+\s*\S+/g, ' ').split(/[\s;&|<()]+/) ?? [],
   );
@@ -44,11 +44,11 @@ const scriptWarnings = (command: readonly string[], shared: readonly string[]): 
   // --workdir, so do not warn.
   const isCopied = (word: string): boolean => {
     const name = word.replace(/^\.\//, '');
-    return [...words, ...shared].some(
+    return [...words, ...withValues].some(
       (other) => other !== word && (other.endsWith(`/${name}`) || other.endsWith(`=${name}`)),
     );
   };
-  const word = words.find((each) => isFileHere(each) && !isCopied(each));
+  const word = words.find((each) => isRelativePathOfFile(each) && !isCopied(each));
   if (word === undefined) return [];
   return [
     `the script will look for ${word} in its --workdir; ` +
@@ -81,18 +81,22 @@ const valueWarnings = (combinations: readonly string[], hasHeader: boolean): str
  * need the warning: flockstep treats them as logs shared by all items, and does not fail an item if
  * they are missing, so the mistake would go unnoticed.
  */
-const makesWarnings = (makes: readonly string[], workdir: string, mark: string): string[] => {
+const makesWarnings = (
+  makes: readonly string[],
+  workdir: string,
+  placeholderStart: string,
+): string[] => {
   const path = makes.find(
     (each) =>
-      !each.includes(mark) &&
+      !each.includes(placeholderStart) &&
       !isAbsolute(each) &&
       !isAtOrBelow(resolve(each), resolve(workdir)) &&
       !namesFile(each),
   );
   if (path === undefined || workdir.startsWith('{scratch}')) return [];
-  const meant = shellLine([`${workdir.replace(/\/+$/, '')}/${path}`]);
+  const suggestedPath = shellLine([`${workdir.replace(/\/+$/, '')}/${path}`]);
   return [
-    `--makes ${path} is relative to the current directory; for a path in --workdir, write --makes ${meant}`,
+    `--makes ${path} is relative to the current directory; for a path in --workdir, write --makes ${suggestedPath}`,
   ];
 };
 

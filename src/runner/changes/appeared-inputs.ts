@@ -6,7 +6,7 @@ import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { printable, shellWords } from '../../base/strings/words.ts';
 import type { CommandSource } from '../../base/template/template.ts';
 
-export const appearedText = (
+export const describeAppearedFiles = (
   { first, count, declaration }: AppearedFiles,
   { placeholder }: Pick<CommandSource, 'placeholder'>,
 ): string => {
@@ -22,12 +22,12 @@ export const appearedText = (
   );
 };
 
-export const warnOfAppeared = async (
+export const warnAboutAppearedFiles = async (
   inputs: InputPort,
   options: Pick<CommandSource, 'placeholder'>,
   log: Log,
 ): Promise<void> => {
   // The items are already done, so it is not an error if an input directory has since been removed.
   const appeared = await inputs.findAppeared?.().catch(onFailure(null));
-  if (appeared) log.warn(DESPITE_QUIET, appearedText(appeared, options));
+  if (appeared) log.warn(DESPITE_QUIET, describeAppearedFiles(appeared, options));
 };

@@ -9,7 +9,7 @@
  */
 import type { Lease } from '../ledger/ledger.ts';
 import type { Clock } from '../../base/ports/clock.ts';
-import type { ConflictOf, InputPort, DependenciesPort } from '../../base/ports/inputs.ts';
+import type { FindConflict, InputPort, DependenciesPort } from '../../base/ports/inputs.ts';
 import {
   ABSENT_PROGRAM,
   SETUP_PROGRAM,
@@ -35,7 +35,7 @@ export interface DependenciesContext {
    * The check may have to wait for the input scan; `isOver` tells it that the attempt has been
    * abandoned, so that it can stop waiting.
    */
-  readonly conflictOf?: (lease: Lease, isOver: () => boolean) => ConflictOf;
+  readonly conflictOf?: (lease: Lease, isOver: () => boolean) => FindConflict;
   /** Resolves when it is known which results are outdated, or when the signal is aborted. */
   readonly beforeScan?: (signal: AbortSignal) => Promise<void>;
 }
@@ -57,20 +57,22 @@ export type DependenciesAtEnd = (
 ) => Promise<AttemptDependencies>;
 
 const PROGRAM_CHECK_INTERVAL_MS = 100;
-const INPUTS_NAMED_MAX = 3;
+const INPUT_WARNINGS_MAX = 3;
 
 export class DependencyRecorder {
   private readonly context: RecorderContext;
   private readonly dependencies: DependenciesContext;
   private checkedAtMs = -Infinity;
-  /** The attempts that have ended since the last check of the programs, and wait for the next one. */
+  /**
+   * The attempts that have ended since the last check of the programs, and wait for the next one.
+   */
   private waiting: ((checked: Promise<void>) => void)[] = [];
   private isCheckScheduled = false;
   private readonly marked: Partial<Record<RequiredMarker, Promise<void>>> = {};
   private readonly reportedPrograms = new Set<string>();
   /** The program digests seen by the first command after `--setup`. */
   private afterSetup: readonly Program[] | undefined;
-  private changedInputs = 0;
+  private changedInputCount = 0;
 
   constructor(context: RecorderContext, dependencies: DependenciesContext) {
     this.context = context;
@@ -92,20 +94,21 @@ export class DependencyRecorder {
     if (clock.now() - this.checkedAtMs >= PROGRAM_CHECK_INTERVAL_MS) this.checkPrograms();
     const programsRun = await port.beginCommand();
     const item = { ...lease, id: itemContentOf(lease), path: opened.path };
-    const named = await port.beginFiles(item, editedOutput);
+    const fileTracker = await port.beginFiles(item, editedOutput);
     return async (mayWait, hasFailed = false) => {
-      named?.end();
+      fileTracker?.end();
       const inputCheck = corpus.hasChanged?.(opened);
       await this.waitForProgramCheck(mayWait);
-      const paths = (await named?.paths(hasFailed)) ?? [];
+      const paths = (await fileTracker?.paths(hasFailed)) ?? [];
       // A failed attempt stores `paths` even if the list is empty. A record without that field
       // would be read as the format of version 0.1.0, in which each of a failed item's values
       // counts as a missing path.
       const hasPaths =
-        paths.length > 0 || (hasFailed && named !== null && valuesOf(lease.parameters).length > 0);
-      const programs = this.differing(await programsRun());
+        paths.length > 0 ||
+        (hasFailed && fileTracker !== null && valuesOf(lease.parameters).length > 0);
+      const programs = this.findDifferingPrograms(await programsRun());
       const hasChanged = (await inputCheck) === true;
-      if (hasChanged) this.reportInput(lease);
+      if (hasChanged) this.reportChangedInput(lease);
       if (hasChanged || hasPaths || programs.length > 0) await this.mark('dependencies');
       if (paths.some(mayBeDoubted)) await this.mark('doubts');
       if (paths.some(({ directory }) => directory?.except !== undefined))
@@ -147,36 +150,38 @@ export class DependencyRecorder {
    * Returns the programs that the attempt must record because they differ from those of the
    * revision. Also warns, once per program, if one has changed during this run.
    */
-  private differing(run: readonly Program[]): Program[] {
+  private findDifferingPrograms(usedPrograms: readonly Program[]): Program[] {
     const recorded = this.dependencies.programs();
     // The revision may have been recorded before `--setup` ran, and the setup can add or rebuild
     // programs.
     const hasSetup = this.dependencies.port.setUp !== undefined;
     if (hasSetup)
-      this.afterSetup ??= run.filter(
+      this.afterSetup ??= usedPrograms.filter(
         ({ name, sha256 }) => name !== SETUP_PROGRAM && sha256 !== CHANGED_PROGRAM_DIGEST,
       );
-    const others = run.filter(({ name, sha256 }) => {
+    const differingPrograms = usedPrograms.filter(({ name, sha256 }) => {
       const digest = recorded.find((program) => program.name === name)?.sha256;
       return digest === undefined ? hasSetup && sha256 !== ABSENT_PROGRAM : digest !== sha256;
     });
-    for (const { name, sha256 } of others) {
-      const first = [...(this.afterSetup ?? []), ...recorded].find((each) => each.name === name);
-      if ((first?.sha256 ?? sha256) === sha256 || this.reportedPrograms.has(name)) continue;
+    for (const { name, sha256 } of differingPrograms) {
+      const baseline = [...(this.afterSetup ?? []), ...recorded].find((each) => each.name === name);
+      if ((baseline?.sha256 ?? sha256) === sha256 || this.reportedPrograms.has(name)) continue;
       this.reportedPrograms.add(name);
       this.context.warn?.(
         `${name} changed during the run, so results were computed from different versions of it; ` +
           'after this run, use --rerun changed to rerun the items that used an older version',
       );
     }
-    return others;
+    return differingPrograms;
   }
 
-  private reportInput({ name, item }: Lease): void {
-    this.changedInputs += 1;
-    if (this.changedInputs > INPUTS_NAMED_MAX) return;
+  private reportChangedInput({ name, item }: Lease): void {
+    this.changedInputCount += 1;
+    if (this.changedInputCount > INPUT_WARNINGS_MAX) return;
     const more =
-      this.changedInputs === INPUTS_NAMED_MAX ? ' (further such warnings are suppressed)' : '';
+      this.changedInputCount === INPUT_WARNINGS_MAX
+        ? ' (further such warnings are suppressed)'
+        : '';
     this.context.warn?.(
       `${name ?? item} changed while its command ran, so its result may reflect either version; ` +
         `the next run uses the new content${more}`,

@@ -12,7 +12,10 @@ import { readRecordOnce } from '../../base/async/record-reader.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { DECLARED_OUTPUT } from '../../base/records/generated/declared-output.ts';
 import { OUTPUT_RECORD_BYTES_MAX, outputKey } from '../../base/records/output-key.ts';
-import { declaredByAttempts, currentDeclarations } from '../../base/template/declared-paths.ts';
+import {
+  makesExpanderForAttempts,
+  currentDeclarations,
+} from '../../base/template/declared-paths.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { FoundCompletion } from '../ledger/finished-items.ts';
 import type { CompletionRecord } from '../ledger/completions.ts';
@@ -26,7 +29,7 @@ import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
 /** How many results are checked concurrently. */
-const BATCH = 32;
+const BATCH_SIZE = 32;
 
 type Ports = Parameters<typeof visitCompletions>[0];
 
@@ -51,7 +54,7 @@ const LOSS_MESSAGES = {
   overwritten: 'was overwritten by a later attempt',
 };
 
-const lossAt = (path: string, problem: keyof typeof LOSS_MESSAGES): Loss => ({
+const makeLoss = (path: string, problem: keyof typeof LOSS_MESSAGES): Loss => ({
   state: 'lost',
   reason: `${escapeRawBytes(path)} ${LOSS_MESSAGES[problem]}`,
   ...((problem === 'edited' || problem === 'other-version') && { change: problem }),
@@ -107,16 +110,16 @@ class DeclaredPathChecker {
     for (const name of new Set(paths)) {
       if (name === made?.name || (await faultOf({ ...made, name })) !== null) continue;
       if (made !== undefined) return null;
-      if (await this.writers.hasLaterAttempt(name, result)) return lossAt(name, 'overwritten');
+      if (await this.writers.hasLaterAttempt(name, result)) return makeLoss(name, 'overwritten');
       const since = {
         ms: (result.startedAt ?? 0) + result.durationMs,
         path: this.job.declarationAfter(revision, template),
       };
-      const later = await faultOf({ name }, since);
-      return later && this.explain(name, later, completion);
+      const changeSinceDeclared = await faultOf({ name }, since);
+      return changeSinceDeclared && this.diagnoseLoss(name, changeSinceDeclared, completion);
     }
     const name = made?.name ?? paths[0];
-    return name === undefined ? null : this.explain(name, problem ?? 'missing', completion);
+    return name === undefined ? null : this.diagnoseLoss(name, problem ?? 'missing', completion);
   }
 
   /**
@@ -136,17 +139,17 @@ class DeclaredPathChecker {
         .declaredBy(result, item)
         .some(({ path }) => path.startsWith(`${made.name}/`));
       const problem = isNarrowed ? await this.job.faultOf(made) : null;
-      if (problem !== null) return this.explain(made.name, problem, completion);
+      if (problem !== null) return this.diagnoseLoss(made.name, problem, completion);
     }
     return null;
   }
 
-  private async explain(
+  private async diagnoseLoss(
     path: string,
     problem: 'missing' | 'changed',
     completion: CompletionRecord,
   ): Promise<Loss> {
-    return lossAt(
+    return makeLoss(
       path,
       problem === 'missing' ? problem : await this.writers.causeOfChange(path, completion),
     );
@@ -183,7 +186,10 @@ export const withDeclaredLosses = async (
     until = states.map(({ number }) => number),
   }: DeclaredSearch,
 ): Promise<LostAttempts> => {
-  const [declared, declaredBy] = [currentDeclarations(revisions), declaredByAttempts(revisions)];
+  const [declared, declaredBy] = [
+    currentDeclarations(revisions),
+    makesExpanderForAttempts(revisions),
+  ];
   if (declared === undefined || declaredBy === null) return stored;
   const visit = (each: Parameters<typeof visitCompletions>[3]): Promise<void> =>
     visitCompletions(ports, states, until, each);
@@ -215,15 +221,16 @@ export const withDeclaredLosses = async (
       checked.push(await checker.lossOf(ending, state?.round ?? 0, template));
     const found = checked.filter((loss) => loss !== null);
     if (found.length === 0) return;
-    const freed = stored.get(item)?.loss ?? [];
-    losses.set(item, { token, name: result.name, loss: mergeLosses(found.concat(freed)) });
+    const storeLoss = stored.get(item)?.loss ?? [];
+    losses.set(item, { token, name: result.name, loss: mergeLosses(found.concat(storeLoss)) });
   };
   const batch: FoundCompletion[] = [];
   await visit(async (found) => {
     const { ending, state } = found;
     if (state?.phase !== 'done' || stored.get(ending.item)?.loss.state === 'lost') return;
-    if (batch.push(found) === BATCH) await forEachConcurrently(batch.splice(0), BATCH, check);
+    if (batch.push(found) === BATCH_SIZE)
+      await forEachConcurrently(batch.splice(0), BATCH_SIZE, check);
   });
-  await forEachConcurrently(batch, BATCH, check);
+  await forEachConcurrently(batch, BATCH_SIZE, check);
   return losses;
 };

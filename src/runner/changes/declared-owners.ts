@@ -6,12 +6,12 @@
  * starts. This module covers what that check cannot: output from earlier runs, and paths that
  * contain `{#}`, whose final value is not known at that point.
  */
-import type { ConflictOf, CheckDeclaredPath } from '../../base/ports/inputs.ts';
+import type { FindConflict, CheckDeclaredPath } from '../../base/ports/inputs.ts';
 import type { AttemptResult, ItemState, MadePath } from '../../base/records/items/item.ts';
 import { inputFileOf, valuesOf } from '../../base/records/items/values.ts';
 import { pathsUpFrom, tidyPath } from '../../base/strings/paths.ts';
 import { printable } from '../../base/strings/words.ts';
-import { declaredByAttempts } from '../../base/template/declared-paths.ts';
+import { makesExpanderForAttempts } from '../../base/template/declared-paths.ts';
 import { visitFinishedItems, type FoundCompletion } from '../ledger/finished-items.ts';
 import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
 import type { RevisionRequest } from '../ledger/rules/revisions.ts';
@@ -69,7 +69,7 @@ const isSameInput = (one: Identity, other: Identity): boolean =>
     : one.name === other.name;
 
 /** Serializes an item's values for comparison, omitting the one that is its input file. */
-const valuesText = ({ parameters }: Identity): string =>
+const serializeValues = ({ parameters }: Identity): string =>
   JSON.stringify(valuesOf(parameters).filter((value) => !('origin' in value)));
 
 /**
@@ -87,11 +87,11 @@ const mayBeSameRow = (one: Identity, other: Identity): boolean => {
 
 export class DeclaredOwners {
   private readonly context: OwnersContext;
-  private readonly declaredBy: ReturnType<typeof declaredByAttempts>;
+  private readonly declaredBy: ReturnType<typeof makesExpanderForAttempts>;
   /** For each absolute path, the last successful attempt that declared it. */
   private readonly owners = new Map<string, Owner>();
   /** For each ancestor directory of those paths, one attempt that wrote below it. */
-  private readonly above = new Map<string, Owner>();
+  private readonly ownersByAncestor = new Map<string, Owner>();
   /**
    * For each absolute path, the last attempt that declared it, regardless of the item's current
    * state.
@@ -104,7 +104,7 @@ export class DeclaredOwners {
 
   constructor(context: OwnersContext) {
     this.context = context;
-    this.declaredBy = declaredByAttempts(context.revisions);
+    this.declaredBy = makesExpanderForAttempts(context.revisions);
   }
 
   /**
@@ -112,45 +112,50 @@ export class DeclaredOwners {
    * output. `awaitListing` must resolve once the input scan has reopened all items that are to be
    * rerun, because those no longer own their paths.
    */
-  conflictsOf(item: Claimant, awaitListing: () => Promise<void> = async () => {}): ConflictOf {
+  conflictsOf(item: Claimant, awaitListing: () => Promise<void> = async () => {}): FindConflict {
     return async ({ template, path }) => {
       // Reread the ledger only for a path with `{#}`, which may conflict with an item that finished
       // during this run. For other paths, the input scan has ruled that out, so one read per run is
       // enough.
       const isNumbered = template.includes('{#}');
-      await (isNumbered || this.reading === undefined ? this.read() : this.reading);
+      await (isNumbered || this.reading === undefined ? this.readLedger() : this.reading);
       const absolute = this.context.absolute(path);
       const others = [
         ...pathsUpFrom(absolute).map((at) => this.owners.get(at)),
-        this.above.get(absolute),
+        this.ownersByAncestor.get(absolute),
       ]
         .filter((owner) => owner !== undefined)
         .filter((owner) => owner.item !== item.item)
-        .filter((owner) => !isSameInput(owner, item) || valuesText(owner) !== valuesText(item));
-      if (others.length > 0 && isNumbered) await awaitListing().then(() => this.read());
+        .filter(
+          (owner) => !isSameInput(owner, item) || serializeValues(owner) !== serializeValues(item),
+        );
+      if (others.length > 0 && isNumbered) await awaitListing().then(() => this.readLedger());
       const wasAttempted = pathsUpFrom(absolute).some((at) => this.attempted.has(at));
-      const overwrite = (made: string, creator: string): Awaited<ReturnType<ConflictOf>> => {
+      const allowOverwrite = (
+        shownPath: string,
+        creator: string,
+      ): Awaited<ReturnType<FindConflict>> => {
         const last = this.attempted.get(absolute);
         // No notice is needed if this item was the last to write the path. That is checked in
         // `attempted`, because an item that is being rerun is not in `owners`.
         if (last?.hasOutput === true && last.items.includes(item.item)) return { wasAttempted };
-        const notice = `overwriting ${made} (declared with --makes), which was created for ${creator}`;
+        const notice = `overwriting ${shownPath} (declared with --makes), which was created for ${creator}`;
         return { wasAttempted, notice: printable(notice) };
       };
       for (const owner of others) {
-        const holding = await this.checkOwnership(owner, item);
-        if (holding === null) continue;
+        const ownership = await this.checkOwnership(owner, item);
+        if (ownership === null) continue;
         const name = (owner.name === item.name ? owner.origin : owner.name) ?? owner.item;
-        const made = owner.path === absolute ? path : owner.made.name;
+        const shownPath = owner.path === absolute ? path : owner.made.name;
         // The owner has the same input or name as this item, but different values. For example,
         // --name can give rows of two tables the same name. Allow the overwrite, with a notice.
         if (isSameInput(owner, item))
-          return overwrite(made, `${name} with different column values`);
-        if (!isNumbered && holding === 'set-aside' && mayBeSameRow(item, owner))
-          return overwrite(made, `${name}, which the inputs no longer include`);
+          return allowOverwrite(shownPath, `${name} with different column values`);
+        if (!isNumbered && ownership === 'set-aside' && mayBeSameRow(item, owner))
+          return allowOverwrite(shownPath, `${name}, which the inputs no longer include`);
         return {
           refusal: printable(
-            `--makes ${template}: ${made} is the output of ${name}; ` +
+            `--makes ${template}: ${shownPath} is the output of ${name}; ` +
               (tidyPath(name) === tidyPath(item.name ?? '')
                 ? 'spell the value as before, because a different spelling creates a new item'
                 : 'give each item its own path, or move the existing output'),
@@ -199,7 +204,7 @@ export class DeclaredOwners {
    * Reads the ledger transactions added since the last call, and updates the maps. Concurrent calls
    * run one after another.
    */
-  private read(): Promise<void> {
+  private readLedger(): Promise<void> {
     const earlier = this.reading;
     this.reading = (async () => {
       await earlier;
@@ -207,7 +212,7 @@ export class DeclaredOwners {
       this.states = await readStates();
       const ends = this.states.map(({ number }) => number);
       const visit = (found: FoundCompletion): void => {
-        this.note(found);
+        this.noteOwner(found);
         this.noteAttempt(found);
       };
       await visitFinishedItems(ports, this.states, visit, ({ shard }) => ({
@@ -219,15 +224,15 @@ export class DeclaredOwners {
     return this.reading;
   }
 
-  private note({ ending: { item, token, result }, state }: FoundCompletion): void {
+  private noteOwner({ ending: { item, token, result }, state }: FoundCompletion): void {
     if (state === null || !hasResult(state)) return;
     const { name, origin, parameters, startedAt = 0 } = result;
-    for (const made of result.made ?? this.undeclared(item, result, state)) {
+    for (const made of result.made ?? this.inferOutputPaths(item, result, state)) {
       const path = this.context.absolute(made.name);
       if ((this.owners.get(path)?.startedAt ?? 0) > startedAt) continue;
       const owner = { item, token, path, name, origin, parameters, startedAt, made };
       this.owners.set(path, owner);
-      for (const at of pathsUpFrom(path).slice(1)) this.above.set(at, owner);
+      for (const at of pathsUpFrom(path).slice(1)) this.ownersByAncestor.set(at, owner);
     }
   }
 
@@ -236,7 +241,7 @@ export class DeclaredOwners {
    * current templates. Returns none if the attempt ran a different command or was killed at a
    * limit.
    */
-  private undeclared(
+  private inferOutputPaths(
     item: string,
     result: AttemptResult,
     { round: revision = 0 }: ItemState,

@@ -2,7 +2,7 @@
  * Determines which results of a job are outdated or lost. Runs, dry runs and read-only commands all
  * use `evaluateResults`.
  */
-import type { CheckDeclaredPath, PathsNow } from '../../base/ports/inputs.ts';
+import type { CheckDeclaredPath, PathComparisonPort } from '../../base/ports/inputs.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { LostAttempts, StorePort } from '../../base/ports/store.ts';
 import type { RerunDecision } from '../ledger/rules/rerun-decision.ts';
@@ -26,7 +26,7 @@ type Ports = Parameters<typeof visitCompletions>[0];
 /** The inputs of the search for lost results. */
 export interface LossSearch extends Pick<Comparison, 'until'> {
   readonly epoch: string;
-  readonly files: PathsNow;
+  readonly files: PathComparisonPort;
   /** All revisions (versions of the job's command). The last describes the current command line. */
   readonly revisions: readonly RevisionRequest[];
   /** If this is undefined, stored results are not checked for losses. */
@@ -50,11 +50,13 @@ export interface ResultsEvaluation extends FinishedFacts, JobRevision {
   readonly verdicts: Map<string, RerunDecision>;
 }
 
-const untilOf = (states: readonly ShardState[], { until }: LossSearch): readonly number[] =>
-  until ?? states.map(({ number }) => number);
+const lastTransactionsOf = (
+  states: readonly ShardState[],
+  { until }: LossSearch,
+): readonly number[] => until ?? states.map(({ number }) => number);
 
-const isNew = (states: readonly ShardState[], search: LossSearch): boolean =>
-  untilOf(states, search).every((number) => number === 0);
+const isLedgerEmpty = (states: readonly ShardState[], search: LossSearch): boolean =>
+  lastTransactionsOf(states, search).every((number) => number === 0);
 
 export const findLostResults = async (
   ports: Ports,
@@ -62,7 +64,7 @@ export const findLostResults = async (
   search: LossSearch,
 ): Promise<LostAttempts> => {
   const { epoch, store, faultOfMade } = search;
-  if (isNew(states, search)) return new Map();
+  if (isLedgerEmpty(states, search)) return new Map();
   const stored = await withRetry(ports.directory, async () =>
     store?.findLosses(epoch, finishedItems(states)),
   );
@@ -77,19 +79,24 @@ const findLimitMismatches = async (
   current: EvaluationInputs,
 ): Promise<LimitMismatches> => {
   const mismatches = new Map<string, { token: number; reason: string }>();
-  if (current.limits === null || isNew(states, current)) return mismatches;
+  if (current.limits === null || isLedgerEmpty(states, current)) return mismatches;
   const limits = await readChangedLimits(ports, current.epoch, current.limits);
   if (limits === null) return mismatches;
-  await visitCompletions(ports, states, untilOf(states, current), ({ ending, state }) => {
-    if (state === null || state.cancelled === true) return;
-    const failure = ending.reason === undefined ? undefined : decodeAttemptFailure(ending.reason);
-    const reason = findLimitMismatch(
-      { result: ending.result, failure },
-      limits.today,
-      limits.sinceMs,
-    );
-    if (reason !== null) mismatches.set(ending.item, { token: ending.token, reason });
-  });
+  await visitCompletions(
+    ports,
+    states,
+    lastTransactionsOf(states, current),
+    ({ ending, state }) => {
+      if (state === null || state.cancelled === true) return;
+      const failure = ending.reason === undefined ? undefined : decodeAttemptFailure(ending.reason);
+      const reason = findLimitMismatch(
+        { result: ending.result, failure },
+        limits.today,
+        limits.sinceMs,
+      );
+      if (reason !== null) mismatches.set(ending.item, { token: ending.token, reason });
+    },
+  );
   return mismatches;
 };
 
@@ -99,7 +106,7 @@ export const evaluateResults = async (
   current: EvaluationInputs,
 ): Promise<ResultsEvaluation> => {
   const { revisions, files, programs, onAttempt } = current;
-  const until = untilOf(states, current);
+  const until = lastTransactionsOf(states, current);
   return {
     ...jobRevisionOf(revisions),
     losses: await findLostResults(ports, states, current),

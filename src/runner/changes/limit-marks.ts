@@ -10,18 +10,18 @@ import { layout } from '../../base/records/layout.ts';
 import type { CommandLimits } from './rules/command-limits.ts';
 import { listWithRetry, type ReadPorts } from '../../base/async/record-reader.ts';
 
-const NAME = /^limits\.(\d+)\.([0-9a-f]+\.(?:\d+|column)\.(?:\d+|column))$/;
+const MARKER_NAME = /^limits\.(\d+)\.([0-9a-f]+\.(?:\d+|column)\.(?:\d+|column))$/;
 const ENCODED_NO_LIMITS = '0.0.0';
 /**
  * The ways in which a command can end that `--accept-exit` may list: its keywords, and the exit
  * statuses 1 to 255. The `<ends>` part of a marker's name is a bit mask over this array, because a
  * list of the accepted values could be too long for a file name.
  */
-const ENDS = [...ACCEPTED_WORDS, ...Array.from({ length: 255 }, (_, at) => at + 1)];
+const EXIT_CONDITIONS = [...ACCEPTED_WORDS, ...Array.from({ length: 255 }, (_, at) => at + 1)];
 
 const encodeLimits = ({ acceptExit, timeout, memory }: CommandLimits): string => {
   const given: Exclude<AcceptedEnds, 'any'> = acceptExit === 'any' ? ['any'] : acceptExit;
-  const bits = ENDS.reduce(
+  const bits = EXIT_CONDITIONS.reduce(
     (sum, end, at) => (given.includes(end) ? sum | (1n << BigInt(at)) : sum),
     0n,
   );
@@ -31,7 +31,7 @@ const encodeLimits = ({ acceptExit, timeout, memory }: CommandLimits): string =>
 const decodeLimits = (text: string): CommandLimits => {
   const [bits = '0', ...values] = text.split('.');
   const [timeout = 0, memory = 0] = values.map((each) => (each === 'column' ? null : Number(each)));
-  const acceptExit = ENDS.filter((_, at) => (BigInt(`0x${bits}`) >> BigInt(at)) & 1n);
+  const acceptExit = EXIT_CONDITIONS.filter((_, at) => (BigInt(`0x${bits}`) >> BigInt(at)) & 1n);
   return { acceptExit, timeout, memory };
 };
 
@@ -39,9 +39,9 @@ const decodeLimits = (text: string): CommandLimits => {
  * Returns the newest marker. Its `ms` is the time at which the limits took effect, or 0 if they
  * date from the job's first run. A job that never had limits has no marker.
  */
-const latestOf = (names: readonly string[]): { ms: number; text: string } =>
+const latestMarkerOf = (names: readonly string[]): { ms: number; text: string } =>
   names
-    .map((name) => NAME.exec(name))
+    .map((name) => MARKER_NAME.exec(name))
     .filter((found) => found !== null)
     .map(([, ms, text = '']) => ({ ms: Number(ms), text }))
     .toSorted((a, b) => b.ms - a.ms)[0] ?? { ms: 0, text: ENCODED_NO_LIMITS };
@@ -56,7 +56,7 @@ export const markLimits = async (
   limits: CommandLimits,
 ): Promise<void> => {
   const names = await listWithRetry(directory, layout.revisions(epoch));
-  const [latest, text] = [latestOf(names), encodeLimits(limits)];
+  const [latest, text] = [latestMarkerOf(names), encodeLimits(limits)];
   if (latest.text === text) return;
   const ms = names.length === 0 ? 0 : Math.max(latest.ms + 1, Math.round(clock.wall()));
   await directory.makeDirectory(layout.limitsMark(epoch, `${ms}.${text}`));
@@ -72,7 +72,7 @@ export const readChangedLimits = async (
   epoch: string,
   current?: CommandLimits,
 ): Promise<{ today: CommandLimits; sinceMs: number } | null> => {
-  const { ms, text } = latestOf(await listWithRetry(directory, layout.revisions(epoch)));
+  const { ms, text } = latestMarkerOf(await listWithRetry(directory, layout.revisions(epoch)));
   if (current !== undefined && encodeLimits(current) !== text)
     return { today: current, sinceMs: Infinity };
   return ms === 0 ? null : { today: decodeLimits(text), sinceMs: ms };

@@ -5,8 +5,8 @@
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
 import { visitCompletions } from './rerun-decisions.ts';
-import type { Neighbour } from '../../base/ports/inputs.ts';
-import { fewNames } from '../../base/strings/words.ts';
+import type { FileBesideScript } from '../../base/ports/inputs.ts';
+import { listFirstNames } from '../../base/strings/words.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 
 /**
@@ -24,29 +24,32 @@ export const checkNewerNeighbours = async (
   ports: Parameters<typeof visitCompletions>[0],
   states: readonly ShardState[],
   until: readonly number[],
-  files: readonly Neighbour[],
+  files: readonly FileBesideScript[],
 ): Promise<string | null> => {
-  const unnamed = new Map(files.map((file) => [file.name, file]));
-  let [firstMs, lastMs] = [Infinity, -Infinity];
+  const untrackedFiles = new Map(files.map((file) => [file.name, file]));
+  let [firstStartMs, lastEndMs] = [Infinity, -Infinity];
   for (const shard of states)
     await visitCompletions(ports, [shard], until, ({ ending: { result }, state }, paths) => {
       // Inputs and recorded paths are already checked for changes, so they need no warning.
-      for (const { name = '' } of [result, ...paths]) unnamed.delete(name);
+      for (const { name = '' } of [result, ...paths]) untrackedFiles.delete(name);
       const { startedAt = Infinity, durationMs } = result;
-      if (startedAt < Infinity) lastMs = Math.max(lastMs, startedAt + durationMs + MARGIN_MS);
+      if (startedAt < Infinity) lastEndMs = Math.max(lastEndMs, startedAt + durationMs + MARGIN_MS);
       if (state?.phase === 'done' && isSelected(state, shard.selection))
-        firstMs = Math.min(firstMs, startedAt);
+        firstStartMs = Math.min(firstStartMs, startedAt);
     });
-  const newer = [...unnamed.values()]
-    .filter(({ modifiedMs, isSource }) => modifiedMs > firstMs && (isSource || modifiedMs > lastMs))
+  const newer = [...untrackedFiles.values()]
+    .filter(
+      ({ modifiedMs, isSource }) =>
+        modifiedMs > firstStartMs && (isSource || modifiedMs > lastEndMs),
+    )
     .toSorted((a, b) => Number(b.isSource) - Number(a.isSource) || b.modifiedMs - a.modifiedMs);
   const [first] = newer;
   if (first === undefined) return null;
   return (
     `reused results may be outdated, because these files are newer than the results ` +
     `and flockstep does not track them: ` +
-    `${fewNames(newer.map(({ name }) => escapeRawBytes(name)))}. ` +
-    `If ${fewNames([escapeRawBytes(first.script)])} reads any of them, ` +
+    `${listFirstNames(newer.map(({ name }) => escapeRawBytes(name)))}. ` +
+    `If ${listFirstNames([escapeRawBytes(first.script)])} reads any of them, ` +
     'track that file with --with'
   );
 };

@@ -42,7 +42,7 @@ export class OutputWriters {
   }
 
   async hasLaterAttempt(path: string, { startedAt = 0 }: AttemptResult): Promise<boolean> {
-    const { last } = await (this.attempts ??= this.read());
+    const { last } = await (this.attempts ??= this.readAttempts());
     return (last.get(path)?.startedAt ?? 0) > startedAt;
   }
 
@@ -55,7 +55,7 @@ export class OutputWriters {
     path: string,
     { item, result }: CompletionRecord,
   ): Promise<'edited' | 'other-version' | 'overwritten'> {
-    const { last, done } = await (this.attempts ??= this.read());
+    const { last, done } = await (this.attempts ??= this.readAttempts());
     const others = [await this.sources.recordedWriter(path), last.get(path)?.item]
       .flatMap((writer) => (writer === undefined || writer === item ? [] : [done.get(writer)]))
       // Ignore copies of this same attempt, which `--touch --only` creates for a new version of the
@@ -65,7 +65,7 @@ export class OutputWriters {
     return others.every((other) => other?.name === result.name) ? 'other-version' : 'overwritten';
   }
 
-  private async read(): Promise<Attempts> {
+  private async readAttempts(): Promise<Attempts> {
     const { last, done }: Attempts = { last: new Map(), done: new Map() };
     await this.sources.visit(({ ending: { item, result }, state }) => {
       const { name = item, startedAt = 0 } = result;

@@ -19,7 +19,7 @@ import { layout } from '../../base/records/layout.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { compareNames } from '../../base/strings/name-order.ts';
 import { parentOf } from '../../base/strings/paths.ts';
-import { fewNames } from '../../base/strings/words.ts';
+import { listFirstNames } from '../../base/strings/words.ts';
 import type { JobPaths } from './rules/job-paths.ts';
 
 /**
@@ -117,14 +117,14 @@ export const examinePaths = async (
   return { inputs, changed };
 };
 
-export const changedOutputText = (names: readonly string[]): string | null => {
+export const describeChangedOutput = (names: readonly string[]): string | null => {
   // Omit a directory from the warning if the warning already names a file in that directory.
   const directories = new Set(names.map(parentOf));
   const shown = [...new Set(names)].filter((name) => !directories.has(name)).toSorted(compareNames);
   if (shown.length === 0) return null;
   return (
     `these paths changed since the last command ran: ` +
-    `${fewNames(shown.map((name) => escapeRawBytes(name)))}. ` +
+    `${listFirstNames(shown.map((name) => escapeRawBytes(name)))}. ` +
     'They look like output, so a rerun will overwrite them. ' +
     'Declare them with --makes if they are output, or pass them to --with if they are input'
   );

@@ -7,7 +7,7 @@
  * first stores an attempt with dependencies, so that jobs without the marker can skip the read.
  */
 import { withRetry } from '../../base/async/retry-policy.ts';
-import type { PathsNow } from '../../base/ports/inputs.ts';
+import type { PathComparisonPort } from '../../base/ports/inputs.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';
 import { layout } from '../../base/records/layout.ts';
 import { comparedPathsOf } from '../../base/records/legacy/named-files.ts';
@@ -23,19 +23,19 @@ import { isAtOrBelow } from '../../base/strings/paths.ts';
 import { visitFinishedItems, type FoundCompletion } from '../ledger/finished-items.ts';
 import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
 import type { RevisionRequest } from '../ledger/rules/revisions.ts';
-import { exemptBy, PathRule, withDeclared } from './rules/path-rule.ts';
+import { pathsExemptedBy, PathRule, withDeclared } from './rules/path-rule.ts';
 import type { RerunDecision, Doubts } from '../ledger/rules/rerun-decision.ts';
 import { editedPrograms, hasSetup, isFromSetup } from '../ledger/rules/programs.ts';
 import { JobPaths, type ComparedAttempt } from './rules/job-paths.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
 import type { LedgerPorts } from '../ledger/types.ts';
 import { listWithRetry } from '../../base/async/record-reader.ts';
-import { declaredByAttempts } from '../../base/template/declared-paths.ts';
+import { makesExpanderForAttempts } from '../../base/template/declared-paths.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
 type Ports = Pick<LedgerPorts, 'directory' | 'clock' | 'log'>;
 
-export interface Comparison extends PathsNow {
+export interface Comparison extends PathComparisonPort {
   /**
    * All revisions (versions of the job's command). The last has the current command and programs.
    */
@@ -68,7 +68,7 @@ export type DependencyMarker = 'dependencies' | 'doubts';
 export type RequiredMarker = DependencyMarker | 'patterns';
 
 /** How many results are compared concurrently. */
-const BATCH = 32;
+const BATCH_SIZE = 32;
 
 /**
  * Whether the path changed while the command ran, or is a directory too large to list. Either may
@@ -126,14 +126,14 @@ export const visitCompletions = async (
 };
 
 /** The absolute paths that `--makes` exempts from the comparison of an attempt. */
-const exemptIn = (
+const exemptPathsOf = (
   { ending: { item, result } }: FoundCompletion,
   recorded: readonly ComparedPath[],
-  declaredBy: ReturnType<typeof declaredByAttempts>,
-  { absolute }: PathsNow,
+  declaredBy: ReturnType<typeof makesExpanderForAttempts>,
+  { absolute }: PathComparisonPort,
 ): string[] =>
   (declaredBy?.(result, item) ?? []).flatMap(({ path, kind }) =>
-    kind === 'own' ? exemptBy(absolute(path), recorded, absolute) : [absolute(path)],
+    kind === 'own' ? pathsExemptedBy(absolute(path), recorded, absolute) : [absolute(path)],
   );
 
 /** Whether an earlier revision had a `--makes` value that the last one lacks. */
@@ -146,7 +146,7 @@ const dropsDeclaration = (revisions: readonly RevisionRequest[]): boolean =>
 const noLongerDeclared = (
   { made = [] }: AttemptResult,
   declared: readonly string[],
-  { absolute }: PathsNow,
+  { absolute }: PathComparisonPort,
 ): string[] =>
   made
     .map(({ name }) => name)
@@ -169,12 +169,12 @@ export const hasUnfinished = ({ items }: ShardState): boolean => {
  * host. No single version is then current, so its programs are left out.
  */
 const withLastSetup = async (
-  ofRevision: readonly Program[],
+  revisionPrograms: readonly Program[],
   ports: Ports,
   states: readonly ShardState[],
   until: readonly number[],
 ): Promise<readonly Program[]> => {
-  if (!hasSetup(ofRevision)) return ofRevision;
+  if (!hasSetup(revisionPrograms)) return revisionPrograms;
   const periods = new Map<string, { programs: Program[]; from: number; to: number }>();
   for (const shard of states)
     await visitCompletions(ports, [shard], until, ({ ending: { result }, state }) => {
@@ -187,9 +187,10 @@ const withLastSetup = async (
       const { from = start, to = end } = periods.get(key) ?? {};
       periods.set(key, { programs, from: Math.min(from, start), to: Math.max(to, end) });
     });
-  const [newest, before] = [...periods.values()].toSorted((a, b) => b.to - a.to);
-  const added = newest !== undefined && newest.from > (before?.to ?? 0) ? newest.programs : [];
-  return [...ofRevision.filter((each) => !isFromSetup(each)), ...added];
+  const [newest, secondNewest] = [...periods.values()].toSorted((a, b) => b.to - a.to);
+  const added =
+    newest !== undefined && newest.from > (secondNewest?.to ?? 0) ? newest.programs : [];
+  return [...revisionPrograms.filter((each) => !isFromSetup(each)), ...added];
 };
 
 /**
@@ -197,13 +198,17 @@ const withLastSetup = async (
  * Those results are outdated anyway, but a user who wants to accept them needs to see what else
  * changed.
  */
-class OtherCommands {
+class OtherCommandEdits {
   private readonly rule: PathRule;
-  private readonly now: PathsNow;
-  private readonly declaredBy: ReturnType<typeof declaredByAttempts>;
+  private readonly now: PathComparisonPort;
+  private readonly declaredBy: ReturnType<typeof makesExpanderForAttempts>;
   private readonly differing = new Map<string, RerunDecision>();
 
-  constructor(rule: PathRule, now: PathsNow, declaredBy: ReturnType<typeof declaredByAttempts>) {
+  constructor(
+    rule: PathRule,
+    now: PathComparisonPort,
+    declaredBy: ReturnType<typeof makesExpanderForAttempts>,
+  ) {
     this.rule = rule;
     this.now = now;
     this.declaredBy = declaredBy;
@@ -215,7 +220,7 @@ class OtherCommands {
     const { now } = this;
     const paths = withDeclared(
       recorded,
-      exemptIn(found, recorded, this.declaredBy, now),
+      exemptPathsOf(found, recorded, this.declaredBy, now),
       now.absolute,
     );
     const read = paths.filter(({ during }) => during === undefined);
@@ -250,15 +255,15 @@ const listsAnyPath = ({ edited, doubted, unlisted, gone }: RerunDecision & Doubt
  * Whether `recorded` lists every program in `present`. If `--setup` finished before the revision
  * was stored, its programs are listed in the revision instead of in the attempts.
  */
-const covers = (recorded: readonly Program[], present: readonly Program[]): boolean =>
+const listsAllPrograms = (recorded: readonly Program[], present: readonly Program[]): boolean =>
   present.every(({ name }) => recorded.some((each) => each.name === name));
 
 const visitConcurrently: typeof visitCompletions = async (ports, states, until, visit) => {
   const batch: Parameters<typeof visit>[] = [];
   const flush = (): Promise<void> =>
-    forEachConcurrently(batch.splice(0), BATCH, (given) => visit(...given));
+    forEachConcurrently(batch.splice(0), BATCH_SIZE, (given) => visit(...given));
   await visitCompletions(ports, states, until, async (...given) => {
-    if (batch.push(given) === BATCH) await flush();
+    if (batch.push(given) === BATCH_SIZE) await flush();
   });
   await flush();
 };
@@ -286,32 +291,36 @@ export const readRerunDecisions = async (
   const rule = new PathRule(() => (isUnfinished ??= states.some(hasUnfinished)));
   const compared: ComparedResults = { verdicts, paths: new JobPaths(rule) };
   const revisions = upgradeRevisions(now.revisions);
-  const [first] = states;
-  const last = revisions.at(-1);
-  if (first === undefined || last === undefined || until.every((number) => number === 0))
+  const [firstShard] = states;
+  const lastRevision = revisions.at(-1);
+  if (
+    firstShard === undefined ||
+    lastRevision === undefined ||
+    until.every((number) => number === 0)
+  )
     return compared;
-  let { programs = last.programs } = now;
-  const isRebuilt = editedPrograms(last.programs, programs).length > 0;
+  let { programs = lastRevision.programs } = now;
+  const isRebuilt = editedPrograms(lastRevision.programs, programs).length > 0;
   const isCommandUnchanged =
-    !isRebuilt && covers(last.programs, programs) && !dropsDeclaration(revisions);
-  if (isCommandUnchanged && !(await isMarked(ports, first.epoch))) return compared;
+    !isRebuilt && listsAllPrograms(lastRevision.programs, programs) && !dropsDeclaration(revisions);
+  if (isCommandUnchanged && !(await isMarked(ports, firstShard.epoch))) return compared;
   if (now.programs === undefined) programs = await withLastSetup(programs, ports, states, until);
-  const declaredBy = declaredByAttempts(now.revisions);
-  const others = new OtherCommands(rule, now, declaredBy);
-  const open = new Map<string, ComparedAttempt>();
-  const revisionOf = ({ state }: FoundCompletion): typeof last | null => {
+  const declaredBy = makesExpanderForAttempts(now.revisions);
+  const otherCommandEdits = new OtherCommandEdits(rule, now, declaredBy);
+  const attemptsToEvaluate = new Map<string, ComparedAttempt>();
+  const revisionIfSameCommand = ({ state }: FoundCompletion): typeof lastRevision | null => {
     const revision = revisions[(state?.round ?? 0) - 1];
-    return revision?.sha256 === last.sha256 ? revision : null;
+    return revision?.sha256 === lastRevision.sha256 ? revision : null;
   };
   const compare = async (
     found: FoundCompletion,
     recorded: readonly ComparedPath[],
   ): Promise<void> => {
     const { item, token, result } = found.ending;
-    const revision = revisionOf(found);
+    const revision = revisionIfSameCommand(found);
     await now.onAttempt?.(found, recorded);
-    if (revision === null) return others.note(found, recorded);
-    const declared = exemptIn(found, recorded, declaredBy, now);
+    if (revision === null) return otherCommandEdits.note(found, recorded);
+    const declared = exemptPathsOf(found, recorded, declaredBy, now);
     compared.paths.noteUndeclared(noLongerDeclared(result, declared, now));
     const paths = withDeclared(recorded, declared, now.absolute);
     const differing = (await now.differing(paths)).filter(
@@ -329,18 +338,26 @@ export const readRerunDecisions = async (
     const missing = paths.filter((path) => now.isGone?.(path) === true);
     const state = classifyItem(found, states);
     if (differing.length + same.length + missing.length > 0)
-      open.set(item, { token, edited, differing, same, missing, revision: number, ...state });
+      attemptsToEvaluate.set(item, {
+        token,
+        edited,
+        differing,
+        same,
+        missing,
+        revision: number,
+        ...state,
+      });
   };
   await visitConcurrently(ports, states, until, compare);
-  if (open.size > 0 && rule.needsReads)
+  if (attemptsToEvaluate.size > 0 && rule.needsReads)
     await visitCompletions(ports, states, until, (found, paths) => {
-      if (revisionOf(found) !== null)
+      if (revisionIfSameCommand(found) !== null)
         rule.noteReads(found.ending.item, paths, found.state?.phase !== 'failed');
     });
-  for (const [item, attempt] of open) {
+  for (const [item, attempt] of attemptsToEvaluate) {
     const decision = compared.paths.evaluateAttempt(attempt);
     if (listsAnyPath(decision)) verdicts.set(item, decision);
   }
-  for (const decision of others.verdicts()) verdicts.set(...decision);
+  for (const decision of otherCommandEdits.verdicts()) verdicts.set(...decision);
   return compared;
 };

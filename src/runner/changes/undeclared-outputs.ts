@@ -17,7 +17,7 @@ import type { OutputChanges } from '../../base/ports/inputs.ts';
 import type { ReadPorts } from '../../base/async/record-reader.ts';
 import { isCurrentResult } from './lost-items.ts';
 
-const firstOf = (names: Iterable<string>): string | null => {
+const summarizeNames = (names: Iterable<string>): string | null => {
   const [first, ...more] = [...new Set(names)].toSorted();
   if (first === undefined) return null;
   return printable(escapeRawBytes(first)) + (more.length === 0 ? '' : ` (and ${more.length} more)`);
@@ -27,7 +27,7 @@ const firstOf = (names: Iterable<string>): string | null => {
  * Whether the path was written while the command ran (`during`), and comes from the item's values
  * (`place`) instead of being common to all items.
  */
-const isWritten = ({ during, place }: ComparedPath): boolean =>
+const isWrittenItemPath = ({ during, place }: ComparedPath): boolean =>
   during !== undefined && place !== undefined;
 
 /**
@@ -38,7 +38,7 @@ const isWritten = ({ during, place }: ComparedPath): boolean =>
 export const hasUndeclaredOutput = (
   { paths = [], made = [] }: AttemptResult,
   { record }: ItemState,
-): boolean => (record === '' && made.length === 0) || paths.some(isWritten);
+): boolean => (record === '' && made.length === 0) || paths.some(isWrittenItemPath);
 
 /** Checks the current state of the paths that attempts wrote. */
 export class WrittenPaths {
@@ -59,7 +59,7 @@ export class WrittenPaths {
     { ending: { item, token } }: FoundCompletion,
     paths: readonly ComparedPath[],
   ): Promise<void> => {
-    for (const { name, during } of paths.filter(isWritten)) {
+    for (const { name, during } of paths.filter(isWrittenItemPath)) {
       const change = await this.outputs.changeOf(name);
       if (change === 'changed') this.changed.push(name);
       if (change === null || change === 'changed') continue;
@@ -72,14 +72,14 @@ export class WrittenPaths {
    * Returns a warning about created files that are now missing, or null. Call this after the input
    * scan, when the current selection is known.
    */
-  missingText(states: readonly ShardState[]): string | null {
+  describeMissingFiles(states: readonly ShardState[]): string | null {
     const gone = this.missing.filter(
       (each) => this.created.has(each.name) && isCurrentResult(states, each),
     );
-    const first = firstOf(gone.map(({ name }) => name));
+    const summary = summarizeNames(gone.map(({ name }) => name));
     return (
-      first &&
-      `${first} was created by a command but is now missing; ` +
+      summary &&
+      `${summary} was created by a command but is now missing; ` +
         'to recreate it, declare it with --makes and pass --rerun changed'
     );
   }
@@ -122,28 +122,29 @@ export const checkRevertedInputs = async (
   ports: ReadPorts,
   states: readonly ShardState[],
 ): Promise<string | null> => {
-  const others = unselectedIn(states);
-  const startsOfOthers = new Map<string, number>();
-  await visitMentioning(ports, states, [...others], ({ ending: { item, result } }) => {
+  const unselectedItems = unselectedIn(states);
+  const lastStartByInput = new Map<string, number>();
+  await visitMentioning(ports, states, [...unselectedItems], ({ ending: { item, result } }) => {
     const identity = identityOf(result);
-    if (identity !== undefined && others.has(item))
-      startsOfOthers.set(
+    if (identity !== undefined && unselectedItems.has(item))
+      lastStartByInput.set(
         identity,
-        Math.max(startsOfOthers.get(identity) ?? 0, result.startedAt ?? 0),
+        Math.max(lastStartByInput.get(identity) ?? 0, result.startedAt ?? 0),
       );
   });
   const names: string[] = [];
-  await visitMentioning(ports, states, [...startsOfOthers.keys()], ({ ending, state }) => {
+  await visitMentioning(ports, states, [...lastStartByInput.keys()], ({ ending, state }) => {
     const { name = ending.item, paths = [], startedAt = Infinity } = ending.result;
     // A command that stored no output most likely wrote somewhere else.
-    const writesOutside = state?.record === '' || paths.some(isWritten);
-    const isFollowed = (startsOfOthers.get(identityOf(ending.result) ?? '') ?? 0) > startedAt;
-    if (writesOutside && isFollowed && isCurrentResult(states, ending)) names.push(name);
+    const writesOutside = state?.record === '' || paths.some(isWrittenItemPath);
+    const hasLaterVersion =
+      (lastStartByInput.get(identityOf(ending.result) ?? '') ?? 0) > startedAt;
+    if (writesOutside && hasLaterVersion && isCurrentResult(states, ending)) names.push(name);
   });
-  const first = firstOf(names);
+  const summary = summarizeNames(names);
   return (
-    first &&
-    `${first} was reverted to an earlier version, so the result for that version is reused. ` +
+    summary &&
+    `${summary} was reverted to an earlier version, so the result for that version is reused. ` +
       'Files that the command wrote outside {out} still come from the newer version; ' +
       'to regenerate them, declare them with --makes and pass --rerun changed'
   );

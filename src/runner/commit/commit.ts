@@ -96,7 +96,7 @@ const REPLAY_PAUSE_MS = 100;
  * Discarding a stage also lists its parent directory, to find the stages of earlier attempts. Up to
  * this many stages are discarded concurrently, so that they share those listings.
  */
-const DISCARDS_TOGETHER = 256;
+const CONCURRENT_DISCARDS_MAX = 256;
 
 type LeaseName = Pick<Lease, 'item' | 'token'>;
 
@@ -166,14 +166,14 @@ export interface CommittableAttempt {
   readonly needsRecord: boolean;
 }
 
-interface Sealed extends BuiltResult {
+interface SealedRecord extends BuiltResult {
   readonly digest: string;
   /** The record, if the ledger is to hold it. */
   readonly inline: Uint8Array | undefined;
   readonly hasStage: boolean;
 }
 
-type Unsealed =
+type SealFailure =
   /**
    * A process changed the staged files, so the attempt has failed. The ledger is not yet updated.
    */
@@ -183,7 +183,7 @@ type Unsealed =
    */
   | { readonly lost: true };
 
-export type SuccessOutcome = LedgerDecision | Unsealed;
+export type SuccessOutcome = LedgerDecision | SealFailure;
 
 interface Unfinished {
   readonly lease: LeaseName;
@@ -194,14 +194,14 @@ interface Unfinished {
  * Whether stdout or stderr was too long to keep in memory, and was written ("spooled") to the
  * stage.
  */
-export const hasSpool = (result?: CommandResult): boolean =>
+export const hasSpooledOutput = (result?: CommandResult): boolean =>
   (result?.spooled?.stdout ?? result?.spooled?.stderr ?? null) !== null;
 
 /**
  * Serializes a new record and validates it against its schema. This is the only such check, and
  * must precede the commit, which cannot be undone.
  */
-const sealChecked = (parts: ResultParts, hasStage: boolean): Sealed => {
+const sealChecked = (parts: ResultParts, hasStage: boolean): SealedRecord => {
   const { record, value } = sealResult(parts);
   // Fall back to validating the serialized record, because `value` may have undefined keys that
   // serialization drops.
@@ -238,7 +238,7 @@ export class CommitPath {
   }
 
   /** Performs steps 1 to 4 of a success, or all steps if it gets no record. */
-  async success(
+  async commitSuccess(
     attempt: CommittableAttempt,
     files: readonly OutputFile[],
   ): Promise<SuccessOutcome> {
@@ -246,7 +246,7 @@ export class CommitPath {
     const { lease, summary } = attempt;
     const { item, token } = lease;
     invariant(attempt.needsRecord || files.length === 0, 'files are named by a record');
-    if (!(await this.#getsRecord(attempt))) return this.#complete(attempt);
+    if (!(await this.#getsRecord(attempt))) return this.#completeWithoutRecord(attempt);
     const sealed = await this.#seal(attempt, files);
     if (!('digest' in sealed)) return sealed;
     const { digest, inline } = sealed;
@@ -269,7 +269,7 @@ export class CommitPath {
   ): Promise<string | null> {
     const { corpus, ledger, awaitValidProof } = this.#context;
     const { item, token } = lease;
-    const why = (decision: LedgerDecision): string | null =>
+    const errorMessageOf = (decision: LedgerDecision): string | null =>
       decision.ok ? null : 'the state of the item changed while its result was being recorded';
     if (earlier === null) {
       const hasFailed = ledger.item(item)?.phase === 'failed';
@@ -282,7 +282,7 @@ export class CommitPath {
       // Remove the failure record only now: it is needed for as long as the ledger lists the item
       // as failed.
       if (hasFailed && decision.ok) await corpus.supersede?.(item, token);
-      return why(decision);
+      return errorMessageOf(decision);
     }
     const sealed = sealChecked({ ...partsOfResult(earlier), lease, attempt: summary }, true);
     const { record, value, digest, inline } = sealed;
@@ -291,13 +291,15 @@ export class CommitPath {
     await awaitValidProof();
     const about = inline === undefined ? { result: summary } : { sealed: textOf(inline) };
     const completion = { kind: 'commit', item, token, record: digest, ...about } as const;
-    return why(await this.#publish(lease, sealed, await ledger.accept(lease, completion)));
+    return errorMessageOf(
+      await this.#publish(lease, sealed, await ledger.accept(lease, completion)),
+    );
   }
 
   /** Steps 3 and 4, if the ledger has accepted the record. */
   async #publish(
     lease: Lease,
-    { digest, value, inline, hasStage }: Sealed,
+    { digest, value, inline, hasStage }: SealedRecord,
     decision: LedgerDecision,
     adopt?: () => Promise<void>,
   ): Promise<LedgerDecision> {
@@ -311,10 +313,10 @@ export class CommitPath {
       decision.phase === 'committing',
       'a result is published only while its item is committing',
     );
-    const visible = await this.#whileProved(() =>
+    const publishOutcome = await this.#publishUnderValidProof(() =>
       corpus.publish(item, token, digest, inline, value),
     );
-    if (visible === 'missing')
+    if (publishOutcome === 'missing')
       throw new FlockstepError(
         'E_CONTROL',
         `item ${item}: its result disappeared before it could be stored`,
@@ -324,14 +326,14 @@ export class CommitPath {
     invariant(!this.#unfinished.has(key), 'an attempt is published once');
     if (this.unfinished === 0) this.#unfinishedSinceMs = this.#context.clock.now();
     this.#unfinished.set(key, { lease, hasStage });
-    return visible === 'duplicate' ? { ok: false, refusal: 'duplicate' } : decision;
+    return publishOutcome === 'duplicate' ? { ok: false, refusal: 'duplicate' } : decision;
   }
 
   /** Step 1 of a success. */
   async #seal(
     attempt: CommittableAttempt,
     files: readonly OutputFile[],
-  ): Promise<Sealed | Unsealed> {
+  ): Promise<SealedRecord | SealFailure> {
     const { item, token } = attempt.lease;
     const { spoolErrno } = attempt.result;
     try {
@@ -366,14 +368,14 @@ export class CommitPath {
   ): Promise<LedgerDecision | { readonly lost: true }> {
     const { corpus, ledger, options } = this.#context;
     const { item, token, attempts } = attempt.lease;
-    const isLast = details.final || attempts >= (details.limit ?? options.maxAttempts);
+    const isLastAttempt = details.final || attempts >= (details.limit ?? options.maxAttempts);
     // If a rerun fails before its command starts, leave the previous result's record in place.
     const keepsResult = details.result === undefined && ledger.item(item)?.retains === true;
-    const publishes = isLast && !keepsResult;
+    const publishes = isLastAttempt && !keepsResult;
     if (publishes && !(await this.publishFailure(attempt, reason, files))) return { lost: true };
     const decision = await ledger.fail(attempt.lease, boundedText(reason), details);
     invariant(
-      !decision.ok || (decision.phase === 'failed') === isLast,
+      !decision.ok || (decision.phase === 'failed') === isLastAttempt,
       'an item fails in the ledger exactly when its failure was published',
     );
     // The lease was revoked, so the item has not failed, and its published record is withdrawn.
@@ -400,10 +402,12 @@ export class CommitPath {
     if (corpus.publishFailure === undefined || !(await this.#getsRecord(attempt))) return true;
     const about = { files, reason: boundedText(reason) };
     const publish = (parts: ResultParts): Promise<void> =>
-      this.#whileProved(async () => corpus.publishFailure?.(item, token, buildResult(parts)));
+      this.#publishUnderValidProof(async () =>
+        corpus.publishFailure?.(item, token, buildResult(parts)),
+      );
     try {
       await publish(await this.#partsOf(attempt, about));
-      if (hasSpool(attempt.result) || files.length > 0) this.#lost = null;
+      if (hasSpooledOutput(attempt.result) || files.length > 0) this.#lost = null;
     } catch (error) {
       if (!isChangedOutput(error)) this.#tolerateLostOutput(error);
       if (!isChangedOutput(error) && files.length > 0) return false;
@@ -415,8 +419,8 @@ export class CommitPath {
   }
 
   /**
-   * Steps 3 to 7 for the committing items of masters that have left the view. `timeoutMs` bounds the
-   * wait for a record that such a master sealed.
+   * Steps 3 to 7 for the committing items of masters that have left the view. `timeoutMs` bounds
+   * the wait for a record that such a master sealed.
    */
   async replay(timeoutMs: number): Promise<void> {
     if (isFaultInjected('no-replay')) return;
@@ -435,8 +439,11 @@ export class CommitPath {
     if (batch.length > 0) await this.#finish(batch);
   }
 
-  /** Retries a publication. The proof may expire during an outage, so each try waits for a valid one. */
-  async #whileProved<T>(publish: () => Promise<T>): Promise<T> {
+  /**
+   * Retries a publication. The proof may expire during an outage, so each try waits for a valid
+   * one.
+   */
+  async #publishUnderValidProof<T>(publish: () => Promise<T>): Promise<T> {
     const { corpus, awaitValidProof } = this.#context;
     return withRetry(corpus, async () => {
       await awaitValidProof();
@@ -453,8 +460,10 @@ export class CommitPath {
     for (const untilMs = clock.now() + timeoutMs; ; await clock.sleep(REPLAY_PAUSE_MS)) {
       await awaitValidProof();
       await corpus.upgradeStage?.(item, token);
-      const visible = await this.#whileProved(() => corpus.publish(item, token, record, inline));
-      if (visible !== 'missing') return;
+      const publishOutcome = await this.#publishUnderValidProof(() =>
+        corpus.publish(item, token, record, inline),
+      );
+      if (publishOutcome !== 'missing') return;
       // Another master may have finished the item, and removed its stage.
       const known = ledger.item(item);
       if (known?.phase !== 'committing' || known.grants !== token) return;
@@ -481,14 +490,18 @@ export class CommitPath {
       if (hasStage && !isTakenOver) staged.push(lease);
     }
     while (staged.length > 0) {
-      const together = staged.splice(0, DISCARDS_TOGETHER);
+      const together = staged.splice(0, CONCURRENT_DISCARDS_MAX);
       await forEachConcurrently(together.values(), together.length, ({ item, token }) =>
         corpus.discard(item, token),
       );
     }
   }
 
-  async #complete({ lease, summary, hasStage }: CommittableAttempt): Promise<LedgerDecision> {
+  async #completeWithoutRecord({
+    lease,
+    summary,
+    hasStage,
+  }: CommittableAttempt): Promise<LedgerDecision> {
     const { corpus, ledger, awaitValidProof } = this.#context;
     await awaitValidProof();
     await corpus.supersede?.(lease.item, lease.token);
@@ -526,7 +539,9 @@ export class CommitPath {
       'a record holds the result of its own lease',
     );
     const streams =
-      hasStage && hasSpool(result) ? await corpus.spooled?.(lease.item, lease.token) : undefined;
+      hasStage && hasSpooledOutput(result)
+        ? await corpus.spooled?.(lease.item, lease.token)
+        : undefined;
     for (const stream of ['stdout', 'stderr'] as const)
       if (streams?.[stream] === null && typeof result.spooled?.[stream] === 'number')
         throw changedOutput(new StageLayout(epoch).stream(lease.item, lease.token, stream));
@@ -534,7 +549,9 @@ export class CommitPath {
     return { epoch, lease, result, attempt: summary, ...streamFields, ...about };
   }
 
-  /** Throws unless `error` is a failed write or sync of a stage, on a disk that may still recover. */
+  /**
+   * Throws unless `error` is a failed write or sync of a stage, on a disk that may still recover.
+   */
   #tolerateLostOutput(error: unknown): void {
     const { clock, options } = this.#context;
     const errno = lostOutputErrno(error);

@@ -25,7 +25,7 @@ import type { ContentName } from '../../base/records/result.ts';
  * 'unreliable' means that the name is taken by a file whose data is wrong, or may not be on the
  * disk.
  */
-type Found = 'durable' | 'absent' | 'unreliable';
+type StoredFileState = 'durable' | 'absent' | 'unreliable';
 
 export class ContentStore {
   readonly #files: OutputFiles;
@@ -55,13 +55,13 @@ export class ContentStore {
       known?.links === 1 ? 'absent' : await this.#checkExisting(source, target, content, 0);
     if (found === 'absent') {
       found = (await this.#add(source, target, content, known))
-        ? await this.#awaitOwn(target, content)
+        ? await this.#awaitVisible(target, content)
         : await this.#checkExisting(source, target, content, VISIBILITY_TIMEOUT_MS);
     }
     if (found === 'unreliable') {
       await this.#files.replace(await this.#copy(source, target, content), target);
       this.#syncFailed.delete(target);
-      found = await this.#awaitOwn(target, content);
+      found = await this.#awaitVisible(target, content);
     }
     if (found !== 'durable')
       throw new FlockstepError(
@@ -82,14 +82,20 @@ export class ContentStore {
     target: string,
     content: ContentName,
     timeoutMs: number,
-  ): Promise<Found> {
+  ): Promise<StoredFileState> {
     // Refresh the client's cache of directory entries. Otherwise a file that `gc` removed could
     // still appear to exist, if a hard link in an export keeps its inode alive.
     await this.#files.renewNames?.(parentOf(target));
-    let stored: Attributes | undefined;
-    const found = await this.#verify(target, content, timeoutMs, (seen) => (stored = seen));
+    let storedAttributes: Attributes | undefined;
+    const found = await this.#verify(
+      target,
+      content,
+      timeoutMs,
+      (seen) => (storedAttributes = seen),
+    );
     if (found !== 'durable') return found;
-    if (stored !== undefined) await this.#files.renewTime?.(target, stored, source);
+    if (storedAttributes !== undefined)
+      await this.#files.renewTime?.(target, storedAttributes, source);
     try {
       if (!this.#syncFailed.has(target)) await this.#files.syncFile(target, { hashes: false });
     } catch (error) {
@@ -103,7 +109,7 @@ export class ContentStore {
    * Waits for a file that this process just created. Some clients briefly keep reporting it as
    * absent.
    */
-  async #awaitOwn(target: string, content: ContentName): Promise<Found> {
+  async #awaitVisible(target: string, content: ContentName): Promise<StoredFileState> {
     return (await this.#files.exists(target))
       ? 'durable'
       : this.#verify(target, content, OWN_NAME_TIMEOUT_MS);
@@ -114,12 +120,12 @@ export class ContentStore {
     content: ContentName,
     timeoutMs: number,
     onAttributes?: (attributes: Attributes) => void,
-  ): Promise<Found> {
+  ): Promise<StoredFileState> {
     const found = await this.#files.hash(target, content.bytes, timeoutMs, onAttributes);
     if (found.kind === 'absent') return 'absent';
     if (found.kind === 'content' && found.sha256 === content.sha256) return 'durable';
     if (found.kind === 'content' || found.kind === 'too-large') return 'unreliable';
-    if (found.kind === 'unreadable') throw this.#unreadable(target, found);
+    if (found.kind === 'unreadable') throw this.#unreadableError(target, found);
     throw new FlockstepError(
       'E_RECORD',
       `${this.#files.hostPath(target)} ${found.text}; move it away`,
@@ -137,13 +143,13 @@ export class ContentStore {
     known: ContentFacts | null,
   ): Promise<boolean> {
     const found = known ?? (await this.#files.hash(source, content.bytes, OWN_NAME_TIMEOUT_MS));
-    if (found.kind === 'unreadable') throw this.#unreadable(String(source), found);
+    if (found.kind === 'unreadable') throw this.#unreadableError(String(source), found);
     const isStored =
       found.kind === 'absent' &&
       (await this.#verify(target, content, VISIBILITY_TIMEOUT_MS)) !== 'absent';
     if (isStored) return false;
     if (found.kind !== 'content' || found.sha256 !== content.sha256)
-      throw this.#badSource(source, found.kind === 'content' ? 'changed' : found.kind);
+      throw this.#badSourceError(source, found.kind === 'content' ? 'changed' : found.kind);
     // A file with other hard links is copied, because it could be changed through them.
     const outcome = found.links === 1 ? await this.#files.link(source, target) : 'refused';
     if (outcome !== 'refused') return outcome === 'linked';
@@ -160,7 +166,7 @@ export class ContentStore {
 
   async #copy(source: FilePath, target: string, content: ContentName): Promise<string> {
     const copy = await this.#files.copyTemporary(parentOf(target), source, content);
-    if (copy === null) throw this.#badSource(source, 'changed');
+    if (copy === null) throw this.#badSourceError(source, 'changed');
     return copy;
   }
 
@@ -169,12 +175,12 @@ export class ContentStore {
    * rather than the file, so the error is E_STORE, a storage failure on this master, instead of a
    * report of damaged data.
    */
-  #unreadable(target: string, { text, errno }: ContentRefusal): FlockstepError {
+  #unreadableError(target: string, { text, errno }: ContentRefusal): FlockstepError {
     const path = this.#files.hostPath(target);
     return new FlockstepError('E_STORE', `${path} ${text}`, { details: { path, errno } });
   }
 
-  #badSource(source: FilePath, state: string): FlockstepError {
+  #badSourceError(source: FilePath, state: string): FlockstepError {
     const path = this.#files.hostPath(String(source));
     return new FlockstepError(
       'E_RECORD',

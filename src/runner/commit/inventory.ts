@@ -51,8 +51,8 @@ const nameOf = ({ name, nameBytes }: Pick<TreeEntry, 'name' | 'nameBytes'>): Nam
 const recordedBytesOf = ({ name, nameBase64 = '' }: Name): number =>
   Buffer.byteLength(JSON.stringify(name)) + nameBase64.length;
 
-const about = (name: string, what: string): string =>
-  name === '' ? `{out} ${what}` : `${elideLongPath(JSON.stringify(name))} in {out} ${what}`;
+const describeProblem = (name: string, problem: string): string =>
+  name === '' ? `{out} ${problem}` : `${elideLongPath(JSON.stringify(name))} in {out} ${problem}`;
 
 /** Describes the first limit that the files exceed, or returns null. */
 const exceededLimit = (files: readonly OutputFile[], budgets: OutputBudgets): string | null => {
@@ -62,8 +62,8 @@ const exceededLimit = (files: readonly OutputFile[], budgets: OutputBudgets): st
   if (files.reduce((sum, { bytes }) => sum + bytes, 0) > outBytesMax)
     return `left more than ${outBytesMax} bytes in {out} (--max-out-bytes)`;
   const large = files.find(({ bytes, link }) => link !== true && bytes > outputFileBytesMax);
-  const what = `is larger than ${outputFileBytesMax} bytes, the limit of an item (--max-item-bytes)`;
-  return large === undefined ? null : about(large.name, what);
+  const problem = `is larger than ${outputFileBytesMax} bytes, the limit of an item (--max-item-bytes)`;
+  return large === undefined ? null : describeProblem(large.name, problem);
 };
 
 /**
@@ -111,7 +111,7 @@ const contentOf = async (
  * Preserves an {out} directory that has too many entries to list in a result. It is moved to
  * failures/ with one rename, because storing each file could take arbitrarily long.
  */
-const keepUnlisted = async (
+const preserveOversizedOut = async (
   files: OutputFiles,
   attempt: StagedAttempt,
   reason: string,
@@ -134,9 +134,9 @@ export const takeInventory = async (
   const entriesMax = Math.max(budgets.outputFilesMax, OUTPUT_FILES_MAX_DEFAULT);
   const tooMany = `left more than ${entriesMax} files and directories in {out} (--max-out-files)`;
   if (!(await files.isDirectory(out))) {
-    // This may be a retry after `keepUnlisted` moved the directory and then failed.
+    // This may be a retry after `preserveOversizedOut` moved the directory and then failed.
     if (await files.isDirectory(outputLayout.unlisted(attempt.item, attempt)))
-      return keepUnlisted(files, attempt, tooMany);
+      return preserveOversizedOut(files, attempt, tooMany);
     return { refused: 'the {out} directory was removed or replaced' };
   }
   const directories: OutputDirectory[] = [];
@@ -144,13 +144,13 @@ export const takeInventory = async (
     const name = nameOf(entry);
     if (name.name.length <= NAME_CHARACTERS_MAX) directories.push({ ...name, ...attributes });
   });
-  if (entries === null) return keepUnlisted(files, attempt, tooMany);
+  if (entries === null) return preserveOversizedOut(files, attempt, tooMany);
   const nameBytes = [...entries.map(nameOf), ...directories].reduce(
     (sum, name) => sum + recordedBytesOf(name),
     0,
   );
   if (nameBytes > RESULT_NAMES_BYTES_MAX)
-    return keepUnlisted(
+    return preserveOversizedOut(
       files,
       attempt,
       `the names in {out} exceed ${RESULT_NAMES_BYTES_MAX} bytes`,
@@ -163,7 +163,7 @@ export const takeInventory = async (
   const found = await mapConcurrently(entries, files.lanes?.() ?? 1, async (entry) => {
     const content = await contentOf(files, entry, attempt);
     return typeof content === 'string'
-      ? about(entry.name, content)
+      ? describeProblem(entry.name, content)
       : { ...nameOf(entry), ...content };
   });
   const kept = found.filter((each) => typeof each !== 'string');

@@ -56,11 +56,11 @@ export class ResultFiles {
       // An identical file is rewritten too, because its writer's fsync may have failed.
       const temporary = await this.#files.writeTemporary(parentOf(path), record);
       try {
-        const visible = await this.#readPresent(path);
-        const isSame = visible !== null && Buffer.compare(visible, record) === 0;
-        const before = isSame ? null : this.#open(path, item, visible);
-        if (before !== null && !this.#isEarlier(before, token)) return 'duplicate';
-        if (before !== null && directory === 'results') await this.#moveToHistory(before);
+        const existingBytes = await this.#readFresh(path);
+        const isSame = existingBytes !== null && Buffer.compare(existingBytes, record) === 0;
+        const existing = isSame ? null : this.#parseRecord(path, item, existingBytes);
+        if (existing !== null && !this.#isEarlier(existing, token)) return 'duplicate';
+        if (existing !== null && directory === 'results') await this.#moveToHistory(existing);
         await this.#files.replace(temporary, path);
       } finally {
         await this.#files.remove(temporary);
@@ -72,14 +72,14 @@ export class ResultFiles {
 
   /** Returns the bytes of an item's result file, or null if there is none. */
   read(item: string): Promise<Uint8Array | null> {
-    return this.#readPresent(outputLayout.result(item));
+    return this.#readFresh(outputLayout.result(item));
   }
 
   /**
    * Refreshes the name cache before reading, because a stale entry may point to a record that
    * another master has moved to `history/`.
    */
-  async #readPresent(path: string): Promise<Uint8Array | null> {
+  async #readFresh(path: string): Promise<Uint8Array | null> {
     await this.#files.renewNames?.(parentOf(path));
     return this.#files.read(path, RESULT_BYTES_MAX);
   }
@@ -93,24 +93,24 @@ export class ResultFiles {
     // early saves a file system request in this common case.
     if (token === 1 && !(await this.#existed[directory])) return false;
     const path = pathOf(directory, item);
-    const visible = await (token === 1
+    const existingBytes = await (token === 1
       ? this.#files.read(path, RESULT_BYTES_MAX)
-      : this.#readPresent(path));
+      : this.#readFresh(path));
     // For later tokens, sync the directory even if the file is absent: an earlier attempt may have
     // removed it and died before syncing.
-    if (visible === null && token === 1) return false;
-    const before = this.#open(path, item, visible);
-    if (before !== null && !this.#isEarlier(before, token)) return false;
-    if (before !== null && directory === 'results') await this.#moveToHistory(before);
-    else if (visible !== null && directory === 'failures') await this.#files.remove(path);
+    if (existingBytes === null && token === 1) return false;
+    const existing = this.#parseRecord(path, item, existingBytes);
+    if (existing !== null && !this.#isEarlier(existing, token)) return false;
+    if (existing !== null && directory === 'results') await this.#moveToHistory(existing);
+    else if (existingBytes !== null && directory === 'failures') await this.#files.remove(path);
     this.#directories.noteName(path);
     return true;
   }
 
   /** Whether the record may be replaced: it comes from an earlier attempt or from another job. */
-  #isEarlier({ epoch, token }: Result, than: number): boolean {
+  #isEarlier({ epoch, token }: Result, currentToken: number): boolean {
     if (isFaultInjected('older-result-kept')) return false;
-    return epoch !== this.#epoch || token < than;
+    return epoch !== this.#epoch || token < currentToken;
   }
 
   async #moveToHistory(result: Result): Promise<void> {
@@ -124,7 +124,7 @@ export class ResultFiles {
    * Parses a record. Returns null if it is incomplete (for example, truncated) or belongs to
    * another item. Throws E_RECORD if its format is unknown to this release.
    */
-  #open(path: string, item: string, bytes: Uint8Array | null): Result | null {
+  #parseRecord(path: string, item: string, bytes: Uint8Array | null): Result | null {
     const opened = bytes === null ? null : openResult(bytes);
     if (opened?.ok === true) return opened.value.item === item ? opened.value : null;
     if (opened === null || !isUnknownFormat(opened.reason)) return null;

@@ -57,7 +57,7 @@ export interface ResultStoreOptions {
 }
 
 /** How many lines of a result table are parsed before yielding to the event loop. */
-const LINES_PER_TURN = 256;
+const LINES_PER_YIELD = 256;
 
 /**
  * Parses and verifies a record, unless this master built it and passes the already validated
@@ -70,14 +70,14 @@ const openUnlessBuilt = (record: Uint8Array, value?: Result): ReturnType<typeof 
 export class ResultStore implements ResultPort {
   readonly #files: OutputFiles;
   readonly #options: ResultStoreOptions;
-  readonly #stages: StageLayout;
+  readonly #stageLayout: StageLayout;
   readonly #stage: StagingArea;
   readonly #directories: Directories;
   /**
    * Tracks the directories under `files/` that need an fsync. It is separate from `#directories`,
    * so that a commit does not also wait for `results/` and `failures/` to be synced.
    */
-  readonly #contentNames: Directories;
+  readonly #contentDirectories: Directories;
   readonly #contents: ContentStore;
   readonly #records: ResultFiles;
   readonly #flatFiles: FlatFiles;
@@ -85,7 +85,7 @@ export class ResultStore implements ResultPort {
   /** The tables that existed at the first call of `mayHaveTableLine`. */
   #tableNames: Promise<string[]> | null = null;
   /** The files of each record in this job's tables, by the record's digest. Read on first use. */
-  #tabledFiles: Map<string, OutputFile[]> | null = null;
+  #filesByRecordDigest: Map<string, OutputFile[]> | null = null;
   readonly #tableReads = new SerialQueue();
 
   constructor(files: OutputFiles, options: ResultStoreOptions) {
@@ -95,11 +95,11 @@ export class ResultStore implements ResultPort {
       new ResultTable(files, directories, { folder: directory, epoch });
     this.#files = files;
     this.#options = options;
-    this.#stages = new StageLayout(epoch);
-    this.#stage = new StagingArea(files, this.#stages);
+    this.#stageLayout = new StageLayout(epoch);
+    this.#stage = new StagingArea(files, this.#stageLayout);
     this.#directories = directories;
-    this.#contentNames = new Directories(files);
-    this.#contents = new ContentStore(files, this.#contentNames);
+    this.#contentDirectories = new Directories(files);
+    this.#contents = new ContentStore(files, this.#contentDirectories);
     this.#records = new ResultFiles(files, directories, epoch);
     this.#flatFiles = new FlatFiles(files);
     this.#tables =
@@ -121,7 +121,7 @@ export class ResultStore implements ResultPort {
   }
 
   spool(item: string, token: number): string {
-    return this.#files.hostPath(this.#stages.attempt(item, token));
+    return this.#files.hostPath(this.#stageLayout.attempt(item, token));
   }
 
   spooled(item: string, token: number): Promise<SpooledStreams> {
@@ -164,7 +164,7 @@ export class ResultStore implements ResultPort {
     await this.#stage.seal(result, (file, known) =>
       this.#contents.place(file.path, outputLayout.file(file.sha256), file, known),
     );
-    await this.#contentNames.sync();
+    await this.#contentDirectories.sync();
   }
 
   upgradeStage(item: string, token: number): Promise<void> {
@@ -178,13 +178,16 @@ export class ResultStore implements ResultPort {
     inline?: Uint8Array,
     value?: Result,
   ): Promise<'published' | 'duplicate' | 'missing'> {
-    const sealed = this.#stages.sealed(item, token);
+    const sealed = this.#stageLayout.sealed(item, token);
     const record = inline ?? (await this.#files.read(sealed, RESULT_BYTES_MAX));
     if (record === null) return this.#findPublished(item, token, recordSha256);
     const opened = openUnlessBuilt(record, value);
-    if (!opened.ok) throw this.#damaged(sealed, opened.reason);
+    if (!opened.ok) throw this.#damagedRecordError(sealed, opened.reason);
     if (contentDigest(record) !== recordSha256)
-      throw this.#damaged(sealed, 'it does not match the result committed in the ledger');
+      throw this.#damagedRecordError(
+        sealed,
+        'it does not match the result committed in the ledger',
+      );
     await this.#records.removeEarlier('failures', item, token);
     const outcome = await this.#put('results', opened.value, record);
     if (outcome === 'published') this.#options.onPublished?.(recordSha256, opened.value);
@@ -193,7 +196,7 @@ export class ResultStore implements ResultPort {
 
   async settle(): Promise<void> {
     // Repeating another master's publication may have added files to `files/`.
-    await this.#contentNames.sync();
+    await this.#contentDirectories.sync();
     if (isFaultInjected('table-synced-last'))
       return this.#directories.sync().then(() => this.#tables?.results.sync());
     if (!isFaultInjected('no-table-sync')) await this.#tables?.results.sync();
@@ -243,15 +246,15 @@ export class ResultStore implements ResultPort {
   ): Promise<OutputFile[] | null> {
     await this.#files.turn();
     let sealed: Uint8Array | null = null;
-    for (const stages of stageLayouts(this.#options.epoch))
-      sealed ??= await this.#files.read(stages.sealed(item, token), RESULT_BYTES_MAX);
+    for (const stageLayout of stageLayouts(this.#options.epoch))
+      sealed ??= await this.#files.read(stageLayout.sealed(item, token), RESULT_BYTES_MAX);
     for (const record of [sealed, await this.#records.read(item)]) {
       if (record === null || contentDigest(record) !== recordSha256) continue;
       const opened = openResult(record);
       if (opened.ok) return opened.value.files;
     }
     const tabled = await this.#tableReads.run(
-      async () => (this.#tabledFiles ??= await this.#readTables()),
+      async () => (this.#filesByRecordDigest ??= await this.#readTables()),
     );
     return tabled.get(recordSha256) ?? null;
   }
@@ -291,7 +294,7 @@ export class ResultStore implements ResultPort {
       for (const line of linesOfTable(table ?? new Uint8Array())) {
         const opened = openResult(line);
         if (opened.ok) found.set(contentDigest(line), opened.value.files);
-        if (found.size % LINES_PER_TURN === 0) await this.#files.turn();
+        if (found.size % LINES_PER_YIELD === 0) await this.#files.turn();
       }
     }
     return found;
@@ -348,7 +351,7 @@ export class ResultStore implements ResultPort {
    * The error for a damaged staged record. There is no other copy, so the committed result cannot
    * be published.
    */
-  #damaged(sealed: string, reason: string): FlockstepError {
+  #damagedRecordError(sealed: string, reason: string): FlockstepError {
     const path = this.#files.hostPath(sealed);
     const text = `${path}: ${reason}; restore the correct file from a backup to continue`;
     return new FlockstepError('E_RECORD', text, { details: { path, reason } });

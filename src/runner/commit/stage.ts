@@ -6,7 +6,7 @@
  * Directory entries in a stage are not durable, except for a record written by `keepRecord`.
  */
 import { storeErrnoOf, isProgrammingError } from '../../base/errors/errors.ts';
-import { isMomentary } from '../../base/errors/file-failure.ts';
+import { isServerErrno } from '../../base/errors/file-failure.ts';
 import type { SpooledStreams } from '../../base/ports/results.ts';
 import type { ContentFacts, FilePath, OutputFiles } from '../../base/ports/output-files.ts';
 import {
@@ -36,7 +36,7 @@ import { groupBy } from '../../base/records/collections.ts';
  * How many times to try creating a stage if another process keeps removing it or its parent
  * directories.
  */
-const CREATIONS_MAX = 5;
+const CREATE_TRIES_MAX = 5;
 const REMOVALS_AT_ONCE = 16;
 
 const CHANGED_FILE_ERRNOS: ReadonlySet<string> = new Set(['EINVAL', 'ENXIO', 'EACCES', 'ENOENT']);
@@ -48,7 +48,7 @@ interface StagedFile {
 }
 
 /** In-memory state for a stage, held until the stage is discarded. */
-interface KnownStage {
+interface StageState {
   readonly hashed: HashedFiles;
   /** The paths that flockstep created in the stage for the command. */
   readonly made: string[];
@@ -70,14 +70,14 @@ export type StreamSaver = (path: string, name: string) => Promise<void>;
  */
 const ignorePermanentError = (error: unknown): void => {
   const errno = storeErrnoOf(error);
-  if (errno === null || isMomentary(errno)) throw error;
+  if (errno === null || isServerErrno(errno)) throw error;
 };
 
 export class StagingArea {
   readonly #files: OutputFiles;
   readonly #directories: Directories;
   readonly #layout: StageLayout;
-  readonly #known = new Map<string, KnownStage>();
+  readonly #known = new Map<string, StageState>();
   /** Lets concurrent operations on different stages share one listing of their parent directory. */
   readonly #listings = new Batcher<void, string[]>((directory) => this.#files.list(directory));
   readonly #withRemovalSlot = limitTo(REMOVALS_AT_ONCE);
@@ -92,12 +92,12 @@ export class StagingArea {
   async create(item: string, token: number): Promise<string> {
     const attempt = this.#layout.attempt(item, token);
     const out = this.#layout.out(item, token);
-    await this.#inShard(attempt, async () => {
+    await this.#withParentDirectory(attempt, async () => {
       await this.#files.makeEmptyDirectory(attempt);
       await this.#files.touch(markerFileIn(attempt));
       await this.#files.makeDirectory(out);
     });
-    this.#knownOf(item, token).made.push(markerFileIn(attempt), out);
+    this.#stateOf(item, token).made.push(markerFileIn(attempt), out);
     return this.#files.hostPath(out);
   }
 
@@ -107,40 +107,42 @@ export class StagingArea {
    */
   input(item: string, token: number): string {
     const path = this.#layout.input(item, token);
-    this.#knownOf(item, token).made.push(path);
+    this.#stateOf(item, token).made.push(path);
     return this.#files.hostPath(path);
   }
 
   /** Registers paths that flockstep created in the stage. `names` are relative to the stage. */
   noteMade(item: string, token: number, names: readonly string[]): void {
-    const { made } = this.#knownOf(item, token);
+    const { made } = this.#stateOf(item, token);
     for (const name of names) made.push(`${this.#layout.attempt(item, token)}/${name}`);
   }
 
   /** Returns what `takeInventory` (inventory.ts) needs to list and hash the stage's files. */
   partsOf(item: string, token: number): Pick<StagedAttempt, 'out' | 'hashed' | 'makeLinks'> {
-    const { hashed } = this.#knownOf(item, token);
+    const { hashed } = this.#stateOf(item, token);
     const links = this.#layout.links(item, token);
     let making: Promise<void> | undefined;
     const makeLinks = async (): Promise<string> => {
-      await (making ??= this.#inAttempt(item, token, () => this.#files.makeDirectory(links)));
+      await (making ??= this.#withAttemptDirectory(item, token, () =>
+        this.#files.makeDirectory(links),
+      ));
       return links;
     };
     return { out: this.#layout.out(item, token), hashed, makeLinks };
   }
 
   noteSealed(item: string, token: number): void {
-    this.#knownOf(item, token).isSealed = true;
+    this.#stateOf(item, token).isSealed = true;
   }
 
   notePublished(item: string, token: number): void {
-    // Do not use `#knownOf`, which would add an entry to `#known`. For an attempt without a stage,
+    // Do not use `#stateOf`, which would add an entry to `#known`. For an attempt without a stage,
     // `discard` is never called, so that entry would leak.
     const known = this.#known.get(this.#layout.attempt(item, token));
     if (known !== undefined) known.isPublished = true;
   }
 
-  #knownOf(item: string, token: number): KnownStage {
+  #stateOf(item: string, token: number): StageState {
     const attempt = this.#layout.attempt(item, token);
     const known = this.#known.get(attempt) ?? {
       hashed: new HashedFiles(this.#files),
@@ -168,21 +170,21 @@ export class StagingArea {
    * Ensures that the parent of `attempt` exists, then runs `step`. Retries if a user or `gc`
    * removes the parent.
    */
-  async #inShard(attempt: string, step: () => Promise<void>): Promise<void> {
+  async #withParentDirectory(attempt: string, step: () => Promise<void>): Promise<void> {
     for (let creations = 1; ; creations++)
       try {
         await this.#directories.make(parentOf(attempt));
         return await step();
       } catch (error) {
-        if (storeErrnoOf(error) !== 'ENOENT' || creations === CREATIONS_MAX) throw error;
+        if (storeErrnoOf(error) !== 'ENOENT' || creations === CREATE_TRIES_MAX) throw error;
         this.#directories.forget();
       }
   }
 
   /** Ensures that the attempt's directory exists, then runs `step`. */
-  #inAttempt(item: string, token: number, step: () => Promise<void>): Promise<void> {
+  #withAttemptDirectory(item: string, token: number, step: () => Promise<void>): Promise<void> {
     const attempt = this.#layout.attempt(item, token);
-    return this.#inShard(attempt, async () => {
+    return this.#withParentDirectory(attempt, async () => {
       await this.#files.makeDirectory(attempt);
       await step();
     });
@@ -212,7 +214,7 @@ export class StagingArea {
 
   /** Syncs and hashes the long output streams. A stream without a readable file yields null. */
   async spooled(item: string, token: number): Promise<SpooledStreams> {
-    const { hashed } = this.#knownOf(item, token);
+    const { hashed } = this.#stateOf(item, token);
     const digestOf = async (stream: 'stdout' | 'stderr'): Promise<SpooledStreams['stdout']> => {
       const path = this.#layout.stream(item, token, stream);
       // Sync errors are ignored here, because `seal` reports them.
@@ -228,7 +230,7 @@ export class StagingArea {
     result: Result,
     store: (file: StagedFile, known: ContentFacts) => Promise<void>,
   ): Promise<void> {
-    const known = this.#knownOf(result.item, result.token);
+    const known = this.#stateOf(result.item, result.token);
     const sealFile = async (file: StagedFile): Promise<void> => {
       try {
         // If fsync fails, report the output as lost. Retrying with a copy would be unsafe: the
@@ -243,8 +245,8 @@ export class StagingArea {
         // or socket. In that case, report changed output rather than a disk error.
         const errno = lostOutputErrno(error) ?? storeErrnoOf(error);
         if (errno !== null && CHANGED_FILE_ERRNOS.has(errno))
-          await this.#verify(file, new HashedFiles(this.#files)).catch((second: unknown) => {
-            if (isChangedOutput(second) || isProgrammingError(second)) throw second;
+          await this.#verify(file, new HashedFiles(this.#files)).catch((verifyError: unknown) => {
+            if (isChangedOutput(verifyError) || isProgrammingError(verifyError)) throw verifyError;
           });
         throw error;
       }
@@ -263,14 +265,14 @@ export class StagingArea {
    * sealed the stage.
    */
   unsealedOf(result: Result): StagedFile[] {
-    return this.#knownOf(result.item, result.token).isSealed ? [] : stagedFilesOf(result);
+    return this.#stateOf(result.item, result.token).isSealed ? [] : stagedFilesOf(result);
   }
 
   /** Durably stages a record that the ledger does not hold. */
   async keepRecord(item: string, token: number, record: Uint8Array): Promise<void> {
     const attempt = this.#layout.attempt(item, token);
     const sealed = this.#layout.sealed(item, token);
-    await this.#inAttempt(item, token, async () => {
+    await this.#withAttemptDirectory(item, token, async () => {
       await this.#files.replace(await this.#files.writeTemporary(attempt, record), sealed);
     });
     this.#directories.noteName(sealed);
@@ -289,12 +291,12 @@ export class StagingArea {
    * so the masters of earlier attempts are dead or can no longer commit. Anything that cannot be
    * removed, such as an NFS `.nfsXXXX` file or another user's file, is left to `gc`.
    */
-  async discard(item: string, token: number, keep?: StreamSaver): Promise<void> {
+  async discard(item: string, token: number, saveStream?: StreamSaver): Promise<void> {
     const attempt = this.#layout.attempt(item, token);
-    const { made, hashed, isPublished } = this.#knownOf(item, token);
+    const { made, hashed, isPublished } = this.#stateOf(item, token);
     const remove = async (stage: string): Promise<void> => {
-      if (keep !== undefined && !(stage === attempt && isPublished))
-        await this.#keepStreams(stage, keep);
+      if (saveStream !== undefined && !(stage === attempt && isPublished))
+        await this.#keepStreams(stage, saveStream);
       await this.#files.removeTree(stage, stage === attempt ? [...made, ...hashed.paths] : []);
     };
     // The first attempt has no predecessors, so if this master created its stage, there is no need
@@ -305,11 +307,11 @@ export class StagingArea {
     this.#known.delete(attempt);
   }
 
-  async #keepStreams(stage: string, keep: StreamSaver): Promise<void> {
+  async #keepStreams(stage: string, saveStream: StreamSaver): Promise<void> {
     const name = parseStageName(baseName(stage));
     if (name === null || !(await this.#files.isDirectory(stage))) return;
     for (const stream of ['stdout', 'stderr'] as const)
-      await keep(
+      await saveStream(
         this.#files.hostPath(`${stage}/${stream}`),
         failedStreamName(name.item, name.token, stream),
       );
@@ -317,16 +319,18 @@ export class StagingArea {
 
   async #stagesUpTo(item: string, token: number): Promise<string[]> {
     const { owner } = this.#layout;
-    const isRemoved = (name: string): boolean => {
+    const shouldRemove = (name: string): boolean => {
       const other = name.startsWith(item) ? parseStageName(name) : null;
       // `owner` identifies the job. It is empty in the names of stages from earlier releases.
       return other !== null && other.token <= token && [owner, ''].includes(other.owner);
     };
     const layouts = [this.#layout, ...earlierStageLayouts(owner)];
     const stages: string[] = [];
-    for (const shard of new Set(layouts.map((layout) => parentOf(layout.attempt(item, token)))))
-      for (const name of (await this.#listings.add(shard)).filter(isRemoved))
-        stages.push(`${shard}/${name}`);
+    for (const parentDirectory of new Set(
+      layouts.map((layout) => parentOf(layout.attempt(item, token))),
+    ))
+      for (const name of (await this.#listings.add(parentDirectory)).filter(shouldRemove))
+        stages.push(`${parentDirectory}/${name}`);
     return stages;
   }
 }

@@ -15,13 +15,13 @@ export class StoredResultFiles implements StoredResults {
   }
 
   result(item: string, recordSha256: string): Promise<Result | null> {
-    return this.#record(outputLayout.result(item), (_, bytes) => {
+    return this.#readRecord(outputLayout.result(item), (_, bytes) => {
       return contentDigest(bytes) === recordSha256;
     });
   }
 
   failure(item: string, token: number): Promise<Result | null> {
-    return this.#record(
+    return this.#readRecord(
       outputLayout.failure(item),
       (record) => record.epoch === this.#epoch && record.token === token,
     );
@@ -30,18 +30,18 @@ export class StoredResultFiles implements StoredResults {
   /** Returns the stored file's path on this host, or null if it is missing or damaged. */
   pathOf({ sha256, bytes }: OutputFile): Promise<string | null> {
     const path = outputLayout.file(sha256);
-    return this.#find(path, async () => {
+    return this.#readPastNegativeCache(path, async () => {
       const found = await this.#files.hash(path, bytes);
       const isWhole = found.kind === 'content' && found.sha256 === sha256;
       return isWhole ? this.#files.hostPath(path) : null;
     });
   }
 
-  #record(
+  #readRecord(
     path: string,
     isWanted: (record: Result, bytes: Uint8Array) => boolean,
   ): Promise<Result | null> {
-    return this.#find(path, async () => {
+    return this.#readPastNegativeCache(path, async () => {
       await this.#files.turn();
       const bytes = await this.#files.read(path, RESULT_BYTES_MAX);
       if (bytes === null) return null;
@@ -55,7 +55,7 @@ export class StoredResultFiles implements StoredResults {
    * entries, and tries again. It starts at the top because a directory may itself be cached as
    * nonexistent.
    */
-  async #find<T>(path: string, read: () => Promise<T | null>): Promise<T | null> {
+  async #readPastNegativeCache<T>(path: string, read: () => Promise<T | null>): Promise<T | null> {
     const found = await read();
     if (found !== null) return found;
     const names = path.split('/');

@@ -77,11 +77,12 @@ export class Adoption {
     const { ledger } = this.#context;
     const shards = ledger.states().length;
     // The three conditions listed at the top of this file.
-    const isRunHere = ({ item, rank }: NewItem): boolean =>
+    const shouldRunHere = ({ item, rank }: NewItem): boolean =>
       rank === RANKS.edge &&
-      ledger.claims.isNear(shardOf(item, shards)) &&
-      !ledger.claims.hasFirstRank();
-    const isDue = (each: NewItem): boolean => ledger.owners.ownsItem(each.item) || isRunHere(each);
+      ledger.claims.isCheapToRead(shardOf(item, shards)) &&
+      !ledger.claims.hasTopPriorityItem();
+    const isDue = (each: NewItem): boolean =>
+      ledger.owners.ownsItem(each.item) || shouldRunHere(each);
     const items = itemsOf(inputs);
     this.#deferred.push(...items.filter((item) => !isDue(item)));
     return this.#add(items.filter(isDue));

@@ -7,7 +7,7 @@ import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { InspectionFinding } from '../../base/records/inspection.ts';
 import {
   keptInputDirectory,
-  reportKeyOf,
+  reportLocationOf,
   type CoverageEntry,
   type KeptInput,
 } from '../../base/records/exploration/entry.ts';
@@ -34,9 +34,11 @@ export interface CoverageAudit {
 }
 
 /** Returns the entry, the reason why it is invalid, or null if it is absent. */
-type Open = (path: string) => CoverageEntry | string | null;
+type EntryReader = (path: string) => CoverageEntry | string | null;
 
-/** Returns why `entry` cannot follow the entries already applied to `map`, or null if it is valid. */
+/**
+ * Returns why `entry` cannot follow the entries already applied to `map`, or null if it is valid.
+ */
 const validateEntry = (entry: CoverageEntry, map: CoverageMap, epoch: string): string | null => {
   const { number, before, program, features } = entry;
   if (entry.epoch !== epoch) return `belongs to a different job (epoch ${entry.epoch})`;
@@ -47,10 +49,10 @@ const validateEntry = (entry: CoverageEntry, map: CoverageMap, epoch: string): s
   return isRepeated ? 'claims coverage that an earlier entry already recorded' : null;
 };
 
-const note = (contents: Map<string, Set<string>>, input: KeptInput): void => {
+const noteKeptFiles = (contents: Map<string, Set<string>>, input: KeptInput): void => {
   const add = (sha256: string, ...copies: string[]): void =>
     void contents.set(sha256, new Set([...(contents.get(sha256) ?? []), ...copies]));
-  const [directoryPath, report] = [keptInputDirectory(input), reportKeyOf(input)];
+  const [directoryPath, report] = [keptInputDirectory(input), reportLocationOf(input)];
   add(input.content, ...(directoryPath === null ? [] : [`${directoryPath}/${input.content}`]));
   if (report !== null) add(report.sha256, `${report.folder}/${report.name}`);
 };
@@ -59,7 +61,7 @@ const note = (contents: Map<string, Set<string>>, input: KeptInput): void => {
 export const auditCoverage = (
   directory: Pick<SharedDirectory, 'listFresh'>,
   epoch: string,
-  open: Open,
+  open: EntryReader,
 ): CoverageAudit | null => {
   const directoryPath = layout.coverage(epoch);
   const segments = directory.listFresh(directoryPath)?.filter((name) => /^\d+$/.test(name));
@@ -68,7 +70,7 @@ export const auditCoverage = (
   const last = highestNumber(names, TRANSACTION_NAME);
   const map = new CoverageMap();
   const contents = new Map<string, Set<string>>();
-  const until = (...findings: InspectionFinding[]): CoverageAudit => ({
+  const finishAudit = (...findings: InspectionFinding[]): CoverageAudit => ({
     entries: map.number,
     contents,
     findings,
@@ -76,11 +78,11 @@ export const auditCoverage = (
   while (map.number < last) {
     const path = entryPath(epoch, map.number + 1);
     const entry = open(path) ?? 'is missing, though a later entry exists';
-    if (typeof entry === 'string') return until({ path, text: entry });
-    const text = validateEntry(entry, map, epoch);
-    if (text !== null) return until({ path, text });
+    if (typeof entry === 'string') return finishAudit({ path, text: entry });
+    const problem = validateEntry(entry, map, epoch);
+    if (problem !== null) return finishAudit({ path, text: problem });
     map.apply(entry);
-    for (const input of entry.inputs) note(contents, input);
+    for (const input of entry.inputs) noteKeptFiles(contents, input);
   }
-  return until();
+  return finishAudit();
 };

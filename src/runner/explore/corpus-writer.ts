@@ -29,7 +29,7 @@ import {
   keptInputDigests,
   ENTRY_INPUTS_MAX,
   keptInputDirectory,
-  reportKeyOf,
+  reportLocationOf,
   type KeptInput,
 } from '../../base/records/exploration/entry.ts';
 import type { ExploreOptions } from '../../base/records/exploration/options.ts';
@@ -97,7 +97,7 @@ export class CorpusWriter {
   readonly #context: CorpusWriterContext;
   readonly #log: CoverageLog;
   /** The digest of this run's coverage build. */
-  readonly #program: string;
+  readonly #buildDigest: string;
   readonly #queue = new SerialQueue();
   /**
    * Collects the candidates that arrive while a log entry is being written, so that they all go
@@ -107,7 +107,7 @@ export class CorpusWriter {
     this.#queue.run(() => this.#commitAll(batches.flat())),
   );
   /** The entries of other masters for which this master has done step 5. */
-  readonly #finished = new Set<number>();
+  readonly #finishedEntries = new Set<number>();
   /**
    * Set once a commit fails. No more entries may be written, because recovery repeats step 5 only
    * for the last one.
@@ -118,7 +118,7 @@ export class CorpusWriter {
     this.#context = context;
     this.adoption = new Adoption(context);
     this.#log = new CoverageLog(context, context.epoch);
-    this.#program = context.explore.coverage?.digest ?? '';
+    this.#buildDigest = context.explore.coverage?.digest ?? '';
     this.writtenAtMs = context.clock.now();
   }
 
@@ -149,11 +149,11 @@ export class CorpusWriter {
         source === 'again' ? !finding && !this.map.bugOf(content) : kept.has(content),
       );
     };
-    if (this.map.program === this.#program && choose().length === 0) return [];
+    if (this.map.program === this.#buildDigest && choose().length === 0) return [];
     await this.#context.awaitValidProof();
     await this.#queue.run(async () => {
       if (this.#failure !== null) throw this.#failure.error;
-      await this.#refreshForProgram();
+      await this.#refreshForBuild();
     });
     return choose();
   }
@@ -163,7 +163,7 @@ export class CorpusWriter {
    */
   async keep(candidates: readonly LocalCandidate[]): Promise<void> {
     const { entry, discards } = evaluateCandidates(this.map, candidates, this.#policy());
-    if (entry.inputs.length + entry.features.length > 0 || this.map.program !== this.#program)
+    if (entry.inputs.length + entry.features.length > 0 || this.map.program !== this.#buildDigest)
       return this.#batcher.add('', candidates);
     this.discards.add(discards);
   }
@@ -175,7 +175,7 @@ export class CorpusWriter {
   mark(marks: Marks = {}): Promise<void> {
     return this.#queue.run(async () => {
       if (this.#failure !== null) throw this.#failure.error;
-      await this.#refreshForProgram();
+      await this.#refreshForBuild();
       while (
         !(await this.#append({ inputs: [], features: [], totals: this.map.totals, ...marks }))
       );
@@ -186,12 +186,12 @@ export class CorpusWriter {
    * Repeats step 5 for the last entry of each master that is not among `members`, in case that
    * master died before completing it.
    */
-  async finishOthers(members: ReadonlySet<string>): Promise<void> {
+  async finishEntriesOfDeparted(members: ReadonlySet<string>): Promise<void> {
     for (const [incarnation, number] of Array.from(this.map.lastEntries)) {
-      if (members.has(incarnation) || this.#finished.has(number)) continue;
+      if (members.has(incarnation) || this.#finishedEntries.has(number)) continue;
       const { inputs } = await readEntry(this.#context, this.#context.epoch, number);
-      await Promise.all([this.adoption.addAll(inputs), this.#expose(inputs)]);
-      this.#finished.add(number);
+      await Promise.all([this.adoption.addAll(inputs), this.#publishFiles(inputs)]);
+      this.#finishedEntries.add(number);
     }
   }
 
@@ -200,10 +200,10 @@ export class CorpusWriter {
     const reserve = explore.reserve ?? Math.max(RESERVE_MIN, 2 * workers * ledger.owners.masters);
     // Counts from other masters may be stale, so also refill the reserve when nothing can be
     // claimed. Otherwise the campaign could end prematurely.
-    const isLow = ledger.counts().pending < reserve || !ledger.claims.has('any');
+    const isReserveLow = ledger.counts().pending < reserve || !ledger.claims.has('any');
     // Allow a whole reserve's worth of extra children rather than just the shortfall, so that
     // refills, each of which costs a log entry, are infrequent.
-    return { keep: explore.keep, reserveRoom: isLow ? reserve : 0 };
+    return { keep: explore.keep, reserveRoom: isReserveLow ? reserve : 0 };
   }
 
   async #commitAll(candidates: readonly LocalCandidate[]): Promise<void> {
@@ -224,7 +224,7 @@ export class CorpusWriter {
     const { awaitValidProof, explore, ledger } = this.#context;
     const unstored = pathsOf(candidates);
     await awaitValidProof();
-    await this.#refreshForProgram();
+    await this.#refreshForBuild();
     for (;;) {
       const { entry, discards, hasNewFinding } = evaluateCandidates(
         this.map,
@@ -242,14 +242,14 @@ export class CorpusWriter {
       // Other masters may have appended entries while the files were being synced. Refreshing is
       // much cheaper than a failed append.
       if (hasUnstored && ledger.owners.masters > 1) {
-        await this.#refreshForProgram();
+        await this.#refreshForBuild();
         continue;
       }
       const isEnd = explore.stopsOnFinding && hasNewFinding;
       const marks: Marks = isEnd ? { end: { cause: 'finding', view: ledger.view } } : {};
       await awaitValidProof();
       if (!(await this.#append({ ...entry, ...marks }, discards))) continue;
-      await Promise.all([this.adoption.addOrDefer(inputs), this.#expose(inputs)]);
+      await Promise.all([this.adoption.addOrDefer(inputs), this.#publishFiles(inputs)]);
       return;
     }
   }
@@ -258,31 +258,31 @@ export class CorpusWriter {
    * Reads the newest entries. If the map belongs to a different coverage build, appends an entry
    * for this build, which resets the map.
    */
-  async #refreshForProgram(): Promise<void> {
+  async #refreshForBuild(): Promise<void> {
     await this.#log.refresh();
-    while (this.map.program !== this.#program) {
+    while (this.map.program !== this.#buildDigest) {
       const totals = { ...this.map.totals, edges: 0, features: 0 };
       await this.#append({ inputs: [], features: [], totals });
     }
   }
 
   /**
-   * Appends an entry whose counts include the discards in `own` and all previously unreported ones.
-   * Returns false if another master took the entry number first.
+   * Appends an entry whose counts include the discards in `batchDiscards` and all previously
+   * unreported ones. Returns false if another master took the entry number first.
    */
   async #append(
     entry: Omit<NewEntry, 'incarnation' | 'at' | 'program'>,
-    own = new Discards(),
+    batchDiscards = new Discards(),
   ): Promise<boolean> {
     const { incarnation, clock } = this.#context;
     const earlier = new Discards().add(this.discards);
-    const counts = new Discards().add(earlier).add(own).addTo(entry, this.map.bugs);
+    const counts = new Discards().add(earlier).add(batchDiscards).addTo(entry, this.map.bugs);
     const at = Math.round(clock.wall());
     const { edges, newEdgeAt } = entry.totals;
     const totals = { ...counts.totals, newEdgeAt: edges > this.map.totals.edges ? at : newEdgeAt };
-    const program = this.#program;
-    const whole = { incarnation, at, program, ...entry, ...counts, totals };
-    if (!(await this.#log.append(whole))) return false;
+    const buildDigest = this.#buildDigest;
+    const fullEntry = { incarnation, at, program: buildDigest, ...entry, ...counts, totals };
+    if (!(await this.#log.append(fullEntry))) return false;
     this.discards.add(earlier, -1);
     this.writtenAtMs = clock.now();
     return true;
@@ -303,9 +303,9 @@ export class CorpusWriter {
   }
 
   /** Publishes the kept files and their crash reports in directories such as `corpus/`. */
-  async #expose(inputs: readonly KeptInput[]): Promise<void> {
+  async #publishFiles(inputs: readonly KeptInput[]): Promise<void> {
     const shown = inputs.flatMap((input): ExposedFile[] => {
-      const [directoryName, report] = [keptInputDirectory(input), reportKeyOf(input)];
+      const [directoryName, report] = [keptInputDirectory(input), reportLocationOf(input)];
       if (directoryName === null) return [];
       return [
         { folder: directoryName, sha256: input.content, bytes: input.bytes },

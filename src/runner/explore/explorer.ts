@@ -9,7 +9,7 @@
  * count as new.
  */
 import type { Lease } from '../ledger/ledger.ts';
-import type { LocalFile, MeasuredFile, Unmeasured } from '../../base/ports/children.ts';
+import type { LocalFile, MeasuredFile, MeasurementFailure } from '../../base/ports/children.ts';
 import type { Assignment, CommandResult } from '../../base/ports/workers.ts';
 import { byLocation } from '../../base/records/exploration/bugs.ts';
 import { campaignOf, type Campaign, type KeptInput } from '../../base/records/exploration/entry.ts';
@@ -72,7 +72,7 @@ export interface ExecutorRun {
 type Remeasured = 'again' | 'former-finding';
 
 /** The name under which the children of one execution are collected and measured. */
-export const batchOf = ({ item, token }: Pick<Lease, 'item' | 'token'>): string =>
+export const batchNameOf = ({ item, token }: Pick<Lease, 'item' | 'token'>): string =>
   `${item}-${token}`;
 
 /** The finding to record for an input on which the executor itself has crashed. */
@@ -126,8 +126,8 @@ export class Explorer {
   #polledAtMs = Number.NEGATIVE_INFINITY;
   /** The amount of coverage in the map, and when this master first saw that amount. */
   #growth = { features: -1, atMs: 0 };
-  /** The number of batches that `#take` has started, which makes their names unique. */
-  #batches = 0;
+  /** The number of batches that `#measureAndKeep` has started, which makes their names unique. */
+  #batchCount = 0;
 
   constructor(context: ExplorerContext) {
     this.#context = context;
@@ -163,7 +163,7 @@ export class Explorer {
    * False while the root master is still reselecting or remeasuring the kept files, because its
    * counts are too low until then.
    */
-  get hasFigures(): boolean {
+  get hasStatistics(): boolean {
     return this.isOpen && (!this.#isRoot || this.#hasEntered);
   }
 
@@ -176,9 +176,11 @@ export class Explorer {
     const { map, discards } = this.#corpusWriter;
     const { totals } = discards.addTo({ totals: map.totals }, map.bugs);
     const campaign = campaignOf(totals, this.#context.clock.wall());
-    const open = [...map.bugs.values()].filter(({ kind, kept }) => kind === 'crash' && kept > 0);
-    const places = byLocation(open).length;
-    return places < open.length ? { ...campaign, places } : campaign;
+    const unfixedBugs = [...map.bugs.values()].filter(
+      ({ kind, kept }) => kind === 'crash' && kept > 0,
+    );
+    const places = byLocation(unfixedBugs).length;
+    return places < unfixedBugs.length ? { ...campaign, places } : campaign;
   }
 
   /**
@@ -196,7 +198,7 @@ export class Explorer {
     await (this.#isRoot
       ? this.#corpusWriter.mark(build === null ? {} : { build })
       : this.#corpusWriter.refresh());
-    await this.#corpusWriter.finishOthers(this.#members);
+    await this.#corpusWriter.finishEntriesOfDeparted(this.#members);
     if (this.#isRoot) await (this.#adoptedUpTo === 0 ? this.#selectAll() : this.#adoptNewer());
     this.#hasEntered = true;
   }
@@ -208,24 +210,28 @@ export class Explorer {
   async #selectAll(): Promise<void> {
     const { epoch, explore, warn } = this.#context;
     const { isStale, number: last } = this.#corpusWriter.map;
-    const isMeasured = isStale && explore.coverage !== null;
-    if (isMeasured)
+    const needsRemeasuring = isStale && explore.coverage !== null;
+    if (needsRemeasuring)
       warn('the coverage build or its arguments have changed: measuring the corpus again');
     if (explore.engine === 'symcc' && explore.coverage === null)
       warn('without --coverage, every new child is kept, and the exploration may never end');
-    let isWhole = await this.#examineFindings(isMeasured, last);
+    let isAllMeasured = await this.#examineFindings(needsRemeasuring, last);
     let inputs: KeptInput[] = [];
     for await (const entry of entriesOf(this.#context, epoch, { last })) {
       if (this.#isDraining) return;
       inputs.push(...entry.inputs);
       if (inputs.length < FILES_AT_ONCE && entry.number < last) continue;
-      const others = inputs.filter(({ finding }) => finding?.signature === undefined);
-      if (isMeasured && !(await this.#take(await this.#filesOf(others), 'again'))) isWhole = false;
+      const nonFindings = inputs.filter(({ finding }) => finding?.signature === undefined);
+      if (
+        needsRemeasuring &&
+        !(await this.#measureAndKeep(await this.#filesOf(nonFindings), 'again'))
+      )
+        isAllMeasured = false;
       await this.#corpusWriter.adoption.addAll(inputs);
       inputs = [];
     }
     this.#adoptedUpTo = last;
-    if (isMeasured && isWhole) await this.#corpusWriter.mark({ remeasured: true });
+    if (needsRemeasuring && isAllMeasured) await this.#corpusWriter.mark({ remeasured: true });
   }
 
   /**
@@ -241,14 +247,14 @@ export class Explorer {
     if (!isNewBuild && totals.crashes + totals.hangs === 0) return true;
     const entries = entriesOf(this.#context, epoch, { last });
     const due = await formerFindings(entries, { isNewBuild, build: explore.coverage, bugs });
-    let isWhole = true;
+    let isAllMeasured = true;
     for (let at = 0; at < due.length && !this.#isDraining; at += FILES_AT_ONCE) {
-      const some = due.slice(at, at + FILES_AT_ONCE);
-      const files = await this.#filesOf(some);
-      if (explore.coverage === null) await this.#keep('', unmeasuredFindings(some, files));
-      else if (!(await this.#take(files, 'former-finding', some))) isWhole = false;
+      const chunk = due.slice(at, at + FILES_AT_ONCE);
+      const files = await this.#filesOf(chunk);
+      if (explore.coverage === null) await this.#keep('', unmeasuredFindings(chunk, files));
+      else if (!(await this.#measureAndKeep(files, 'former-finding', chunk))) isAllMeasured = false;
     }
-    return isWhole;
+    return isAllMeasured;
   }
 
   /** Adds the files of the log entries after `#adoptedUpTo` to the ledger. */
@@ -328,7 +334,7 @@ export class Explorer {
       if (this.#isOutOfTime) this.#notices.noteUnmeasured(lease.name ?? lease.item);
       return { ...result, isStopped: true, hasLostChildren: true };
     } finally {
-      await children.remove(batchOf(lease));
+      await children.remove(batchNameOf(lease));
     }
   }
 
@@ -336,7 +342,7 @@ export class Explorer {
    * Measures an execution's children and keeps the new ones. Resolves to null on success, and
    * otherwise to the failure.
    */
-  async #evaluateChildren(execution: ExecutorRun): Promise<Unmeasured | null> {
+  async #evaluateChildren(execution: ExecutorRun): Promise<MeasurementFailure | null> {
     const { lease, assignment, result, hasCrashed, listedStatuses } = execution;
     const { children, explore } = this.#context;
     const corpusWriter = this.#corpusWriter;
@@ -351,13 +357,13 @@ export class Explorer {
     const isNew =
       lease.rank !== RANKS.failingSeed && !corpusWriter.map.hasContent(lease.content ?? lease.item);
     const input = isNew || crash !== null ? { name: lease.name ?? lease.item, path } : null;
-    const batch = await children.collect(batchOf(lease), input, (id) =>
+    const batch = await children.collect(batchNameOf(lease), input, (id) =>
       corpusWriter.map.hasContent(id),
     );
     if ('failed' in batch) return batch;
     const hasChildren = batch.skipped > 0 || batch.files.some(({ isInput }) => !isInput);
-    const isOwnEnd = !isCutShort(result);
-    if (isOwnEnd && !hasChildren && isUnstarted(result, listedStatuses))
+    const endedByItself = !isCutShort(result);
+    if (endedByItself && !hasChildren && isUnstarted(result, listedStatuses))
       return {
         failed: `the executor did not start (exit status ${result.exitStatus})`,
         isOfHost: true,
@@ -365,14 +371,19 @@ export class Explorer {
     // SIGILL may mean that this host's CPU lacks an instruction, or that the target hit a trap. A
     // trap would also crash the coverage build, so blame the host only if that build runs the input
     // successfully.
-    const runsWell =
+    const passesCoverageBuild =
       explore.coverage !== null &&
       lease.rank !== RANKS.failingSeed &&
       batch.files.every(({ isInput, finding }) => !isInput || finding === undefined);
-    if (isOwnEnd && !hasChildren && runsWell && lacksInstruction(result, listedStatuses))
+    if (
+      endedByItself &&
+      !hasChildren &&
+      passesCoverageBuild &&
+      lacksInstruction(result, listedStatuses)
+    )
       return { failed: ILLEGAL_INSTRUCTION, isOfHost: true };
     const isFinding = corpusWriter.map.bugOf(lease.content ?? lease.item) !== undefined;
-    if (isOwnEnd && runsWell && !isFinding && showsCrash(execution))
+    if (endedByItself && passesCoverageBuild && !isFinding && showsCrash(execution))
       this.#notices.noteCrash(lease.name ?? lease.item, result);
     const candidateOf = (file: MeasuredFile): LocalCandidate =>
       file.isInput
@@ -389,15 +400,15 @@ export class Explorer {
             parent: lease.item,
           };
     corpusWriter.discards.children += batch.skipped;
-    return this.#keep(batchOf(lease), batch.files.map(candidateOf));
+    return this.#keep(batchNameOf(lease), batch.files.map(candidateOf));
   }
 
   /**
    * Evaluates external files in the same way as children, and counts the kept ones as imports.
    * Resolves to false if they could not be measured.
    */
-  offer(files: readonly LocalFile[]): Promise<boolean> {
-    return this.#take(files, 'import');
+  importFiles(files: readonly LocalFile[]): Promise<boolean> {
+    return this.#measureAndKeep(files, 'import');
   }
 
   /**
@@ -405,7 +416,7 @@ export class Explorer {
    * are stored findings, `former` holds their records. Resolves to false if they could not be
    * measured.
    */
-  async #take(
+  async #measureAndKeep(
     files: readonly LocalFile[],
     source: 'import' | Remeasured,
     former: readonly FormerFinding[] = [],
@@ -413,7 +424,7 @@ export class Explorer {
     const { children, warn } = this.#context;
     const corpusWriter = this.#corpusWriter;
     if (!corpusWriter.isOpen) await corpusWriter.refresh();
-    const name = `${source}-${++this.#batches}`;
+    const name = `${source}-${++this.#batchCount}`;
     const { map } = corpusWriter;
     // An imported file is normally skipped if the exploration has already kept its content. But a
     // fuzzer may report a crash (`suspected`) for content that previously ran successfully. If the
@@ -439,10 +450,10 @@ export class Explorer {
         if (!this.#isDraining) warn(failure.failed);
         return false;
       }
-      const sound = before - findings();
-      if (source === 'former-finding' && sound > 0)
+      const fixedCount = before - findings();
+      if (source === 'former-finding' && fixedCount > 0)
         warn(
-          `findings added to the corpus because they no longer fail with this build: ${sound} of ${files.length}`,
+          `findings added to the corpus because they no longer fail with this build: ${fixedCount} of ${files.length}`,
         );
       return true;
     } finally {
@@ -454,7 +465,10 @@ export class Explorer {
    * Adds the candidates that qualify to the corpus, after checking them with the sanitizer build if
    * there is one. Resolves to null on success, or to the failure if that build could not run.
    */
-  async #keep(batch: string, candidates: readonly LocalCandidate[]): Promise<Unmeasured | null> {
+  async #keep(
+    batch: string,
+    candidates: readonly LocalCandidate[],
+  ): Promise<MeasurementFailure | null> {
     if (this.#sanitizing === null) await this.#corpusWriter.keep(candidates);
     else {
       const failure = await this.#sanitizing.keep(batch, candidates);
@@ -463,7 +477,7 @@ export class Explorer {
     // An evicted master can still append to the coverage log, but cannot add its files to the
     // ledger. Add them on its behalf. Otherwise their coverage could go unexplored, because files
     // in this batch with the same coverage were discarded as duplicates.
-    if (this.#members !== null) await this.#corpusWriter.finishOthers(this.#members);
+    if (this.#members !== null) await this.#corpusWriter.finishEntriesOfDeparted(this.#members);
     if (this.end !== null) this.#context.stop();
     return null;
   }
@@ -508,10 +522,10 @@ export class Explorer {
     const isSearching =
       !isPaused && !this.seeds.holdsClaims && (features > 0 || corpusWriter.map.totals.kept > 0);
     if (features !== this.#growth.features || !isSearching) this.#growth = { features, atMs: now };
-    const isFlat = this.#isRoot && now - this.#growth.atMs >= (explore.plateauMs ?? Infinity);
+    const hasPlateaued = this.#isRoot && now - this.#growth.atMs >= (explore.plateauMs ?? Infinity);
     const { least, most, partOfRun } = REPORT_MS;
     const reportMs = Math.min(most, Math.max(least, partOfRun * (now - this.#startedAtMs)));
-    if (isFlat && this.end === null && !this.seeds.areUnmeasured)
+    if (hasPlateaued && this.end === null && !this.seeds.hasUnmeasured)
       await corpusWriter.mark({ end: { cause: 'plateau', view: ledger.view } });
     else if (
       !corpusWriter.discards.isEmpty &&

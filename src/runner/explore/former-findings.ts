@@ -13,7 +13,7 @@ import type { BugStates } from './rules/bug-table.ts';
  */
 export type FormerFinding = KeptInput & Pick<LocalCandidate, 'ungrouped'>;
 
-interface Run {
+interface RunBuild {
   /** The coverage build has changed since the corpus was last measured. */
   readonly isNewBuild: boolean;
   readonly build: CoverageBuild | null;
@@ -30,12 +30,12 @@ interface Run {
  */
 export const formerFindings = async (
   entries: AsyncIterable<CoverageEntry>,
-  { isNewBuild, build, bugs }: Run,
+  { isNewBuild, build, bugs }: RunBuild,
 ): Promise<FormerFinding[]> => {
   const found = new Map<string, FormerFinding>();
-  const unanswered = new Set<string>();
+  const needsExamination = new Set<string>();
   // The digest of the build with which each finding was last recorded.
-  const programs = new Map<string, string>();
+  const lastBuilds = new Map<string, string>();
   for await (const { inputs, program } of entries)
     for (const input of inputs) {
       const { content, finding } = input;
@@ -49,17 +49,18 @@ export const formerFindings = async (
         const isDue =
           bug?.kind === 'crash' &&
           build !== null &&
-          (program !== build.digest || (isCoarse(bug) && programs.get(content) !== program));
-        if (isDue) unanswered.add(content);
-        else unanswered.delete(content);
-        programs.set(content, program);
+          (program !== build.digest || (isCoarse(bug) && lastBuilds.get(content) !== program));
+        if (isDue) needsExamination.add(content);
+        else needsExamination.delete(content);
+        lastBuilds.set(content, program);
       } else if (finding === undefined && earlier !== undefined) {
         found.set(content, { ...earlier, ungrouped: undefined });
-        unanswered.delete(content);
+        needsExamination.delete(content);
       }
     }
   return [...found.values()].filter(
-    ({ content, ungrouped }) => isNewBuild || ungrouped !== undefined || unanswered.has(content),
+    ({ content, ungrouped }) =>
+      isNewBuild || ungrouped !== undefined || needsExamination.has(content),
   );
 };
 

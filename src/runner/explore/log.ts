@@ -28,18 +28,18 @@ import { CoverageMap } from './rules/coverage-map.ts';
 import { COVERAGE } from '../../base/records/generated/coverage.ts';
 
 export const SEGMENT_ENTRIES = 256;
-const BOUND = { maxBytes: COVERAGE_BYTES_MAX };
+const SIZE_LIMIT = { maxBytes: COVERAGE_BYTES_MAX };
 
 export type NewEntry = Omit<CoverageEntry, 'schema' | 'epoch' | 'number' | 'before' | 'digest'>;
 
 const segmentOf = (number: number): number => Math.floor((number - 1) / SEGMENT_ENTRIES);
-const firstOf = (segment: number): number => segment * SEGMENT_ENTRIES + 1;
+const firstEntryOf = (segment: number): number => segment * SEGMENT_ENTRIES + 1;
 export const startsSegment = (number: number): boolean =>
-  number > 1 && number === firstOf(segmentOf(number));
+  number > 1 && number === firstEntryOf(segmentOf(number));
 export const entryPath = (epoch: string, number: number): string =>
   `${layout.coverageSegment(epoch, segmentOf(number))}/${number}.json`;
 
-const highestIn = async (ports: ReadPorts, epoch: string, segment: number): Promise<number> =>
+const highestEntryIn = async (ports: ReadPorts, epoch: string, segment: number): Promise<number> =>
   highestNumber(
     await listWithRetry(ports.directory, layout.coverageSegment(epoch, segment)),
     TRANSACTION_NAME,
@@ -50,13 +50,17 @@ const lastNumber = async (ports: ReadPorts, epoch: string): Promise<number> => {
   const names = await listWithRetry(ports.directory, layout.coverage(epoch));
   const segments = names.filter((name) => /^\d+$/.test(name)).map(Number);
   for (const segment of segments.toSorted((a, b) => b - a)) {
-    const number = await highestIn(ports, epoch, segment);
+    const number = await highestEntryIn(ports, epoch, segment);
     if (number > 0) return number;
   }
   return 0;
 };
 
-const damaged = ({ directory }: ReadPorts, path: string, reason: string): FlockstepError => {
+const damagedEntryError = (
+  { directory }: ReadPorts,
+  path: string,
+  reason: string,
+): FlockstepError => {
   const remedy =
     'restore it from a backup, or start an exploration in a new output directory with corpus/ as its input';
   return new FlockstepError(
@@ -72,12 +76,12 @@ export const readEntry = async (
   number: number,
 ): Promise<CoverageEntry> => {
   const path = entryPath(epoch, number);
-  const entry = await readRecord(ports, path, COVERAGE, BOUND).catch((error: unknown) => {
+  const entry = await readRecord(ports, path, COVERAGE, SIZE_LIMIT).catch((error: unknown) => {
     if (!isFlockstepError(error) || typeof error.details.reason !== 'string') throw error;
-    throw damaged(ports, path, error.details.reason);
+    throw damagedEntryError(ports, path, error.details.reason);
   });
   if (entry.epoch !== epoch || entry.number !== number)
-    throw damaged(ports, path, 'its job id or sequence number does not match its path');
+    throw damagedEntryError(ports, path, 'its job id or sequence number does not match its path');
   return entry;
 };
 
@@ -137,7 +141,10 @@ export class CoverageLog {
     if (!this.#isOpen) return this.#open();
     for (;;) {
       const segment = segmentOf(this.map.number + 1);
-      await this.#read(this.map.number + 1, await highestIn(this.#ports, this.#epoch, segment));
+      await this.#read(
+        this.map.number + 1,
+        await highestEntryIn(this.#ports, this.#epoch, segment),
+      );
       if (segmentOf(this.map.number + 1) === segment) return;
     }
   }
@@ -145,7 +152,7 @@ export class CoverageLog {
   async #open(): Promise<void> {
     await this.#ports.directory.makeDirectory(layout.coverageSegment(this.#epoch, 0));
     const last = await lastNumber(this.#ports, this.#epoch);
-    if (last > 0) await this.#read(firstOf(segmentOf(last)), last);
+    if (last > 0) await this.#read(firstEntryOf(segmentOf(last)), last);
     this.#isOpen = true;
   }
 
@@ -175,7 +182,7 @@ export class CoverageLog {
     invariant(COVERAGE.is(own), `a written entry can be read: ${COVERAGE.why()}`);
     if (segmentOf(number + 1) !== segmentOf(number))
       await directory.makeDirectory(layout.coverageSegment(epoch, segmentOf(number + 1)));
-    const { outcome } = await directory.createOnce(entryPath(epoch, number), bytes, BOUND);
+    const { outcome } = await directory.createOnce(entryPath(epoch, number), bytes, SIZE_LIMIT);
     if (outcome === 'created') {
       this.#apply(own);
       return true;

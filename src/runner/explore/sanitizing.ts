@@ -6,7 +6,7 @@
  * file unchecked, and later runs do not recheck it with the same build. Masters that find the same
  * file concurrently may each check it.
  */
-import type { ChildrenPort, Unmeasured } from '../../base/ports/children.ts';
+import type { ChildrenPort, MeasurementFailure } from '../../base/ports/children.ts';
 import { deferred } from '../../base/async/queues.ts';
 import type { CorpusWriter, LocalCandidate } from './corpus-writer.ts';
 
@@ -29,7 +29,10 @@ export class Sanitizing {
    * is the name under which they were measured. Resolves to null on success. If the sanitizer build
    * cannot run, it keeps none of them and resolves to the failure.
    */
-  async keep(batch: string, candidates: readonly LocalCandidate[]): Promise<Unmeasured | null> {
+  async keep(
+    batch: string,
+    candidates: readonly LocalCandidate[],
+  ): Promise<MeasurementFailure | null> {
     const corpusWriter = this.#corpusWriter;
     const chosen = await corpusWriter.chosenForCorpus(candidates);
     const waits = chosen.flatMap(({ content }) => this.#busy.get(content) ?? []);
@@ -39,23 +42,23 @@ export class Sanitizing {
     try {
       // Skip files that were examined as possible crashes, because that already ran them on the
       // sanitizer build.
-      const unseen = chosen.filter(({ examination }) => examination === undefined);
-      const found =
-        unseen.length === 0 ? undefined : await this.#children.sanitize?.(batch, unseen);
-      if (found !== undefined && 'failed' in found) return found;
+      const unchecked = chosen.filter(({ examination }) => examination === undefined);
+      const crashes =
+        unchecked.length === 0 ? undefined : await this.#children.sanitize?.(batch, unchecked);
+      if (crashes !== undefined && 'failed' in crashes) return crashes;
       // Drop the files that were not chosen, and so were not checked. `CorpusWriter.keep` evaluates
       // its candidates again, and accepts more of them if few items are pending by then. It could
       // otherwise keep an unchecked file.
-      const isChosen = new Set(chosen);
+      const chosenSet = new Set(chosen);
       const isLeftOut = (each: LocalCandidate): boolean =>
-        !isChosen.has(each) && !each.finding && ['child', 'import', 'seed'].includes(each.source);
+        !chosenSet.has(each) && !each.finding && ['child', 'import', 'seed'].includes(each.source);
       corpusWriter.discards.children += candidates.filter(
         (each) => isLeftOut(each) && each.source === 'child',
       ).length;
       await corpusWriter.keep(
         candidates
           .filter((each) => !isLeftOut(each))
-          .map((each) => ({ ...each, sanitizerCrash: found?.get(each.path) })),
+          .map((each) => ({ ...each, sanitizerCrash: crashes?.get(each.path) })),
       );
       return null;
     } finally {

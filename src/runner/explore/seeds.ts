@@ -22,7 +22,7 @@ import type {
   ChildrenPort,
   LocalFile,
   MeasuredFile,
-  Unmeasured,
+  MeasurementFailure,
 } from '../../base/ports/children.ts';
 import { pacer } from '../../base/async/pacer.ts';
 import { ENTRY_INPUTS_MAX } from '../../base/records/exploration/entry.ts';
@@ -73,7 +73,7 @@ interface SeedKeeping {
   readonly keep: (
     batch: string,
     candidates: readonly LocalCandidate[],
-  ) => Promise<Unmeasured | null>;
+  ) => Promise<MeasurementFailure | null>;
   readonly isKept: (content: string) => boolean;
 }
 
@@ -92,13 +92,13 @@ export class Seeds {
    * The digests of the seeds that were given top priority. If several seeds have the same content,
    * only the first gets that priority.
    */
-  readonly #first = new Set<string>();
+  readonly #topPriorityDigests = new Set<string>();
   /**
    * Set if the last search found no seeds, so that it is not repeated until the ledger changes.
    * `state` identifies the view and the last transaction of each shard that was searched. Null if
    * there may be seeds to measure.
    */
-  #searched: { readonly state: string; readonly atMs: number } | null = null;
+  #emptySearch: { readonly state: string; readonly atMs: number } | null = null;
   /** When this master was first allowed to measure seeds. IN_ORDER_MS counts from then. */
   #waitingSinceMs: number | null = null;
   /** Since when no master is known to be measuring seeds. IDLE_MS_MAX counts from then. */
@@ -106,7 +106,7 @@ export class Seeds {
   /** The running batches, by name. */
   readonly #running = new Map<string, readonly NewItem[]>();
   #batchSize = BATCH.first;
-  #batches = 0;
+  #batchCount = 0;
   #isStopped = false;
   #hasWarned = false;
 
@@ -121,8 +121,8 @@ export class Seeds {
   }
 
   get #hasWork(): boolean {
-    const maySeedsWait = this.#searched === null || this.#running.size > 0;
-    return this.#context.explore.coverage !== null && maySeedsWait && !this.#isStopped;
+    const mayHaveSeeds = this.#emptySearch === null || this.#running.size > 0;
+    return this.#context.explore.coverage !== null && mayHaveSeeds && !this.#isStopped;
   }
 
   /**
@@ -130,12 +130,12 @@ export class Seeds {
    * others to hold back their claims. On any other master, it tells the root master that this one
    * may still have seeds to measure.
    */
-  get isReported(): boolean {
+  get reportsMeasuring(): boolean {
     return this.#isRoot ? this.holdsClaims : this.#hasWork;
   }
 
   /** Used by the root master: whether any master has seeds to measure. */
-  get areUnmeasured(): boolean {
+  get hasUnmeasured(): boolean {
     const { owners } = this.#context.ledger;
     return this.#hasWork || owners.reports.some((each, rank) => rank > 0 && each?.measuring);
   }
@@ -147,7 +147,7 @@ export class Seeds {
   measureIfDue(mayStart: boolean): Promise<void> | null {
     if (this.#context.explore.coverage === null || this.#isStopped) return null;
     if (!mayStart) {
-      if (this.holdsClaims) this.#searched = this.#waitingSinceMs = this.#idleSinceMs = null;
+      if (this.holdsClaims) this.#emptySearch = this.#waitingSinceMs = this.#idleSinceMs = null;
       return null;
     }
     const { clock, workers, isListed } = this.#context;
@@ -156,14 +156,14 @@ export class Seeds {
     // Wait for the input scan to finish, so that seeds can be measured smallest first. Until then,
     // the smallest may not be in the ledger yet.
     if (this.holdsClaims && isInOrder && this.#isRoot && !isListed()) return null;
-    const room = this.holdsClaims && !isInOrder ? Math.max(1, workers) : 1;
+    const batchesMax = this.holdsClaims && !isInOrder ? Math.max(1, workers) : 1;
     const started: Promise<void>[] = [];
-    while (this.#running.size < room) {
+    while (this.#running.size < batchesMax) {
       const seeds = this.#nextBatch();
       if (seeds.length === 0) break;
-      const name = `seeds-${++this.#batches}`;
+      const name = `seeds-${++this.#batchCount}`;
       this.#running.set(name, seeds);
-      started.push(this.#take(name, seeds).finally(() => this.#running.delete(name)));
+      started.push(this.#processBatch(name, seeds).finally(() => this.#running.delete(name)));
     }
     if (this.holdsClaims) this.holdsClaims = this.#mustWait();
     return started.length === 0 ? null : Promise.all(started).then(() => undefined);
@@ -173,7 +173,7 @@ export class Seeds {
   #mustWait(): boolean {
     const { clock, ledger, isListed } = this.#context;
     const { reports, masters: size } = ledger.owners;
-    if (this.#isRoot ? this.areUnmeasured : reports[0]?.measuring === true) {
+    if (this.#isRoot ? this.hasUnmeasured : reports[0]?.measuring === true) {
       this.#idleSinceMs = null;
       return true;
     }
@@ -204,13 +204,14 @@ export class Seeds {
   #search(): void {
     const { clock, ledger } = this.#context;
     const states = ledger.owners.own.map((log) => log.state);
-    const now = {
+    const thisSearch = {
       state: [ledger.view, ...states.map(({ number }) => number)].join(),
       atMs: clock.now(),
     };
-    const last = this.#searched;
+    const last = this.#emptySearch;
     const pauseMs = this.holdsClaims ? 0 : SEARCH_PAUSE_MS;
-    if (last !== null && (last.state === now.state || now.atMs - last.atMs < pauseMs)) return;
+    if (last !== null && (last.state === thisSearch.state || thisSearch.atMs - last.atMs < pauseMs))
+      return;
     const found: NewItem[] = [];
     const taken = new Set([...this.#running.values()].flat().map(({ item }) => item));
     for (const { leased, pending, items } of states)
@@ -227,11 +228,11 @@ export class Seeds {
         }
     // Only the first seed with a given coverage is kept, and fuzzers do best with small inputs.
     this.#waiting = found.sort((a, b) => a.bytes - b.bytes || positionOf(a) - positionOf(b) || 0);
-    this.#searched = found.length === 0 ? now : null;
+    this.#emptySearch = found.length === 0 ? thisSearch : null;
   }
 
   /** Performs steps 1 to 3 for one batch, and adjusts the batch size to the time it took. */
-  async #take(name: string, seeds: readonly NewItem[]): Promise<void> {
+  async #processBatch(name: string, seeds: readonly NewItem[]): Promise<void> {
     const { children, clock, ledger } = this.#context;
     const startedMs = clock.now();
     let files: readonly MeasuredFile[];
@@ -262,8 +263,9 @@ export class Seeds {
 
   #rankOf({ content, finding }: MeasuredFile): number {
     if (finding !== undefined) return RANKS.failingSeed;
-    if (!this.#keeping.isKept(content) || this.#first.has(content)) return RANKS.nothing;
-    this.#first.add(content);
+    if (!this.#keeping.isKept(content) || this.#topPriorityDigests.has(content))
+      return RANKS.nothing;
+    this.#topPriorityDigests.add(content);
     return RANKS.edge;
   }
 
@@ -290,7 +292,7 @@ export class Seeds {
   }
 
   /** Warns about the first failure to measure seeds. Returns an empty list of measured files. */
-  #giveUp({ failed }: Unmeasured): [] {
+  #giveUp({ failed }: MeasurementFailure): [] {
     if (!this.#isStopped && !this.#hasWarned) this.#context.warn(failed);
     this.#hasWarned = true;
     return [];

@@ -109,8 +109,10 @@ export class Claims {
   /** For each filter, the time before which an unsuccessful search is not repeated. */
   private readonly noneUntilMs = new Map<ClaimFilter, number>();
   private readonly context: ClaimContext;
-  /** In a large view, the shard in which this master claims while its preferred ones have no item. */
-  private helped: ShardLog | null = null;
+  /**
+   * In a large view, the shard in which this master claims while its preferred ones have no item.
+   */
+  private helpedShard: ShardLog | null = null;
   /**
    * When this master found that it could help with another shard. In a large view, helpers wait for
    * different lengths of time, so that they do not all read a shard and compete for a few items.
@@ -170,7 +172,7 @@ export class Claims {
     this.health.recordSuccess(this.context.incarnation);
   }
 
-  private choiceOf(filter: ClaimFilter): ClaimPredicate {
+  private predicateFor(filter: ClaimFilter): ClaimPredicate {
     const { incarnation, maxAttempts, clock, members, owners, isAheadOfList, scope } = this.context;
     const actor = { incarnation, members: members() };
     const nowMs = clock.now();
@@ -201,7 +203,7 @@ export class Claims {
   has(filter: ClaimFilter): boolean {
     const now = this.context.clock.now();
     if (this.context.isPaused() || now < (this.noneUntilMs.get(filter) ?? now)) return false;
-    const isWanted = this.choiceOf(filter);
+    const isWanted = this.predicateFor(filter);
     const logs =
       filter === 'retry'
         ? [...this.shardsToPoll(), ...this.shardsKnownToHold(isWanted)]
@@ -218,12 +220,12 @@ export class Claims {
   }
 
   private shardsKnownToHold(isWanted: ClaimPredicate): ShardLog[] {
-    return this.context.owners.inOrder.filter((log) => this.claimable(log, isWanted) > 0);
+    return this.context.owners.inOrder.filter((log) => this.countClaimable(log, isWanted) > 0);
   }
 
-  /** Counts the claimable items in this master's copy of the shard, up to `most`. */
-  private claimable({ state }: ShardLog, isWanted: ClaimPredicate, most = 1): number {
-    return claimableIn(state, this.context.incarnation, { count: most, isWanted });
+  /** Counts the claimable items in this master's copy of the shard, up to `countMax`. */
+  private countClaimable({ state }: ShardLog, isWanted: ClaimPredicate, countMax = 1): number {
+    return claimableIn(state, this.context.incarnation, { count: countMax, isWanted });
   }
 
   /**
@@ -235,7 +237,7 @@ export class Claims {
     const { owners, clock } = this.context;
     if (this.isLargeView || clock.now() - this.retriesPolledAtMs < RETRY_POLL_MS) return [];
     return owners.inOrder.filter(
-      (log) => this.unread(log) > 0 && this.unread(log) <= NEAR_TRANSACTIONS,
+      (log) => this.unreadCount(log) > 0 && this.unreadCount(log) <= NEAR_TRANSACTIONS,
     );
   }
 
@@ -264,15 +266,15 @@ export class Claims {
    * Whether a preferred shard has a top-priority item (rank 0), so that no other shard can offer a
    * better one.
    */
-  hasFirstRank(): boolean {
+  hasTopPriorityItem(): boolean {
     const { owners } = this.context;
-    const isWanted = this.choiceOf('any');
+    const isWanted = this.predicateFor('any');
     return owners.inOrder.some(
-      (log) => owners.prefers(log.state.shard) && this.startsWithFirstRank(log, isWanted),
+      (log) => owners.prefers(log.state.shard) && this.startsWithTopPriority(log, isWanted),
     );
   }
 
-  private startsWithFirstRank({ state }: ShardLog, isWanted: ClaimPredicate): boolean {
+  private startsWithTopPriority({ state }: ShardLog, isWanted: ClaimPredicate): boolean {
     const [first] = new Draft(state, this.context.incarnation).pending(isWanted);
     return first !== undefined && priorityOf(first[1]).rank === 0;
   }
@@ -301,7 +303,8 @@ export class Claims {
    */
   private shardsToHelp(isWanted: ClaimPredicate): ShardLog[] {
     const { owners, clock } = this.context;
-    if (this.helped !== null && this.mayHold(this.helped, isWanted)) return [this.helped];
+    if (this.helpedShard !== null && this.mayHold(this.helpedShard, isWanted))
+      return [this.helpedShard];
     if (owners.viewReport?.pendingIn.length === 0) this.waitingSinceMs = null;
     const logs = owners.byBacklog.filter((log) => this.mayHold(log, isWanted));
     const log = shardToHelp(logs, owners.rank);
@@ -313,7 +316,7 @@ export class Claims {
       pending,
       misses: this.misses,
       shards: logs.length,
-      unread: this.unread(log),
+      unread: this.unreadCount(log),
     });
     const now = clock.now();
     this.waitingSinceMs ??= now;
@@ -327,7 +330,7 @@ export class Claims {
   private mayHold(log: ShardLog, isWanted: ClaimPredicate): boolean {
     const hint = this.context.owners.hintOf(log);
     if (hint !== null && hint.number > log.state.number) return hint.hasPending;
-    return this.claimable(log, isWanted) > 0;
+    return this.countClaimable(log, isWanted) > 0;
   }
 
   get isFailing(): boolean {
@@ -341,9 +344,9 @@ export class Claims {
     const healthy = [...members()].filter((member) => !this.health.isFailing(member));
     if (healthy.length === 0) return null;
     const { failures, last } = this.health.healthOf(incarnation);
-    const takes = (member: string): boolean =>
+    const isWorking = (member: string): boolean =>
       clock.now() - this.health.healthOf(member).claimedAtMs < WORKING_MS;
-    return { failures, last, othersWork: healthy.some(takes) };
+    return { failures, last, othersWork: healthy.some(isWorking) };
   }
 
   /**
@@ -353,7 +356,7 @@ export class Claims {
    */
   async take(count: number, filter: ClaimFilter, isBulk = false): Promise<Lease[]> {
     const { incarnation, owners, revision, submit } = this.context;
-    const isWanted = this.choiceOf(filter);
+    const isWanted = this.predicateFor(filter);
     const logs = owners.inOrder;
     const leases: Lease[] = [];
     // A failed claim updates the local state, so each iteration works with newer information.
@@ -388,18 +391,19 @@ export class Claims {
   private async shardsWithItems(count: number, isWanted: ClaimPredicate): Promise<ShardLog[]> {
     const logs = this.candidateShards(isWanted);
     const preferred = logs.filter(
-      (log) => this.context.owners.prefers(log.state.shard) && this.claimable(log, isWanted) > 0,
+      (log) =>
+        this.context.owners.prefers(log.state.shard) && this.countClaimable(log, isWanted) > 0,
     );
     if (preferred.length > 0)
-      return [...preferred, ...(await this.betterThan(preferred, isWanted))];
+      return [...preferred, ...(await this.findTopPriorityShard(preferred, isWanted))];
     const found: ShardLog[] = [];
-    let open = count;
+    let stillNeeded = count;
     for (const log of this.nearestFirst(logs)) {
-      if (open <= 0) break;
+      if (stillNeeded <= 0) break;
       if (!(await this.catchUp(log))) continue;
-      const held = this.claimable(log, isWanted, open);
-      if (held > 0) found.push(log);
-      open -= held;
+      const available = this.countClaimable(log, isWanted, stillNeeded);
+      if (available > 0) found.push(log);
+      stillNeeded -= available;
       if (this.isLargeView) break;
     }
     return found;
@@ -411,8 +415,8 @@ export class Claims {
    */
   private async catchUp(log: ShardLog): Promise<boolean> {
     const { owners } = this.context;
-    if (!owners.prefers(log.state.shard) && log !== this.helped) {
-      this.helped = log;
+    if (!owners.prefers(log.state.shard) && log !== this.helpedShard) {
+      this.helpedShard = log;
       this.misses += 1;
     }
     const isEmptied = (): boolean => this.isLargeView && owners.hintOf(log)?.hasPending === false;
@@ -431,15 +435,16 @@ export class Claims {
    * that shard's owner may not notice the item for seconds. Only shards in which this master has
    * already seen such an item are refreshed.
    */
-  private async betterThan(
+  private async findTopPriorityShard(
     preferred: readonly ShardLog[],
     isWanted: ClaimPredicate,
   ): Promise<ShardLog[]> {
-    const hasFirstRank = (log: ShardLog): boolean => this.startsWithFirstRank(log, isWanted);
-    if (preferred.some(hasFirstRank)) return [];
-    for (const log of this.context.owners.inOrder.filter(hasFirstRank)) {
+    const hasTopPriorityItem = (log: ShardLog): boolean =>
+      this.startsWithTopPriority(log, isWanted);
+    if (preferred.some(hasTopPriorityItem)) return [];
+    for (const log of this.context.owners.inOrder.filter(hasTopPriorityItem)) {
       await log.refresh();
-      if (hasFirstRank(log)) return [log];
+      if (hasTopPriorityItem(log)) return [log];
     }
     return [];
   }
@@ -449,13 +454,13 @@ export class Claims {
   }
 
   /** Whether the log of this shard is cheap to catch up with. */
-  isNear(shard: number): boolean {
+  isCheapToRead(shard: number): boolean {
     return this.context.owners.inOrder.some(
-      (log) => log.state.shard === shard && this.unread(log) <= NEAR_TRANSACTIONS,
+      (log) => log.state.shard === shard && this.unreadCount(log) <= NEAR_TRANSACTIONS,
     );
   }
 
-  private unread(log: ShardLog): number {
+  private unreadCount(log: ShardLog): number {
     return Math.max(0, (this.context.owners.hintOf(log)?.number ?? 0) - log.state.number);
   }
 
@@ -464,7 +469,7 @@ export class Claims {
    * shards in its own order.
    */
   private nearestFirst(logs: readonly ShardLog[]): ShardLog[] {
-    const isFar = (log: ShardLog): boolean => this.unread(log) > NEAR_TRANSACTIONS;
+    const isFar = (log: ShardLog): boolean => this.unreadCount(log) > NEAR_TRANSACTIONS;
     return [...logs].sort((a, b) => Number(isFar(a)) - Number(isFar(b)));
   }
 }

@@ -58,7 +58,8 @@ type Reading =
 const RETIRED = /^retired-/;
 
 /** A record's `last` field, which holds the command's last line of output. Omitted if empty. */
-const lastOf = (last: string): Pick<CompletionRecord, 'last'> => (last === '' ? {} : { last });
+const lastLineField = (last: string): Pick<CompletionRecord, 'last'> =>
+  last === '' ? {} : { last };
 
 export const completionsOf = ({
   operations,
@@ -72,16 +73,16 @@ export const completionsOf = ({
       }
       case 'commit': {
         const { item, token, record, sealed } = operation;
-        const held = sealed === undefined ? null : parseInlineResult(sealed);
-        const result = held === null ? operation.result : attemptIn(held);
-        const last = lastOf(held === null ? '' : lastLineOfResult(held));
+        const inlineResult = sealed === undefined ? null : parseInlineResult(sealed);
+        const result = inlineResult === null ? operation.result : attemptIn(inlineResult);
+        const last = lastLineField(inlineResult === null ? '' : lastLineOfResult(inlineResult));
         return result === undefined ? [] : [{ item, token, record, ...last, result, transaction }];
       }
       case 'fail': {
         const { item, token, reason, said = '', result, final } = operation;
         return result === undefined || !final
           ? []
-          : [{ item, token, reason, ...lastOf(said), result, transaction }];
+          : [{ item, token, reason, ...lastLineField(said), result, transaction }];
       }
       default:
         return [];
@@ -177,11 +178,12 @@ function* readSegment(
 ): Generator<Reading> {
   const first = Math.max(start, query.after + 1);
   if (first > query.until) return;
-  const listed = last ?? highestNumber(directory.listFresh(directoryPath) ?? [], TRANSACTION_NAME);
+  const lastListed =
+    last ?? highestNumber(directory.listFresh(directoryPath) ?? [], TRANSACTION_NAME);
   // A writer that lost the race to open a segment leaves an empty directory.
-  if (listed === 0) return;
-  for (let number = Math.min(first, listed); number <= query.until; number++) {
-    if (number < listed && query.isKnown?.(number) === true) continue;
+  if (lastListed === 0) return;
+  for (let number = Math.min(first, lastListed); number <= query.until; number++) {
+    if (number < lastListed && query.isKnown?.(number) === true) continue;
     const path = `${directoryPath}/${number}.json`;
     const bytes = readBytes(directory, path, TRANSACTION_BYTES_MAX);
     if (typeof bytes === 'string') return yield { damage: { path, text: bytes } };
@@ -272,8 +274,8 @@ const lastCovered = (directory: Readable, { epoch, shard }: Shard): number =>
   Math.max(0, ...(directory.listFresh(layout.shard(epoch, shard)) ?? []).map(snapshotNumber));
 
 const damageError = (directory: Readable, { path, text }: InspectionFinding): FlockstepError => {
-  const lost = isCompletionsFileName(baseName(path)) ? 'it' : 'its directory';
-  const remedy = `restore it from a backup, or move ${lost} away (losing the exit statuses and times recorded there)`;
+  const whatToMove = isCompletionsFileName(baseName(path)) ? 'it' : 'its directory';
+  const remedy = `restore it from a backup, or move ${whatToMove} away (losing the exit statuses and times recorded there)`;
   return new FlockstepError(
     'E_RECORD',
     `${directory.hostPath(path)}: ${withRemedy(text, remedy)}`,

@@ -4,7 +4,12 @@
  */
 import { invariant } from '../../base/errors/assert.ts';
 import { applyTransaction, type ShardState } from './rules/ledger.ts';
-import { prepare, type LedgerOutcome, type LedgerRequest, type Writer } from './rules/requests.ts';
+import {
+  prepareTransaction,
+  type LedgerOutcome,
+  type LedgerRequest,
+  type Writer,
+} from './rules/requests.ts';
 import { isOutdated, type RerunRule } from './rules/selection.ts';
 import { TRANSACTION, type Transaction } from '../../base/records/record-kinds.ts';
 import type { Log } from '../../base/ports/log.ts';
@@ -13,7 +18,7 @@ import type { SelectorLedger } from './selection/selector.ts';
 const DRY_RUN_ID = '0'.repeat(32);
 
 const applyRequest = (state: ShardState, writer: Writer, request: LedgerRequest): LedgerOutcome => {
-  const prepared = prepare(state, writer, [request]);
+  const prepared = prepareTransaction(state, writer, [request]);
   const [outcome] = prepared.ok ? prepared.outcomes : [];
   invariant(prepared.ok && outcome !== undefined, 'the only member of the newest view may write');
   if (prepared.operations.length === 0) return outcome;
@@ -37,7 +42,7 @@ const applyRequest = (state: ShardState, writer: Writer, request: LedgerRequest)
   return outcome;
 };
 
-interface CopiedRun extends RerunRule {
+interface SimulatedRun extends RerunRule {
   /** A number above every view of the job. */
   readonly view: number;
   /** The number of the selection that the simulated run makes. */
@@ -47,7 +52,7 @@ interface CopiedRun extends RerunRule {
 /** Creates the copy from `states`, which it modifies in place. */
 export const ledgerCopy = (
   states: readonly ShardState[],
-  { view, selection, ...rule }: CopiedRun,
+  { view, selection, ...rule }: SimulatedRun,
   log: Log,
 ): SelectorLedger => {
   const writer = { incarnation: DRY_RUN_ID, view, members: [DRY_RUN_ID], selection };

@@ -22,7 +22,12 @@ import { JOB, type Job } from '../../base/records/record-kinds.ts';
 import { hasShards, readerContext, type LedgerReaderOptions } from './reader.ts';
 import type { ShardState } from './rules/ledger.ts';
 import { lastSelection } from './selection/selections.ts';
-import { ShardFollower, START, type ItemChange, type ShardPosition } from './shard/follower.ts';
+import {
+  ShardFollower,
+  START_POSITION,
+  type ItemChange,
+  type ShardPosition,
+} from './shard/follower.ts';
 import type { LedgerPorts } from './types.ts';
 import { lacksLedger } from './deferred.ts';
 import { fetchShortLogs } from './shard/prefetch.ts';
@@ -92,7 +97,10 @@ export class LedgerFollower {
   get position(): FollowPosition | undefined {
     if (this.#job === null) return this.#options.from;
     const { digest: job, shards: length } = this.#job;
-    const shards = Array.from({ length }, (_, shard) => this.#options.from?.shards[shard] ?? START);
+    const shards = Array.from(
+      { length },
+      (_, shard) => this.#options.from?.shards[shard] ?? START_POSITION,
+    );
     for (const { state, position } of this.#shards) shards[state.shard] = position;
     return { job, shards };
   }
@@ -131,20 +139,20 @@ export class LedgerFollower {
   }
 
   /**
-   * Instead of polling, reads the job once. No shard is retained after its visit, so that a large job
-   * need not fit into memory.
+   * Instead of polling, reads the job once. No shard is retained after its visit, so that a large
+   * job need not fit into memory.
    */
   async visitShards(
     visit: (shard: ShardState, changes: Iterable<ItemChange>) => Promise<void>,
   ): Promise<void> {
     const { directory } = this.#ports;
-    const job = await this.#identify();
+    const job = await this.#readFollowedJob();
     if (job === null || !(await withRetry(directory, () => hasShards(this.#ports, job.epoch))))
       return;
     const shards = this.#open(job);
     try {
-      const isAbsent = await lacksLedger(directory, job);
-      const logs = isAbsent
+      const hasNoLedger = await lacksLedger(directory, job);
+      const logs = hasNoLedger
         ? []
         : await fetchShortLogs(
             this.#ports,
@@ -152,19 +160,19 @@ export class LedgerFollower {
             job.incarnation,
           );
       for (let shard = shards.shift(); shard !== undefined; shard = shards.shift()) {
-        if (!isAbsent) await shard.read(job.incarnation, logs.shift());
+        if (!hasNoLedger) await shard.read(job.incarnation, logs.shift());
         await shard.prefetch();
         await visit(shard.state, shard.changes());
       }
     } finally {
       // Check whether the job was removed during the read, in which case its shards would merely
       // appear damaged or incomplete.
-      await this.#identify();
+      await this.#readFollowedJob();
     }
   }
 
   async *#poll(onRead: (shard: ShardFollower) => Promise<void> | void): AsyncGenerator<ItemChange> {
-    const job = await this.#identify();
+    const job = await this.#readFollowedJob();
     if (job === null) return;
     if (this.#job === null) {
       const ports = this.#ports;
@@ -175,10 +183,10 @@ export class LedgerFollower {
       yield* this.#report();
       const { selection, isIncomplete } = await lastSelection(this.#ports.directory, job.epoch);
       const hasRead = this.#shards.some(({ position }) => position.number > 0);
-      const isAbsent = !hasRead && (await lacksLedger(this.#ports.directory, job));
-      const unread = hasRead || isAbsent ? [] : this.states();
+      const hasNoLedger = !hasRead && (await lacksLedger(this.#ports.directory, job));
+      const unread = hasRead || hasNoLedger ? [] : this.states();
       const logs = await fetchShortLogs(this.#ports, unread, job.incarnation);
-      for (const shard of isAbsent ? [] : this.#shards) {
+      for (const shard of hasNoLedger ? [] : this.#shards) {
         await shard.read(job.incarnation, logs.shift());
         this.#isListing ||= isIncomplete || shard.state.selection > selection;
         await onRead(shard);
@@ -188,7 +196,7 @@ export class LedgerFollower {
     } catch (error) {
       // A job that was removed during the poll looks like a damaged ledger, so check for removal
       // first.
-      await this.#identify();
+      await this.#readFollowedJob();
       throw error;
     }
   }
@@ -228,20 +236,24 @@ export class LedgerFollower {
    * Reads the job record, or returns null if there is no job yet. Throws if the job being followed
    * has been removed or replaced.
    */
-  async #identify(): Promise<Job | null> {
+  async #readFollowedJob(): Promise<Job | null> {
     const followed = this.#job?.digest ?? this.#options.from?.job;
     for (let attempt = 1; ; attempt++) {
       const job = await findJobRecord(this.#ports);
       if (followed === undefined || job?.digest === followed) return job;
-      if (job !== null) throw this.#gone('replaced');
-      if (attempt === CHECKS_BEFORE_REMOVED) throw this.#gone('removed');
+      if (job !== null) throw this.#goneError('replaced');
+      if (attempt === CHECKS_BEFORE_REMOVED) throw this.#goneError('removed');
       await this.#ports.clock.sleep(CHECK_PAUSE_MS);
     }
   }
 
-  #gone(job: 'removed' | 'replaced'): FlockstepError {
-    const place = this.#ports.directory.hostPath(layout.marker).slice(0, -layout.marker.length - 1);
+  #goneError(job: 'removed' | 'replaced'): FlockstepError {
+    const directoryPath = this.#ports.directory
+      .hostPath(layout.marker)
+      .slice(0, -layout.marker.length - 1);
     const what = job === 'removed' ? 'was removed' : 'was replaced by another job';
-    return new FlockstepError('E_DIRECTORY', `the job in ${place} ${what}`, { details: { job } });
+    return new FlockstepError('E_DIRECTORY', `the job in ${directoryPath} ${what}`, {
+      details: { job },
+    });
   }
 }

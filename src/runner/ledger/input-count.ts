@@ -6,7 +6,7 @@ export class AddedInputCounter {
   /** Whether this master has read the ledger. Nothing is counted until then. */
   isRead = false;
   private count = 0;
-  private readonly names = new Set<string>();
+  private readonly identities = new Set<string>();
 
   /** The number of items from earlier runs. */
   before = 0;
@@ -30,7 +30,7 @@ export class AddedInputCounter {
       if (operation.kind !== 'add' || operation.adopted) continue;
       this.count += 1;
       const identity = inputIdentityOf(operation);
-      if (!isAlone && identity !== null) this.names.add(identity);
+      if (!isAlone && identity !== null) this.identities.add(identity);
     }
   }
 
@@ -50,9 +50,9 @@ export class AddedInputCounter {
   }
 
   /** The identities of the inputs added since the last call. */
-  takeNames(): Set<string> {
-    const names = new Set(this.names);
-    this.names.clear();
-    return names;
+  takeIdentities(): Set<string> {
+    const identities = new Set(this.identities);
+    this.identities.clear();
+    return identities;
   }
 }

@@ -84,7 +84,7 @@ export const surveyOf = (states: readonly ShardState[], grants?: Grants): LeaseS
  * - `decided`: too late, because the item has finished or is committing its result.
  * - `moved`: the lease had already ended, and the item may have a new holder.
  */
-export type Released = 'released' | 'decided' | 'moved';
+export type RevocationOutcome = 'released' | 'decided' | 'moved';
 
 /** How many times to try a revocation. Each try reads the ledger afresh. */
 const ATTEMPTS_MAX = 3;
@@ -94,16 +94,16 @@ export const revokeLeases = async (
   options: LedgerReaderOptions,
   ports: LedgerPorts,
   leases: readonly TakenLease[],
-): Promise<Released[]> => {
+): Promise<RevocationOutcome[]> => {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await tryRelease(options, ports, leases);
+      return await tryRevoke(options, ports, leases);
     } catch (error) {
       // These errors mean that this process fell so far behind that the part of the log it tried to
       // append to has been removed by compaction. Read the ledger again and retry.
-      const isPassed =
+      const hasFallenBehind =
         isFlockstepError(error) && (error.code === 'E_EVICTED' || error.code === 'E_CONTROL');
-      if (!isPassed || attempt === ATTEMPTS_MAX) throw error;
+      if (!hasFallenBehind || attempt === ATTEMPTS_MAX) throw error;
     }
   }
 };
@@ -119,16 +119,16 @@ export const outsideLogs = (
 ): ShardLog[] => {
   const incarnation = ports.random.hex(16);
   const writer: Writer = { incarnation, view, members: [], outside: true };
-  let end: Error | null = null;
+  let fatalError: Error | null = null;
   const context: LedgerContext = {
     ...readerContext(options, ports),
     incarnation,
     snapshotEvery: SNAPSHOT_EVERY_DEFAULT,
     lockTimeoutMs: LOCK_TIMEOUT_MS,
-    halted: () => end !== null,
-    ended: () => end,
+    halted: () => fatalError !== null,
+    ended: () => fatalError,
     fail: (error) => {
-      end ??= isError(error) ? error : new Error(String(error));
+      fatalError ??= isError(error) ? error : new Error(String(error));
       for (const log of logs) log.wake();
     },
   };
@@ -139,11 +139,11 @@ export const outsideLogs = (
   return logs;
 };
 
-const tryRelease = async (
+const tryRevoke = async (
   options: LedgerReaderOptions,
   ports: LedgerPorts,
   leases: readonly TakenLease[],
-): Promise<Released[]> => {
+): Promise<RevocationOutcome[]> => {
   const logs = outsideLogs(options, ports);
   await recoverShards(logs, options, ports);
   const outcomes = await Promise.all(
@@ -151,14 +151,14 @@ const tryRelease = async (
       logs[shardOf(item, options.shards)]?.submit({ kind: 'revoke', item, token }),
     ),
   );
-  return outcomes.map(releasedOf);
+  return outcomes.map(revocationOutcomeOf);
 };
 
 /**
  * Translates the ledger's answer to a `revoke` request. Note the two meanings of 'moved': a
- * successful transition in a ledger outcome, but a lease that changed hands in `Released`.
+ * successful transition in a ledger outcome, but a lease that changed hands in `RevocationOutcome`.
  */
-const releasedOf = (outcome: LedgerOutcome | undefined): Released => {
+const revocationOutcomeOf = (outcome: LedgerOutcome | undefined): RevocationOutcome => {
   if (outcome?.kind === 'moved') return 'released';
   const refusal = outcome?.kind === 'refused' ? outcome.refusal : 'unknown';
   return refusal === 'conflict' || refusal === 'duplicate' ? 'decided' : 'moved';

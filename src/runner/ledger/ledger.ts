@@ -40,7 +40,7 @@ import { Claims, type ClaimFilter } from './claims.ts';
 import { ShardOwners } from './shard-owners.ts';
 import { LostLeases, type LeaseName } from './lost-leases.ts';
 import { AddedInputCounter } from './input-count.ts';
-import { Selector, type Added } from './selection/selector.ts';
+import { Selector, type SelectionCounts } from './selection/selector.ts';
 import { ShardLog } from './shard/shard.ts';
 import {
   freshCounters,
@@ -85,12 +85,12 @@ export class Ledger {
   #members: ReadonlySet<string>;
   #view: number;
   /** The last view in which this master fenced its own shards. */
-  #fenced = 0;
+  #fencedView = 0;
   /**
    * The job record, if the job started without items and its ledger has not been opened yet
    * (deferred.ts). Requests are queued until then.
    */
-  #unopened: Job | null = null;
+  #unopenedJob: Job | null = null;
   /** The last view in which this master has tried to open the ledger. */
   #openingView = 0;
   /**
@@ -105,7 +105,7 @@ export class Ledger {
   /** Called when a request that ends a lease has been queued. */
   onMove: (lease: LeaseName) => void = () => undefined;
   /** Set once. Every later call rejects with this error. */
-  #end: Error | null = null;
+  #fatalError: Error | null = null;
 
   constructor(options: LedgerOptions, ports: LedgerPorts) {
     const { shards, members, incarnation, view } = options;
@@ -126,8 +126,9 @@ export class Ledger {
       deltasUntil: Infinity,
       batchDelay: (queued) =>
         queued.every(({ request }) => isBatchable(request, options)) ? this.batch.wait() : null,
-      halted: () => this.#freezes.size > 0 || this.#unopened !== null || this.#end !== null,
-      ended: () => this.#end,
+      halted: () =>
+        this.#freezes.size > 0 || this.#unopenedJob !== null || this.#fatalError !== null,
+      ended: () => this.#fatalError,
       fail: (error) => this.abandon(error),
       beforeApply: (transaction, state) => {
         this.lost.note(transaction, state);
@@ -135,7 +136,7 @@ export class Ledger {
         this.claims.note(transaction, state);
       },
       onSnapshotLoaded: (before, after) => {
-        this.lost.compare(before, after);
+        this.lost.noteSnapshot(before, after);
         this.claims.waits.noteSnapshot(after);
         this.addedInputs.skip(after.items.size - before.items.size);
       },
@@ -147,7 +148,7 @@ export class Ledger {
     this.selector = new Selector(options, {
       log: ports.log,
       logs: this.#logs,
-      readAll: () => this.recoverDeferred(),
+      readAll: () => this.recoverSkippedShards(),
       submit: (shard, request) => this.#submit(this.#log(shard), request),
     });
     this.claims = new Claims({
@@ -172,22 +173,22 @@ export class Ledger {
       const job = this.#options.origin === undefined ? await readJob(this.#ports, epoch) : null;
       const origin = this.#options.origin ?? job?.incarnation ?? '';
       if (job !== null) this.selector.identity = identityRuleOf(job);
-      if (job !== null && isLedgerDeferred(job)) this.#unopened = job;
+      if (job !== null && isLedgerDeferred(job)) this.#unopenedJob = job;
       this.#openIfNeeded();
-      const isEmpty = this.#unopened !== null;
+      const isEmpty = this.#unopenedJob !== null;
       const isNew = isEmpty || (this.#members.has(origin) && this.isFounder);
       // Put off reading the other masters' shards if the job is new, so that they hold nothing yet,
       // or if this master adds no inputs (`isFollower`), and so reads only the shards in which it
       // works.
-      const isDeferred = isNew || isFollower(this.owners.rank);
+      const skipsOtherShards = isNew || isFollower(this.owners.rank);
       await recoverEach(
         this.#ports,
         this.#logs,
         origin,
-        ({ shard }) => isEmpty || (isDeferred && !this.owners.isOwn(shard)),
+        ({ shard }) => isEmpty || (skipsOtherShards && !this.owners.isOwn(shard)),
       );
       for (const { state } of this.#logs) this.claims.waits.noteSnapshot(state);
-      if (isNew || !isDeferred)
+      if (isNew || !skipsOtherShards)
         this.addedInputs.begin(this.#members.has(origin) ? 0 : this.selector.count);
     } catch (error) {
       this.abandon(error);
@@ -200,14 +201,14 @@ export class Ledger {
   /** Checks whether a deferred ledger has been opened, and opens it if a request is waiting. */
   #openIfNeeded(): void {
     const { opener } = this.#options;
-    if (this.#unopened === null) return;
+    if (this.#unopenedJob === null) return;
     invariant(opener !== undefined, 'a deferred ledger can be opened');
     if (opener.isOpenIn(this.#view)) {
-      this.#unopened = null;
+      this.#unopenedJob = null;
       this.wake();
     } else if (!this.isIdle && this.#openingView !== this.#view) {
       this.#openingView = this.#view;
-      opener.open(this.#unopened, this.#view).then(
+      opener.open(this.#unopenedJob, this.#view).then(
         () => this.#openIfNeeded(),
         (error: unknown) => this.abandon(error),
       );
@@ -216,8 +217,8 @@ export class Ledger {
 
   /** True if there is a ledger, and this master has not fenced its shards in this view. */
   get needsFence(): boolean {
-    if (this.#fenced === this.#view) return false;
-    return this.#unopened === null || this.owners.knownPositions().some((number) => number > 0);
+    if (this.#fencedView === this.#view) return false;
+    return this.#unopenedJob === null || this.owners.knownPositions().some((number) => number > 0);
   }
 
   /**
@@ -236,7 +237,7 @@ export class Ledger {
    * Reads the other masters' shards if `recover` skipped them to start faster. Call this before
    * adding inputs.
    */
-  async recoverDeferred(): Promise<void> {
+  async recoverSkippedShards(): Promise<void> {
     if (this.addedInputs.isRead) return;
     await this.refresh();
     this.addedInputs.begin(this.selector.count);
@@ -280,11 +281,11 @@ export class Ledger {
     // There is nothing to write if the shards are already fenced or do not exist yet. In the latter
     // case, the root master has excluded earlier views with an entry in the job's request log
     // instead [P-321].
-    if (!this.needsFence) return this.owners.fenced();
+    if (!this.needsFence) return this.owners.markFenced();
     await Promise.all(this.owners.own.map((log) => this.#submit(log, { kind: 'fence' })));
     if (view !== this.#view) return;
-    this.#fenced = view;
-    this.owners.fenced();
+    this.#fencedView = view;
+    this.owners.markFenced();
   }
 
   /** The view in which this master writes. */
@@ -313,7 +314,7 @@ export class Ledger {
    */
   async refresh(): Promise<void> {
     this.#checkAlive();
-    if (this.#unopened && (await lacksLedger(this.#ports.directory, this.#unopened))) return;
+    if (this.#unopenedJob && (await lacksLedger(this.#ports.directory, this.#unopenedJob))) return;
     for (const log of this.#logs) await log.refresh();
   }
 
@@ -354,7 +355,7 @@ export class Ledger {
    * added, which affects when snapshots are written (`ShardLog.compact`).
    */
   compact(isImporting = false): void {
-    if (this.#end !== null) return;
+    if (this.#fatalError !== null) return;
     const { own } = this.owners;
     // Writing a snapshot takes several times its size in memory, so large shards are compacted one
     // at a time. They are ordered by the transaction number of their last compaction, so that each
@@ -370,7 +371,7 @@ export class Ledger {
   }
 
   /** See `Selector.add`. */
-  async add(items: readonly NewItem[], signal?: AbortSignal): Promise<Added> {
+  async add(items: readonly NewItem[], signal?: AbortSignal): Promise<SelectionCounts> {
     this.#checkAlive();
     return this.selector.add(items, signal);
   }
@@ -388,20 +389,20 @@ export class Ledger {
 
   /** Ends an attempt that has no result to publish. */
   complete({ item, token }: LeaseName, result: AttemptResult): Promise<Moved> {
-    return this.#move({ kind: 'complete', item, token, result });
+    return this.#submitTransition({ kind: 'complete', item, token, result });
   }
 
   /**
    * Commits the item to this attempt's result. Publish the result only if this returns `ok`.
-   * `record` is the digest of the result record. `about` holds either the serialized record
+   * `record` is the digest of the result record. `details` holds either the serialized record
    * (`sealed`), if the ledger is to store it, or a summary of the attempt (`result`).
    */
   beginCommit(
     { item, token }: LeaseName,
     record: string,
-    about: { readonly sealed?: string; readonly result?: AttemptResult } = {},
+    details: { readonly sealed?: string; readonly result?: AttemptResult } = {},
   ): Promise<Moved> {
-    return this.#move({ kind: 'commit', item, token, record, ...about });
+    return this.#submitTransition({ kind: 'commit', item, token, record, ...details });
   }
 
   /**
@@ -412,7 +413,7 @@ export class Ledger {
   accept(input: NewItem, ending: OperationOf<'complete' | 'commit'>): Promise<Moved> {
     const { item, token } = ending;
     const { revision } = this.#options;
-    return this.#move({ kind: 'accept', item, token, input, revision, ending });
+    return this.#submitTransition({ kind: 'accept', item, token, input, revision, ending });
   }
 
   /**
@@ -420,7 +421,7 @@ export class Ledger {
    * left.
    */
   finishCommit({ item, token }: LeaseName): Promise<Moved> {
-    return this.#move({ kind: 'finish', item, token });
+    return this.#submitTransition({ kind: 'finish', item, token });
   }
 
   /**
@@ -441,7 +442,7 @@ export class Ledger {
   ): Promise<Moved> {
     const { final = false, said = '', result, exhausted, delayMs = 0 } = options;
     const limit = final ? 1 : (options.limit ?? this.#options.maxAttempts);
-    return this.#move({
+    return this.#submitTransition({
       kind: 'fail',
       item,
       token,
@@ -459,8 +460,14 @@ export class Ledger {
    * fails or, with `setsAside`, is set aside.
    */
   miss({ item, token }: LeaseName, reason: string, setsAside = false): Promise<Moved> {
-    const end = setsAside ? ({ setAside: true } as const) : {};
-    return this.#move({ kind: 'miss', item, token, reason: boundedText(reason), ...end });
+    const aside = setsAside ? ({ setAside: true } as const) : {};
+    return this.#submitTransition({
+      kind: 'miss',
+      item,
+      token,
+      reason: boundedText(reason),
+      ...aside,
+    });
   }
 
   /**
@@ -468,7 +475,12 @@ export class Ledger {
    * started. `interrupted` says why the command was killed, if it was.
    */
   release({ item, token }: LeaseName, interrupted?: Interruption): Promise<Moved> {
-    return this.#move({ kind: 'release', item, token, ...(interrupted && { interrupted }) });
+    return this.#submitTransition({
+      kind: 'release',
+      item,
+      token,
+      ...(interrupted && { interrupted }),
+    });
   }
 
   /**
@@ -477,11 +489,16 @@ export class Ledger {
    */
   releaseUnstarted({ item, token }: LeaseName): Promise<Moved> {
     const retains = this.item(item)?.retains === true;
-    return this.#move({ kind: 'release', item, token, ...(retains && { unstarted: true }) });
+    return this.#submitTransition({
+      kind: 'release',
+      item,
+      token,
+      ...(retains && { unstarted: true }),
+    });
   }
 
   /** Submits a request that changes one item's phase, and returns the new phase or the refusal. */
-  async #move(request: Extract<LedgerRequest, { token: number }>): Promise<Moved> {
+  async #submitTransition(request: Extract<LedgerRequest, { token: number }>): Promise<Moved> {
     this.#checkAlive();
     const submitted = this.#submit(this.#logOf(request.item), request);
     this.onMove(request);
@@ -571,13 +588,13 @@ export class Ledger {
    * still succeed.
    */
   abandon(error: unknown): void {
-    if (this.#end !== null) return;
-    this.#end = isError(error) ? error : new Error(String(error));
+    if (this.#fatalError !== null) return;
+    this.#fatalError = isError(error) ? error : new Error(String(error));
     this.wake();
   }
 
   #checkAlive(): void {
-    if (this.#end !== null) throw this.#end;
+    if (this.#fatalError !== null) throw this.#fatalError;
   }
 
   #submit(log: ShardLog, request: LedgerRequest): Promise<LedgerOutcome> {

@@ -46,7 +46,8 @@ export class LostLeases {
     const revoked = revokedFrom(this.incarnation, transaction, state.items);
     // Revocations never share a transaction with other operations, so the first operation
     // distinguishes them from cancellations.
-    for (const lease of revoked) this.lose(lease, transaction.operations[0]?.kind !== 'revoke');
+    for (const lease of revoked)
+      this.recordRevoked(lease, transaction.operations[0]?.kind !== 'revoke');
     const atMs = this.clock.now();
     for (const lease of expiringWith(transaction, state))
       if (this.expired.length < EXPIRED_MAX) this.expired.push({ ...lease, atMs });
@@ -56,14 +57,14 @@ export class LostLeases {
    * Call this when a snapshot has replaced the state `before` with `after`, so that the
    * transactions between them were never read.
    */
-  compare(before: ShardState, after: ShardState): void {
+  noteSnapshot(before: ShardState, after: ShardState): void {
     for (const lease of leasesOf(before, this.incarnation)) {
       const state = after.items.get(lease.item);
-      if (wasRevokedSince(state, lease.token)) this.lose(lease, state?.cancelled === true);
+      if (wasRevokedSince(state, lease.token)) this.recordRevoked(lease, state?.cancelled === true);
     }
   }
 
-  private lose(lease: LeaseName, isCancelled: boolean): void {
+  private recordRevoked(lease: LeaseName, isCancelled: boolean): void {
     this.revoked.set(lease.item, lease.token);
     if (!isCancelled) return;
     this.cancelled.set(lease.item, lease.token);

@@ -86,8 +86,8 @@ export const recoverShards = async (
 ): Promise<void> => {
   if (!hasShards(ports, epoch)) return;
   const job = origin === undefined ? await readJob(ports, epoch) : null;
-  const isAbsent = job !== null && (await lacksLedger(ports.directory, job));
-  await recoverEach(ports, shards, origin ?? job?.incarnation ?? '', () => isAbsent);
+  const hasNoLedger = job !== null && (await lacksLedger(ports.directory, job));
+  await recoverEach(ports, shards, origin ?? job?.incarnation ?? '', () => hasNoLedger);
 };
 
 export const readItem = async (

@@ -14,16 +14,16 @@ import {
   combineReports,
   ownShardsReport,
   areShardsQuiet,
-  sumOf,
+  sumCounts,
   shardOwner,
-  sharedShard,
+  fallbackShard,
   withUnreadPending,
   type ViewRank,
   type ViewReport,
   type WorkReport,
 } from './rules/shard-owners.ts';
 import { completeListing, type ListingReport } from '../../base/records/items/input-share.ts';
-import { countsOf, firstOpenIn } from './rules/counts.ts';
+import { countsOf, firstUnfinishedPosition } from './rules/counts.ts';
 import type { LedgerCounts } from '../../base/records/items/item.ts';
 import { isMapCall } from '../../base/records/items/map-call.ts';
 import { MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
@@ -31,7 +31,7 @@ import { shardOf, type ShardState } from './rules/ledger.ts';
 import type { ShardLog } from './shard/shard.ts';
 
 /** What is reported about a shard that another member owns. */
-export interface Hint {
+export interface ShardHint {
   /** The shard's latest reported transaction number. */
   readonly number: number;
   readonly hasPending: boolean;
@@ -53,14 +53,17 @@ export class ShardOwners {
    * A per-shard cache: `size` is 1 if an `--only` item was pending as of transaction `number`, and
    * otherwise 0.
    */
-  private readonly inScope = new Map<number, { readonly number: number; readonly size: number }>();
+  private readonly pendingInScopeCache = new Map<
+    number,
+    { readonly number: number; readonly size: number }
+  >();
   private readonly logs: readonly ShardLog[];
   /**
-   * The shard from which this master claims items first if it owns none (see `sharedShard`). It is
-   * chosen only once. Losing a member changes all higher ranks, so recomputing it would force all
-   * those masters to read a different shard's log.
+   * The shard from which this master claims items first if it owns none (see `fallbackShard`). It
+   * is chosen only once. Losing a member changes all higher ranks, so recomputing it would force
+   * all those masters to read a different shard's log.
    */
-  private readonly shared: number;
+  private readonly fallbackShardNumber: number;
   rank = 0;
   /** The number of members in the view. */
   masters = 1;
@@ -83,7 +86,7 @@ export class ShardOwners {
 
   constructor(logs: readonly ShardLog[], viewRank: ViewRank, scope?: ItemScope) {
     this.scope = scope;
-    this.shared = sharedShard(viewRank, logs.length);
+    this.fallbackShardNumber = fallbackShard(viewRank, logs.length);
     this.logs = logs;
     this.reportedPositions = logs.map(() => 0);
     this.enterView(viewRank);
@@ -113,7 +116,7 @@ export class ShardOwners {
     };
   }
 
-  fenced(): void {
+  markFenced(): void {
     this.isFenced = true;
   }
 
@@ -129,7 +132,7 @@ export class ShardOwners {
    * A master claims from its own shards first. If it owns none, it shares one with another member.
    */
   prefers(shard: number): boolean {
-    return this.rank < this.logs.length ? this.isOwn(shard) : shard === this.shared;
+    return this.rank < this.logs.length ? this.isOwn(shard) : shard === this.fallbackShardNumber;
   }
 
   /**
@@ -186,7 +189,7 @@ export class ShardOwners {
    * The transaction number to read up to in each shard, or null if there is nothing to read. Unless
    * `all` is set, only this master's own shards are considered.
    */
-  behind(all: boolean): number[] | null {
+  catchUpTargets(all: boolean): number[] | null {
     const known = this.knownPositions();
     const wanted = this.logs.map(({ state }, shard) =>
       all || this.isOwn(shard) ? (known[shard] ?? 0) : state.number,
@@ -217,10 +220,10 @@ export class ShardOwners {
   private pendingInScope(state: ShardState): { readonly size: number } {
     const { shard, number, pending } = state;
     if (this.scope === undefined) return pending;
-    const known = this.inScope.get(shard);
+    const known = this.pendingInScopeCache.get(shard);
     if (known?.number === number) return known;
     const counted = { number, size: Number(hasPendingInScope(this.scope, state)) };
-    this.inScope.set(shard, counted);
+    this.pendingInScopeCache.set(shard, counted);
     return counted;
   }
 
@@ -249,7 +252,7 @@ export class ShardOwners {
     const listing = completeListing(reports.map((report) => report?.listing)) ?? this.listing;
     this.listing = listing;
     const viewReport = combineReports(reports, mail);
-    const pendingIn = [...new Set([...viewReport.pendingIn, ...this.unreported(reports)])];
+    const pendingIn = [...new Set([...viewReport.pendingIn, ...this.unreportedShards(reports)])];
     this.viewReport = { ...viewReport, pendingIn, ...(listing && { listing }) };
     return { ...(this.totals === null ? {} : { totals }), all: this.viewReport };
   }
@@ -260,7 +263,7 @@ export class ShardOwners {
    * them would switch to other shards, and each would have to read another log. This applies only
    * to jobs with many masters.
    */
-  private unreported(reports: readonly (WorkReport | null)[]): number[] {
+  private unreportedShards(reports: readonly (WorkReport | null)[]): number[] {
     if (this.masters <= MASTERS_INLINE_MAX) return [];
     return [...this.logs.keys()].filter(
       (shard) => reports[shardOwner(shard, this.masters)]?.home === undefined,
@@ -272,7 +275,7 @@ export class ShardOwners {
    * available, the counts come from this master's own copies of the shard states.
    */
   counts(): LedgerCounts {
-    const totals = this.rank === 0 ? this.sum() : this.reports[0]?.totals;
+    const totals = this.rank === 0 ? this.sumOwnerCounts() : this.reports[0]?.totals;
     if (totals !== undefined) this.totals = totals;
     return this.totals ?? countsOf(this.logs.map(({ state }) => state));
   }
@@ -289,7 +292,7 @@ export class ShardOwners {
    * Estimates the number of pending and leased items. The root master's totals may not include
    * newly added items yet, so the count in this master's own shards is used if it is higher.
    */
-  openCount(): number {
+  unfinishedCount(): number {
     const { pending, leased } = this.counts();
     const own = this.ownStates().map((state) => state.pending.size + state.leased.size);
     return Math.max(
@@ -299,7 +302,7 @@ export class ShardOwners {
   }
 
   /** Adds up the counts of all owners. Undefined until each has reported in this view. */
-  private sum(): LedgerCounts | undefined {
+  private sumOwnerCounts(): LedgerCounts | undefined {
     const parts: LedgerCounts[] = [];
     for (let rank = 0; rank < this.masters; rank++) {
       const ownReport = this.reports[rank]?.home;
@@ -307,7 +310,7 @@ export class ShardOwners {
       else if (ownReport !== undefined) parts.push(ownReport);
       else return undefined;
     }
-    return sumOf(parts);
+    return sumCounts(parts);
   }
 
   /**
@@ -329,7 +332,7 @@ export class ShardOwners {
    * pending items. Returns null for this master's own shards, and until the root master has
    * reported. The caller then uses the local state.
    */
-  hintOf({ state }: ShardLog): Hint | null {
+  hintOf({ state }: ShardLog): ShardHint | null {
     if (this.isOwn(state.shard) || this.viewReport === null) return null;
     const number = this.reportedPositions[state.shard] ?? 0;
     return { number, hasPending: this.viewReport.pendingIn.includes(state.shard) };
@@ -347,7 +350,7 @@ export class ShardOwners {
    * Infinity if there is none.
    */
   firstOpen(): number {
-    return firstOpenIn(this.ownStates());
+    return firstUnfinishedPosition(this.ownStates());
   }
 
   /** Whether any member reports an idle worker. */

@@ -11,7 +11,7 @@ import {
   markDependencies,
   readRerunDecisions,
 } from '../changes/rerun-decisions.ts';
-import { doubtsTexts, doubtsIn } from '../changes/rules/doubts.ts';
+import { describeDoubts, collectDoubts } from '../changes/rules/doubts.ts';
 import { checkNewerNeighbours } from '../changes/newer-neighbours.ts';
 import { messageOf, isProgrammingError } from '../../base/errors/errors.ts';
 import type { Program } from '../../base/records/record-kinds.ts';
@@ -24,16 +24,16 @@ import { findPredecessors } from '../plan/versions.ts';
 import type { Membership } from './membership.ts';
 import { mergeRerunDecisions, type FinishedFacts } from '../changes/rules/finished.ts';
 import { isResident } from '../../base/template/resident.ts';
-import type { ConflictOf, ListedValues, OutputChanges } from '../../base/ports/inputs.ts';
+import type { FindConflict, ListedValues, OutputChanges } from '../../base/ports/inputs.ts';
 import type { Lease } from '../../base/records/items/item.ts';
 import { notComparedTexts } from '../changes/rules/path-classes.ts';
 import {
-  changedOutputText,
+  describeChangedOutput,
   examinePaths,
   samplePaths,
   timeMarksOf,
 } from '../changes/path-notices.ts';
-import { sharedTargetText } from '../../base/template/redirections.ts';
+import { sharedTargetWarning } from '../../base/template/redirections.ts';
 import { commandLimitsOf } from '../scheduler/attempt-limits.ts';
 import { DeclaredOwners } from '../changes/declared-owners.ts';
 import { evaluateResults, type ResultsEvaluation } from '../changes/evaluation.ts';
@@ -47,7 +47,10 @@ import { visitFinishedItems } from '../ledger/finished-items.ts';
 import { numberIn, valuesOf } from '../../base/records/items/values.ts';
 
 const LISTING_POLL_MS = 250;
-/** Bounds the wait for all inputs to be listed, because the listing of a watched directory never ends. */
+/**
+ * Bounds the wait for all inputs to be listed, because the listing of a watched directory never
+ * ends.
+ */
 const LISTING_TIMEOUT_MS = 600_000;
 
 /** Facts about the run that the root master has once all inputs are listed. */
@@ -71,14 +74,14 @@ export class Changes {
   private readonly fatal: (error: unknown) => void;
   private readonly revision: () => JobRevision;
   /** The last transaction of each shard before this master began to work. */
-  private until: readonly number[] = [];
+  private positionsAtStart: readonly number[] = [];
   private ledger: Ledger | null = null;
   /** The command's programs as they are after `--setup`. Undefined until it has finished. */
-  private afterSetup: readonly Program[] | undefined;
+  private programsAfterSetup: readonly Program[] | undefined;
   /** Resolves once the rerun decisions have been made again after `--setup`. */
   private reloaded: Promise<void> | undefined;
   /** Which results of earlier runs are outdated or lost. Null until they have been read. */
-  private earlier: ResultsEvaluation | null = null;
+  private earlierResults: ResultsEvaluation | null = null;
   /** Tracks which item's output each `--makes` path holds. Created on first use. */
   private owners: DeclaredOwners | undefined;
   /**
@@ -113,7 +116,7 @@ export class Changes {
    * What the scheduler needs to record the programs and files on which each attempt depends.
    * Undefined if this master cannot compare files.
    */
-  get recording(): DependenciesContext | undefined {
+  get dependenciesContext(): DependenciesContext | undefined {
     const { ports, view, options } = this.firstMembership;
     const awaitsSetup = options.rerun === 'changed' && ports.versions?.setUp !== undefined;
     return (
@@ -128,7 +131,7 @@ export class Changes {
   }
 
   private get isNewJob(): boolean {
-    return this.until.every((number) => number === 0);
+    return this.positionsAtStart.every((number) => number === 0);
   }
 
   /**
@@ -149,13 +152,13 @@ export class Changes {
    * Call this once the ledger is recovered.
    */
   async load(ledger: Ledger): Promise<void> {
-    const reruns = this.firstMembership.options.rerun === 'changed';
-    if (reruns || this.numbers !== undefined) await ledger.recoverDeferred();
-    this.until = ledger.states().map(({ number }) => number);
+    const rerunsChanged = this.firstMembership.options.rerun === 'changed';
+    if (rerunsChanged || this.numbers !== undefined) await ledger.recoverSkippedShards();
+    this.positionsAtStart = ledger.states().map(({ number }) => number);
     this.ledger = ledger;
     const { pending, leased, setAside = 0 } = ledger.counts();
     this.wasInterrupted = pending + leased + setAside > 0 && ledger.states().some(hasUnfinished);
-    if (reruns) await this.loadRerunDecisions(ledger);
+    if (rerunsChanged) await this.loadRerunDecisions(ledger);
     if (this.numbers === undefined) return;
     // A done item's `{#}` is stored only in the ledger record of its last attempt. Damaged records
     // are skipped, so that they cannot block the rerun that replaces them.
@@ -168,7 +171,7 @@ export class Changes {
     const { versions } = this.firstMembership.ports;
     if (versions === undefined) return;
     await versions.setUp;
-    this.afterSetup = await readCurrentPrograms(versions);
+    this.programsAfterSetup = await readCurrentPrograms(versions);
   }
 
   /**
@@ -205,15 +208,15 @@ export class Changes {
     const { options, ports } = this.firstMembership;
     // A Python executor does its own change detection for each call.
     if (isResident(options.command)) return;
-    const shared = listed.hasNothingToDo
+    const warning = listed.hasNothingToDo
       ? null
-      : sharedTargetText(ports.versions?.findTargets?.(listed.first) ?? []);
-    if (shared !== null) ports.log.warn(DESPITE_QUIET, shared);
+      : sharedTargetWarning(ports.versions?.findTargets?.(listed.first) ?? []);
+    if (warning !== null) ports.log.warn(DESPITE_QUIET, warning);
     if (options.rerun === 'changed') await this.reportNeighbours(ledger);
     this.isWatching = listed.isWatching;
-    const keepsOthers = options.rerun === 'all' && options.scope !== undefined;
-    if (options.rerun === undefined || keepsOthers) await this.evaluate(ledger, listed);
-    await this.reportPlan(ledger, this.earlier, await this.editedRows(ledger, listed));
+    const isPartialRerun = options.rerun === 'all' && options.scope !== undefined;
+    if (options.rerun === undefined || isPartialRerun) await this.evaluate(ledger, listed);
+    await this.reportPlan(ledger, this.earlierResults, await this.editedRows(ledger, listed));
     await this.reportUndeclared(ledger);
     await this.reportLeftBehind(ledger);
     await this.reportNotCompared(ledger, listed);
@@ -234,23 +237,27 @@ export class Changes {
   async reportDoubts(ledger: Ledger): Promise<void> {
     const { ports, view } = this.firstMembership;
     if (ports.versions === undefined) return;
-    const all = [this.earlier?.verdicts ?? new Map<string, RerunDecision>()];
+    const decisionMaps = [this.earlierResults?.verdicts ?? new Map<string, RerunDecision>()];
     if (await isMarked(ports, view.epoch, 'doubts')) {
       await ledger.catchUp();
       // Do not compare the files again. That was done when the run started, or when their commands
       // finished.
       const comparison = {
         revisions: this.revision().revisions,
-        programs: this.afterSetup,
+        programs: this.programsAfterSetup,
         ...ports.versions.compare(),
         differing: async () => [],
       };
-      const { verdicts: own } = await readRerunDecisions(ports, ledger.states(), comparison);
+      const { verdicts: latestDecisions } = await readRerunDecisions(
+        ports,
+        ledger.states(),
+        comparison,
+      );
       const isNew = ([item, { token, doubted }]: [string, RerunDecision]): boolean =>
-        doubted !== undefined && this.earlier?.verdicts.get(item)?.token !== token;
-      const verdicts = new Map([...own].filter(isNew));
+        doubted !== undefined && this.earlierResults?.verdicts.get(item)?.token !== token;
+      const verdicts = new Map([...latestDecisions].filter(isNew));
       if ([...verdicts.values()].some(({ edited }) => edited.length > 0)) {
-        const before = this.earlier ?? {
+        const before = this.earlierResults ?? {
           ...this.revision(),
           verdicts,
           losses: new Map(),
@@ -261,9 +268,9 @@ export class Changes {
           verdicts: new Map([...before.verdicts, ...verdicts]),
         });
       }
-      all.push(own);
+      decisionMaps.push(latestDecisions);
     }
-    for (const text of doubtsTexts(doubtsIn(ledger.states(), ...all)))
+    for (const text of describeDoubts(collectDoubts(ledger.states(), ...decisionMaps)))
       ports.log.warn(DESPITE_QUIET, text);
   }
 
@@ -278,8 +285,10 @@ export class Changes {
     const states = ledger.states();
     // Warn about inputs that were reverted to an earlier version. Skip this with `--feedback`,
     // where generated items may share a name without being versions of the same input.
-    const restored = options.feedback ? null : await checkRevertedInputs(ports, states);
-    for (const text of [this.written.missingText(states), restored])
+    const revertedInputsWarning = options.feedback
+      ? null
+      : await checkRevertedInputs(ports, states);
+    for (const text of [this.written.describeMissingFiles(states), revertedInputsWarning])
       if (text !== null) ports.log.warn(DESPITE_QUIET, text);
   }
 
@@ -291,9 +300,9 @@ export class Changes {
     const previous = await lastListedSelection(ports.directory, view.epoch, view.view);
     let count = 0;
     for (const { items, selection } of ledger.states()) {
-      const isLeft = (entry: number): boolean =>
+      const wasLeftBehind = (entry: number): boolean =>
         items.done.selection(entry) >= previous && items.done.selection(entry) < selection;
-      for (const _ of items.doneWhere(isLeft)) count += 1;
+      for (const _ of items.doneWhere(wasLeftBehind)) count += 1;
     }
     if (count > 0)
       ports.log.info(
@@ -312,7 +321,7 @@ export class Changes {
     const files = (await ports.versions?.besideScripts?.()) ?? [];
     if (files.length === 0) return;
     await ledger.catchUp();
-    const text = await checkNewerNeighbours(ports, ledger.states(), this.until, files);
+    const text = await checkNewerNeighbours(ports, ledger.states(), this.positionsAtStart, files);
     if (text !== null) ports.log.warn({}, text);
   }
 
@@ -330,23 +339,25 @@ export class Changes {
       options,
     } = this.firstMembership;
     const { done, failed, earlier = 0 } = ledger.counts();
-    if (this.earlier === null || this.isNewJob || done === earlier || options.feedback) return;
+    if (this.earlierResults === null || this.isNewJob || done === earlier || options.feedback)
+      return;
     if (versions === undefined || this.outputs === undefined) return;
-    const { paths } = this.earlier;
+    const { paths } = this.earlierResults;
     // `classify` needs to know whether all results come from the current command, because paths
     // were compared only for such results. That is the case if no change has been reported.
     const areCurrent = this.reported.events.size === 0;
     const sample = await samplePaths(first, versions, hasNothingToDo && areCurrent && failed === 0);
     const { inputs, changed } = await examinePaths(sample, paths, this.outputs);
     if (options.rerun === 'changed' || hasNothingToDo) {
-      const all = paths
+      const uncomparedPaths = paths
         .classify(inputs, areCurrent)
         .filter(({ reason }) => reason !== 'large-directory');
       const skipsSetup = versions.setUp !== undefined && options.rerun === undefined;
-      for (const text of notComparedTexts(all, { skipsSetup })) log.info(FOR_PEOPLE, text);
+      for (const text of notComparedTexts(uncomparedPaths, { skipsSetup }))
+        log.info(FOR_PEOPLE, text);
     }
     const recorded = (this.written?.changed ?? []).filter((name) => paths.isOutput(name));
-    const text = changedOutputText([...changed, ...recorded]);
+    const text = describeChangedOutput([...changed, ...recorded]);
     // Do not report changed output files when resuming an interrupted run. A killed command, rather
     // than the user, may have written them after the job last recorded any activity.
     if (text !== null && (hasNothingToDo || !this.wasInterrupted)) log.info(FOR_PEOPLE, text);
@@ -364,7 +375,7 @@ export class Changes {
     const isRequested = options.rerun === 'all' || options.scope !== undefined;
     if (this.isNewJob || hasNothingToDo || !hasColumns || isRequested) return new Map();
     await ledger.catchUp();
-    return findPredecessors(ports, ledger.states(), this.until);
+    return findPredecessors(ports, ledger.states(), this.positionsAtStart);
   }
 
   /**
@@ -383,15 +394,15 @@ export class Changes {
     if (!mayHaveChanges(facts)) return;
     await ledger.catchUp();
     facts.states = ledger.states();
-    const mayName = !options.feedback && options.explore === undefined && !this.isWatching;
-    const notices = await buildPlanNotices(ports, facts, { mayName, isRunning: true });
+    const mayNameItems = !options.feedback && options.explore === undefined && !this.isWatching;
+    const notices = await buildPlanNotices(ports, facts, { mayNameItems, isRunning: true });
     const { events, warnings } = this.reported;
     for (const event of notices.length === 0 ? [] : changeEvents(facts)) {
       const key = JSON.stringify([event.edited, event.misfits]);
       if (!events.has(key)) control.onEvent(event);
       events.add(key);
     }
-    const line = {
+    const runOptions = {
       isSubmitted: options.submission !== undefined,
       hasRerun: options.rerun !== undefined,
       hasOnly: options.scope !== undefined,
@@ -399,15 +410,15 @@ export class Changes {
     };
     for (const text of warningsOfRun(
       notices.filter((each) => !warnings.has(each.text)),
-      line,
+      runOptions,
     ))
       ports.log.warn({ ...DESPITE_QUIET, ...FOR_PEOPLE }, text);
     for (const { text } of notices) warnings.add(text);
   }
 
   /**
-   * Determines which earlier results are outdated or lost, and stores the answer in `this.earlier`.
-   * Null if this master cannot compare files, as in an agent.
+   * Determines which earlier results are outdated or lost, and stores the answer in
+   * `this.earlierResults`. Null if this master cannot compare files, as in an agent.
    */
   private async evaluate(ledger: Ledger, listed?: ListedRun): Promise<ResultsEvaluation | null> {
     const { ports, options, view } = this.firstMembership;
@@ -419,18 +430,19 @@ export class Changes {
     // after it has finished. Until then, the programs recorded at the start of this run are treated
     // as the current ones.
     const awaitsSetup = versions.setUp !== undefined && listed?.hasNothingToDo !== true;
-    this.earlier = await evaluateResults(ports, ledger.states(), {
+    this.earlierResults = await evaluateResults(ports, ledger.states(), {
       epoch: view.epoch,
       revisions: this.revision().revisions,
       files: versions.compare(),
       faultOfMade,
       store,
       limits: commandLimitsOf(options),
-      programs: this.afterSetup ?? (awaitsSetup ? this.recording?.programs() : undefined),
-      until: this.until,
+      programs:
+        this.programsAfterSetup ?? (awaitsSetup ? this.dependenciesContext?.programs() : undefined),
+      until: this.positionsAtStart,
       onAttempt: ledger.owners.rank === 0 ? this.written?.note : undefined,
     });
-    return this.earlier;
+    return this.earlierResults;
   }
 
   /**
@@ -438,7 +450,7 @@ export class Changes {
    * item's output. In a rerun, the check waits for all inputs to be listed, or until `isOver`
    * returns true.
    */
-  private conflictOf(lease: Lease, isOver: () => boolean): ConflictOf {
+  private conflictOf(lease: Lease, isOver: () => boolean): FindConflict {
     const { ledger, firstMembership } = this;
     const { versions, clock } = firstMembership.ports;
     // A new job can skip the check, because the input scan has already checked all items for such

@@ -55,22 +55,22 @@ export const withTimeLimit = (
   // grace period.
   const workMs = maxTime.ms - reserveMs(maxTime.ms) - graceWithin(maxTime.ms, killGraceMs);
   const untilMs = clock.now() + workMs;
-  const needed = new DurationEstimate({ timeoutMs, workMs });
+  const itemDuration = new DurationEstimate({ timeoutMs, workMs });
   const leave = new AbortController();
   const now = new AbortController();
-  const stopped = new AbortController();
+  const disposed = new AbortController();
   const check = (): void => {
     const leftMs = untilMs - clock.now();
-    if (leftMs <= needed.ms) {
+    if (leftMs <= itemDuration.ms) {
       if (control.leave?.aborted !== true) control.onTimeUp?.();
       leave.abort(new TimeUp(maxTime.why));
     }
     if (leftMs <= 0) now.abort(new TimeUp(maxTime.why));
   };
   const watch = async (): Promise<void> => {
-    while (!stopped.signal.aborted && !now.signal.aborted) {
-      await clock.sleep(Math.min(CHECK_MS, Math.max(1, untilMs - clock.now())), stopped.signal);
-      if (!stopped.signal.aborted) check();
+    while (!disposed.signal.aborted && !now.signal.aborted) {
+      await clock.sleep(Math.min(CHECK_MS, Math.max(1, untilMs - clock.now())), disposed.signal);
+      if (!disposed.signal.aborted) check();
     }
   };
   void watch();
@@ -81,11 +81,11 @@ export const withTimeLimit = (
       leave: anyOf(control.leave, leave),
       now: anyOf(control.now, now),
       onRan: (durationMs) => {
-        needed.note(durationMs);
+        itemDuration.note(durationMs);
         check();
         control.onRan?.(durationMs);
       },
     },
-    dispose: () => stopped.abort(),
+    dispose: () => disposed.abort(),
   };
 };

@@ -18,9 +18,9 @@ import type { Membership } from './membership.ts';
  * progress. It emits an event for each entry that has new bugs, unless an earlier run wrote that
  * entry.
  */
-const newBugEvents =
+const createNewBugListener =
   ({ view, incarnation, control, ports }: Membership): OnEntry =>
-  ({ incarnation: writer, totals, bugs: changed = [] }, before, isPast) => {
+  ({ incarnation: writer, totals, bugs: changed = [] }, before, predatesOpening) => {
     // Count the bugs that now have a kept crashing input and had none before. A fixed bug that
     // reappears therefore also counts as new.
     const { length: count } = changed.filter(
@@ -31,7 +31,7 @@ const newBugEvents =
     const bugs = { count, ...totals.newestBug };
     // Existing entries are skipped unless a master of this run wrote them, which can happen before
     // this master opens the log.
-    if (isPast && !view.members.some((member) => member.incarnation === writer)) return;
+    if (predatesOpening && !view.members.some((member) => member.incarnation === writer)) return;
     const campaign = campaignOf(totals, ports.clock.wall());
     control.onEvent({ kind: 'new-bugs', bugs, isOwn: writer === incarnation, campaign });
   };
@@ -49,7 +49,7 @@ export const openMasterExploration: CommandCode['openExploration'] = (membership
     ...context,
     workers: options.workers,
     directory: ports.directory,
-    onEntry: newBugEvents(membership),
+    onEntry: createNewBugListener(membership),
     onAdopted: (count) => {
       job.parts.work.counters.adopted += count;
     },
@@ -66,7 +66,7 @@ export const openMasterExploration: CommandCode['openExploration'] = (membership
       },
       offer: async (files, isLast) => {
         const mayOffer = isLast ? mayWrite : mayTakeWork;
-        const offered = job.opened?.work.runIf(mayOffer, () => explorer.offer(files));
+        const offered = job.opened?.work.runIf(mayOffer, () => explorer.importFiles(files));
         // Ignore a rejection here, because the scheduler reports it.
         return (await offered?.catch(handledElsewhere)) ?? false;
       },

@@ -31,7 +31,7 @@ export const statisticsOf = (
  * A placeholder for the largest possible error report. The statistics are published in the master's
  * register (its fixed-size state file), which must still have room for such a report.
  */
-const FAILURE = { failedGeneration: '0', code: 'E_INVARIANT', text: '-'.repeat(512) };
+const LARGEST_FAILURE = { failedGeneration: '0', code: 'E_INVARIANT', text: '-'.repeat(512) };
 
 /**
  * Adds the names of rejected inputs to the statistics. Every master except the root passes its
@@ -47,7 +47,7 @@ export const withRefusedInputs = (
   const fits = (): boolean => {
     const payload = { ...statistics, refused };
     const message = { token: '0'.repeat(64), phase: 'final-statistics', payload, ahead: [] };
-    return own === null || own.fits({ contribution: message, failure: FAILURE });
+    return own === null || own.fits({ contribution: message, failure: LARGEST_FAILURE });
   };
   while (refused.length > 0 && !fits()) refused.pop();
   return refused.length === 0 ? statistics : { ...statistics, refused };

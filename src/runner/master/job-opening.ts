@@ -7,7 +7,7 @@ import { layout } from '../../base/records/layout.ts';
 import { SHARDS_MAX, shardsFor } from '../../base/records/limits.ts';
 import { revisionRequest } from '../ledger/rules/revisions.ts';
 import type { RootValues } from '../../coordinator/members/agreement.ts';
-import { ensureJobRecord, warnOfUnusedIdentity } from '../ledger/selection/job-record.ts';
+import { ensureJobRecord, warnIfOncePerContentIgnored } from '../ledger/selection/job-record.ts';
 import type { Membership } from './membership.ts';
 import type { Steering } from './steering.ts';
 import { markLimits } from '../changes/limit-marks.ts';
@@ -15,7 +15,7 @@ import { commandLimitsOf } from '../scheduler/attempt-limits.ts';
 import { openRevision } from '../ledger/selection/revisions.ts';
 import {
   createSelectionMarker,
-  checkContinued,
+  checkCanContinue,
   lastSelection,
 } from '../ledger/selection/selections.ts';
 import { commandIdentity } from '../../base/template/template.ts';
@@ -43,7 +43,7 @@ const openSelection = async (membership: Membership): Promise<number> => {
     return view.view;
   }
   const last = await lastSelection(ports.directory, view.epoch);
-  if (options.continuesSelection === true) checkContinued(last);
+  if (options.continuesSelection === true) checkCanContinue(last);
   return last.selection;
 };
 
@@ -97,7 +97,7 @@ export const openAsRoot = async (
     items: options.oncePerContent === true ? 'content' : 'named',
     defersLedger,
   });
-  if (running === null) warnOfUnusedIdentity(job, options.oncePerContent, ports.log);
+  if (running === null) warnIfOncePerContentIgnored(job, options.oncePerContent, ports.log);
   const { revision, selection } = running ?? (await startRun(membership));
   await steering.openAsRoot({ creator: job.incarnation, selection });
   // A group's ledger is normally opened only when its first item is added: a master creates the

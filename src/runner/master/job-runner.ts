@@ -53,7 +53,7 @@ export class JobRunner implements MemberWork {
   private statistics: PayloadStatistics[] | null = null;
   /**
    * The job's final counts, if an agent's program left with all items finished (see
-   * `countsIfOver`).
+   * `countsIfAllFinished`).
    */
   private finalCounts: LedgerCounts | null = null;
 
@@ -71,7 +71,7 @@ export class JobRunner implements MemberWork {
   apply({ kind }: MasterEffect): void {
     const { job, steering } = this;
     const { error } = this.lifecycle.failure;
-    if (kind === 'work') job.resume(this.membership.view, () => steering.awaitFollowed());
+    if (kind === 'work') job.resume(this.membership.view, () => steering.awaitCaughtUp());
     if (kind === 'pause') job.pause();
     if (kind === 'drain') job.opened?.work.drain();
     if (kind === 'kill') job.opened?.work.stopNow();
@@ -100,8 +100,10 @@ export class JobRunner implements MemberWork {
   async open(fromRoot: (step: () => Promise<RootValues>) => Promise<RootValues>): Promise<void> {
     const { membership, job, steering } = this;
     const { ports, view } = membership;
-    const opened = await fromRoot(() => openAsRoot(membership, job.opened?.run ?? null, steering));
-    const { shards, round: revision = 1, selection = 0 } = opened;
+    const rootValues = await fromRoot(() =>
+      openAsRoot(membership, job.opened?.run ?? null, steering),
+    );
+    const { shards, round: revision = 1, selection = 0 } = rootValues;
     job.open(
       { shards, selection, ...(await readRevision(ports, view.epoch, revision)) },
       membership,
@@ -124,8 +126,8 @@ export class JobRunner implements MemberWork {
     // the root master also gets only a share [P-184].
     const { sources } = this.job.parts.work.imports;
     const hasRootSources = sources !== undefined && sources === peers.root?.frame?.work?.sources;
-    const shares = view.cause.kind === 'founded' || (hasRootSources && isFollower(rank));
-    this.job.scan(shares ? inputShareOf(rank, view.members.length) : { rank: 0, size: 1 });
+    const scansOnlyShare = view.cause.kind === 'founded' || (hasRootSources && isFollower(rank));
+    this.job.scan(scansOnlyShare ? inputShareOf(rank, view.members.length) : { rank: 0, size: 1 });
   }
 
   inView(parts: ViewParts): ViewWork {
@@ -135,7 +137,7 @@ export class JobRunner implements MemberWork {
 
   /** Returns whether this master has added its share of the inputs to the ledger. */
   leaveView(next: View): boolean {
-    this.takeShares(next);
+    this.redivideInputs(next);
     this.job.opened?.ledger.owners.forgetPending();
     return this.job.hasImported;
   }
@@ -144,7 +146,7 @@ export class JobRunner implements MemberWork {
    * If a master that the next `view` drops had not finished adding its share of the inputs, divides
    * the inputs again among the remaining members [P-184].
    */
-  private takeShares(view: View): void {
+  private redivideInputs(view: View): void {
     const { membership, job } = this;
     if (!this.lifecycle.hasBegun) return;
     const staying = membership.view.members.filter(
@@ -180,13 +182,13 @@ export class JobRunner implements MemberWork {
       counters,
       kind === 'left' || rank === 0 ? null : own,
     );
-    const ofAll = kind === 'left' ? null : await exchange(ownStatistics);
-    if (ofAll !== null) await ledger?.readFailed(FAILED_ITEMS_LISTED);
+    const allStatistics = kind === 'left' ? null : await exchange(ownStatistics);
+    if (allStatistics !== null) await ledger?.readFailed(FAILED_ITEMS_LISTED);
     if (kind === 'quiescent' && this.membership.options.scope !== undefined)
       await ledger?.catchUp();
-    this.statistics = ofAll ?? [ownStatistics];
+    this.statistics = allStatistics ?? [ownStatistics];
     await explorer?.refresh();
-    if (kind !== 'quiescent' && !failures) this.finalCounts = await this.countsIfOver();
+    if (kind !== 'quiescent' && !failures) this.finalCounts = await this.countsIfAllFinished();
     await ledger?.stop();
     if (clean) return this.exitStatus(kind);
     const text = `master ${rank}: a worker did not stop in time during shutdown`;
@@ -209,19 +211,22 @@ export class JobRunner implements MemberWork {
       return { exitCode: failed > 0 || hasRefused ? 1 : 0, error: null };
     const error = this.job.opened?.work.failures.reached ?? this.job.opened?.explorer?.end;
     if (error) return failedMasterOutcome(error, control);
-    const open = items - done - failed;
-    const left =
-      this.isIncomplete && open === 0
+    const unfinished = items - done - failed;
+    const remainderText =
+      this.isIncomplete && unfinished === 0
         ? 'before all inputs were listed'
-        : `with ${this.isIncomplete ? 'at least ' : ''}${plural(open, 'item')} left`;
+        : `with ${this.isIncomplete ? 'at least ' : ''}${plural(unfinished, 'item')} left`;
     const timeUp = timeLimitReason(control);
-    const asked = control.touch === undefined ? 'on request' : AFTER_TOUCH;
-    const cause = timeUp === null ? asked : `in time (${timeUp})`;
-    const rest = open === 0 && !this.isIncomplete ? '' : ` ${left}`;
+    const requestText = control.touch === undefined ? 'on request' : AFTER_TOUCH;
+    const cause = timeUp === null ? requestText : `in time (${timeUp})`;
+    const remainderSuffix = unfinished === 0 && !this.isIncomplete ? '' : ` ${remainderText}`;
     // At a time limit, the message must not say that the other masters continue, because they may
     // have the same limit.
-    const others = timeUp === null ? '; the others continue' : '';
-    const message = kind === 'left' ? `left ${cause}${others}${rest}` : `stopped ${cause} ${left}`;
+    const othersSuffix = timeUp === null ? '; the others continue' : '';
+    const message =
+      kind === 'left'
+        ? `left ${cause}${othersSuffix}${remainderSuffix}`
+        : `stopped ${cause} ${remainderText}`;
     return { exitCode: ERRORS.E_INTERRUPTED.exitCode, error: { code: 'E_INTERRUPTED', message } };
   }
 
@@ -230,12 +235,12 @@ export class JobRunner implements MemberWork {
    * there is nothing to resume. Otherwise returns null. It reads all shards, because the root
    * master's totals lag behind.
    */
-  private async countsIfOver(): Promise<LedgerCounts | null> {
+  private async countsIfAllFinished(): Promise<LedgerCounts | null> {
     const { member } = this.membership.control;
     const { opened, isReady, isListing, hasImported } = this.job;
     if (member === undefined || opened === null || !isReady) return null;
     const { ledger, work } = opened;
-    const mayLackInputs = !hasImported || work.imports.isOpen || work.imports.awaitsOthers;
+    const mayLackInputs = !hasImported || work.imports.mayAddInputs || work.imports.awaitsOthers;
     if ((isListing && mayLackInputs) || !(await member.hasLeft())) return null;
     await ledger.refresh();
     const counts = countsOf(ledger.selector.states);

@@ -18,7 +18,7 @@ import type { View } from '../../base/records/record-kinds.ts';
 import type { JobRevision } from '../ledger/rules/revisions.ts';
 import { LatestFailures } from './latest-failures.ts';
 import { Ledger } from '../ledger/ledger.ts';
-import { warnOfAppeared } from '../changes/appeared-inputs.ts';
+import { warnAboutAppearedFiles } from '../changes/appeared-inputs.ts';
 import type { Changes } from './changes.ts';
 import { StartNotices } from './start-notices.ts';
 import { wasStoppedByTimeLimit } from './deadline.ts';
@@ -41,7 +41,7 @@ import { locksOfKind } from '../../base/ports/locks.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import type { Share } from '../../base/records/items/input-share.ts';
 import type { MasterLifecycle } from '../../coordinator/lifecycle/lifecycle.ts';
-import { isLeaving, stopOf, isExiting } from '../../coordinator/lifecycle/rules/lifecycle.ts';
+import { isLeaving, jobStopOf, isExiting } from '../../coordinator/lifecycle/rules/lifecycle.ts';
 import { createLedgerOpener } from '../steering/ledger-opener.ts';
 
 type SubmitInput = NonNullable<WorkerEvents['bring']>;
@@ -103,13 +103,13 @@ export class JobWork {
    * Resolves to the function through which an agent's workers submit inputs. It resolves only once
    * `isReady` is set, because a shard cannot be written while its log is loading.
    */
-  private readonly bring = deferred<SubmitInput>();
+  private readonly inputSubmitter = deferred<SubmitInput>();
   /** Resolves once workers can follow `Cluster.map` calls, which is after the ledger is fenced. */
-  private readonly mapsOpen = deferred<MapCalls>();
+  private readonly mapCallsReady = deferred<MapCalls>();
   /** True once the ledger has been read and `poolReady` has resolved. */
   isReady = false;
   /** The promise that `ready` returns. Null until its first call. */
-  private load: Promise<void> | null = null;
+  private loading: Promise<void> | null = null;
   /** Workers that became ready before the ledger was opened. */
   private readonly readyEarly: number[] = [];
   /**
@@ -123,7 +123,7 @@ export class JobWork {
   /** Resolves when the latest input scan has ended. */
   private importing: Promise<void> = Promise.resolve();
   /** True if the command line has input options. */
-  private namesInputs = false;
+  private hasInputOptions = false;
   /** True once this master, as root, knows that all inputs are listed [P-163]. */
   private isListed = false;
   private hasSelectedAdditions = false;
@@ -192,11 +192,11 @@ export class JobWork {
         if (result.mayWriteLate === true) this.noteLateWrite(result);
         this.opened?.work.workerResult(result);
       },
-      bring: async (input) => (await this.bring.promise)(input),
-      follow: async (calls) => (await this.mapsOpen.promise).follow(calls),
+      bring: async (input) => (await this.inputSubmitter.promise)(input),
+      follow: async (calls) => (await this.mapCallsReady.promise).follow(calls),
       died: (reason, cause) => {
         // If an immediate stop was requested, the worker process was killed on purpose.
-        const isKilling = control.now.aborted || stopOf(this.lifecycle.state) === 'now';
+        const isKilling = control.now.aborted || jobStopOf(this.lifecycle.state) === 'now';
         const code = isKilling ? 'E_INTERRUPTED' : 'E_WORKERS';
         this.hooks.fatal(cause ?? new FlockstepError(code, reason));
       },
@@ -247,7 +247,7 @@ export class JobWork {
     const { directory, clock, random, log } = ports;
     const locks = locksOfKind(ports.locks, () => membership.lock.kind);
     const corpus = ports.corpus(view.epoch);
-    this.namesInputs = corpus.namesInputs?.() !== false;
+    this.hasInputOptions = corpus.namesInputs?.() !== false;
     const ledger = new Ledger(
       {
         epoch: view.epoch,
@@ -294,19 +294,19 @@ export class JobWork {
       markRefused: (text) => markRefused(directory, view.epoch, this.parts.run.selection, text),
       attempts: control.attempts,
       onScanned: control.touch?.note,
-      dependencies: this.changes?.recording,
+      dependencies: this.changes?.dependenciesContext,
       ...this.hooks,
       isSilent: () => this.firstMembership.own.isSilent,
       isTimeUp: () => wasStoppedByTimeLimit(control),
       warn: (text, switches = {}) => ports.log.warn(switches, text),
       nudge: () => ports.wakeup.nudge(),
     });
-    const mapCalls = this.mapCallsOf(work, ledger, corpus);
+    const mapCalls = this.createMapCalls(work, ledger, corpus);
     this.opened = { ledger, work, corpus, run, mapCalls, workload, explorer, hybrid };
     for (const worker of this.readyEarly.splice(0)) work.workerReady(worker);
   }
 
-  private mapCallsOf(work: Scheduler, ledger: Ledger, corpus: CorpusPort): MapCalls | null {
+  private createMapCalls(work: Scheduler, ledger: Ledger, corpus: CorpusPort): MapCalls | null {
     if (work.slots.wants === null) return null;
     const { options, ports, resumed: isResumed } = this.firstMembership;
     const timeoutMs = contentTimeoutMs(options.memberTtlMs);
@@ -329,9 +329,9 @@ export class JobWork {
 
   private openWorkload(ledger: Ledger, corpus: CorpusPort): OpenWorkload {
     const { options } = this.firstMembership;
-    const hasStages = usesOut(options) || corpus.isStep?.() === true;
+    const needsStaging = usesOut(options) || corpus.isStep?.() === true;
     if (options.explore === undefined) {
-      const workload = options.feedback ? feedbackWorkload(corpus) : plainWorkload(hasStages);
+      const workload = options.feedback ? feedbackWorkload(corpus) : plainWorkload(needsStaging);
       return { workload, explorer: null, hybrid: null };
     }
     invariant(this.commands !== undefined, 'a master that explores has the code for it');
@@ -341,7 +341,7 @@ export class JobWork {
 
   /** Reads the ledger, once per process, and waits for `poolReady`. */
   ready(): Promise<void> {
-    this.load ??= (async () => {
+    this.loading ??= (async () => {
       const { ledger, work, corpus } = this.parts;
       const { ports, view } = this.firstMembership;
       const { clock, directory } = ports;
@@ -351,15 +351,15 @@ export class JobWork {
       work.imports.enterJob();
       await this.poolReady;
       this.isReady = true;
-      this.bring.resolve(
+      this.inputSubmitter.resolve(
         createInputSubmitter(work, { corpus, ledger, clock, directory, epoch: view.epoch }),
       );
       if (this.lifecycle.state.mayStart) work.setHold('view', false);
       this.firstMembership.ports.wakeup.nudge();
     })();
     // Callers that await the promise handle the rejection.
-    this.load.catch(handledElsewhere);
-    return this.load;
+    this.loading.catch(handledElsewhere);
+    return this.loading;
   }
 
   private recover(ledger: Ledger): Promise<void> {
@@ -387,7 +387,7 @@ export class JobWork {
       await ledger.fence();
       if (mapCalls !== null) {
         await mapCalls.withdrawLeftovers();
-        this.mapsOpen.resolve(mapCalls);
+        this.mapCallsReady.resolve(mapCalls);
       }
       // Publish the results that dropped masters had committed but not published [P-58].
       await work.replayCommitting();
@@ -441,12 +441,12 @@ export class JobWork {
     this.scans = stepScans(this.scans, 'requested');
     this.queueBackgroundTask(async () => {
       await this.ready();
-      this.importing = this.import(share);
+      this.importing = this.runScan(share);
       this.importing.catch(this.hooks.fatal);
     });
   }
 
-  private async import(share: Share): Promise<void> {
+  private async runScan(share: Share): Promise<void> {
     const isComplete = await this.parts.work.imports.requestScan(share);
     this.scans = stepScans(this.scans, isComplete ? 'completed' : 'abandoned');
   }
@@ -485,7 +485,7 @@ export class JobWork {
       await this.ready();
       const { ledger, work } = this.parts;
       if (work.slots.bringsInputs) await ledger.selector.selectAddedByPrograms();
-      if (this.firstMembership.options.retryFailed === true && !this.namesInputs)
+      if (this.firstMembership.options.retryFailed === true && !this.hasInputOptions)
         await ledger.selector.retryFailed();
     });
   }
@@ -495,7 +495,7 @@ export class JobWork {
    * counts.
    */
   get isListing(): boolean {
-    return this.namesInputs && !this.isListed;
+    return this.hasInputOptions && !this.isListed;
   }
 
   /** Root only, on each main loop iteration: detects when all masters' inputs are in the ledger. */
@@ -503,8 +503,8 @@ export class JobWork {
     if (this.isListed) return;
     const { ledger, work } = this.parts;
     const areAllImported =
-      this.hasImported && !work.imports.isOpen && ledger.owners.viewReport?.imported === true;
-    if (!areAllImported && !work.imports.hasWatched) return;
+      this.hasImported && !work.imports.mayAddInputs && ledger.owners.viewReport?.imported === true;
+    if (!areAllImported && !work.imports.hasInitialFiles) return;
     this.isListed = true;
     this.queueBackgroundTask(() => this.endListing());
   }
@@ -516,15 +516,15 @@ export class JobWork {
   private async endListing(): Promise<void> {
     const { ports, view, control } = this.firstMembership;
     const { ledger, work, run } = this.parts;
-    if (this.namesInputs) await markListed(ports.directory, view.epoch, run.selection);
+    if (this.hasInputOptions) await markListed(ports.directory, view.epoch, run.selection);
     if (control.touch !== undefined) return this.touch(control.touch);
     const { pending, leased } = ledger.counts();
     await this.changes?.report(ledger, {
       first: work.imports.firstValues(),
-      isWatching: work.imports.hasWatched,
+      isWatching: work.imports.hasInitialFiles,
       hasNothingToDo: pending + leased === 0 && work.counters.attempts === 0,
     });
-    if (this.namesInputs) await this.notices.reportAbandonedRerun(ledger, run);
+    if (this.hasInputOptions) await this.notices.reportAbandonedRerun(ledger, run);
     await this.notices.reportWaits(ledger);
   }
 
@@ -558,7 +558,7 @@ export class JobWork {
     // written. That check is needed only if a command ran. With several masters, assume that one
     // did, because the root master does not know the others' attempt counts.
     if (view.members.length > 1 || work.counters.attempts > 0)
-      await warnOfAppeared(corpus, options, ports.log);
+      await warnAboutAppearedFiles(corpus, options, ports.log);
     if (run.outdated.size > 0)
       await endRerun(ports, { epoch: view.epoch, incarnation }, run, ledger);
   }

@@ -14,7 +14,7 @@ import { DESPITE_QUIET } from '../../base/ports/log.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
 import { inputOf, type ItemInput } from '../../base/records/items/item-input.ts';
 import type { AttemptResult } from '../../base/records/items/item.ts';
-import { fewNames } from '../../base/strings/words.ts';
+import { listFirstNames } from '../../base/strings/words.ts';
 import { visitFinishedItems } from '../ledger/finished-items.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
@@ -60,14 +60,15 @@ export class LateWrites {
 
   /**
    * Resolves when every item has been checked, which may mean waiting for another master's command,
-   * or when `isOver` returns true. `ports` must belong to the rejoined master that owns `ledger`.
+   * or when `shouldStop` returns true. `ports` must belong to the rejoined master that owns
+   * `ledger`.
    */
   async repair(
     ledger: Ledger,
     ports: Ports & Pick<MasterPorts, 'incarnation'>,
-    isOver: () => boolean,
+    shouldStop: () => boolean,
   ): Promise<void> {
-    while (this.isPending && !isOver()) {
+    while (this.isPending && !shouldStop()) {
       const items = [...this.suspects.keys()];
       const isFirstRead = [...this.suspects.values()].some(({ token }) => token === null);
       await ledger.readShards(
@@ -75,8 +76,11 @@ export class LateWrites {
       );
       const intact = isFirstRead ? await this.findIntact(ledger, ports) : null;
       for (const [item, suspect] of this.suspects) {
-        if (isOver()) return;
-        if (intact?.has(item) === true || (await this.settle(suspect, ledger, ports.incarnation)))
+        if (shouldStop()) return;
+        if (
+          intact?.has(item) === true ||
+          (await this.rerunIfAffected(suspect, ledger, ports.incarnation))
+        )
           this.suspects.delete(item);
       }
       if (this.isPending) await ports.clock.sleep(POLL_MS);
@@ -86,7 +90,7 @@ export class LateWrites {
   /** Call this if the master exits before it has checked the items. */
   warnOfUnchecked(): void {
     if (!this.isPending) return;
-    const names = fewNames([...this.suspects.values()].map(nameOf));
+    const names = listFirstNames([...this.suspects.values()].map(nameOf));
     this.ports.log.warn(
       DESPITE_QUIET,
       `a write delayed by the file system outage may have changed the output of ${names}. ` +
@@ -98,7 +102,11 @@ export class LateWrites {
    * Reruns the item if the other master's attempt succeeded, because its output may be damaged.
    * Returns false if that attempt is still running, so the item must be checked again later.
    */
-  private async settle(suspect: Suspect, ledger: Ledger, incarnation: string): Promise<boolean> {
+  private async rerunIfAffected(
+    suspect: Suspect,
+    ledger: Ledger,
+    incarnation: string,
+  ): Promise<boolean> {
     const state = ledger.item(suspect.input.item);
     if (state === null || state.owner === incarnation) return true;
     suspect.token ??= state.grants;

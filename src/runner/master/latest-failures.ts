@@ -23,8 +23,8 @@ export class LatestFailures {
     failures: StatusReport['failures'],
     nowMs: number,
   ): void {
-    const before = this.lastNumbers.get(incarnation) ?? 0;
-    const fresh = failures.filter(({ number }) => number > before);
+    const lastNumber = this.lastNumbers.get(incarnation) ?? 0;
+    const fresh = failures.filter(({ number }) => number > lastNumber);
     if (fresh.length === 0) return;
     this.lastNumbers.set(incarnation, Math.max(...fresh.map(({ number }) => number)));
     const list = fresh.map(({ number: _, ...failure }) => ({ host, ...failure, atMs: nowMs }));

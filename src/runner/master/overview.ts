@@ -6,7 +6,7 @@
  * The overview may be missing. The job does not depend on it, and a failed write is only logged.
  */
 import { messageOf, storeErrnoOf } from '../../base/errors/errors.ts';
-import { isMomentary } from '../../base/errors/file-failure.ts';
+import { isServerErrno } from '../../base/errors/file-failure.ts';
 import type { RegisterWriter, SharedDirectory } from '../../base/ports/directory.ts';
 import type { StatusReport } from '../ledger/rules/shard-owners.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -79,7 +79,7 @@ interface JobStatus {
 export class OverviewWriter {
   private readonly membership: ViewMembership;
   private readonly ledger: Ledger;
-  private readonly line: Buffer;
+  private readonly buffer: Buffer;
   private writer: RegisterWriter | null = null;
   private writtenAtMs = Number.NEGATIVE_INFINITY;
   private sequence = 0;
@@ -89,21 +89,21 @@ export class OverviewWriter {
    * Each member's last work status. It is cached because a member omits it when its register is
    * full.
    */
-  private readonly shown = new Map<number, StatusReport>();
+  private readonly lastStatuses = new Map<number, StatusReport>();
   /** True once `close` was called or a write has failed permanently. */
-  private hasFailed = false;
+  private isDisabled = false;
   /**
    * The heartbeat interval announced in the overview, and when it last equalled the interval
    * actually in use.
    */
-  private beat = { ms: 0, atMs: Number.NEGATIVE_INFINITY };
+  private announcedBeat = { ms: 0, atMs: Number.NEGATIVE_INFINITY };
 
   constructor(membership: ViewMembership, ledger: Ledger, job: JobStatus) {
     this.membership = membership;
     this.ledger = ledger;
     this.job = job;
     const bytes = HEAD_BYTES + MEMBER_BYTES * membership.view.members.length;
-    this.line = Buffer.alloc(REGISTER_PAGE_BYTES * Math.ceil(bytes / REGISTER_PAGE_BYTES));
+    this.buffer = Buffer.alloc(REGISTER_PAGE_BYTES * Math.ceil(bytes / REGISTER_PAGE_BYTES));
   }
 
   /** Called on each iteration of root's main loop. */
@@ -113,17 +113,17 @@ export class OverviewWriter {
     const { beatMs } = memberIntervalsOf(this.membership);
     // Readers use the announced interval to detect staleness, so announce a longer one before using
     // it.
-    const isSlower = beatMs > this.beat.ms;
+    const isSlower = beatMs > this.announcedBeat.ms;
     const isDue = isSlower || now - this.writtenAtMs >= 0.9 * overviewPauseMs(beatMs);
-    if (this.hasFailed || !isDue) return;
+    if (this.isDisabled || !isDue) return;
     this.writtenAtMs = now;
     try {
       this.write(now);
     } catch (error) {
       ignoreFailure(error);
       // The next poll writes the whole overview again.
-      if (isMomentary(storeErrnoOf(error))) return;
-      this.hasFailed = true;
+      if (isServerErrno(storeErrnoOf(error))) return;
+      this.isDisabled = true;
       ports.log.warn({ error: messageOf(error) }, 'cannot write the status summary of the job');
     }
   }
@@ -133,29 +133,33 @@ export class OverviewWriter {
     const { directory } = ports;
     const path = layout.overview(view.epoch, view.view);
     if (this.writer === null) {
-      this.writer = directory.createRegister(path, this.line.length);
+      this.writer = directory.createRegister(path, this.buffer.length);
       // Remove the previous view's overview, which remains if its root master died.
-      const before = directory.remove(layout.overview(view.epoch, view.view - 1));
-      before.catch(ignoreFailure);
+      const removal = directory.remove(layout.overview(view.epoch, view.view - 1));
+      removal.catch(ignoreFailure);
     }
     this.sequence += 1;
-    const line = encodeText(JSON.stringify(this.overview(now)), this.line.length, this.line);
+    const line = encodeText(
+      JSON.stringify(this.buildOverview(now)),
+      this.buffer.length,
+      this.buffer,
+    );
     if (line !== null) this.writer.write(line, this.sequence);
   }
 
-  private overview(now: number): Omit<Overview, 'digest'> {
+  private buildOverview(now: number): Omit<Overview, 'digest'> {
     const { view } = this.membership;
     const totals = this.ledger.counts();
     if (this.ledger.owners.hasTotals)
       this.timeLeft.note({ ...totals, done: totals.done + totals.committing }, now);
     const leftMs = this.timeLeft.leftMs(now);
-    const members = view.members.map((member) => this.row(member, now));
+    const members = view.members.map((member) => this.buildRow(member, now));
     return {
       schema: 'flockstep-overview-v3',
       epoch: view.epoch,
       view: view.view,
       sequence: this.sequence,
-      beatMs: Math.round(this.beatMs(now)),
+      beatMs: Math.round(this.updateAnnouncedBeatMs(now)),
       totals,
       ...(this.job.isListing ? { incomplete: true } : {}),
       ...(this.membership.own.current.steering?.paused === true ? { paused: true } : {}),
@@ -171,18 +175,18 @@ export class OverviewWriter {
    * The heartbeat interval to announce. A shorter one is announced only after a delay, because
    * members may still be sleeping for the longer one.
    */
-  private beatMs(now: number): number {
+  private updateAnnouncedBeatMs(now: number): number {
     const { beatMs } = memberIntervalsOf(this.membership);
-    if (beatMs >= this.beat.ms || now - this.beat.atMs > BEAT_MS_MAX)
-      this.beat = { ms: beatMs, atMs: now };
-    return this.beat.ms;
+    if (beatMs >= this.announcedBeat.ms || now - this.announcedBeat.atMs > BEAT_MS_MAX)
+      this.announcedBeat = { ms: beatMs, atMs: now };
+    return this.announcedBeat.ms;
   }
 
   /**
    * Builds a member's row from its register, and adds its new failures to the job's list. `hungry`
    * is the number of its idle workers, and `shown` is the status that it publishes for display.
    */
-  private row({ rank, incarnation, host }: View['members'][number], now: number): Row {
+  private buildRow({ rank, incarnation, host }: View['members'][number], now: number): Row {
     const { own, peers, rank: ownRank } = this.membership;
     const frame = rank === ownRank ? own.current : peers.get(rank).frame;
     const silentMs = rank === ownRank ? 0 : Math.round(peers.get(rank).silentForMs(now));
@@ -190,11 +194,11 @@ export class OverviewWriter {
       hungry = 0,
       published = 0,
       failed = 0,
-      shown = this.shown.get(rank),
+      shown = this.lastStatuses.get(rank),
     } = frame?.work ?? {};
     const about = { lifecycle: frame?.lifecycle ?? '', silentMs, hungry, published, failed };
     if (shown === undefined) return { ...about, workers: 0, busy: 0, held: 0 };
-    this.shown.set(rank, shown);
+    this.lastStatuses.set(rank, shown);
     const { failures, slowest, ...numbers } = shown;
     this.job.failures.collect({ incarnation, host: displayHost(host) }, failures, now);
     if (slowest === undefined) return { ...about, ...numbers };
@@ -203,7 +207,7 @@ export class OverviewWriter {
 
   /** Removes the overview when the view or the job ends. */
   async close(): Promise<void> {
-    this.hasFailed = true;
+    this.isDisabled = true;
     const { ports, view } = this.membership;
     if (this.writer === null) return;
     this.writer.close();

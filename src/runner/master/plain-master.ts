@@ -19,7 +19,7 @@ import { LateWrites } from './late-writes.ts';
 /**
  * Makes the stop signals of `control` also fire when a stop request is found in the request log.
  */
-const withStops = (
+const withStopRequests = (
   control: MasterControl,
   { leave, drain, now }: RequestFollower,
 ): MasterControl => ({
@@ -46,25 +46,25 @@ export const runPlainMaster = (
   control: MasterControl,
   commands?: CommandCode,
 ): Promise<MasterOutcome> => {
-  const bound = withTimeLimit(options, ports.clock, control);
+  const timeLimit = withTimeLimit(options, ports.clock, control);
   const requests = new RequestFollower(options.submission);
   const lateWrites = new LateWrites(ports);
   let hasReopenedJob = false;
   return runIncarnations({
     options,
     ports,
-    control: withStops(bound.control, requests),
+    control: withStopRequests(timeLimit.control, requests),
     requests,
     workOf: (member, lifecycle) => {
       // `member` describes this master's current membership in the run. Its options and ports
       // (interfaces to files, locks and so on) override the initial ones, because they can change
       // when the master rejoins.
       const merged = { ...options, ...member.options };
-      const own = {
+      const overrides = {
         options: hasReopenedJob ? withoutReruns(merged) : merged,
         ports: { ...ports, ...member.ports },
       };
-      return new JobRunner({ ...member, ...own, requests, lateWrites }, lifecycle, commands);
+      return new JobRunner({ ...member, ...overrides, requests, lateWrites }, lifecycle, commands);
     },
     reopensFinishedJob: () => {
       hasReopenedJob ||= lateWrites.isPending;
@@ -74,7 +74,7 @@ export const runPlainMaster = (
     configuration: configurationDigest(options),
     clusterKey: keyFingerprint(ports.calls.clusterKey),
   }).finally(() => {
-    bound.dispose();
+    timeLimit.dispose();
     lateWrites.warnOfUnchecked();
   });
 };

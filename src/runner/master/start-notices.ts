@@ -20,7 +20,7 @@ export class StartNotices {
    * The items that were already waiting for a retry when this master started, each with the token
    * of its failed attempt.
    */
-  private stored: ReadonlyMap<string, number> = new Map();
+  private earlierRetries: ReadonlyMap<string, number> = new Map();
 
   constructor(firstMembership: Membership) {
     this.firstMembership = firstMembership;
@@ -28,7 +28,7 @@ export class StartNotices {
 
   /** Call this once the ledger is recovered. */
   load(ledger: Ledger, revision: JobRevision): void {
-    this.stored = ledger.claims.waits.tokens();
+    this.earlierRetries = ledger.claims.waits.tokens();
     const { options, ports, view, incarnation, isReturning = false } = this.firstMembership;
     const beginsRun = ledger.isFounder || view.members[0]?.incarnation === incarnation;
     // Warn only a joiner whose options may differ from those of the run. Masters started by
@@ -68,24 +68,25 @@ export class StartNotices {
    */
   async reportWaits(ledger: Ledger): Promise<void> {
     const { ports, options } = this.firstMembership;
-    if (this.stored.size === 0 || options.retryDelaysMs === undefined) return;
+    if (this.earlierRetries.size === 0 || options.retryDelaysMs === undefined) return;
     await ledger.catchUp();
     const nowMs = ports.clock.now();
-    const left = ledger
+    const remainingWaitsMs = ledger
       .states()
       .flatMap(({ pending, items }) =>
         Array.from(pending.delayed, (item) => {
           const state = items.get(item);
-          const isStored = state !== undefined && state.grants === this.stored.get(item);
-          return isStored ? ledger.claims.waits.leftMs(item, state, nowMs) : 0;
+          const isFromEarlierRun =
+            state !== undefined && state.grants === this.earlierRetries.get(item);
+          return isFromEarlierRun ? ledger.claims.waits.leftMs(item, state, nowMs) : 0;
         }),
       )
       .filter((ms) => ms > 0);
-    if (left.length === 0) return;
-    const longestMs = left.reduce((most, ms) => Math.max(most, ms));
+    if (remainingWaitsMs.length === 0) return;
+    const longestMs = remainingWaitsMs.reduce((most, ms) => Math.max(most, ms));
     ports.log.warn(
       {},
-      `waiting up to ${duration(longestMs / 1000)} to retry ${plural(left.length, 'item')} from an ` +
+      `waiting up to ${duration(longestMs / 1000)} to retry ${plural(remainingWaitsMs.length, 'item')} from an ` +
         'earlier run; to wait less, lower --retry-delay',
     );
   }

@@ -44,8 +44,8 @@ import type { Steering } from './steering.ts';
  */
 const OUTCOMES_MAX = 2_000;
 /** How long the root master waits for the others to confirm a pause before it replies. */
-const FOLLOW_MS_MAX = 15_000;
-const FOLLOW_POLL_MS = 50;
+const CONFIRM_MS_MAX = 15_000;
+const CONFIRM_POLL_MS = 50;
 
 /**
  * Converts an error into a reply that rejects the call, which guarantees to the caller that its
@@ -58,32 +58,36 @@ const refusalFor = (error: unknown): ProcedureOutcome => {
   return { ok: false, text: boundedText(messageOf(error)) };
 };
 
-interface Root {
+interface RootContext {
   readonly membership: Membership;
   readonly job: JobWork;
   readonly steering: Steering;
 }
 
 /** The position in the request log up to which the ledger reflects the requests. */
-const appliedBy = ({ job }: Root): number | undefined => job.opened?.ledger.selector.applied;
+const appliedPositionOf = ({ job }: RootContext): number | undefined =>
+  job.opened?.ledger.selector.applied;
 
 /**
  * Applies the request log up to `position`. The caller may pass a position that does not exist, so
  * an unknown one is first checked against a directory listing.
  */
-const request = async (root: Root, { position }: ControlRequest): Promise<ProcedureOutcome> => {
+const handleRequest = async (
+  root: RootContext,
+  { position }: ControlRequest,
+): Promise<ProcedureOutcome> => {
   const { ports, requests } = root.membership;
   const isKnown =
     position <= requests.end.position || position <= (await listedPosition(ports.directory));
   if (isKnown) await root.steering.applyUntil(position);
-  return { ok: true, result: answer(root, position) };
+  return { ok: true, result: buildReply(root, position) };
 };
 
 /**
  * Builds the reply for the request at `position`: its effect, or `busy` if it has not been applied
  * yet. `positions` holds the latest transaction number of each ledger shard.
  */
-const answer = ({ steering, job }: Root, position: number): ControlApplied => {
+const buildReply = ({ steering, job }: RootContext, position: number): ControlApplied => {
   if (steering.followed.applied < position) return { status: 'busy', positions: [] };
   const effect = steering.effects.get(position) ?? {};
   const fits = (effect.outcomes?.length ?? 0) <= OUTCOMES_MAX;
@@ -93,7 +97,7 @@ const answer = ({ steering, job }: Root, position: number): ControlApplied => {
 
 /** Stores a pause or resume request, and waits a limited time for the other masters to obey it. */
 const pause = async (
-  root: Root,
+  root: RootContext,
   { paused }: ControlPause,
   signal: AbortSignal,
 ): Promise<ProcedureOutcome> => {
@@ -103,26 +107,35 @@ const pause = async (
   if ('ok' in stored) return stored;
   const { position } = stored.record;
   await root.steering.applyUntil(position);
-  const unconfirmed = (): number =>
+  const countUnconfirmed = (): number =>
     peers.ranks.filter((rank) => (peers.frame(rank)?.steering?.obeyed ?? 0) < position).length;
-  const untilMs = clock.now() + FOLLOW_MS_MAX;
-  while (unconfirmed() > 0 && clock.now() < untilMs && !signal.aborted)
-    await clock.sleep(FOLLOW_POLL_MS, signal);
+  const untilMs = clock.now() + CONFIRM_MS_MAX;
+  while (countUnconfirmed() > 0 && clock.now() < untilMs && !signal.aborted)
+    await clock.sleep(CONFIRM_POLL_MS, signal);
   const changed = stored.before.paused !== paused;
-  return { ok: true, result: { changed, unconfirmed: unconfirmed() } };
+  return { ok: true, result: { changed, unconfirmed: countUnconfirmed() } };
 };
 
-const cancel = (root: Root, { items }: ControlCancel): Promise<ProcedureOutcome> => {
+const cancel = (root: RootContext, { items }: ControlCancel): Promise<ProcedureOutcome> => {
   const { ports, view } = root.membership;
-  return storeAndApply(root, () => storeCancel(ports, view.epoch, items, appliedBy(root)));
+  return storeAndApply(root, () => storeCancel(ports, view.epoch, items, appliedPositionOf(root)));
 };
 
-const add = (root: Root, { addition, retryFailed }: ControlAdd): Promise<ProcedureOutcome> => {
+const add = (
+  root: RootContext,
+  { addition, retryFailed }: ControlAdd,
+): Promise<ProcedureOutcome> => {
   const { ports, view, options } = root.membership;
   return storeAndApply(root, async () => {
-    const why = validateItemNeeds(options.needs, await readAddition(ports, view.epoch, addition));
-    if (why !== null) throw new Error(`nothing was added: ${why}`);
-    return storeAddOfList(ports, view.epoch, addition, { retryFailed, applied: appliedBy(root) });
+    const refusal = validateItemNeeds(
+      options.needs,
+      await readAddition(ports, view.epoch, addition),
+    );
+    if (refusal !== null) throw new Error(`nothing was added: ${refusal}`);
+    return storeAddOfList(ports, view.epoch, addition, {
+      retryFailed,
+      applied: appliedPositionOf(root),
+    });
   });
 };
 
@@ -131,7 +144,7 @@ const add = (root: Root, { addition, retryFailed }: ControlAdd): Promise<Procedu
  * between.
  */
 const storeAndApply = async (
-  root: Root,
+  root: RootContext,
   store: () => Promise<Appended>,
 ): Promise<ProcedureOutcome> => {
   const { job, steering } = root;
@@ -146,14 +159,14 @@ const storeAndApply = async (
     return { ok: false, text: 'the run is still starting or is already shutting down' };
   const stored = await performed;
   if (stored.status === 'rejected') return refusalFor(stored.reason);
-  const { outcomes, counts } = answer(root, stored.value.record.position);
+  const { outcomes, counts } = buildReply(root, stored.value.record.position);
   const result = counts ?? (outcomes && { outcomes });
   if (result === undefined)
     throw new Error('the request was stored, and the next root master will apply it');
   return { ok: true, result };
 };
 
-export const steeringProcedures = (root: Root): Procedure[] => {
+export const steeringProcedures = (root: RootContext): Procedure[] => {
   if (root.membership.rank !== 0) return [];
   return [
     {
@@ -163,7 +176,7 @@ export const steeringProcedures = (root: Root): Procedure[] => {
       effect: 'none',
       checkArguments: createValidator(CONTROL_REQUEST),
       checkResult: createValidator(CONTROL_APPLIED),
-      run: (args) => request(root, args as ControlRequest),
+      run: (args) => handleRequest(root, args as ControlRequest),
     },
     {
       name: 'flockstep.pause',

@@ -32,7 +32,7 @@ import { CANCELLED } from '../../base/records/items/failure-reasons.ts';
  * The minimum polling interval for the log: normally, and while a CLI command is waiting for a
  * reply.
  */
-const LISTING_MS = { usual: 1_000, called: 200 };
+const POLL_MS = { usual: 1_000, called: 200 };
 /**
  * The root master counts as unresponsive after this many missed heartbeats. Polling for new views
  * uses the same threshold.
@@ -52,16 +52,16 @@ const RESUMED = 'the job is resumed';
  * pause up to `obeyed` forbids, and has caught up with the ledger changes of the item requests up
  * to `applied`.
  */
-type Followed = Required<Omit<NonNullable<Frame['steering']>, 'cancels'>>;
+type RequestProgress = Required<Omit<NonNullable<Frame['steering']>, 'cancels'>>;
 
-const FOLLOWED_KEYS = ['paused', 'seen', 'obeyed', 'applied'] as const;
+const PROGRESS_KEYS = ['paused', 'seen', 'obeyed', 'applied'] as const;
 
-const followedIn = ({ steering }: Pick<Frame, 'steering'>): Followed => {
+const progressIn = ({ steering }: Pick<Frame, 'steering'>): RequestProgress => {
   const { paused = false, seen = 0, obeyed = 0, applied = 0 } = steering ?? {};
   return { paused, seen, obeyed, applied };
 };
 
-const evicted = (): never => {
+const throwEvicted = (): never => {
   throw new FlockstepError('E_EVICTED', EVICTED_TEXT);
 };
 
@@ -71,40 +71,40 @@ export class Steering {
   private membership: Membership;
   private readonly master: MasterLifecycle;
   private readonly job: JobWork;
-  private readonly log: RequestFollower;
+  private readonly requestLog: RequestFollower;
   private activeAtMs: number;
   /** When a new request was last found. */
-  private newsAtMs = Number.NEGATIVE_INFINITY;
+  private requestFoundAtMs = Number.NEGATIVE_INFINITY;
   private reading: Promise<void> | null = null;
   private applying: Promise<void> | null = null;
   /** The number of unfinished log reads that were triggered by a stall. */
-  private stalls = 0;
+  private pendingStallReads = 0;
   /**
    * This master takes no work until it has caught up with the item requests up to this position.
    */
-  private required = 0;
-  private readonly change = new Condition();
+  private requiredPosition = 0;
+  private readonly progressChanged = new Condition();
   private isPauseLogged = false;
 
   constructor(membership: Membership, master: MasterLifecycle, job: JobWork) {
     this.membership = membership;
     this.master = master;
     this.job = job;
-    this.log = membership.requests;
+    this.requestLog = membership.requests;
     this.activeAtMs = membership.ports.clock.now();
     membership.control.feeder?.((position) => this.applyUntil(position));
   }
 
-  get followed(): Followed {
-    return followedIn(this.membership.own.current);
+  get followed(): RequestProgress {
+    return progressIn(this.membership.own.current);
   }
 
   /**
    * True shortly after a new request is found. The CLI command that stored it is then likely to
    * make an RPC call for the result.
    */
-  get hasNews(): boolean {
-    return this.membership.ports.clock.now() - this.newsAtMs < STALL_MS;
+  get hasRecentRequest(): boolean {
+    return this.membership.ports.clock.now() - this.requestFoundAtMs < STALL_MS;
   }
 
   /**
@@ -120,7 +120,7 @@ export class Steering {
    * belongs to an earlier job in the same directory, which `gc --retire` has ended.
    */
   private get state(): Pick<RequestState, 'paused' | 'lastOnItems'> {
-    const { state } = this.log.end;
+    const { state } = this.requestLog.end;
     return state.epoch === this.membership.view.epoch ? state : { paused: false, lastOnItems: 0 };
   }
 
@@ -128,7 +128,7 @@ export class Steering {
    * True while there may be requests that this master has not acted on, so it must take no work.
    */
   private get isBehind(): boolean {
-    return this.stalls > 0 || this.followed.applied < this.required;
+    return this.pendingStallReads > 0 || this.followed.applied < this.requiredPosition;
   }
 
   enterView(membership: Membership): void {
@@ -144,36 +144,38 @@ export class Steering {
     const opened = { ...job, view: view.view, needs: [...(options.needs?.columns ?? [])] };
     await this.append((state) => ({
       request: { kind: 'open' },
-      facts: stateOfView(state, opened) ?? evicted(),
+      facts: stateOfView(state, opened) ?? throwEvicted(),
     }));
     const { store } = ports;
     if (store !== undefined)
-      await withRetry(ports.directory, () => store.beginView(this.log.end.state.removal));
+      await withRetry(ports.directory, () => store.beginView(this.requestLog.end.state.removal));
   }
 
   /** Clears any pause. The root master calls this when no items are left. */
   async endRun(): Promise<void> {
     if (!this.state.paused) return;
     const { view } = this.membership.view;
-    await this.append((state) => (state.view > view ? evicted() : { request: { kind: 'resume' } }));
+    await this.append((state) =>
+      state.view > view ? throwEvicted() : { request: { kind: 'resume' } },
+    );
   }
 
   private async append(entry: AppendOptions['entry']): Promise<void> {
     const { ports, view } = this.membership;
-    this.log.take((await appendRequest(ports, { epoch: view.epoch, entry })).record);
+    this.requestLog.advanceTo((await appendRequest(ports, { epoch: view.epoch, entry })).record);
     this.obey();
   }
 
   /** Called when root has opened the job in this view, before this master works in it. */
   async open(): Promise<void> {
-    await this.log.enterView(this.membership.ports, this.ofRoot.seen);
-    this.required = this.state.lastOnItems;
+    await this.requestLog.enterView(this.membership.ports, this.rootProgress.seen);
+    this.requiredPosition = this.state.lastOnItems;
     this.obey();
   }
 
   /** Resolves once the requests that were stored before this view opened are in the ledger. */
-  async awaitFollowed(): Promise<void> {
-    while (this.followed.applied < this.required) await this.change.wait();
+  async awaitCaughtUp(): Promise<void> {
+    while (this.followed.applied < this.requiredPosition) await this.progressChanged.wait();
   }
 
   /** If this master has just stalled, suspends work until the log has been read again. */
@@ -183,12 +185,12 @@ export class Steering {
     const wasStalled = now - this.activeAtMs > memberIntervalsOf(this.membership).pollMs + STALL_MS;
     this.activeAtMs = now;
     if (!wasStalled || !this.master.state.hasWorked) return;
-    this.stalls += 1;
+    this.pendingStallReads += 1;
     this.obey();
     void this.inBackground(async () => {
-      await this.log.refresh(ports);
-      this.required = this.state.lastOnItems;
-      this.stalls -= 1;
+      await this.requestLog.refresh(ports);
+      this.requiredPosition = this.state.lastOnItems;
+      this.pendingStallReads -= 1;
     });
   }
 
@@ -200,11 +202,11 @@ export class Steering {
     const { ports } = this.membership;
     this.checkStall();
     const now = ports.clock.now();
-    const { seen } = this.ofRoot;
-    const isDue = now - this.log.listedAtMs >= this.listingMs(now, isCalled);
-    if (this.reading === null && (isDue || seen > this.log.end.position)) {
+    const { seen } = this.rootProgress;
+    const isDue = now - this.requestLog.listedAtMs >= this.pollIntervalMs(now, isCalled);
+    if (this.reading === null && (isDue || seen > this.requestLog.end.position)) {
       const read = (): Promise<void> =>
-        isDue ? this.log.refresh(ports) : this.log.readUntil(ports, seen);
+        isDue ? this.requestLog.refresh(ports) : this.requestLog.readUntil(ports, seen);
       this.reading = this.inBackground(read).finally(() => (this.reading = null));
     }
     this.obey();
@@ -214,20 +216,20 @@ export class Steering {
    * The interval at which to poll the log. It is infinite while this master can rely on the root
    * master's register to announce new requests. `peers.root` is null on the root master itself.
    */
-  private listingMs(now: number, isCalled: boolean): number {
+  private pollIntervalMs(now: number, isCalled: boolean): number {
     const { beatMs } = memberIntervalsOf(this.membership);
     const { root } = this.membership.peers;
-    if (root === null && isCalled) return LISTING_MS.called;
+    if (root === null && isCalled) return POLL_MS.called;
     const followsRoot =
       root?.frame?.lifecycle !== 'suspended' &&
       this.master.state.stage === 'working' &&
       (root?.silentForMs(now) ?? Infinity) < MISSED_BEATS * beatMs;
-    return followsRoot ? Infinity : Math.max(LISTING_MS.usual, beatMs);
+    return followsRoot ? Infinity : Math.max(POLL_MS.usual, beatMs);
   }
 
-  private get ofRoot(): Followed {
+  private get rootProgress(): RequestProgress {
     const { root } = this.membership.peers;
-    return root === null ? this.followed : followedIn(root.frame ?? {});
+    return root === null ? this.followed : progressIn(root.frame ?? {});
   }
 
   /**
@@ -254,7 +256,7 @@ export class Steering {
     const { ports, rank, options, view } = this.membership;
     const { opened, pool } = this.job;
     const { work, ledger } = opened ?? {};
-    const { stop, end } = this.log;
+    const { stop, end } = this.requestLog;
     const { paused } = this.state;
     const before = this.followed;
     // A stop request also clears a pause. Dispatch the stop first, so that no command starts in
@@ -272,7 +274,7 @@ export class Steering {
       ...(mayStillStart ? {} : { obeyed: end.position }),
     });
     if (end.position !== before.seen && this.master.state.stage === 'working')
-      this.newsAtMs = ports.clock.now();
+      this.requestFoundAtMs = ports.clock.now();
     // Log a pause only after the root master has opened this view. Until then, the pause may be
     // left over from a retired job that used the same epoch, and may not apply to this job.
     if (paused === this.isPauseLogged || stop !== null || end.state.view < view.view) return;
@@ -282,12 +284,12 @@ export class Steering {
       ports.log.info(FOR_PEOPLE, paused ? PAUSED : RESUMED);
   }
 
-  private publish(patch: Partial<Followed>): void {
+  private publish(patch: Partial<RequestProgress>): void {
     const before = this.followed;
     const steering = { ...before, ...patch };
-    if (FOLLOWED_KEYS.every((key) => steering[key] === before[key])) return;
+    if (PROGRESS_KEYS.every((key) => steering[key] === before[key])) return;
     this.membership.own.update({ steering });
-    this.change.notifyAll();
+    this.progressChanged.notifyAll();
   }
 
   /**
@@ -299,16 +301,18 @@ export class Steering {
     const { job } = this;
     if (this.applying !== null || !job.isReady) return;
     const { ledger, work } = job.parts;
-    const { applied } = this.ofRoot;
+    const { applied } = this.rootProgress;
     let task: Promise<void> | null | undefined = null;
     if (this.hasPending) task = work.perform((outcome) => this.applyAsRoot(ledger, outcome));
     else if (applied > this.followed.applied) task = this.readLeases(ledger, applied);
     if (task) this.applying = this.inBackground(() => task).finally(() => (this.applying = null));
   }
 
-  /** Root only: reads up to a stored request, and applies it unless the job is opening or ending. */
+  /**
+   * Root only: reads up to a stored request, and applies it unless the job is opening or ending.
+   */
   async applyUntil(position: number): Promise<void> {
-    await this.log.readUntil(this.membership.ports, position);
+    await this.requestLog.readUntil(this.membership.ports, position);
     this.obey();
     await this.applying;
     this.followItems();
@@ -327,8 +331,11 @@ export class Steering {
 
   private async applyAsRoot(ledger: Ledger, outcome: AttemptOutcome): Promise<void> {
     const { own } = this.membership;
-    const { end } = this.log;
-    for (const [position, effect] of await applyRequests(this.target(ledger, outcome), end))
+    const { end } = this.requestLog;
+    for (const [position, effect] of await applyRequests(
+      this.steeredLedgerOf(ledger, outcome),
+      end,
+    ))
       this.effects.set(position, effect);
     for (const position of [...this.effects.keys()].slice(0, -EFFECTS_MAX))
       this.effects.delete(position);
@@ -339,7 +346,7 @@ export class Steering {
     await this.readLeases(ledger, end.state.lastOnItems);
   }
 
-  private target(ledger: Ledger, outcome: AttemptOutcome): SteeredLedger {
+  private steeredLedgerOf(ledger: Ledger, outcome: AttemptOutcome): SteeredLedger {
     const { ports, view } = this.membership;
     const { epoch } = view;
     return {

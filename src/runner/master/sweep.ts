@@ -60,16 +60,16 @@ export class Sweep {
   private readonly context: SweepContext;
   private readonly watched = new Map<string, PeerRegister>();
   /** When each temporary file was first seen. */
-  private readonly temporary = new Map<string, number>();
-  private notBeforeMs: number;
-  private lastMs: number;
+  private readonly temporarySeenAtMs = new Map<string, number>();
+  private nextPassAtMs: number;
+  private lastPassAtMs: number;
   private removalsLeft = 0;
   private running: Promise<void> | null = null;
 
   constructor(context: SweepContext) {
     this.context = context;
-    this.lastMs = context.ports.clock.now();
-    this.notBeforeMs = this.lastMs + this.graceMs;
+    this.lastPassAtMs = context.ports.clock.now();
+    this.nextPassAtMs = this.lastPassAtMs + this.graceMs;
   }
 
   /**
@@ -84,9 +84,9 @@ export class Sweep {
   poll(): void {
     const { clock, log } = this.context.ports;
     const now = clock.now();
-    if (this.running !== null || now < this.notBeforeMs) return;
-    this.notBeforeMs = now + Math.max(PASS_MS_MIN, this.context.memberTtlMs);
-    this.running = this.pass(now)
+    if (this.running !== null || now < this.nextPassAtMs) return;
+    this.nextPassAtMs = now + Math.max(PASS_MS_MIN, this.context.memberTtlMs);
+    this.running = this.runPass(now)
       .catch((error: unknown) => {
         if (isProgrammingError(error)) return this.context.fatal(error);
         log.warn(
@@ -99,28 +99,28 @@ export class Sweep {
 
   /** Prevents further passes and waits for the running one. Called before leaving the view. */
   async settled(): Promise<void> {
-    this.notBeforeMs = Number.POSITIVE_INFINITY;
+    this.nextPassAtMs = Number.POSITIVE_INFINITY;
     await this.running;
   }
 
-  private async pass(now: number): Promise<void> {
+  private async runPass(now: number): Promise<void> {
     const { log } = this.context.ports;
     // If this master was itself stalled, it may have missed heartbeats, so restart the measurement
     // of each register's silence.
-    const isLate = now - this.lastMs > 2 * Math.max(PASS_MS_MIN, this.graceMs);
-    if (isLate) for (const register of this.watched.values()) register.restartClock();
-    this.lastMs = now;
+    const isLate = now - this.lastPassAtMs > 2 * Math.max(PASS_MS_MIN, this.graceMs);
+    if (isLate) for (const register of this.watched.values()) register.restartSilenceTimer();
+    this.lastPassAtMs = now;
     this.removalsLeft = SWEEP_NAMES_MAX;
     const { isRoot } = this.context;
     if (isRoot) await this.sweepMembers(now);
     if (isRoot) await this.sweepLocks();
-    await this.sweepStages(now);
+    await this.sweepStagingDirectories(now);
     if (isRoot) await this.sweepTemporary(now);
     const removed = SWEEP_NAMES_MAX - this.removalsLeft;
     if (removed > 0) log.info({ removed }, 'cleaned up files from masters that left the run');
   }
 
-  private async remove(removal: () => Promise<void>): Promise<void> {
+  private async removeWithinBudget(removal: () => Promise<void>): Promise<void> {
     if (this.removalsLeft <= 0) return;
     this.removalsLeft -= 1;
     await removal();
@@ -153,12 +153,14 @@ export class Sweep {
     for (const incarnation of gone) {
       // Remove the register last, because a later pass finds the other files through it.
       if (roster.has(`${incarnation}.json`))
-        await this.remove(() => directory.remove(layout.rosterRecord(view.run, incarnation)));
+        await this.removeWithinBudget(() =>
+          directory.remove(layout.rosterRecord(view.run, incarnation)),
+        );
       if (this.removalsLeft <= 0) return;
       if (known.has(`${incarnation}.d`))
-        await this.remove(() => removeFrameFiles(directory, incarnation));
+        await this.removeWithinBudget(() => removeFrameFiles(directory, incarnation));
       if (this.removalsLeft <= 0) return;
-      await this.remove(() => directory.remove(layout.register(incarnation)));
+      await this.removeWithinBudget(() => directory.remove(layout.register(incarnation)));
       this.watched.delete(incarnation);
     }
   }
@@ -176,33 +178,34 @@ export class Sweep {
    */
   private async sweepLocks(): Promise<void> {
     const { ports, view } = this.context;
-    for (const [place, pattern] of [
+    for (const [lockDirectory, pattern] of [
       [layout.locks(view.epoch), /^[0-9]+\.([1-9][0-9]*)\.(?:lock|held)$/],
       [layout.state(view.epoch), /^cluster\.([1-9][0-9]*)\..+\.lock$/],
     ] as const)
-      for (const name of ports.directory.listFresh(place) ?? []) {
-        const older = pattern.exec(name)?.[1];
-        if (older !== undefined && Number(older) < view.view)
-          await this.remove(() => ports.directory.remove(`${place}/${name}`));
+      for (const name of ports.directory.listFresh(lockDirectory) ?? []) {
+        const lockView = pattern.exec(name)?.[1];
+        if (lockView !== undefined && Number(lockView) < view.view)
+          await this.removeWithinBudget(() => ports.directory.remove(`${lockDirectory}/${name}`));
       }
   }
 
-  private async sweepStages(now: number): Promise<void> {
+  private async sweepStagingDirectories(now: number): Promise<void> {
     const { lost, corpus } = this.context;
     for (const { item, token } of lost.takeExpired(now - this.graceMs, this.removalsLeft))
-      await this.remove(() => corpus.discard(item, token));
+      await this.removeWithinBudget(() => corpus.discard(item, token));
   }
 
   private async sweepTemporary(now: number): Promise<void> {
     const { directory } = this.context.ports;
     const names = new Set(directory.listFresh(layout.temporary) ?? []);
-    for (const name of this.temporary.keys()) if (!names.has(name)) this.temporary.delete(name);
+    for (const name of this.temporarySeenAtMs.keys())
+      if (!names.has(name)) this.temporarySeenAtMs.delete(name);
     const graceMs = Math.max(TEMPORARY_MS_MIN, this.graceMs);
     for (const name of names) {
-      const since = this.temporary.get(name);
-      if (since === undefined) this.temporary.set(name, now);
+      const since = this.temporarySeenAtMs.get(name);
+      if (since === undefined) this.temporarySeenAtMs.set(name, now);
       else if (/^[0-9a-f]{32}$/.test(name) && now - since >= graceMs)
-        await this.remove(() => directory.remove(`${layout.temporary}/${name}`));
+        await this.removeWithinBudget(() => directory.remove(`${layout.temporary}/${name}`));
     }
   }
 }

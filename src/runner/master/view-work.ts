@@ -80,7 +80,7 @@ export class JobInView implements ViewWork {
     if (!this.work.settled || this.context.job.isBusy) return false;
     // The root master must also have read all known transactions in the shards that it owns, or the
     // job's final totals would be out of date.
-    return this.context.membership.rank !== 0 || this.ledger.owners.behind(false) === null;
+    return this.context.membership.rank !== 0 || this.ledger.owners.catchUpTargets(false) === null;
   }
 
   /**
@@ -98,13 +98,14 @@ export class JobInView implements ViewWork {
 
   get polling(): PollHints {
     const { imports, hasFreeWorker, failures } = this.work;
-    const all = this.ledger.owners.viewReport;
+    const viewReport = this.ledger.owners.viewReport;
     return {
-      all,
-      isWaiting: imports.awaitsOthers || imports.needsNames || hasFreeWorker || failures.isNear,
+      all: viewReport,
+      isWaiting:
+        imports.awaitsOthers || imports.needsNames || hasFreeWorker || failures.mayBeNearLimit,
       awaitsItems: imports.awaitsOthers && hasFreeWorker,
-      expectsCall: this.context.steering.hasNews,
-      key: () => [this.ballot.positions(), all?.hungry, this.work.active, hasFreeWorker],
+      expectsCall: this.context.steering.hasRecentRequest,
+      key: () => [this.ballot.positions(), viewReport?.hungry, this.work.active, hasFreeWorker],
     };
   }
 
@@ -119,11 +120,11 @@ export class JobInView implements ViewWork {
     this.publishWork();
     // Compaction needs a valid lock proof, because removing old transactions cannot be undone.
     if (this.context.job.isReady && this.context.lifecycle.state.stage === 'working')
-      this.ledger.compact(this.work.imports.isOpen);
+      this.ledger.compact(this.work.imports.mayAddInputs);
   }
 
   afterStep(): void {
-    this.progress();
+    this.emitProgress();
     this.context.steering.followItems();
     const { stage } = this.context.lifecycle.state;
     if (stage === 'working') this.sweep.poll();
@@ -138,7 +139,7 @@ export class JobInView implements ViewWork {
     await this.context.renewal?.settled();
     this.work.imports.end();
     await this.context.job.importsDone();
-    if (this.context.lifecycle.failure.error === null) this.progress(true);
+    if (this.context.lifecycle.failure.error === null) this.emitProgress(true);
   }
 
   async close(): Promise<void> {
@@ -186,15 +187,16 @@ export class JobInView implements ViewWork {
     if (this.catchingUp || !job.isReady) return;
     job.fenceIfNeeded();
     const { ledger, work } = this;
-    const known = ledger.positions();
-    const isKnown = (position: number, shard: number): boolean => position === known[shard];
-    const unread = ledger.owners.behind(work.imports.needsNames);
+    const positionsBefore = ledger.positions();
+    const isUnchanged = (position: number, shard: number): boolean =>
+      position === positionsBefore[shard];
+    const unread = ledger.owners.catchUpTargets(work.imports.needsNames);
     const now = membership.ports.clock.now();
-    const rareMs = Math.max(
+    const slowCheckMs = Math.max(
       REVOCATION_CHECK_MS,
       membership.options.memberTtlMs / REVOCATION_CHECKS_PER_TTL,
     );
-    const checkMs = work.queuedCount > 0 ? REVOCATION_CHECK_MS : rareMs;
+    const checkMs = work.queuedCount > 0 ? REVOCATION_CHECK_MS : slowCheckMs;
     const isCheckDue = work.active > 0 && now - this.revocationsCheckedAtMs >= checkMs;
     if (unread === null && !isCheckDue) return;
     if (unread === null) this.revocationsCheckedAtMs = now;
@@ -206,7 +208,8 @@ export class JobInView implements ViewWork {
       .finally(() => {
         this.catchingUp = false;
         // A revocation check that found nothing must not wake the loop.
-        if (unread !== null || !ledger.positions().every(isKnown)) membership.ports.wakeup.nudge();
+        if (unread !== null || !ledger.positions().every(isUnchanged))
+          membership.ports.wakeup.nudge();
       });
   }
 
@@ -232,18 +235,18 @@ export class JobInView implements ViewWork {
     return allLeave(members.filter((_, rank) => rank !== membership.rank));
   }
 
-  private progress(last = false): void {
+  private emitProgress(isFinal = false): void {
     const { membership, job } = this.context;
     const { work, ledger } = this;
     const now = membership.ports.clock.now();
-    if (!last && now - this.progressAtMs < PROGRESS_MS) return;
+    if (!isFinal && now - this.progressAtMs < PROGRESS_MS) return;
     this.progressAtMs = now;
     const counts = ledger.counts();
     const { admission } = work;
     const active = work.status.busy(work.active);
     const running = membership.rank === 0 ? totalBusyWorkers(active, membership.peers) : null;
     const { explorer } = job.parts;
-    const isOpening = !ledger.owners.hasTotals || explorer?.hasFigures === false;
+    const isOpening = !ledger.owners.hasTotals || explorer?.hasStatistics === false;
     membership.control.onEvent({
       kind: 'progress',
       ...reportedCounts(counts),

@@ -3,7 +3,7 @@
  * otherwise at a low rate.
  */
 import { isSameReport, type WorkReport } from '../ledger/rules/shard-owners.ts';
-import { stopOf } from '../../coordinator/lifecycle/rules/lifecycle.ts';
+import { jobStopOf } from '../../coordinator/lifecycle/rules/lifecycle.ts';
 import { BUSY_POLL_MS } from '../../coordinator/members/rules/intervals.ts';
 import type { MasterLifecycle } from '../../coordinator/lifecycle/lifecycle.ts';
 import type { Membership } from './membership.ts';
@@ -40,16 +40,16 @@ export class WorkPublisher {
     const { membership, lifecycle, job } = this.context;
     const { work, ledger } = job.parts;
     const { own, ports } = membership;
-    const next = this.report(idle);
+    const next = this.buildReport(idle);
     const isAwaited =
       next.active === 0 ||
       work.idleWorkerCount > 0 ||
       work.fairShare.isWaiting ||
-      work.failures.isNear ||
+      work.failures.mayBeNearLimit ||
       ledger.owners.hasIdleWorkers ||
       this.published?.imported !== next.imported ||
       this.published.measuring !== next.measuring ||
-      stopOf(lifecycle.state) !== null;
+      jobStopOf(lifecycle.state) !== null;
     // If no peer is waiting for the report, as when all workers are busy, it is needed only for
     // progress displays and can be published less often.
     const pauseMs = isAwaited
@@ -63,13 +63,13 @@ export class WorkPublisher {
     own.update({ work: next });
   }
 
-  private report(idle: boolean): WorkReport {
+  private buildReport(idle: boolean): WorkReport {
     const { membership, lifecycle, job } = this.context;
     const { work, ledger } = job.parts;
     const { incarnation, peers, rank } = membership;
     const { published, failed, attempts } = work.counters;
     const { health: hostHealth } = ledger.claims;
-    const isSettled = work.settled && !job.isBusy && ledger.owners.behind(false) === null;
+    const isSettled = work.settled && !job.isBusy && ledger.owners.catchUpTargets(false) === null;
     const report: WorkReport = {
       idle,
       // One transaction number per shard. The root master reports the highest that any member has
@@ -81,7 +81,7 @@ export class WorkPublisher {
       unbegun: work.queuedCount,
       imported: job.hasImported,
       ...work.imports.report,
-      ...(job.opened?.explorer?.seeds.isReported === true && { measuring: true }),
+      ...(job.opened?.explorer?.seeds.reportsMeasuring === true && { measuring: true }),
       published,
       failed,
       attempts,
@@ -97,8 +97,8 @@ export class WorkPublisher {
     const calling = lifecycle.partners?.calling ?? peers.ranks.filter(isCalling);
     const mail = { calling, mailed: this.context.hasMailboxes() };
     const now = membership.ports.clock.now();
-    const silentMs = MISSED_BEATS * memberIntervalsOf(membership).beatMs;
-    const silent = peers.ranks.filter((each) => peers.get(each).silentForMs(now) > silentMs);
+    const silenceLimitMs = MISSED_BEATS * memberIntervalsOf(membership).beatMs;
+    const silent = peers.ranks.filter((each) => peers.get(each).silentForMs(now) > silenceLimitMs);
     return { ...report, ...ledger.owners.reportOfView(report, mail, silent) };
   }
 }

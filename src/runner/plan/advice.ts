@@ -12,7 +12,7 @@ export const purposeText = ({ purpose, first }: Advice, count: number): string =
 };
 
 /** What the advice needs to know about the command line that the user typed. */
-export interface TypedLine {
+export interface TypedCommandLine {
   /** The command was `submit`, which lacks `--touch`, so the advice must suggest `run`. */
   readonly isSubmitted: boolean;
   /**
@@ -28,16 +28,16 @@ export interface TypedLine {
  * Builds the "repeat the command with ..." text. The options come last, so that they are easy to
  * copy.
  */
-export const repeatText = ({ purpose, options }: Advice, line: TypedLine): string => {
+export const repeatText = ({ purpose, options }: Advice, commandLine: TypedCommandLine): string => {
   if (options.length === 0) return 'repeat the command';
-  const isOtherCommand = purpose === 'keep' && line.isSubmitted;
+  const mustUseRun = purpose === 'keep' && commandLine.isSubmitted;
   const omitted = [
-    ...(isOtherCommand ? ['the batch options'] : []),
-    ...(line.hasRerun ? ['--rerun'] : []),
-    ...(line.hasOnly === true ? ['the original --only'] : []),
+    ...(mustUseRun ? ['the batch options'] : []),
+    ...(commandLine.hasRerun ? ['--rerun'] : []),
+    ...(commandLine.hasOnly === true ? ['the original --only'] : []),
   ];
   return (
-    `repeat the command${isOtherCommand ? ' as `flockstep run`' : ''} ` +
+    `repeat the command${mustUseRun ? ' as `flockstep run`' : ''} ` +
     (omitted.length === 0 ? '' : `without ${omitted.join(' or ')}, and `) +
     `with ${shellLine(options)}`
   );
@@ -49,19 +49,21 @@ export const repeatText = ({ purpose, options }: Advice, line: TypedLine): strin
  */
 export const warningsOfRun = (
   notices: readonly PlanNotice[],
-  line: TypedLine & { readonly isRunning: boolean },
+  commandLine: TypedCommandLine & { readonly isRunning: boolean },
 ): string[] =>
   notices.flatMap(({ state, count, reasons, text, advice }) => {
     // If the job is already rerunning the items, the user must stop it to keep their old results.
     // The output of any failed rerun must be deleted too, or `--touch --only` would accept it as a
     // result.
-    const stop =
-      state === 'waiting' && line.isRunning
+    const stopFirstText =
+      state === 'waiting' && commandLine.isRunning
         ? 'stop the job, delete the output of any rerun that has failed, and '
         : '';
     const remedies = advice
       .filter(({ purpose }) => state !== 'waiting' || purpose === 'keep')
-      .map((each) => `${purposeText(each, count)}, ${stop}${repeatText(each, line)}`);
+      .map(
+        (each) => `${purposeText(each, count)}, ${stopFirstText}${repeatText(each, commandLine)}`,
+      );
     const isEditedRow = hasReason(reasons, 'columns') && !hasReason(reasons, 'input');
     if (state === 'waiting' && !isEditedRow) return [];
     return [text, ...remedies].join('; ');

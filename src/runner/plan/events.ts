@@ -31,12 +31,12 @@ export const changeEvents = (facts: PlanFacts): ChangeEvent[] => {
     if (group.length === 0) return [];
     const texts = new Set(group.flatMap(({ reason }) => reason.names ?? reason.text));
     const sorted = [...texts].toSorted(compareNames);
-    const rounds = [...new Set(group.map(({ state }) => state.round ?? 0))].toSorted(
+    const revisionNumbers = [...new Set(group.map(({ state }) => state.round ?? 0))].toSorted(
       (a, b) => a - b,
     );
     const commands =
       kind === 'command'
-        ? rounds.map((round) => changes.get(round)?.before)
+        ? revisionNumbers.map((revisionNumber) => changes.get(revisionNumber)?.before)
         : [revisions.at(-1)?.command];
     const event: ChangeEvent = {
       kind: 'command-changed',

@@ -6,7 +6,7 @@ import type { ReadPorts } from '../../base/async/record-reader.ts';
 import { groupBy } from '../../base/records/collections.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { compareNames } from '../../base/strings/name-order.ts';
-import { fewNames, plural, printable } from '../../base/strings/words.ts';
+import { listFirstNames, plural, printable } from '../../base/strings/words.ts';
 import { shellLine } from '../../base/template/expansion.ts';
 import { visitFinishedItems, type FoundCompletion } from '../ledger/finished-items.ts';
 import { countsOf } from '../ledger/rules/counts.ts';
@@ -46,7 +46,7 @@ export interface NoticeOptions {
    * Whether the advice may use `--only` and `--touch`. False for jobs that support neither, such as
    * those with `--watch`.
    */
-  readonly mayName: boolean;
+  readonly mayNameItems: boolean;
   /**
    * Set if the caller, such as `status`, has not examined all inputs: it may have missed new input
    * files, or skipped large files that have changed. The advice then names the items with `--only`
@@ -63,16 +63,16 @@ export interface NoticeOptions {
 }
 
 /** A selected item with its plan. `name` is null until it is known. */
-interface Member {
+interface PlannedItem {
   readonly item: string;
   readonly plan: ItemPlan;
   name: string | null;
 }
 
-type Group = [Member, ...Member[]];
+type Group = [PlannedItem, ...PlannedItem[]];
 
 const NAMES_SHOWN = 3;
-const COMMAND_SHOWN = 80;
+const COMMAND_CHARACTERS_SHOWN = 80;
 /** Keeps a suggested command short enough to read and copy. */
 const NAMES_CHARACTERS_MAX = 1800;
 
@@ -104,7 +104,7 @@ const UNSTARTED = { phase: 'pending', attempts: 0, interruptions: 0, losses: 0 }
  * that would remedy it. Skips new items, because there may be millions and they all have the same
  * plan.
  */
-function* plansOfSelection(facts: PlanFacts, { isRunning }: NoticeOptions): Generator<Member> {
+function* plansOfSelection(facts: PlanFacts, { isRunning }: NoticeOptions): Generator<PlannedItem> {
   const { states, predecessors } = facts;
   for (const { items, selection } of states)
     for (const [item, state] of items.started())
@@ -128,19 +128,19 @@ export const countedResults = (count: number, state: ItemPlan['state']): string 
   return `${plural(count, noun)} ${count === 1 ? one : many} ${adjective}`;
 };
 
-const nameOf = ({ item, name }: Member): string => name || item.slice(0, 12);
+const nameOf = ({ item, name }: PlannedItem): string => name || item.slice(0, 12);
 
 const textOf = (group: Group): string => {
   const [{ plan }] = group;
   const common = reasonsText(plan.reasons);
   const items = group.every((each) => reasonsText(each.plan.reasons) === common)
-    ? `${fewNames(group.map(nameOf))} (${common})`
-    : fewNames(group.map((each) => `${nameOf(each)} (${reasonsText(each.plan.reasons)})`));
+    ? `${listFirstNames(group.map(nameOf))} (${common})`
+    : listFirstNames(group.map((each) => `${nameOf(each)} (${reasonsText(each.plan.reasons)})`));
   const before = plan.reasons.find(({ kind }) => kind === 'command')?.before;
   const command =
     before === undefined
       ? ''
-      : `; ${nameOf(group[0])} ran ${JSON.stringify(before.slice(0, COMMAND_SHOWN))}`;
+      : `; ${nameOf(group[0])} ran ${JSON.stringify(before.slice(0, COMMAND_CHARACTERS_SHOWN))}`;
   return printable(`${countedResults(group.length, plan.state)}: ${items}${command}`);
 };
 
@@ -168,29 +168,30 @@ const adviceWithOnly = (
 const adviceFor = (
   group: Group,
   totals: ReadonlyMap<Remedy, number>,
-  { mayName, unseen }: NoticeOptions,
+  { mayNameItems, unseen }: NoticeOptions,
 ): Advice[] => {
   const { reasons, remedies } = group[0].plan;
   if (hasReason(reasons, 'earlier-step')) return [];
   // True if any of these remedies would also affect items outside this group.
   const affectsOthers = (...kinds: Remedy[]): boolean =>
     kinds.some((kind) => (totals.get(kind) ?? 0) > (remedies.includes(kind) ? group.length : 0));
-  const rerun = (): Advice => {
+  const buildRerunAdvice = (): Advice => {
     const options = remedies.includes('run') ? [] : ['--rerun', 'changed'];
     const isExact =
       !affectsOthers('run') && (options.length === 0 || !affectsOthers('rerun-changed'));
     // `--only` cannot be suggested for a table row whose name has changed, because the new name is
     // unknown until a run lists the inputs.
-    if (isExact || !mayName || hasReason(reasons, 'renamed')) return { purpose: 'rerun', options };
+    if (isExact || !mayNameItems || hasReason(reasons, 'renamed'))
+      return { purpose: 'rerun', options };
     return adviceWithOnly(group, 'rerun', ['--rerun', 'changed']);
   };
-  const keep = (): Advice => {
+  const buildKeepAdvice = (): Advice => {
     // Name the items with `--only`, unless the list would be too long and a shorter form affects
     // exactly this group. If some inputs are unexamined, the shorter form is a last resort, used
     // only if the names do not all fit. It is never used if changed inputs may have been missed.
     const byName = adviceWithOnly(group, 'keep', ['--touch']);
-    const seesAll = unseen === undefined || hasReason(reasons, 'columns');
-    const isTooLong = seesAll ? group.length > NAMES_SHOWN : byName.first !== undefined;
+    const hasExaminedAll = unseen === undefined || hasReason(reasons, 'columns');
+    const isTooLong = hasExaminedAll ? group.length > NAMES_SHOWN : byName.first !== undefined;
     if (isTooLong && unseen !== 'changed-inputs') {
       if (remedies.includes('touch') && !affectsOthers('touch', 'adopt'))
         return { purpose: 'keep', options: ['--touch'] };
@@ -199,8 +200,8 @@ const adviceFor = (
     }
     return byName;
   };
-  const mayKeep = mayName && (remedies.includes('touch') || remedies.includes('touch-only'));
-  return mayKeep ? [rerun(), keep()] : [rerun()];
+  const mayKeep = mayNameItems && (remedies.includes('touch') || remedies.includes('touch-only'));
+  return mayKeep ? [buildRerunAdvice(), buildKeepAdvice()] : [buildRerunAdvice()];
 };
 
 /** Returns one notice for each group of selected items that have the same state and reasons. */
@@ -210,31 +211,31 @@ export const buildPlanNotices = async (
   options: NoticeOptions,
 ): Promise<PlanNotice[]> => {
   if (!mayHaveChanges(facts)) return [];
-  const members = new Map<string, Member>();
+  const noticedItems = new Map<string, PlannedItem>();
   const totals = new Map<Remedy, number>();
-  const count = (remedies: readonly Remedy[], items: number): void => {
+  const addToTotals = (remedies: readonly Remedy[], items: number): void => {
     for (const remedy of remedies) totals.set(remedy, (totals.get(remedy) ?? 0) + items);
   };
   const { items, earlier = 0 } = countsOf(facts.states);
   let newItems = items - earlier;
-  for (const member of plansOfSelection(facts, options)) {
+  for (const planned of plansOfSelection(facts, options)) {
     newItems -= 1;
-    count(member.plan.remedies, 1);
-    if (needsNotice(member.plan)) members.set(member.item, member);
+    addToTotals(planned.plan.remedies, 1);
+    if (needsNotice(planned.plan)) noticedItems.set(planned.item, planned);
   }
-  if (members.size === 0) return [];
-  count(remediesOfNew(facts), newItems + (options.unlisted ?? 0));
+  if (noticedItems.size === 0) return [];
+  addToTotals(remediesOfNew(facts), newItems + (options.unlisted ?? 0));
   // Do not suggest `--touch` if `--setup` provides any of the command's programs. `--touch` does
   // not run the setup, so it rejects such a job.
   let needsSetup = dependsOnSetup(facts.revisions.at(-1)?.programs ?? []);
   const readName = ({ ending: { item, result } }: FoundCompletion): void => {
-    const member = members.get(item);
-    if (member !== undefined) member.name ??= result.name ?? null;
+    const planned = noticedItems.get(item);
+    if (planned !== undefined) planned.name ??= result.name ?? null;
     needsSetup ||= result.programs?.some(isFromSetup) === true;
   };
-  const mentioning = [...members.keys()];
+  const mentioning = [...noticedItems.keys()];
   await visitFinishedItems(ports, facts.states, readName, () => ({ mentioning }));
-  const sorted = [...members.values()].toSorted((a, b) => compareNames(nameOf(a), nameOf(b)));
+  const sorted = [...noticedItems.values()].toSorted((a, b) => compareNames(nameOf(a), nameOf(b)));
   const groups = [...groupBy(sorted, ({ plan }) => groupKeyOf(plan)).values()] as Group[];
   return groups.map((group) => ({
     state: group[0].plan.state,

@@ -122,14 +122,18 @@ const withDeclaredPaths = (reasons: readonly Reason[], { revisions }: PlanFacts)
   // Collect the placeholders whose values have changed. The empty name stands for `{}`. It expands
   // to all cells of a row, and so changes with any column, unless the item's input is a file or an
   // upstream result.
-  const isOnlyRow = !hasReason(reasons, 'input');
-  const words = reasons.flatMap(({ kind, names = [], changesId }) => [
+  const isRowOnlyChange = !hasReason(reasons, 'input');
+  const changedPlaceholders = reasons.flatMap(({ kind, names = [], changesId }) => [
     ...(changesId === true ? ['id'] : []),
-    ...(kind === 'columns' ? [...names, ...(isOnlyRow ? [''] : [])] : []),
+    ...(kind === 'columns' ? [...names, ...(isRowOnlyChange ? [''] : [])] : []),
   ]);
-  const usesWord = (template: string): boolean =>
-    [...template.matchAll(/\{([^{}]*?)[/.]*\}/g)].some(([, word = '']) => words.includes(word));
-  const template = words.length > 0 && revisions.at(-1)?.declared?.makes.find(usesWord);
+  const usesChangedPlaceholder = (template: string): boolean =>
+    [...template.matchAll(/\{([^{}]*?)[/.]*\}/g)].some(([, placeholder = '']) =>
+      changedPlaceholders.includes(placeholder),
+    );
+  const template =
+    changedPlaceholders.length > 0 &&
+    revisions.at(-1)?.declared?.makes.find(usesChangedPlaceholder);
   return template
     ? [...reasons, { kind: 'other-paths', text: `${template} now expands to a different path` }]
     : [...reasons];
@@ -138,7 +142,7 @@ const withDeclaredPaths = (reasons: readonly Reason[], { revisions }: PlanFacts)
 /**
  * The form of `--touch` that accepts a result despite all these reasons. Empty if there is none.
  */
-const acceptanceOf = (reasons: readonly Reason[]): Remedy[] => {
+const touchRemediesFor = (reasons: readonly Reason[]): Remedy[] => {
   const needed = reasons.map(({ kind }) => ACCEPTED_BY[kind]);
   if (needed.includes(null)) return [];
   return [needed.includes('touch-only') ? 'touch-only' : 'touch'];
@@ -153,11 +157,15 @@ const stateOfResult = (reasons: readonly Reason[]): ItemPlan['state'] => {
 const declaresPaths = ({ revisions }: PlanFacts): boolean =>
   revisions.at(-1)?.declared !== undefined;
 
-/** Plans an item that has a result. `run` is the remedy that would run it again. */
-const planOfResult = (reasons: readonly Reason[], run: Remedy): ItemPlan => {
+/** Plans an item that has a result. `rerunRemedy` is the remedy that would run it again. */
+const planOfResult = (reasons: readonly Reason[], rerunRemedy: Remedy): ItemPlan => {
   if (reasons.length === 0) return UP_TO_DATE;
   const state = stateOfResult(reasons);
-  return { state, reasons, remedies: state === 'freed' ? [] : [run, ...acceptanceOf(reasons)] };
+  return {
+    state,
+    reasons,
+    remedies: state === 'freed' ? [] : [rerunRemedy, ...touchRemediesFor(reasons)],
+  };
 };
 
 /** True unless a column named `id` overrides the built-in `{id}` placeholder. */
@@ -177,13 +185,13 @@ export const changesOfRow = (before: InputFacts, now: InputFacts): Reason[] => {
 };
 
 /** Lists the differences between the predecessor's input and that of the new item. */
-const changeSince = (
+const changesSincePredecessor = (
   { item, result, successor, hasOtherWith }: Predecessor,
   { shared = [] }: PlanFacts,
 ): Reason[] => {
   const reasons = changesOfRow(result, successor);
-  const isOnlyRow = reasons.length > 0 && successor.from === undefined;
-  if (!isOnlyRow && successor.content !== (result.content ?? item)) {
+  const isRowOnlyChange = reasons.length > 0 && successor.from === undefined;
+  if (!isRowOnlyChange && successor.content !== (result.content ?? item)) {
     const text = `its input${successor.from === undefined ? '' : ' from the earlier step'} has changed`;
     reasons.push({ kind: 'input', text, changesId: hasBuiltInId(successor) });
   }
@@ -208,7 +216,7 @@ const planOfSuccessor = (
   facts: PlanFacts,
 ): ItemPlan => {
   const reasons = [
-    ...withDeclaredPaths(changeSince(predecessor, facts), facts),
+    ...withDeclaredPaths(changesSincePredecessor(predecessor, facts), facts),
     ...reasonsOfAttempt(predecessor.item, predecessor.state, facts),
   ];
   // An interrupted attempt may have damaged the predecessor's output. That cannot be checked for
@@ -221,7 +229,7 @@ const planOfSuccessor = (
   return {
     state: 'waiting',
     reasons,
-    remedies: ['run', ...(mayAdopt ? ['adopt' as const] : acceptanceOf(reasons))],
+    remedies: ['run', ...(mayAdopt ? ['adopt' as const] : touchRemediesFor(reasons))],
   };
 };
 
@@ -229,7 +237,7 @@ const planOfSuccessor = (
 export const remediesOfNew = (facts: PlanFacts): Remedy[] =>
   declaresPaths(facts) ? ['run', 'adopt'] : ['run'];
 
-const planOfOpen = (item: string, state: ItemState, facts: PlanFacts): ItemPlan => {
+const planOfUnfinished = (item: string, state: ItemState, facts: PlanFacts): ItemPlan => {
   const predecessor = facts.predecessors.get(item);
   if (predecessor !== undefined) return planOfSuccessor(state, predecessor, facts);
   const isNew = !wasStarted(state) && state.retains !== true;
@@ -243,32 +251,40 @@ const planOfOpen = (item: string, state: ItemState, facts: PlanFacts): ItemPlan 
 const planOfFailure = (
   { cancelled }: ItemState,
   changes: readonly Reason[],
-  run: Remedy,
+  rerunRemedy: Remedy,
   facts: PlanFacts,
 ): ItemPlan => {
-  const remedies: Remedy[] = [changes.length > 0 ? run : 'retry-failed'];
-  if (cancelled !== true && run !== 'run' && declaresPaths(facts)) remedies.push('adopt-only');
+  const remedies: Remedy[] = [changes.length > 0 ? rerunRemedy : 'retry-failed'];
+  if (cancelled !== true && rerunRemedy !== 'run' && declaresPaths(facts))
+    remedies.push('adopt-only');
   const reasons = changes.length > 0 ? changes : [cancelled ? CANCELLED_BY_USER : FAILED];
   return { state: 'failed', reasons, remedies };
 };
 
 /** Plans an item on the assumption that the next run still selects its input. */
 const planOfListed = (item: string, state: ItemState, facts: PlanFacts): ItemPlan => {
-  const { reasons: ofInput = [], returnsTo } = facts.inputs?.get(item) ?? {};
-  const returning = returnsTo === undefined ? undefined : itemStateIn(facts.states, returnsTo);
-  if (returnsTo !== undefined && returning !== undefined) {
-    const reasons = reasonsOfAttempt(returnsTo, returning, facts);
-    const isReusable = reasons.length === 0 && !hasReason(ofInput, 'earlier-step');
-    return isReusable ? UP_TO_DATE : planOfResult([...ofInput, ...reasons], 'rerun-changed');
+  const { reasons: inputReasons = [], returnsTo } = facts.inputs?.get(item) ?? {};
+  const earlierVersion = returnsTo === undefined ? undefined : itemStateIn(facts.states, returnsTo);
+  if (returnsTo !== undefined && earlierVersion !== undefined) {
+    const reasons = reasonsOfAttempt(returnsTo, earlierVersion, facts);
+    const isReusable = reasons.length === 0 && !hasReason(inputReasons, 'earlier-step');
+    return isReusable ? UP_TO_DATE : planOfResult([...inputReasons, ...reasons], 'rerun-changed');
   }
   if (!hasResult(state) && state.phase !== 'failed') {
-    const plan = planOfOpen(item, state, facts);
-    if (ofInput.length === 0) return plan;
-    return { ...plan, reasons: [...ofInput, ...plan.reasons], remedies: ['run'] };
+    const plan = planOfUnfinished(item, state, facts);
+    if (inputReasons.length === 0) return plan;
+    return { ...plan, reasons: [...inputReasons, ...plan.reasons], remedies: ['run'] };
   }
-  const reasons = [...withDeclaredPaths(ofInput, facts), ...reasonsOfAttempt(item, state, facts)];
-  const run = hasReason(ofInput, 'input', 'shared', 'columns', 'renamed') ? 'run' : 'rerun-changed';
-  return hasResult(state) ? planOfResult(reasons, run) : planOfFailure(state, reasons, run, facts);
+  const reasons = [
+    ...withDeclaredPaths(inputReasons, facts),
+    ...reasonsOfAttempt(item, state, facts),
+  ];
+  const rerunRemedy = hasReason(inputReasons, 'input', 'shared', 'columns', 'renamed')
+    ? 'run'
+    : 'rerun-changed';
+  return hasResult(state)
+    ? planOfResult(reasons, rerunRemedy)
+    : planOfFailure(state, reasons, rerunRemedy, facts);
 };
 
 export const planItem = (item: string, state: ItemState, facts: PlanFacts): ItemPlan => {

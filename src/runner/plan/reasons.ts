@@ -1,6 +1,8 @@
-/** The reasons why an item is not up to date, and what it takes to accept its result despite each. */
+/**
+ * The reasons why an item is not up to date, and what it takes to accept its result despite each.
+ */
 import type { Loss } from '../../base/ports/store.ts';
-import { fewNames } from '../../base/strings/words.ts';
+import { listFirstNames } from '../../base/strings/words.ts';
 
 /**
  * How a result can be accepted despite each reason. `touch-only` requires `--touch` with `--only`,
@@ -58,7 +60,7 @@ export const FAILED: Reason = { kind: 'failed', text: 'it has failed' };
 export const CANCELLED_BY_USER: Reason = { kind: 'cancelled', text: 'it was cancelled' };
 export const INTERRUPTED_ATTEMPT: Reason = { kind: 'interrupted', text: 'it is not done' };
 
-const changedText = (names: readonly string[], subject = fewNames(names)): string =>
+const changedText = (names: readonly string[], subject = listFirstNames(names)): string =>
   `${subject} ${names.length === 1 ? 'has' : 'have'} changed`;
 
 export const changedFiles = (kind: Reason['kind'], names: readonly string[]): Reason => ({
@@ -68,7 +70,7 @@ export const changedFiles = (kind: Reason['kind'], names: readonly string[]): Re
 });
 
 export const columnsText = (names: readonly string[]): string =>
-  `${names.length === 1 ? 'column' : 'columns'} ${fewNames(names)}`;
+  `${names.length === 1 ? 'column' : 'columns'} ${listFirstNames(names)}`;
 
 export const changedColumns = (kind: 'columns' | 'renamed', names: readonly string[]): Reason => ({
   kind,

@@ -45,17 +45,17 @@ export const inputIdentity = ({ name, origin, byName }: InputFacts): string | nu
  * Returns a predicate that takes a selection number and checks whether that selection's run used
  * `--with`.
  */
-const withOptionTest = (
+const createWithOptionTest = (
   { directory }: ReadPorts,
   epoch: string,
 ): ((selection: number) => boolean) => {
   const known = new Map<number, boolean>();
   return (selection) => {
-    const hasWith =
+    const usedWithOption =
       known.get(selection) ??
       listEvenIfNew(directory, layout.sharedVersions(epoch, selection)) !== null;
-    known.set(selection, hasWith);
-    return hasWith;
+    known.set(selection, usedWithOption);
+    return usedWithOption;
   };
 };
 
@@ -77,14 +77,14 @@ export const findPredecessors = async (
   const latest = new Map<string | null, Pick<Predecessor, 'item' | 'state' | 'result'>>();
   // Collects items that have finished before and are now being rerun. They are not new versions of
   // an input, so they get no predecessor.
-  const hasFinished = new Set<string>();
+  const finishedBefore = new Set<string>();
   for (const shard of states)
     await visitFinishedItems(
       ports,
       [shard],
       ({ ending: { item, result }, state }) => {
         if (state === null || isSelected(state, shard.selection)) {
-          if (state?.phase !== 'done') hasFinished.add(item);
+          if (state?.phase !== 'done') finishedBefore.add(item);
           return;
         }
         const identity = inputIdentity(result);
@@ -94,16 +94,16 @@ export const findPredecessors = async (
       () => ({ until: since?.[shard.shard] ?? shard.number }),
     );
   const { epoch, selection } = first;
-  const hasWith = withOptionTest(ports, epoch);
+  const usedWithOption = createWithOptionTest(ports, epoch);
   const link = (item: string, input: Predecessor['successor']): void => {
     const successor = { ...input, content: input.content ?? item };
-    const version = hasFinished.has(item) ? undefined : latest.get(inputIdentity(successor));
+    const version = finishedBefore.has(item) ? undefined : latest.get(inputIdentity(successor));
     if (version?.state.phase !== 'done') return;
     // If a run uses `--with`, its item keys end in a tag derived from those paths. Otherwise, the
     // last digits of the keys say nothing about `--with`.
     const hasOtherWith =
       !item.endsWith(version.item.slice(-WITH_TAG_DIGITS)) &&
-      [version.state.selection ?? 0, selection].some(hasWith);
+      [version.state.selection ?? 0, selection].some(usedWithOption);
     predecessors.set(item, { ...version, successor, hasOtherWith });
   };
   for (const shard of states)

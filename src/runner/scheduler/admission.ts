@@ -39,7 +39,7 @@ const NO_ROOM_MS = 1_000;
 /** How often to search for items that are too large for every member. */
 const SEARCH_MS = 250;
 /** The maximum number of oversized items that are claimed and failed in one batch. */
-const FAILED_AT_ONCE = 256;
+const FAIL_BATCH_SIZE = 256;
 
 const amountsText = (amounts: Resources, shown: readonly (keyof Resources)[]): string => {
   const texts = {
@@ -53,8 +53,8 @@ const amountsText = (amounts: Resources, shown: readonly (keyof Resources)[]): s
 export class ResourceAdmission implements ClaimLimits {
   readonly capacity: Resources;
   private readonly context: Pick<WorkContext, 'clock' | 'ledger' | 'warn' | 'stop'>;
-  private readonly read: ItemNeeds['of'];
-  private readonly known = new WeakMap<Parameters, Needs>();
+  private readonly readNeeds: ItemNeeds['of'];
+  private readonly needsCache = new WeakMap<Parameters, Needs>();
   /** The leases whose commands are starting or running, with the indexes of their GPUs. */
   private readonly admitted = new Map<Lease, readonly number[]>();
   /** The load on each GPU. A total would not show whether a whole GPU is free. */
@@ -68,7 +68,7 @@ export class ResourceAdmission implements ClaimLimits {
   private fullUntilMs = Number.NEGATIVE_INFINITY;
   private searchedAtMs = Number.NEGATIVE_INFINITY;
   /** The largest capacities of all members seen so far, including those that have left. */
-  private seen: readonly Resources[];
+  private seenCapacities: readonly Resources[];
   private hasWarned = false;
 
   constructor(
@@ -76,12 +76,12 @@ export class ResourceAdmission implements ClaimLimits {
     { of: read, capacity = NO_RESOURCES, cpuShare = capacity.cpus }: ItemNeeds,
   ) {
     this.context = context;
-    this.read = read;
+    this.readNeeds = read;
     this.capacity = capacity;
     this.share = { ...capacity, cpus: cpuShare };
     this.room = this.share;
     this.loads = Array.from({ length: capacity.gpus }, () => 0);
-    this.seen = [capacity];
+    this.seenCapacities = [capacity];
   }
 
   /**
@@ -89,11 +89,11 @@ export class ResourceAdmission implements ClaimLimits {
    * command.
    */
   needsOf({ parameters = NO_VALUES, exhausted }: Item): Resources {
-    let needs = this.known.get(parameters);
+    let needs = this.needsCache.get(parameters);
     if (needs === undefined) {
-      const found = this.read(parameters);
+      const found = this.readNeeds(parameters);
       needs = 'refusal' in found ? NO_RESOURCES : found;
-      this.known.set(parameters, needs);
+      this.needsCache.set(parameters, needs);
     }
     return raisedNeeds(needs, exhausted?.memory);
   }
@@ -127,17 +127,19 @@ export class ResourceAdmission implements ClaimLimits {
     // so that not every master prints the same warning.
     if (!this.hasWarned && this.exceeds(item, this.capacities) && ledger.owners.ownsItem(key)) {
       this.hasWarned = true;
-      warn?.(`${item.name} ${this.whyTooLarge(item)}; it will fail unless a larger host joins`);
+      warn?.(
+        `${item.name} ${this.describeTooLarge(item)}; it will fail unless a larger host joins`,
+      );
     }
     return false;
   }
 
   /** True if the item fits no current member, nor any that has left. */
   isTooLarge(item: ItemState): boolean {
-    return this.exceeds(item, this.capacities) && this.exceeds(item, this.seen);
+    return this.exceeds(item, this.capacities) && this.exceeds(item, this.seenCapacities);
   }
 
-  private whyTooLarge(item: Item): string {
+  private describeTooLarge(item: Item): string {
     const needs = this.needsOf(item);
     const capacities = this.capacities ?? [this.capacity];
     const lacking = RESOURCES.filter((key) => capacities.some((each) => each[key] < needs[key]));
@@ -197,7 +199,7 @@ export class ResourceAdmission implements ClaimLimits {
   }
 
   /** Frees the resources that `admit` reserved for a lease. */
-  dismiss(lease: Lease): void {
+  freeResources(lease: Lease): void {
     for (const position of this.devicesOf(lease))
       this.loads[position] = (this.loads[position] ?? 0) - loadOf(this.needsOf(lease).gpus);
     if (!this.admitted.delete(lease)) return;
@@ -209,8 +211,8 @@ export class ResourceAdmission implements ClaimLimits {
   }
 
   /** Records the members' capacities, in order to detect later that a large host has left. */
-  observe(): void {
-    this.seen = largestOf([...this.seen, ...(this.capacities ?? [])]);
+  recordCapacities(): void {
+    this.seenCapacities = largestOf([...this.seenCapacities, ...(this.capacities ?? [])]);
   }
 
   /**
@@ -224,14 +226,14 @@ export class ResourceAdmission implements ClaimLimits {
     if (pending === 0 || leased > 0 || clock.now() - this.searchedAtMs < SEARCH_MS) return false;
     this.searchedAtMs = clock.now();
     const { capacities } = this;
-    let waiting = 0;
+    let strandedCount = 0;
     for (const item of this.pendingItems()) {
       if (!this.exceeds(item, capacities)) return false;
-      if (!this.isTooLarge(item)) waiting += 1;
+      if (!this.isTooLarge(item)) strandedCount += 1;
     }
-    if (waiting < pending) return true;
+    if (strandedCount < pending) return true;
     warn?.(
-      `stopping: all hosts with enough resources for the remaining ${plural(waiting, 'item')} have left the run`,
+      `stopping: all hosts with enough resources for the remaining ${plural(strandedCount, 'item')} have left the run`,
     );
     stop();
     return false;
@@ -247,7 +249,9 @@ export class ResourceAdmission implements ClaimLimits {
     return count >= this.context.ledger.counts().pending;
   }
 
-  /** Skips the shards that their owners report as empty, because this master may not have read them. */
+  /**
+   * Skips the shards that their owners report as empty, because this master may not have read them.
+   */
   private *pendingItems(): Generator<ItemState> {
     const { owners } = this.context.ledger;
     for (const log of owners.inOrder) {
@@ -257,10 +261,10 @@ export class ResourceAdmission implements ClaimLimits {
   }
 
   async failTooLarge(outcome: Pick<AttemptOutcome, 'fail'>): Promise<void> {
-    const leases = await this.context.ledger.claim(FAILED_AT_ONCE, 'too-large');
+    const leases = await this.context.ledger.claim(FAIL_BATCH_SIZE, 'too-large');
     if (leases.length > 0) this.searchedAtMs = Number.NEGATIVE_INFINITY;
     await Promise.all(
-      leases.map((lease) => outcome.fail(lease, this.whyTooLarge(lease), { final: true })),
+      leases.map((lease) => outcome.fail(lease, this.describeTooLarge(lease), { final: true })),
     );
   }
 }

@@ -10,7 +10,7 @@ import {
   withAbsolutePaths,
   type CommandValues,
 } from '../../base/template/expansion.ts';
-import { below } from '../../base/template/working-directory.ts';
+import { resolveVerbatim } from '../../base/template/working-directory.ts';
 import type { ResourceAdmission } from './admission.ts';
 import { enforcesMemory, limitsOf } from './attempt-limits.ts';
 import type { WorkContext } from './context.ts';
@@ -28,7 +28,7 @@ export type AssignmentBuilder = (
   out: string | null,
 ) => Assignment | { readonly refusal: string };
 
-export const assignmentBuilder = (
+export const createAssignmentBuilder = (
   { corpus, options, pool, dependencies, workload }: WorkContext,
   admission: ResourceAdmission | null,
 ): AssignmentBuilder => {
@@ -52,7 +52,8 @@ export const assignmentBuilder = (
     if ('refusal' in expansion) return expansion;
     const directory = corpus.spool?.(lease.item, lease.token);
     const { memoryBytes, timeoutMs } = limitsOf(lease, options);
-    const workdir = expansion.directory === undefined ? null : below(here, expansion.directory);
+    const workdir =
+      expansion.directory === undefined ? null : resolveVerbatim(here, expansion.directory);
     const environment = commandEnvironment(
       workdir === null ? values : withAbsolutePaths(values, here, namesFile),
       lease.token,

@@ -19,7 +19,7 @@ export type LimitOptions = Pick<
 /**
  * For each resource, the successive limits to try. An item moves to the next when it exceeds one.
  */
-export type Steps = Readonly<Record<'memory' | 'timeout', readonly number[]>>;
+export type LimitSteps = Readonly<Record<'memory' | 'timeout', readonly number[]>>;
 
 /** The limits of one attempt. 0 means no limit. */
 export interface AttemptLimits {
@@ -32,15 +32,19 @@ export interface AttemptLimits {
 /**
  * An item's successive limits. Those from its own columns take precedence over the job's options.
  */
-export const stepsOf = ({ parameters = [] }: Item, options: LimitOptions): Steps => {
+export const stepsOf = ({ parameters = [] }: Item, options: LimitOptions): LimitSteps => {
   const { needs, timeoutMs, laterTimeoutsMs = [], memoryPerItemBytes = [] } = options;
   const found = needs?.of(parameters);
-  const own = found === undefined || 'refusal' in found ? undefined : found;
+  const itemNeeds = found === undefined || 'refusal' in found ? undefined : found;
   return {
-    memory: own?.memorySteps ?? (own?.memoryBytes ? [own.memoryBytes] : memoryPerItemBytes),
+    memory:
+      itemNeeds?.memorySteps ??
+      (itemNeeds?.memoryBytes ? [itemNeeds.memoryBytes] : memoryPerItemBytes),
     timeout:
-      own?.timeoutSteps ??
-      (own?.timeoutMs === undefined ? [timeoutMs, ...laterTimeoutsMs] : [own.timeoutMs]),
+      itemNeeds?.timeoutSteps ??
+      (itemNeeds?.timeoutMs === undefined
+        ? [timeoutMs, ...laterTimeoutsMs]
+        : [itemNeeds.timeoutMs]),
   };
 };
 

@@ -6,7 +6,7 @@
  * A stage is the attempt's private directory. It holds {out}, and any stdout or stderr that is too
  * long to store inline.
  */
-import { hasSpool, type CommittableAttempt, type CommitPath } from '../commit/commit.ts';
+import { hasSpooledOutput, type CommittableAttempt, type CommitPath } from '../commit/commit.ts';
 import { FlockstepError, NO_SPACE_ERRNOS, boundedText } from '../../base/errors/errors.ts';
 import type { FailureCause, Interruption } from '../../base/records/items/item.ts';
 import { isMapCall } from '../../base/records/items/map-call.ts';
@@ -21,7 +21,7 @@ import {
   isSuspended,
   summarizeAttempt,
   failureCauseOf,
-  failureOf,
+  failureReasonOf,
   findingOf,
   limitReached,
   noResult,
@@ -82,10 +82,14 @@ export class AttemptOutcome {
   }
 
   /** Records that this host does not see the input, so that another host can try. */
-  async miss(lease: Lease, { missing: reason, isOfOthers }: MissingContent): Promise<void> {
-    const moved = await this.context.ledger.miss(lease, reason, isOfOthers);
-    if (moved.ok && moved.phase === 'failed') await this.publishUnattempted(lease, reason);
-    else if (!moved.ok) this.parts.counters.staleRefused += 1;
+  async recordMissingInput(
+    lease: Lease,
+    { missing: reason, isOfOthers }: MissingContent,
+  ): Promise<void> {
+    const transition = await this.context.ledger.miss(lease, reason, isOfOthers);
+    if (transition.ok && transition.phase === 'failed')
+      await this.publishUnattempted(lease, reason);
+    else if (!transition.ok) this.parts.counters.staleRefused += 1;
   }
 
   /**
@@ -93,7 +97,7 @@ export class AttemptOutcome {
    * item is withdrawn only once no member sees the old content. Otherwise two hosts that see
    * different versions could each withdraw the other's item.
    */
-  async replace(lease: Lease, changed: FoundInput): Promise<void> {
+  async replaceChangedInput(lease: Lease, changed: FoundInput): Promise<void> {
     const { ledger, corpus } = this.context;
     const { parameters, position } = lease;
     const place = {
@@ -102,9 +106,9 @@ export class AttemptOutcome {
     };
     const { added } = await ledger.add([newItemOf({ ...place, ...changed })]);
     this.parts.counters.imported += added;
-    const moved = await ledger.miss(lease, INPUT_REPLACED_REASON);
-    if (!moved.ok) this.parts.counters.staleRefused += 1;
-    else if (moved.phase === 'withdrawn') await corpus.supersede?.(lease.item, lease.token);
+    const transition = await ledger.miss(lease, INPUT_REPLACED_REASON);
+    if (!transition.ok) this.parts.counters.staleRefused += 1;
+    else if (transition.phase === 'withdrawn') await corpus.supersede?.(lease.item, lease.token);
   }
 
   /**
@@ -123,7 +127,7 @@ export class AttemptOutcome {
     if (this.context.ledger.lost.wasCancelled(lease)) return this.dropCancelled(lease, result);
     if (damage !== null) return this.fail(lease, damage, { final: true, result, files: [] });
     const limits = limitsOf(lease, options);
-    let reason = failureOf(result, options, this.parts.isDraining(), limits);
+    let reason = failureReasonOf(result, options, this.parts.isDraining(), limits);
     if (reason === null && findMade !== undefined) {
       const found = await findMade(limitReached(result, options) !== null);
       if ('failure' in found) reason = found.failure;
@@ -171,9 +175,9 @@ export class AttemptOutcome {
       // reads the premature report before the ledger commits.
       await this.context.clock.sleep(500);
     }
-    const outcome = await this.parts.commit.success(attempt, files);
+    const outcome = await this.parts.commit.commitSuccess(attempt, files);
     if ('lost' in outcome) return this.releaseAttempt(lease, result);
-    if (!('changed' in outcome)) return this.account(lease, outcome);
+    if (!('changed' in outcome)) return this.reportCommit(lease, outcome);
     // The staged files were modified between being listed and being committed. That counts as a
     // failure only if the command could have caused it. Without {out}, the stage holds only the
     // output that flockstep captured, so the item simply runs again.
@@ -226,13 +230,14 @@ export class AttemptOutcome {
 
   /** An attempt has a stage if it has an {out} directory or its command wrote long output. */
   private hasStage(result?: CommandResult): boolean {
-    return this.parts.needsOut || hasSpool(result);
+    return this.parts.needsOut || hasSpooledOutput(result);
   }
 
   /** Throws E_NO_SPACE if the disk is full, or was when the command wrote to {out}. */
   private async checkFreeSpace(lease: Lease, reason: string, result: CommandResult): Promise<void> {
-    const full = await this.context.corpus.lacksRoom();
-    if (full !== '') return this.stopForSpace(lease, result, `failed (${reason}) and ${full}`);
+    const noSpaceText = await this.context.corpus.lacksRoom();
+    if (noSpaceText !== '')
+      return this.stopForSpace(lease, result, `failed (${reason}) and ${noSpaceText}`);
     const line = this.parts.needsOut ? await fullDiskLineOf(result, this.context.corpus) : null;
     if (line === null) return;
     const advice = 'if this item still fails after you free space, skip it with `flockstep cancel`';
@@ -273,14 +278,14 @@ export class AttemptOutcome {
    * Ends an attempt that was stopped, rather than having failed. The item is normally released, but
    * fails once it has used up the overruns that `--max-interruptions` allows (interruptions.ts).
    */
-  private interrupt(lease: Lease, failure: Failure): Promise<void> {
+  private endInterruptedAttempt(lease: Lease, failure: Failure): Promise<void> {
     const { interruptions } = this.parts;
     const { result } = failure;
     const cause = interruptions.causeOf(lease, result?.interruptedBy !== undefined);
     const reason =
       cause === 'overrun' ? interruptions.finalOverrunReason(lease, result?.durationMs ?? 0) : null;
     if (cause === 'overrun' && result !== undefined && this.context.options.explore !== undefined)
-      return this.endLongExecution(lease, result, reason !== null);
+      return this.endExplorationOverrun(lease, result, reason !== null);
     if (reason === null) return this.releaseAttempt(lease, result, cause);
     return this.fail(lease, reason, { ...failure, final: true });
   }
@@ -291,7 +296,11 @@ export class AttemptOutcome {
    * because the next run may have more time. The last overrun that `--max-interruptions` allows is
    * treated as a timeout [P-169].
    */
-  private endLongExecution(lease: Lease, result: CommandResult, isLast: boolean): Promise<void> {
+  private endExplorationOverrun(
+    lease: Lease,
+    result: CommandResult,
+    isLast: boolean,
+  ): Promise<void> {
     if (result.hasLostChildren === true) return this.releaseAttempt(lease, result, 'overrun');
     const next = isLast
       ? 'This input has reached --max-interruptions, so it counts as done'
@@ -330,7 +339,7 @@ export class AttemptOutcome {
     const finding = findingOf(result, options);
     const limits = limitsOf(lease, options);
     const summary = summarizeAttempt(result, lease, { host, finding, cause, limits });
-    needsRecord ||= result.directories !== undefined || hasSpool(result);
+    needsRecord ||= result.directories !== undefined || hasSpooledOutput(result);
     return { lease, result, summary, hasStage: this.hasStage(result), needsRecord };
   }
 
@@ -342,7 +351,7 @@ export class AttemptOutcome {
   }
 
   /** Adds a result's files as new items, if the job calls for that, as with `--feedback`. */
-  async adopt(parent: string, files: readonly OutputFile[]): Promise<void> {
+  async addOutputsAsItems(parent: string, files: readonly OutputFile[]): Promise<void> {
     const items = this.context.workload.itemsOf(parent, files);
     if (items.length === 0 || isMapCall(parent)) return;
     const { added } = await this.context.ledger.add(items);
@@ -350,15 +359,15 @@ export class AttemptOutcome {
   }
 
   /** Counts and reports the ledger's response to the commit of a successful attempt. */
-  private async account(
+  private async reportCommit(
     lease: Lease,
-    moved: Pick<Moved, 'ok'> & { readonly refusal?: string },
+    transition: Pick<Moved, 'ok'> & { readonly refusal?: string },
   ): Promise<void> {
-    const refusal = moved.refusal === 'duplicate' ? 'duplicate' : 'stale';
-    if (moved.ok) this.parts.counters.published += 1;
+    const refusal = transition.refusal === 'duplicate' ? 'duplicate' : 'stale';
+    if (transition.ok) this.parts.counters.published += 1;
     else if (refusal === 'duplicate') this.parts.counters.duplicatesRefused += 1;
     else this.parts.counters.staleRefused += 1;
-    await this.reportSettlement(lease, moved.ok ? 'published' : refusal);
+    await this.reportSettlement(lease, transition.ok ? 'published' : refusal);
   }
 
   /**
@@ -371,24 +380,25 @@ export class AttemptOutcome {
     // A command that this master killed has not failed, so its item waits for the next run.
     const isReleased = this.parts.isDraining() || isSuspended(failure.result);
     if (isReleased && decodeAttemptFailure(reason) === 'stopped')
-      return this.interrupt(lease, failure);
+      return this.endInterruptedAttempt(lease, failure);
     const hasUnlistedFiles = needsOut && result !== undefined && files === undefined;
-    if (!hasUnlistedFiles || lease.attempts < this.retryAfter(lease, failure).limit)
+    if (!hasUnlistedFiles || lease.attempts < this.retryDecisionFor(lease, failure).limit)
       return this.recordFailure(lease, reason, failure);
     const inventory = await this.context.corpus.inventory(lease.item, lease.token);
-    const limit = 'refused' in inventory && inventory.isOverLimit ? `; ${inventory.refused}` : '';
-    const left = { result: withDirectories(result, inventory), files: filesIn(inventory) };
-    return this.recordFailure(lease, reason + limit, { ...failure, ...left });
+    const overLimitText =
+      'refused' in inventory && inventory.isOverLimit ? `; ${inventory.refused}` : '';
+    const leftBehind = { result: withDirectories(result, inventory), files: filesIn(inventory) };
+    return this.recordFailure(lease, reason + overLimitText, { ...failure, ...leftBehind });
   }
 
-  private retryAfter(lease: Lease, failure: Failure): Retry {
+  private retryDecisionFor(lease: Lease, failure: Failure): Retry {
     return failure.final ? NO_RETRY : decideRetry(lease, failure, this.context.options);
   }
 
   /** Whether this failed attempt makes the item fail permanently. */
   isLastAttempt(lease: Lease, result: CommandResult): boolean {
     const cause = failureCauseOf(result, this.context.options);
-    return lease.attempts >= this.retryAfter(lease, { final: false, result, cause }).limit;
+    return lease.attempts >= this.retryDecisionFor(lease, { final: false, result, cause }).limit;
   }
 
   private async recordFailure(lease: Lease, reason: string, failure: Failure): Promise<void> {
@@ -404,15 +414,17 @@ export class AttemptOutcome {
           );
     const details =
       result === undefined ? {} : { result: attempt.summary, said: failureMessageOf(result) };
-    const about = { final, ...this.retryAfter(lease, failure), ...details };
+    const about = { final, ...this.retryDecisionFor(lease, failure), ...details };
     const counted = { ...about, reason: boundedText(reason) };
     this.context.ledger.claims.recordFailure(lease.name ?? lease.item, counted, result?.isOfHost);
-    const moved = await this.parts.commit.failure(attempt, reason, about, files);
-    if ('lost' in moved) return this.releaseAttempt(lease, result);
-    if (moved.ok && moved.phase === 'failed') return this.reportFailed(lease, reason, details.said);
-    if (moved.ok) this.context.emit({ kind: 'attempt-failed', ...lease, reason, final: false });
+    const transition = await this.parts.commit.failure(attempt, reason, about, files);
+    if ('lost' in transition) return this.releaseAttempt(lease, result);
+    if (transition.ok && transition.phase === 'failed')
+      return this.reportFailed(lease, reason, details.said);
+    if (transition.ok)
+      this.context.emit({ kind: 'attempt-failed', ...lease, reason, final: false });
     else this.parts.counters.staleRefused += 1;
-    await this.reportSettlement(lease, moved.ok ? 'retried' : 'stale');
+    await this.reportSettlement(lease, transition.ok ? 'retried' : 'stale');
   }
 
   /**
@@ -422,8 +434,8 @@ export class AttemptOutcome {
   async failAfterLosses(lease: Lease, losses: number, worker: number): Promise<void> {
     const reason = `its master died ${losses} time${losses === 1 ? '' : 's'}`;
     const attempt = this.emptyAttempt(lease, true, worker);
-    const moved = await this.parts.commit.failure(attempt, reason, { final: true });
-    if ('ok' in moved && moved.ok) await this.reportFailed(lease, reason);
+    const transition = await this.parts.commit.failure(attempt, reason, { final: true });
+    if ('ok' in transition && transition.ok) await this.reportFailed(lease, reason);
     else this.parts.counters.staleRefused += 1;
   }
 

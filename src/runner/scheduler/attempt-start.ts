@@ -10,7 +10,7 @@ import type { Lease } from '../ledger/ledger.ts';
 import { lossesAlone } from '../ledger/rules/lease.ts';
 import { itemContentOf } from '../ledger/rules/requests.ts';
 import type { ResourceAdmission } from './admission.ts';
-import { assignmentBuilder, type AssignmentBuilder } from './assignment.ts';
+import { createAssignmentBuilder, type AssignmentBuilder } from './assignment.ts';
 import { DependencyRecorder } from '../changes/attempt-dependencies.ts';
 import type { AttemptOutcome } from './attempt-outcome.ts';
 import type { Backlog } from './backlog.ts';
@@ -53,7 +53,7 @@ export class AttemptStart {
   constructor(context: WorkContext, parts: Parts) {
     this.context = context;
     this.parts = parts;
-    this.assignmentOf = assignmentBuilder(context, parts.admission);
+    this.assignmentOf = createAssignmentBuilder(context, parts.admission);
     this.dependencies =
       context.dependencies && new DependencyRecorder(context, context.dependencies);
   }
@@ -63,7 +63,7 @@ export class AttemptStart {
     if (admission === null) return this.start(worker, lease);
     if (!admission.admit(lease)) return this.cancelStart(worker, lease, false);
     return this.start(worker, lease).finally(() => {
-      if (!this.parts.isRunning(lease)) admission.dismiss(lease);
+      if (!this.parts.isRunning(lease)) admission.freeResources(lease);
     });
   }
 
@@ -80,8 +80,8 @@ export class AttemptStart {
     if (!('path' in opened)) {
       this.parts.slots.giveBack(worker);
       if (!('unseen' in opened)) this.parts.backlog.noteFailure(0, false);
-      if ('missing' in opened) return this.parts.outcome.miss(lease, opened);
-      if ('changed' in opened) return this.parts.outcome.replace(lease, opened.changed);
+      if ('missing' in opened) return this.parts.outcome.recordMissingInput(lease, opened);
+      if ('changed' in opened) return this.parts.outcome.replaceChangedInput(lease, opened.changed);
       this.parts.tick();
       return this.awaitContent(lease);
     }
@@ -190,7 +190,7 @@ export class AttemptStart {
   private async awaitContent(lease: Lease): Promise<void> {
     const { ledger } = this.context;
     const isOver = (): boolean => isDraining(this.parts.gate()) || ledger.wasRevoked(lease);
-    const visibility = await this.parts.contents.await(lease, isOver);
+    const visibility = await this.parts.contents.awaitVisible(lease, isOver);
     if (typeof visibility === 'object')
       return this.parts.outcome.fail(lease, visibility.lost, { final: true });
     if (visibility === 'seen' && !isOver()) this.parts.queue.addFirst(lease);
@@ -204,13 +204,13 @@ export class AttemptStart {
   private async cancelStart(
     worker: number,
     lease: Lease,
-    staged: boolean,
+    hasStagingDirectory: boolean,
     hasCleaned = false,
   ): Promise<void> {
     const { ledger } = this.context;
     this.parts.slots.giveBack(worker);
     if (!ledger.wasRevoked(lease))
       await (hasCleaned ? ledger.release(lease) : this.parts.queue.release([lease]));
-    if (staged) await this.context.corpus.discard(lease.item, lease.token);
+    if (hasStagingDirectory) await this.context.corpus.discard(lease.item, lease.token);
   }
 }

@@ -66,7 +66,7 @@ const OUT_OF_MEMORY =
   '(--memory-per-item lets fewer commands run at once)';
 
 /** The signals with which a program crashes. */
-const CRASHES: ReadonlySet<string> = new Set([
+const CRASH_SIGNALS: ReadonlySet<string> = new Set([
   'SIGABRT',
   'SIGBUS',
   'SIGFPE',
@@ -80,7 +80,7 @@ const CRASHES: ReadonlySet<string> = new Set([
 export const findingOf = (
   { signal, timedOut }: Pick<CommandResult, 'signal' | 'timedOut'>,
   { feedback }: Pick<TaskOptions, 'feedback'>,
-): 'crash' | null => (feedback && !timedOut && CRASHES.has(signal ?? '') ? 'crash' : null);
+): 'crash' | null => (feedback && !timedOut && CRASH_SIGNALS.has(signal ?? '') ? 'crash' : null);
 
 /** False for an agent's item that timed out: it has no process, and so no exit status or signal. */
 const hasProcessEnded = ({ exitStatus, signal }: CommandResult): boolean =>
@@ -90,20 +90,20 @@ const hasProcessEnded = ({ exitStatus, signal }: CommandResult): boolean =>
  * True if the command of a --feedback job was ended by its time limit. Such a command is searching
  * for new inputs, so the timeout is not a failure, and the files that it wrote are still used.
  */
-const isEndedSearch = (
+const isTimedOutSearch = (
   result: CommandResult,
   { feedback }: Pick<TaskOptions, 'feedback'>,
 ): boolean => feedback && result.timedOut && hasProcessEnded(result);
 
 /**
- * For a result that `failureOf` treats as a success, returns the limit (time or memory) for which
- * the command was killed, if any.
+ * For a result that `failureReasonOf` treats as a success, returns the limit (time or memory) for
+ * which the command was killed, if any.
  */
 export const limitReached = (
   result: CommandResult,
   options: Pick<TaskOptions, 'feedback'>,
 ): LimitName | null => {
-  if (result.timedOut && !isEndedSearch(result, options)) return 'timeout';
+  if (result.timedOut && !isTimedOutSearch(result, options)) return 'timeout';
   return result.exceededMemory === true ? 'memory' : null;
 };
 
@@ -111,7 +111,7 @@ export const limitReached = (
  * Returns why the attempt has failed, or null if it has succeeded. `draining` means that the master
  * is shutting down, so a command that a signal ended counts as stopped with the job.
  */
-export const failureOf = (
+export const failureReasonOf = (
   result: CommandResult,
   options: Pick<TaskOptions, 'acceptExit' | 'feedback' | 'enforceMemory' | 'explore'>,
   draining: boolean,
@@ -122,7 +122,7 @@ export const failureOf = (
   if (result.startError !== null) return NOT_STARTED + result.startError;
   const isAcceptedLimit = (limit: LimitName): boolean =>
     accepts(acceptExit, limit) && !raisable.includes(limit);
-  const isOutOfTime = isEndedSearch(result, options);
+  const isOutOfTime = isTimedOutSearch(result, options);
   if (result.timedOut && !isOutOfTime)
     return isAcceptedLimit('timeout') && hasProcessEnded(result) ? null : timeLimitText(timeoutMs);
   const { signal, exitStatus, interruptedBy, isStopped = false, lackedMemory = false } = result;
@@ -147,7 +147,10 @@ export const failureOf = (
   return signal === null ? exitStatusText(status) : `ended by signal ${signal}`;
 };
 
-/** The cause of a result that `failureOf` counts as a failure. Null if the command is not to blame. */
+/**
+ * The cause of a result that `failureReasonOf` counts as a failure. Null if the command is not to
+ * blame.
+ */
 export const failureCauseOf = (
   result: CommandResult,
   options: Pick<TaskOptions, 'feedback' | 'explore'>,
@@ -156,7 +159,7 @@ export const failureCauseOf = (
   // status. In an exploration, it means that the children could not be evaluated, which is not the
   // command's fault.
   if (result.failed !== undefined) return options.explore === undefined ? 'exit' : null;
-  if (result.timedOut && !isEndedSearch(result, options)) return 'timeout';
+  if (result.timedOut && !isTimedOutSearch(result, options)) return 'timeout';
   const isInterrupted = result.isStopped === true || result.interruptedBy !== undefined;
   if (result.startError !== null || isInterrupted) return null;
   if (result.exceededMemory === true || result.lackedMemory === true) return 'memory';

@@ -45,7 +45,7 @@ export class Backlog {
    * The failures that occurred since the lock proof was last valid. They cannot be written to the
    * ledger yet.
    */
-  private uncounted = { quickInARow: 0, hasFinal: false };
+  private unrecordedFailures = { quickInARow: 0, hasFinal: false };
 
   constructor(context: BacklogContext) {
     this.context = context;
@@ -67,18 +67,18 @@ export class Backlog {
    */
   get blocksStarts(): boolean {
     const { hasValidProof, limitsFailures } = this.context;
-    if (hasValidProof()) this.uncounted = { quickInARow: 0, hasFinal: false };
-    const { quickInARow, hasFinal } = this.uncounted;
+    if (hasValidProof()) this.unrecordedFailures = { quickInARow: 0, hasFinal: false };
+    const { quickInARow, hasFinal } = this.unrecordedFailures;
     return this.bytes >= BYTES_MAX || quickInARow >= FAILURES_MIN || (limitsFailures && hasFinal);
   }
 
   noteSuccess(): void {
-    this.uncounted.quickInARow = 0;
+    this.unrecordedFailures.quickInARow = 0;
   }
 
   noteFailure(durationMs: number, isFinal: boolean): void {
-    if (durationMs < QUICK_MS) this.uncounted.quickInARow += 1;
-    if (isFinal) this.uncounted.hasFinal = true;
+    if (durationMs < QUICK_MS) this.unrecordedFailures.quickInARow += 1;
+    if (isFinal) this.unrecordedFailures.hasFinal = true;
   }
 
   /**

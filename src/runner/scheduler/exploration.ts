@@ -3,8 +3,8 @@
  * that is local to this host. The attempt occupies its worker until their coverage has been
  * evaluated, so that the worker's next item can be one of those children.
  */
-import { hasSpool } from '../commit/commit.ts';
-import { batchOf, type Explorer } from '../explore/explorer.ts';
+import { hasSpooledOutput } from '../commit/commit.ts';
+import { batchNameOf, type Explorer } from '../explore/explorer.ts';
 import type { Lease } from '../ledger/ledger.ts';
 import type { CopiedInput, ChildrenPort } from '../../base/ports/children.ts';
 import type { HybridPort } from '../../base/ports/hybrid.ts';
@@ -27,7 +27,7 @@ interface ExplorationContext extends Pick<WorkContext, 'options' | 'ledger' | 'h
 }
 
 /** A command's result, and a promise for its final form once the children have been evaluated. */
-interface Pending {
+interface PendingEvaluation {
   readonly result: CommandResult;
   readonly evaluated: Promise<CommandResult>;
 }
@@ -43,7 +43,7 @@ export class Exploration implements Workload {
   readonly itemsOf: Workload['itemsOf'];
   private readonly context: ExplorationContext;
   /** The attempts whose children are being evaluated, and which still hold their workers. */
-  private readonly pending = new Map<RunningAttempt, Pending>();
+  private readonly pending = new Map<RunningAttempt, PendingEvaluation>();
   /**
    * The items whose results have not yet been submitted to the ledger, each with a promise that
    * resolves when that happens.
@@ -65,15 +65,15 @@ export class Exploration implements Workload {
   }
 
   outOf(lease: Lease): string {
-    return this.context.children.outOf(batchOf(lease));
+    return this.context.children.outOf(batchNameOf(lease));
   }
 
   async copyInput(lease: Lease, path: string): Promise<CopiedInput> {
-    return (await this.context.children.copyInput?.(batchOf(lease), path)) ?? {};
+    return (await this.context.children.copyInput?.(batchNameOf(lease), path)) ?? {};
   }
 
   configure(worker: number, assignment: Assignment): Assignment {
-    return this.context.children.equip(batchOf(assignment), worker, assignment);
+    return this.context.children.equip(batchNameOf(assignment), worker, assignment);
   }
 
   evaluate(loop: WorkLoop, running: RunningAttempt, result: CommandResult): void {
@@ -99,7 +99,7 @@ export class Exploration implements Workload {
     // The next claim normally waits for this result (see `beforeClaim`). Skip that if the command's
     // output was long enough to be written to a file, because that file must be synced before the
     // result can be submitted.
-    if (hasSpool(result)) return store();
+    if (hasSpooledOutput(result)) return store();
     this.unsubmitted.set(lease.item, this.unsubmitted.get(lease.item) ?? deferred());
     return store().finally(() => this.noteSubmitted(lease));
   }

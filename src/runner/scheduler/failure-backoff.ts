@@ -17,7 +17,7 @@ const NEGLECT_MS_MAX = 60_000;
 export class FailureBackoff {
   /** Generates the growing intervals between trials. Null while this master is not backing off. */
   private nextPauseMs: (() => number) | null = null;
-  private untilMs = 0;
+  private nextTrialAtMs = 0;
   /** The start of the current period in which items are pending but no other master holds any. */
   private neglectedSinceMs: number | null = null;
 
@@ -40,7 +40,7 @@ export class FailureBackoff {
       this.nextPauseMs = null;
       return 'works';
     }
-    if (this.nextPauseMs !== null) return nowMs < this.untilMs ? 'rests' : 'tries';
+    if (this.nextPauseMs !== null) return nowMs < this.nextTrialAtMs ? 'rests' : 'tries';
     this.pause(nowMs);
     return 'begins';
   }
@@ -48,6 +48,6 @@ export class FailureBackoff {
   /** Doubles the interval. Call this after each trial. */
   pause(nowMs: number): void {
     this.nextPauseMs ??= doublingPauses(PAUSE_MS_MIN, PAUSE_MS_MAX);
-    this.untilMs = nowMs + this.nextPauseMs();
+    this.nextTrialAtMs = nowMs + this.nextPauseMs();
   }
 }

@@ -22,7 +22,7 @@ const BYTES_PER_SECOND = 2 ** 30;
 /**
  * True if an error line may be about {out}: it names the staging directory, or no absolute path.
  */
-const mayMeanOut = (line: string): boolean =>
+const mayReferToOut = (line: string): boolean =>
   line.includes(STAGE_DIRECTORY) || !ABSOLUTE_PATH.test(line);
 
 /**
@@ -42,7 +42,7 @@ export const fullDiskLineOf = async (
     .toString('utf8')
     .split('\n');
   const line = lines.slice(-LINES_SEARCHED).find((each) => NO_SPACE.test(each));
-  if (line === undefined || timedOut || !mayMeanOut(line)) return null;
+  if (line === undefined || timedOut || !mayReferToOut(line)) return null;
   if (/quota/i.test(line)) return lastLine(line);
   const writableBytes = Math.max(1, durationMs / 1000) * BYTES_PER_SECOND;
   return (await corpus.lacksRoom(writableBytes)) === '' ? null : lastLine(line);

@@ -44,7 +44,7 @@ import { withRetry } from '../../base/async/retry-policy.ts';
 import {
   NEW_IMPORT,
   awaitsOthers,
-  isOpen,
+  mayAddInputs,
   needsNames,
   stepImport,
   type ImportEvent,
@@ -88,7 +88,7 @@ const TURNS_FOR_ROOT = 8;
  * The time that it takes to find all the files initially present in a watched directory, including
  * the wait for them to stop changing.
  */
-const WATCHED_MS = 2_000;
+const INITIAL_WATCH_MS = 2_000;
 
 export class InputImport {
   /**
@@ -104,13 +104,13 @@ export class InputImport {
   private readonly context: ImportContext;
   private readonly scanAbort = new AbortController();
   /** The share to scan next. */
-  private wanted: Share | null = null;
+  private nextShare: Share | null = null;
   private scanning: Promise<boolean> | null = null;
   /** The number of masters among which the current scan is divided. */
   private sharers = 1;
   private batch: FoundInput[] = [];
   /** The first few inputs found, as a sample for `firstValues`. */
-  private readonly first: FoundInput[] = [];
+  private readonly sampledInputs: FoundInput[] = [];
   private found = 0;
   /** The items that the current scan has selected. */
   private selected = new KeyChecksum();
@@ -125,7 +125,7 @@ export class InputImport {
   /** When the scan of a watched directory first caught up with its contents. */
   private firstPauseMs: number | null = null;
   /** True once the initial content of a watched directory is known. */
-  hasWatched = false;
+  hasInitialFiles = false;
   /**
    * True if `end` was called while a scan or a directory watch could still have found more inputs.
    */
@@ -134,7 +134,7 @@ export class InputImport {
    * The number of items at the last poll, and when the job last gained an item or had an unfinished
    * one.
    */
-  private quiet = { items: -1, sinceMs: 0 };
+  private lastActivity = { items: -1, sinceMs: 0 };
 
   /** Runs a file operation, and retries it after transient errors. */
   private readonly persist = async <T>(step: () => Promise<T>): Promise<T> =>
@@ -178,12 +178,12 @@ export class InputImport {
 
   /** Returns the placeholder values of the first few inputs that this master found. */
   firstValues(): ListedValues[] {
-    return this.first.flatMap((input) => this.context.corpus.valuesOf?.(input) ?? []);
+    return this.sampledInputs.flatMap((input) => this.context.corpus.valuesOf?.(input) ?? []);
   }
 
   /** True while more inputs may be added. */
-  get isOpen(): boolean {
-    return isOpen(this.state);
+  get mayAddInputs(): boolean {
+    return mayAddInputs(this.state);
   }
 
   /**
@@ -215,8 +215,8 @@ export class InputImport {
     if (share === null) return;
     this.step({ kind: 'second-scan-began' });
     try {
-      const whole = await this.matchingListing(share);
-      if (whole !== null) this.reportCounts(whole);
+      const rootListing = await this.matchingListing(share);
+      if (rootListing !== null) this.reportCounts(rootListing);
       else if (!this.scanAbort.signal.aborted) await this.addMissing(share);
     } finally {
       this.step({ kind: 'scan-ended' });
@@ -233,9 +233,9 @@ export class InputImport {
     const { signal } = this.scanAbort;
     const digest = listingDigest();
     // Select no input: this scan only lists the names, to compute their digest.
-    const nothing = { rank: 1, size: 1, only: () => false, persist: this.persist };
-    for await (const entry of corpus.scan({ ...nothing, signal, listed: digest.add }))
-      await this.take(entry);
+    const namesOnly = { rank: 1, size: 1, only: () => false, persist: this.persist };
+    for await (const entry of corpus.scan({ ...namesOnly, signal, listed: digest.add }))
+      await this.handleEntry(entry);
     const names = digest.end();
     for (let turns = rank < size ? 0 : TURNS_FOR_ROOT + rank - size; ; turns--) {
       const { listing } = ledger.owners;
@@ -251,18 +251,18 @@ export class InputImport {
    */
   private async addMissing(share: Share): Promise<void> {
     const { ledger, clock, corpus } = this.context;
-    await ledger.recoverDeferred();
+    await ledger.recoverSkippedShards();
     await ledger.catchUp();
     const isKnown = ledger.selector.lookup('selection');
-    const unlisted = ledger.addedInputs.takeNames();
-    const taken = new Set<string>();
+    const addedByOthers = ledger.addedInputs.takeIdentities();
+    const missing = new Set<string>();
     this.found = 0;
     const only = (name: string, origin?: string): boolean => {
       const identity = ledger.selector.identityOf(name, origin);
-      unlisted.delete(identity);
+      addedByOthers.delete(identity);
       if (isKnown(identity)) this.found += 1;
-      else if (!this.refused.has(name)) taken.add(identity);
-      return taken.has(identity);
+      else if (!this.refused.has(name)) missing.add(identity);
+      return missing.has(identity);
     };
     const { signal } = this.scanAbort;
     const { persist } = this;
@@ -274,14 +274,14 @@ export class InputImport {
       // A rejected input in another master's share has already been reported by that master.
       const isReported =
         entry.kind === 'refused' && rankOfRefusal(entry, share.size) !== share.rank;
-      if (!isReported) await this.take(entry);
+      if (!isReported) await this.handleEntry(entry);
     }
     await this.flushAll();
-    this.found += unlisted.size;
-    this.isUncounted = (name) => !isKnown(name) && !taken.has(name);
+    this.found += addedByOthers.size;
+    this.isUncounted = (name) => !isKnown(name) && !missing.has(name);
     this.step({ kind: 'counting-began' });
     void clock.sleep(COUNT_MS, signal).then(() => {
-      const counts = this.counts();
+      const counts = this.takeCounts();
       if (!signal.aborted) this.listing = { names: digest.end(), shares: 1, ...counts };
       this.reportCounts(counts);
     });
@@ -292,12 +292,12 @@ export class InputImport {
    * input, and otherwise after that scan. Resolves to false if `end` interrupted the scan.
    */
   requestScan(share: Share): Promise<boolean> {
-    this.wanted = share;
-    this.scanning ??= this.run().then(
-      (isWhole) => {
+    this.nextShare = share;
+    this.scanning ??= this.runScans().then(
+      (isComplete) => {
         this.scanning = null;
-        const { wanted } = this;
-        return wanted === null || !isWhole ? isWhole : this.requestScan(wanted);
+        const { nextShare } = this;
+        return nextShare === null || !isComplete ? isComplete : this.requestScan(nextShare);
       },
       (error: unknown) => {
         this.scanning = null;
@@ -308,18 +308,19 @@ export class InputImport {
   }
 
   /** Scans the requested shares in turn. Resolves to false if `end` interrupted the scan. */
-  private async run(): Promise<boolean> {
+  private async runScans(): Promise<boolean> {
     const { signal } = this.scanAbort;
     this.step({ kind: 'scan-began' });
     const { ledger } = this.context;
-    if (this.wanted !== null && this.wanted.rank < this.wanted.size) await ledger.recoverDeferred();
+    if (this.nextShare !== null && this.nextShare.rank < this.nextShare.size)
+      await ledger.recoverSkippedShards();
     try {
       const beforeScan = this.context.dependencies?.beforeScan;
       if (beforeScan !== undefined) await beforeScan(signal);
-      while (this.wanted !== null && !signal.aborted) {
-        const { rank, size } = this.wanted;
+      while (this.nextShare !== null && !signal.aborted) {
+        const { rank, size } = this.nextShare;
         const digest = listingDigest();
-        const about = {
+        const scanOptions = {
           signal,
           known: knownInputsLookup(ledger.selector, ledger.addedInputs.before),
           persist: this.persist,
@@ -327,7 +328,7 @@ export class InputImport {
           flush: this.flushForScan,
           overlaps: size === 1 && ledger.owners.masters > 1,
         };
-        await this.scanShare({ rank, size, ...about });
+        await this.scanShare({ rank, size, ...scanOptions });
         this.noteShare({ rank, size }, digest.end());
         if (size > 1 && !isFaultInjected('no-second-scan'))
           this.step({ kind: 'share-scanned', share: { rank, size } });
@@ -364,24 +365,24 @@ export class InputImport {
       readonly signal: AbortSignal;
     },
   ): Promise<void> {
-    this.wanted = null;
+    this.nextShare = null;
     this.sharers = scan.size;
     this.selected = new KeyChecksum();
     const { selection } = this.context.ledger.selector;
     let isSelected = false;
-    const ofList: Partial<ScanShare> = {
+    const listHooks: Partial<ScanShare> = {
       reselect: async (list) => (isSelected = await this.reselect(list)),
       finishList: () => this.finishList(selection),
     };
-    for await (const entry of this.context.corpus.scan(Object.assign(scan, ofList))) {
+    for await (const entry of this.context.corpus.scan(Object.assign(scan, listHooks))) {
       if (scan.signal.aborted) return;
-      if (!isSelected) await this.take(entry);
+      if (!isSelected) await this.handleEntry(entry);
       else if (entry.kind === 'input') this.sample(entry.input);
-      if (entry.kind !== 'pause' || this.wanted === null) continue;
+      if (entry.kind !== 'pause' || this.nextShare === null) continue;
       // The cast undoes the narrowing to null: `requestScan` may have assigned the field during the
       // await.
-      const { rank, size } = this.wanted as Share;
-      this.wanted = null;
+      const { rank, size } = this.nextShare as Share;
+      this.nextShare = null;
       scan.rank = rank;
       scan.size = size;
     }
@@ -416,13 +417,13 @@ export class InputImport {
   }
 
   private sample(input: FoundInput): void {
-    if (this.first.length < SAMPLED_INPUTS) this.first.push(input);
+    if (this.sampledInputs.length < SAMPLED_INPUTS) this.sampledInputs.push(input);
   }
 
   /** Handles one entry of a scan: an input, a rejected input, or a pause in a watched directory. */
-  private async take(entry: ScanEntry): Promise<void> {
+  private async handleEntry(entry: ScanEntry): Promise<void> {
     const { counters, emit } = this.context;
-    if (entry.kind === 'pause') return this.pause();
+    if (entry.kind === 'pause') return this.handleWatchPause();
     this.context.onScanned?.(entry);
     await this.reopen();
     if (entry.kind === 'input') {
@@ -483,9 +484,9 @@ export class InputImport {
    * Counts the inputs that all masters found and added. For a watched directory, counts only this
    * master's inputs since its last report.
    */
-  private counts(): Counts {
+  private takeCounts(): Counts {
     const { addedInputs } = this.context.ledger;
-    const late = [...addedInputs.takeNames()].filter(this.isUncounted);
+    const late = [...addedInputs.takeIdentities()].filter(this.isUncounted);
     this.isUncounted = () => false;
     return { found: this.found + late.length, added: addedInputs.takeCount() };
   }
@@ -495,7 +496,7 @@ export class InputImport {
     const { report } = this.state;
     this.step({ kind: 'reported' });
     if (report === 'made') return;
-    const counted = this.counts();
+    const counted = this.takeCounts();
     const { found, added } = known ?? counted;
     this.context.emit({ kind: 'imported', found, added });
     this.found = 0;
@@ -505,23 +506,24 @@ export class InputImport {
    * Called whenever the scan of a watched directory has found every input that currently exists.
    * Adds them to the ledger, and checks whether the job has been idle for `watchIdleMs`.
    */
-  private async pause(): Promise<void> {
+  private async handleWatchPause(): Promise<void> {
     const { ledger, clock, options } = this.context;
     this.firstPauseMs ??= clock.now();
     if (this.batch.length > 0) await this.flush();
     await ledger.selector.kept.write();
-    if (this.isOpen) await this.rewritten.follow();
+    if (this.mayAddInputs) await this.rewritten.follow();
     // Withdrawing items writes to the ledger, so skip it once the import counts as closed: the vote
     // on ending the job, which forbids writes, may then start at any moment.
-    if (this.isOpen) await this.removeFailures(await this.rewritten.withdrawFailed());
+    if (this.mayAddInputs) await this.removeFailures(await this.rewritten.withdrawFailed());
     this.step({ kind: 'paused', hasFound: this.found > 0 });
     this.reportCounts();
     const { items, pending, leased, committing } = ledger.counts();
     const now = clock.now();
-    this.hasWatched = now - this.firstPauseMs >= WATCHED_MS && !this.scanAbort.signal.aborted;
-    if (items !== this.quiet.items || pending + leased + committing > 0)
-      this.quiet = { items, sinceMs: now };
-    const isIdle = now - this.quiet.sinceMs >= (options.watchIdleMs ?? Infinity);
+    this.hasInitialFiles =
+      now - this.firstPauseMs >= INITIAL_WATCH_MS && !this.scanAbort.signal.aborted;
+    if (items !== this.lastActivity.items || pending + leased + committing > 0)
+      this.lastActivity = { items, sinceMs: now };
+    const isIdle = now - this.lastActivity.sinceMs >= (options.watchIdleMs ?? Infinity);
     this.step({ kind: 'watch', watch: isIdle ? 'idle' : 'active' });
     if (isIdle) this.context.nudge();
   }

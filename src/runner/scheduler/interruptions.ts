@@ -56,12 +56,13 @@ export class Interruptions {
     const beganAtMs = this.beganAtMs.get(lease);
     const { readyAtMs, firstAtMs, context } = this;
     if (beganAtMs === undefined || readyAtMs === null || firstAtMs === null) return 'stop';
-    const timeMs = context.clock.now() - readyAtMs;
-    const isWhole =
-      beganAtMs - firstAtMs <= AFTER_FIRST_MAX * timeMs &&
-      beganAtMs - readyAtMs <= AFTER_READY_MAX * timeMs;
-    const isNearEnd = isSignalled && timeMs >= NEAR_END * (context.options.maxTime?.ms ?? Infinity);
-    return isWhole && (isNearEnd || context.isTimeUp?.() === true) ? 'overrun' : 'stop';
+    const runningMs = context.clock.now() - readyAtMs;
+    const hadNearlyAllTime =
+      beganAtMs - firstAtMs <= AFTER_FIRST_MAX * runningMs &&
+      beganAtMs - readyAtMs <= AFTER_READY_MAX * runningMs;
+    const isNearEnd =
+      isSignalled && runningMs >= NEAR_END * (context.options.maxTime?.ms ?? Infinity);
+    return hadNearlyAllTime && (isNearEnd || context.isTimeUp?.() === true) ? 'overrun' : 'stop';
   }
 
   /**

@@ -44,7 +44,7 @@ export class MapCalls {
    * The IDs of the members of all views that this master has worked in. A failure recorded by any
    * other master is attributed to an earlier run.
    */
-  private readonly companions = new Set<string>();
+  private readonly knownMembers = new Set<string>();
   private hasWithdrawn = false;
 
   constructor(work: Scheduler, context: Context) {
@@ -53,7 +53,7 @@ export class MapCalls {
   }
 
   enterView(members: readonly string[]): void {
-    for (const member of members) this.companions.add(member);
+    for (const member of members) this.knownMembers.add(member);
   }
 
   /**
@@ -65,10 +65,10 @@ export class MapCalls {
     const { ledger } = this.context;
     if (this.hasWithdrawn || !ledger.isFounder) return;
     this.hasWithdrawn = true;
-    const left = ledger.owners.own.flatMap(({ state }) =>
+    const leftovers = ledger.owners.own.flatMap(({ state }) =>
       [...state.pending, ...state.failed].filter(isMapCall),
     );
-    await Promise.all(left.map((item) => this.withdraw(item)));
+    await Promise.all(leftovers.map((item) => this.withdraw(item)));
   }
 
   /**
@@ -82,7 +82,7 @@ export class MapCalls {
       refuseUsage(
         'map cannot be used with --results table, because it needs a file for each result',
       );
-    await ledger.recoverDeferred();
+    await ledger.recoverSkippedShards();
     const items = calls.map(itemOf);
     const isStored = ({ item }: NewItem): boolean => {
       const state = ledger.item(item);
@@ -109,7 +109,7 @@ export class MapCalls {
    * `map` rejects on every member.
    */
   private isEarlierFailure({ phase, owner }: ItemState): boolean {
-    return phase === 'failed' && !this.companions.has(owner);
+    return phase === 'failed' && !this.knownMembers.has(owner);
   }
 
   /**

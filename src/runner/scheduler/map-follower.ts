@@ -32,7 +32,7 @@ export interface FollowerContext {
 }
 
 /** A call whose outcome has not been reported yet. */
-interface OpenCall {
+interface UnreportedCall {
   readonly index: number;
   readonly item: NewItem;
   /**
@@ -70,11 +70,11 @@ const textOf = (record: Result | null, stream: 'stdout' | 'stderr'): string =>
 
 export class MapFollower {
   private readonly context: FollowerContext;
-  private readonly open: Set<OpenCall>;
+  private readonly unreported: Set<UnreportedCall>;
 
   constructor(items: readonly NewItem[], context: FollowerContext) {
     this.context = context;
-    this.open = new Set(items.map((item, index) => ({ index, item })));
+    this.unreported = new Set(items.map((item, index) => ({ index, item })));
   }
 
   /**
@@ -84,7 +84,7 @@ export class MapFollower {
     const { ledger, clock } = this.context;
     const nextPauseMs = doublingPauses(POLL_MS_MIN, POLL_MS_MAX);
     while (!signal.aborted) {
-      const unread = ledger.owners.behind(true);
+      const unread = ledger.owners.catchUpTargets(true);
       if (unread !== null) await ledger.catchUp(unread);
       const outcomes = await this.poll();
       if (outcomes.length > 0) return outcomes;
@@ -98,7 +98,7 @@ export class MapFollower {
     const { ledger, corpus } = this.context;
     const reads: (() => Promise<void>)[] = [];
     let count = 0;
-    for (const call of this.open) {
+    for (const call of this.unreported) {
       if (++count > OUTCOMES_MAX) break;
       const state = call.ahead === undefined ? ledger.item(call.item.item) : null;
       if (state?.phase !== 'done') continue;
@@ -118,17 +118,17 @@ export class MapFollower {
     const absent: NewItem[] = [];
     let waiting = 0;
     let characters = 0;
-    for (const call of this.open) {
+    for (const call of this.unreported) {
       const state = ledger.item(call.item.item);
       if (state === null || state.phase === 'withdrawn' || isEarlierFailure(state)) {
         absent.push(call.item);
         continue;
       }
-      const isOpen = state.phase === 'pending' || state.phase === 'leased';
-      const outcome = isOpen ? null : await this.readOutcome(call, state);
+      const isUnfinished = state.phase === 'pending' || state.phase === 'leased';
+      const outcome = isUnfinished ? null : await this.readOutcome(call, state);
       if (outcome === null) waiting += 1;
       else {
-        this.open.delete(call);
+        this.unreported.delete(call);
         outcomes.push(outcome);
         characters += outcome.stdout.length + (outcome.failure?.stderr.length ?? 0);
       }
@@ -143,7 +143,7 @@ export class MapFollower {
    * Reads the outcome of a call. Returns null if its files are not visible on this host yet, or if
    * the call has to run again.
    */
-  private async readOutcome(call: OpenCall, state: ItemState): Promise<MapOutcome | null> {
+  private async readOutcome(call: UnreportedCall, state: ItemState): Promise<MapOutcome | null> {
     const { clock, corpus, timeoutMs } = this.context;
     const { ahead } = call;
     if (state.phase === 'done' && ahead?.token === state.grants && ahead.outcome !== null)
@@ -151,7 +151,7 @@ export class MapFollower {
     const nowMs = clock.now();
     const outcomeKey = `${state.phase} ${state.grants}`;
     if (call.unseen?.outcomeKey !== outcomeKey)
-      call.unseen = { outcomeKey: outcomeKey, sinceMs: nowMs, dueMs: nowMs };
+      call.unseen = { outcomeKey, sinceMs: nowMs, dueMs: nowMs };
     if (nowMs < call.unseen.dueMs) return null;
     const waitedMs = nowMs - call.unseen.sinceMs;
     call.unseen.dueMs = nowMs + Math.min(waitedMs, UNSEEN_POLL_MS_MAX);
@@ -171,7 +171,7 @@ export class MapFollower {
    * record file. Returns null if a file that it needs is not available on this host.
    */
   private async readResult(
-    { index, item: { item } }: OpenCall,
+    { index, item: { item } }: UnreportedCall,
     { sealed, record: digest }: ItemState,
   ): Promise<MapOutcome | null> {
     const { stored } = this.context;
@@ -190,7 +190,7 @@ export class MapFollower {
    * returns null until that record is visible or the wait `isOverdue`.
    */
   private async readFailure(
-    { index, item: { item } }: OpenCall,
+    { index, item: { item } }: UnreportedCall,
     { reason, grants }: ItemState,
     isOverdue: boolean,
   ): Promise<MapOutcome | null> {
@@ -201,7 +201,7 @@ export class MapFollower {
     return { index, stdout: textOf(record, 'stdout'), failure };
   }
 
-  private async repeat(call: OpenCall, { grants }: ItemState): Promise<void> {
+  private async repeat(call: UnreportedCall, { grants }: ItemState): Promise<void> {
     const { ledger, repeat } = this.context;
     // Another member may have requeued the call while this member was waiting for the files.
     if (ledger.item(call.item.item)?.grants !== grants) return;

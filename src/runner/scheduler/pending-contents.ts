@@ -89,7 +89,7 @@ export class PendingContents {
     return text === null ? this.corpus.open(openedItemOf(lease)) : { path: text };
   }
 
-  async await(lease: Lease, isOver: () => boolean): Promise<ContentVisibility> {
+  async awaitVisible(lease: Lease, isOver: () => boolean): Promise<ContentVisibility> {
     const { corpus, clock, timeoutMs } = this;
     const sinceMs = clock.now();
     this.waiting += 1;

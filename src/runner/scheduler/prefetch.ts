@@ -37,7 +37,7 @@ const PAUSE_MS = 1_000;
  * If commands are slow, prefetching stops once only this many pending items per worker remain in
  * the job. The value includes a margin, because the count of pending items may be stale.
  */
-const LAST_ROUNDS = 3;
+const LAST_ITEMS_PER_WORKER = 3;
 /** About the time that a released item needs to start on another master. */
 const HANDOVER_MS = 1_000;
 
@@ -127,7 +127,7 @@ export class Prefetch {
    * The number of queued leases that this master's workers will start sooner than an idle master
    * could take them over.
    */
-  get nearCount(): number {
+  get startingSoonCount(): number {
     return Math.floor((this.context.workers * HANDOVER_MS) / Math.max(this.averageMs, 1));
   }
 
@@ -158,8 +158,9 @@ export class Prefetch {
     // Return early if possible: counting the pending items visits every shard, and this method runs
     // several times per item.
     if (wanted === 0 || masters() === 1) return wanted;
-    const lastCount = this.averageMs < HANDOVER_MS ? 0 : LAST_ROUNDS * workers * masters();
-    const spare = Math.max(0, pending() - lastCount);
+    const reservedCount =
+      this.averageMs < HANDOVER_MS ? 0 : LAST_ITEMS_PER_WORKER * workers * masters();
+    const spare = Math.max(0, pending() - reservedCount);
     return Math.min(wanted, Math.floor(spare / (2 * masters())));
   }
 }

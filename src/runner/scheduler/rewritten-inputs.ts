@@ -48,11 +48,11 @@ export class RewrittenInputs {
   private readonly series = new Map<string | null, Series>();
   /** The entries of `series` that have unfinished versions. */
   private readonly followed = new Set<Series>();
-  private readonly named = new Set<string | null>();
+  private readonly warnedNames = new Set<string | null>();
   /** The latest version of each changed file, by file name. */
   private readonly latest = new Map<string | null, NewItem>();
   /** The number of failed items when they were last compared with `latest`. */
-  private failed = 0;
+  private lastFailedCount = 0;
 
   constructor(context: Context) {
     this.context = context;
@@ -106,10 +106,10 @@ export class RewrittenInputs {
     // Decide whether the file's own command may have made this change. With many files, a change
     // can be detected long after it happened, so the file's modification time is also compared with
     // when the command last ran.
-    const mayBeOwn =
+    const mayBeSelfWrite =
       this.context.clock.now() - series.ranAtMs < JUST_AFTER_MS ||
       Number(watchedNs) / 1e6 <= series.ranAtWallMs;
-    if (mayBeOwn) series.changes += 1;
+    if (mayBeSelfWrite) series.changes += 1;
     else if (series.open.size === 0) series.changes = 1;
     if (series.changes > CHANGES_IN_A_ROW_MAX) {
       // No command is pending or running on the file, so any further change comes from another
@@ -125,10 +125,10 @@ export class RewrittenInputs {
   }
 
   private warnAboutLoop({ name, item }: NewItem): void {
-    if (this.named.has(name) || this.named.size === FILES_NAMED_MAX) return;
-    this.named.add(name);
+    if (this.warnedNames.has(name) || this.warnedNames.size === FILES_NAMED_MAX) return;
+    this.warnedNames.add(name);
     const more =
-      this.named.size === FILES_NAMED_MAX ? ' (further such warnings are suppressed)' : '';
+      this.warnedNames.size === FILES_NAMED_MAX ? ' (further such warnings are suppressed)' : '';
     this.context.warn?.(
       `${name ?? item} changes whenever its command runs, so its latest content is not processed; ` +
         `under --watch, a command should not write to its input${more}`,
@@ -143,7 +143,7 @@ export class RewrittenInputs {
     const { selector } = this.ledger;
     const before = this.latest.get(item.name);
     this.latest.set(item.name, item);
-    this.failed = 0;
+    this.lastFailedCount = 0;
     await this.refresh();
     const key = selector.keyOf(item);
     const known = selector.stateOf(key);
@@ -175,11 +175,11 @@ export class RewrittenInputs {
   async withdrawFailed(): Promise<TakenLease[]> {
     if (this.latest.size > 0) this.endSupersededRetryDelays();
     const { failed } = this.ledger.counts();
-    if (this.latest.size === 0 || failed === this.failed) return [];
+    if (this.latest.size === 0 || failed === this.lastFailedCount) return [];
     await this.refresh();
     const corrected = new CorrectedInputs(this.ledger.selector);
     const withdrawn = await corrected.withdrawFailed([...this.latest.values()]);
-    this.failed = failed - withdrawn.length;
+    this.lastFailedCount = failed - withdrawn.length;
     return withdrawn;
   }
 }

@@ -40,7 +40,7 @@ export class WorkerSlots {
    * The number of slots, free or filled, of each worker in a queuing pool. Each result removes one
    * slot.
    */
-  private readonly open = new Map<number, number>();
+  private readonly slotCounts = new Map<number, number>();
   /**
    * A moving average of command durations, weighted so that a single slow command raises it
    * immediately.
@@ -130,23 +130,23 @@ export class WorkerSlots {
   /** Removes all slots of a worker. Returns false, and removes none, if any of them is in use. */
   recall(worker: number): boolean {
     const others = this.free.filter((each) => each !== worker);
-    if (this.free.length - others.length !== (this.open.get(worker) ?? 1)) return false;
+    if (this.free.length - others.length !== (this.slotCounts.get(worker) ?? 1)) return false;
     this.free.splice(0, Infinity, ...others);
-    this.open.delete(worker);
+    this.slotCounts.delete(worker);
     return true;
   }
 
   noteReady(worker: number): void {
     if (this.isQueuing) {
-      const open = this.open.get(worker) ?? 0;
-      if (open > 0 && !this.allowsMoreThan(open)) return;
-      this.open.set(worker, open + 1);
+      const slotCount = this.slotCounts.get(worker) ?? 0;
+      if (slotCount > 0 && !this.allowsMoreThan(slotCount)) return;
+      this.slotCounts.set(worker, slotCount + 1);
     }
     this.free.push(worker);
   }
 
-  /** Whether a worker that has `open` slots may get another, to queue one more assignment. */
-  private allowsMoreThan(open: number): boolean {
+  /** Whether a worker that has `slotCounts` slots may get another, to queue one more assignment. */
+  private allowsMoreThan(slotCount: number): boolean {
     const { pool, mayTakeAhead, masters } = this.context;
     if (this.turns !== undefined || this.context.startsAtOnce === true) return false;
     // Do not queue if the job has only one worker, whose items should run strictly in order. A
@@ -154,7 +154,7 @@ export class WorkerSlots {
     // assignment could overtake them.
     if (!mayTakeAhead || (pool.size === 1 && masters() === 1)) return false;
     const isQuick = this.recentMs < QUICK_COMMAND_MS;
-    return isQuick && open < SLOTS_MAX && open * this.recentMs < WORKER_QUEUE_MS;
+    return isQuick && slotCount < SLOTS_MAX && slotCount * this.recentMs < WORKER_QUEUE_MS;
   }
 
   noteAssigned(worker: number): void {
@@ -167,9 +167,9 @@ export class WorkerSlots {
    */
   noteResult(worker: number, durationMs: number | null): boolean {
     if (!this.isQueuing) return false;
-    const open = this.open.get(worker) ?? 0;
-    invariant(open > 0, 'each result belongs to an open slot');
-    this.open.set(worker, open - 1);
+    const slotCount = this.slotCounts.get(worker) ?? 0;
+    invariant(slotCount > 0, 'each result belongs to an open slot');
+    this.slotCounts.set(worker, slotCount - 1);
     // A returned assignment was stuck behind a slow command, so raise the average enough to stop
     // queuing.
     if (durationMs === null) this.recentMs = Math.max(this.recentMs, 4 * QUICK_COMMAND_MS);

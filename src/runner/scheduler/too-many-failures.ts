@@ -69,9 +69,9 @@ export class TooManyFailures {
     const { ledger, limit } = this;
     if (limit?.isPercentage !== true) return limit !== null;
     const counts = ledger.counts();
-    const open = counts.items - counts.done - counts.failed;
-    const retries = Math.min(open, ledger.claims.retries.size);
-    const done = counts.done + (this.hasSucceeded ? open - retries : 0);
+    const unfinished = counts.items - counts.done - counts.failed;
+    const retries = Math.min(unfinished, ledger.claims.retries.size);
+    const done = counts.done + (this.hasSucceeded ? unfinished - retries : 0);
     return limit.wouldStop({ ...counts, done }, retries);
   }
 
@@ -108,34 +108,34 @@ export class TooManyFailures {
       limit?.wouldStop(ledger.counts(), count) === true;
     if (!wouldStop(suspects.size) || !this.needsRetries) return false;
     if (this.mayBeOutage) return true;
-    let open = 0;
+    let ownSuspects = 0;
     for (const item of suspects) {
       const state = ledger.item(item);
       if (state?.phase !== 'pending' && state?.phase !== 'leased') suspects.delete(item);
       // Count only suspects that this master holds or is waiting to retry. It may never see the
       // outcome of those that other masters retry, so they could keep the hold in place forever.
-      else if (ledger.claims.isHeldOrDeferred(item, state)) open += 1;
+      else if (ledger.claims.isHeldOrDeferred(item, state)) ownSuspects += 1;
     }
-    return wouldStop(open);
+    return wouldStop(ownSuspects);
   }
 
   /**
    * True if every command on this master is failing. The limit may then be close, so the other
    * masters' counts are needed promptly.
    */
-  get isNear(): boolean {
+  get mayBeNearLimit(): boolean {
     return this.limit !== null && this.ledger.claims.isFailing;
   }
 
   /** Returns why the job must stop, or null. */
   check(): FlockstepError | null {
     const { ledger } = this;
-    const why = this.limit?.check(ledger.counts()) ?? null;
-    if (why === null) return null;
-    const examples = ledger.claims.health.examples.map(
+    const message = this.limit?.check(ledger.counts()) ?? null;
+    if (message === null) return null;
+    const examples = ledger.claims.health.recentFailures.map(
       ({ name, reason, said }) => `${name}: ${reason}${said === '' ? '' : `: ${said}`}`,
     );
-    this.reached = new FlockstepError('E_FAILURES', boundedText([why, ...examples].join('; ')));
+    this.reached = new FlockstepError('E_FAILURES', boundedText([message, ...examples].join('; ')));
     return this.reached;
   }
 

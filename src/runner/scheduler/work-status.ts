@@ -74,12 +74,14 @@ export class WorkStatus {
    */
   busy(held: number): number {
     const sinceMs = this.clock.now() - BETWEEN_MS;
-    const next = [...this.endedAtMs.values()].filter((endedMs) => endedMs > sinceMs).length;
+    const betweenCommands = [...this.endedAtMs.values()].filter(
+      (endedMs) => endedMs > sinceMs,
+    ).length;
     const { size } = this.running;
-    return Math.min(size + next, Math.max(size, held), this.workers);
+    return Math.min(size + betweenCommands, Math.max(size, held), this.workers);
   }
 
-  began(worker: number, item: Item): void {
+  noteStart(worker: number, item: Item): void {
     this.endedAtMs.delete(worker);
     this.running.set(item, this.clock.now());
   }
@@ -98,10 +100,10 @@ export class WorkStatus {
   /** `held` is the number of this master's leases. */
   report(held: number): StatusReport {
     const { workers } = this;
-    const [first] = this.running;
+    const [oldest] = this.running;
     const report = { workers, busy: this.busy(held), held, failures: [...this.failures] };
-    if (first === undefined) return report;
-    const [item, beganMs] = first;
+    if (oldest === undefined) return report;
+    const [item, beganMs] = oldest;
     const ranMs = Math.round(this.clock.now() - beganMs);
     return { ...report, slowest: { ...labelOf(item), ranMs } };
   }

@@ -19,7 +19,7 @@ import { CommitPath } from '../commit/commit.ts';
 import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { CommandResult } from '../../base/ports/workers.ts';
-import { failureOf, noCounters, type WorkCounters } from './attempt.ts';
+import { failureReasonOf, noCounters, type WorkCounters } from './attempt.ts';
 import { admittedNeeds, limitsOf } from './attempt-limits.ts';
 import { Backlog } from './backlog.ts';
 import { FairShare } from './fair-share.ts';
@@ -95,7 +95,7 @@ export class Scheduler {
    */
   readonly admission: ResourceAdmission | null;
   private readonly interruptions: Interruptions;
-  private readonly start: AttemptStart;
+  private readonly starter: AttemptStart;
   private gate: Gate = CLOSED_GATE;
   /**
    * The number of leases that have left the queue but whose command is not yet assigned to a
@@ -107,7 +107,7 @@ export class Scheduler {
   private isAdvanceDue = false;
   private hasWarnedOfHold = false;
   /** True while the start of the worker pool is deferred until the job has an unfinished item. */
-  private awaitsDemand: boolean;
+  private isPoolStartDeferred: boolean;
   private readonly backoff = new FailureBackoff();
   /**
    * Enforces `--max-failures`. It is also checked after a stop, so that every master reports the
@@ -117,7 +117,7 @@ export class Scheduler {
 
   constructor(context: WorkContext) {
     this.context = context;
-    this.awaitsDemand = context.startWorkers !== undefined;
+    this.isPoolStartDeferred = context.startWorkers !== undefined;
     const { counters } = this;
     const isFrozen = (): boolean => this.isHeldBy('ballot');
     this.imports = new InputImport({ ...context, counters, isFrozen });
@@ -126,7 +126,7 @@ export class Scheduler {
     this.queue = new LeaseQueue(context);
     this.commit = new CommitPath({
       ...context,
-      adopt: (item, files) => this.outcome.adopt(item, files),
+      adopt: (item, files) => this.outcome.addOutputsAsItems(item, files),
     });
     this.status = new WorkStatus(context);
     const needs = admittedNeeds(context.options);
@@ -162,7 +162,7 @@ export class Scheduler {
       // explicitly, as an agent's do. Items left for the other masters might never be requested
       // there.
       masters: () => (this.slots.areOnRequest ? 1 : masters()),
-      open: () => context.ledger.owners.openCount(),
+      open: () => context.ledger.owners.unfinishedCount(),
       commandMs: () => this.prefetch.commandMs,
     });
     this.outcome = new AttemptOutcome(context, {
@@ -174,7 +174,7 @@ export class Scheduler {
       isDraining: () => this.draining,
     });
     const { admission, backlog, contents, outcome, queue, slots } = this;
-    this.start = new AttemptStart(context, {
+    this.starter = new AttemptStart(context, {
       admission,
       backlog,
       contents,
@@ -232,7 +232,7 @@ export class Scheduler {
 
   /** True if no operation of this master is in progress. A drain waits for this. */
   get settled(): boolean {
-    return this.active === 0 && !this.imports.isOpen && !this.claiming;
+    return this.active === 0 && !this.imports.mayAddInputs && !this.claiming;
   }
 
   /**
@@ -279,8 +279,9 @@ export class Scheduler {
 
   /** The number of workers that are idle because there is no item to claim. */
   get idleWorkerCount(): number {
-    const isBusy = !mayTakeWork(this.gate) || this.claiming;
-    if (isBusy || this.slots.freeCount === 0 || this.context.ledger.claims.has('any')) return 0;
+    const cannotClaim = !mayTakeWork(this.gate) || this.claiming;
+    if (cannotClaim || this.slots.freeCount === 0 || this.context.ledger.claims.has('any'))
+      return 0;
     return Math.min(this.slots.freeCount, this.context.pool.size);
   }
 
@@ -353,7 +354,7 @@ export class Scheduler {
   private advance(): void {
     this.tick();
     const isRoutine = this.queue.length > 0 || this.isSteadyWithoutQueue;
-    if (!isRoutine || this.failures.isNear) this.context.nudge();
+    if (!isRoutine || this.failures.mayBeNearLimit) this.context.nudge();
   }
 
   /** Schedules a single `advance` for a whole batch of results or completed tasks. */
@@ -381,14 +382,14 @@ export class Scheduler {
   /** Assigns queued leases to free slots, and claims more before the workers run out. */
   tick(): void {
     if (this.isHeldBy('view')) return;
-    if (this.awaitsDemand) this.startWorkersIfNeeded();
+    if (this.isPoolStartDeferred) this.startWorkersIfNeeded();
     this.flushResults();
     this.context.workload.tick(this.loop);
     if (this.isHeldBy('user') && this.queue.length > 0) this.track(this.queue.releaseAll());
     if (!this.draining && this.failures.check() !== null) this.context.stop();
     const limit = this.draining ? 0 : this.claimLimit();
     if (this.slots.freeCount > 0) this.interruptions.noteReady();
-    this.admission?.observe();
+    this.admission?.recordCapacities();
     const startsMore = mayStart(this.gate) && !this.backlog.blocksStarts;
     const holdsNewItems = startsMore && limit === Infinity && this.failures.holdsNewItems;
     if (holdsNewItems) this.holdNewItems();
@@ -418,8 +419,8 @@ export class Scheduler {
    * too, because that master may release it for idle workers.
    */
   private startWorkersIfNeeded(): void {
-    if (this.draining || this.context.ledger.owners.openCount() === 0) return;
-    this.awaitsDemand = false;
+    if (this.draining || this.context.ledger.owners.unfinishedCount() === 0) return;
+    this.isPoolStartDeferred = false;
     this.context.startWorkers?.();
   }
 
@@ -431,7 +432,7 @@ export class Scheduler {
       if (this.context.ledger.wasRevoked(lease)) continue;
       const worker = this.slots.take();
       this.starting += 1;
-      this.track(this.start.startIfAdmitted(worker, lease).finally(() => (this.starting -= 1)));
+      this.track(this.starter.startIfAdmitted(worker, lease).finally(() => (this.starting -= 1)));
     }
   }
 
@@ -446,11 +447,11 @@ export class Scheduler {
     if (prefetch.isStuck) {
       prefetch.reset();
       this.track(this.queue.releaseAll());
-    } else if (queue.length > prefetch.nearCount && ledger.owners.hasIdleWorkers) {
+    } else if (queue.length > prefetch.startingSoonCount && ledger.owners.hasIdleWorkers) {
       // Release only if nothing is pending. Workers that stay idle despite pending items would not
       // take the released ones either.
       if (ledger.counts().pending === 0)
-        this.track(this.releaseQueued(queue.length - prefetch.nearCount));
+        this.track(this.releaseQueued(queue.length - prefetch.startingSoonCount));
     }
   }
 
@@ -527,8 +528,8 @@ export class Scheduler {
     // Leases held by other masters also show that they are working, because a master with long
     // commands rarely claims.
     const othersHold = trouble !== null && ledger.counts().leased > this.active;
-    const seen = othersHold ? { ...trouble, othersWork: true } : trouble;
-    const state = this.backoff.update(seen, { nowMs: clock.now(), isPending });
+    const currentTrouble = othersHold ? { ...trouble, othersWork: true } : trouble;
+    const state = this.backoff.update(currentTrouble, { nowMs: clock.now(), isPending });
     if (state === 'works') return Infinity;
     if (state === 'begins') {
       const { failures = 0, last = null } = trouble ?? {};
@@ -548,14 +549,16 @@ export class Scheduler {
     if (claims.has(filter)) return filter;
     if (filter !== 'any' || this.inProgressCount > 0) return null;
     if (claims.has('alone')) return 'alone';
-    return !this.imports.isOpen && this.admission?.hasItemsToFail() === true ? 'too-large' : null;
+    return !this.imports.mayAddInputs && this.admission?.hasItemsToFail() === true
+      ? 'too-large'
+      : null;
   }
 
   private async claim(count: number, filter: ClaimFilter): Promise<void> {
     const { ledger, clock } = this.context;
     if (filter === 'too-large') return this.admission?.failTooLarge(this.outcome);
-    const earlier = this.context.workload.beforeClaim();
-    if (earlier !== null) await earlier;
+    const precondition = this.context.workload.beforeClaim();
+    if (precondition !== null) await precondition;
     const beganMs = clock.now();
     const leases = await ledger.claim(count, filter, count > this.context.pool.size);
     this.prefetch.noteClaim(clock.now() - beganMs);
@@ -602,7 +605,7 @@ export class Scheduler {
     const { pool, workload } = this.context;
     invariant(!this.running.has(leaseKey(lease)), 'a lease is assigned once');
     this.running.set(leaseKey(lease), running);
-    this.status.began(worker, lease);
+    this.status.noteStart(worker, lease);
     this.interruptions.noteStart(lease);
     pool.assign(worker, workload.configure(worker, assignment));
     this.slots.noteAssigned(worker);
@@ -651,14 +654,14 @@ export class Scheduler {
     const hasRun = result.released !== true;
     this.running.delete(leaseKey(lease));
     this.status.ended(worker, lease);
-    this.admission?.dismiss(lease);
+    this.admission?.freeResources(lease);
     const keepsLease = !hasRun && !this.draining && this.slots.keepsReturned;
     if (hasRun) {
       this.counters.attempts += 1;
       this.counters.busyMs += Math.round(result.durationMs);
       this.prefetch.noteResult(result.durationMs);
       const { options } = this.context;
-      if (failureOf(result, options, this.draining, limitsOf(lease, options)) === null) {
+      if (failureReasonOf(result, options, this.draining, limitsOf(lease, options)) === null) {
         this.backlog.noteSuccess();
         this.failures.noteSuccess(lease);
         this.warnOfPipe(assignment, result);
@@ -684,11 +687,11 @@ export class Scheduler {
       const ended = evaluated === undefined ? result : await evaluated;
       this.context.attempts?.commandEnded(assignment, ended);
       await this.context.workload.submit(lease, ended, async () => {
-        const whole =
+        const resultWithVersions =
           dependencyVersions === undefined
             ? ended
             : merged(ended, { versions: await dependencyVersions });
-        await this.outcome.finish(lease, whole, { findDamage, findMade });
+        await this.outcome.finish(lease, resultWithVersions, { findDamage, findMade });
       });
     };
     if (keepsLease) this.queue.addReturned(lease);

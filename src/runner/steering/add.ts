@@ -22,7 +22,7 @@ import { fenceShardsOf, type SteeredLedger } from './target.ts';
  */
 type Kind = keyof ControlAdded;
 
-const NOTHING: ControlAdded = { added: 0, open: 0, done: 0, failed: 0 };
+const ZERO_COUNTS: ControlAdded = { added: 0, open: 0, done: 0, failed: 0 };
 
 const kindOf = (selector: Selector, item: NewItem): Kind => {
   const state = selector.stateOf(selector.keyOf(item));
@@ -33,7 +33,7 @@ const kindOf = (selector: Selector, item: NewItem): Kind => {
 };
 
 const countKinds = (kinds: readonly Kind[]): ControlAdded => {
-  const counts = { ...NOTHING };
+  const counts = { ...ZERO_COUNTS };
   for (const kind of kinds) counts[kind] += 1;
   return counts;
 };
@@ -42,7 +42,7 @@ const countKinds = (kinds: readonly Kind[]): ControlAdded => {
  * Lists the failed items that were last selected in selection number `selection` or later. This
  * includes items that are temporarily set aside because a new run has not listed them yet.
  */
-const failedIn = (selector: Selector, selection: number): string[] =>
+const listFailedSince = (selector: Selector, selection: number): string[] =>
   selector.states.flatMap(({ items: { packed } }) =>
     Array.from(
       packed.where(FLAG.failed, (pack, row) => pack.selection(row) >= selection),
@@ -59,8 +59,9 @@ export const predictAdd = (
   items: readonly NewItem[] | null,
   retryFailed: boolean,
 ): ControlAdded => {
-  if (selector === null) return { ...NOTHING, added: items?.length ?? 0 };
-  if (items === null) return { ...NOTHING, added: failedIn(selector, selector.selection).length };
+  if (selector === null) return { ...ZERO_COUNTS, added: items?.length ?? 0 };
+  if (items === null)
+    return { ...ZERO_COUNTS, added: listFailedSince(selector, selector.selection).length };
   const kinds = items.map((item) => kindOf(selector, item));
   return countKinds(kinds.map((kind) => (retryFailed && kind === 'failed' ? 'added' : kind)));
 };
@@ -112,14 +113,14 @@ export const applyAdd = async (
     .map((item) => selector.keyOf(item))
     .filter((key, at) => key !== items[at]?.item);
   await fenceShardsOf(selector, position, twins);
-  const before = items.map((item) => kindOf(selector, item));
-  const named = items.filter((_, at) => selectsDone || before[at] !== 'done');
-  await selector.add(named);
+  const kindsBefore = items.map((item) => kindOf(selector, item));
+  const toSelect = items.filter((_, at) => selectsDone || kindsBefore[at] !== 'done');
+  await selector.add(toSelect);
   if (selector.applied >= position) return null;
   // An input that was corrected and added again replaces its earlier versions that failed.
-  const older = await new CorrectedInputs(selector).withdrawFailed(named);
-  for (const { item, token } of older) await results.supersede?.(item, token + 1);
-  const failed = items.filter((_, at) => retryFailed && before[at] === 'failed');
+  const withdrawn = await new CorrectedInputs(selector).withdrawFailed(toSelect);
+  for (const { item, token } of withdrawn) await results.supersede?.(item, token + 1);
+  const failed = items.filter((_, at) => retryFailed && kindsBefore[at] === 'failed');
   await retry(
     selector,
     failed.map((item) => selector.keyOf(item)),
@@ -129,7 +130,7 @@ export const applyAdd = async (
     (kind === 'failed' && retryFailed) || (kind !== 'open' && kindOf(selector, item) !== kind);
   return countKinds(
     items.map((item, at) => {
-      const kind = before[at] ?? 'added';
+      const kind = kindsBefore[at] ?? 'added';
       return isReopened(item, kind) ? 'added' : kind;
     }),
   );
@@ -144,5 +145,5 @@ export const applyRetry = async (
   position: number,
 ): Promise<ControlAdded> => {
   await selector.markApplied(position - 1, selector.states.keys());
-  return { ...NOTHING, added: await retry(selector, failedIn(selector, selection)) };
+  return { ...ZERO_COUNTS, added: await retry(selector, listFailedSince(selector, selection)) };
 };

@@ -18,7 +18,7 @@ import type { AppliedSet, ReusedSet } from './rules/reused-set.ts';
 import { readItemRequests, type LogEnd } from './log.ts';
 import { inputOptionsOf, listInJob } from '../ledger/selection/selections.ts';
 
-const BOUND = { maxBytes: ADDITION_BYTES_MAX };
+const SIZE_LIMIT = { maxBytes: ADDITION_BYTES_MAX };
 
 export interface AddedList {
   readonly items: NewItem[];
@@ -40,23 +40,23 @@ export const storeAddition = async (
     'E_USAGE',
     `too many inputs to add at once (${items.length}); add them in smaller batches`,
   );
-  if (items.reduce((sum, item) => sum + JSON.stringify(item).length, 0) > BOUND.maxBytes)
+  if (items.reduce((sum, item) => sum + JSON.stringify(item).length, 0) > SIZE_LIMIT.maxBytes)
     throw tooMany;
-  const more = kept && { requires: ['kept-items'], kept };
+  const keptFields = kept && { requires: ['kept-items'], kept };
   const bytes = sealRecord({
     schema: ADDITION.schema,
     epoch,
     nonce: random.hex(16),
     items,
-    ...more,
+    ...keptFields,
   });
-  if (bytes.length > BOUND.maxBytes) throw tooMany;
+  if (bytes.length > SIZE_LIMIT.maxBytes) throw tooMany;
   const digest = sealedDigest(bytes);
   // Mark the features that the list needs, so that a release without them refuses the job.
   if (kept !== undefined) await directory.makeDirectory(capabilityMark('kept-items'));
   for (const mark of capabilityMarksForValues(items)) await directory.makeDirectory(mark);
   await directory.makeDirectory(layout.additions(epoch));
-  await directory.createOnce(layout.addition(epoch, digest), bytes, BOUND);
+  await directory.createOnce(layout.addition(epoch, digest), bytes, SIZE_LIMIT);
   return digest;
 };
 
@@ -65,7 +65,7 @@ export const storeAddition = async (
  * ledger. Each operation is validated as part of a dummy transaction.
  */
 const fitsLedger = ({ epoch, nonce, items, digest }: Addition): boolean => {
-  const head = {
+  const dummyHeader = {
     schema: TRANSACTION.schema,
     epoch,
     shard: 0,
@@ -79,7 +79,7 @@ const fitsLedger = ({ epoch, nonce, items, digest }: Addition): boolean => {
   return items.every((item) => {
     const { isNamed: _isNamed, isFinished: _isFinished, ...input } = item as Partial<NewItem>;
     const operations = [{ ...input, kind: 'add' }];
-    return TRANSACTION.is({ operations, ...head });
+    return TRANSACTION.is({ operations, ...dummyHeader });
   });
 };
 
@@ -90,7 +90,7 @@ export const readAddedList = async (
   digest: string,
 ): Promise<AddedList> => {
   const path = layout.addition(epoch, digest);
-  const record = await readRecord(ports, path, ADDITION, BOUND);
+  const record = await readRecord(ports, path, ADDITION, SIZE_LIMIT);
   if (record.digest !== digest || record.epoch !== epoch)
     throw damagedRecord(ports.directory, path, 'its checksum or job ID does not match its path');
   if (!fitsLedger(record))
@@ -126,8 +126,8 @@ export const belongsTo = async (
   { epoch, selection, inputOptions }: AdditionsRun,
 ): Promise<(selections: readonly number[]) => boolean> => {
   const optionsOf = await inputOptionsOf(directory, epoch);
-  const own = optionsOf(selection) ?? inputOptions;
-  return (selections) => selections.some((each) => (optionsOf(each) ?? own) === own);
+  const runOptions = optionsOf(selection) ?? inputOptions;
+  return (selections) => selections.some((each) => (optionsOf(each) ?? runOptions) === runOptions);
 };
 
 /**

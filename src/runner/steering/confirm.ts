@@ -104,7 +104,7 @@ class Confirmer {
   private readonly record: StoredRequest;
   private readonly options: ConfirmOptions;
   private readonly watch: MemberWatch;
-  private readonly sinceMs: number;
+  private readonly startedAtMs: number;
   private view: View | null = null;
   private unconfirmed = 0;
   /** True once a live master has answered a call or acted on the request. */
@@ -115,7 +115,7 @@ class Confirmer {
     this.record = record;
     this.options = options;
     this.watch = new MemberWatch(ports);
-    this.sinceMs = ports.clock.now();
+    this.startedAtMs = ports.clock.now();
   }
 
   async run(): Promise<Confirmation> {
@@ -139,9 +139,9 @@ class Confirmer {
     };
   }
 
-  private pause(signal = this.options.signal): Promise<void> {
+  private sleepUntilNextPoll(signal = this.options.signal): Promise<void> {
     const { clock } = this.ports;
-    return clock.sleep(nextPollMs(clock.now() - this.sinceMs, POLL), signal);
+    return clock.sleep(nextPollMs(clock.now() - this.startedAtMs, POLL), signal);
   }
 
   /**
@@ -185,11 +185,11 @@ class Confirmer {
         // A failure is harmless: root also finds the request at its next periodic listing.
         await wakeRoot(directory, run, wakeupId).catch(ignoreFailure);
       }
-      await this.pause();
+      await this.sleepUntilNextPoll();
       view = withoutDropped(view, await this.latestView());
     }
     // Failing to remove the wake-up file must not hide the outcome. Root or `gc` removes it later.
-    if (wokenAtMs >= this.sinceMs)
+    if (wokenAtMs >= this.startedAtMs)
       await directory.remove(wakeupPath(run, wakeupId)).catch(ignoreFailure);
     return this.unconfirmed === 0 ? { hasEnded: this.watch.isOver(view) } : null;
   }
@@ -202,11 +202,11 @@ class Confirmer {
     const { signal } = this.options;
     do {
       const view = await this.latestView();
-      const isOwn = view?.epoch === this.record.state.epoch;
+      const isSameJob = view?.epoch === this.record.state.epoch;
       // A job whose batch jobs are still queued has no masters and no view yet. The only view that
       // can exist then is the retirement marker of the previous job in this directory.
-      if (view === null || (isRetirement(view) && !isOwn)) return NO_LIVE_MASTER;
-      if (isRetirement(view) || !isOwn) return RETIRED;
+      if (view === null || (isRetirement(view) && !isSameJob)) return NO_LIVE_MASTER;
+      if (isRetirement(view) || !isSameJob) return RETIRED;
       const effect = this.watch.isOver(view)
         ? await this.applyStored(view)
         : await this.askRoot(view);
@@ -243,15 +243,15 @@ class Confirmer {
    * Asks root to apply the request, and returns the effect, or null if root did not apply it. Gives
    * up as soon as no master is left to answer.
    */
-  private async askRoot(first: View): Promise<RequestEffect | null> {
-    const over = new AbortController();
-    let view = first;
+  private async askRoot(initialView: View): Promise<RequestEffect | null> {
+    const cancelCall = new AbortController();
+    let view = initialView;
     const watchMembers = async (): Promise<void> => {
-      while (!over.signal.aborted && !this.watch.isOver(view)) {
-        await this.pause(over.signal);
+      while (!cancelCall.signal.aborted && !this.watch.isOver(view)) {
+        await this.sleepUntilNextPoll(cancelCall.signal);
         view = (await this.latestView()) ?? view;
       }
-      over.abort();
+      cancelCall.abort();
     };
     // If the masters cannot be watched, the caller's signal still ends the call.
     const watching = watchMembers().catch(ignoreFailure);
@@ -261,8 +261,8 @@ class Confirmer {
       key: this.options.key,
       procedure: REQUEST_PROCEDURE,
       args: { position: this.record.position },
-      signal: AbortSignal.any([this.options.signal, over.signal]),
-    }).finally(() => over.abort());
+      signal: AbortSignal.any([this.options.signal, cancelCall.signal]),
+    }).finally(() => cancelCall.abort());
     await watching;
     if (answer.kind !== 'replied' || !answer.ok || !isControlApplied(answer.result)) return null;
     this.hasAnswer = true;

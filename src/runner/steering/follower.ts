@@ -29,9 +29,9 @@ export class RequestFollower {
   /** When `refresh` last listed the log's directory. */
   listedAtMs = Number.NEGATIVE_INFINITY;
   /** The log's last position when this master started; null until `begin` is called. */
-  private beganAt: number | null = null;
+  private startPosition: number | null = null;
   /** The position of the last entry that was found damaged, kept to avoid repeating the warning. */
-  private damagedAt: number | null = null;
+  private damagedPosition: number | null = null;
   /** The log's last position when this master became a member; null while it is not one. */
   private memberSince: number | null = null;
   private readonly leaving = new AbortController();
@@ -51,7 +51,7 @@ export class RequestFollower {
 
   /** How this master must stop, or null if no stop request applies to it. */
   get stop(): Stop | null {
-    const { beganAt: position, memberSince, submission } = this;
+    const { startPosition: position, memberSince, submission } = this;
     return position === null
       ? null
       : stopFor(this.end.state, { position, memberSince, submission });
@@ -64,7 +64,7 @@ export class RequestFollower {
   async begin(ports: LogPorts): Promise<void> {
     await ports.directory.makeContainers([layout.requests]);
     const position = await listedPosition(ports.directory);
-    this.beganAt ??= position;
+    this.startPosition ??= position;
     this.memberSince = null;
     await this.readUntil(ports, position);
   }
@@ -76,7 +76,7 @@ export class RequestFollower {
   async enterView(ports: LogPorts, position: number): Promise<void> {
     await this.readUntil(ports, position);
     this.memberSince ??= position;
-    this.signal();
+    this.triggerStopSignals();
   }
 
   /**
@@ -94,12 +94,13 @@ export class RequestFollower {
         STORED_REQUEST,
         REQUEST_RECORD_BYTES_MAX,
       ).ok;
-    if (position === this.damagedAt && (await withRetry(ports.directory, isStillDamaged))) return;
+    if (position === this.damagedPosition && (await withRetry(ports.directory, isStillDamaged)))
+      return;
     try {
       await this.readUntil(ports, position);
     } catch (error) {
       if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;
-      this.damagedAt = position;
+      this.damagedPosition = position;
       ports.log.warn(
         { error: error.message },
         'the job cannot accept more requests, such as `add` or `cancel`, ' +
@@ -126,18 +127,18 @@ export class RequestFollower {
   /** Reads up to a position that is known to exist. */
   readUntil(ports: LogPorts, position: number): Promise<void> {
     return this.reads.run(async () => {
-      if (position > this.end.position) this.take(await readAt(ports, position));
+      if (position > this.end.position) this.advanceTo(await readAt(ports, position));
     });
   }
 
   /** Advances to an entry that this master has read or written. */
-  take({ position, state }: LogEnd): void {
+  advanceTo({ position, state }: LogEnd): void {
     if (position <= this.end.position) return;
     this.end = { position, state };
-    this.signal();
+    this.triggerStopSignals();
   }
 
-  private signal(): void {
+  private triggerStopSignals(): void {
     const { stop } = this;
     if (stop === 'leave') this.leaving.abort();
     if (stop === 'drain' || stop === 'now') this.draining.abort();

@@ -20,7 +20,7 @@ export const readHeldCancels = async (
   const held = new Map<string, HeldCancel>();
   const { epoch, hasHeldCancels } = end.state;
   if (hasHeldCancels !== true) return held;
-  const listed = await lastListedSelection(ports.directory, epoch);
+  const lastFullyListed = await lastListedSelection(ports.directory, epoch);
   for (const { request, position } of await readItemRequests(ports, end, 0)) {
     if (request.kind === 'retry') held.clear();
     if (request.kind === 'add' && request.retryFailed && held.size > 0)
@@ -28,7 +28,7 @@ export const readHeldCancels = async (
         held.delete(name ?? '');
     if (request.kind !== 'cancel' || request.held === undefined) continue;
     const { names, selection } = request.held;
-    if (listed <= selection)
+    if (lastFullyListed <= selection)
       for (const name of names) held.set(name, { position, selection, reason: CANCELLED });
   }
   return held;

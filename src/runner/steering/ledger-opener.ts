@@ -26,7 +26,7 @@ export const createLedgerOpener = (ports: LedgerPorts, log: RequestFollower): Le
       return state.ledgerSince !== undefined || state.view > view;
     };
     const entry: AppendOptions['entry'] = (state, position) => {
-      log.take({ position, state });
+      log.advanceTo({ position, state });
       if (isDecided(log.end.state)) throw new AlreadyDecided();
       return { request: { kind: 'open' }, facts: { ledgerSince: view } };
     };
@@ -34,7 +34,7 @@ export const createLedgerOpener = (ports: LedgerPorts, log: RequestFollower): Le
     if (isDecided(log.end.state)) return;
     await createShards(ports, job);
     try {
-      log.take((await appendRequest(ports, { epoch: job.epoch, entry })).record);
+      log.advanceTo((await appendRequest(ports, { epoch: job.epoch, entry })).record);
     } catch (error) {
       if (!(error instanceof AlreadyDecided)) throw error;
     }

@@ -46,7 +46,7 @@ export const EMPTY_LOG: LogEnd = { position: 0, state: NO_REQUESTS };
 
 export const REQUEST_NAME = /^[1-9][0-9]{0,14}\.json$/;
 
-const BOUND = { maxBytes: REQUEST_RECORD_BYTES_MAX };
+const SIZE_LIMIT = { maxBytes: REQUEST_RECORD_BYTES_MAX };
 
 /** A file system call that fails with one of these errors has certainly not created the file. */
 const REFUSALS: ReadonlySet<string | null> = new Set([...NO_SPACE_ERRNOS, 'EACCES', 'EROFS']);
@@ -54,7 +54,7 @@ const REFUSALS: ReadonlySet<string | null> = new Set([...NO_SPACE_ERRNOS, 'EACCE
 /** Reads a record that is known to exist. Throws E_RECORD. */
 export const readRequest = async (ports: LogPorts, position: number): Promise<StoredRequest> => {
   const path = layout.request(position);
-  const record = await readRecord(ports, path, STORED_REQUEST, BOUND);
+  const record = await readRecord(ports, path, STORED_REQUEST, SIZE_LIMIT);
   if (record.position === position) return record;
   throw damagedRecord(
     ports.directory,
@@ -68,7 +68,7 @@ export const readRequest = async (ports: LogPorts, position: number): Promise<St
  * visible. A missing entry was presumably removed by a user, which is what the error message for a
  * damaged entry advises.
  */
-const readUnlessMoved = async (
+const readUnlessRemoved = async (
   ports: LogPorts,
   position: number,
 ): Promise<StoredRequest | null> => {
@@ -88,7 +88,7 @@ const readUnlessMoved = async (
  */
 export const readAt = async (ports: LogPorts, position: number): Promise<LogEnd> => {
   if (position === 0) return EMPTY_LOG;
-  const record = await readUnlessMoved(ports, position);
+  const record = await readUnlessRemoved(ports, position);
   if (record !== null) return record;
   const earlier = (await listWithRetry(ports.directory, layout.requests)).filter(
     (name) => Number.parseInt(name, 10) < position,
@@ -104,7 +104,11 @@ export const listedPosition = async (directory: SharedDirectory): Promise<number
  * Returns `end` as it applies to the job `epoch`. Successive jobs in a directory share the log, so
  * if `end` belongs to another job, its state is replaced by that of a new job.
  */
-const inJob = async ({ directory }: LogPorts, end: LogEnd, epoch: string): Promise<LogEnd> => {
+const logEndForJob = async (
+  { directory }: LogPorts,
+  end: LogEnd,
+  epoch: string,
+): Promise<LogEnd> => {
   if (end.state.epoch === epoch) return end;
   const paused = hasPauseMark(await listWithRetry(directory, layout.state(epoch)));
   return { position: end.position, state: stateOfNewJob(end.state, { epoch, paused }) };
@@ -115,13 +119,17 @@ const inJob = async ({ directory }: LogPorts, end: LogEnd, epoch: string): Promi
  * entry belongs to another job, the state is that of a new job.
  */
 export const readLogEnd = async (ports: LogPorts, epoch: string): Promise<LogEnd> =>
-  inJob(ports, await readAt(ports, await listedPosition(ports.directory)), epoch);
+  logEndForJob(ports, await readAt(ports, await listedPosition(ports.directory)), epoch);
 
 /**
  * Returns the position of the job's last item request (`cancel`, `add` or retry) up to `position`,
  * or 0 if there is none.
  */
-const lastOnItemsAt = async (ports: LogPorts, position: number, epoch: string): Promise<number> => {
+const lastItemRequestAt = async (
+  ports: LogPorts,
+  position: number,
+  epoch: string,
+): Promise<number> => {
   const { state } = await readAt(ports, position);
   return state.epoch === epoch ? state.lastOnItems : 0;
 };
@@ -138,10 +146,10 @@ export const readItemRequests = async (
 ): Promise<StoredRequest[]> => {
   const records: StoredRequest[] = [];
   for (let position = end.state.lastOnItems; position > after;) {
-    const record = await readUnlessMoved(ports, position);
+    const record = await readUnlessRemoved(ports, position);
     if (record !== null) records.push(record);
     position =
-      record?.previousOnItems ?? (await lastOnItemsAt(ports, position - 1, end.state.epoch));
+      record?.previousOnItems ?? (await lastItemRequestAt(ports, position - 1, end.state.epoch));
   }
   return records.toReversed();
 };
@@ -171,7 +179,7 @@ const checkSameJob = async (ports: LogPorts, epoch: string): Promise<void> => {
 /** True if the file contains exactly `bytes`, or cannot be read. */
 const mayBeOwn = (directory: SharedDirectory, path: string, bytes: Uint8Array): boolean =>
   unlessFailing(() => {
-    const found = directory.readFresh(path, BOUND.maxBytes);
+    const found = directory.readFresh(path, SIZE_LIMIT.maxBytes);
     return found !== null && Buffer.compare(found, bytes) === 0;
   }) ?? true;
 
@@ -187,7 +195,7 @@ const create = async (
 ): Promise<boolean> => {
   try {
     return (
-      (await directory.createOnce(path, bytes, { ...BOUND, staysIfWhole: true })).outcome ===
+      (await directory.createOnce(path, bytes, { ...SIZE_LIMIT, staysIfWhole: true })).outcome ===
       'created'
     );
   } catch (error) {
@@ -231,11 +239,11 @@ export const appendRequest = async (
 ): Promise<Appended> => {
   const { directory, clock, random } = ports;
   await directory.makeDirectory(layout.requests);
-  for (let known = 0; ;) {
-    const end = await readAt(ports, Math.max(known, await listedPosition(directory)));
+  for (let lastKnownPosition = 0; ;) {
+    const end = await readAt(ports, Math.max(lastKnownPosition, await listedPosition(directory)));
     const isOtherJob = epoch !== null && end.state.epoch !== '' && end.state.epoch !== epoch;
     if (isOtherJob) await checkSameJob(ports, epoch);
-    const { state: before } = epoch === null ? end : await inJob(ports, end, epoch);
+    const { state: before } = epoch === null ? end : await logEndForJob(ports, end, epoch);
     const position = end.position + 1;
     const isFiller = position <= applied;
     const { request, facts }: RequestEntry = isFiller
@@ -254,7 +262,7 @@ export const appendRequest = async (
     };
     const bytes = sealRecord(body);
     const record = { ...body, digest: sealedDigest(bytes) };
-    if (bytes.length > BOUND.maxBytes || !STORED_REQUEST.is(record))
+    if (bytes.length > SIZE_LIMIT.maxBytes || !STORED_REQUEST.is(record))
       refuseUsage('the request is too large to be stored');
     const isCreated = await create(
       directory,
@@ -263,6 +271,6 @@ export const appendRequest = async (
       isForUser && !isFiller,
     );
     if (isCreated && !isFiller) return { record, before };
-    known = position;
+    lastKnownPosition = position;
   }
 };

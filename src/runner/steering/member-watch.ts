@@ -12,7 +12,7 @@ import { RegisterWatch, type LivenessPorts } from './register-watch.ts';
 
 export type WatchPorts = LogPorts & LivenessPorts;
 
-const isOver = ({ liveness }: RegisterWatch): boolean =>
+const isGone = ({ liveness }: RegisterWatch): boolean =>
   liveness === 'lost' || liveness === 'ended';
 
 export class MemberWatch {
@@ -44,7 +44,7 @@ export class MemberWatch {
   countAwaited(view: View, isEnough: (frame: Frame) => boolean): number {
     this.follow(view);
     const isAwaited = (each: RegisterWatch): boolean =>
-      !isOver(each) && (each.register.frame === null || !isEnough(each.register.frame));
+      !isGone(each) && (each.register.frame === null || !isEnough(each.register.frame));
     return this.membersOf(view)
       .filter(isAwaited)
       .filter((each) => isAwaited(each.poll())).length;
@@ -56,7 +56,7 @@ export class MemberWatch {
    */
   isOver(view: View): boolean {
     this.follow(view);
-    return this.membersOf(view).every((each) => isOver(each) || isOver(each.poll()));
+    return this.membersOf(view).every((each) => isGone(each) || isGone(each.poll()));
   }
 
   private membersOf({ members }: View): RegisterWatch[] {
@@ -78,7 +78,7 @@ export class MemberWatch {
       const known = this.watched.get(incarnation);
       // A master that was presumed dead gets a new watch, because its presence in a later view
       // shows that it is alive.
-      if (known !== undefined && !isOver(known)) continue;
+      if (known !== undefined && !isGone(known)) continue;
       const ttlMs = readMemberTtl(directory, { run: view.run, members: [member] });
       const { beatMs } = memberIntervalsFor(ttlMs, false);
       const isListed = names.has(`${incarnation}.json`);

@@ -94,7 +94,7 @@ export class RegisterWatch {
   private readonly isLocal: boolean;
   /** How long the register must stay unchanged for the master to count as `silent`. */
   private readonly silentAfterMs: number;
-  private readonly sinceMs: number;
+  private readonly watchStartMs: number;
   /** The age of the last write when the watch began; null if the file's time cannot be trusted. */
   private readonly ageMs: number | null;
 
@@ -107,7 +107,7 @@ export class RegisterWatch {
     this.member = member;
     this.ttlMs = ttlMs;
     this.register = new PeerRegister(ports.directory, ports.clock, member.incarnation);
-    this.sinceMs = ports.clock.now();
+    this.watchStartMs = ports.clock.now();
     this.isLocal = ports.directory.keepsOwnTime?.() === true;
     const isGone = this.isLocal && this.isMissing;
     this.silentAfterMs = isGone ? BEAT_MS_MAX : (this.isLocal ? BUSY_MS : VISIBILITY_MS) + beatMs;
@@ -115,7 +115,7 @@ export class RegisterWatch {
     // Read the age after the first poll. In the opposite order, a write between the two reads would
     // be missed by both.
     this.ageMs = isListed ? this.readAgeMs() : null;
-    this.updateLiveness(this.sinceMs);
+    this.updateLiveness(this.watchStartMs);
   }
 
   get isMissing(): boolean {
@@ -124,7 +124,7 @@ export class RegisterWatch {
 
   /** The time since the last write of a register that has not changed; null if it is unknown. */
   get silentMs(): number | null {
-    return this.ageMs === null ? null : this.ageMs + this.ports.clock.now() - this.sinceMs;
+    return this.ageMs === null ? null : this.ageMs + this.ports.clock.now() - this.watchStartMs;
   }
 
   poll(): this {
@@ -145,7 +145,7 @@ export class RegisterWatch {
   }
 
   private isSilent(now: number): boolean {
-    const watchedMs = now - this.sinceMs;
+    const watchedMs = now - this.watchStartMs;
     if (this.isStopped && watchedMs >= STOPPED_MS) return true;
     // Count the file's age only on a local disk. On NFS, the server can let the writing client set
     // file times by its own clock (a timestamp delegation), so the age may be wrong.
@@ -162,9 +162,10 @@ export class RegisterWatch {
     const watchedMs = register.silentForMs(now);
     // Use the file's age only after watching long enough to see a live master's heartbeat, in case
     // file times are wrong.
-    const isWatched = watchedMs > memberIntervalsFor(ttlMs, false).beatMs + VISIBILITY_DEADLINE_MS;
-    const earlierMs = isWatched && !register.hasMoved ? (this.ageMs ?? 0) : 0;
-    return isLost(watchedMs + earlierMs, ttlMs, () => this.isMissing);
+    const hasWatchedLongEnough =
+      watchedMs > memberIntervalsFor(ttlMs, false).beatMs + VISIBILITY_DEADLINE_MS;
+    const silenceBeforeWatchMs = hasWatchedLongEnough && !register.hasMoved ? (this.ageMs ?? 0) : 0;
+    return isLost(watchedMs + silenceBeforeWatchMs, ttlMs, () => this.isMissing);
   }
 
   /**

@@ -76,7 +76,7 @@ export class StoredLogs {
   }
 }
 
-interface Reading {
+interface StoredReadOptions {
   readonly positions?: readonly number[];
   readonly stored?: StoredLogs | undefined;
 }
@@ -90,7 +90,7 @@ interface Reading {
 export const openStoredSelector = async (
   ports: LedgerPorts,
   { epoch, view }: Pick<View, 'epoch' | 'view'>,
-  { positions = [], stored = new StoredLogs() }: Reading = {},
+  { positions = [], stored = new StoredLogs() }: StoredReadOptions = {},
 ): Promise<Selector> => {
   const job = await readJob(ports, epoch);
   const logs = await stored.read(ports, job, view);
@@ -117,8 +117,12 @@ export const openStoredSelector = async (
  * Creates the ledger if the job started without one, as a group does. Every transaction must belong
  * to a view, so this also writes the job's last view into each shard that is still empty [P-321].
  */
-const openDeferred = async (ports: LedgerPorts, last: View, stored: StoredLogs): Promise<void> => {
-  const { epoch, view } = last;
+const openDeferredLedger = async (
+  ports: LedgerPorts,
+  lastView: View,
+  stored: StoredLogs,
+): Promise<void> => {
+  const { epoch, view } = lastView;
   const job = await readJob(ports, epoch);
   if (!isLedgerDeferred(job)) return;
   const requests = new RequestFollower();
@@ -126,7 +130,7 @@ const openDeferred = async (ports: LedgerPorts, last: View, stored: StoredLogs):
   await opener.open(job, view);
   const { state } = requests.end;
   if (state.view !== view || !opener.isOpenIn(view)) return;
-  const members = last.members.map(({ incarnation }) => incarnation);
+  const members = lastView.members.map(({ incarnation }) => incarnation);
   const writer = { incarnation: ports.random.hex(16), view, members, selection: state.selection };
   for (const log of await stored.read(ports, job, view)) {
     if (log.state.view > 0) continue;
@@ -145,7 +149,7 @@ export const openStoredTarget = async (
   results: SteeredLedger['results'],
   stored = new StoredLogs(),
 ): Promise<SteeredLedger | null> => {
-  await openDeferred(ports, view, stored);
+  await openDeferredLedger(ports, view, stored);
   const selector = await openStoredSelector(ports, view, { stored });
   if (selector.states.some((state) => state.view === 0)) return null;
   return {

@@ -158,11 +158,11 @@ const unmountPoint = (point: string): void => {
 
 const mountLying = async (
   program: string,
-  control: string,
+  controlFile: string,
   { backing, point, settings = {} }: Parameters<LyingFileSystem['mount']>[0],
 ): Promise<LyingMount> => {
-  writeSettings(control, settings);
-  const args = [backing, control, point, '-f', '-o', `fsname=lying-${basename(point)}`];
+  writeSettings(controlFile, settings);
+  const args = [backing, controlFile, point, '-f', '-o', `fsname=lying-${basename(point)}`];
   const daemon = spawn(program, [...args, '-o', 'subtype=lying'], {
     stdio: ['ignore', 'ignore', 'pipe'],
   });
@@ -179,7 +179,7 @@ const mountLying = async (
   }
   return {
     point,
-    set: (next) => writeSettings(control, next),
+    set: (next) => writeSettings(controlFile, next),
     unmount: async () => {
       unmountPoint(point);
       // Killing the daemon also ends operations that are frozen or hanging.

@@ -53,7 +53,9 @@ export interface WorldOptions {
   readonly clients?: number;
   /** Overrides of NO_FAULTS, or bounds within which the seed chooses the faults at random. */
   readonly faults?: Partial<FaultPlan> | { readonly drawn: FaultBounds };
-  /** Draws each master's clock origin, drift (up to 200 ppm) and wall-clock offset from the seed. */
+  /**
+   * Draws each master's clock origin, drift (up to 200 ppm) and wall-clock offset from the seed.
+   */
   readonly skewedClocks?: boolean;
   /** Whether the hosts' identities are marked as simulated in lock proofs. Default: true. */
   readonly synthetic?: boolean;
@@ -87,7 +89,7 @@ export class SimulatedMaster {
   private readonly context: ProcessContext;
   private readonly killNow: () => void;
   /** Resolves the promise that `run` returned; null until `run` is called. */
-  private ended: ((exit: MasterExit<never>) => void) | null = null;
+  private resolveRun: ((exit: MasterExit<never>) => void) | null = null;
 
   constructor(parts: {
     context: ProcessContext;
@@ -112,7 +114,7 @@ export class SimulatedMaster {
   /** Runs `program` as this process. Resolves when it returns, throws or is killed. */
   run<T>(program: (ports: SimulatedPorts) => Promise<T>): Promise<MasterExit<T>> {
     return new Promise((resolve) => {
-      this.ended = resolve;
+      this.resolveRun = resolve;
       this.context.scheduler.schedule(this.context.owner, 0, 'started', () => {
         program(this.ports).then(
           (value) => resolve({ kind: 'returned', value }),
@@ -150,7 +152,7 @@ export class SimulatedMaster {
 
   /** Called by the world once the process is dead. */
   noteKilled(): void {
-    this.ended?.({ kind: 'killed' });
+    this.resolveRun?.({ kind: 'killed' });
   }
 }
 
@@ -169,7 +171,7 @@ export class SimulatedWorld {
   readonly clients: readonly SimulatedClient[];
   readonly masters: SimulatedMaster[] = [];
   private readonly options: WorldOptions;
-  private readonly owners = new Map<SimulatedMaster, ProcessContext>();
+  private readonly contexts = new Map<SimulatedMaster, ProcessContext>();
   private readonly wakeups: { client: number; wakeup: SimulatedWakeup }[] = [];
 
   constructor(options: WorldOptions) {
@@ -248,7 +250,7 @@ export class SimulatedWorld {
       files: this.hostFiles(context),
       kill,
     });
-    this.owners.set(master, context);
+    this.contexts.set(master, context);
     this.masters.push(master);
     return master;
   }
@@ -279,7 +281,7 @@ export class SimulatedWorld {
   }
 
   private stopMaster(master: SimulatedMaster): void {
-    const context = this.owners.get(master);
+    const context = this.contexts.get(master);
     if (context === undefined) return;
     this.scheduler.kill(context.owner);
     master.noteKilled();
@@ -302,7 +304,7 @@ export class SimulatedWorld {
     const host = this.hostFiles(context);
     const command = plan.command ?? (() => ({}));
     const inputs = plan.inputs ?? { kind: 'directory' };
-    const write = (level: SimulatedLogLine['level']) => {
+    const loggerFor = (level: SimulatedLogLine['level']) => {
       return (fields: Record<string, unknown>, message: string): void => {
         logLines.push({ atMs: this.now, level, fields, message });
         this.trace.add(this.now, context.name, `log ${level} ${message}`);
@@ -342,10 +344,10 @@ export class SimulatedWorld {
         outbox: (epoch, endpoint, peer) => journalFiles(layout.callOutbox(epoch, endpoint, peer)),
       },
       log: {
-        debug: write('debug'),
-        info: write('info'),
-        warn: write('warn'),
-        error: write('error'),
+        debug: loggerFor('debug'),
+        info: loggerFor('info'),
+        warn: loggerFor('warn'),
+        error: loggerFor('error'),
       },
     };
   }
@@ -396,7 +398,7 @@ export class SimulatedWorld {
   private hostFiles(context: ProcessContext): HostFiles {
     const { files } = this;
     const prefix = `/simulated/client-${context.client}/`;
-    const inside = (hostPath: string): string => {
+    const pathInMount = (hostPath: string): string => {
       if (hostPath.startsWith(prefix)) return hostPath.slice(prefix.length);
       throw new FlockstepError(
         'E_INVARIANT',
@@ -405,13 +407,13 @@ export class SimulatedWorld {
     };
     return {
       read: (hostPath) => {
-        const node = files.lookup(context.client, inside(hostPath));
+        const node = files.lookup(context.client, pathInMount(hostPath));
         if (node?.kind !== 'file') return null;
         const seen = node.content.view(context.client, this.now)?.value;
         return seen === undefined ? null : new Uint8Array(seen);
       },
       write: (hostPath, bytes) => {
-        const path = inside(hostPath);
+        const path = pathInMount(hostPath);
         const parents = path.split('/').slice(0, -1);
         for (let length = 1; length <= parents.length; length += 1) {
           const parent = parents.slice(0, length).join('/');

@@ -74,11 +74,11 @@ export class ProcessContext {
    */
   async perform<T>(operation: FileOperation, path: string, effect: () => T): Promise<T> {
     await this.pass(`${operation} ${path}`, operation);
-    if (this.diesAt(operation, 'before', path)) return neverResolves();
+    if (this.killIfPlanned(operation, 'before', path)) return neverResolves();
     const failure = this.faults.failure(operation, this.client, path);
     if (failure?.effect === 'before') throw this.storeFailure(failure.errno, operation, path);
     const result = effect();
-    if (this.diesAt(operation, 'after', path)) return neverResolves();
+    if (this.killIfPlanned(operation, 'after', path)) return neverResolves();
     if (failure !== null) throw this.storeFailure(failure.errno, operation, path);
     return result;
   }
@@ -88,11 +88,11 @@ export class ProcessContext {
     if (!this.owner.alive) throw new SimulatedCrash(this.name);
     const busyMs = this.faults.plan.synchronousMs + this.queuedMs(operation);
     this.scheduler.occupy(this.owner, busyMs);
-    if (this.diesAt(operation, 'before', path)) throw new SimulatedCrash(this.name);
+    if (this.killIfPlanned(operation, 'before', path)) throw new SimulatedCrash(this.name);
     const failure = this.faults.failure(operation, this.client, path);
     if (failure?.effect === 'before') throw this.storeFailure(failure.errno, operation, path);
     const result = effect();
-    if (this.diesAt(operation, 'after', path)) throw new SimulatedCrash(this.name);
+    if (this.killIfPlanned(operation, 'after', path)) throw new SimulatedCrash(this.name);
     if (failure !== null) throw this.storeFailure(failure.errno, operation, path);
     return result;
   }
@@ -109,7 +109,7 @@ export class ProcessContext {
   }
 
   /** Kills this process if a rule of the fault plan applies here, and returns whether it did. */
-  private diesAt(operation: FileOperation, when: 'before' | 'after', path: string): boolean {
+  private killIfPlanned(operation: FileOperation, when: 'before' | 'after', path: string): boolean {
     const { client, name: process } = this;
     if (!this.faults.kills({ operation, when, client, process, path })) return false;
     this.kill();

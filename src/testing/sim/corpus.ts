@@ -10,12 +10,12 @@ import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type {
   FoundInput,
   OpenedContent,
-  OpenedItem,
+  ItemToOpen,
   ScanEntry,
   ScanShare,
 } from '../../base/ports/inputs.ts';
 import { retryOutcome } from '../../base/async/retry-policy.ts';
-import { momentaryErrnoIn } from '../../base/errors/file-failure.ts';
+import { serverErrnoIn } from '../../base/errors/file-failure.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { rankOfOrigin } from '../../base/records/items/input-share.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -90,9 +90,9 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
     this.epoch = options.epoch;
     this.inputs = options.inputs;
     this.shared = options.shared;
-    const quiet = { registerWritten: () => undefined };
-    this.input = new SimulatedDirectory(context, { root: INPUT_ROOT, ...quiet });
-    this.output = new SimulatedDirectory(context, { root: OUTPUT_ROOT, ...quiet });
+    const noNotifications = { registerWritten: () => undefined };
+    this.input = new SimulatedDirectory(context, { root: INPUT_ROOT, ...noNotifications });
+    this.output = new SimulatedDirectory(context, { root: OUTPUT_ROOT, ...noNotifications });
     this.budgets = { itemBytesMax: options.budgets?.itemBytesMax ?? ITEM_BYTES_MAX_DEFAULT };
   }
 
@@ -115,7 +115,7 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
     // outage.
     const readWithRetry = (read: () => Promise<ScanEntry | null>): Promise<ScanEntry | null> =>
       retryOutcome(persist, read, (found) =>
-        found?.kind === 'refused' ? momentaryErrnoIn(found.text) : null,
+        found?.kind === 'refused' ? serverErrnoIn(found.text) : null,
       );
     const names = await persist(async () => [...this.walk(this.input, '')]);
     for (const name of names) {
@@ -126,7 +126,7 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
         let found = this.scanFile(name);
         // Retry a rejected file up to three times, to imitate `retryInputRead` in
         // host/fs/content.ts.
-        for (let again = 0; again < 3 && found?.kind === 'refused'; again += 1)
+        for (let retries = 0; retries < 3 && found?.kind === 'refused'; retries += 1)
           found = this.scanFile(name);
         return found;
       });
@@ -144,24 +144,28 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
     return this.inputs.kind === 'directory' ? INPUT_ROOT : null;
   }
 
-  async open(item: OpenedItem): Promise<OpenedContent> {
+  async open(item: ItemToOpen): Promise<OpenedContent> {
     await this.context.pass(`open ${item.id.slice(0, 8)}`);
     // The content is in one of three places. An `adopted` item is another item's output, so it is
     // among the results. A file that was found by a scan is in the input directory. Anything else
     // was copied to the coordination directory.
-    const isInput = !item.adopted && item.name !== null && this.inputs.kind === 'directory';
+    const isInInputDirectory =
+      !item.adopted && item.name !== null && this.inputs.kind === 'directory';
     const [directory, path] = item.adopted
       ? ([this.output, outputLayout.file(item.id)] as const)
-      : isInput
+      : isInInputDirectory
         ? ([this.input, item.name as string] as const)
         : ([this.shared, layout.input(this.epoch, item.id)] as const);
     // Try to read an input directly before falling back to `readWhenVisible`, which lists its
     // possibly large directory. host/inputs/files/file-inputs.ts does the same.
-    const seen = isInput ? directory.readFresh(path, Number.MAX_SAFE_INTEGER) : null;
+    const seen = isInInputDirectory ? directory.readFresh(path, Number.MAX_SAFE_INTEGER) : null;
     const bytes =
-      seen ?? (await this.readWhenVisible(directory, path, isInput ? 0 : VISIBILITY_WAIT_MS));
+      seen ??
+      (await this.readWhenVisible(directory, path, isInInputDirectory ? 0 : VISIBILITY_WAIT_MS));
     if (bytes === null)
-      return isInput ? { missing: `${path} does not exist` } : { unseen: `content ${item.id}` };
+      return isInInputDirectory
+        ? { missing: `${path} does not exist` }
+        : { unseen: `content ${item.id}` };
     const id = contentDigest(bytes);
     if (id !== item.id) return { changed: { name: item.name, id, bytes: bytes.length } };
     return { path: directory.hostPath(path) };

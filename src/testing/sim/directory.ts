@@ -39,8 +39,9 @@ const NEWLINE = 0x0a;
 const SPACE = 0x20;
 
 /**
- * Lets all masters share one decoding of a register line. Keying by buffer and offset is safe because
- * the bytes written to a simulated file are never modified, and a torn read gets its own buffer.
+ * Lets all masters share one decoding of a register line. Keying by buffer and offset is safe
+ * because the bytes written to a simulated file are never modified, and a torn read gets its own
+ * buffer.
  */
 const decodedLines = new WeakMap<ArrayBufferLike, Map<number, LineReading>>();
 
@@ -72,9 +73,9 @@ export class SimulatedDirectory implements SharedDirectory {
   /** Called after each write to a register, to wake the other processes on this host. */
   private readonly registerWritten: (path: string) => void;
   /** For each path that this process has appended to, a buffer with spare room (see `grow`). */
-  private readonly appended = new Map<string, Uint8Array<ArrayBuffer>>();
+  private readonly appendBuffers = new Map<string, Uint8Array<ArrayBuffer>>();
   /** Converts a path in this directory to a path from the root of the simulated file system. */
-  private readonly full = memoize((path) => {
+  private readonly fullPath = memoize((path) => {
     const parts = splitPath(path);
     if (path.startsWith('/') || parts.some((part) => part === '.' || part === '..'))
       throw new FlockstepError(
@@ -114,25 +115,27 @@ export class SimulatedDirectory implements SharedDirectory {
   ): Promise<ReadonlyMap<string, Uint8Array>> {
     const found = new Map<string, Uint8Array>();
     const waiting = [...files].values();
-    const lane = async (): Promise<void> => {
+    const readRemaining = async (): Promise<void> => {
       for (const { path } of waiting)
         await this.context.perform('read', path, () => {
           const reading = this.readFile(path, maxBytes);
           if (reading.kind === 'bytes' && reading.bytes.length > 0) found.set(path, reading.bytes);
         });
     };
-    await Promise.all(Array.from({ length: READS_AT_ONCE }, () => lane().catch(ignoreFailure)));
+    await Promise.all(
+      Array.from({ length: READS_AT_ONCE }, () => readRemaining().catch(ignoreFailure)),
+    );
     return found;
   }
 
   async move(path: string, target: string): Promise<void> {
     const { client, files } = this.context;
     await this.context.perform('rename', path, () => {
-      const node = files.truth(this.full(path));
+      const node = files.truth(this.fullPath(path));
       if (node === null) return;
       this.requireParent(target, 'rename');
-      files.unlink(client, this.full(path));
-      files.link(client, this.full(target), node, { durable: false });
+      files.unlink(client, this.fullPath(path));
+      files.link(client, this.fullPath(target), node, { durable: false });
     });
   }
 
@@ -147,14 +150,14 @@ export class SimulatedDirectory implements SharedDirectory {
   listFresh(path: string): string[] | null {
     const { client, files } = this.context;
     return this.context.performNow('list', path, () => {
-      const node = files.lookup(client, this.full(path));
+      const node = files.lookup(client, this.fullPath(path));
       return node?.kind === 'directory' ? files.list(client, node) : null;
     });
   }
 
   createRegister(path: string, capacity: number): RegisterWriter {
     const { client, files, faults } = this.context;
-    const full = this.full(path);
+    const full = this.fullPath(path);
     const durable = faults.plan.registerSync;
     const node = this.context.performNow('register-create', path, () => {
       this.requireParent(path, 'register-create');
@@ -199,7 +202,7 @@ export class SimulatedDirectory implements SharedDirectory {
     const durable = faults.plan.registerSync;
     this.context.performNow('make-directory', path, () => {
       this.requireParent(path, 'make-directory');
-      files.makeDirectory(client, this.full(path), { durable });
+      files.makeDirectory(client, this.fullPath(path), { durable });
     });
     const retainedFrames: string[] = [];
     return {
@@ -208,9 +211,9 @@ export class SimulatedDirectory implements SharedDirectory {
         this.context.performNow('trail-write', name, () => {
           this.requireParent(name, 'trail-write');
           const node = files.newFile(client, frame, { durable, path: name });
-          if (!files.link(client, this.full(name), node, { durable }))
+          if (!files.link(client, this.fullPath(name), node, { durable }))
             throw this.context.storeFailure('EEXIST', 'trail-write', name);
-          retainedFrames.push(this.full(name));
+          retainedFrames.push(this.fullPath(name));
           while (retainedFrames.length > FRAME_FILES_KEPT)
             files.unlink(client, retainedFrames.shift() ?? '');
         });
@@ -247,7 +250,7 @@ export class SimulatedDirectory implements SharedDirectory {
       // Also sync a record that another process created, because the caller is about to rely on it.
       if (durable)
         await this.context.perform('sync-name', path, () =>
-          files.syncName(client, this.full(path)),
+          files.syncName(client, this.fullPath(path)),
         );
       return outcome;
     } finally {
@@ -261,8 +264,8 @@ export class SimulatedDirectory implements SharedDirectory {
     const temporary = await this.writeTemporary(bytes, path);
     await this.context.perform('rename', path, () => {
       this.requireParent(path, 'rename');
-      files.unlink(client, this.full(path));
-      files.link(client, this.full(path), temporary.node, { durable: false });
+      files.unlink(client, this.fullPath(path));
+      files.link(client, this.fullPath(path), temporary.node, { durable: false });
       files.unlink(client, temporary.path);
     });
   }
@@ -273,10 +276,10 @@ export class SimulatedDirectory implements SharedDirectory {
     for (let length = 1; length <= parts.length; length += 1) {
       const step = parts.slice(0, length).join('/');
       await this.context.perform('make-directory', step, () => {
-        const before = files.truth(this.full(step));
+        const before = files.truth(this.fullPath(step));
         if (before?.kind === 'file') throw notDirectory(step);
         this.requireParent(step, 'make-directory');
-        files.makeDirectory(client, this.full(step), { durable: true });
+        files.makeDirectory(client, this.fullPath(step), { durable: true });
         // If the server's reply is lost, the retransmitted request gets EEXIST. This operation
         // ignores that error, so the fault is only recorded.
         if (before === null)
@@ -292,12 +295,12 @@ export class SimulatedDirectory implements SharedDirectory {
   async retire(path: string, target: string): Promise<'moved' | 'absent' | 'taken'> {
     const { client, files } = this.context;
     return this.context.perform('rename', path, () => {
-      const node = files.truth(this.full(path));
+      const node = files.truth(this.fullPath(path));
       if (node?.kind !== 'directory') return 'absent';
       this.requireParent(target, 'rename');
-      if (files.truth(this.full(target)) !== null) return 'taken';
-      files.unlink(client, this.full(path));
-      files.link(client, this.full(target), node, { durable: true });
+      if (files.truth(this.fullPath(target)) !== null) return 'taken';
+      files.unlink(client, this.fullPath(path));
+      files.link(client, this.fullPath(target), node, { durable: true });
       return 'moved';
     });
   }
@@ -305,11 +308,11 @@ export class SimulatedDirectory implements SharedDirectory {
   async removeDirectory(path: string): Promise<boolean> {
     const { client, files } = this.context;
     return this.context.perform('remove', path, () => {
-      const node = files.truth(this.full(path));
+      const node = files.truth(this.fullPath(path));
       if (node === null) return true;
       if (node.kind !== 'directory') throw this.context.storeFailure('ENOTDIR', 'remove', path);
       if (files.list(client, node).length > 0) return false;
-      files.unlink(client, this.full(path));
+      files.unlink(client, this.fullPath(path));
       return true;
     });
   }
@@ -317,11 +320,11 @@ export class SimulatedDirectory implements SharedDirectory {
   async remove(path: string): Promise<void> {
     const { client, files, faults } = this.context;
     await this.context.perform('remove', path, () => {
-      if (files.truth(this.full(path))?.kind === 'directory')
+      if (files.truth(this.fullPath(path))?.kind === 'directory')
         throw this.context.storeFailure('EISDIR', 'remove', path);
       // If the server's reply is lost, the retransmitted request gets ENOENT. This operation
       // ignores that error, so the fault is only recorded.
-      if (files.unlink(client, this.full(path)))
+      if (files.unlink(client, this.fullPath(path)))
         faults.strikes('lostReplies', faults.plan.lostReplies, `remove ${path}`);
     });
   }
@@ -331,10 +334,10 @@ export class SimulatedDirectory implements SharedDirectory {
     const added = new Uint8Array(bytes);
     await this.context.perform('append', path, () => {
       this.requireParent(path, 'append');
-      let node: Node | null = files.truth(this.full(path));
+      let node: Node | null = files.truth(this.fullPath(path));
       if (node === null) {
         node = files.newFile(client, new Uint8Array(0), { durable: false, path });
-        files.link(client, this.full(path), node, { durable: false });
+        files.link(client, this.fullPath(path), node, { durable: false });
       }
       if (node.kind !== 'file') throw this.context.storeFailure('EISDIR', 'append', path);
       files.write(client, node, this.grow(path, node.content.latest.value, added), {
@@ -344,17 +347,17 @@ export class SimulatedDirectory implements SharedDirectory {
   }
 
   hostPath(path: string): string {
-    return `/simulated/client-${this.context.client}/${this.full(path)}`;
+    return `/simulated/client-${this.context.client}/${this.fullPath(path)}`;
   }
 
   /** Syncs a file and every directory entry on its path. */
   async makeDurable(path: string): Promise<void> {
     const { client, files } = this.context;
     await this.context.perform('sync', path, () => {
-      const node = files.truth(this.full(path));
+      const node = files.truth(this.fullPath(path));
       if (node?.kind === 'file') files.sync(client, node.content);
     });
-    const parts = splitPath(this.full(path));
+    const parts = splitPath(this.fullPath(path));
     await this.context.perform('sync-name', path, () => {
       for (let length = parts.length; length > 0; length -= 1)
         files.syncName(client, parts.slice(0, length).join('/'));
@@ -364,13 +367,13 @@ export class SimulatedDirectory implements SharedDirectory {
   /** Removes a directory tree, if it exists. Not part of `SharedDirectory`. */
   async removeTree(path: string): Promise<void> {
     const { client, files } = this.context;
-    await this.context.perform('remove', path, () => files.unlink(client, this.full(path)));
+    await this.context.perform('remove', path, () => files.unlink(client, this.fullPath(path)));
   }
 
   /** Like `isDirectory` for many names in one directory, which is looked up only once. */
   directoriesAmong(path: string, names: readonly string[]): Set<string> {
     const { client, files } = this.context;
-    const parent = files.lookup(client, this.full(path));
+    const parent = files.lookup(client, this.fullPath(path));
     if (parent?.kind !== 'directory') return new Set();
     return new Set(
       names.filter((name) => files.lookupIn(client, parent, name)?.kind === 'directory'),
@@ -379,7 +382,9 @@ export class SimulatedDirectory implements SharedDirectory {
 
   /** Whether this client sees a directory at `path`. Not part of `SharedDirectory`. */
   isDirectory(path: string): boolean {
-    return this.context.files.lookup(this.context.client, this.full(path))?.kind === 'directory';
+    return (
+      this.context.files.lookup(this.context.client, this.fullPath(path))?.kind === 'directory'
+    );
   }
 
   /**
@@ -388,13 +393,13 @@ export class SimulatedDirectory implements SharedDirectory {
    */
   private requireParent(path: string, operation: string): void {
     const { client, files } = this.context;
-    const node = files.lookup(client, parentOf(this.full(path)));
+    const node = files.lookup(client, parentOf(this.fullPath(path)));
     if (node === null) throw this.context.storeFailure('ENOENT', operation, path);
     if (node.kind !== 'directory') throw this.context.storeFailure('ENOTDIR', operation, path);
   }
 
   private readFile(path: string, maxBytes: number): FileReading {
-    const node = this.context.files.lookup(this.context.client, this.full(path));
+    const node = this.context.files.lookup(this.context.client, this.fullPath(path));
     if (node?.kind === 'directory') return { kind: 'odd', reason: 'not a regular file' };
     if (node === null || this.isStaleHandle(node, path)) return { kind: 'absent' };
     const bytes = this.readNode(node, path);
@@ -413,8 +418,8 @@ export class SimulatedDirectory implements SharedDirectory {
     }
     // This client sees the name of a new file before its content, so return a random prefix.
     if (seen.length === 0 && index < node.content.count - 1) {
-      const coming = node.content.latest.value;
-      return Uint8Array.from(coming.subarray(0, random.below(coming.length)));
+      const fullContent = node.content.latest.value;
+      return Uint8Array.from(fullContent.subarray(0, random.below(fullContent.length)));
     }
     return new Uint8Array(seen);
   }
@@ -425,7 +430,7 @@ export class SimulatedDirectory implements SharedDirectory {
    */
   private isStaleHandle(node: FileNode, path: string): boolean {
     const { client, files, random, faults } = this.context;
-    const full = this.full(path);
+    const full = this.fullPath(path);
     if (files.truth(full) !== null || node.content.count === 0) return false;
     const directory = files.truth(parentOf(full));
     if (directory?.kind !== 'directory' || random.chance(0.5)) return false;
@@ -440,12 +445,12 @@ export class SimulatedDirectory implements SharedDirectory {
   ): Promise<{ node: FileNode; path: string }> {
     const { client, files, name } = this.context;
     this.temporaryCount += 1;
-    const temporaryPath = this.full(`${layout.temporary}/${name}-${this.temporaryCount}`);
+    const temporaryPath = this.fullPath(`${layout.temporary}/${name}-${this.temporaryCount}`);
     return this.context.perform('write', path, () => {
       this.requireParent(path, 'write');
-      if (files.truth(this.full(layout.temporary)) === null)
-        files.makeDirectory(client, this.full(layout.temporary), { durable: true });
-      const directory = files.truth(this.full(layout.temporary));
+      if (files.truth(this.fullPath(layout.temporary)) === null)
+        files.makeDirectory(client, this.fullPath(layout.temporary), { durable: true });
+      const directory = files.truth(this.fullPath(layout.temporary));
       if (directory?.kind !== 'directory')
         throw this.context.storeFailure('ENOTDIR', 'write', layout.temporary);
       const node = files.newFile(client, content, { durable: false, path });
@@ -463,7 +468,7 @@ export class SimulatedDirectory implements SharedDirectory {
     try {
       await this.context.perform('link', path, () => {
         this.requireParent(path, 'link');
-        const linked = files.link(client, this.full(path), node, { durable: false });
+        const linked = files.link(client, this.fullPath(path), node, { durable: false });
         const lost =
           linked && faults.strikes('lostReplies', faults.plan.lostReplies, `link ${path}`);
         if (!linked || lost) throw this.context.storeFailure('EEXIST', 'link', path);
@@ -487,7 +492,7 @@ export class SimulatedDirectory implements SharedDirectory {
   ): Promise<CreateOnceOutcome | null> {
     const { files } = this.context;
     return this.context.perform('verify', path, () => {
-      const node = files.truth(this.full(path));
+      const node = files.truth(this.fullPath(path));
       if (node === null) return null;
       if (node.kind !== 'file') throw recordError(path, 'is not a regular file');
       const found = node.content.latest.value;
@@ -504,11 +509,11 @@ export class SimulatedDirectory implements SharedDirectory {
    */
   private grow(path: string, before: Uint8Array, added: Uint8Array): Uint8Array {
     const length = before.length + added.length;
-    let backing = this.appended.get(path);
+    let backing = this.appendBuffers.get(path);
     if (backing?.buffer !== before.buffer || length > backing.length) {
       backing = new Uint8Array(Math.max(1024, 2 * length));
       backing.set(before);
-      this.appended.set(path, backing);
+      this.appendBuffers.set(path, backing);
     }
     backing.set(added, before.length);
     return backing.subarray(0, length);

@@ -199,9 +199,9 @@ export interface FaultBounds {
 /** Formats the differences between `plan` and NO_FAULTS as one line of JSON. */
 export const describePlan = (plan: FaultPlan): string => {
   const base = Object.entries(NO_FAULTS).map(([key, value]) => [key, JSON.stringify(value)]);
-  const quiet = Object.fromEntries(base) as Record<string, string>;
+  const defaults = Object.fromEntries(base) as Record<string, string>;
   const changed = Object.entries(plan).filter(
-    ([key, value]) => JSON.stringify(value) !== quiet[key],
+    ([key, value]) => JSON.stringify(value) !== defaults[key],
   );
   return JSON.stringify(Object.fromEntries(changed), (_, value: unknown) =>
     value === Number.POSITIVE_INFINITY ? 'Infinity' : value,
@@ -264,7 +264,7 @@ export class Faults {
   private readonly clock: { readonly now: number };
   private readonly counters = new Map<string, number>();
   /** For each error rule, how often it has fired. For each kill rule, how often it has matched. */
-  private readonly spent = new Map<object, number>();
+  private readonly ruleCounts = new Map<object, number>();
   private readonly server = new ServerLoad();
 
   constructor(
@@ -347,9 +347,9 @@ export class Faults {
   ): { errno: string; effect: 'before' | 'after' } | null {
     for (const rule of this.current.errors) {
       if (rule.operation !== operation || !matches(rule, client, path, this.clock.now)) continue;
-      const spent = this.spent.get(rule) ?? 0;
+      const spent = this.ruleCounts.get(rule) ?? 0;
       if (spent >= rule.budget || !this.random.chance(rule.probability)) continue;
-      this.spent.set(rule, spent + 1);
+      this.ruleCounts.set(rule, spent + 1);
       this.note(rule.errno, `${operation} ${path} (${rule.effect})`);
       return { errno: rule.errno, effect: rule.effect };
     }
@@ -369,8 +369,8 @@ export class Faults {
       if (rule.operation !== operation || rule.when !== when) continue;
       if (rule.process !== undefined && rule.process !== process) continue;
       if (!matches(rule, client, path, this.clock.now)) continue;
-      const passed = this.spent.get(rule) ?? 0;
-      this.spent.set(rule, passed + 1);
+      const passed = this.ruleCounts.get(rule) ?? 0;
+      this.ruleCounts.set(rule, passed + 1);
       if (passed !== rule.skip) continue;
       this.note('killed', `${process} ${when} ${operation} ${path}`);
       return true;

@@ -74,7 +74,7 @@ const partsOf: (path: string) => readonly string[] = memoize(splitPath);
 export const joinSimulatedPath = (...parts: string[]): string =>
   parts.filter((part) => part).join('/');
 
-const parentOf = memoize((path): { parent: string; name: string } => {
+const splitParentAndName = memoize((path): { parent: string; name: string } => {
   const parts = splitPath(path);
   const name = parts.pop();
   invariant(name !== undefined, `${path} names something`);
@@ -91,7 +91,7 @@ export class SimulatedFiles {
   private readonly faults: Faults;
   private readonly random: SeededRandom;
   private readonly clock: { readonly now: number };
-  private readonly negatives: NegativeEntries[];
+  private readonly negativeCaches: NegativeEntries[];
   /** For each client, the contents and directory entries with changes that its crash could lose. */
   private readonly unsynced: Set<VersionHistory<unknown>>[];
   private nextInode = 1_000;
@@ -106,7 +106,7 @@ export class SimulatedFiles {
     this.faults = parts.faults;
     this.random = parts.random;
     this.clock = parts.clock;
-    this.negatives = Array.from({ length: parts.clients }, () => new Map());
+    this.negativeCaches = Array.from({ length: parts.clients }, () => new Map());
     this.unsynced = Array.from({ length: parts.clients }, () => new Set());
     this.root = this.newDirectory();
   }
@@ -128,7 +128,7 @@ export class SimulatedFiles {
   }
 
   lookupIn(client: number, directory: DirectoryNode, name: string): Node | null {
-    const remembered = this.negatives[client]?.get(directory.inode);
+    const remembered = this.negativeCaches[client]?.get(directory.inode);
     const absentUntilMs = remembered?.get(name);
     if (absentUntilMs !== undefined) {
       if (this.clock.now < absentUntilMs) {
@@ -144,7 +144,7 @@ export class SimulatedFiles {
 
   /** Lists the names that this client sees, and clears its negative cache for the directory. */
   list(client: number, directory: DirectoryNode): string[] {
-    this.negatives[client]?.delete(directory.inode);
+    this.negativeCaches[client]?.delete(directory.inode);
     const names: string[] = [];
     for (const [name, entry] of directory.entries) {
       if ((entry.view(client, this.clock.now)?.value ?? null) !== null) names.push(name);
@@ -201,10 +201,10 @@ export class SimulatedFiles {
       delay: 'contents',
       path: options.path,
     };
-    const version = this.version<Uint8Array>(new Uint8Array(bytes), change);
+    const version = this.newVersion<Uint8Array>(new Uint8Array(bytes), change);
     // A new file starts with an empty version that all clients see at once. This models a client
     // that sees the file's name before its content has arrived.
-    const first = this.version<Uint8Array>(EMPTY, { ...change, client: ADMINISTRATOR });
+    const first = this.newVersion<Uint8Array>(EMPTY, { ...change, client: ADMINISTRATOR });
     const content = new VersionHistory(first);
     content.push(version);
     if (!options.durable) this.unsynced[client]?.add(content);
@@ -213,7 +213,7 @@ export class SimulatedFiles {
 
   /** Creates a name. Returns false if the server already has it. */
   link(client: number, path: string, node: Node, options: { durable: boolean }): boolean {
-    const { parent, name } = parentOf(path);
+    const { parent, name } = splitParentAndName(path);
     const directory = client < 0 ? this.truth(parent) : this.lookup(client, parent);
     invariant(directory?.kind === 'directory', `${parent} is a directory that ${client} sees`);
     return this.linkIn(client, directory, name, node, options);
@@ -231,7 +231,7 @@ export class SimulatedFiles {
       this.askServer(client, directory, name);
       return false;
     }
-    this.negatives[client]?.get(directory.inode)?.delete(name);
+    this.negativeCaches[client]?.get(directory.inode)?.delete(name);
     const change: Change = { client, durable: options.durable, delay: 'names', path: name };
     this.putEntry(directory, name, node, change);
     return true;
@@ -242,7 +242,7 @@ export class SimulatedFiles {
    * since no guarantee depends on them.
    */
   unlink(client: number, path: string): boolean {
-    const { parent, name } = parentOf(path);
+    const { parent, name } = splitParentAndName(path);
     const directory = this.truth(parent);
     if (directory?.kind !== 'directory' || this.serverEntry(directory, name) === null) return false;
     this.putEntry(directory, name, null, { client, durable: true, delay: 'removals', path });
@@ -253,7 +253,7 @@ export class SimulatedFiles {
 
   write(client: number, node: FileNode, bytes: Uint8Array, options: { durable: boolean }): void {
     const change: Change = { client, durable: options.durable, delay: 'rewrites', path: '' };
-    node.content.push(this.version(bytes, change));
+    node.content.push(this.newVersion(bytes, change));
     if (!options.durable) this.unsynced[client]?.add(node.content);
   }
 
@@ -268,7 +268,7 @@ export class SimulatedFiles {
 
   /** Makes the directory entry for `path` survive a crash of its writer. */
   syncName(client: number, path: string): void {
-    const { parent, name } = parentOf(path);
+    const { parent, name } = splitParentAndName(path);
     const directory = this.truth(parent);
     const entry = directory?.kind === 'directory' ? directory.entries.get(name) : undefined;
     if (entry !== undefined) this.sync(client, entry);
@@ -281,18 +281,19 @@ export class SimulatedFiles {
   /** Refreshes the client's view of one name, as any request to the server about that name does. */
   askServer(client: number, directory: DirectoryNode, name: string): void {
     directory.entries.get(name)?.reveal(client);
-    this.negatives[client]?.get(directory.inode)?.delete(name);
+    this.negativeCaches[client]?.get(directory.inode)?.delete(name);
   }
 
   // --- Changes by the test, which all clients see at once ---
 
   /** Creates or replaces a file, and creates missing parent directories. */
   put(path: string, bytes: Uint8Array): FileNode {
-    const { parent, name } = parentOf(path);
+    const { parent, name } = splitParentAndName(path);
     const directory = this.putDirectory(parent);
     const node = this.newFile(ADMINISTRATOR, bytes, { durable: true, path });
-    this.putEntry(directory, name, node, administrator('names', path));
-    for (const negative of this.negatives) negative.get(directory.inode)?.delete(name);
+    this.putEntry(directory, name, node, administratorChange('names', path));
+    for (const negativeCache of this.negativeCaches)
+      negativeCache.get(directory.inode)?.delete(name);
     return node;
   }
 
@@ -302,8 +303,9 @@ export class SimulatedFiles {
       let next = this.serverEntry(directory, name);
       if (next === null) {
         next = this.newDirectory();
-        this.putEntry(directory, name, next, administrator('names', path));
-        for (const negative of this.negatives) negative.get(directory.inode)?.delete(name);
+        this.putEntry(directory, name, next, administratorChange('names', path));
+        for (const negativeCache of this.negativeCaches)
+          negativeCache.get(directory.inode)?.delete(name);
       }
       invariant(next.kind === 'directory', `${path} leads through directories`);
       directory = next;
@@ -322,10 +324,10 @@ export class SimulatedFiles {
   replaceDirectory(path: string): void {
     const node = this.truth(path);
     invariant(node?.kind === 'directory' && node !== this.root, `${path} is a directory`);
-    const { parent, name } = parentOf(path);
+    const { parent, name } = splitParentAndName(path);
     const directory = this.truth(parent);
     invariant(directory?.kind === 'directory', `${parent} is a directory`);
-    this.putEntry(directory, name, this.copyTree(node), administrator('names', path));
+    this.putEntry(directory, name, this.copyTree(node), administratorChange('names', path));
   }
 
   /** The sorted paths of all files on the server. */
@@ -347,7 +349,7 @@ export class SimulatedFiles {
    * previous state.
    */
   holdBack(client: number, path: string, untilMs: number): void {
-    const { parent, name } = parentOf(path);
+    const { parent, name } = splitParentAndName(path);
     const directory = this.truth(parent);
     const entry = directory?.kind === 'directory' ? directory.entries.get(name) : undefined;
     invariant(entry !== undefined, `${path} is there`);
@@ -364,7 +366,7 @@ export class SimulatedFiles {
    * after a random point are lost. Changes that another client has already seen always survive.
    */
   crashClient(client: number): void {
-    this.negatives[client]?.clear();
+    this.negativeCaches[client]?.clear();
     for (const history of this.unsynced[client] ?? []) {
       const dropped = history.dropUnsynced(client, (count) => this.random.below(count + 1));
       const lost = dropped[0];
@@ -382,7 +384,7 @@ export class SimulatedFiles {
     const end = this.random.below(lost.length + 1);
     const bytes = Uint8Array.from(before.length > end ? before : lost.subarray(0, end));
     bytes.set(lost.subarray(0, end));
-    history.push(this.version(bytes, administrator('rewrites', 'crash')));
+    history.push(this.newVersion(bytes, administratorChange('rewrites', 'crash')));
   }
 
   private newDirectory(): DirectoryNode {
@@ -395,11 +397,11 @@ export class SimulatedFiles {
     node: Node | null,
     change: Change,
   ): void {
-    const version = this.version(node, change);
+    const version = this.newVersion(node, change);
     let entry = directory.entries.get(name);
     if (entry === undefined) {
       entry = new VersionHistory<Node | null>(
-        this.version<Node | null>(null, administrator('names', '')),
+        this.newVersion<Node | null>(null, administratorChange('names', '')),
       );
       directory.entries.set(name, entry);
     }
@@ -407,7 +409,7 @@ export class SimulatedFiles {
     if (!change.durable) this.unsynced[change.client]?.add(entry as VersionHistory<unknown>);
   }
 
-  private version<T>(value: T, change: Change): Version<T> {
+  private newVersion<T>(value: T, change: Change): Version<T> {
     return {
       value,
       atMs: this.clock.now,
@@ -447,18 +449,18 @@ export class SimulatedFiles {
         child.kind === 'directory'
           ? this.copyTree(child)
           : this.newFile(ADMINISTRATOR, child.content.latest.value, { durable: true, path: name });
-      this.putEntry(copy, name, childCopy, administrator('names', name));
+      this.putEntry(copy, name, childCopy, administratorChange('names', name));
     }
     return copy;
   }
 
   private rememberAbsent(client: number, directory: DirectoryNode, name: string): void {
     const { negativeEntryMs } = this.faults.plan;
-    const negative = this.negatives[client];
-    if (negativeEntryMs <= 0 || negative === undefined) return;
-    const names = negative.get(directory.inode) ?? new Map<string, number>();
+    const negativeCache = this.negativeCaches[client];
+    if (negativeEntryMs <= 0 || negativeCache === undefined) return;
+    const names = negativeCache.get(directory.inode) ?? new Map<string, number>();
     names.set(name, this.clock.now + negativeEntryMs);
-    negative.set(directory.inode, names);
+    negativeCache.set(directory.inode, names);
   }
 
   /** Forgets a removed name once no client sees it. */
@@ -469,7 +471,7 @@ export class SimulatedFiles {
   }
 }
 
-const administrator = (delay: Change['delay'], path: string): Change => ({
+const administratorChange = (delay: Change['delay'], path: string): Change => ({
   client: ADMINISTRATOR,
   durable: true,
   delay,

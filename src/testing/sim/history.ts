@@ -38,7 +38,7 @@ export class VersionHistory<T> {
 
   push(version: Version<T>): void {
     this.versions.push(version);
-    this.forget(version.atMs);
+    this.dropOldVersions(version.atMs);
   }
 
   get latest(): Version<T> {
@@ -86,19 +86,19 @@ export class VersionHistory<T> {
    * risk: `choose` returns how many of them survive. Returns the dropped versions, oldest first.
    */
   dropUnsynced(client: number, choose: (candidates: number) => number): Version<T>[] {
-    let first = this.versions.length;
-    while (first > 1) {
-      const version = this.versions[first - 1] as Version<T>;
+    let firstAtRisk = this.versions.length;
+    while (firstAtRisk > 1) {
+      const version = this.versions[firstAtRisk - 1] as Version<T>;
       if (version.writer !== client || version.durable || version.observed) break;
-      first -= 1;
+      firstAtRisk -= 1;
     }
-    const candidates = this.versions.length - first;
+    const candidates = this.versions.length - firstAtRisk;
     if (candidates === 0) return [];
-    return this.versions.splice(first + choose(candidates));
+    return this.versions.splice(firstAtRisk + choose(candidates));
   }
 
-  private forget(nowMs: number): void {
-    const needed = Math.min(
+  private dropOldVersions(nowMs: number): void {
+    const oldestNeeded = Math.min(
       this.versions.findLastIndex((version) => isSeenByAll(version, nowMs)),
       // Also keep the versions that a crash can revert to: the last one that is sure to survive,
       // and all later ones. Their number is capped, as if the kernel had written the older ones to
@@ -108,7 +108,7 @@ export class VersionHistory<T> {
         this.versions.length - UNSYNCED_RETAINED,
       ),
     );
-    const first = Math.max(0, needed - SUPERSEDED_RETAINED);
+    const first = Math.max(0, oldestNeeded - SUPERSEDED_RETAINED);
     if (first > 0) this.versions.splice(0, first);
   }
 }

@@ -22,28 +22,28 @@ const EMPTY = new Uint8Array(0);
  * A journal's directory. `path` is relative to the shared directory, and `full` to the root of the
  * simulated file system.
  */
-type Place = Readonly<Record<'path' | 'full', string>>;
+type JournalDirectory = Readonly<Record<'path' | 'full', string>>;
 
 class SimulatedSegment implements SegmentHandle {
   private readonly context: ProcessContext;
-  private readonly place: Place;
+  private readonly place: JournalDirectory;
   private readonly node: FileNode;
-  private leaf: string;
+  private fileName: string;
   /** True once the segment has its final name. Until then, closing it removes the file. */
   private isNamed = false;
   /** Grows in place, so that an append does not copy the whole segment. */
   private backing: Uint8Array = new Uint8Array(1024);
   private length = 0;
 
-  constructor(context: ProcessContext, place: Place, node: FileNode, leaf: string) {
+  constructor(context: ProcessContext, place: JournalDirectory, node: FileNode, fileName: string) {
     this.context = context;
     this.place = place;
     this.node = node;
-    this.leaf = leaf;
+    this.fileName = fileName;
   }
 
   async append(bytes: Uint8Array): Promise<void> {
-    const path = joinSimulatedPath(this.place.path, this.leaf);
+    const path = joinSimulatedPath(this.place.path, this.fileName);
     const before = this.length;
     try {
       await this.context.perform('append', path, () => this.grow(bytes));
@@ -57,7 +57,7 @@ class SimulatedSegment implements SegmentHandle {
   }
 
   async sync(): Promise<void> {
-    await this.context.perform('sync', joinSimulatedPath(this.place.path, this.leaf), () =>
+    await this.context.perform('sync', joinSimulatedPath(this.place.path, this.fileName), () =>
       this.context.files.sync(this.context.client, this.node.content),
     );
   }
@@ -67,15 +67,18 @@ class SimulatedSegment implements SegmentHandle {
     const target = `${life}.${index}.ndjson`;
     await this.context.perform('rename', joinSimulatedPath(this.place.path, target), () => {
       files.link(client, joinSimulatedPath(this.place.full, target), this.node, { durable: false });
-      files.unlink(client, joinSimulatedPath(this.place.full, this.leaf));
+      files.unlink(client, joinSimulatedPath(this.place.full, this.fileName));
     });
-    this.leaf = target;
+    this.fileName = target;
     this.isNamed = true;
   }
 
   async close(): Promise<void> {
     if (!this.isNamed)
-      this.context.files.unlink(this.context.client, joinSimulatedPath(this.place.full, this.leaf));
+      this.context.files.unlink(
+        this.context.client,
+        joinSimulatedPath(this.place.full, this.fileName),
+      );
   }
 
   private grow(bytes: Uint8Array): void {
@@ -102,7 +105,7 @@ export class SimulatedJournalFiles implements JournalFiles {
   private readonly context: ProcessContext;
   private readonly directory: SimulatedDirectory;
   private readonly full: string;
-  private count = 0;
+  private segmentsCreated = 0;
 
   /**
    * `parts.path` is relative to the shared directory, and `parts.root` is that directory's path in
@@ -148,14 +151,14 @@ export class SimulatedJournalFiles implements JournalFiles {
 
   async create(): Promise<SegmentHandle> {
     const { client, files, name } = this.context;
-    this.count += 1;
-    const leaf = `.${name}-${this.count}-${this.context.scheduler.now}`;
-    const node = await this.context.perform('write', `${this.path}/${leaf}`, () => {
-      const made = files.newFile(client, EMPTY, { durable: false, path: leaf });
-      files.link(client, joinSimulatedPath(this.full, leaf), made, { durable: false });
+    this.segmentsCreated += 1;
+    const fileName = `.${name}-${this.segmentsCreated}-${this.context.scheduler.now}`;
+    const node = await this.context.perform('write', `${this.path}/${fileName}`, () => {
+      const made = files.newFile(client, EMPTY, { durable: false, path: fileName });
+      files.link(client, joinSimulatedPath(this.full, fileName), made, { durable: false });
       return made;
     });
-    return new SimulatedSegment(this.context, { path: this.path, full: this.full }, node, leaf);
+    return new SimulatedSegment(this.context, { path: this.path, full: this.full }, node, fileName);
   }
 
   async syncNames(): Promise<void> {
@@ -176,8 +179,8 @@ export class SimulatedJournalFiles implements JournalFiles {
     await this.directory.append(`${this.path}/damaged/${life}.ndjson`, bytes);
   }
 
-  private names(below: string): string[] {
-    const path = splitPath(`${this.path}/${below}`).join('/');
+  private names(subdirectory: string): string[] {
+    const path = splitPath(`${this.path}/${subdirectory}`).join('/');
     return this.directory.listFresh(path) ?? [];
   }
 }

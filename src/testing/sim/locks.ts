@@ -57,12 +57,12 @@ export class LockTable {
 
   /** The processes that hold an inode's lock. Only a faulty lock mode allows more than one. */
   holdersOf(inode: number): string[] {
-    return this.live(inode).map((holder) => holder.process);
+    return this.unexpiredHolders(inode).map((holder) => holder.process);
   }
 
   /** Tries to take the lock for `holder`, and returns whether it was granted. */
   attempt(inode: number, holder: Omit<Holder, 'untilMs'>, mode: LockMode): boolean {
-    const holders = this.live(inode);
+    const holders = this.unexpiredHolders(inode);
     const isHeld = holders.some((other) => other.description === holder.description);
     const conflicting = holders.filter((other) => other.description !== holder.description);
     const detail = `inode ${inode} ${holder.process}`;
@@ -77,11 +77,11 @@ export class LockTable {
 
   /** Whether a different open file description holds the lock. */
   isHeldByOther(inode: number, description: object): boolean {
-    return this.live(inode).some((holder) => holder.description !== description);
+    return this.unexpiredHolders(inode).some((holder) => holder.description !== description);
   }
 
   release(inode: number, description: object): void {
-    const holders = this.live(inode);
+    const holders = this.unexpiredHolders(inode);
     const rest = holders.filter((holder) => holder.description !== description);
     if (rest.length < holders.length) this.released.add(inode);
     this.holders.set(inode, rest);
@@ -127,10 +127,12 @@ export class LockTable {
 
   private hasLock(client: number): boolean {
     const inodes = [...this.holders.keys()];
-    return inodes.some((inode) => this.live(inode).some((holder) => holder.client === client));
+    return inodes.some((inode) =>
+      this.unexpiredHolders(inode).some((holder) => holder.client === client),
+    );
   }
 
-  private live(inode: number): Holder[] {
+  private unexpiredHolders(inode: number): Holder[] {
     return (this.holders.get(inode) ?? []).filter((holder) => holder.untilMs > this.clock.now);
   }
 

@@ -47,7 +47,7 @@ export class SimulatedOutputFiles implements OutputFiles {
   readonly #context: ProcessContext;
   readonly #root: string;
   readonly #directory: SimulatedDirectory;
-  #names = 0;
+  #namesGenerated = 0;
 
   constructor(context: ProcessContext, root: string) {
     this.#context = context;
@@ -66,13 +66,16 @@ export class SimulatedOutputFiles implements OutputFiles {
 
   /** Derives the name from a counter, so that the seeded random stream does not advance. */
   randomName(): string {
-    this.#names += 1;
+    this.#namesGenerated += 1;
     const { name, scheduler } = this.#context;
-    return contentDigest(Buffer.from(`${name} ${scheduler.now} ${this.#names}`)).slice(0, 16);
+    return contentDigest(Buffer.from(`${name} ${scheduler.now} ${this.#namesGenerated}`)).slice(
+      0,
+      16,
+    );
   }
 
   async exists(path: string): Promise<boolean> {
-    return this.#truth(path) !== null;
+    return this.#lookupOnServer(path) !== null;
   }
 
   async stillExists(path: string): Promise<boolean> {
@@ -135,10 +138,10 @@ export class SimulatedOutputFiles implements OutputFiles {
   makeDirectory(path: string): Promise<void> {
     const { client, files } = this.#context;
     return this.#context.perform('make-directory', path, () => {
-      if (this.#truth(path)?.kind === 'file')
+      if (this.#lookupOnServer(path)?.kind === 'file')
         throw new FlockstepError('E_DIRECTORY', `${path} is not a directory`);
       this.#requireParent(path, 'make-directory');
-      files.makeDirectory(client, this.#full(path), { durable: false });
+      files.makeDirectory(client, this.#fullPath(path), { durable: false });
     });
   }
 
@@ -191,11 +194,11 @@ export class SimulatedOutputFiles implements OutputFiles {
   link(source: FilePath, target: string): Promise<'linked' | 'exists'> {
     const { client, files, faults } = this.#context;
     return this.#context.perform('link', target, () => {
-      const node = this.#truth(String(source));
-      if (node === null && this.#truth(target) === null)
+      const node = this.#lookupOnServer(String(source));
+      if (node === null && this.#lookupOnServer(target) === null)
         throw this.#context.storeFailure('ENOENT', 'link', String(source));
       this.#requireParent(target, 'link');
-      if (node === null || !files.link(client, this.#full(target), node, { durable: false }))
+      if (node === null || !files.link(client, this.#fullPath(target), node, { durable: false }))
         return 'exists';
       const isLost = faults.strikes('lostReplies', faults.plan.lostReplies, `link ${target}`);
       return isLost ? 'exists' : 'linked';
@@ -213,14 +216,14 @@ export class SimulatedOutputFiles implements OutputFiles {
   move(source: string, target: string): Promise<void> {
     const { client, files } = this.#context;
     return this.#context.perform('rename', target, () => {
-      const node = this.#truth(source);
+      const node = this.#lookupOnServer(source);
       if (node === null) return;
       this.#requireParent(target, 'rename');
       // A rename is simulated with unlinks and a link, and a simulated unlink is durable
       // immediately. If an old target was unlinked, the new link must therefore be durable too.
       // Otherwise a crash could leave the target missing, which a real rename never does.
       const durable = this.#unlink(target);
-      files.link(client, this.#full(target), node, { durable });
+      files.link(client, this.#fullPath(target), node, { durable });
       this.#unlink(source);
     });
   }
@@ -236,7 +239,7 @@ export class SimulatedOutputFiles implements OutputFiles {
   async syncFile(file: FilePath): Promise<SyncedFile | null> {
     const path = String(file);
     const version = await this.versionOf(path);
-    const node = this.#truth(path);
+    const node = this.#lookupOnServer(path);
     if (node?.kind === 'file') await this.#sync(path, node);
     return version === null ? null : { version };
   }
@@ -245,7 +248,7 @@ export class SimulatedOutputFiles implements OutputFiles {
     const path = String(directory);
     const { client, files } = this.#context;
     return this.#context.perform('sync-name', path, () => {
-      const node = this.#truth(path);
+      const node = this.#lookupOnServer(path);
       if (node?.kind !== 'directory') return;
       for (const entry of node.entries.values()) files.sync(client, entry);
     });
@@ -257,7 +260,7 @@ export class SimulatedOutputFiles implements OutputFiles {
     return this.#context.perform('write', path, () => {
       this.#requireParent(path, 'write');
       const node = files.newFile(client, bytes, { durable: false, path });
-      return files.link(client, this.#full(path), node, { durable: false }) ? node : null;
+      return files.link(client, this.#fullPath(path), node, { durable: false }) ? node : null;
     });
   }
 
@@ -279,15 +282,15 @@ export class SimulatedOutputFiles implements OutputFiles {
   }
 
   #unlink(path: string): boolean {
-    return this.#context.files.unlink(this.#context.client, this.#full(path));
+    return this.#context.files.unlink(this.#context.client, this.#fullPath(path));
   }
 
   /** Looks up a path on the server, bypassing this client's caches and visibility delays. */
-  #truth(path: string): Node | null {
-    return this.#context.files.truth(this.#full(path));
+  #lookupOnServer(path: string): Node | null {
+    return this.#context.files.truth(this.#fullPath(path));
   }
 
-  #full(path: string): string {
+  #fullPath(path: string): string {
     return joinSimulatedPath(this.#root, path);
   }
 }

@@ -73,10 +73,10 @@ export class Scheduler {
   private readonly heap = new EventHeap<Event>();
   private readonly owners = new Set<MutableOwner>();
   private time = 0;
-  private order = 0;
+  private nextOrder = 0;
   private eventCount = 0;
-  private eventsOfInstant = 0;
-  private readsOfEvent = 0;
+  private eventsAtThisInstant = 0;
+  private clockReadsInEvent = 0;
   private running = false;
   private scriptEndMs = 0;
 
@@ -114,9 +114,11 @@ export class Scheduler {
    * virtual time.
    */
   timeOf(owner: Owner): number {
-    this.readsOfEvent += 1;
-    if (this.readsOfEvent > STUCK_EVENTS_MAX)
-      throw this.stuck(`${owner.name} read the clock ${STUCK_EVENTS_MAX} times in one event`);
+    this.clockReadsInEvent += 1;
+    if (this.clockReadsInEvent > STUCK_EVENTS_MAX)
+      throw this.livelockError(
+        `${owner.name} read the clock ${STUCK_EVENTS_MAX} times in one event`,
+      );
     return Math.max(this.time, owner.stoppedUntilMs);
   }
 
@@ -128,7 +130,7 @@ export class Scheduler {
       dueMs,
       originMs: dueMs,
       tie: this.random.word(),
-      order: this.order++,
+      order: this.nextOrder++,
       owner: mutable,
       label,
       action,
@@ -178,30 +180,30 @@ export class Scheduler {
     if (this.running) throw new FlockstepError('E_INVARIANT', 'this simulation is already running');
     this.running = true;
     return new Promise<T>((resolve, reject) => {
-      let settled: (() => void) | null = null;
+      let deliverOutcome: (() => void) | null = null;
       body().then(
         (value) => {
-          settled = () => resolve(value);
+          deliverOutcome = () => resolve(value);
         },
         (error: unknown) => {
-          settled = () => reject(error as Error);
+          deliverOutcome = () => reject(error as Error);
         },
       );
       const finish = (end: () => void): void => {
         this.running = false;
         end();
       };
-      let rounds = 0;
+      let turnsWithoutEvent = 0;
       // Run at most one event per `setImmediate` callback, because Node drains all ticks and
       // microtasks between those callbacks.
       const turn = (): void => {
         pendingTurns -= 1;
-        if (settled !== null) return finish(settled);
+        if (deliverOutcome !== null) return finish(deliverOutcome);
         try {
-          rounds = immediatesPending() ? rounds + 1 : 0;
-          if (rounds > STUCK_EVENTS_MAX)
-            throw this.stuck('setImmediate is called in an endless loop');
-          if (rounds === 0) this.runNextEvent();
+          turnsWithoutEvent = immediatesPending() ? turnsWithoutEvent + 1 : 0;
+          if (turnsWithoutEvent > STUCK_EVENTS_MAX)
+            throw this.livelockError('setImmediate is called in an endless loop');
+          if (turnsWithoutEvent === 0) this.runNextEvent();
         } catch (error) {
           return finish(() => reject(error as Error));
         }
@@ -216,7 +218,7 @@ export class Scheduler {
   private runNextEvent(): void {
     for (;;) {
       const event = this.heap.pop();
-      if (event === undefined) throw this.deadlock();
+      if (event === undefined) throw this.deadlockError();
       if (event.action === null || !event.owner.alive) continue;
       if (event.owner.stoppedUntilMs > event.dueMs) {
         event.dueMs = event.owner.stoppedUntilMs;
@@ -229,13 +231,13 @@ export class Scheduler {
   }
 
   private fire(event: Event): void {
-    this.eventsOfInstant = event.dueMs > this.time ? 0 : this.eventsOfInstant + 1;
-    if (this.eventsOfInstant > STUCK_EVENTS_MAX)
-      throw this.stuck(
+    this.eventsAtThisInstant = event.dueMs > this.time ? 0 : this.eventsAtThisInstant + 1;
+    if (this.eventsAtThisInstant > STUCK_EVENTS_MAX)
+      throw this.livelockError(
         `${STUCK_EVENTS_MAX} events ran without time advancing (last event: ${event.label})`,
       );
     this.time = Math.max(this.time, event.dueMs);
-    this.readsOfEvent = 0;
+    this.clockReadsInEvent = 0;
     this.eventCount += 1;
     this.trace.add(this.time, event.owner.name, event.label);
     const action = event.action;
@@ -249,14 +251,14 @@ export class Scheduler {
     return owner as MutableOwner;
   }
 
-  private stuck(what: string): FlockstepError {
+  private livelockError(what: string): FlockstepError {
     return new FlockstepError(
       'E_INVARIANT',
       `livelock at ${this.time} ms of virtual time: ${what}`,
     );
   }
 
-  private deadlock(): FlockstepError {
+  private deadlockError(): FlockstepError {
     const dead = [...this.owners].filter((owner) => !owner.alive).map((owner) => owner.name);
     const real = process.getActiveResourcesInfo();
     return new FlockstepError(

@@ -23,7 +23,7 @@ const SWEEP_SIZE = 100_000;
 
 export class ServerLoad {
   /** The number of requests that the server handles in each millisecond of virtual time. */
-  private readonly answered = new Map<number, number>();
+  private readonly requestsByMs = new Map<number, number>();
 
   /**
    * Queues an operation that arrives at `atMs`, and returns how long it waits. `perMs` is the
@@ -31,14 +31,14 @@ export class ServerLoad {
    */
   waitMs(atMs: number, perMs: number, operation?: FileOperation): number {
     if (perMs === Number.POSITIVE_INFINITY) return 0;
-    let moment = Math.floor(atMs);
-    while ((this.answered.get(moment) ?? 0) >= perMs) moment += 1;
+    let servedAtMs = Math.floor(atMs);
+    while ((this.requestsByMs.get(servedAtMs) ?? 0) >= perMs) servedAtMs += 1;
     const requests = (operation && REQUESTS[operation]) ?? 1;
-    this.answered.set(moment, (this.answered.get(moment) ?? 0) + requests);
-    if (this.answered.size > SWEEP_SIZE)
-      for (const known of this.answered.keys())
-        if (known < atMs - RETENTION_MS) this.answered.delete(known);
-    return Math.max(0, moment - atMs);
+    this.requestsByMs.set(servedAtMs, (this.requestsByMs.get(servedAtMs) ?? 0) + requests);
+    if (this.requestsByMs.size > SWEEP_SIZE)
+      for (const known of this.requestsByMs.keys())
+        if (known < atMs - RETENTION_MS) this.requestsByMs.delete(known);
+    return Math.max(0, servedAtMs - atMs);
   }
 }
 

@@ -36,16 +36,19 @@ export const tornRead = (parts: {
     // Each write changes one line, so `seen` and `older` differ in one line, and `older` and
     // `oldest` in the other. Combine the newest line of `seen` with the other line as it was in
     // `oldest`.
-    const slot = changedSlot(older, oldest, capacity);
+    const lineIndex = changedLineIndex(older, oldest, capacity);
     const mixed = new Uint8Array(seen);
-    mixed.set(oldest.subarray(slot * capacity, (slot + 1) * capacity), slot * capacity);
+    mixed.set(
+      oldest.subarray(lineIndex * capacity, (lineIndex + 1) * capacity),
+      lineIndex * capacity,
+    );
     faults.note('torn: mixed', path);
     return mixed;
   }
   const [before, after] = newer === undefined ? [older, seen] : [seen, newer];
-  const slot = changedSlot(after, before, capacity);
-  const end = slot * capacity + 1 + random.below(capacity - 1);
-  bytes.set(before.subarray(end, (slot + 1) * capacity), end);
+  const lineIndex = changedLineIndex(after, before, capacity);
+  const end = lineIndex * capacity + 1 + random.below(capacity - 1);
+  bytes.set(before.subarray(end, (lineIndex + 1) * capacity), end);
   faults.note('torn: half', path);
   return bytes;
 };
@@ -54,5 +57,5 @@ export const tornRead = (parts: {
  * Returns which line (0 or 1) differs between two consecutive versions of a register. `capacity` is
  * the length of a line.
  */
-const changedSlot = (left: Uint8Array, right: Uint8Array, capacity: number): 0 | 1 =>
+const changedLineIndex = (left: Uint8Array, right: Uint8Array, capacity: number): 0 | 1 =>
   Buffer.compare(left.subarray(0, capacity), right.subarray(0, capacity)) === 0 ? 1 : 0;

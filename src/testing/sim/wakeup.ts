@@ -30,13 +30,13 @@ export class SimulatedWakeup implements Wakeup {
   private nudged = false;
   private closed = false;
   /** The number of notifications for each register passed to `follow`, by path. */
-  private counts = new Map<string, number>();
+  private notificationCounts = new Map<string, number>();
   /** Whether a write to a register that was not passed to `follow` also ends a wait. */
   private followsOthers = true;
   /**
    * The number of wake-ups caused neither by a followed register nor by a remote call's message.
    */
-  private others = 0;
+  private otherWakeupCount = 0;
 
   constructor(context: ProcessContext, clock: SimulatedClock) {
     this.context = context;
@@ -60,16 +60,18 @@ export class SimulatedWakeup implements Wakeup {
 
   follow(incarnations: readonly string[], { othersToo }: { readonly othersToo: boolean }): void {
     const paths = incarnations.map(layout.register);
-    this.counts = new Map(paths.map((path) => [path, this.counts.get(path) ?? 0]));
+    this.notificationCounts = new Map(
+      paths.map((path) => [path, this.notificationCounts.get(path) ?? 0]),
+    );
     this.followsOthers = othersToo;
   }
 
   notifications(incarnation: string): number {
-    return this.counts.get(layout.register(incarnation)) ?? 0;
+    return this.notificationCounts.get(layout.register(incarnation)) ?? 0;
   }
 
   otherWakeups(): number {
-    return this.others;
+    return this.otherWakeupCount;
   }
 
   /**
@@ -78,7 +80,7 @@ export class SimulatedWakeup implements Wakeup {
    * neither of which counts towards `otherWakeups`.
    */
   nudge(cause?: 'mail'): void {
-    if (cause !== 'mail') this.others += 1;
+    if (cause !== 'mail') this.otherWakeupCount += 1;
     if (this.waiting.size === 0) this.nudged = true;
     for (const wake of this.waiting) wake();
   }
@@ -88,7 +90,7 @@ export class SimulatedWakeup implements Wakeup {
    * notification.
    */
   notify(path = ''): void {
-    if (this.closed || !(this.followsOthers || this.counts.has(path))) return;
+    if (this.closed || !(this.followsOthers || this.notificationCounts.has(path))) return;
     const { scheduler, owner, random, faults } = this.context;
     const { delayMs, lost } = faults.plan.nudges;
     if (random.chance(lost)) {
@@ -96,8 +98,8 @@ export class SimulatedWakeup implements Wakeup {
       return;
     }
     scheduler.schedule(owner, random.between(delayMs), 'notified', () => {
-      const count = this.counts.get(path);
-      if (count !== undefined) this.counts.set(path, count + 1);
+      const count = this.notificationCounts.get(path);
+      if (count !== undefined) this.notificationCounts.set(path, count + 1);
       this.nudge(count === undefined ? undefined : 'mail');
     });
   }

@@ -92,7 +92,7 @@ export class SimulatedWorkers implements WorkerPool {
   readonly size: number;
   private readonly context: ProcessContext;
   private readonly command: SimulatedCommand;
-  private readonly host: HostFiles;
+  private readonly hostFiles: HostFiles;
   private readonly workers: Worker[];
   private events: WorkerEvents | null = null;
   /** True once the worker host has crashed or shut down. */
@@ -105,7 +105,7 @@ export class SimulatedWorkers implements WorkerPool {
     this.context = context;
     this.size = options.size;
     this.command = options.command;
-    this.host = options.host;
+    this.hostFiles = options.host;
     this.workers = Array.from({ length: options.size }, (_, position) => ({
       index: position + 1,
       state: 'down',
@@ -149,10 +149,10 @@ export class SimulatedWorkers implements WorkerPool {
     this.killSome(() => true);
   }
 
-  private killSome(isMeant: (assignment: Assignment) => boolean): void {
+  private killSome(shouldKill: (assignment: Assignment) => boolean): void {
     for (const worker of this.workers) {
       const { index, state, assignment } = worker;
-      if (state !== 'busy' || assignment === null || !isMeant(assignment)) continue;
+      if (state !== 'busy' || assignment === null || !shouldKill(assignment)) continue;
       worker.finishTimer?.cancel();
       worker.finishTimer = this.after(KILL_MS, `killed worker ${index}`, () =>
         this.finish(worker, assignment, { signal: 'SIGTERM' }),
@@ -181,7 +181,7 @@ export class SimulatedWorkers implements WorkerPool {
 
   private execute(worker: Worker, assignment: Assignment): void {
     const { FLOCKSTEP_INPUT: inputPath, FLOCKSTEP_OUT: outPath } = assignment.environment;
-    const input = inputPath === undefined ? null : this.host.read(inputPath);
+    const input = inputPath === undefined ? null : this.hostFiles.read(inputPath);
     if (inputPath !== undefined && input === null) {
       const execution = { exitStatus: 66, stderr: `${inputPath}: no such file\n` };
       worker.finishTimer = this.after(1, `worker ${worker.index} failed`, () =>
@@ -199,7 +199,7 @@ export class SimulatedWorkers implements WorkerPool {
       () => {
         if (!timedOut && outPath !== undefined)
           for (const [name, content] of Object.entries(execution.files ?? {}))
-            this.host.write(`${outPath}/${name}`, toBytes(content));
+            this.hostFiles.write(`${outPath}/${name}`, toBytes(content));
         const ended = timedOut ? { ...execution, signal: 'SIGKILL' } : execution;
         this.finish(worker, assignment, ended, timedOut);
       },
@@ -235,9 +235,9 @@ export class SimulatedWorkers implements WorkerPool {
   ): CommandResult {
     const [stdout, stderr] = [toBytes(execution.stdout), toBytes(execution.stderr)];
     const isStarted = execution.startError === undefined;
-    const isAbove =
+    const exceedsMemoryLimit =
       !timedOut && (execution.memoryBytes ?? 0) > (assignment.memoryBytes ?? Infinity);
-    const signal = isStarted ? (isAbove ? 'SIGKILL' : (execution.signal ?? null)) : null;
+    const signal = isStarted ? (exceedsMemoryLimit ? 'SIGKILL' : (execution.signal ?? null)) : null;
     return {
       worker: worker.index,
       item: assignment.item,
@@ -245,7 +245,7 @@ export class SimulatedWorkers implements WorkerPool {
       exitStatus: isStarted && signal === null ? (execution.exitStatus ?? 0) : null,
       signal,
       timedOut,
-      ...(isAbove && { exceededMemory: true }),
+      ...(exceedsMemoryLimit && { exceededMemory: true }),
       ...(execution.lackedMemory && { lackedMemory: true }),
       startError: execution.startError ?? null,
       durationMs: Math.round(this.context.scheduler.now - worker.startedMs),

@@ -19,7 +19,7 @@ import {
   JOURNAL_START,
   snapshotLine,
 } from '../../../src/coordinator/rpc/rules/replier/journal.ts';
-import { recover, restarted } from '../../../src/coordinator/rpc/rules/replier/recovery.ts';
+import { recover, stateAfterRestart } from '../../../src/coordinator/rpc/rules/replier/recovery.ts';
 import {
   type AdmissionDecision,
   type ReplierAnswer,
@@ -164,7 +164,7 @@ export class ReplierWorld {
       const effect = this.#runStep(step);
       const seen = this.executions(step.mark) + (effect === null ? 0 : 1);
       feed(state, run, step, { kind: 'outcome', outcome: outcomeOf(step, seen), effect });
-      if (!run.isDeciding) yield 'stepped';
+      if (!run.mustFinishSynchronously) yield 'stepped';
     }
     const answer = finish(state, run, this.nowMs);
     if (answer !== null) yield* this.settle(answer);
@@ -226,7 +226,7 @@ export class ReplierWorld {
     this.durable.life = life;
     assert.deepEqual(recovery.table, this.durable, 'recovery gives what was committed');
     this.#position = recovery.position;
-    const { state, changes } = restarted(recovery.table, rules, this.nowMs);
+    const { state, changes } = stateAfterRestart(recovery.table, rules, this.nowMs);
     this.state = state;
     this.commit(changes, 'resolve');
     for (const mark of [...state.table.pending.keys()]) this.#apply(mark, 'redo', 'redone');

@@ -8,7 +8,7 @@ import { chmodSync, existsSync, lstatSync, mkdirSync, readdirSync, writeFileSync
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { lockedBy } from '../../../src/host/process/process-facts.ts';
+import { findLockedFile } from '../../../src/host/process/process-facts.ts';
 import type { Why } from '../../../src/base/records/generated/why.ts';
 import { shimForSuite, shimMissing } from '../../fault/shim.ts';
 import {
@@ -206,7 +206,7 @@ describe('under the fault shim', { skip: shimMissing, concurrency: true }, () =>
     shim.alone(join(fixture.path, 'rules'), ['link delay 3600000 * /ledger/ main.js']);
     const pid = pidOf(sleeper);
     await waitUntil(() => shim.struck(join(fixture.path, 'rules')).length > 0, 'a transaction');
-    await waitUntil(() => lockedBy(pid, lockFilesIn(dir)) !== null, 'a lock');
+    await waitUntil(() => findLockedFile(pid, lockFilesIn(dir)) !== null, 'a lock');
     process.kill(pid, 'SIGSTOP');
     await sleep(2_000);
     const asleep = first(await whyOnce(t, dir, 'sleeping-master'));

@@ -11,7 +11,7 @@ import { settingsOf } from '../../../src/library/options/settings.ts';
 import { bugsOf } from '../../../src/jobs/reader/exploration/bugs.ts';
 import { openJob } from '../../../src/jobs/reader/open.ts';
 import type { MeasuredFile } from '../../../src/base/ports/children.ts';
-import { familyOf, type CrashDiagnosis } from '../../../src/base/records/exploration/bugs.ts';
+import { groupingKeyOf, type CrashDiagnosis } from '../../../src/base/records/exploration/bugs.ts';
 import type { CoverageBuild } from '../../../src/base/records/exploration/options.ts';
 import { placementOf } from '../../../src/jobs/site/launcher.ts';
 import { Workspace } from '../../../src/host/fuzzing/coverage/workspace.ts';
@@ -145,7 +145,7 @@ for (const kind of ['plain', 'asan'] as const) {
       const files = await measure(t, buildOf(kind), ['Table', 'List']);
       const [table, list] = files.map(({ examination }) => examination as CrashDiagnosis);
       assert.deepEqual(
-        [table, list].map((each) => familyOf(each as CrashDiagnosis)),
+        [table, list].map((each) => groupingKeyOf(each as CrashDiagnosis)),
         ['grow_table', 'grow_list'].map((name) => `["out-of-memory","${name}","run","main"]`),
       );
       const report = readFileSync(table?.report?.path ?? '', 'utf8');
@@ -182,7 +182,10 @@ test('an out-of-memory input is rerun if ASan reports an empty stack', { skip },
   writeFileSync(`${directory}/app`, script, { mode: 0o755 });
   const build = { ...buildOf('asan'), argv: [`${directory}/app`, '@@'] };
   const diagnosis = await examine(build, inputOf(t, 'List'), scratchDirectory(t));
-  assert.equal(familyOf(diagnosis as CrashDiagnosis), '["out-of-memory","grow_list","run","main"]');
+  assert.equal(
+    groupingKeyOf(diagnosis as CrashDiagnosis),
+    '["out-of-memory","grow_list","run","main"]',
+  );
 });
 
 test(

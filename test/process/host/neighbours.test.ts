@@ -7,7 +7,11 @@ import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { Neighbours, newScratch, processMark } from '../../../src/host/workers/neighbours.ts';
+import {
+  Neighbours,
+  newScratchPath,
+  processIdentity,
+} from '../../../src/host/workers/neighbours.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { waitUntil } from '../../support/wait.ts';
 
@@ -35,7 +39,7 @@ test('masters on one host get distinct worker numbers, and released numbers are 
 
 test("a killed master's worker numbers and scratch directories are freed once its commands exit", async (context) => {
   const place = temporaryDirectory(context);
-  const left = newScratch(place);
+  const left = newScratchPath(place);
   const foreign = join(place, 'foreign');
   mkdirSync(foreign);
   mkdirSync(join(left, 'inner'), { recursive: true });
@@ -47,12 +51,12 @@ test("a killed master's worker numbers and scratch directories are freed once it
   // Simulate the record of a master that died without cleaning up: the file exists, but no process
   // holds its lock.
   const holding = { numbers: [2], devices: [], directories: [left, foreign], setup: null };
-  const mark = processMark(host.pid ?? 0);
+  const mark = processIdentity(host.pid ?? 0);
   writeFileSync(join(own, 'dead.json'), JSON.stringify({ ...holding, host: mark }));
   assert.equal(takeLowest(meet(context, place)), 3, 'its commands still run');
   assert.ok(existsSync(left));
   host.kill('SIGKILL');
-  await waitUntil(() => processMark(host.pid ?? 0) === null, 'the end of the host');
+  await waitUntil(() => processIdentity(host.pid ?? 0) === null, 'the end of the host');
   assert.equal(takeLowest(meet(context, place)), 2);
   await waitUntil(() => !readdirSync(own).includes('dead.json'), 'the dead to be forgotten');
   assert.ok(!existsSync(left));
@@ -61,7 +65,7 @@ test("a killed master's worker numbers and scratch directories are freed once it
 
 test('a shared scratch directory is removed when the last master using it exits', async (context) => {
   const place = temporaryDirectory(context);
-  const shared = newScratch(place);
+  const shared = newScratchPath(place);
   mkdirSync(shared);
   const both = [meet(context, place), meet(context, place)];
   for (const one of both) one.change((_, own) => ({ ...own, directories: [shared] }));

@@ -9,7 +9,7 @@ import fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { test } from 'node:test';
 import { layout } from '../../../src/base/records/layout.ts';
-import { isYours } from '../../../src/base/strings/yours.ts';
+import { isBackupPath } from '../../../src/base/strings/yours.ts';
 import { DeclaredOutputs } from '../../../src/host/inputs/paths/declared-outputs.ts';
 import { SeededRandom } from '../../../src/testing/sim/random.ts';
 import { command } from '../../support/command.ts';
@@ -61,7 +61,7 @@ const markersIn = (paths: readonly string[]): Set<string> =>
   new Set(paths.flatMap((path) => fs.readFileSync(path, 'utf8').match(/MARK\d+K/g) ?? []));
 
 const keptFiles = (): string[] =>
-  files().filter((path) => isYours(path) && !path.includes('/.flockstep-'));
+  files().filter((path) => isBackupPath(path) && !path.includes('/.flockstep-'));
 
 class History {
   readonly log: string[] = [];

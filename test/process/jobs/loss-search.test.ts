@@ -44,7 +44,7 @@ const scene = async (t: TestContext, hasFiles: boolean, count = ITEMS) => {
    * ledger.
    */
   const sparesLedger = async (): Promise<boolean> => {
-    const reader = job.afresh();
+    const reader = job.withoutCache();
     const listing = await listingOfJob(reader, { output, dir: job.directory.root });
     const ledger = t.mock.method(reader, 'ledger');
     await readPlannedListing(reader, async () => listing, { output, dir: job.directory.root });

@@ -22,7 +22,7 @@ const requestsOf = async (context: TestContext, results: EarlierResults): Promis
   const methods = (['listFresh', 'readFresh', 'readPart', 'examine'] as const).map((name) =>
     context.mock.method(RealDirectory.prototype, name),
   );
-  results.news.clear();
+  results.changedKeys.clear();
   await results.poll();
   const count = methods.reduce((sum, { mock }) => sum + mock.callCount(), 0);
   context.mock.reset();
@@ -42,7 +42,7 @@ test(`with ${ITEMS} upstream items, a step's file requests scale with new result
   const run = shell.start('run --output out --workers 2', script);
   await shell.untilLines('begun', 2);
   await waitUntil(
-    () => results.poll().then(() => results.news.size === ITEMS),
+    () => results.poll().then(() => results.changedKeys.size === ITEMS),
     'the old results',
     600_000,
   );
@@ -50,7 +50,7 @@ test(`with ${ITEMS} upstream items, a step's file requests scale with new result
   shell.remove('hold');
   await shell.untilLines('begun', NEW);
   const busy = await requestsOf(context, results);
-  const { size: news } = results.news;
+  const { size: news } = results.changedKeys;
   shell.remove('begun');
   assert.equal((await run.ended).status, 0);
 

@@ -12,9 +12,9 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, test, type TestContext } from 'node:test';
-import { outsideRank } from '../../../src/host/process/rank-variables.ts';
+import { withoutRankVariables } from '../../../src/host/process/rank-variables.ts';
 import { threadVariables } from '../../../src/host/workers/thread-variables.ts';
-import { isLaunchNamed, placementOf } from '../../../src/jobs/site/launcher.ts';
+import { hasLaunchSpecificRunId, placementOf } from '../../../src/jobs/site/launcher.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { PACKAGE_PATH, PYTHON } from '../../support/python.ts';
 import { inDirectory } from '../mpi-helpers.ts';
@@ -70,7 +70,7 @@ describe('flockstep.mpi startup', { concurrency: 2 }, () => {
       if (value === '1') assert.equal(last[name], name === 'GOMAXPROCS' ? '5' : '1', name);
     const step = Object.fromEntries(STEP.split(' ').map((each) => each.split('='))) as Texts;
     assert.deepEqual(placementOf(last), placementOf(step));
-    const underMpirun = outsideRank({ ...last, OMPI_NUM_APP_CTX: '1' });
+    const underMpirun = withoutRankVariables({ ...last, OMPI_NUM_APP_CTX: '1' });
     assert.equal(underMpirun['OMPI_COMM_WORLD_RANK'], '2');
     assert.equal(underMpirun['PMI_RANK'], undefined);
   });
@@ -249,7 +249,7 @@ for _ in range(600):
     ] as const) {
       const launched = placementOf(environment);
       assert.ok(launched.kind === 'task');
-      assert.equal(isLaunchNamed(environment, launched.placement), isNamed);
+      assert.equal(hasLaunchSpecificRunId(environment, launched.placement), isNamed);
     }
   });
 

@@ -12,7 +12,7 @@ import {
   RESULT_BYTES_MAX,
   RESULT_NAMES_BYTES_MAX,
   textOrBase64,
-  wholeCharacters,
+  wholeCharactersLength,
 } from '../../../src/base/records/result.ts';
 
 const HEX = 'c'.repeat(64);
@@ -55,13 +55,17 @@ test('a trailing partial UTF-8 character is dropped only if the output was trunc
 test('wholeCharacters never splits a UTF-8 character', () => {
   for (const text of ['', 'a', 'é', '€', '😀', 'x😀']) {
     const bytes = Buffer.from(text);
-    assert.equal(wholeCharacters(bytes), bytes.length);
+    assert.equal(wholeCharactersLength(bytes), bytes.length);
     for (let end = 0; end < bytes.length; end++) {
-      const whole = bytes.subarray(0, wholeCharacters(bytes.subarray(0, end)));
+      const whole = bytes.subarray(0, wholeCharactersLength(bytes.subarray(0, end)));
       assert.ok(textOrBase64(whole).text !== null && text.startsWith(whole.toString()), text);
     }
   }
-  assert.equal(wholeCharacters(Buffer.from([0x80, 0x80, 0x80, 0x80])), 4, 'no character at all');
+  assert.equal(
+    wholeCharactersLength(Buffer.from([0x80, 0x80, 0x80, 0x80])),
+    4,
+    'no character at all',
+  );
 });
 
 test('the largest possible result record fits within RESULT_BYTES_MAX', () => {

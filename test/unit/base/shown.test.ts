@@ -43,8 +43,8 @@ const FIRST = { item: 'a'.repeat(64), name: 'first' };
 const busyWord = () => {
   const shown = new WorkStatus({ clock, pool: { size: 256 } as never });
   const item = { item: 'f'.repeat(64), name: HOSTILE };
-  shown.began(1, FIRST);
-  for (let worker = 2; worker <= 300; worker += 1) shown.began(worker, { ...item });
+  shown.noteStart(1, FIRST);
+  for (let worker = 2; worker <= 300; worker += 1) shown.noteStart(worker, { ...item });
   for (let count = 0; count < 5; count += 1) shown.noteFailure(item, HOSTILE, HOSTILE);
   return { shown, word: shown.report(300) };
 };
@@ -69,12 +69,12 @@ test('a worker counts as busy between commands, but as idle if no next command s
     pool: { size: 2 } as never,
   });
   const item = { item: 'f'.repeat(64), name: 'x' };
-  shown.began(1, item);
-  shown.began(2, FIRST);
+  shown.noteStart(1, item);
+  shown.noteStart(2, FIRST);
   nowMs = 5_000;
   shown.ended(1, item);
   assert.deepEqual([shown.busy(2), shown.busy(1)], [2, 1], 'it holds another item, or none');
-  shown.began(1, item);
+  shown.noteStart(1, item);
   assert.equal(shown.busy(2), 2);
   shown.ended(1, item);
   shown.ended(2, FIRST);

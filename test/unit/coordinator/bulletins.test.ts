@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { answersOf, replyIn } from '../../../src/coordinator/group/round-answers.ts';
+import { packAnswers, findReply } from '../../../src/coordinator/group/round-answers.ts';
 import {
   PLAIN_BARRIER,
   type RootRequest,
@@ -31,30 +31,34 @@ const give = (changes: Partial<typeof POSITION> = {}): RootRequest => ({
 });
 
 test("P-315: a member accepts a collective's result only if it contributed to that collective", () => {
-  const answers = answersOf([{ from: B, request: give(), reply: DONE }]);
-  assert.deepEqual(replyIn(answers, give(), MEMBER), DONE);
-  assert.equal(replyIn(answers, give({ after: 5 }), MEMBER), null, 'it knows the outcome');
+  const answers = packAnswers([{ from: B, request: give(), reply: DONE }]);
+  assert.deepEqual(findReply(answers, give(), MEMBER), DONE);
+  assert.equal(findReply(answers, give({ after: 5 }), MEMBER), null, 'it knows the outcome');
   const newcomer = give({ view: 3, firstView: 3, after: 0 });
-  assert.equal(replyIn(answers, newcomer, { ownId: A, view: 3 }), null, 'it has joined later');
-  assert.equal(replyIn(answers, give({ view: 1 }), { ownId: A, view: 1 }), null, 'it was dropped');
+  assert.equal(findReply(answers, newcomer, { ownId: A, view: 3 }), null, 'it has joined later');
+  assert.equal(
+    findReply(answers, give({ view: 1 }), { ownId: A, view: 1 }),
+    null,
+    'it was dropped',
+  );
 });
 
 test('P-315: a request to withdraw from a collective ignores replies to other members', () => {
   const request: RootRequest = { type: 'withdraw', position: POSITION, fault: null };
   const other = { from: B, request: give(), reply: DONE };
-  assert.equal(replyIn(answersOf([other]), request, MEMBER), null);
+  assert.equal(findReply(packAnswers([other]), request, MEMBER), null);
   assert.deepEqual(
-    replyIn(answersOf([other, { from: A, request, reply: DONE }]), request, MEMBER),
+    findReply(packAnswers([other, { from: A, request, reply: DONE }]), request, MEMBER),
     DONE,
   );
 });
 
 test('P-315: a failure reply is published once for all members and does not apply to later requests', () => {
   const reply = { state: 'view', view: 2 } as const;
-  const answers = answersOf([A, B].map((from) => ({ from, request: give(), reply })));
+  const answers = packAnswers([A, B].map((from) => ({ from, request: give(), reply })));
   assert.equal(answers.replies.length, 1);
-  assert.deepEqual(replyIn(answers, give(), MEMBER), reply);
-  assert.equal(replyIn(answers, give({ serial: 8 }), MEMBER), null);
+  assert.deepEqual(findReply(answers, give(), MEMBER), reply);
+  assert.equal(findReply(answers, give({ serial: 8 }), MEMBER), null);
 });
 
 test('P-314: a bulletin is rejected if its content, sender or cluster key does not match', () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FlockstepError } from '../../../src/base/errors/errors.ts';
 import { layout } from '../../../src/base/records/layout.ts';
-import { containProof, observeHost } from '../../../src/coordinator/proof/observation.ts';
+import { runProofCatchingErrors, observeHost } from '../../../src/coordinator/proof/observation.ts';
 import type { ProofInput } from '../../../src/coordinator/proof/prove.ts';
 import type { ProofResult } from '../../../src/coordinator/proof/rules/result.ts';
 import type { Capability } from '../../../src/base/ports/identity.ts';
@@ -286,7 +286,7 @@ test('containProof converts exceptions to failed results, but rethrows bugs and 
     observation: { ...observationFor(new Disk(), 'a'), localError: '' },
   };
   const contain = (error: unknown): Promise<ProofResult> =>
-    containProof(about, async () => {
+    runProofCatchingErrors(about, async () => {
       throw error;
     });
   const plain = await contain(new LookupError('no such master'));
@@ -305,7 +305,7 @@ test('containProof converts exceptions to failed results, but rethrows bugs and 
   assert.equal((await contain(long)).error.length, 512);
   assert.equal((await contain('y'.repeat(5000))).error.length, 512);
   assert.match((await contain(null)).error, /raised: null$/);
-  const odd = await containProof({ ...about, generation: -5n }, async () => {
+  const odd = await runProofCatchingErrors({ ...about, generation: -5n }, async () => {
     throw new Error('z');
   });
   assert.equal(odd.generation, 0n);

@@ -87,7 +87,7 @@ test('each proof rewrites the nonce file in place with a new nonce and a differe
   for (let round = 0; round < 10; round++) {
     nonces.add(await files.write());
     lengths.add(disk.files.get(`${LITMUS}/${name}.file`)?.content.length ?? 0);
-    await files.withdraw();
+    await files.removeFreshFile();
   }
   assert.equal(nonces.size, 10);
   assert.equal(lengths.size, 10);
@@ -100,7 +100,7 @@ test('a nonce read accepts only complete, current content from the expected writ
   const reader = filesOf(new Client(disk));
   const name = await writer.open();
   const old = await writer.write();
-  await writer.withdraw();
+  await writer.removeFreshFile();
   const nonce = await writer.write();
   assert.deepEqual(reader.read(name, nonce), { reopen: null, 'fresh-name': null });
   // The file's previous line still holds the old nonce, which must not be accepted.

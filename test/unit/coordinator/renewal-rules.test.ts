@@ -12,7 +12,7 @@ import {
   failed,
   hasExpired,
   isDue,
-  newestOf,
+  newestGenerationOf,
   nextRequest,
   renewalMetrics,
   initialRenewalState,
@@ -161,7 +161,7 @@ test('P-99: a renewal failure reported by peers is counted once, and only for th
   assert.equal(lost.provedAtSeconds, 15);
   assert.equal(conceded(lost, 3n), lost);
   const flying = begun(state);
-  assert.equal(newestOf(flying), 2n);
+  assert.equal(newestGenerationOf(flying), 2n);
   assert.equal(conceded(flying, 2n), flying);
   assert.deepEqual(countsOf(failed(flying, 20)), countsOf(lost));
 });

@@ -10,7 +10,7 @@ import {
   endsJob,
   neededChange,
   validateViewTransition,
-  turnOf,
+  proposerPosition,
   type MemberStatus,
   type MemberState,
 } from '../../../src/coordinator/members/rules/view-change.ts';
@@ -89,7 +89,7 @@ test('P-170 a proposed view change lists the members that joined, left or were e
 
 test('P-173 live members propose view changes in rank order, ahead of leaving members and non-members', () => {
   const turns = (states: MemberState[]) =>
-    [...states.keys(), 9].map((index) => turnOf(sights(...states), name(index)));
+    [...states.keys(), 9].map((index) => proposerPosition(sights(...states), name(index)));
   assert.deepEqual(turns(['here', 'here', 'here']), [0, 1, 2, 3]);
   assert.deepEqual(turns(['lost', 'here', 'here']), [2, 0, 1, 2]);
   assert.deepEqual(turns(['leaving', 'here', 'gone']), [1, 0, 2, 2]);

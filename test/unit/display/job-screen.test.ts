@@ -8,7 +8,7 @@ import { isStatus, whyStatus, type Status } from '../../../src/base/records/gene
 import { displayWidthOf } from '../../../src/base/strings/columns.ts';
 import { refusalWarnings } from '../../../src/display/text/allocations.ts';
 import {
-  entriesOf,
+  selectableRowsOf,
   helpLines,
   jobLines,
   outputLines,
@@ -109,7 +109,7 @@ test('top sorts hosts, keeps the selected row visible and links each host to its
   assert.match(first('host'), /node0 /);
   assert.match(first('failed'), /node2 /);
   assert.match(first('slowest'), /node9 /);
-  const entries = entriesOf(SCREEN);
+  const entries = selectableRowsOf(SCREEN);
   assert.equal(entries.length, 20, 'ten hosts and ten failures');
   for (const { key, name } of entries) {
     const lines = jobLines({ ...SCREEN, chosen: key }, size);

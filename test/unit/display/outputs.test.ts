@@ -29,12 +29,12 @@ test('--keep-order prints each output as soon as all preceding outputs are print
 test('--keep-order stops waiting for a missing item once all masters confirm that they have moved on to later items', () => {
   const { order, passed } = ordered(2);
   for (const place of [4, 3, 8]) order.add(place, place);
-  order.setFirstOpen(0, 6);
-  order.setFirstOpen(0, 6);
+  order.setFirstUnfinished(0, 6);
+  order.setFirstUnfinished(0, 6);
   assert.deepEqual(passed, [], 'the other master may still run one');
-  order.setFirstOpen(1, 7);
+  order.setFirstUnfinished(1, 7);
   assert.deepEqual(passed, [], 'what it has ended may be on its way');
-  order.setFirstOpen(1, 7);
+  order.setFirstUnfinished(1, 7);
   assert.deepEqual(passed, [3, 4]);
   order.add(2, 2);
   assert.deepEqual(passed, [3, 4, 2], 'a late one is not lost');

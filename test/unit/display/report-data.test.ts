@@ -17,7 +17,7 @@ import {
 import { headlineOf } from '../../../src/display/html/headline.ts';
 import { AttemptHistory } from '../../../src/display/html/history.ts';
 import { assignLanes } from '../../../src/display/html/lanes.ts';
-import { EVERYTHING, Selection } from '../../../src/display/html/selection.ts';
+import { NO_FILTER, ItemRowFinder } from '../../../src/display/html/selection.ts';
 import type { ItemResult } from '../../../src/jobs/reader/results/item-result.ts';
 import { NOT_MEASURED } from '../../../src/jobs/reader/results/measures.ts';
 import type { Dated } from '../../../src/jobs/reader/records.ts';
@@ -229,7 +229,7 @@ test('duration statistics put each item in one histogram bin and list the slowes
 });
 
 test('search covers every field of an item, and sorting uses natural order', () => {
-  const selection = new Selection(
+  const selection = new ItemRowFinder(
     reportData(
       facts([
         result('case-10', { lastLine: 'SAT', durationMs: 5 }),
@@ -243,7 +243,7 @@ test('search covers every field of an item, and sorting uses natural order', () 
     ),
   );
   const input = { key: 'input', isDescending: false } as const;
-  const found = (text: string): number[] => [...selection.rows({ ...EVERYTHING, text }, input)];
+  const found = (text: string): number[] => [...selection.rows({ ...NO_FILTER, text }, input)];
   assert.deepEqual(
     [
       found(''),
@@ -255,10 +255,10 @@ test('search covers every field of an item, and sorting uses natural order', () 
     ],
     [[0, 1, 2], [0], [1], [2], [2], []],
   );
-  assert.deepEqual([...selection.rows({ ...EVERYTHING, status: 'f' }, input)], [1]);
-  assert.deepEqual([...selection.rows({ ...EVERYTHING, cause: 0 }, input)], [1]);
+  assert.deepEqual([...selection.rows({ ...NO_FILTER, status: 'f' }, input)], [1]);
+  assert.deepEqual([...selection.rows({ ...NO_FILTER, cause: 0 }, input)], [1]);
   const sorted = (key: 'names' | 'took' | 'status', isDescending: boolean): number[] => [
-    ...selection.rows(EVERYTHING, { key, isDescending }),
+    ...selection.rows(NO_FILTER, { key, isDescending }),
   ];
   assert.deepEqual(
     [sorted('names', false), sorted('names', true)],

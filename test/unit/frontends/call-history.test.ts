@@ -94,7 +94,7 @@ const chooseAfter = async (context: TestContext, status: EndedItem['status'], ch
   });
   history.note(ended);
   const call = { ...CALL, ...change.call };
-  await outcomes.readStored([history.predictReusedItem(call) ?? []].flat());
+  await outcomes.prefetchStored([history.predictReusedItem(call) ?? []].flat());
   const { kept, outcome, ...choice } = history.choose(call);
   if (kept === undefined) return choice;
   const doubt = outcome?.loss === undefined ? outcome?.doubt : 'loss';

@@ -78,12 +78,12 @@ test('the Python executor records reused results promptly if the encoded list is
         lengths.push(...calls.take().map(countListedKeys));
     }
   };
-  for (const key of keysOf(0, 1_500)) calls.keep(key);
+  for (const key of keysOf(0, 1_500)) calls.tryAdd(key);
   wait(30);
   assert.deepEqual(lengths, []);
   wait(2);
   assert.deepEqual(lengths, [1_500]);
-  for (const key of keysOf(1_500, 2_999)) calls.keep(key);
+  for (const key of keysOf(1_500, 2_999)) calls.tryAdd(key);
   wait(2);
   assert.deepEqual(lengths, [1_500]);
   wait(1);
@@ -92,5 +92,5 @@ test('the Python executor records reused results promptly if the encoded list is
 
 test('in a small job, the Python executor lists reused results individually instead of encoding them compactly', () => {
   const states = [shardWith(repeated(99, 1))];
-  assert.equal(new ReusedCalls(() => states, assert.fail).keep(keyOf(0)), false);
+  assert.equal(new ReusedCalls(() => states, assert.fail).tryAdd(keyOf(0)), false);
 });

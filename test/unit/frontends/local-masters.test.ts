@@ -6,7 +6,7 @@ import {
   combinedReport,
   endOf,
   noReportError,
-  remarks,
+  describeUnreportedFailures,
   type LocalRun,
   type MasterEnd,
 } from '../../../src/frontends/run/local-masters.ts';
@@ -43,7 +43,7 @@ const { rank: _rank, ...killed } = endOf(1, { status: null, signal: 'SIGKILL' },
 test("run uses the root master's report", () => {
   const run = runOf(ended(0, null), ended(0, null));
   assert.deepEqual(combinedReport(run), run.ends[0]?.report);
-  assert.deepEqual(remarks(run, combinedReport(run)), []);
+  assert.deepEqual(describeUnreportedFailures(run, combinedReport(run)), []);
 });
 
 test("the combined report uses the run's exit status and the error of the master that caused it", () => {
@@ -61,14 +61,16 @@ test('a master killed at the very end is reported, and the run exits with status
     code: 'E_MEMBER_LOST',
     message: 'master 1 was killed by SIGKILL',
   });
-  assert.deepEqual(remarks(run, combined), ['[master 1] was killed by SIGKILL']);
+  assert.deepEqual(describeUnreportedFailures(run, combined), ['[master 1] was killed by SIGKILL']);
 });
 
 test('a cause that all masters share is reported once', () => {
   const run = runOf(ended(65, 'E_NOT_QUALIFIED', 'x'), ended(65, 'E_NOT_QUALIFIED', 'x'));
-  assert.deepEqual(remarks(run, combinedReport(run)), []);
+  assert.deepEqual(describeUnreportedFailures(run, combinedReport(run)), []);
   const other = runOf(ended(65, 'E_NOT_QUALIFIED', 'x'), ended(69, 'E_STORE', 'y\u0007'));
-  assert.deepEqual(remarks(other, combinedReport(other)), ['[master 1] y? [E_STORE]']);
+  assert.deepEqual(describeUnreportedFailures(other, combinedReport(other)), [
+    '[master 1] y? [E_STORE]',
+  ]);
 });
 
 test('a master that exits on a forwarded signal counts as interrupted rather than lost', () => {
@@ -76,7 +78,7 @@ test('a master that exits on a forwarded signal counts as interrupted rather tha
     const { rank: _, ...asked } = endOf(0, { status: null, signal, asked: signal }, null);
     const run = runOf(asked, asked);
     assert.deepEqual([run.exitCode, noReportError(run).code], [75, 'E_INTERRUPTED']);
-    assert.deepEqual(remarks(run, null), []);
+    assert.deepEqual(describeUnreportedFailures(run, null), []);
     const late = combinedReport(runOf(asked, ended(75, 'E_INTERRUPTED', 'before they met')));
     assert.equal(late?.error?.code, 'E_INTERRUPTED');
   }

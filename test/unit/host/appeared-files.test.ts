@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FirstListing } from '../../../src/host/inputs/files/appeared-files.ts';
-import { appearedText } from '../../../src/runner/changes/appeared-inputs.ts';
+import { describeAppearedFiles } from '../../../src/runner/changes/appeared-inputs.ts';
 
 const INPUTS = ['a.txt', 'a_2.txt', 'day/b.txt'].map((name) => ({ name }));
 
@@ -32,5 +32,8 @@ test("the suggested --makes pattern derives a new file's name from its input", (
 
 test('with -I, the new-file warning suggests no brace placeholders', () => {
   const appeared = { first: 'a.log', count: 1, declaration: '{.}.log' };
-  assert.match(appearedText(appeared, { placeholder: '%' }), /add --makes to the command line$/);
+  assert.match(
+    describeAppearedFiles(appeared, { placeholder: '%' }),
+    /add --makes to the command line$/,
+  );
 });

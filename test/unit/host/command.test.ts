@@ -10,7 +10,7 @@ import {
   programVaries,
   shellLine,
   usesOut,
-  whyNotCommand,
+  whyInvalidCommand,
 } from '../../../src/base/template/expansion.ts';
 import { checkCommand } from '../../../src/host/workers/command/check.ts';
 import { locateProgram } from '../../../src/host/process/locate-program.ts';
@@ -172,10 +172,10 @@ test("a command's environment contains the FLOCKSTEP variables and only safely n
 });
 
 test('an invalid command is rejected with a one-line error', (t) => {
-  golden(t, whyNotCommand([]));
-  golden(t, whyNotCommand(['']));
-  golden(t, whyNotCommand(['p', 'a\0b']));
-  assert.equal(whyNotCommand(['p']), null);
+  golden(t, whyInvalidCommand([]));
+  golden(t, whyInvalidCommand(['']));
+  golden(t, whyInvalidCommand(['p', 'a\0b']));
+  assert.equal(whyInvalidCommand(['p']), null);
 });
 
 test('a program is found as execvp would find it', (t) => {

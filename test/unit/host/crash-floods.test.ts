@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeasuredFile } from '../../../src/base/ports/children.ts';
-import { CLASSES } from '../../../src/base/records/exploration/features.ts';
+import { HIT_COUNT_CLASSES } from '../../../src/base/records/exploration/features.ts';
 import { examineBatch } from '../../../src/host/fuzzing/crashes/batch.ts';
 
 const ABORT = { kind: 'crash', signal: 'SIGABRT' } as const;
 
 /** The fake examiner uses the file's path as the crash type. */
 const fileOf = (path: string, edges: number[], more: Partial<MeasuredFile>): MeasuredFile => {
-  const features = edges.map((edge) => CLASSES * edge);
+  const features = edges.map((edge) => HIT_COUNT_CLASSES * edge);
   return { name: path, path, content: '', bytes: 10, isInput: false, features, ...more };
 };
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { test } from 'node:test';
-import { commandValuesOf, preview, previewCorpus } from '../../../src/host/inputs/preview.ts';
+import { commandValuesOf, preview, createPreviewInputs } from '../../../src/host/inputs/preview.ts';
 import { parseInputSources } from '../../../src/host/inputs/files/source.ts';
 import { bytesReadBy } from '../../support/bytes-read.ts';
 import { failsWith } from '../../support/fs.ts';
@@ -11,7 +11,12 @@ import { fixture, put } from '../support/inputs.ts';
 
 test('a dry run shows the final path of a generated input that is not yet published', async () => {
   const [id, output] = ['a'.repeat(64), '/nonexistent/out'];
-  const corpus = previewCorpus({ epoch: '', directory: `${output}/.flockstep`, output, input: [] });
+  const corpus = createPreviewInputs({
+    epoch: '',
+    directory: `${output}/.flockstep`,
+    output,
+    input: [],
+  });
   const values = await commandValuesOf(
     corpus,
     { id, name: 'next', bytes: 1, adopted: true },

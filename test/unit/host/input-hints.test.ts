@@ -67,9 +67,9 @@ test('excluded files do not wake the watcher, but a timeout or abort does', asyn
 
 test('the file watcher shuts down above 4096 names and falls back to timed waits', async (context) => {
   const { hints } = await open(context);
-  await hints.note(4_096);
+  await hints.closeIfTooLarge(4_096);
   assert.equal(hints.isOpen, true);
-  await hints.note(4_097);
+  await hints.closeIfTooLarge(4_097);
   assert.equal(hints.isOpen, false);
   await hints.wait(10);
 });

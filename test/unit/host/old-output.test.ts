@@ -245,7 +245,7 @@ test('backups left by a killed attempt are moved to .yours when the job ends', a
   await begin('a');
   const warnings: string[] = [];
   for (const records of [recordsOf('job'), recordsOf('job')])
-    await records.saved.settleAll((text) => warnings.push(text));
+    await records.saved.finalizeAll((text) => warnings.push(text));
   assert.deepEqual(names(), ['.a.yours', '.a.yours/log']);
   assert.equal(warnings.length, 1);
 });

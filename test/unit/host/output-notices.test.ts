@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { test } from 'node:test';
 import { fileWordsOf } from '../../../src/base/template/file-words.ts';
-import { sharedTargetText, targetsOfAll } from '../../../src/base/template/redirections.ts';
+import { sharedTargetWarning, targetsOfAll } from '../../../src/base/template/redirections.ts';
 import { put } from '../support/inputs.ts';
 import { enterNewDirectory, itemOf, Line } from '../support/line.ts';
 
@@ -38,7 +38,7 @@ test('a warning is issued if several items overwrite the same file', () => {
       { environment: {}, here: '/work' },
       () => false,
     );
-    const text = sharedTargetText(targetsOfAll(['a x', 'b x', 'b y'].map(itemOf), wordsOf));
+    const text = sharedTargetWarning(targetsOfAll(['a x', 'b x', 'b y'].map(itemOf), wordsOf));
     return /write (\S+),/.exec(text ?? '')?.[1];
   };
   assert.equal(sharedIn('f {} >result.txt'), 'result.txt');

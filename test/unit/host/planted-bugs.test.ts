@@ -9,7 +9,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { BugTable } from '../../../src/runner/explore/rules/bug-table.ts';
-import { OVERFLOW } from '../../../src/base/records/exploration/bugs.ts';
+import { STACK_OVERFLOW } from '../../../src/base/records/exploration/bugs.ts';
 import { classifyCrash } from '../../../src/host/fuzzing/crashes/cause.ts';
 import { reportText } from '../../../src/host/fuzzing/crashes/examine.ts';
 import { hintOf, HINTS } from '../../../src/host/fuzzing/crashes/hints.ts';
@@ -69,7 +69,7 @@ for (const build of BUILDS.filter((each) => plantedIn(each).length > 0))
         findings.filter((each) => each.bug === bug).map((each) => each.input),
         inputs,
       );
-      const shown = type === OVERFLOW ? frames : frames.slice(0, 1);
+      const shown = type === STACK_OVERFLOW ? frames : frames.slice(0, 1);
       assert.ok(
         shown.some((frame) => frame.line === line && frame.file?.endsWith(build.source)),
         `${input}: ${JSON.stringify(frames)}`,

@@ -1,12 +1,12 @@
 /** Tests how a name typed by the user is resolved to an item. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findAmong, mentionOf } from '../../../src/jobs/reader/results/item-query.ts';
+import { findAmong, requiredSubstringOf } from '../../../src/jobs/reader/results/item-query.ts';
 
 const found = (names: readonly string[], query: string): string[] =>
   findAmong(
     names
-      .filter((name) => name.includes(mentionOf(query)))
+      .filter((name) => name.includes(requiredSubstringOf(query)))
       .map((name) => [name, { name }] as const),
     query,
   ).map(({ item }) => item);

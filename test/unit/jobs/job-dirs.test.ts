@@ -6,7 +6,7 @@ import { test, type TestContext } from 'node:test';
 import { findItems } from '../../../src/jobs/reader/results/item-query.ts';
 import {
   changeableDirs,
-  locateAmong,
+  locateJobInOperands,
   locateJob,
   type NamedDirs,
 } from '../../../src/jobs/reader/locate.ts';
@@ -92,7 +92,7 @@ test('the first argument is treated as a directory if it contains a job, and oth
   context.after(() => process.chdir(before));
   process.chdir(folder());
   const among = (...words: string[]): unknown[] => {
-    const { dirs, rest } = locateAmong(words, {});
+    const { dirs, rest } = locateJobInOperands(words, {});
     return [dirs.output, ...rest];
   };
   assert.deepEqual(among(), [out]);
@@ -101,7 +101,7 @@ test('the first argument is treated as a directory if it contains a job, and oth
   assert.deepEqual(among('a.txt'), [out, 'a.txt']);
   assert.throws(() => among('a.txt', 'b.txt'), goldenError(context, 'E_DIRECTORY'));
   assert.throws(
-    () => locateAmong(['a.txt', 'b.txt'], { dir: within }),
+    () => locateJobInOperands(['a.txt', 'b.txt'], { dir: within }),
     goldenError(context, 'E_DIRECTORY'),
   );
   process.chdir(folder('empty'));

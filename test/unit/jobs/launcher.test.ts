@@ -17,7 +17,7 @@ import {
   runIdOf,
   type Launched,
 } from '../../../src/jobs/site/launcher.ts';
-import { memoryGiven } from '../../../src/jobs/site/memory.ts';
+import { allocatedMemoryBytes } from '../../../src/jobs/site/memory.ts';
 import { ranksNamedBy, withoutLauncher } from '../../../src/host/workers/launcher-variables.ts';
 import { allocatedCpus, availableCpus } from '../../../src/jobs/site/cpus.ts';
 import { membershipOfMaster } from '../../../src/library/options/settings.ts';
@@ -369,7 +369,7 @@ test('an HTCondor slot limits CPUs and memory', () => {
   const slot = { _CONDOR_MACHINE_AD: '.machine.ad' };
   const read = (): string => 'TotalCpus = 64.0\nCpus = 3\nDetectedMemory = 9999\nMemory = 2048\n';
   assert.equal(allocatedCpus(slot, placementOf(slot), 'beta', read), 3);
-  assert.equal(memoryGiven(slot, read), 2 ** 31);
+  assert.equal(allocatedMemoryBytes(slot, read), 2 ** 31);
 });
 
 test("launcher task variables are removed from a command's environment, but user settings are kept", () => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { workersThatFit } from '../../../src/frontends/run/resource-flags.ts';
-import { memoryGiven } from '../../../src/jobs/site/memory.ts';
+import { allocatedMemoryBytes } from '../../../src/jobs/site/memory.ts';
 import { isFlockstepError } from '../../../src/base/errors/errors.ts';
 import { golden } from '../../support/golden.ts';
 
@@ -47,9 +47,9 @@ test('a host too small for even one command fails with a one-line error', (t) =>
 });
 
 test("the memory allocated on this host is read from Slurm's variables", () => {
-  assert.equal(memoryGiven({ SLURM_JOB_ID: '1', SLURM_MEM_PER_NODE: '4096' }), 4 * GIB);
+  assert.equal(allocatedMemoryBytes({ SLURM_JOB_ID: '1', SLURM_MEM_PER_NODE: '4096' }), 4 * GIB);
   const perProcessor = { SLURM_MEM_PER_CPU: '1024', SLURM_CPUS_ON_NODE: '8' };
-  assert.equal(memoryGiven({ SLURM_JOB_ID: '1', ...perProcessor }), 8 * GIB);
-  assert.equal(memoryGiven({ SLURM_JOB_ID: '1' }), null);
-  assert.equal(memoryGiven(perProcessor), null);
+  assert.equal(allocatedMemoryBytes({ SLURM_JOB_ID: '1', ...perProcessor }), 8 * GIB);
+  assert.equal(allocatedMemoryBytes({ SLURM_JOB_ID: '1' }), null);
+  assert.equal(allocatedMemoryBytes(perProcessor), null);
 });

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import {
   selectColumns,
   duplicateNameNotices,
-  readingFor,
+  dataNeededFor,
 } from '../../../src/frontends/cli/commands/results-columns.ts';
 import { csvText, jsonLines, linesText, tableText } from '../../support/results-text.ts';
 import { fieldNamesOf, fieldsOf } from '../../../src/jobs/reader/results/fields.ts';
@@ -16,7 +16,7 @@ import { NOT_MEASURED } from '../../../src/jobs/reader/results/measures.ts';
 import { ITEM_HEADINGS } from '../../../src/display/html/data.ts';
 import { BUILT_IN_COLUMNS } from '../../../src/display/text/result-columns.ts';
 import { reportData } from '../../support/report-data.ts';
-import { EVERYTHING, Selection } from '../../../src/display/html/selection.ts';
+import { NO_FILTER, ItemRowFinder } from '../../../src/display/html/selection.ts';
 
 const result = (line: string, parameters: ItemResult['parameters'] = []): ItemResult => ({
   item: 'a'.repeat(64),
@@ -163,7 +163,7 @@ test('a parameter or field shadows a built-in column of the same name, unless th
     const plain = KEPT_NAMES.includes(name) ? ours : 'mine';
     const withField = result(JSON.stringify({ [name]: 'mine' }));
     assert.deepEqual(cellsOf(withField, `${name},.${name},(${name})`), [plain, 'mine', ours], name);
-    assert.equal(readingFor(name).fields, !KEPT_NAMES.includes(name), name);
+    assert.equal(dataNeededFor(name).fields, !KEPT_NAMES.includes(name), name);
     // `#`, the item's position, is already a parameter, so a user's parameter cannot have that
     // name.
     if (name === '#') continue;
@@ -251,6 +251,9 @@ test('the HTML report has a numerically sortable column for each JSON field', ()
     values: ['<b>'],
     value: [0, -1, -1, -1, -1],
   });
-  const rows = new Selection(data).rows(EVERYTHING, { key: { parameter: 0 }, isDescending: false });
+  const rows = new ItemRowFinder(data).rows(NO_FILTER, {
+    key: { parameter: 0 },
+    isDescending: false,
+  });
   assert.deepEqual([...rows], [3, 4, 1, 0, 2]);
 });

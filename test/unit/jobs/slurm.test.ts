@@ -8,7 +8,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import type { AllocationRequest, BatchJobs } from '../../../src/jobs/batch/batch-system.ts';
+import type { AllocationRequest, BatchJobSelector } from '../../../src/jobs/batch/batch-system.ts';
 import { slurm } from '../../../src/jobs/batch/systems/slurm.ts';
 import type { FlockstepError } from '../../../src/base/errors/errors.ts';
 import { NO_RESOURCES, type Resources } from '../../../src/base/records/items/needs.ts';
@@ -16,7 +16,7 @@ import { temporaryDirectory } from '../../support/fs.ts';
 
 const GIB = 2 ** 30;
 const USER = 1000;
-const JOBS: BatchJobs = { name: 'job', user: USER, options: [] };
+const JOBS: BatchJobSelector = { name: 'job', user: USER, options: [] };
 const TICKET = { ticket: '1' };
 
 interface Imitation {

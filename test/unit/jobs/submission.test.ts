@@ -10,7 +10,7 @@ import { test } from 'node:test';
 import {
   classifyAllocationEnd,
   historyOf,
-  whyNoStart,
+  reasonToGiveUpSlot,
 } from '../../../src/jobs/batch/rules/replacement.ts';
 import { batchScript } from '../../../src/jobs/batch/script.ts';
 import { slurm } from '../../../src/jobs/batch/systems/slurm.ts';
@@ -29,11 +29,17 @@ const why = (starts: string, replacementsMax = 20, maxInterruptions = 3): string
   const marks = starts
     .split(' ')
     .flatMap((mark, at) => [`7.${at + 1}.began`, `7.${at + 1}.${mark}`]);
-  return whyNoStart(historyOf([...marks, '8.9.began'], '7'), { replacementsMax, maxInterruptions });
+  return reasonToGiveUpSlot(historyOf([...marks, '8.9.began'], '7'), {
+    replacementsMax,
+    maxInterruptions,
+  });
 };
 
 test('batch jobs stop being replaced after repeated lack of progress or at --max-replacements', (context) => {
-  assert.equal(whyNoStart(historyOf([], '7'), { replacementsMax: 0, maxInterruptions: 1 }), null);
+  assert.equal(
+    reasonToGiveUpSlot(historyOf([], '7'), { replacementsMax: 0, maxInterruptions: 1 }),
+    null,
+  );
   assert.equal(why('- - -'), null);
   golden(context, why('- - - -'));
   assert.equal(why('- - - worked - - -'), null);

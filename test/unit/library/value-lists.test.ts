@@ -96,10 +96,10 @@ test('memory warnings and monitoring stop after ten items have exceeded their li
   const said: string[] = [];
   const warnings = new MemoryWarnings((text) => said.push(text));
   const watches = Array.from({ length: 12 }, (_, at) =>
-    warnings.watchOf({ item: `${at}`, reservedBytes: G }),
+    warnings.watchOptionsFor({ item: `${at}`, reservedBytes: G }),
   );
   for (const { reserved } of watches) reserved?.onAbove(2 * G);
   assert.equal(said.length, 10);
   assert.match(said.at(-1) ?? '', /^9 used .* warnings from this master are suppressed$/);
-  assert.deepEqual(warnings.watchOf({ item: 'next', reservedBytes: G }), {});
+  assert.deepEqual(warnings.watchOptionsFor({ item: 'next', reservedBytes: G }), {});
 });

@@ -1,7 +1,7 @@
 /** Tests whether an attempt counts as successful, and the reason given if it does not. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { failureOf, noResult } from '../../../src/runner/scheduler/attempt.ts';
+import { failureReasonOf, noResult } from '../../../src/runner/scheduler/attempt.ts';
 import type { CommandResult } from '../../../src/base/ports/workers.ts';
 import { golden } from '../../support/golden.ts';
 import { STOPPED } from '../../../src/base/records/items/failure-reasons.ts';
@@ -9,7 +9,12 @@ import { STOPPED } from '../../../src/base/records/items/failure-reasons.ts';
 const limits = { timeoutMs: 600_000, memoryBytes: 0 };
 const options = { acceptExit: [10], feedback: false };
 const judge = (result: Partial<CommandResult>, isDraining = false): string | null =>
-  failureOf({ ...noResult({ item: 'a', token: 1 }, 1), ...result }, options, isDraining, limits);
+  failureReasonOf(
+    { ...noResult({ item: 'a', token: 1 }, 1), ...result },
+    options,
+    isDraining,
+    limits,
+  );
 
 test('a command terminated by a stop does not count as failed, whatever its exit status', () => {
   assert.equal(judge({ exitStatus: 3 }), 'exit status 3');
@@ -23,7 +28,12 @@ test('a command terminated by a stop does not count as failed, whatever its exit
 test('a command terminated by a stop is not done, even with --accept-exit any', () => {
   const lenient = { acceptExit: 'any', feedback: true } as const;
   const judgeLeniently = (result: Partial<CommandResult>, isDraining: boolean): string | null =>
-    failureOf({ ...noResult({ item: 'a', token: 1 }, 1), ...result }, lenient, isDraining, limits);
+    failureReasonOf(
+      { ...noResult({ item: 'a', token: 1 }, 1), ...result },
+      lenient,
+      isDraining,
+      limits,
+    );
   for (const ending of [{ exitStatus: 0 }, { exitStatus: 10 }, { signal: 'SIGABRT' }]) {
     assert.equal(judgeLeniently(ending, true), null, 'it ended by itself during the stop');
     assert.equal(judgeLeniently({ ...ending, isStopped: true }, true), STOPPED);
@@ -43,7 +53,7 @@ test('a command terminated by a stop is not done, even with --accept-exit any', 
 test('with --feedback, a command that reaches its time limit has not failed', () => {
   const searching = { ...options, feedback: true };
   const late = (result: Partial<CommandResult>): string | null =>
-    failureOf(
+    failureReasonOf(
       { ...noResult({ item: 'a', token: 1 }, 1), timedOut: true, ...result },
       searching,
       false,

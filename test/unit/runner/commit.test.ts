@@ -70,7 +70,7 @@ const scene = (corpus: Partial<ResultPort> = {}, ledger: Partial<CommitContext['
 
 test('a success is sealed, committed, published, synced and finished, in this order', async () => {
   const { calls, commit } = scene();
-  await commit.success(attemptWith(), []);
+  await commit.commitSuccess(attemptWith(), []);
   assert.equal(commit.unfinished, 1);
   await commit.flush();
   assert.deepEqual(calls, ['seal', 'commit', 'publish', 'adopt', 'sync', 'finish', 'discard']);
@@ -79,21 +79,21 @@ test('a success is sealed, committed, published, synced and finished, in this or
 
 test('if the sync fails, the item is not finished and its staged files are kept', async () => {
   const { calls, commit } = scene({ settle: () => Promise.reject(new Error('no')) });
-  await commit.success(attemptWith(), []);
+  await commit.commitSuccess(attemptWith(), []);
   await assert.rejects(commit.flush(), /no/);
   assert.equal(calls.at(-1), 'adopt');
 });
 
 test('staged files are kept if another master has taken over the item', async () => {
   const { calls, commit } = scene({}, { finishCommit: async () => STALE });
-  await commit.success(attemptWith(), []);
+  await commit.commitSuccess(attemptWith(), []);
   await commit.flush();
   assert.equal(calls.at(-1), 'sync');
 });
 
 test('a flush is due after 1024 pending results or 20 s', async () => {
   const one = scene();
-  await one.commit.success(attemptWith(), []);
+  await one.commit.commitSuccess(attemptWith(), []);
   one.pass(19_999);
   assert.ok(!one.commit.isFlushDue);
   one.pass(1);
@@ -101,20 +101,20 @@ test('a flush is due after 1024 pending results or 20 s', async () => {
   const { commit } = scene();
   for (let token = 1; token <= 1_024; token++) {
     assert.ok(!commit.isFlushDue);
-    await commit.success(attemptWith({ token }), []);
+    await commit.commitSuccess(attemptWith({ token }), []);
   }
   assert.ok(commit.isFlushDue);
 });
 
 test('publishing one attempt twice violates an invariant', async () => {
   const { commit } = scene();
-  await commit.success(attemptWith(), []);
-  await assert.rejects(commit.success(attemptWith(), []), { code: 'E_INVARIANT' });
+  await commit.commitSuccess(attemptWith(), []);
+  await assert.rejects(commit.commitSuccess(attemptWith(), []), { code: 'E_INVARIANT' });
 });
 
 test('the output directory is updated before the ledger records an item that failed or had no output', async () => {
   const silent = scene();
-  await silent.commit.success(attemptWith({ needsRecord: false }), []);
+  await silent.commit.commitSuccess(attemptWith({ needsRecord: false }), []);
   assert.deepEqual(silent.calls, ['supersede 1', 'complete', 'discard']);
   const failed = scene();
   await failed.commit.failure(attemptWith({ token: 2, attempts: 2 }), 'bad', { final: false });
@@ -139,7 +139,7 @@ test('an item with no output gets a result record only if an older row in a resu
       mayHaveTableLine: async (wasGrantedBefore) => wasGrantedBefore,
     });
     const attempt = attemptWith({ token, needsRecord: false });
-    await commit.success(attempt, []);
+    await commit.commitSuccess(attempt, []);
     await commit.failure(attempt, 'bad', { final: true });
     assert.equal(calls.includes('publish'), token === 2);
     assert.equal(calls.includes('publish failure'), token === 2);
@@ -149,9 +149,12 @@ test('an item with no output gets a result record only if an older row in a resu
 test('output that fails to sync is not committed, and persistent sync failures terminate the master', async () => {
   const { calls, commit, pass } = scene({ seal: () => Promise.reject(failedSync()) });
   for (let token = 1; token <= 10; token++)
-    assert.deepEqual(await commit.success(attemptWith({ token }), []), { lost: true });
+    assert.deepEqual(await commit.commitSuccess(attemptWith({ token }), []), { lost: true });
   pass(MEMBER_TTL_MS);
-  await assert.rejects(commit.success(attemptWith(), []), { code: 'E_STORE', message: /EIO/ });
+  await assert.rejects(commit.commitSuccess(attemptWith(), []), {
+    code: 'E_STORE',
+    message: /EIO/,
+  });
   assert.deepEqual(calls, []);
 });
 

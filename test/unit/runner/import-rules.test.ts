@@ -8,7 +8,7 @@ import { NO_SCANS, stepScans, type ScanEvent } from '../../../src/runner/master/
 import {
   NEW_IMPORT,
   awaitsOthers,
-  isOpen,
+  mayAddInputs,
   needsNames,
   stepImport,
   type ImportEvent,
@@ -28,7 +28,7 @@ const after = (...events: ImportEvent[]): ImportState => events.reduce(stepImpor
 test("P-155: importing a master's share of the inputs finishes only after a second scan", () => {
   const events = [BEGAN, SHARE, ENDED, SECOND, COUNTING, ENDED, REPORTED];
   const states = events.map((_, index) => after(...events.slice(0, index + 1)));
-  assert.deepEqual(states.map(isOpen), [true, true, true, true, true, false, false]);
+  assert.deepEqual(states.map(mayAddInputs), [true, true, true, true, true, false, false]);
   assert.deepEqual(states.map(awaitsOthers), [false, false, true, false, false, false, false]);
   assert.deepEqual(states.map(needsNames), [false, false, false, false, true, true, false]);
   assert.equal(
@@ -38,27 +38,27 @@ test("P-155: importing a master's share of the inputs finishes only after a seco
 });
 
 test('a scan of all inputs needs no second scan', () => {
-  assert.equal(isOpen(after(BEGAN, ENDED)), false);
+  assert.equal(mayAddInputs(after(BEGAN, ENDED)), false);
   assert.throws(() => after(BEGAN, ENDED, SECOND));
 });
 
 test("taking over a dropped master's inputs keeps the import open after the current rescan finishes", () => {
   const both = [BEGAN, SHARE, ENDED, SECOND, BEGAN];
-  assert.equal(isOpen(after(...both, ENDED)), true);
+  assert.equal(mayAddInputs(after(...both, ENDED)), true);
   assert.equal(awaitsOthers(after(...both, SHARE, ENDED)), false);
   assert.equal(awaitsOthers(after(...both, SHARE, ENDED, ENDED)), true);
 });
 
 test('a stopped input import waits for its own scans but not for other masters', () => {
-  assert.equal(isOpen(after(BEGAN, END)), true);
-  assert.equal(isOpen(after(BEGAN, END, SHARE, ENDED)), false);
+  assert.equal(mayAddInputs(after(BEGAN, END)), true);
+  assert.equal(mayAddInputs(after(BEGAN, END, SHARE, ENDED)), false);
   assert.equal(needsNames(after(BEGAN, SHARE, ENDED, SECOND, END, COUNTING)), false);
 });
 
 test('an idle --watch import counts as complete, and is reported again only if it finds new inputs', () => {
   const idle: ImportEvent = { kind: 'watch', watch: 'idle' };
-  assert.equal(isOpen(after(BEGAN, idle)), false);
-  assert.equal(isOpen(after(BEGAN, idle, { kind: 'watch', watch: 'active' })), true);
+  assert.equal(mayAddInputs(after(BEGAN, idle)), false);
+  assert.equal(mayAddInputs(after(BEGAN, idle, { kind: 'watch', watch: 'active' })), true);
   assert.equal(after(BEGAN, { kind: 'paused', hasFound: false }).report, 'made');
   assert.equal(after(BEGAN, REPORTED, { kind: 'paused', hasFound: true }).report, 'due');
 });

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { ledgerCopy } from '../../../src/runner/ledger/copy.ts';
 import { checkState } from '../../../src/runner/ledger/rules/invariants.ts';
 import { Draft, emptyShard, type ShardState } from '../../../src/runner/ledger/rules/ledger.ts';
-import { prepare, type NewItem } from '../../../src/runner/ledger/rules/requests.ts';
+import { prepareTransaction, type NewItem } from '../../../src/runner/ledger/rules/requests.ts';
 import {
   runToCompletion,
   captureShard,
@@ -35,7 +35,7 @@ const runOn = (state: ShardState, selection: number, options: SelectorOptions = 
   const submit: typeof copy.submit = (shard, request) => {
     const [incarnation = ''] = log.state.members;
     const writer = { incarnation, view: selection, members: [incarnation], selection };
-    const prepared = prepare(log.state, writer, [request]);
+    const prepared = prepareTransaction(log.state, writer, [request]);
     if (prepared.ok) written.push(...prepared.operations);
     return copy.submit(shard, request);
   };

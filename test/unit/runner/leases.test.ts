@@ -15,7 +15,7 @@ import {
   emptyShard,
   type ShardState,
 } from '../../../src/runner/ledger/rules/ledger.ts';
-import { prepare } from '../../../src/runner/ledger/rules/requests.ts';
+import { prepareTransaction } from '../../../src/runner/ledger/rules/requests.ts';
 import { checkStep, imageOf } from '../../support/ledger-steps.ts';
 import { golden } from '../../support/golden.ts';
 import {
@@ -108,7 +108,7 @@ test('P-59 a non-member may only revoke leases', (t) => {
   assert.deepEqual([item?.phase, item?.owner, item?.grants, item?.attempts], ['pending', '', 1, 0]);
   // The former holder's completion is rejected as stale, and the next holder gets a higher token.
   const writer = { incarnation: first, view: 1, members };
-  const late = prepare(state, writer, [
+  const late = prepareTransaction(state, writer, [
     { kind: 'complete', item: itemOf(1), token: 1, result: someResult },
   ]);
   assert.deepEqual(late.ok && late.outcomes, [{ kind: 'refused', refusal: 'stale' }]);
@@ -118,9 +118,14 @@ test('P-59 a non-member may only revoke leases', (t) => {
 test("P-59 a non-member revokes leases within the shard's current view and cannot claim", () => {
   const state = started();
   const writer = { incarnation: outsider, view: 0, members: [], outside: true as const };
-  const prepared = prepare(state, writer, [{ kind: 'revoke', item: itemOf(1), token: 1 }]);
+  const prepared = prepareTransaction(state, writer, [
+    { kind: 'revoke', item: itemOf(1), token: 1 },
+  ]);
   assert.deepEqual(prepared.ok && prepared.operations, [revoke(1)]);
-  assert.throws(() => prepare(state, writer, [{ kind: 'claim', count: 1 }]), /only revokes/);
+  assert.throws(
+    () => prepareTransaction(state, writer, [{ kind: 'claim', count: 1 }]),
+    /only revokes/,
+  );
 });
 
 test("when an operator's release races with a master's completion, exactly one succeeds", async () => {

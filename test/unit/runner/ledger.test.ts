@@ -12,7 +12,7 @@ import {
   type ShardState,
 } from '../../../src/runner/ledger/rules/ledger.ts';
 import {
-  prepare,
+  prepareTransaction,
   REQUEST_OPERATIONS_MAX,
   type LedgerRequest,
 } from '../../../src/runner/ledger/rules/requests.ts';
@@ -167,7 +167,7 @@ test('each request in a batch sees the effects of the earlier ones', () => {
     { kind: 'add', items: [newItem(5), newItem(5), newItem(0)] },
     { kind: 'claim', count: 1 },
   ];
-  const prepared = prepare(state, writer, requests);
+  const prepared = prepareTransaction(state, writer, requests);
   assert.ok(prepared.ok);
   const tokens = prepared.outcomes.map((outcome) =>
     outcome.kind === 'claim' ? outcome.leases.map((lease) => [lease.item, lease.token]) : outcome,
@@ -197,7 +197,12 @@ test('a repeated commit writes nothing, and a commit of another record is a conf
     record: 'a'.repeat(64),
   };
   const other: LedgerRequest = { ...commit, record: 'b'.repeat(64) };
-  const prepared = prepare(state, writer, [{ kind: 'claim', count: 1 }, commit, commit, other]);
+  const prepared = prepareTransaction(state, writer, [
+    { kind: 'claim', count: 1 },
+    commit,
+    commit,
+    other,
+  ]);
   assert.ok(prepared.ok);
   assert.equal(prepared.operations.length, 2);
   assert.deepEqual(prepared.outcomes.slice(1), [
@@ -209,14 +214,14 @@ test('a repeated commit writes nothing, and a commit of another record is a conf
 
 test('a ledger request that changes nothing writes no transaction, except to lock out writers of earlier views', () => {
   const fresh = emptyShard(epoch, 0, 1);
-  const nothing = prepare(fresh, writer, [{ kind: 'claim', count: 3 }]);
+  const nothing = prepareTransaction(fresh, writer, [{ kind: 'claim', count: 3 }]);
   assert.ok(nothing.ok);
   assert.deepEqual(nothing.operations, []);
   assert.deepEqual(nothing.outcomes, [{ kind: 'claim', leases: [] }]);
-  const fence = prepare(fresh, writer, [{ kind: 'fence' }]);
+  const fence = prepareTransaction(fresh, writer, [{ kind: 'fence' }]);
   assert.deepEqual(fence.ok && fence.operations, [{ ...enter, lone: true }]);
   const state = started(1);
-  const fenced = prepare(state, writer, [{ kind: 'fence' }]);
+  const fenced = prepareTransaction(state, writer, [{ kind: 'fence' }]);
   assert.deepEqual(fenced.ok && fenced.operations, []);
 });
 
@@ -227,19 +232,19 @@ test('a non-member or a writer in an outdated view cannot prepare a transaction'
     incarnation: second,
   });
   assert.deepEqual(applyTransaction(state, later), { ok: true });
-  assert.deepEqual(prepare(state, writer, [{ kind: 'claim', count: 1 }]), {
+  assert.deepEqual(prepareTransaction(state, writer, [{ kind: 'claim', count: 1 }]), {
     ok: false,
     view: 2,
     evicted: true,
   });
   const pretender = { ...writer, view: 2 };
-  assert.deepEqual(prepare(state, pretender, [{ kind: 'claim', count: 1 }]), {
+  assert.deepEqual(prepareTransaction(state, pretender, [{ kind: 'claim', count: 1 }]), {
     ok: false,
     view: 2,
     evicted: true,
   });
   const slow = { ...writer, incarnation: second };
-  assert.deepEqual(prepare(state, slow, [{ kind: 'claim', count: 1 }]), {
+  assert.deepEqual(prepareTransaction(state, slow, [{ kind: 'claim', count: 1 }]), {
     ok: false,
     view: 2,
     evicted: false,
@@ -255,10 +260,10 @@ test('a transaction takes as many requests as fit, and always at least one', () 
     { kind: 'claim', count: 90 },
     { kind: 'claim', count: 1 },
   ];
-  const prepared = prepare(state, writer, requests);
+  const prepared = prepareTransaction(state, writer, requests);
   assert.ok(prepared.ok);
   assert.equal(prepared.outcomes.length, 2);
   assert.equal(prepared.operations.length, 4090);
-  const whole = prepare(emptyShard(epoch, 0, 1), writer, [{ kind: 'add', items }]);
+  const whole = prepareTransaction(emptyShard(epoch, 0, 1), writer, [{ kind: 'add', items }]);
   assert.equal(whole.ok && whole.operations.length, REQUEST_OPERATIONS_MAX + 1);
 });

@@ -10,7 +10,7 @@ import {
   type CommandLimits,
 } from '../../../src/runner/changes/rules/command-limits.ts';
 import { limitsOf } from '../../../src/runner/scheduler/attempt-limits.ts';
-import { failureOf, noResult } from '../../../src/runner/scheduler/attempt.ts';
+import { failureReasonOf, noResult } from '../../../src/runner/scheduler/attempt.ts';
 import { decodeAttemptFailure } from '../../../src/base/records/items/failure-reasons.ts';
 
 const MIB = 2 ** 20;
@@ -140,8 +140,8 @@ test('--accept-exit timeout or memory applies only at the last limit in the list
     ['memory', { exceededMemory: true }],
   ] as const) {
     const result = { ...noResult({ item: '', token: 1 }, 1), signal: 'SIGTERM', ...end };
-    const failureAt = (step: number, given: Parameters<typeof failureOf>[1] = options) =>
-      failureOf(result, given, false, limitsOf({ exhausted: { [limit]: step } }, options));
+    const failureAt = (step: number, given: Parameters<typeof failureReasonOf>[1] = options) =>
+      failureReasonOf(result, given, false, limitsOf({ exhausted: { [limit]: step } }, options));
     assert.match(failureAt(0) ?? '', /exceeded its/);
     assert.equal(failureAt(1), null);
     assert.match(failureAt(1, { ...options, acceptExit: 'any' }) ?? '', /exceeded its/);

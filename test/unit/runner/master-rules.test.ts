@@ -5,9 +5,9 @@ import {
   initialState,
   holdsWork,
   isExiting,
-  lifecycleOf,
+  publishedStateOf,
   stepMaster,
-  stopOf,
+  jobStopOf,
   STOP_REQUESTS,
   type LifecycleEvent,
   type LifecycleState,
@@ -64,7 +64,8 @@ const faultOf = (before: LifecycleState, happening: LifecycleEvent, step: Step):
   if (kinds.includes('fail') !== (state.stage === 'failing' && before.stage !== 'failing'))
     return 'a failure is told once';
   if (state.hasWorked && !isExiting(state) && !holdsWork(state)) return 'its leases are forgotten';
-  if (stopOf(state) !== null && lifecycleOf(state) === 'running') return 'a stop is not told';
+  if (jobStopOf(state) !== null && publishedStateOf(state) === 'running')
+    return 'a stop is not told';
   return '';
 };
 

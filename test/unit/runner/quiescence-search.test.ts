@@ -12,12 +12,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { areShardsQuiet, shardOwner } from '../../../src/runner/ledger/rules/shard-owners.ts';
 import {
-  openPeerGate,
+  INITIAL_PEER_STATE,
   stepPeer,
   stepRoot,
-  type PeerGate,
+  type PeerBallotState,
   type Ballot,
-  type RootGate,
+  type RootBallotState,
   type Vote,
 } from '../../../src/coordinator/lifecycle/rules/quiescence.ts';
 
@@ -45,7 +45,7 @@ interface Master {
   /** The highest transaction number that this master knows to exist. */
   readonly known: number;
   readonly isFrozen: boolean;
-  readonly peer: PeerGate;
+  readonly peer: PeerBallotState;
   /**
    * The last frame read from each peer. Root tracks every other master, and the others track only
    * root.
@@ -59,7 +59,7 @@ interface World {
   readonly log: readonly boolean[];
   readonly logView: number;
   readonly isVoucherDead: boolean;
-  readonly root: RootGate;
+  readonly root: RootBallotState;
   readonly masters: readonly Master[];
   readonly adds: number;
   readonly ballots: number;
@@ -104,7 +104,7 @@ const start: World = {
     read: 0,
     known: 0,
     isFrozen: false,
-    peer: openPeerGate,
+    peer: INITIAL_PEER_STATE,
     sees: [null, null, null],
     frame: unsaid,
   })),
@@ -247,13 +247,13 @@ class Search {
       view: 2,
       isFenced,
       isFrozen: false,
-      peer: openPeerGate,
+      peer: INITIAL_PEER_STATE,
       frame,
     });
   }
 
   /** Gives equal parts the same number, which keeps the keys of visited states short. */
-  private numberOf(part: Master | RootGate): number {
+  private numberOf(part: Master | RootBallotState): number {
     const known = this.current.get(part);
     if (known !== undefined) return known;
     const text = JSON.stringify(part);

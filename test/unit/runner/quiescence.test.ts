@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  openPeerGate,
+  INITIAL_PEER_STATE,
   stepPeer,
   stepRoot,
-  type PeerGate,
+  type PeerBallotState,
   type PeerState,
   type Ballot,
-  type RootGate,
+  type RootBallotState,
   type OwnState,
   type Vote,
 } from '../../../src/coordinator/lifecycle/rules/quiescence.ts';
@@ -27,7 +27,7 @@ const peer = (change: Partial<PeerState> = {}): PeerState => ({
 const yes: Vote = { token: T, idle: true, ledger: A, committed: false };
 
 test('P-60: the vote to finish a job starts only when all masters are idle and agree on the ledger', () => {
-  const open: RootGate = { state: 'open' };
+  const open: RootBallotState = { state: 'open' };
   assert.equal(stepRoot(open, idle, [peer()], T).gate.state, 'preparing');
   assert.equal(stepRoot(open, idle, [], T).gate.state, 'preparing');
   for (const [self, peers] of [
@@ -40,7 +40,7 @@ test('P-60: the vote to finish a job starts only when all masters are idle and a
 });
 
 test('P-61: a no vote, a ledger mismatch or new work aborts the vote to finish and unfreezes writes', () => {
-  const preparing: RootGate = { state: 'preparing', token: T, ledger: A };
+  const preparing: RootBallotState = { state: 'preparing', token: T, ledger: A };
   for (const [self, vote] of [
     [idle, { ...yes, idle: false }],
     [idle, { ...yes, ledger: B }],
@@ -55,7 +55,7 @@ test('P-61: a no vote, a ledger mismatch or new work aborts the vote to finish a
 });
 
 test("P-62: finishing a job requires every master's vote on the current ballot", () => {
-  const preparing: RootGate = { state: 'preparing', token: T, ledger: A };
+  const preparing: RootBallotState = { state: 'preparing', token: T, ledger: A };
   const old = peer({ vote: { ...yes, token: U } });
   assert.equal(stepRoot(preparing, idle, [peer({ vote: yes }), old], U).gate.state, 'preparing');
   const both = [peer({ vote: yes }), peer({ rank: 2, vote: yes })];
@@ -65,7 +65,7 @@ test("P-62: finishing a job requires every master's vote on the current ballot",
 });
 
 test('P-63: the root master exits only after all peers acknowledge the commit, and a retracted vote is fatal', () => {
-  const committing: RootGate = { state: 'committing', token: T, ledger: A };
+  const committing: RootBallotState = { state: 'committing', token: T, ledger: A };
   assert.equal(stepRoot(committing, idle, [peer({ vote: yes })], U).gate.state, 'committing');
   const done = stepRoot(committing, idle, [peer({ vote: { ...yes, committed: true } })], U);
   assert.equal(done.gate.state, 'done');
@@ -75,11 +75,11 @@ test('P-63: the root master exits only after all peers acknowledge the commit, a
 
 test('P-64: a peer votes once per ballot, stops writing after a yes vote and resumes on abort', () => {
   const prepare: Ballot = { token: T, verdict: 'prepare' };
-  const busy = stepPeer(openPeerGate, prepare, { ...idle, idle: false });
+  const busy = stepPeer(INITIAL_PEER_STATE, prepare, { ...idle, idle: false });
   assert.equal(busy.vote?.idle, false);
   assert.equal(busy.freeze, undefined);
   assert.deepEqual(stepPeer(busy.gate, prepare, idle), { gate: busy.gate });
-  const ready = stepPeer(openPeerGate, prepare, idle);
+  const ready = stepPeer(INITIAL_PEER_STATE, prepare, idle);
   assert.equal(ready.gate.state, 'prepared');
   assert.equal(ready.freeze, true);
   const aborted = stepPeer(ready.gate, { token: T, verdict: 'abort' }, idle);
@@ -87,7 +87,7 @@ test('P-64: a peer votes once per ballot, stops writing after a yes vote and res
 });
 
 test('P-64: a peer resumes writing even if the abort was overwritten by the next ballot', () => {
-  const prepared: PeerGate = { state: 'prepared', token: T, ledger: A };
+  const prepared: PeerBallotState = { state: 'prepared', token: T, ledger: A };
   const next = stepPeer(prepared, { token: U, verdict: 'abort' }, idle);
   assert.equal(next.freeze, false);
   const busy = stepPeer(prepared, { token: U, verdict: 'prepare' }, { ...idle, idle: false });
@@ -100,8 +100,8 @@ test('P-64: a peer resumes writing even if the abort was overwritten by the next
 
 test('P-65: a peer acknowledges a commit only if it voted yes on the same ballot', () => {
   const commit: Ballot = { token: T, verdict: 'commit' };
-  assert.deepEqual(stepPeer(openPeerGate, commit, idle), { gate: openPeerGate });
-  const other: PeerGate = { state: 'prepared', token: U, ledger: A };
+  assert.deepEqual(stepPeer(INITIAL_PEER_STATE, commit, idle), { gate: INITIAL_PEER_STATE });
+  const other: PeerBallotState = { state: 'prepared', token: U, ledger: A };
   assert.equal(stepPeer(other, commit, idle).gate.state, 'open');
   const step = stepPeer({ state: 'prepared', token: T, ledger: A }, commit, idle);
   assert.equal(step.gate.state, 'committed');
@@ -117,8 +117,8 @@ test('no interleaving of two masters finishes the job while work or an unread tr
   // (a transaction) whenever it is not frozen for a vote. Each master reads the other's state with
   // an arbitrary delay.
   interface World {
-    root: RootGate;
-    peer: PeerGate;
+    root: RootBallotState;
+    peer: PeerBallotState;
     peerFrozen: boolean;
     ledger: number;
     rootSees: number;
@@ -131,7 +131,7 @@ test('no interleaving of two masters finishes the job while work or an unread tr
   }
   const start: World = {
     root: { state: 'open' },
-    peer: openPeerGate,
+    peer: INITIAL_PEER_STATE,
     peerFrozen: false,
     ledger: 0,
     rootSees: 0,

@@ -10,11 +10,14 @@ import {
   emptyShard,
   type ShardState,
 } from '../../../src/runner/ledger/rules/ledger.ts';
-import { prepare, type LedgerRequest } from '../../../src/runner/ledger/rules/requests.ts';
+import {
+  prepareTransaction,
+  type LedgerRequest,
+} from '../../../src/runner/ledger/rules/requests.ts';
 import {
   captureShard,
   decodeSnapshot,
-  difference,
+  describeDifference,
   encodeSnapshot,
 } from '../../../src/runner/ledger/rules/snapshot.ts';
 import { Snapshots } from '../../../src/runner/ledger/shard/snapshots.ts';
@@ -73,7 +76,9 @@ const write = (state: ShardState, operations: readonly Operation[], more = {}): 
 };
 
 const ask = (state: ShardState, request: LedgerRequest, more = {}): void => {
-  const prepared = prepare(state, { incarnation, view: 1, members: [incarnation] }, [request]);
+  const prepared = prepareTransaction(state, { incarnation, view: 1, members: [incarnation] }, [
+    request,
+  ]);
   assert.ok(prepared.ok);
   write(state, prepared.operations, more);
 };
@@ -88,7 +93,7 @@ const throughSnapshot = (state: ShardState): ShardState => {
   write(state, [{ kind: 'roll', segment: segmentName(state.number + 2, nonce) }]);
   const back = run(decodeSnapshot(run(encodeSnapshot(captureShard(state), incarnation)), SHARD));
   assert.ok(back.ok, back.ok ? '' : back.reason);
-  assert.equal(difference(state, back.state), null);
+  assert.equal(describeDifference(state, back.state), null);
   return back.state;
 };
 
@@ -122,7 +127,7 @@ test('a snapshot that differs from the log only in a reserved field is detected'
     const entry = other.items.get(item);
     assert.ok(entry !== undefined);
     other.items.set(item, { ...entry, [key]: value });
-    assert.match(difference(state, other) ?? '', new RegExp(`field '${key}' `));
+    assert.match(describeDifference(state, other) ?? '', new RegExp(`field '${key}' `));
   }
 });
 

@@ -13,7 +13,7 @@ import {
   emptyShard,
   type ShardState,
 } from '../../../src/runner/ledger/rules/ledger.ts';
-import { prepare } from '../../../src/runner/ledger/rules/requests.ts';
+import { prepareTransaction } from '../../../src/runner/ledger/rules/requests.ts';
 import {
   continuesRevision,
   jobRevisionOf,
@@ -21,7 +21,7 @@ import {
 } from '../../../src/runner/ledger/rules/revisions.ts';
 import {
   decodeSnapshot,
-  difference,
+  describeDifference,
   encodeSnapshot,
   captureShard,
   type CapturedShard,
@@ -108,7 +108,7 @@ test('P-162: a new selection starts empty, and unselected items cannot be claime
 test('a claim on a shard with an outdated selection records the new selection and returns no leases', () => {
   const incarnation = incarnationOf(2);
   const writer = { incarnation, view: 2, members: [incarnation], selection: 2 };
-  const prepared = prepare(afterFirstRun(), writer, [{ kind: 'claim', count: 1 }]);
+  const prepared = prepareTransaction(afterFirstRun(), writer, [{ kind: 'claim', count: 1 }]);
   assert.ok(prepared.ok);
   assert.deepEqual(prepared.operations, [
     { kind: 'view', members: [incarnation], lone: true, selection: 2 },
@@ -120,7 +120,7 @@ test('a snapshot preserves the selection as of its capture', () => {
   const state = afterFirstRun();
   write(state, 2, [select(FAILED)]);
   const picture = pictured(state);
-  assert.equal(difference(state, restored(picture)), null);
+  assert.equal(describeDifference(state, restored(picture)), null);
   write(state, 2, [select(DONE)]);
   const older = restored(picture);
   assert.equal(checkState(older), null);

@@ -15,10 +15,13 @@ import {
   emptyShard,
   type ShardState,
 } from '../../../src/runner/ledger/rules/ledger.ts';
-import { prepare, type LedgerRequest } from '../../../src/runner/ledger/rules/requests.ts';
+import {
+  prepareTransaction,
+  type LedgerRequest,
+} from '../../../src/runner/ledger/rules/requests.ts';
 import {
   decodeSnapshot,
-  difference,
+  describeDifference,
   encodeSnapshot,
   captureShard,
 } from '../../../src/runner/ledger/rules/snapshot.ts';
@@ -50,7 +53,7 @@ const append = (
 
 const write = (state: ShardState, request: LedgerRequest, view: number, incarnation = second) => {
   const members = view === 1 ? [first, second] : [second];
-  const prepared = prepare(state, { incarnation, view, members }, [request]);
+  const prepared = prepareTransaction(state, { incarnation, view, members }, [request]);
   assert.ok(prepared.ok);
   const [operation, ...others] = prepared.operations;
   assert.ok(operation !== undefined);
@@ -106,7 +109,7 @@ test("an item's count of lost leases survives a snapshot and is reset by a retry
   const bytes = last(encodeSnapshot(captureShard(state), second));
   const restored = last(decodeSnapshot(bytes, { epoch, shard: 0, shards: 1 }));
   assert.ok(restored.ok);
-  assert.equal(difference(state, restored.state), null);
+  assert.equal(describeDifference(state, restored.state), null);
   assert.equal(found(restored.state).losses, 1);
   write(state, { kind: 'claim', count: 1 }, 2);
   write(state, { kind: 'fail', item: itemOf(0), token: 2, reason: 'why', limit: 1 }, 2);

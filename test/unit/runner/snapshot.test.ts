@@ -14,11 +14,14 @@ import {
   emptyShard,
   type ShardState,
 } from '../../../src/runner/ledger/rules/ledger.ts';
-import { prepare, type LedgerRequest } from '../../../src/runner/ledger/rules/requests.ts';
+import {
+  prepareTransaction,
+  type LedgerRequest,
+} from '../../../src/runner/ledger/rules/requests.ts';
 import {
   runToCompletion,
   decodeSnapshot,
-  difference,
+  describeDifference,
   encodeSnapshot,
   captureShard,
   type Restored,
@@ -47,7 +50,7 @@ const write = (state: ShardState, operations: readonly Operation[]): void => {
 };
 
 const ask = (state: ShardState, ...requests: LedgerRequest[]): void => {
-  const prepared = prepare(state, writer, requests);
+  const prepared = prepareTransaction(state, writer, requests);
   assert.ok(prepared.ok);
   for (const outcome of prepared.outcomes) assert.notEqual(outcome.kind, 'refused');
   write(state, prepared.operations);
@@ -91,16 +94,16 @@ test('a shard restored from a snapshot has the same state and claim order', () =
   const state = busyShard(2000);
   const back = restored(bytesOf(state));
   assert.ok(back.ok, back.ok ? '' : back.reason);
-  assert.equal(difference(state, back.state), null);
+  assert.equal(describeDifference(state, back.state), null);
   assert.equal(checkState(back.state), null);
   const claim = (one: ShardState) => ({
-    ...prepare(one, writer, [{ kind: 'claim', count: 99 }]),
+    ...prepareTransaction(one, writer, [{ kind: 'claim', count: 99 }]),
     draft: null,
   });
   assert.deepEqual(claim(back.state), claim(state));
   ask(state, { kind: 'claim', count: 2 });
   ask(back.state, { kind: 'claim', count: 2 });
-  assert.equal(difference(state, back.state), null);
+  assert.equal(describeDifference(state, back.state), null);
 });
 
 test('difference() names any shard or item field that differs', () => {
@@ -127,7 +130,7 @@ test('difference() names any shard or item field that differs', () => {
   for (const [name, change] of changes) {
     const other = busyShard();
     change(other);
-    assert.match(difference(state, other) ?? '', new RegExp(name), name);
+    assert.match(describeDifference(state, other) ?? '', new RegExp(name), name);
   }
 });
 
@@ -275,7 +278,7 @@ test('a packed snapshot is unaffected by changes made between capture and encodi
   ask(state, { kind: 'claim', count: 3 }, { kind: 'add', items: [newItem(500)] });
   const back = restored(runToCompletion(encodeSnapshot(captured, incarnationOf(0))));
   assert.ok(back.ok);
-  assert.equal(difference(busyShard(), back.state), null);
+  assert.equal(describeDifference(busyShard(), back.state), null);
 });
 
 test('a snapshot with duplicated or truncated packed items is rejected', () => {

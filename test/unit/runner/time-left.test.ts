@@ -1,7 +1,7 @@
 /** Tests the displayed estimate of the remaining time against jobs with a known duration. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { leftText, TimeLeft } from '../../../src/runner/master/rules/time-left.ts';
+import { formatTimeLeft, TimeLeft } from '../../../src/runner/master/rules/time-left.ts';
 
 interface Job {
   readonly workers: number;
@@ -71,7 +71,7 @@ test('no time estimate is shown before every worker has finished an item, or onc
 test('the remaining-time estimate is rounded more coarsely for longer durations', () => {
   const minute = 60_000;
   assert.deepEqual(
-    [0.4, 12.2, 33, 150, 13 * 60 + 20, 75 * 60].map((minutes) => leftText(minutes * minute)),
+    [0.4, 12.2, 33, 150, 13 * 60 + 20, 75 * 60].map((minutes) => formatTimeLeft(minutes * minute)),
     [
       'less than 1 min left',
       'about 12 min left',

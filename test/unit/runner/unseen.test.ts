@@ -106,7 +106,7 @@ test('an input is declared lost if it is not visible within the member TTL (at l
   const clock = clockOf();
   const corpus = corpusOf(() => ({ unseen: 'content a' }));
   const unseen = new PendingContents({ clock, corpus }, 15_000);
-  const sight = await unseen.await(leaseOf('a'), () => false);
+  const sight = await unseen.awaitVisible(leaseOf('a'), () => false);
   assert.ok(typeof sight === 'object' && sight.lost.startsWith('content a does not exist'));
   assert.ok(clock.now() >= 15_000 && clock.now() <= 16_000, `${clock.now()}`);
 });
@@ -116,11 +116,13 @@ test('waits for inputs to become visible are limited in number and end when the 
   let seen: OpenedContent = { unseen: 'content a' };
   const unseen = new PendingContents({ clock: clockOf(), corpus: corpusOf(() => seen) }, 1e9);
   assert.ok(!unseen.isFull);
-  const waiting = Array.from({ length: 256 }, () => unseen.await(leaseOf('a'), () => isOver));
+  const waiting = Array.from({ length: 256 }, () =>
+    unseen.awaitVisible(leaseOf('a'), () => isOver),
+  );
   assert.ok(unseen.isFull);
   isOver = true;
   assert.deepEqual(new Set(await Promise.all(waiting)), new Set(['over']));
   assert.ok(!unseen.isFull);
   seen = { path: '/a' };
-  assert.equal(await unseen.await(leaseOf('a'), () => false), 'seen');
+  assert.equal(await unseen.awaitVisible(leaseOf('a'), () => false), 'seen');
 });

@@ -14,7 +14,7 @@ import { fileWordsOf } from '../../../src/base/template/file-words.ts';
 import type { CommandSource } from '../../../src/base/template/template.ts';
 import { DeclaredOutputs } from '../../../src/host/inputs/paths/declared-outputs.ts';
 import { realDependencies } from '../../../src/host/inputs/paths/dependencies.ts';
-import { faultOfMade } from '../../../src/host/inputs/paths/made-paths.ts';
+import { checkDeclaredPath } from '../../../src/host/inputs/paths/made-paths.ts';
 import { PathComparison } from '../../../src/host/inputs/paths/path-states.ts';
 import { programFiles } from '../../../src/host/workers/command/programs.ts';
 import { PathRule } from '../../../src/runner/changes/rules/path-rule.ts';
@@ -23,7 +23,7 @@ import { layout } from '../../../src/base/records/layout.ts';
 import { outputChanges } from '../../../src/host/inputs/paths/output-changes.ts';
 import { OutputRecords } from '../../../src/host/inputs/paths/output-records.ts';
 import {
-  changedOutputText,
+  describeChangedOutput,
   examinePaths,
   samplePaths,
 } from '../../../src/runner/changes/path-notices.ts';
@@ -144,7 +144,7 @@ export class Line {
     const doubted: string[] = [];
     for (const { name, paths, others, made } of attempts) {
       const verdict = verdictOn(job, paths, others);
-      const faults = await Promise.all(made.map((path) => faultOfMade(path)));
+      const faults = await Promise.all(made.map((path) => checkDeclaredPath(path)));
       if (verdict.edited.length > 0 || faults.some((fault) => fault !== null)) toRun.push(name);
       if (verdict.doubted.length > 0) doubted.push(name);
     }
@@ -157,7 +157,7 @@ export class Line {
     put('.', { [MARKS.run]: 'begun' });
     const sample = await samplePaths(items, this.openPort(), true);
     const { inputs, changed } = await examinePaths(sample, job, outputChanges(MARKS));
-    return [...notComparedTexts(job.classify(inputs)), changedOutputText(changed) ?? []].flat();
+    return [...notComparedTexts(job.classify(inputs)), describeChangedOutput(changed) ?? []].flat();
   }
 
   private openPort(): ReturnType<typeof realDependencies> {

@@ -36,7 +36,7 @@ export interface SanitizerCrash {
 /** The number of stack frames that are kept for a crash. */
 export const FRAMES_MAX = 3;
 
-export const OVERFLOW = 'stack-overflow';
+export const STACK_OVERFLOW = 'stack-overflow';
 export const FAILED_CHECK = 'failed-check';
 /**
  * The crash type of an uncaught exception. In stored records it is followed by a space and the
@@ -54,14 +54,14 @@ export const splitType = (type: string): { type: string; exception?: string } =>
  * A grouping key made of the crash type and function names. It omits files and line numbers, so it
  * is the same on all hosts and survives source edits.
  */
-export const familyOf = ({ type, frames }: CrashCause): string =>
+export const groupingKeyOf = ({ type, frames }: CrashCause): string =>
   JSON.stringify([type, ...frames.map((frame) => frame.function)]);
 
 /**
  * The line of a failed check (such as an assertion), or 0 for other crashes. Different checks in
  * one function are thus separate bugs, while other crashes in one function are grouped together.
  */
-export const siteOf = ({ isCheck, frames }: CrashCause): number =>
+export const failedCheckLineOf = ({ isCheck, frames }: CrashCause): number =>
   isCheck === true ? (frames[0]?.line ?? 0) : 0;
 
 /** Groups the bugs that crash at the same source line, in the order of each group's first bug. */

@@ -64,7 +64,7 @@ export const keptInputDigests = ({ content, finding }: KeptInput): string[] =>
  * The location of a finding's crash report in the output directory. The name includes the report's
  * digest, because each build of the target produces a different report.
  */
-export const reportKeyOf = ({
+export const reportLocationOf = ({
   content,
   finding,
 }: KeptInput): { folder: string; name: string; sha256: string; bytes: number } | null => {

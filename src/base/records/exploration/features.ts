@@ -11,10 +11,10 @@
 import { hash } from 'node:crypto';
 
 const EDGES_MAX = 2 ** 22;
-export const CLASSES = 8;
-export const SIGNATURES_FROM = EDGES_MAX * CLASSES;
+export const HIT_COUNT_CLASSES = 8;
+export const FIRST_SIGNATURE_FEATURE = EDGES_MAX * HIT_COUNT_CLASSES;
 const SIGNATURES_MAX = 2 ** 23;
-export const MAP_BYTES = (SIGNATURES_FROM + SIGNATURES_MAX) / 8;
+export const MAP_BYTES = (FIRST_SIGNATURE_FEATURE + SIGNATURES_MAX) / 8;
 
 export interface Finding {
   readonly kind: 'crash' | 'hang';
@@ -42,9 +42,9 @@ const CLASS_OF = Array.from({ length: 129 }, (_, count) =>
   CLASS_STARTS.findLastIndex((start) => count >= start),
 );
 
-const classOf = (count: number): number => CLASS_OF[count] ?? CLASSES - 1;
+const classOf = (count: number): number => CLASS_OF[count] ?? HIT_COUNT_CLASSES - 1;
 
-export const edgeOf = (feature: number): number => Math.floor(feature / CLASSES);
+export const edgeOf = (feature: number): number => Math.floor(feature / HIT_COUNT_CLASSES);
 
 const EDGE_LINE = /^(\d{1,15})(?::(\d{1,15}))?$/;
 const FINDING_LINE = /^!(crash|hang)(?:\s+(SIG[A-Z0-9+-]{1,16}))?$/;
@@ -68,7 +68,7 @@ export const parseFeatures = (text: string): Measurement => {
       counts.set(edge, (counts.get(edge) ?? 0) + Number(count));
     }
   }
-  const features = Array.from(counts, ([edge, count]) => CLASSES * edge + classOf(count));
+  const features = Array.from(counts, ([edge, count]) => HIT_COUNT_CLASSES * edge + classOf(count));
   features.sort((a, b) => a - b);
   return finding === undefined ? { features } : { features, finding };
 };
@@ -83,7 +83,7 @@ const NEWLINE = 0x0a;
  */
 export const parseMap = (text: string): Measurement['features'] => {
   const features: number[] = [];
-  let previous = -1;
+  let previousEdge = -1;
   let edge = -1;
   let number = -1;
   for (let at = 0; at < text.length; at++) {
@@ -92,10 +92,10 @@ export const parseMap = (text: string): Measurement['features'] => {
       number = 10 * Math.max(0, number) + code - ZERO;
       continue;
     }
-    if (code === COLON && edge < 0 && number > previous && number < EDGES_MAX) edge = number;
+    if (code === COLON && edge < 0 && number > previousEdge && number < EDGES_MAX) edge = number;
     else if (code === NEWLINE && edge >= 0 && number > 0) {
-      features.push(CLASSES * edge + classOf(number));
-      previous = edge;
+      features.push(HIT_COUNT_CLASSES * edge + classOf(number));
+      previousEdge = edge;
       edge = -1;
     } else return parseFeatures(text).features;
     number = -1;
@@ -104,7 +104,8 @@ export const parseMap = (text: string): Measurement['features'] => {
 };
 
 export const signatureFeature = (features: readonly number[]): number =>
-  SIGNATURES_FROM + (hash('sha256', features.join(), 'buffer').readUInt32BE() % SIGNATURES_MAX);
+  FIRST_SIGNATURE_FEATURE +
+  (hash('sha256', features.join(), 'buffer').readUInt32BE() % SIGNATURES_MAX);
 
 /**
  * A hash used to deduplicate findings. It ignores hit counts, because for a hang they depend on
@@ -114,6 +115,7 @@ export const findingSignature = (
   { kind, signal = '' }: Finding,
   { features, content }: Pick<Measurement, 'features'> & { readonly content: string },
 ): string => {
-  const path = features === null || features.length === 0 ? content : features.map(edgeOf).join();
-  return hash('sha256', `${kind} ${signal} ${path}`).slice(0, 16);
+  const fingerprint =
+    features === null || features.length === 0 ? content : features.map(edgeOf).join();
+  return hash('sha256', `${kind} ${signal} ${fingerprint}`).slice(0, 16);
 };

@@ -10,24 +10,25 @@ export interface ValueSource {
 }
 
 /** Matches `:::`, or `::::` for files of values. Either may end in `+` to link the source. */
-const MARK = /^:::(:?)(\+?)$/;
+const SOURCE_MARKER = /^:::(:?)(\+?)$/;
 
 /** The index of the first source marker among the arguments, or -1. */
 export const indexOfSourceMarker = (words: readonly string[]): number =>
-  words.findIndex((word) => MARK.test(word));
+  words.findIndex((word) => SOURCE_MARKER.test(word));
 
 /** `words` must begin with a source marker. */
 export const parseValueSources = (words: readonly string[]): ValueSource[] => {
   const sources: ValueSource[] = [];
   let at = 0;
   while (at < words.length) {
-    const [, file = '', link = ''] = MARK.exec(words[at] as string) ?? [];
+    const [, fileMark = '', linkMark = ''] = SOURCE_MARKER.exec(words[at] as string) ?? [];
     const next = indexOfSourceMarker(words.slice(at + 1));
     const end = next < 0 ? words.length : at + 1 + next;
-    const own = words.slice(at + 1, end);
-    const isLinked = link !== '' && at > 0;
-    if (file === '' || own.length === 0) sources.push({ isLinked, from: { words: own } });
-    else for (const each of own) sources.push({ isLinked, from: { file: each } });
+    const operands = words.slice(at + 1, end);
+    const isLinked = linkMark !== '' && at > 0;
+    if (fileMark === '' || operands.length === 0)
+      sources.push({ isLinked, from: { words: operands } });
+    else for (const each of operands) sources.push({ isLinked, from: { file: each } });
     at = end;
   }
   return sources;
@@ -60,9 +61,9 @@ export class Combinations {
     const values: string[][] = [];
     let rest = index;
     for (const { size, sources } of this.groups.toReversed()) {
-      const own = rest % size;
+      const indexInGroup = rest % size;
       rest = Math.floor(rest / size);
-      values.unshift(sources.map((source) => source[own] as string));
+      values.unshift(sources.map((source) => source[indexInGroup] as string));
     }
     return values.flat();
   }

@@ -42,11 +42,11 @@ export const assignInput = <T extends object>(target: T, item: ItemInput): T & I
 
 export const inputOf = (item: ItemInput): ItemInput => assignInput({}, item);
 
-const IS_INPUT_KEY: ReadonlySet<string> = new Set(INPUT_KEYS);
+const INPUT_KEY_SET: ReadonlySet<string> = new Set(INPUT_KEYS);
 
 /** Replaces the whole input of `item`, so that no optional key of the former input remains. */
 export const withInput = <T extends ItemInput>(item: T, input: ItemInput): T => {
-  const others = Object.entries(item).filter(([key]) => !IS_INPUT_KEY.has(key));
+  const others = Object.entries(item).filter(([key]) => !INPUT_KEY_SET.has(key));
   return { ...Object.fromEntries(others), ...inputOf(input) } as T;
 };
 

@@ -80,17 +80,17 @@ export const validateItemNeeds = (
   return null;
 };
 
-export const fitsCapacity = (needs: Resources, room: Resources): boolean =>
-  RESOURCES.every((resource) => needs[resource] <= room[resource]);
+export const fitsCapacity = (needs: Resources, capacity: Resources): boolean =>
+  RESOURCES.every((resource) => needs[resource] <= capacity[resource]);
 
-const combined = (amountOf: (resource: keyof Resources) => number): Resources => ({
+const buildResources = (amountOf: (resource: keyof Resources) => number): Resources => ({
   cpus: amountOf('cpus'),
   memoryBytes: amountOf('memoryBytes'),
   gpus: amountOf('gpus'),
 });
 
 export const subtractResources = (room: Resources, needs: Resources): Resources =>
-  combined((resource) => room[resource] - needs[resource]);
+  buildResources((resource) => room[resource] - needs[resource]);
 
 /**
  * Removes each capacity that another one equals or exceeds in every resource. The remaining ones

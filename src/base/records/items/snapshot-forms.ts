@@ -25,24 +25,28 @@ export interface SnapshotLine {
   readonly bytes: Buffer;
 }
 
-/** Both methods feed `sum` the bytes that the header's SHA-256 covers. */
+/** Both methods feed `checksum` the bytes that the header's SHA-256 covers. */
 export interface SnapshotEncoding {
-  write(line: SnapshotLine, sum: Hash): Buffer[];
+  write(line: SnapshotLine, checksum: Hash): Buffer[];
   /** Returns null if the line at `start` is incomplete or damaged. */
-  read(body: Buffer, start: number, sum: Hash): (SnapshotLine & { readonly end: number }) | null;
+  read(
+    body: Buffer,
+    start: number,
+    checksum: Hash,
+  ): (SnapshotLine & { readonly end: number }) | null;
 }
 
 export const TEXT: SnapshotEncoding = {
-  write({ tag, bytes }, sum) {
+  write({ tag, bytes }, checksum) {
     const text = tag === UNTAGGED ? bytes.toString() : tag + bytes.toString('base64');
     const chunk = Buffer.from(`${text}\n`);
-    sum.update(chunk);
+    checksum.update(chunk);
     return [chunk];
   },
-  read(body, start, sum) {
+  read(body, start, checksum) {
     const end = body.indexOf(NEWLINE, start) + 1;
     if (end === 0) return null;
-    sum.update(body.subarray(start, end));
+    checksum.update(body.subarray(start, end));
     const tag = body.toString('latin1', start, start + 1);
     // The tags are `p` for a compressed block of items, and `f` or `t` for rows of done items.
     return 'pft'.includes(tag)
@@ -52,17 +56,17 @@ export const TEXT: SnapshotEncoding = {
 };
 
 export const BINARY: SnapshotEncoding = {
-  write({ tag, bytes }, sum) {
+  write({ tag, bytes }, checksum) {
     const head = Buffer.alloc(HEAD_BYTES, tag, 'latin1');
     head.writeUInt32BE(bytes.length, 1);
     head.writeUInt32BE(crc32(bytes), 5);
-    sum.update(head);
+    checksum.update(head);
     return [head, bytes];
   },
-  read(body, start, sum) {
+  read(body, start, checksum) {
     const head = body.subarray(start, start + HEAD_BYTES);
     if (head.length < HEAD_BYTES) return null;
-    sum.update(head);
+    checksum.update(head);
     const end = start + HEAD_BYTES + head.readUInt32BE(1);
     const bytes = body.subarray(start + HEAD_BYTES, end);
     const isWhole = end <= body.length && crc32(bytes) === head.readUInt32BE(5);

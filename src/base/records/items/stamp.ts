@@ -20,8 +20,10 @@ const PRECISIONS_NS = [1n, 100n, 1_000n, SECOND_NS];
 export const matchesStamp = (stored: Stamp, now: Stamp): boolean => {
   if (stored.bytes !== now.bytes) return false;
   const nowNs = BigInt(now.modifiedNs);
-  const cutNs = BigInt(stored.modifiedNs) - nowNs;
-  return cutNs >= 0n && PRECISIONS_NS.some((unit) => cutNs < unit && nowNs % unit === 0n);
+  const truncatedNs = BigInt(stored.modifiedNs) - nowNs;
+  return (
+    truncatedNs >= 0n && PRECISIONS_NS.some((unit) => truncatedNs < unit && nowNs % unit === 0n)
+  );
 };
 
 /**

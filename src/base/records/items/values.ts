@@ -15,7 +15,7 @@ export const numberIn = (parameters: Parameters = []): number =>
   Number(parameters.find(({ name }) => name === ITEM_NUMBER)?.value ?? Infinity);
 
 /** The column that holds the file name when input files are combined with `:::` values. */
-export const FILE = 'file';
+export const FILE_COLUMN = 'file';
 
 type Parameter = Parameters[number];
 

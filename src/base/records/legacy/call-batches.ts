@@ -58,8 +58,8 @@ export const unpackBatch = (
     const verifier =
       item['verifier'] === '' ? NO_VERIFIER : { flavor: HMAC_FLAVOR, body: item['verifier'] };
     const address = { session, slot, sequence };
-    const { highest: used, cacheThis, acknowledgedGeneration } = item;
-    const header = { ...address, highest: used, cacheThis, acknowledgedGeneration };
+    const { highest: highestUsedSlot, cacheThis, acknowledgedGeneration } = item;
+    const header = { ...address, highest: highestUsedSlot, cacheThis, acknowledgedGeneration };
     const envelope =
       kind === 'call'
         ? {

@@ -13,7 +13,7 @@
  * Later versions only append fields, in which zeros mean "not recorded", so the upgrade pads each
  * row with zeros.
  */
-const RECORD_BYTES = 32;
+const RECORD_DIGEST_BYTES = 32;
 
 const OLD_LINES: Readonly<Record<string, { fieldBytes: number; hasRecords: boolean }>> = {
   d: { fieldBytes: 36, hasRecords: false },
@@ -30,23 +30,23 @@ export interface DoneRows {
 }
 
 /**
- * Pads the rows of an old line to `newFieldBytes`. Returns null if `line` is not an old line of done
- * items.
+ * Pads the rows of an old line to `newFieldBytes`. Returns null if `line` is not an old line of
+ * done items.
  */
 export const upgradeDoneRows = (line: Buffer, newFieldBytes: number): DoneRows | null => {
   const old = OLD_LINES[line.toString('latin1', 0, 1)];
   if (old === undefined) return null;
   const { fieldBytes, hasRecords } = old;
   const stored = Buffer.from(line.toString('latin1', 1), 'base64');
-  const recordBytes = hasRecords ? RECORD_BYTES : 0;
-  const count = stored.length / (fieldBytes + recordBytes);
+  const digestBytes = hasRecords ? RECORD_DIGEST_BYTES : 0;
+  const count = stored.length / (fieldBytes + digestBytes);
   if (!Number.isInteger(count)) return { rows: null, hasRecords };
-  const rows = Buffer.alloc(count * (newFieldBytes + recordBytes));
+  const rows = Buffer.alloc(count * (newFieldBytes + digestBytes));
   for (let row = 0; row < count; row++) {
-    const from = row * (fieldBytes + recordBytes);
-    const to = row * (newFieldBytes + recordBytes);
+    const from = row * (fieldBytes + digestBytes);
+    const to = row * (newFieldBytes + digestBytes);
     stored.copy(rows, to, from, from + fieldBytes);
-    stored.copy(rows, to + newFieldBytes, from + fieldBytes, from + fieldBytes + recordBytes);
+    stored.copy(rows, to + newFieldBytes, from + fieldBytes, from + fieldBytes + digestBytes);
   }
   return { rows, hasRecords };
 };

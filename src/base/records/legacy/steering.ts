@@ -3,7 +3,7 @@
  * directories to mark a pause and each accepted `add`.
  */
 
-const ACCEPTED = /^([0-9a-f]{64})\.([0-9]{1,10})$/;
+const ACCEPTED_MARKER = /^([0-9a-f]{64})\.([0-9]{1,10})$/;
 
 /**
  * Whether the job is paused. `names` lists the entries of the job's directory, which is named after
@@ -21,7 +21,7 @@ export const acceptedAdditions = (
 ): { readonly addition: string; readonly selections: readonly number[] }[] => {
   const known = new Set(names);
   return names.flatMap((name) => {
-    const [, addition = '', selection] = ACCEPTED.exec(name) ?? [];
+    const [, addition = '', selection] = ACCEPTED_MARKER.exec(name) ?? [];
     return known.has(`${addition}.json`) ? [{ addition, selections: [Number(selection)] }] : [];
   });
 };

@@ -17,7 +17,7 @@ import {
   POSITIONAL_PARAMETERS,
   Flow,
   INPUT,
-  UNNAMED,
+  COMPUTED_VARIABLE,
   givesText,
   outputOf,
   wordReading,
@@ -36,7 +36,7 @@ import { ANYTHING, EXPANDED, PLACEHOLDER_MARK, isLiteral, sitesOf, variablesIn }
 import type { Command, Redirection, Site, Word } from './syntax.ts';
 import { baseName } from '../../strings/paths.ts';
 
-const UNKNOWN: ShellContext = { quoting: 'none', limits: [LIMITS.unknown] };
+const UNKNOWN_CONTEXT: ShellContext = { quoting: 'none', limits: [LIMITS.unknown] };
 /** How deeply scripts may be nested. Each level multiplies the quotes around a path. */
 const DEPTH_MAX = 4;
 const ASSIGNMENT = /^([A-Za-z_]\w*)(?:\[(.*?)\])?\+?=/s;
@@ -82,7 +82,7 @@ interface AnalysisState {
   /** The arguments of `declare` and similar builtins, each with its variable name. */
   readonly declared: [string, Word][];
   /** The commands whose name comes from an expansion. `rest` holds their arguments. */
-  readonly unnamed: { name: Word; rest: readonly Word[] }[];
+  readonly computedCommands: { name: Word; rest: readonly Word[] }[];
   /** A script defines an alias that could change how the shell parses the rest. */
   hasAlias: boolean;
 }
@@ -90,13 +90,13 @@ interface AnalysisState {
 /** Analyzes how one script uses each of its words. */
 class ScriptAnalyzer {
   private readonly shell: string;
-  private readonly whole: AnalysisState;
+  private readonly state: AnalysisState;
   /** How many scripts enclose this one. */
   private readonly depth: number;
 
-  constructor(shell: string, whole: AnalysisState, depth: number) {
+  constructor(shell: string, state: AnalysisState, depth: number) {
     this.shell = shell;
-    this.whole = whole;
+    this.state = state;
     this.depth = depth;
   }
 
@@ -107,12 +107,12 @@ class ScriptAnalyzer {
   contextsIn(script: string): ShellContext[] {
     const scanner = new Scanner(script, this.shell);
     scanner.scan();
-    for (const name of scanner.functions) this.whole.flow.functions.add(name);
-    if (REDIRECTS_TO_COMMAND.test(script)) this.whole.flow.assign(INPUT, [wordReading([ANYTHING])]);
+    for (const name of scanner.functions) this.state.flow.functions.add(name);
+    if (REDIRECTS_TO_COMMAND.test(script)) this.state.flow.assign(INPUT, [wordReading([ANYTHING])]);
     for (const command of scanner.commands) this.command(command);
     return [...script.matchAll(new RegExp(PLACEHOLDER_MARK, 'g'))].map(({ index }) => {
       const site = scanner.sites.get(index);
-      if (site === undefined) return UNKNOWN;
+      if (site === undefined) return UNKNOWN_CONTEXT;
       if (!scanner.isBalanced || index >= scanner.ambiguousFrom) site.limits.push(LIMITS.unknown);
       if (!site.isRecognised) site.limits.push(LIMITS.unrecognised);
       return site;
@@ -121,21 +121,22 @@ class ScriptAnalyzer {
 
   private command(command: Command): void {
     const { kind, words, redirections, isPiped } = command;
-    if (isPiped) this.whole.flow.assign(INPUT, [outputOf(command)]);
-    this.whole.flow.assign(ANYTHING, [...words, ...redirections.map(({ target }) => target)]);
-    for (const redirection of redirections) this.redirection(redirection);
+    if (isPiped) this.state.flow.assign(INPUT, [outputOf(command)]);
+    this.state.flow.assign(ANYTHING, [...words, ...redirections.map(({ target }) => target)]);
+    for (const redirection of redirections) this.analyzeRedirection(redirection);
     if (kind === 'case') accept(words);
-    else if (kind === 'arithmetic') this.arithmetic(words);
-    else if (kind === 'conditional') this.conditional(words);
+    else if (kind === 'arithmetic') this.analyzeArithmetic(words);
+    else if (kind === 'conditional') this.analyzeConditional(words);
     else {
-      const count = words.findIndex(({ text }) => !ASSIGNMENT.test(text));
-      for (const word of count < 0 ? words : words.slice(0, count)) this.assignment(word);
-      if (count >= 0) this.invocation(words.slice(count), redirections);
+      const assignmentCount = words.findIndex(({ text }) => !ASSIGNMENT.test(text));
+      for (const word of assignmentCount < 0 ? words : words.slice(0, assignmentCount))
+        this.analyzeAssignment(word);
+      if (assignmentCount >= 0) this.analyzeInvocation(words.slice(assignmentCount), redirections);
     }
   }
 
-  private redirection({ operator, target }: Redirection): void {
-    const { flow } = this.whole;
+  private analyzeRedirection({ operator, target }: Redirection): void {
+    const { flow } = this.state;
     if (operator === '<&') return;
     if (givesText({ operator, target })) flow.assign(INPUT, [target]);
     if (operator !== '>&' || this.shell === 'zsh') return accept([target]);
@@ -146,19 +147,22 @@ class ScriptAnalyzer {
   /**
    * Handles words that the shell evaluates as arithmetic, along with the variables that they name.
    */
-  private arithmetic(words: readonly Word[], limit: ShellRestriction = LIMITS.arithmetic): void {
+  private analyzeArithmetic(
+    words: readonly Word[],
+    limit: ShellRestriction = LIMITS.arithmetic,
+  ): void {
     accept(words, limit);
     for (const word of words)
       for (const each of [word, wordReading(variablesIn(word.value))])
-        this.whole.flow.evaluate(each, LIMITS.subscript);
+        this.state.flow.evaluate(each, LIMITS.subscript);
   }
 
   /**
    * Handles words that may be variable names, in which a subscript would be evaluated as
    * arithmetic.
    */
-  private variableNames(words: readonly Word[]): void {
-    this.arithmetic(
+  private analyzeVariableNames(words: readonly Word[]): void {
+    this.analyzeArithmetic(
       words.filter(({ value, isPattern }) => isPattern || !/^[-+]?\w*$/.test(value)),
       LIMITS.variableName,
     );
@@ -168,34 +172,34 @@ class ScriptAnalyzer {
    * Handles words that are normally plain text, but become variable names if a preceding word
    * expands to an option such as -v.
    */
-  private mayBeName(words: readonly Word[]): void {
+  private restrictAsPossibleName(words: readonly Word[]): void {
     accept(words, LIMITS.subscript);
-    for (const word of words) this.whole.flow.evaluate(word, LIMITS.subscript);
+    for (const word of words) this.state.flow.evaluate(word, LIMITS.subscript);
   }
 
   /** Handles the words between `[[` and `]]`. */
-  private conditional(words: readonly Word[]): void {
+  private analyzeConditional(words: readonly Word[]): void {
     const tests: Word[][] = [[]];
     for (const word of words)
       if (/^(?:&&|\|\||[()!])$/.test(word.text)) tests.push([]);
       else tests.at(-1)?.push(word);
     for (const test of tests) {
       const [first = '', second = ''] = test.map(({ text }) => text);
-      if (test.length === 3 && COMPARES_NUMBERS.test(second)) this.arithmetic(test);
+      if (test.length === 3 && COMPARES_NUMBERS.test(second)) this.analyzeArithmetic(test);
       else if (test.length === 3 ? COMPARES_TEXT.test(second) : test.length === 1) accept(test);
       else if (test.length === 2 && TESTS_TEXT.test(first)) accept(test);
-      else this.variableNames(test.slice(1));
+      else this.analyzeVariableNames(test.slice(1));
     }
   }
 
   /** `name=value`, `name[subscript]=value` or `name=(elements)`. */
-  private assignment(word: Word): void {
+  private analyzeAssignment(word: Word): void {
     const [, name = '', subscript] = ASSIGNMENT.exec(word.value) ?? [];
-    if (subscript !== undefined || word.text.endsWith('=')) this.whole.arrays.add(name);
-    this.whole.flow.assign(name, [word, ...word.elements]);
-    this.subscripted(word, /^\w+\[(.*)\]\+?=/s);
+    if (subscript !== undefined || word.text.endsWith('=')) this.state.arrays.add(name);
+    this.state.flow.assign(name, [word, ...word.elements]);
+    this.analyzeSubscript(word, /^\w+\[(.*)\]\+?=/s);
     for (const element of word.elements) {
-      this.subscripted(element, /^\[(.*)\]\+?=/s);
+      this.analyzeSubscript(element, /^\[(.*)\]\+?=/s);
       if (element.text.startsWith('[')) accept([element], LIMITS.keyedElement);
     }
   }
@@ -204,7 +208,7 @@ class ScriptAnalyzer {
    * Accepts an assignment or array element, and treats its subscript, if any, as arithmetic. `form`
    * captures the subscript.
    */
-  private subscripted(word: Word, form: RegExp): void {
+  private analyzeSubscript(word: Word, form: RegExp): void {
     accept([word]);
     const [, subscript] = form.exec(word.text) ?? [];
     if (subscript === undefined) return;
@@ -215,27 +219,28 @@ class ScriptAnalyzer {
       ...(/\$\{?[\d@*]/.test(subscript) ? [POSITIONAL_PARAMETERS] : []),
     ];
     const commands = /\$\(|`/.test(subscript) ? word.commands : [];
-    this.whole.flow.evaluate({ ...wordReading(read), commands }, LIMITS.subscript);
+    this.state.flow.evaluate({ ...wordReading(read), commands }, LIMITS.subscript);
   }
 
   /** Handles a command's name and arguments, without any leading assignments. */
-  private invocation(words: readonly Word[], redirections: readonly Redirection[]): void {
+  private analyzeInvocation(words: readonly Word[], redirections: readonly Redirection[]): void {
     const [first, ...rest] = words;
     if (first === undefined) return;
     const name = first.value;
-    if (this.whole.flow.functions.has(name)) this.call(rest, redirections);
+    if (this.state.flow.functions.has(name)) this.analyzeFunctionCall(rest, redirections);
     if (first.text === '[' || (isLiteral(first) && builtins.isBuiltin(name, this.shell)))
-      return this.builtin(name, rest, redirections);
+      return this.analyzeBuiltin(name, rest, redirections);
     // What looks like a command name may still be an assignment. bash allows spaces in a subscript,
     // so `a[1 + 2]=x` spans several words, and a placeholder may supply the variable's name.
     // Likewise, `{name}` directly before < or > names a variable (`mayBeVariable` below).
-    if (/^[\w\0]+\[|^[\w\0]+\+?=/.test(first.text)) return this.variableNames(words);
+    if (/^[\w\0]+\[|^[\w\0]+\+?=/.test(first.text)) return this.analyzeVariableNames(words);
     // Inside eval, the variable name of an assignment may come from an expansion.
-    if (ASSIGNMENT.test(name.replaceAll(EXPANDED, '_'))) this.whole.flow.assign(UNNAMED, [first]);
+    if (ASSIGNMENT.test(name.replaceAll(EXPANDED, '_')))
+      this.state.flow.assign(COMPUTED_VARIABLE, [first]);
     const mayBeVariable = first.sites[0]?.quoting === 'descriptor';
     const isPath = name.includes('/');
     if (!isPath && (mayBeVariable || first.isPattern || name.includes(EXPANDED)))
-      this.whole.unnamed.push({ name: first, rest });
+      this.state.computedCommands.push({ name: first, rest });
     const where = 'as the name of a command';
     accept(
       [first],
@@ -244,37 +249,39 @@ class ScriptAnalyzer {
       ),
       refusingValue(where, first.text.split(PLACEHOLDER_MARK), (text) => ASSIGNMENT.test(text)),
     );
-    this.program(words, redirections);
+    this.analyzeProgram(words, redirections);
   }
 
   /**
    * Handles a call to a function that the script defines. The function may run its arguments as a
    * command, so `f eval …` is also analyzed as `eval …`.
    */
-  private call(words: readonly Word[], redirections: readonly Redirection[]): void {
-    this.whole.flow.assign(POSITIONAL_PARAMETERS, words);
-    if (words[0]?.value === 'eval') this.invocation(words, redirections);
+  private analyzeFunctionCall(words: readonly Word[], redirections: readonly Redirection[]): void {
+    this.state.flow.assign(POSITIONAL_PARAMETERS, words);
+    if (words[0]?.value === 'eval') this.analyzeInvocation(words, redirections);
   }
 
   /**
    * Handles an external program. Its arguments are plain data, unless it passes them to another
    * shell, as `sh -c`, `su -c` and `ssh` do.
    */
-  private program(words: readonly Word[], redirections: readonly Redirection[]): void {
+  private analyzeProgram(words: readonly Word[], redirections: readonly Redirection[]): void {
     accept(words);
     const values = words.map(({ text, value }) =>
       /^"?\$\{?(?:SHELL|BASH)\}?"?$/.test(text) ? 'sh' : value,
     );
     for (const { index, shell } of scriptsIn(values))
-      this.code(words.slice(index, index + 1), shell);
-    for (const index of codeAfterOption(values)) this.mayBeCode(words.slice(index, index + 1));
+      this.analyzeNestedScript(words.slice(index, index + 1), shell);
+    for (const index of codeAfterOption(values))
+      this.restrictAsPossibleCode(words.slice(index, index + 1));
     const remote = remoteCommandIn(values);
     if (remote !== null) {
-      this.mayBeCode(words.slice(remote.options, remote.command));
-      this.code(words.slice(remote.command), 'sh');
+      this.restrictAsPossibleCode(words.slice(remote.options, remote.command));
+      this.analyzeNestedScript(words.slice(remote.command), 'sh');
     }
-    if (remote?.command === words.length || readsScriptFromInput(values)) this.input(redirections);
-    else for (const index of scriptFilesIn(values)) this.scriptFile(words[index]);
+    if (remote?.command === words.length || readsScriptFromInput(values))
+      this.analyzeScriptFromInput(redirections);
+    else for (const index of scriptFilesIn(values)) this.analyzeScriptFile(words[index]);
     if (startsShell(values)) this.passToShell(words, values);
   }
 
@@ -283,88 +290,92 @@ class ScriptAnalyzer {
    * variable of that shell.
    */
   private passToShell(words: readonly Word[], values: readonly string[]): void {
-    const { flow } = this.whole;
+    const { flow } = this.state;
     const scripts = scriptsIn(values).map(({ index }) => index);
     const others = words.filter((_, at) => !scripts.includes(at));
     flow.assign(POSITIONAL_PARAMETERS, others);
     for (const word of others.filter((each) => words.indexOf(each) < (scripts[0] ?? Infinity)))
       for (const name of word.value.replaceAll(EXPANDED, '$').match(/[\w$]+(?==)/g) ?? [])
-        flow.assign(name.includes('$') ? UNNAMED : name, [word]);
+        flow.assign(name.includes('$') ? COMPUTED_VARIABLE : name, [word]);
     if (!values.some((value) => baseName(value) === 'xargs')) return;
     flow.assign(POSITIONAL_PARAMETERS, [wordReading([INPUT])]);
     // With these options, xargs puts its input into the script.
     if (values.some((value) => /^-[0rt]*[Ii]|^--replace/.test(value)))
-      this.mayBeCode([wordReading([INPUT])]);
+      this.restrictAsPossibleCode([wordReading([INPUT])]);
   }
 
   /** Handles words that a shell joins with spaces and runs as a script. */
-  private code(words: readonly Word[], shell = this.shell): void {
-    this.mayBeCode(words);
+  private analyzeNestedScript(words: readonly Word[], shell = this.shell): void {
+    this.restrictAsPossibleCode(words);
     const sites: readonly Site[] = words.flatMap((word) => word.sites);
     const script = valuesOf(words).join(' ');
     const contexts =
       this.depth < DEPTH_MAX
-        ? new ScriptAnalyzer(shell, this.whole, this.depth + 1).contextsIn(script)
+        ? new ScriptAnalyzer(shell, this.state, this.depth + 1).contextsIn(script)
         : [];
-    for (const [at, site] of sites.entries()) site.inner = contexts[at] ?? UNKNOWN;
-    for (const site of words.flatMap((word) => word.enclosedSites)) site.inner = UNKNOWN;
+    for (const [at, site] of sites.entries()) site.inner = contexts[at] ?? UNKNOWN_CONTEXT;
+    for (const site of words.flatMap((word) => word.enclosedSites)) site.inner = UNKNOWN_CONTEXT;
   }
 
   /** Restricts words that may be run as code, so that no substituted text can start a command. */
-  private mayBeCode(words: readonly Word[]): void {
+  private restrictAsPossibleCode(words: readonly Word[]): void {
     accept(words, LIMITS.evaluated);
-    for (const word of words) this.whole.flow.evaluate(word, LIMITS.evaluatedLater);
+    for (const word of words) this.state.flow.evaluate(word, LIMITS.evaluatedLater);
   }
 
   /** Handles a command that reads a script from standard input. */
-  private input(redirections: readonly Redirection[]): void {
+  private analyzeScriptFromInput(redirections: readonly Redirection[]): void {
     const last = redirections.findLast(({ operator }) => operator.startsWith('<'));
-    if (last === undefined || last.operator === '<&') this.mayBeCode([wordReading([INPUT])]);
-    else if (last.operator.startsWith('<<')) this.code([last.target]);
-    else this.scriptFile(last.target);
+    if (last === undefined || last.operator === '<&')
+      this.restrictAsPossibleCode([wordReading([INPUT])]);
+    else if (last.operator.startsWith('<<')) this.analyzeNestedScript([last.target]);
+    else this.analyzeScriptFile(last.target);
   }
 
   /**
    * Handles the name of a script file. It matters only if it is `<(…)` or a file descriptor,
    * because this script may then supply the code.
    */
-  private scriptFile(word: Word | undefined): void {
-    if (word?.text.startsWith('<(') === true) this.mayBeCode([word]);
-    else if (DESCRIPTOR_FILE.test(word?.value ?? '')) this.mayBeCode([wordReading([INPUT])]);
+  private analyzeScriptFile(word: Word | undefined): void {
+    if (word?.text.startsWith('<(') === true) this.restrictAsPossibleCode([word]);
+    else if (DESCRIPTOR_FILE.test(word?.value ?? ''))
+      this.restrictAsPossibleCode([wordReading([INPUT])]);
   }
 
   /**
    * Handles a builtin. Words not passed to `accept` remain unrecognized, and so allow only plain
    * text.
    */
-  private builtin(name: string, words: Word[], redirections: readonly Redirection[]): void {
-    const { flow } = this.whole;
+  private analyzeBuiltin(name: string, words: Word[], redirections: readonly Redirection[]): void {
+    const { flow } = this.state;
     const operands = words[0]?.value === '--' ? words.slice(1) : words;
     if (builtins.TAKE_TEXT.has(name)) {
       accept(words);
       if (/^(?:set|source|\.)$/.test(name)) flow.assign(POSITIONAL_PARAMETERS, words);
-      if (name === 'set' && /^[-+]A/.test(words[0]?.value ?? '')) flow.assign(UNNAMED, words);
+      if (name === 'set' && /^[-+]A/.test(words[0]?.value ?? ''))
+        flow.assign(COMPUTED_VARIABLE, words);
       if (/^(?:cd|chdir|pushd)$/.test(name))
         for (const variable of builtins.DIRECTORY_VARIABLES) flow.assign(variable, words);
       if (name !== '.' && name !== 'source') return;
-      if (/^\/dev\/(?:stdin|fd\/0)$/.test(operands[0]?.value ?? '')) this.input(redirections);
-      else this.scriptFile(operands[0]);
+      if (/^\/dev\/(?:stdin|fd\/0)$/.test(operands[0]?.value ?? ''))
+        this.analyzeScriptFromInput(redirections);
+      else this.analyzeScriptFile(operands[0]);
     } else if (builtins.RUN_COMMAND.has(name)) {
       let at = 0;
       while (/^-./.test(words[at]?.value ?? '')) at += words[at]?.value.endsWith('a') ? 2 : 1;
       accept(words.slice(0, at));
-      this.invocation(words.slice(at), redirections);
-    } else if (builtins.DECLARE.has(name)) this.declaration(name, words);
-    else if (name === 'eval') this.code(operands);
-    else if (name === 'trap') this.code(operands.slice(0, 1));
-    else if (name === 'let') this.arithmetic(words);
-    else if (name === 'test' || name === '[') this.test(words);
-    else if (name === 'printf') this.printf(words);
-    else if (name === 'print') this.mayBeCode(words);
+      this.analyzeInvocation(words.slice(at), redirections);
+    } else if (builtins.DECLARE.has(name)) this.analyzeDeclaration(name, words);
+    else if (name === 'eval') this.analyzeNestedScript(operands);
+    else if (name === 'trap') this.analyzeNestedScript(operands.slice(0, 1));
+    else if (name === 'let') this.analyzeArithmetic(words);
+    else if (name === 'test' || name === '[') this.analyzeTest(words);
+    else if (name === 'printf') this.analyzePrintf(words);
+    else if (name === 'print') this.restrictAsPossibleCode(words);
     // An alias can change how the rest of the script is parsed, unless it merely names a program.
-    else if (name === 'alias') this.whole.hasAlias ||= !words.every(namesProgram);
+    else if (name === 'alias') this.state.hasAlias ||= !words.every(namesProgram);
     else if (name === 'compgen' && words[0]?.value === '-G') accept(words.slice(1, 2));
-    else if (/^(?:read|mapfile|readarray)$/.test(name)) this.read(words);
+    else if (/^(?:read|mapfile|readarray)$/.test(name)) this.analyzeRead(words);
     else if (/^(?:for|select)$/.test(name) && (words[1]?.text ?? 'in') === 'in') {
       accept(words.slice(2));
       if (name === 'select') flow.assign('REPLY', [wordReading([INPUT])]);
@@ -375,11 +386,11 @@ class ScriptAnalyzer {
     } else {
       const limit = builtins.TAKE_NUMBERS.has(name) ? LIMITS.subscript : LIMITS.evaluatedLater;
       for (const word of words) flow.evaluate(word, limit);
-      if (name === 'nameref') flow.assign(UNNAMED, [wordReading([ANYTHING])]);
+      if (name === 'nameref') flow.assign(COMPUTED_VARIABLE, [wordReading([ANYTHING])]);
     }
   }
 
-  private declaration(builtin: string, words: readonly Word[]): void {
+  private analyzeDeclaration(builtin: string, words: readonly Word[]): void {
     const options = valuesOf(words).filter((value) => /^[-+]/.test(value));
     // Options such as -i (integer) and -n (nameref) make the shell evaluate the assigned values, so
     // assume this of every option that is not known to be harmless. `export` is exempt, because its
@@ -387,20 +398,20 @@ class ScriptAnalyzer {
     const isNumeric = /[^-+aAglprux]/.test(options.join('')) && builtin !== 'export';
     // Once a nameref is declared, any variable may alias any other.
     if (isNumeric && options.join('').includes('n'))
-      this.whole.flow.assign(UNNAMED, [wordReading([ANYTHING])]);
+      this.state.flow.assign(COMPUTED_VARIABLE, [wordReading([ANYTHING])]);
     for (const word of words) {
       const name = /^\w+/.exec(word.value)?.[0] ?? '';
-      if (isNumeric) this.whole.numeric.add(name);
-      if (/a/i.test(options.join(''))) this.whole.arrays.add(name);
+      if (isNumeric) this.state.numeric.add(name);
+      if (/a/i.test(options.join(''))) this.state.arrays.add(name);
       // Treat anything but a simple assignment as a computed variable name. For example, in
       // `declare "a[{}]=x"`, the builtin parses the subscript after the quotes are removed, so a
       // `]` in the substituted text would end the subscript.
       if (!/^\w+(?:\[\w+\])?\+?=/.test(word.value)) {
-        this.variableNames([word]);
-        if (!/^[-+]?\w*$/.test(word.value)) this.whole.flow.assign(UNNAMED, [word]);
+        this.analyzeVariableNames([word]);
+        if (!/^[-+]?\w*$/.test(word.value)) this.state.flow.assign(COMPUTED_VARIABLE, [word]);
       } else {
-        this.assignment(word);
-        this.whole.declared.push([name, word]);
+        this.analyzeAssignment(word);
+        this.state.declared.push([name, word]);
       }
     }
   }
@@ -410,30 +421,35 @@ class ScriptAnalyzer {
    * same may apply after any non-literal word, which could expand to -v. zsh and ksh also evaluate
    * the operands of numeric comparisons.
    */
-  private test(words: readonly Word[]): void {
+  private analyzeTest(words: readonly Word[]): void {
     for (const [at, word] of words.entries()) {
       const before = words[at - 1];
       const isNumber = [before, words[at + 1]].some((each) =>
         COMPARES_NUMBERS.test(each?.value ?? ''),
       );
-      if (/^-[vR]$/.test(before?.value ?? '')) this.variableNames([word]);
-      else if (isNumber && builtins.isZshOrKsh(this.shell)) this.arithmetic([word]);
-      else if (before !== undefined && !isLiteral(before)) this.mayBeName([word]);
+      if (/^-[vR]$/.test(before?.value ?? '')) this.analyzeVariableNames([word]);
+      else if (isNumber && builtins.isZshOrKsh(this.shell)) this.analyzeArithmetic([word]);
+      else if (before !== undefined && !isLiteral(before)) this.restrictAsPossibleName([word]);
       else accept([word]);
     }
   }
 
-  private printf(all: readonly Word[]): void {
+  private analyzePrintf(all: readonly Word[]): void {
     const option = all[0]?.value ?? '';
-    const count = option === '-v' ? 2 : Number(option.startsWith('-v'));
-    const [format, ...words] = all.slice(count + Number(all[count]?.value === '--'));
+    const optionCount = option === '-v' ? 2 : Number(option.startsWith('-v'));
+    const [format, ...words] = all.slice(optionCount + Number(all[optionCount]?.value === '--'));
     if (format === undefined) return;
-    const variable = valuesOf(all.slice(0, count)).join('').slice('-v'.length);
-    if (/\W/.test(variable)) this.variableNames(all.slice(0, count));
-    if (count > 0)
-      this.whole.flow.assign(/^\w+$/.test(variable) ? variable : UNNAMED, [format, ...words]);
+    const variable = valuesOf(all.slice(0, optionCount)).join('').slice('-v'.length);
+    if (/\W/.test(variable)) this.analyzeVariableNames(all.slice(0, optionCount));
+    if (optionCount > 0)
+      this.state.flow.assign(/^\w+$/.test(variable) ? variable : COMPUTED_VARIABLE, [
+        format,
+        ...words,
+      ]);
     const isOption = (value: string): boolean =>
-      value.startsWith('-') && format.value.startsWith(PLACEHOLDER_MARK) && all[count] === format;
+      value.startsWith('-') &&
+      format.value.startsWith(PLACEHOLDER_MARK) &&
+      all[optionCount] === format;
     const where = LIMITS.format.where;
     accept(
       [format],
@@ -442,27 +458,27 @@ class ScriptAnalyzer {
     );
     // A format that comes from an expansion may turn out to be an option such as -v. Also, zsh and
     // ksh evaluate the argument of %d as arithmetic.
-    const isOpen = format.value.startsWith(EXPANDED) && all[count] === format;
+    const mayExpandToOption = format.value.startsWith(EXPANDED) && all[optionCount] === format;
     const hasNumber = builtins.isZshOrKsh(this.shell) && /%[^%a-z]*[^%sqb\d.-]/.test(format.value);
-    if (isOpen) this.whole.flow.evaluate(format, LIMITS.subscript);
-    if (isOpen || hasNumber) this.mayBeName(words);
+    if (mayExpandToOption) this.state.flow.evaluate(format, LIMITS.subscript);
+    if (mayExpandToOption || hasNumber) this.restrictAsPossibleName(words);
     else accept(words);
   }
 
   /** Handles `read`, `mapfile` and `readarray`, which assign standard input to variables. */
-  private read(words: readonly Word[]): void {
+  private analyzeRead(words: readonly Word[]): void {
     for (const [at, word] of words.entries()) {
       const option = words[at - 1]?.value ?? '';
       if (/^-[ers]*[pdi]$/.test(option) && !builtins.isZshOrKsh(this.shell)) accept([word]);
-      else if (/^-\w*C$/.test(option)) this.mayBeCode([word, wordReading([INPUT])]);
+      else if (/^-\w*C$/.test(option)) this.restrictAsPossibleCode([word, wordReading([INPUT])]);
       else {
-        this.variableNames([word]);
+        this.analyzeVariableNames([word]);
         if (/^-\w*a\w|^(?!-)\w*\W/.test(word.value) && !/^-\w*[tunN]$/.test(option))
-          this.whole.flow.assign(UNNAMED, [wordReading([INPUT])]);
+          this.state.flow.assign(COMPUTED_VARIABLE, [wordReading([INPUT])]);
       }
     }
     for (const name of [...valuesOf(words), 'REPLY', 'MAPFILE'])
-      this.whole.flow.assign(name, [wordReading([INPUT])]);
+      this.state.flow.assign(name, [wordReading([INPUT])]);
   }
 }
 
@@ -494,10 +510,20 @@ const mayBeEvaluated = (name: Word, origins: Word[], rest: readonly Word[]): rea
 };
 
 /** Adds the restrictions that depend on how a variable is used elsewhere in the script. */
-const limitByVariables = ({ flow, numeric, arrays, declared, unnamed }: AnalysisState): void => {
-  const limit = (words: readonly Word[], own: ShellRestriction, later = own): void => {
-    for (const site of words.flatMap(sitesOf)) site.limits.push(own);
-    for (const word of words) flow.evaluate(word, later);
+const limitByVariables = ({
+  flow,
+  numeric,
+  arrays,
+  declared,
+  computedCommands,
+}: AnalysisState): void => {
+  const limit = (
+    words: readonly Word[],
+    directLimit: ShellRestriction,
+    indirectLimit = directLimit,
+  ): void => {
+    for (const site of words.flatMap(sitesOf)) site.limits.push(directLimit);
+    for (const word of words) flow.evaluate(word, indirectLimit);
   };
   for (const name of [...numeric, ...builtins.NUMERIC_VARIABLES])
     limit(flow.wordsIn(name), LIMITS.arithmetic, LIMITS.subscript);
@@ -508,12 +534,12 @@ const limitByVariables = ({ flow, numeric, arrays, declared, unnamed }: Analysis
   for (const [name, word] of declared) {
     if (!arrays.has(name) || word.elements.length > 0) continue;
     const pieces = word.value.replaceAll(EXPANDED, '').split(PLACEHOLDER_MARK);
-    const own = isList(pieces.join(''))
+    const directLimit = isList(pieces.join(''))
       ? LIMITS.unrecognised
       : refusingValue('in the declaration of an array', pieces, isList);
-    limit([word], own, LIMITS.evaluatedLater);
+    limit([word], directLimit, LIMITS.evaluatedLater);
   }
-  for (const { name, rest } of unnamed) {
+  for (const { name, rest } of computedCommands) {
     const origins = [name, ...flow.originsOf(name)];
     if (mentions(origins, /\beval\b/)) flow.evaluate(name, LIMITS.evaluatedLater);
     if (mentions(origins, builtins.EVALUATOR))
@@ -524,17 +550,17 @@ const limitByVariables = ({ flow, numeric, arrays, declared, unnamed }: Analysis
 
 /** Returns the context of each placeholder (PLACEHOLDER_MARK) in `script`, in order. */
 export const contextsIn = (script: string, shell: string): ShellContext[] => {
-  const whole: AnalysisState = {
+  const state: AnalysisState = {
     flow: new Flow(),
     numeric: new Set(),
     arrays: new Set(),
     declared: [],
-    unnamed: [],
+    computedCommands: [],
     hasAlias: false,
   };
-  const contexts = new ScriptAnalyzer(shell, whole, 0).contextsIn(script);
-  limitByVariables(whole);
-  whole.flow.applyLimits();
-  if (!whole.hasAlias) return contexts;
+  const contexts = new ScriptAnalyzer(shell, state, 0).contextsIn(script);
+  limitByVariables(state);
+  state.flow.applyLimits();
+  if (!state.hasAlias) return contexts;
   return contexts.map((context) => ({ ...context, limits: [...context.limits, LIMITS.aliased] }));
 };

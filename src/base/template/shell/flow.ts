@@ -17,7 +17,7 @@ export const INPUT = '<';
  * A pseudo-variable for values assigned to a computed variable name. Any variable may hold these
  * values.
  */
-export const UNNAMED = '=';
+export const COMPUTED_VARIABLE = '=';
 
 const keyOf = (variable: string): string =>
   /^[\d*]/.test(variable) ? POSITIONAL_PARAMETERS : variable;
@@ -44,7 +44,7 @@ const printedBy = ({ words, redirections }: Command): Word[] => {
 };
 
 /** Omits commands whose output is piped into `wc`, which prints only counts. */
-const printing = (commands: readonly Command[]): Command[] =>
+const withoutWcInputs = (commands: readonly Command[]): Command[] =>
   commands.filter(({ isPiped }, at) => !isPiped || commands[at + 1]?.words[0]?.value !== 'wc');
 
 /**
@@ -125,14 +125,16 @@ export class Flow {
   private heldBy(variables: readonly string[]): Word[] {
     return variables.flatMap((variable) => [
       ...this.wordsIn(SET_BY_SHELL.test(variable) ? ANYTHING : variable),
-      ...this.wordsIn(UNNAMED),
+      ...this.wordsIn(COMPUTED_VARIABLE),
     ]);
   }
 
   /** The words whose text flows directly into this word. This is one step of `originsOf`. */
   private sourcesOf({ variables, commands, elements }: Word): Word[] {
-    const shown = printing(commands).flatMap((command) => stateShownBy(command, this.functions));
+    const shown = withoutWcInputs(commands).flatMap((command) =>
+      stateShownBy(command, this.functions),
+    );
     const held = this.heldBy([...variables, ...shown, ...(readsInput(commands) ? [INPUT] : [])]);
-    return [...held, ...printing(commands).flatMap(printedBy), ...elements];
+    return [...held, ...withoutWcInputs(commands).flatMap(printedBy), ...elements];
   }
 }

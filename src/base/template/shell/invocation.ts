@@ -141,16 +141,16 @@ const TAKES_CODE = /^(?:su|runuser|sg|flock|script|t?csh|fish)$/;
  */
 export const codeAfterOption = (words: readonly string[]): number[] => {
   const shell = programIn(words, SHELL);
-  const isUnread = shell >= 0 && words[shell + 1] === EXPANDED;
-  const start = isUnread ? shell : programIn(words, TAKES_CODE);
+  const hasComputedOptions = shell >= 0 && words[shell + 1] === EXPANDED;
+  const start = hasComputedOptions ? shell : programIn(words, TAKES_CODE);
   const isOption = (at: number): boolean => /^(?:-[a-z]*c|--command)$/.test(words[at] ?? '');
   // flock accepts -c only directly after its lock file. A later -c belongs to the command that it
   // runs.
-  const isOwn = (at: number): boolean =>
+  const isOwnOption = (at: number): boolean =>
     baseName(words[start] ?? '') !== 'flock' ||
     words.slice(start + 1, at).filter((word) => !/^-|^[\d.]+$/.test(word)).length <= 1;
   return [...words.keys()].filter(
-    (at) => start >= 0 && at > start && isOption(at - 1) && isOwn(at - 1),
+    (at) => start >= 0 && at > start && isOption(at - 1) && isOwnOption(at - 1),
   );
 };
 

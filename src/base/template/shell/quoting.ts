@@ -76,23 +76,24 @@ const plainWordsOnly = (where: string): ShellRestriction => ({
   refuses: (text) => SPECIAL.test(text.replaceAll(' ', '_')),
 });
 
-const quotedVariable: ShellRestriction['remedy'] = (placeholder) =>
+const suggestVariable: ShellRestriction['remedy'] = (placeholder) =>
   `pass it in a variable instead: export f=${placeholder}; eval '… "$f" …'`;
-const withoutDuplication: ShellRestriction['remedy'] = () => 'write >FILE 2>&1 instead of >&FILE';
-const numberFromProgram: ShellRestriction['remedy'] = (placeholder) =>
+const suggestPlainRedirection: ShellRestriction['remedy'] = () =>
+  'write >FILE 2>&1 instead of >&FILE';
+const suggestProgram: ShellRestriction['remedy'] = (placeholder) =>
   `pass it to a program instead: expr ${placeholder} + 1, or $(wc -c <${placeholder})`;
 
 /** The fixed restrictions, each named after the construct to which it applies. */
 export const LIMITS = {
   aliased: refusing('in a script with an alias', SPECIAL, () => 'define a function instead'),
-  arithmetic: refusing('in arithmetic', SPECIAL, numberFromProgram),
+  arithmetic: refusing('in arithmetic', SPECIAL, suggestProgram),
   backquotes: refusing('in backquotes', /[`\\]/),
   dollarQuotes: plainWordsOnly("in $'…'"),
-  duplicatedLater: refusing('in text that may be used after >&', EXPANDS, withoutDuplication),
+  duplicatedLater: refusing('in text that may be used after >&', EXPANDS, suggestPlainRedirection),
   // Empty text is rejected too, because the backslash would then escape the next character.
   escaped: refusing('after a backslash or a dollar sign', new RegExp(`^$|${SPECIAL.source}`)),
-  evaluated: refusing('in text that is evaluated a second time', EXECUTES, quotedVariable),
-  evaluatedLater: refusing('in text that is evaluated later', EXECUTES, quotedVariable),
+  evaluated: refusing('in text that is evaluated a second time', EXECUTES, suggestVariable),
+  evaluatedLater: refusing('in text that is evaluated later', EXECUTES, suggestVariable),
   format: refusing('in the format of printf', /[%\\]/, (text) => `write printf '… %s …' ${text}`),
   group: refusing('in the parentheses of a pattern', EXECUTES),
   // Control characters are rejected because bash 5.2 corrupts U+0001 in an array element written as
@@ -102,7 +103,7 @@ export const LIMITS = {
   subscript: refusing(
     'in text that may be evaluated as arithmetic',
     EXECUTES_AS_NUMBER,
-    numberFromProgram,
+    suggestProgram,
   ),
   unknown: refusing('where the quoting is ambiguous', SPECIAL),
   unnamedCommand: refusing(
@@ -136,7 +137,7 @@ export const refusingValue = (
 export const duplicationLimit = (pieces: readonly string[]): ShellRestriction => ({
   where: 'after >&',
   refuses: (text) => EXPANDS.test(text) || /^\d*$|-$/.test(pieces.join(text)),
-  remedy: withoutDuplication,
+  remedy: suggestPlainRedirection,
 });
 
 /**
@@ -154,10 +155,10 @@ export const hereDocumentLimit = (
   lines: readonly string[][],
   mayBeDash: boolean,
 ): ShellRestriction => {
-  const closes = (line: string): boolean => line.startsWith(delimiter) && line.includes(')');
-  const ends = (pieces: readonly string[], text: string): boolean => {
+  const closesInBash = (line: string): boolean => line.startsWith(delimiter) && line.includes(')');
+  const breaksDocument = (pieces: readonly string[], text: string): boolean => {
     const line = pieces.join(text);
-    if (line === delimiter || (closes(line) && !closes(pieces.join('')))) return true;
+    if (line === delimiter || (closesInBash(line) && !closesInBash(pieces.join('')))) return true;
     const ascii = line.slice(0, Math.max(0, line.search(/\P{ASCII}/u)));
     if (mayBeDash && /\P{ASCII}/u.test(text) && ascii !== '' && delimiter.startsWith(ascii))
       return true;
@@ -167,7 +168,7 @@ export const hereDocumentLimit = (
   };
   return {
     where: 'in a here-document',
-    refuses: (text) => EXECUTES.test(text) || lines.some((pieces) => ends(pieces, text)),
+    refuses: (text) => EXECUTES.test(text) || lines.some((pieces) => breaksDocument(pieces, text)),
   };
 };
 

@@ -31,23 +31,23 @@ export class Scanner extends WordScanner {
   /** The functions that the script defines. */
   readonly functions = new Set<string>();
   /** Here-documents whose text begins on the next line. */
-  private pending: HereDocument[] = [];
+  private pendingDocuments: HereDocument[] = [];
 
   scan(): void {
     this.ambiguousFrom = SPLIT_TOKEN.exec(this.script)?.index ?? Infinity;
-    this.list(null);
+    this.scanCommandList(null);
   }
 
-  protected substitutedCommands(closer: ')' | null): void {
-    const { pending } = this;
-    this.pending = [];
-    this.list(closer);
-    if (this.pending.length > 0) this.ambiguous();
-    this.pending = pending;
+  protected scanSubstitutedCommands(closer: ')' | null): void {
+    const { pendingDocuments } = this;
+    this.pendingDocuments = [];
+    this.scanCommandList(closer);
+    if (this.pendingDocuments.length > 0) this.markAmbiguous();
+    this.pendingDocuments = pendingDocuments;
   }
 
   /** Scans commands: to the end, to a closing parenthesis, or to the end of a branch of `case`. */
-  private list(closer: ')' | ';;' | null): void {
+  private scanCommandList(closer: ')' | ';;' | null): void {
     const first = this.commands.length;
     for (this.skipLines(); this.at < this.end; this.skipLines()) {
       if (closer === ';;' && this.ahead(/;[;&|]|esac(?![^\s;&|<>()])/y) !== undefined) return;
@@ -55,11 +55,11 @@ export class Scanner extends WordScanner {
         this.isBalanced &&= closer === ')';
         return;
       }
-      if (this.take('((')) this.collect(() => this.arithmetic('(', '))'));
-      else if (this.take('(')) this.list(')');
+      if (this.take('((')) this.collect(() => this.scanArithmetic('(', '))'));
+      else if (this.take('(')) this.scanCommandList(')');
       else if (this.take('||') || this.take(';')) continue;
-      else if (this.take('|')) this.pipe(first);
-      else if (this.ahead(/&(?!>)/y) === undefined) this.command();
+      else if (this.take('|')) this.markPiped(first);
+      else if (this.ahead(/&(?!>)/y) === undefined) this.scanCommand();
       else this.at += 1;
     }
     if (closer !== null) this.isBalanced = false;
@@ -69,7 +69,7 @@ export class Scanner extends WordScanner {
    * Marks the command before a pipe as piped. If that is a compound command, conservatively marks
    * all commands from index `first`.
    */
-  private pipe(first: number): void {
+  private markPiped(first: number): void {
     const isCompound = /(?:[)}]|\b(?:done|fi|esac))\s*(?:2>&1\s*)?\|$/.test(
       this.script.slice(0, this.at),
     );
@@ -86,7 +86,7 @@ export class Scanner extends WordScanner {
   /** Skips blanks, comments and newlines, and scans the here-documents that follow a newline. */
   private skipLines(): void {
     for (this.skipBlanks(); this.take('\n'); this.skipBlanks())
-      for (const each of this.pending.splice(0)) this.hereDocument(each);
+      for (const each of this.pendingDocuments.splice(0)) this.scanHereDocument(each);
   }
 
   private get isAtWord(): boolean {
@@ -95,17 +95,17 @@ export class Scanner extends WordScanner {
     );
   }
 
-  private command(): void {
+  private scanCommand(): void {
     const command = newCommand('simple');
     const { words, redirections } = command;
     for (; ; this.skipBlanks()) {
-      if (this.redirection(command)) continue;
+      if (this.scanRedirection(command)) continue;
       if (!this.isAtWord) break;
       // dash parses `&>` as `&` followed by `>`, so it would start a new command here.
       if (redirections.at(-1)?.operator.startsWith('&') === true && !/(?:ba|z)sh$/.test(this.shell))
-        this.ambiguous();
+        this.markAmbiguous();
       const word = this.word();
-      if (words.length + redirections.length === 0 && this.reservedWord(word.text)) return;
+      if (words.length + redirections.length === 0 && this.scanReservedWord(word.text)) return;
       if (word.text === 'do' && words.length === 2 && /^(?:for|select)$/.test(words[0]?.text ?? ''))
         break;
       if (word.text.endsWith('=') && this.take('(')) this.elements(word);
@@ -120,9 +120,9 @@ export class Scanner extends WordScanner {
    * Scans the construct that a reserved word introduces. Returns false if `text` is not a reserved
    * word.
    */
-  private reservedWord(text: string): boolean {
-    if (text === '[[') this.conditional();
-    else if (text === 'case') this.branches();
+  private scanReservedWord(text: string): boolean {
+    if (text === '[[') this.scanConditional();
+    else if (text === 'case') this.scanCase();
     else if (text === 'function') {
       this.skipBlanks();
       this.functions.add(this.word().value);
@@ -138,18 +138,18 @@ export class Scanner extends WordScanner {
     for (this.skipLines(); this.isAtWord; this.skipLines()) elements.push(this.word());
     this.expect(')');
     // If more text follows the closing parenthesis, bash assigns a string instead of an array.
-    if (this.isAtWord) this.ambiguous();
+    if (this.isAtWord) this.markAmbiguous();
   }
 
   /** Scans the rest of a `[[ … ]]` command. */
-  private conditional(): void {
+  private scanConditional(): void {
     const words: Word[] = [];
     for (this.skipLines(); this.at < this.end; this.skipLines()) {
       const isRegex = words.at(-1)?.text === '=~';
       const operator = isRegex ? undefined : this.ahead(/&&|\|\||[()]|[<>](?!\()/y);
       this.at += operator?.length ?? 0;
       const word =
-        operator !== undefined ? newWord(operator) : isRegex ? this.regex() : this.word();
+        operator !== undefined ? newWord(operator) : isRegex ? this.scanRegex() : this.word();
       if (word.text === ']]') return void this.commands.push(newCommand('conditional', words));
       if (word.text === '') break;
       words.push(word);
@@ -158,7 +158,7 @@ export class Scanner extends WordScanner {
   }
 
   /** Scans the regular expression after `=~`, in which parentheses and `|` are part of the word. */
-  private regex(): Word {
+  private scanRegex(): Word {
     const first = this.sites.size;
     const word = this.collect(() => {
       while (this.isAtWord || /[(|]/.test(this.next))
@@ -172,7 +172,7 @@ export class Scanner extends WordScanner {
   }
 
   /** Scans the rest of a `case` command. */
-  private branches(): void {
+  private scanCase(): void {
     this.skipBlanks();
     const words = [this.word()];
     this.skipLines();
@@ -186,7 +186,7 @@ export class Scanner extends WordScanner {
         this.skipBlanks();
       } while (this.take('|'));
       this.expect(')');
-      this.list(';;');
+      this.scanCommandList(';;');
       this.at += this.ahead(/;;&?|;[&|]/y)?.length ?? 0;
     }
     this.expect('esac');
@@ -194,7 +194,7 @@ export class Scanner extends WordScanner {
   }
 
   /** Scans a redirection and adds it to the command. Returns false if none starts here. */
-  private redirection({ redirections }: Command): boolean {
+  private scanRedirection({ redirections }: Command): boolean {
     const text = this.ahead(REDIRECTION);
     if (text === undefined) return false;
     this.at += text.length;
@@ -205,18 +205,18 @@ export class Scanner extends WordScanner {
       return true;
     }
     const word = this.ahead(DELIMITER) ?? '';
-    if (/^$|[$`]/.test(word) || word.includes(PLACEHOLDER_MARK)) this.ambiguous();
+    if (/^$|[$`]/.test(word) || word.includes(PLACEHOLDER_MARK)) this.markAmbiguous();
     this.at += word.length;
-    if (this.isAtWord) this.ambiguous();
+    if (this.isAtWord) this.markAmbiguous();
     const delimiter = word.replaceAll(/'([^']*)'|"([^"]*)"|\\(.)/g, '$1$2$3');
     const body = newWord();
     const stripsTabs = operator === '<<-';
-    this.pending.push({ delimiter, isQuoted: delimiter !== word, stripsTabs, body });
+    this.pendingDocuments.push({ delimiter, isQuoted: delimiter !== word, stripsTabs, body });
     redirections.push({ operator: '<<', target: body });
     return true;
   }
 
-  private hereDocument({ delimiter, isQuoted, stripsTabs, body }: HereDocument): void {
+  private scanHereDocument({ delimiter, isQuoted, stripsTabs, body }: HereDocument): void {
     const all = this.script.slice(this.at, this.end).split('\n');
     const stripped = all.map((line) => (stripsTabs ? line.replace(/^\t+/, '') : line));
     const count = stripped.includes(delimiter) ? stripped.indexOf(delimiter) : all.length;
@@ -225,16 +225,18 @@ export class Scanner extends WordScanner {
       this.end,
       lines.reduce((at, line) => at + line.length + 1, this.at),
     );
-    const withSlots = stripped.slice(0, count).filter((line) => line.includes(PLACEHOLDER_MARK));
-    const pieces = withSlots.map((line) => line.split(PLACEHOLDER_MARK));
+    const linesWithPlaceholders = stripped
+      .slice(0, count)
+      .filter((line) => line.includes(PLACEHOLDER_MARK));
+    const pieces = linesWithPlaceholders.map((line) => line.split(PLACEHOLDER_MARK));
     this.within(end, hereDocumentLimit(delimiter, pieces, /^(?:d?a)?sh$/.test(this.shell)), () =>
       this.collect(() => {
         if (isQuoted) this.stepTo(end, 'none');
-        while (this.at < end) if (!this.expansion([], true, /[$`\\]/)) this.step('none');
+        while (this.at < end) if (!this.scanExpansion([], true, /[$`\\]/)) this.step('none');
       }, body),
     );
     // Shells differ in whether a continued line can be the delimiter.
-    if (!isQuoted && lines.at(-1)?.endsWith('\\') === true) this.ambiguous();
+    if (!isQuoted && lines.at(-1)?.endsWith('\\') === true) this.markAmbiguous();
     this.at = this.find('\n');
   }
 }

@@ -49,7 +49,7 @@ export interface ScriptCommand {
 
 const VARIABLE = /\$(?:(\d|\w+)|\{(\w+)\}|\((pwd)\))/g;
 /** Matches constructs with which a script may return to a previous directory. */
-const RETURNS = /[(`]|\bpopd\b|\bcd +-(?!\w)|pwd/i;
+const RETURNS_TO_DIRECTORY = /[(`]|\bpopd\b|\bcd +-(?!\w)|pwd/i;
 /** Matches constructs after which `$1` may no longer be the script's first argument. */
 const SHIFTS = /\bshift\b|\bset\b[^;\n]* --|\( *\)|\bfunction\b/;
 
@@ -76,7 +76,7 @@ export const ASSIGNMENT = /^([\w.-]+=)(.+)$/s;
  * Prefixes a relative path, or the value in `option=path`, with `directory`. Options and absolute
  * paths are unchanged.
  */
-const below = (directory: string, word: string): string => {
+const prefixDirectory = (directory: string, word: string): string => {
   if (directory === '.') return word;
   const [, option = '', path = word] = ASSIGNMENT.exec(word) ?? [];
   if (/^[-/]/.test(path)) return word;
@@ -93,11 +93,11 @@ export const inDirectory = (
 ): ScriptCommand => ({
   words: words.map((word, at) => {
     const isFile = word.includes('/') || (at > 0 && !INTERPRETER.test(word));
-    return isFile ? below(directory, word) : word;
+    return isFile ? prefixDirectory(directory, word) : word;
   }),
-  reads: reads.map((path) => below(directory, path)),
-  writes: writes.map((path) => below(directory, path)),
-  replaces: replaces.map((path) => below(directory, path)),
+  reads: reads.map((path) => prefixDirectory(directory, path)),
+  writes: writes.map((path) => prefixDirectory(directory, path)),
+  replaces: replaces.map((path) => prefixDirectory(directory, path)),
 });
 
 /**
@@ -116,10 +116,10 @@ export function* scriptCommands(
     const scanner = new Scanner(script, shell);
     scanner.scan();
     const assigned = new Map(['PWD', 'pwd', 'OLDPWD'].map((name) => [name, '.']));
-    const given = SHIFTS.test(script) ? [] : words.slice(index + 1);
+    const positionalParameters = SHIFTS.test(script) ? [] : words.slice(index + 1);
     const variable = (name: string): string | undefined =>
-      assigned.get(name) ?? given[Number(name)] ?? environment[name];
-    const left = new Set<string>();
+      assigned.get(name) ?? positionalParameters[Number(name)] ?? environment[name];
+    const earlierDirectories = new Set<string>();
     let directory = start;
     for (const command of scanner.commands) {
       const values = command.words.map((word) => valueOf(word, variable));
@@ -137,7 +137,7 @@ export function* scriptCommands(
         replaces: targetsOf(/^&?>\|?$/),
       };
       yield inDirectory(directory, found);
-      for (const other of left) yield { ...inDirectory(other, found), isGuess: true };
+      for (const other of earlierDirectories) yield { ...inDirectory(other, found), isGuess: true };
       yield* scriptCommands(values, environment, directory, callers);
       const call = values.slice(values.findIndex((value) => !BEFORE_COMMAND.test(value)));
       const [callee = ''] = call;
@@ -155,7 +155,7 @@ export function* scriptCommands(
         );
       }
       if (first === 'cd' || first === 'pushd') {
-        if (RETURNS.test(script)) left.add(directory);
+        if (RETURNS_TO_DIRECTORY.test(script)) earlierDirectories.add(directory);
         directory = isAbsolute(next) ? next : join(directory, next);
       }
     }

@@ -22,7 +22,7 @@ const VARIABLE = /[A-Za-z_]\w*|[\d@*]/y;
  * become part of the name. `$x:{}` matches too, because zsh reads a letter after the colon as a
  * modifier.
  */
-const BEFORE_SLOT = /\d*:?(?:\\\n)*\0/y;
+const BEFORE_PLACEHOLDER = /\d*:?(?:\\\n)*\0/y;
 const BEFORE_REDIRECTION = /[\d\0]*[<>]/y;
 /**
  * Matches the part of a `${…}` that precedes a position in a pattern, as in `${x/{}/y}` or
@@ -71,7 +71,7 @@ export abstract class WordScanner {
   }
 
   /** Scans the commands of a substitution: to the end, or to the closing parenthesis. */
-  protected abstract substitutedCommands(closer: ')' | null): void;
+  protected abstract scanSubstitutedCommands(closer: ')' | null): void;
 
   protected get next(): string {
     return this.at < this.end ? this.script.charAt(this.at) : '';
@@ -96,7 +96,7 @@ export abstract class WordScanner {
   }
 
   /** Records that different shells parse the script differently from here on. */
-  protected ambiguous(): void {
+  protected markAmbiguous(): void {
     this.ambiguousFrom = Math.min(this.ambiguousFrom, this.at);
   }
 
@@ -178,15 +178,15 @@ export abstract class WordScanner {
     return this.collect(() => {
       let braces = 0;
       while (this.at < this.end) {
-        if (this.take('<(') || this.take('>(')) this.substitution(')');
+        if (this.take('<(') || this.take('>(')) this.scanSubstitution(')');
         else if (this.next === '(' && this.beginsGroup(start)) this.group();
         else if (ENDS_WORD.test(this.next)) break;
-        else if (!this.quotes([]) && !this.expansion([], false)) {
+        else if (!this.scanQuotes([]) && !this.scanExpansion([], false)) {
           if (/[*?[{]/.test(this.next)) this.current.isPattern = true;
           braces += Number(this.next === '{') - Number(this.next === '}');
-          const isNumber =
+          const mayBeDescriptor =
             this.next === PLACEHOLDER_MARK && this.ahead(BEFORE_REDIRECTION) !== undefined;
-          this.step(isNumber ? 'descriptor' : braces > 0 ? 'braces' : 'bare');
+          this.step(mayBeDescriptor ? 'descriptor' : braces > 0 ? 'braces' : 'bare');
         }
       }
     });
@@ -209,17 +209,17 @@ export abstract class WordScanner {
     let depth = 0;
     do {
       if (this.at >= this.end) return this.expect(')');
-      if (this.quotes(limits) || this.expansion(limits, false)) continue;
+      if (this.scanQuotes(limits) || this.scanExpansion(limits, false)) continue;
       depth += Number(this.next === '(') - Number(this.next === ')');
       this.step('bare', limits);
     } while (depth > 0);
   }
 
   /** Scans a quoted string, if one begins here. */
-  private quotes(limits: readonly ShellRestriction[]): boolean {
+  private scanQuotes(limits: readonly ShellRestriction[]): boolean {
     if (this.take('"')) {
       while (this.at < this.end && this.next !== '"')
-        if (!this.expansion(limits, true)) this.step('double', limits);
+        if (!this.scanExpansion(limits, true)) this.step('double', limits);
       this.expect('"');
       return true;
     }
@@ -227,7 +227,7 @@ export abstract class WordScanner {
       const end = this.findUnescaped("'");
       // Older versions of dash parse `$'…'` as a dollar sign followed by an ordinary single-quoted
       // string.
-      if (end !== this.find("'") && !/(?:ba|z|k)sh$/.test(this.shell)) this.ambiguous();
+      if (end !== this.find("'") && !/(?:ba|z|k)sh$/.test(this.shell)) this.markAmbiguous();
       this.enclose(() => this.stepTo(end, 'none', [...limits, LIMITS.dollarQuotes]));
     } else if (this.take("'")) this.stepTo(this.find("'"), 'single', limits);
     else return false;
@@ -240,7 +240,7 @@ export abstract class WordScanner {
    * here. `isQuoted` is true inside double quotes or a here-document, where a backslash escapes
    * only the characters that `escapes` matches.
    */
-  protected expansion(
+  protected scanExpansion(
     limits: readonly ShellRestriction[],
     isQuoted: boolean,
     escapes = /[$`"\\]/,
@@ -249,24 +249,24 @@ export abstract class WordScanner {
     if (this.take('\\')) {
       if (isQuoted && !escapes.test(this.next)) this.current.value += '\\';
       this.step('none', [...limits, LIMITS.escaped]);
-    } else if (this.take('`')) this.backquotes(isQuoted);
-    else if (this.take('$((')) this.arithmetic('(', '))');
-    else if (this.take('$[')) this.arithmetic('[', ']');
-    else if (this.take('$(')) this.substitution(')');
-    else if (this.take('${')) this.parameter(limits, isQuoted);
-    else if (this.take('$')) this.variable(limits);
+    } else if (this.take('`')) this.scanBackquotes(isQuoted);
+    else if (this.take('$((')) this.scanArithmetic('(', '))');
+    else if (this.take('$[')) this.scanArithmetic('[', ']');
+    else if (this.take('$(')) this.scanSubstitution(')');
+    else if (this.take('${')) this.scanParameterExpansion(limits, isQuoted);
+    else if (this.take('$')) this.scanVariable(limits);
     else return false;
     return true;
   }
 
   /** Scans what follows a `$` that opens no bracket, such as the name in `$name`. */
-  private variable(limits: readonly ShellRestriction[]): void {
+  private scanVariable(limits: readonly ShellRestriction[]): void {
     const name = this.ahead(VARIABLE);
     this.current.value += EXPANDED;
     if (name !== undefined) {
       this.at += name.length;
       this.current.variables.push(name);
-      const gap = this.ahead(BEFORE_SLOT);
+      const gap = this.ahead(BEFORE_PLACEHOLDER);
       if (gap !== undefined) this.afterVariable = this.at + gap.length - 1;
     } else if (this.next === PLACEHOLDER_MARK) this.step('none', [...limits, LIMITS.escaped]);
     else if (/[$?#!-]/.test(this.next)) this.at += 1;
@@ -274,16 +274,16 @@ export abstract class WordScanner {
     else if (/[=~^]/.test(this.next)) this.current.variables.push(ANYTHING);
   }
 
-  private substitution(closer: ')' | null): void {
+  private scanSubstitution(closer: ')' | null): void {
     const first = this.commands.length;
-    this.substitutedCommands(closer);
+    this.scanSubstitutedCommands(closer);
     this.current.value += EXPANDED;
     const own = this.commands.slice(first).filter((command) => !this.substituted.has(command));
     for (const command of own) this.substituted.add(command);
     this.current.commands.push(...own);
   }
 
-  private backquotes(isQuoted: boolean): void {
+  private scanBackquotes(isQuoted: boolean): void {
     const end = this.findUnescaped('`');
     // Inside backquotes, the shell removes the backslashes of these escapes before it parses the
     // command. The scanner does not emulate that, so if any are present, placeholders accept only
@@ -291,16 +291,16 @@ export abstract class WordScanner {
     const escapes = isQuoted ? /\\[\\`$"]/ : /\\[\\`$]/;
     if (escapes.test(this.script.slice(this.at, end)))
       this.enclose(() => this.stepTo(end, 'none', [LIMITS.unknown]));
-    else this.within(end, LIMITS.backquotes, () => this.substitution(null));
+    else this.within(end, LIMITS.backquotes, () => this.scanSubstitution(null));
     this.expect('`');
   }
 
   /** Scans an arithmetic expression whose opening brackets have been consumed. */
-  protected arithmetic(opener: '(' | '[', closer: string): void {
+  protected scanArithmetic(opener: '(' | '[', closer: string): void {
     const expression = this.collect(() => {
       for (let depth = closer.length; depth > 0;) {
         if (this.at >= this.end) return this.expect(closer);
-        if (this.quotes([]) || this.expansion([], false)) continue;
+        if (this.scanQuotes([]) || this.scanExpansion([], false)) continue;
         if (this.next === opener) depth += 1;
         if (closer.startsWith(this.next)) depth -= 1;
         this.step('none');
@@ -311,7 +311,7 @@ export abstract class WordScanner {
   }
 
   /** Scans the rest of a `${…}`. `outer` holds the restrictions of the surrounding text. */
-  private parameter(outer: readonly ShellRestriction[], isQuoted: boolean): void {
+  private scanParameterExpansion(outer: readonly ShellRestriction[], isQuoted: boolean): void {
     const limits = [...outer, LIMITS.parameter];
     const start = this.at;
     const { text, variables, commands } = this.enclose(() => {
@@ -321,8 +321,9 @@ export abstract class WordScanner {
         // Inside `${…}`, shells disagree on whether braces nest. If the expansion is within double
         // quotes, they also disagree on whether a single quote is a literal character.
         const rest = this.script.slice(this.at, this.end);
-        if (this.next === '{' || (isQuoted && /^'(?![^'}"$`\\]*')/.test(rest))) this.ambiguous();
-        if (this.quotes(limits) || this.expansion(limits, isQuoted)) continue;
+        if (this.next === '{' || (isQuoted && /^'(?![^'}"$`\\]*')/.test(rest)))
+          this.markAmbiguous();
+        if (this.scanQuotes(limits) || this.scanExpansion(limits, isQuoted)) continue;
         const isPattern = BEFORE_PATTERN.test(this.script.slice(start, this.at));
         this.step(isPattern ? 'pattern' : isQuoted ? 'none' : 'operand', limits);
       }

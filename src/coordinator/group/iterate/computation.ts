@@ -79,7 +79,7 @@ interface Setback {
   /** The name of an unreadable state file from an earlier round. */
   readonly damaged?: string;
   /** Whether this member's `until` accepted the current state as final. */
-  readonly isAfterLast?: boolean;
+  readonly hasAcceptedFinalState?: boolean;
 }
 
 /**
@@ -115,7 +115,7 @@ export class Computation {
   /** The pending group operations started by `step`. */
   private readonly operations = new Set<OperationWait>();
   /** Whether one of `operations` has failed because of another member since the last meeting. */
-  private isDisturbed = false;
+  private hasFailedDueToOthers = false;
   /** The sequence number of the recovery that began the last meeting. */
   private recovery = 0;
 
@@ -137,27 +137,27 @@ export class Computation {
     // A joiner or a lone member first checks whether the computation has already finished. Members
     // that were started together skip this check and meet, so that rank 0's `until` decides for all
     // of them.
-    const isOnItsOwn = !rosters.isFounder || rosters.first.ids.length === 1;
-    let isOver = isOnItsOwn && (yield* this.takeFinished(0));
+    const isJoinerOrAlone = !rosters.isFounder || rosters.first.ids.length === 1;
+    let isOver = isJoinerOrAlone && (yield* this.adoptFinalState(0));
     while (!isOver) {
       const { roster, statuses, verdict } = await this.meet(setback);
       setback = null;
       if (verdict.kind === 'failed') return await this.failWith(verdict, roster);
-      if (verdict.kind === 'refused') this.refuse(verdict.difference);
+      if (verdict.kind === 'refused') this.leaveAsIncompatible(verdict.difference);
       if (verdict.kind === 'behind') {
-        isOver = yield* this.takeFinished(VISIBILITY_TIMEOUT_MS);
+        isOver = yield* this.adoptFinalState(VISIBILITY_TIMEOUT_MS);
         if (!isOver)
-          this.refuse(
+          this.leaveAsIncompatible(
             'called iterate for a computation that the others have already ' +
               'finished, and cannot find its stored result',
           );
       } else if (verdict.kind === 'compute') {
         this.program = verdict.program;
-        this.compareMembers(roster, statuses);
+        this.warnIfUsedValuesDiffer(roster, statuses);
         const damaged = statuses.flatMap((each) => each.damaged ?? []);
         setback = yield* this.compute(roster, damaged);
         if (setback !== null) this.cancelOperations();
-        isOver = setback === null || this.holdsLastState(setback);
+        isOver = setback === null || this.hasFinalState(setback);
       }
     }
     return { action: 'return', digest: digestOf(this.program, this.state) };
@@ -167,12 +167,12 @@ export class Computation {
    * Runs a group operation that the program's `step` started, and tracks it so that it can be
    * cancelled if the round must be repeated.
    */
-  async inStep<T>(wait: OperationWait, perform: () => Promise<T>): Promise<T> {
+  async runStepOperation<T>(wait: OperationWait, perform: () => Promise<T>): Promise<T> {
     this.operations.add(wait);
     try {
       return await perform();
     } catch (error) {
-      this.isDisturbed ||= isConsequence(error);
+      this.hasFailedDueToOthers ||= isConsequence(error);
       throw error;
     } finally {
       this.operations.delete(wait);
@@ -214,7 +214,7 @@ export class Computation {
    * Warns if the variables that `step` uses have different values on different members. Members
    * that were started together share an output stream, so only rank 0 warns on their behalf.
    */
-  private compareMembers(roster: Roster, statuses: readonly IterationStatus[]): void {
+  private warnIfUsedValuesDiffer(roster: Roster, statuses: readonly IterationStatus[]): void {
     const { rosters } = this.context;
     if (rosters.isFounder && roster.ids[0] !== rosters.ownId) return;
     for (const [rank, id] of roster.ids.entries())
@@ -229,13 +229,13 @@ export class Computation {
    * other members. Waits up to `timeoutMs` for that state to become visible, and returns whether it
    * was adopted. `until` is called again, because the program may now want more rounds.
    */
-  private async *takeFinished(timeoutMs: number): Dialogue<boolean> {
+  private async *adoptFinalState(timeoutMs: number): Dialogue<boolean> {
     const { clock, notify } = this.context.agent;
     for (const untilMs = clock.now() + timeoutMs; ; await clock.sleep(HEARTBEAT_MS)) {
       const record = this.finishedRecord();
       if (record === null && clock.now() < untilMs) continue;
       if (record === null) return false;
-      if ((yield* this.offer(record.state)).isLast !== true) return false;
+      if ((yield* this.callUntil(record.state)).isLast !== true) return false;
       notify(finishedNotice(record.state.round));
       for (const line of otherComputationNotices(this.iterateCall, this.program, this.records()))
         notify(line);
@@ -249,8 +249,8 @@ export class Computation {
    * going back to the meeting. A meeting needs every member, and could hang: a member that joins
    * after the final state was stored just reads that state and never attends.
    */
-  private holdsLastState({ isAfterLast = false }: Setback): boolean {
-    return isAfterLast && this.finishedRecord()?.state.round === this.state.round;
+  private hasFinalState({ hasAcceptedFinalState = false }: Setback): boolean {
+    return hasAcceptedFinalState && this.finishedRecord()?.state.round === this.state.round;
   }
 
   /**
@@ -271,7 +271,7 @@ export class Computation {
     if (isFounder || this.iterateCall.caller === undefined || this.state.round > 0) return;
     const [newest] = this.records();
     if (newest !== undefined && newest.caller === undefined && ids.includes(newest.incarnation))
-      this.refuse('a newer release of flockstep');
+      this.leaveAsIncompatible('a newer release of flockstep');
   }
 
   /** The most recent record for this `iterate` call, if it holds this computation's final state. */
@@ -303,7 +303,7 @@ export class Computation {
         if (hasCode(error, 'E_EXCHANGE') && error.details.reason === 'mismatch') continue;
         throw error;
       }
-      const roster = collectives.former;
+      const roster = collectives.agreedRoster;
       this.refuseIfOthersAreOlder(roster);
       const own: IterationStatus = {
         type: 'standing',
@@ -315,7 +315,7 @@ export class Computation {
       try {
         const payloads = await this.exchange('iterate', own, roster);
         const statuses = payloads.map((payload) => validateMessage(payload, 'standing'));
-        this.isDisturbed = false;
+        this.hasFailedDueToOthers = false;
         return { roster, statuses, verdict: decideAfterMeeting(statuses, own) };
       } catch (error) {
         if (!isConsequence(error)) throw error;
@@ -331,12 +331,17 @@ export class Computation {
     const { rosters } = this.context;
     const rank = roster.ids.indexOf(rosters.ownId);
     const leader = rank === 0 ? this.leader : null;
-    const place = { rank, members: [...roster.ids], view: roster.view, recovery: this.recovery };
+    const stepContext = {
+      rank,
+      members: [...roster.ids],
+      view: roster.view,
+      recovery: this.recovery,
+    };
     const mayHold = this.iterateCall.canHold && roster.ids.length === 1;
-    let isAfterLast = false;
+    let hasAcceptedFinalState = false;
     try {
-      const unshared = yield* this.fetchHeldState();
-      if (unshared !== undefined) return this.setbackFromError(roster, unshared);
+      const fetchError = yield* this.fetchHeldState();
+      if (fetchError !== undefined) return this.setbackFromError(roster, fetchError);
       let next = await leader?.resume(this.program, roster, this.state, damaged);
       // Members verify the file of a newly computed state by its CRC-32, if they all support that.
       // The first state in this loop is the one being resumed, which is verified by its stored
@@ -347,7 +352,7 @@ export class Computation {
           next === undefined ? null : ({ type: 'state', state: next, ...checksum } as const);
         const [message] = await this.exchange('end-of-step', shared, roster);
         const { state, crc32 } = validateMessage(message, 'state');
-        const untilReport = yield* this.offer(state, crc32);
+        const untilReport = yield* this.callUntil(state, crc32);
         const file = stateValueFile(state);
         if (untilReport.isUnreadable === true && isResumed && file !== undefined)
           return { roster, damaged: file };
@@ -355,19 +360,19 @@ export class Computation {
           return this.setbackFromError(roster, untilReport.error);
 
         const verdict = { type: 'verdict', isLast: untilReport.isLast === true } as const;
-        isAfterLast = verdict.isLast;
+        hasAcceptedFinalState = verdict.isLast;
         if (leader?.handleUntilResult(state, verdict.isLast) === true) {
-          const unstored = yield* this.fetchHeldState();
-          if (unstored !== undefined) return this.setbackFromError(roster, unstored);
+          const saveFetchError = yield* this.fetchHeldState();
+          if (saveFetchError !== undefined) return this.setbackFromError(roster, saveFetchError);
           await leader.save(this.state, verdict.isLast);
         }
         const verdicts = await this.exchange('end-of-until', leader && verdict, roster);
         await leader?.store.sweep(this.state);
         if (validateMessage(verdicts[0], 'verdict').isLast) return null;
-        isAfterLast = false;
+        hasAcceptedFinalState = false;
 
-        const hold = mayHold && !this.leader.hasIntervalPassed;
-        const report = yield { action: 'step', ...place, ...(hold && { hold }) };
+        const hold = mayHold && !this.leader.hasStoreIntervalPassed;
+        const report = yield { action: 'step', ...stepContext, ...(hold && { hold }) };
         if (report.error !== undefined) return this.setbackFromError(roster, report.error);
         if (leader === null) continue;
         const round = state.round + 1;
@@ -379,7 +384,7 @@ export class Computation {
       return {
         roster,
         failure: failureOf(error),
-        isAfterLast: isAfterLast && isConsequence(error),
+        hasAcceptedFinalState: hasAcceptedFinalState && isConsequence(error),
       };
     }
   }
@@ -416,7 +421,7 @@ export class Computation {
    * Makes `state` the current state, and instructs the client to read it and pass it to `until`.
    * `crc32`, if given, is the checksum with which the client can verify the state's file.
    */
-  private async *offer(
+  private async *callUntil(
     state: State,
     crc32?: number,
   ): Dialogue<Pick<IterateReport, 'isLast' | 'error' | 'isUnreadable'>> {
@@ -455,7 +460,7 @@ export class Computation {
   }
 
   private setbackFromError(roster: Roster, error: NonNullable<IterateReport['error']>): Setback {
-    return { roster, failure: { ...error, isConsequence: this.isDisturbed } };
+    return { roster, failure: { ...error, isConsequence: this.hasFailedDueToOthers } };
   }
 
   /**
@@ -482,7 +487,7 @@ export class Computation {
    * completes the phrase "this one has". If this member stayed and its program caught the error,
    * the others would wait for it forever.
    */
-  private refuse(difference: string): never {
+  private leaveAsIncompatible(difference: string): never {
     this.context.agent.leave();
     const remedy = 'run the same program, or use another directory';
     throw new FlockstepError(

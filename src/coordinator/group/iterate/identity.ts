@@ -41,9 +41,10 @@ const stableDigest = (part: Part, caller: Identity['caller']): string | undefine
  * `other` comes from release 0.2.0, which computed these digests differently, `caller.legacy`
  * supplies the digests in that form. With `compareCode: false`, any step function matches.
  */
-const hasSame = (part: Part, { program, caller }: Identity, other: Identity): boolean => {
-  const lasting = stableDigest(part, caller);
-  if (lasting !== undefined && lasting === stableDigest(part, other.caller)) return true;
+const hasSamePart = (part: Part, { program, caller }: Identity, other: Identity): boolean => {
+  const ownStableDigest = stableDigest(part, caller);
+  if (ownStableDigest !== undefined && ownStableDigest === stableDigest(part, other.caller))
+    return true;
   if (caller === undefined || (part !== 'first' && part !== 'step'))
     return program[part] === other.program[part];
   if (part === 'step' && !caller.compareCode) return true;
@@ -54,13 +55,13 @@ const hasSame = (part: Part, { program, caller }: Identity, other: Identity): bo
 };
 
 export const differingParts = (own: Identity, other: Identity): Part[] =>
-  (Object.keys(PART_NAMES) as Part[]).filter((part) => !hasSame(part, own, other));
+  (Object.keys(PART_NAMES) as Part[]).filter((part) => !hasSamePart(part, own, other));
 
 /**
- * Describes how two identities differ, for example "a different first state and a different version".
- * Returns null if `own` may continue `other`.
+ * Describes how two identities differ, for example "a different first state and a different
+ * version". Returns null if `own` may continue `other`.
  */
-export const differenceOf = (own: Identity, other: Identity): string | null =>
+export const describeDifference = (own: Identity, other: Identity): string | null =>
   differingParts(own, other)
     .map((part) => `a different ${PART_NAMES[part]}`)
     .join(' and ') || null;
@@ -73,12 +74,14 @@ export const continuedRecord = (
   own: Identity,
   records: readonly Iteration[],
 ): Iteration | undefined => {
-  const [last, before] = records.filter(
-    (record) => record.state.round > 0 && differenceOf(own, record) === null,
+  const [latest, previous] = records.filter(
+    (record) => record.state.round > 0 && describeDifference(own, record) === null,
   );
-  if (last === undefined || before === undefined || own.caller?.compareCode !== false) return last;
+  if (latest === undefined || previous === undefined || own.caller?.compareCode !== false)
+    return latest;
   // Users typically discover `compareCode` after a code change has restarted their computation.
   // When they turn it off, resume the computation from before the restart if it has more rounds.
-  const hasRestarted = last.caller?.compareCode === true && last.program.step === own.caller.step;
-  return hasRestarted && before.state.round > last.state.round ? before : last;
+  const hasRestarted =
+    latest.caller?.compareCode === true && latest.program.step === own.caller.step;
+  return hasRestarted && previous.state.round > latest.state.round ? previous : latest;
 };

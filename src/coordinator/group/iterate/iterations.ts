@@ -14,7 +14,7 @@ import type { ComputationContext, Instruction, IterateReport } from './computati
 import { readNewestRecords } from './records.ts';
 import { UsedValueCheck } from './used-values.ts';
 
-interface Running {
+interface RunningComputation {
   readonly computation: Computation;
   readonly dialogue: AsyncGenerator<Instruction, Instruction, IterateReport>;
   /**
@@ -26,14 +26,14 @@ interface Running {
 
 export class Iterations {
   private readonly context: ComputationContext;
-  private running: Running | null = null;
+  private running: RunningComputation | null = null;
   /**
    * The count and digest of the computations that this program has finished. They are part of the
    * next computation's identity, because it may use their final states.
    */
   private finished = { count: 0, digest: '' };
   /** How many times the program has called `iterate`, including calls that failed. */
-  private calls = 0;
+  private callCount = 0;
 
   constructor(context: ComputationContext) {
     this.context = context;
@@ -43,8 +43,8 @@ export class Iterations {
   get progress(): MemberState['iteration'] {
     if (this.running === null) return undefined;
     const { leader, state } = this.running.computation;
-    if (leader.newest === undefined) return undefined;
-    const { state: stored, at } = leader.newest;
+    if (leader.newestStored === undefined) return undefined;
+    const { state: stored, at } = leader.newestStored;
     return { round: state.round + 1, members: leader.members, storedRound: stored.round, at };
   }
 
@@ -92,8 +92,8 @@ export class Iterations {
     const { running } = this;
     if (running === null && type === 'exchange' && !this.context.rosters.isFounder)
       return perform().catch((error: unknown) => this.explainFailedCollective(error));
-    // Lock requests bypass `inStep`, which cancels pending operations when a round is repeated.
-    // Locks are independent of rounds, so their requests must survive that.
+    // Lock requests bypass `runStepOperation`, which cancels pending operations when a round is
+    // repeated. Locks are independent of rounds, so their requests must survive that.
     if (running === null || type === 'iterate' || type === 'lock') return perform();
     if (type === 'recover')
       refuseUsage(
@@ -105,7 +105,7 @@ export class Iterations {
             'while iterate is running, collectives may be called only from the step function',
           )
         : perform();
-    return running.computation.inStep(wait, perform);
+    return running.computation.runStepOperation(wait, perform);
   }
 
   /**
@@ -120,7 +120,7 @@ export class Iterations {
       newest?.isLast === false && newest.failure === undefined && rosters.has(newest.incarnation);
     // If this member has an unfinished `iterate` call behind it, the collective did not come before
     // `iterate`, so the message below would be wrong.
-    if (!isRunning || this.calls > this.finished.count) throw error;
+    if (!isRunning || this.callCount > this.finished.count) throw error;
     throw new FlockstepError(
       error.code,
       'this member started a collective before iterate, but the other members are ' +
@@ -131,16 +131,16 @@ export class Iterations {
   }
 
   private begin(
-    given: NonNullable<IterateReport['program']>,
+    requestedProgram: NonNullable<IterateReport['program']>,
     { storeIntervalMs = 0, canHold = false, compareCode, legacy, used, firstParts }: IterateReport,
     wait: OperationWait,
-  ): Running {
+  ): RunningComputation {
     if (this.running !== null) refuseUsage('iterate: this member is already running iterate');
     const { count, digest } = this.finished;
-    const earlier = contentDigest(Buffer.from(`${digest} ${given.earlier ?? ''}`));
-    const { first, step, version } = given;
+    const earlier = contentDigest(Buffer.from(`${digest} ${requestedProgram.earlier ?? ''}`));
+    const { first, step, version } = requestedProgram;
     const program = { position: count + 1, first, step, version, earlier };
-    this.calls += 1;
+    this.callCount += 1;
     // Client libraries of release 0.2.0 send none of these fields.
     const caller =
       (compareCode ?? legacy ?? used) === undefined
@@ -152,20 +152,20 @@ export class Iterations {
             ...(legacy && { legacy }),
             ...(firstParts && { firstParts }),
           };
-    const begun = {
+    const iterateCall = {
       program,
       ...(caller && { caller }),
       used: new UsedValueCheck(caller, used ?? [], this.context.agent.notify),
       canHold,
       storeIntervalMs,
-      call: this.calls,
+      call: this.callCount,
     };
-    const computation = new Computation(this.context, begun, wait);
+    const computation = new Computation(this.context, iterateCall, wait);
     this.running = { computation, dialogue: computation.run(), action: null };
     return this.running;
   }
 
-  private end(running: Running): void {
+  private end(running: RunningComputation): void {
     if (this.running === running) this.running = null;
   }
 }

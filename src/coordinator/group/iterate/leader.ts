@@ -32,7 +32,7 @@ export class Leader {
   private readonly context: GroupContext;
   private readonly iterateCall: IterateCall;
   /** Null until this member first acts as rank 0, and again after a failed save. */
-  private opened: StateStore | null = null;
+  private openStore: StateStore | null = null;
   private storedAtMs = 0;
   /**
    * True if the stored state is marked as final and the user has not yet been told what happens
@@ -47,72 +47,77 @@ export class Leader {
     this.iterateCall = iterateCall;
   }
 
-  get newest(): StoredIterationState | undefined {
-    return this.opened?.stored[0];
+  get newestStored(): StoredIterationState | undefined {
+    return this.openStore?.stored[0];
   }
 
   get store(): StateStore {
-    invariant(this.opened !== null, 'rank 0 must open the stored state before a round starts');
-    return this.opened;
+    invariant(this.openStore !== null, 'rank 0 must open the stored state before a round starts');
+    return this.openStore;
   }
 
   /**
-   * Returns the state that the next round starts from. `held` is this member's current state, which
-   * may be newer than the stored one. No other member can have a newer state, because rank 0 is the
-   * oldest member. `damaged` names the state files that a member could not read; those states are
-   * skipped.
+   * Returns the state that the next round starts from. `ownState` is this member's current state,
+   * which may be newer than the stored one. No other member can have a newer state, because rank 0
+   * is the oldest member. `damaged` names the state files that a member could not read; those
+   * states are skipped.
    */
   async resume(
     program: IterationProgram,
     roster: Roster,
-    held: State,
+    ownState: State,
     damaged: readonly string[],
   ): Promise<State> {
     const { notify } = this.context.agent;
     this.members = roster.ids.length;
-    if (this.opened === null) await this.open(program, roster, held);
+    if (this.openStore === null) await this.open(program, roster, ownState);
     for (const file of damaged) this.store.forget(file);
-    const isHeldIntact = !damaged.includes(stateValueFile(held) ?? '');
-    const stored = this.newest?.state;
-    if (stored === undefined && !(isHeldIntact && held.round > 0)) throw this.store.allDamaged();
+    const isOwnStateIntact = !damaged.includes(stateValueFile(ownState) ?? '');
+    const stored = this.newestStored?.state;
+    if (stored === undefined && !(isOwnStateIntact && ownState.round > 0))
+      throw this.store.allDamagedError();
     const state =
-      stored === undefined || (isHeldIntact && held.round > stored.round) ? held : stored;
+      stored === undefined || (isOwnStateIntact && ownState.round > stored.round)
+        ? ownState
+        : stored;
     this.isNoticeDue &&= damaged.length === 0;
     if (damaged.length > 0)
       notify(
-        `the state of round ${held.round} is damaged or missing, ` +
+        `the state of round ${ownState.round} is damaged or missing, ` +
           `so the computation goes back to the state of round ${state.round}`,
       );
     return state;
   }
 
-  get hasIntervalPassed(): boolean {
+  get hasStoreIntervalPassed(): boolean {
     return this.context.clock.now() - this.storedAtMs >= this.iterateCall.storeIntervalMs;
   }
 
   /** Handles the result of `until`. Returns whether the state must be stored. */
   handleUntilResult({ round }: State, isLast: boolean): boolean {
-    const { newest } = this;
+    const { newestStored } = this;
     const { notify } = this.context.agent;
     if (this.isNoticeDue) notify((isLast ? finishedNotice : resumedNotice)(round));
     this.isNoticeDue = false;
-    if (newest?.state.round === round && newest.isLast === isLast) return false;
-    return isLast || this.hasIntervalPassed;
+    if (newestStored?.state.round === round && newestStored.isLast === isLast) return false;
+    return isLast || this.hasStoreIntervalPassed;
   }
 
   async save(state: State, isLast: boolean): Promise<void> {
     const { clock } = this.context;
-    const { newest, members } = this;
+    const { newestStored, members } = this;
     // `used` lists the variables that the step uses, so that a later run can warn if they have
     // changed. When the same round's state is stored again, keep the list from when it was
     // computed.
     const used =
-      newest?.state.round === state.round ? (newest.used ?? []) : this.iterateCall.used.values;
+      newestStored?.state.round === state.round
+        ? (newestStored.used ?? [])
+        : this.iterateCall.used.values;
     const at = Math.round(clock.wall());
     try {
       await this.store.save({ state, isLast, members, at, ...(used.length > 0 && { used }) });
     } catch (error) {
-      this.opened = null;
+      this.openStore = null;
       throw error;
     }
     this.storedAtMs = clock.now();
@@ -123,18 +128,18 @@ export class Leader {
    * gets its original exception.
    */
   async saveFailure(text: string): Promise<void> {
-    await this.opened?.saveFailure(text).catch(ignoreFailure);
+    await this.openStore?.saveFailure(text).catch(ignoreFailure);
   }
 
   /**
    * Takes over the state store, and tells the user whether the computation resumes or restarts.
-   * `held` is this member's current state.
+   * `ownState` is this member's current state.
    */
-  private async open(program: IterationProgram, { view }: Roster, held: State): Promise<void> {
+  private async open(program: IterationProgram, { view }: Roster, ownState: State): Promise<void> {
     const { link, agent } = this.context;
     const { clock, notify } = agent;
     const records = readNewestRecords(link.directory, link.epoch, program.position);
-    this.opened = await StateStore.open({
+    this.openStore = await StateStore.open({
       ...link,
       ...this.iterateCall,
       program,
@@ -142,16 +147,16 @@ export class Leader {
       clock,
       notify,
     });
-    const round = this.newest?.state.round ?? 0;
+    const round = this.newestStored?.state.round ?? 0;
     // If this member has computed rounds that are not stored yet, treat the store interval as
     // already elapsed. Otherwise the interval would restart with every new rank 0, and a series of
     // batch jobs that are each shorter than the interval would never store a state.
-    this.storedAtMs = held.round > round ? -Infinity : clock.now();
-    this.isNoticeDue = this.newest?.isLast === true;
-    if (held.round > 0 && !this.isNoticeDue) return;
+    this.storedAtMs = ownState.round > round ? -Infinity : clock.now();
+    this.isNoticeDue = this.newestStored?.isLast === true;
+    if (ownState.round > 0 && !this.isNoticeDue) return;
     const notice = round > 0 ? resumedNotice(round) : restartNotice(this.iterateCall, records);
     if (notice !== null && !this.isNoticeDue) notify(notice);
     for (const line of otherComputationNotices(this.iterateCall, program, records)) notify(line);
-    if (this.newest !== undefined) this.iterateCall.used.compareWithStored(this.newest);
+    if (this.newestStored !== undefined) this.iterateCall.used.compareWithStored(this.newestStored);
   }
 }

@@ -4,7 +4,7 @@
  * the start and after every failure.
  */
 import type { IterationMessage } from '../../../base/records/generated/iteration-message.ts';
-import { differenceOf } from './identity.ts';
+import { describeDifference } from './identity.ts';
 import type { IterationProgram } from './records.ts';
 
 /** The message that each member sends in a meeting. Its type on the wire is `standing`. */
@@ -43,11 +43,11 @@ export const decideAfterMeeting = (
   const cause = failures.find(({ failure }) => !failure.isConsequence);
   const failed = isDamaged ? cause : (cause ?? failures[0]);
   if (failed !== undefined) return { kind: 'failed', ...failed };
-  const latest = Math.max(...statuses.map(({ program }) => program.position));
-  if (own.program.position < latest) return { kind: 'behind' };
-  const leading = statuses.find(({ program }) => program.position === latest) ?? own;
-  const difference = differenceOf(own, leading);
+  const latestPosition = Math.max(...statuses.map(({ program }) => program.position));
+  if (own.program.position < latestPosition) return { kind: 'behind' };
+  const leading = statuses.find(({ program }) => program.position === latestPosition) ?? own;
+  const difference = describeDifference(own, leading);
   if (difference !== null) return { kind: 'refused', difference };
-  const areAlike = statuses.every((each) => differenceOf(each, leading) === null);
+  const areAlike = statuses.every((each) => describeDifference(each, leading) === null);
   return areAlike ? { kind: 'compute', program: leading.program } : { kind: 'meet-again' };
 };

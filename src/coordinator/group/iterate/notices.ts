@@ -1,9 +1,14 @@
 /** Notices that explain which stored `iterate` computation is resumed, or why none is. */
 import { printable } from '../../../base/strings/words.ts';
-import { differenceOf, differingParts, STABLE_DIGEST_PREFIX, type Identity } from './identity.ts';
+import {
+  describeDifference,
+  differingParts,
+  STABLE_DIGEST_PREFIX,
+  type Identity,
+} from './identity.ts';
 import { computationKey, type Iteration, type IterationProgram } from './records.ts';
 
-const OPTION = 'compareCode: false (in Python, compare_code=False)';
+const COMPARE_CODE_OFF = 'compareCode: false (in Python, compare_code=False)';
 const CHANGES_SHOWN_MAX = 3;
 
 export const finishedNotice = (round: number): string =>
@@ -17,7 +22,7 @@ export const resumedNotice = (round: number): string =>
  * The names and digests of the fields of the program's first state, or undefined if the program did
  * not supply them.
  */
-const fieldsOfFirst = ({ caller }: Identity): NonNullable<Identity['caller']>['firstParts'] => {
+const firstStateFields = ({ caller }: Identity): NonNullable<Identity['caller']>['firstParts'] => {
   const fields = caller?.firstParts?.filter(({ name }) => !name.startsWith(STABLE_DIGEST_PREFIX));
   return fields?.length === 0 && caller?.firstParts?.length !== 0 ? undefined : fields;
 };
@@ -26,14 +31,16 @@ const fieldsOfFirst = ({ caller }: Identity): NonNullable<Identity['caller']>['f
  * Describes how the first state has changed, for example " (`best` is new)". Returns '' unless the
  * fields of the first state are known for both the current and the stored program.
  */
-const changesOfFirst = (own: Identity, stored: Identity): string => {
-  const [now, before] = [own, stored].map(fieldsOfFirst);
+const describeFirstStateChanges = (own: Identity, stored: Identity): string => {
+  const [now, before] = [own, stored].map(firstStateFields);
   if (now === undefined || before === undefined) return '';
   const changes = [...new Set([...now, ...before].map(({ name }) => name))].flatMap((name) => {
-    const [here, there] = [now, before].map((parts) => parts.find((part) => part.name === name));
-    if (here === undefined) return `${name} was removed`;
-    if (there === undefined) return `${name} is new`;
-    return here.digest === there.digest ? [] : `${name} differs`;
+    const [currentField, storedField] = [now, before].map((parts) =>
+      parts.find((part) => part.name === name),
+    );
+    if (currentField === undefined) return `${name} was removed`;
+    if (storedField === undefined) return `${name} is new`;
+    return currentField.digest === storedField.digest ? [] : `${name} differs`;
   });
   const more = changes.splice(CHANGES_SHOWN_MAX).length;
   if (more > 0) changes.push(`and ${more} more`);
@@ -49,18 +56,18 @@ export const restartNotice = (own: Identity, records: readonly Iteration[]): str
   const edited = withRounds.find((record) => differingParts(own, record).join() === 'step');
   const closest = edited ?? withRounds[0] ?? records[0];
   if (closest === undefined) return null;
-  const difference = differenceOf(own, closest);
+  const difference = describeDifference(own, closest);
   if (difference === null) return null;
   const parts = differingParts(own, closest);
   const notice =
     `the computation restarts from scratch because it has ${difference} than the stored one` +
-    (parts.includes('first') ? changesOfFirst(own, closest) : '');
+    (parts.includes('first') ? describeFirstStateChanges(own, closest) : '');
   const { round } = closest.state;
   const isEdit = parts.every((part) => part === 'first' || part === 'step');
   if (!isEdit || round === 0 || own.caller === undefined) return notice;
   const advice = parts.includes('first')
-    ? `pass the former first state, apply your change inside the step function, and set ${OPTION}`
-    : `stop this run before it reaches that round, then run it again with ${OPTION}`;
+    ? `pass the former first state, apply your change inside the step function, and set ${COMPARE_CODE_OFF}`
+    : `stop this run before it reaches that round, then run it again with ${COMPARE_CODE_OFF}`;
   return `${notice}; to resume from the state of round ${round} instead, ${advice}`;
 };
 
@@ -76,7 +83,7 @@ export const otherComputationNotices = (
   if (chosen === undefined || chosen.state.round === 0) return [];
   const notices: string[] = [];
   const rounds = records
-    .filter((record) => record !== chosen && differenceOf(own, record) === null)
+    .filter((record) => record !== chosen && describeDifference(own, record) === null)
     .map(({ state }) => state.round);
   const longest = Math.max(0, ...rounds);
   const isOptionNew = own.caller?.compareCode === false && chosen.caller?.compareCode !== false;
@@ -85,7 +92,7 @@ export const otherComputationNotices = (
     notices.push(
       `several stored computations match; resuming the one started by ${step} step function ` +
         `(round ${chosen.state.round}). To resume the one at round ${longest} instead, ` +
-        `restore the step function that started it and remove ${OPTION}`,
+        `restore the step function that started it and remove ${COMPARE_CODE_OFF}`,
     );
   }
   if (chosen !== records[0])

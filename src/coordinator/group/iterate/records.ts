@@ -31,7 +31,7 @@ export interface ListedFiles {
 /** How many states are retained: the newest, and one to fall back to. */
 export const RETAINED_STATES = 2;
 
-const NAME = /^([1-9][0-9]*-[0-9a-f]{32})\.(?:([1-9][0-9]*)\.json|(.*\.value))$/;
+const FILE_NAME_PATTERN = /^([1-9][0-9]*-[0-9a-f]{32})\.(?:([1-9][0-9]*)\.json|(.*\.value))$/;
 
 export const computationKey = ({
   position,
@@ -51,7 +51,7 @@ export const listIterations = (
 ): ReadonlyMap<string, ListedFiles> => {
   const listed = new Map<string, { numbers: number[]; values: string[] }>();
   for (const name of directory.listFresh(layout.iterations(epoch)) ?? []) {
-    const [, key, number, value] = NAME.exec(name) ?? [];
+    const [, key, number, value] = FILE_NAME_PATTERN.exec(name) ?? [];
     if (key === undefined) continue;
     const files = listed.get(key) ?? { numbers: [], values: [] };
     listed.set(key, files);

@@ -47,7 +47,7 @@ export interface StoreContext extends Identity, Pick<MemberLink, 'directory' | '
 export const stateValueFile = ({ value }: State): string | undefined =>
   value !== undefined && 'file' in value ? value.file : undefined;
 
-const superseded = (): FlockstepError =>
+const supersededError = (): FlockstepError =>
   new FlockstepError(
     'E_EVICTED',
     'this member can no longer store the state of iterate, because another member has taken over',
@@ -59,9 +59,9 @@ export class StateStore {
   private readonly context: StoreContext;
   private readonly key: string;
   /** The names of the known state files, which `sweep` removes once they are obsolete. */
-  private readonly values = new Set<string>();
+  private readonly valueFiles = new Set<string>();
   /** The number of the last record that this member found or tried to create. */
-  private number = 0;
+  private recordNumber = 0;
   private hasMarkedCapability = false;
 
   private constructor(context: StoreContext) {
@@ -77,9 +77,9 @@ export class StateStore {
     const store = new StateStore(context);
     const first = { state: { round: 0 }, isLast: false, members: 0, at: 0 };
     do {
-      const [highest = 0] = await store.list();
-      store.number = Math.max(store.number, highest);
-      store.stored = store.number === 0 ? [first] : await store.read();
+      const [highest = 0] = await store.listRecordNumbers();
+      store.recordNumber = Math.max(store.recordNumber, highest);
+      store.stored = store.recordNumber === 0 ? [first] : await store.read();
     } while (!(await store.append(store.stored[0] ?? first)));
     return store;
   }
@@ -92,8 +92,8 @@ export class StateStore {
     const file = stateValueFile(stored.state);
     if (file !== undefined) await this.context.directory.makeDurable(this.valuePath(file));
     if (!(await this.append(stored))) {
-      this.number -= 1;
-      throw superseded();
+      this.recordNumber -= 1;
+      throw supersededError();
     }
     const earlier = this.stored.filter(({ state }) => state.round < stored.state.round);
     this.stored = [stored, ...earlier].slice(0, RETAINED_STATES);
@@ -114,7 +114,7 @@ export class StateStore {
   async adopt(state: State): Promise<void> {
     const file = stateValueFile(state);
     if (file === undefined) return;
-    this.values.add(file);
+    this.valueFiles.add(file);
     await this.context.directory.move(`${layout.payloads}/${file}`, this.valuePath(file));
   }
 
@@ -129,9 +129,9 @@ export class StateStore {
    */
   async sweep(current: State): Promise<void> {
     const retained = [current, ...this.stored.map(({ state }) => state)].map(stateValueFile);
-    for (const file of this.values) {
+    for (const file of this.valueFiles) {
       if (retained.includes(file)) continue;
-      this.values.delete(file);
+      this.valueFiles.delete(file);
       await this.remove(this.valuePath(file));
     }
   }
@@ -153,42 +153,43 @@ export class StateStore {
     }
     const description = isDescribed && { requires: ['described-states'], caller, used, failure };
     const bytes = sealRecord({ ...head, ...description, state, isLast, members, at });
-    this.number += 1;
-    const path = this.recordPath(this.number);
+    this.recordNumber += 1;
+    const path = this.recordPath(this.recordNumber);
     const { outcome } = await directory.createOnce(path, bytes);
     if (outcome !== 'created') return false;
     // Creation also succeeds if the number was used before and its record has been pruned, so check
     // for higher numbers.
-    const numbers = await this.list();
-    if (numbers.some((number) => number > this.number)) {
+    const numbers = await this.listRecordNumbers();
+    if (numbers.some((number) => number > this.recordNumber)) {
       await this.remove(path);
       return false;
     }
     for (const number of numbers)
-      if (number <= this.number - RETAINED_RECORDS) await this.remove(this.recordPath(number));
+      if (number <= this.recordNumber - RETAINED_RECORDS)
+        await this.remove(this.recordPath(number));
     return true;
   }
 
-  /** Reads the newest states from the records numbered up to `this.number`. */
+  /** Reads the newest states from the records numbered up to `this.recordNumber`. */
   private async read(): Promise<StoredIterationState[]> {
     const { directory, view, notify } = this.context;
-    const older = (await this.list()).filter((number) => number < this.number);
+    const older = (await this.listRecordNumbers()).filter((number) => number < this.recordNumber);
     const found: Iteration[] = [];
-    for (const number of [this.number, ...older]) {
+    for (const number of [this.recordNumber, ...older]) {
       const record = await this.readUnlessDamaged(number);
       const path = directory.hostPath(this.recordPath(number));
       if (record === null && found.length === 0)
         notify(`the record ${path} is damaged; looking for an earlier stored state`);
       if (record === null) continue;
-      if (record.view > view) throw superseded();
+      if (record.view > view) throw supersededError();
       if (record.state.round < (found.at(-1)?.state.round ?? Infinity)) found.push(record);
       if (found.length === RETAINED_STATES) break;
     }
-    if (found.length === 0) throw this.allDamaged();
+    if (found.length === 0) throw this.allDamagedError();
     return found;
   }
 
-  allDamaged(): FlockstepError {
+  allDamagedError(): FlockstepError {
     const files = this.context.directory.hostPath(this.valuePath('*'));
     return new FlockstepError(
       'E_RECORD',
@@ -201,18 +202,18 @@ export class StateStore {
       const record = await readRecord(this.context, this.recordPath(number), ITERATION);
       return computationKey(record.program) === this.key ? record : null;
     } catch (error) {
-      const isRefused = hasCode(error, 'E_RECORD');
-      if (isRefused && !isUnknownFormat(String(error.details.reason))) return null;
+      const isRecordError = hasCode(error, 'E_RECORD');
+      if (isRecordError && !isUnknownFormat(String(error.details.reason))) return null;
       throw error;
     }
   }
 
   /** Resolves to the numbers of the records, the highest first. */
-  private async list(): Promise<readonly number[]> {
+  private async listRecordNumbers(): Promise<readonly number[]> {
     const { directory, epoch } = this.context;
     const listed = await withRetry(directory, () => listIterations(directory, epoch));
     const { numbers = [], values = [] } = listed.get(this.key) ?? {};
-    for (const file of values) this.values.add(file);
+    for (const file of values) this.valueFiles.add(file);
     return numbers;
   }
 

@@ -20,7 +20,7 @@ const LIST_BYTES_MAX = 16 * 1024;
  */
 const CLAUSES_CHARACTERS_MAX = 380;
 /** The name under which the step function itself appears in the list of variables. */
-const STEP = 'the step function';
+const STEP_ENTRY_NAME = 'the step function';
 const NUMBER_OR_BOOLEAN = /^(true|false|nan|[-+]?(inf(inity)?|[\d.]+(e[-+]?\d+)?))$/i;
 
 /**
@@ -31,7 +31,7 @@ const withSafeText = ({ text, ...value }: UsedValue): UsedValue =>
   text !== undefined && NUMBER_OR_BOOLEAN.test(text) ? { ...value, text } : value;
 
 /** Limits the size of the list by merging all excess values into a single digest. */
-const bounded = (values: UsedValues): UsedValues => {
+const limitListSize = (values: UsedValues): UsedValues => {
   let bytes = 0;
   for (const [index, value] of values.entries()) {
     bytes += Buffer.byteLength(JSON.stringify(value));
@@ -42,7 +42,7 @@ const bounded = (values: UsedValues): UsedValues => {
   return values;
 };
 
-const listed = (clauses: readonly string[]): string => {
+const joinClauses = (clauses: readonly string[]): string => {
   const shown = [...clauses];
   while (shown.length > 1 && shown.join('; ').length > CLAUSES_CHARACTERS_MAX) shown.pop();
   const more = clauses.length - shown.length;
@@ -73,14 +73,14 @@ export class UsedValueCheck {
    * The names of the variables whose difference has already been reported. Each is reported only
    * once.
    */
-  private readonly settled = new Set<string>();
+  private readonly reportedNames = new Set<string>();
 
   constructor(caller: Iteration['caller'], values: UsedValues, notify: (text: string) => void) {
     // Track the step function's digest like a variable. This is useful even with `compareCode` on:
     // an edited program may have continued the same computation with `compareCode: false`, in which
     // case some rounds came from a different step function.
-    const step = caller === undefined ? [] : [{ name: STEP, digest: caller.step }];
-    this.values = bounded([...step, ...values.map(withSafeText)]);
+    const step = caller === undefined ? [] : [{ name: STEP_ENTRY_NAME, digest: caller.step }];
+    this.values = limitListSize([...step, ...values.map(withSafeText)]);
     this.notify = notify;
     this.mayStepDiffer = caller?.compareCode === false;
   }
@@ -114,9 +114,9 @@ export class UsedValueCheck {
     const clauses: string[] = [];
     for (const { name, digest, text } of this.values) {
       const other = byName.get(name);
-      if (other === undefined || other.digest === digest || this.settled.has(name)) continue;
-      this.settled.add(name);
-      if (name === STEP && this.mayStepDiffer) {
+      if (other === undefined || other.digest === digest || this.reportedNames.has(name)) continue;
+      this.reportedNames.add(name);
+      if (name === STEP_ENTRY_NAME && this.mayStepDiffer) {
         this.notify(wording.ofOtherStep);
         continue;
       }
@@ -128,6 +128,6 @@ export class UsedValueCheck {
     }
     if (clauses.length === 0) return;
     const advice = `include ${clauses.length === 1 ? 'this value' : 'these values'} in \`version\` ${wording.purpose}`;
-    this.notify(`warning: ${printable(listed(clauses))}; ${advice}`);
+    this.notify(`warning: ${printable(joinClauses(clauses))}; ${advice}`);
   }
 }

@@ -106,15 +106,15 @@ export class NamedLocks {
     try {
       const outcome = await unlessAborted(request.outcome.promise, wait.signal);
       wait.signal.throwIfAborted();
-      if (typeof outcome !== 'number') throw this.errorOf(name, outcome);
+      if (typeof outcome !== 'number') throw this.refusalError(name, outcome);
       this.holdings.set(id, { id, name, token: outcome, sinceMs: this.context.clock.now() });
       this.lastGrantView = this.context.rosters.view;
       return outcome;
     } catch (error) {
       void this.release(id);
       if (this.isLeaving) throw leavingError(name);
-      const isLate = hasCode(error, 'E_EXCHANGE') && error.details.reason === 'deadline';
-      throw isLate && request.mayWait ? this.deadlineError(name, request) : error;
+      const hasTimedOut = hasCode(error, 'E_EXCHANGE') && error.details.reason === 'deadline';
+      throw hasTimedOut && request.mayWait ? this.deadlineError(name, request) : error;
     }
   }
 
@@ -140,7 +140,7 @@ export class NamedLocks {
     return groupFailure('deadline', `${describeLock(name)} was not acquired in time: ${cause}`);
   }
 
-  private errorOf(name: string, refusal: LockRefusal): FlockstepError {
+  private refusalError(name: string, refusal: LockRefusal): FlockstepError {
     const { current, rootId } = this.context.rosters;
     const lock = describeLock(name);
     if (refusal === 'busy') return groupFailure('deadline', `${lock} is already held`);

@@ -130,7 +130,7 @@ export const initialState = (about: {
 const strengthOf = (stopRequest: StopRequest): number => STOP_REQUESTS.indexOf(stopRequest);
 
 /** Returns the stop request if it applies to the whole job, and otherwise null. */
-export const stopOf = ({
+export const jobStopOf = ({
   stopRequest,
 }: Pick<LifecycleState, 'stopRequest'>): 'drain' | 'now' | null =>
   stopRequest === 'drain' || stopRequest === 'now' ? stopRequest : null;
@@ -145,12 +145,12 @@ export const isExiting = ({ stage }: Pick<LifecycleState, 'stage'>): boolean =>
 export const holdsWork = (state: LifecycleState): boolean => state.hasWorked && !isExiting(state);
 
 /** The lifecycle state to publish to the other masters, or null to leave it unchanged. */
-export const lifecycleOf = (state: LifecycleState): Frame['lifecycle'] | null => {
+export const publishedStateOf = (state: LifecycleState): Frame['lifecycle'] | null => {
   switch (state.stage) {
     case 'opening':
       return 'qualifying';
     case 'working':
-      if (stopOf(state) !== null) return 'draining';
+      if (jobStopOf(state) !== null) return 'draining';
       return isLeaving(state) ? 'leaving' : 'running';
     case 'suspended':
       return 'suspended';
@@ -162,9 +162,9 @@ export const lifecycleOf = (state: LifecycleState): Frame['lifecycle'] | null =>
   }
 };
 
-const NONE: readonly MasterEffect[] = [];
+const NO_EFFECTS: readonly MasterEffect[] = [];
 const PAUSED = { mayStart: false, mayPublish: false };
-const unchanged = (state: LifecycleState): MasterStep => ({ state, effects: NONE });
+const withoutEffects = (state: LifecycleState): MasterStep => ({ state, effects: NO_EFFECTS });
 
 const fail = (state: LifecycleState, cause: LifecycleCause): MasterStep => ({
   state: { ...state, ...PAUSED, stage: 'failing', suspension: null },
@@ -174,7 +174,7 @@ const fail = (state: LifecycleState, cause: LifecycleCause): MasterStep => ({
 const halt = (state: LifecycleState): MasterStep =>
   state.mayStart
     ? { state: { ...state, ...PAUSED }, effects: [{ kind: 'pause' }] }
-    : unchanged(state);
+    : withoutEffects(state);
 
 const suspend = (
   state: LifecycleState,
@@ -184,35 +184,35 @@ const suspend = (
   // A further loss of the proof can extend the deadline, but the first cause is kept.
   if (state.stage === 'suspended')
     return untilMs > (state.suspension?.untilMs ?? 0)
-      ? unchanged({ ...state, suspension: { ...(state.suspension ?? suspension), untilMs } })
-      : unchanged(state);
+      ? withoutEffects({ ...state, suspension: { ...(state.suspension ?? suspension), untilMs } })
+      : withoutEffects(state);
   if (state.stage !== 'opening' && state.stage !== 'working')
-    return unchanged(state.mayPublish ? { ...state, mayPublish: false } : state);
+    return withoutEffects(state.mayPublish ? { ...state, mayPublish: false } : state);
   if (!state.mayChange) return fail(state, cause);
   const isUnopened = state.stage === 'opening';
   // If a run's first view failed to open although all its members are alive, another view will not
   // help.
   const isRetryUseless = isUnopened && state.isFounded && !expectsViewChange;
   if (isRetryUseless) return fail(state, cause);
-  return unchanged({ ...state, stage: 'suspended', mayPublish: false, suspension });
+  return withoutEffects({ ...state, stage: 'suspended', mayPublish: false, suspension });
 };
 
 const stopEffects = (stopRequest: StopRequest): readonly MasterEffect[] => {
-  if (stopRequest === 'none') return NONE;
+  if (stopRequest === 'none') return NO_EFFECTS;
   const isImmediate = stopRequest === 'now' || stopRequest === 'leave-now';
   return [{ kind: isImmediate ? 'kill' : 'drain' }];
 };
 
 const requestStop = (state: LifecycleState, stopRequest: StopRequest): MasterStep => {
   if (isExiting(state) || strengthOf(stopRequest) <= strengthOf(state.stopRequest))
-    return unchanged(state);
+    return withoutEffects(state);
   return { state: { ...state, stopRequest }, effects: stopEffects(stopRequest) };
 };
 
 export const stepMaster = (state: LifecycleState, event: LifecycleEvent): MasterStep => {
   switch (event.kind) {
     case 'proved':
-      if (state.stage !== 'opening') return unchanged(state);
+      if (state.stage !== 'opening') return withoutEffects(state);
       return {
         state: {
           ...state,
@@ -229,29 +229,29 @@ export const stepMaster = (state: LifecycleState, event: LifecycleEvent): Master
       return event.cause.code === 'E_EVICTED' && step.state.mayStart ? halt(step.state) : step;
     }
     case 'superseded':
-      return unchanged(
+      return withoutEffects(
         isExiting(state) ? state : { ...state, stage: 'changing', suspension: null },
       );
     case 'halted':
-      return state.stage === 'working' ? unchanged(state) : halt(state);
+      return state.stage === 'working' ? withoutEffects(state) : halt(state);
     case 'entered':
       check(
         state.stage === 'changing',
         'a master must detect a membership change before applying it',
       );
-      return unchanged({ ...state, stage: 'opening', isFounded: false });
+      return withoutEffects({ ...state, stage: 'opening', isFounded: false });
     case 'stop-requested':
       return requestStop(state, event.stopRequest);
     case 'finished':
-      return unchanged(
+      return withoutEffects(
         isExiting(state) ? state : { ...state, ...PAUSED, stage: 'finishing', suspension: null },
       );
     case 'failed':
-      return state.stage === 'failing' ? unchanged(state) : fail(state, event.cause);
+      return state.stage === 'failing' ? withoutEffects(state) : fail(state, event.cause);
     case 'time': {
       const { suspension } = state;
       const isLate = suspension !== null && event.nowMs >= suspension.untilMs;
-      return isLate ? fail(state, suspension.cause) : unchanged(state);
+      return isLate ? fail(state, suspension.cause) : withoutEffects(state);
     }
   }
 };

@@ -36,11 +36,11 @@ export const pollIntervalFor = ({ beatMs, pollMs }: MemberIntervals, facts: Poll
   // Root is about to request a renewal of the lock proof. That blocks no worker, so polling once
   // per heartbeat is fast enough.
   if (!isRoot && facts.isRenewalDue) return HEARTBEAT_MS;
-  const isAwaited = facts.isWaitingForPeers || (isRoot && facts.hasIdleWorkers);
+  const expectsUpdate = facts.isWaitingForPeers || (isRoot && facts.hasIdleWorkers);
   // Do not poll quickly while root is silent, because no update can arrive. The backoff alone would
   // not ensure this, since every change to the ledger resets it.
   const isRootSilent = largeView !== null && largeView.rootSilentMs > 2 * beatMs;
-  const initialMs = isAwaited && !isRootSilent ? WAITING_POLL_MS : BUSY_POLL_MS;
+  const initialMs = expectsUpdate && !isRootSilent ? WAITING_POLL_MS : BUSY_POLL_MS;
   const leastMs = Math.max(facts.floorMs, initialMs);
   // Cap the interval while inputs are being added, so that workers start promptly. News of the
   // first items takes three hops: from root to the master that owns their shard, back to root, and

@@ -46,7 +46,7 @@ export interface PeerState extends OwnState {
  *
  * `token` identifies the ballot, and `ledger` is the digest of the positions being voted on.
  */
-export type RootGate =
+export type RootBallotState =
   | { readonly state: 'open' }
   | { readonly state: 'preparing'; readonly token: string; readonly ledger: string }
   | { readonly state: 'committing'; readonly token: string; readonly ledger: string }
@@ -54,7 +54,7 @@ export type RootGate =
   | { readonly state: 'conflict'; readonly text: string };
 
 export interface RootStep {
-  readonly gate: RootGate;
+  readonly gate: RootBallotState;
   /** The ballot to write to root's register; undefined leaves it unchanged. */
   readonly ballot?: Ballot;
   /** True to freeze this master and false to unfreeze it; undefined leaves it unchanged. */
@@ -66,7 +66,7 @@ export interface RootStep {
  * if one is opened.
  */
 export const stepRoot = (
-  gate: RootGate,
+  gate: RootBallotState,
   self: OwnState,
   peers: readonly PeerState[],
   newToken: string,
@@ -85,7 +85,7 @@ export const stepRoot = (
 };
 
 const openBallot = (
-  gate: RootGate,
+  gate: RootBallotState,
   self: OwnState,
   peers: readonly PeerState[],
   token: string,
@@ -100,7 +100,7 @@ const openBallot = (
 };
 
 const countVotes = (
-  gate: Extract<RootGate, { state: 'preparing' }>,
+  gate: Extract<RootBallotState, { state: 'preparing' }>,
   self: OwnState,
   peers: readonly PeerState[],
 ): RootStep => {
@@ -122,7 +122,7 @@ const countVotes = (
 };
 
 const countCommits = (
-  gate: Extract<RootGate, { state: 'committing' }>,
+  gate: Extract<RootBallotState, { state: 'committing' }>,
   peers: readonly PeerState[],
 ): RootStep => {
   const retracted = peers.find(({ vote }) => vote?.token !== gate.token || !vote.idle);
@@ -141,15 +141,15 @@ const countCommits = (
  * - `prepared`: it has voted "yes" and is frozen.
  * - `committed`: it has confirmed root's commit.
  */
-export type PeerGate =
+export type PeerBallotState =
   | { readonly state: 'open'; readonly answered: string }
   | { readonly state: 'prepared'; readonly token: string; readonly ledger: string }
   | { readonly state: 'committed'; readonly token: string; readonly ledger: string };
 
-export const openPeerGate: PeerGate = { state: 'open', answered: '' };
+export const INITIAL_PEER_STATE: PeerBallotState = { state: 'open', answered: '' };
 
 export interface PeerStep {
-  readonly gate: PeerGate;
+  readonly gate: PeerBallotState;
   /** The vote to write to the peer's register; undefined leaves it unchanged. */
   readonly vote?: Vote;
   /** See `RootStep.freeze`. */
@@ -157,7 +157,11 @@ export interface PeerStep {
 }
 
 /** Advances a peer's state machine, given the ballot in root's register. */
-export const stepPeer = (gate: PeerGate, ballot: Ballot | null, self: OwnState): PeerStep => {
+export const stepPeer = (
+  gate: PeerBallotState,
+  ballot: Ballot | null,
+  self: OwnState,
+): PeerStep => {
   if (ballot === null || gate.state === 'committed') return { gate };
   if (gate.state === 'prepared') return stepPrepared(gate, ballot, self);
   if (ballot.verdict !== 'prepare' || ballot.token === gate.answered) return { gate };
@@ -171,14 +175,14 @@ export const stepPeer = (gate: PeerGate, ballot: Ballot | null, self: OwnState):
 };
 
 const stepPrepared = (
-  gate: Extract<PeerGate, { state: 'prepared' }>,
+  gate: Extract<PeerBallotState, { state: 'prepared' }>,
   ballot: Ballot,
   self: OwnState,
 ): PeerStep => {
   if (ballot.token !== gate.token) {
     // Root opened another ballot, and overwrote the abort of the previous one before this peer read
     // it.
-    const thawed: PeerGate = { state: 'open', answered: gate.token };
+    const thawed: PeerBallotState = { state: 'open', answered: gate.token };
     return { freeze: false, ...stepPeer(thawed, ballot, self) };
   }
   if (ballot.verdict === 'abort')

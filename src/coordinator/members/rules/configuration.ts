@@ -23,15 +23,16 @@ const OPTIONS = [
   'the options for retries and memory',
 ] as const;
 /** The options that `timingDigest` covers, in the order in which they appear in it. */
-const TIMING = ['--renew-interval', '--renew-jitter', '--renew-whole'];
+const TIMING_OPTIONS = ['--renew-interval', '--renew-jitter', '--renew-whole'];
 const DIGEST_DIGITS = 64;
 
-const digitsOf = (options: readonly string[]): number => Math.floor(DIGEST_DIGITS / options.length);
+const digitsPerOption = (options: readonly string[]): number =>
+  Math.floor(DIGEST_DIGITS / options.length);
 
 const digestOf = (options: readonly string[], values: readonly unknown[]): string =>
   values
     .map((value) => createHash('sha256').update(JSON.stringify(value)).digest('hex'))
-    .map((digest) => digest.slice(0, digitsOf(options)))
+    .map((digest) => digest.slice(0, digitsPerOption(options)))
     .join('')
     .padEnd(DIGEST_DIGITS, '0');
 
@@ -50,19 +51,23 @@ export const timingDigest = (timing: {
   readonly renewJitter: number;
   readonly renewWhole?: boolean;
 }): string =>
-  digestOf(TIMING, [timing.renewIntervalMs, timing.renewJitter, timing.renewWhole === true]);
+  digestOf(TIMING_OPTIONS, [
+    timing.renewIntervalMs,
+    timing.renewJitter,
+    timing.renewWhole === true,
+  ]);
 
 /**
  * A master's two digests: `configuration` from `sharedOptionsDigest`, and `timing` from
  * `timingDigest`.
  */
-interface Agreement {
+interface OptionDigests {
   readonly configuration: string;
   readonly timing: string;
 }
 
 const differing = (options: readonly string[], left: string, right: string): string[] => {
-  const digits = digitsOf(options);
+  const digits = digitsPerOption(options);
   return options.filter((_, index) => {
     const from = index * digits;
     return left.slice(from, from + digits) !== right.slice(from, from + digits);
@@ -70,10 +75,10 @@ const differing = (options: readonly string[], left: string, right: string): str
 };
 
 /** Names the options in which two masters differ. Returns null if they may work together. */
-export const differingOptions = (left: Agreement, right: Agreement): string | null => {
+export const differingOptions = (left: OptionDigests, right: OptionDigests): string | null => {
   const names = [
     ...differing(OPTIONS, left.configuration, right.configuration),
-    ...differing(TIMING, left.timing, right.timing),
+    ...differing(TIMING_OPTIONS, left.timing, right.timing),
   ];
   const last = names.pop();
   if (last === undefined) return null;

@@ -48,7 +48,7 @@ export const possibleGatherers = (
  * The second case matters if the gatherer has died. A candidate may have acknowledged only that
  * gatherer, and never its replacement.
  */
-export const gatheredEarlier = (
+export const findSilentCandidatesOfRun = (
   live: readonly string[],
   silent: readonly string[],
   hasAnswered: (candidate: string, other: string) => boolean,

@@ -17,12 +17,12 @@ export interface MemberIntervals {
  * The heartbeat interval as a fraction of the member TTL. A live master can thus miss several
  * heartbeats before it is presumed dead.
  */
-const BEAT_SHARE = 1 / 8;
+const BEAT_FRACTION = 1 / 8;
 export const BEAT_MS_MAX = 5_000;
 /** The longest polling interval, as a fraction of the heartbeat interval. */
-const POLL_SHARE = 2 / 3;
+const POLL_FRACTION = 2 / 3;
 /** A waiting master's polling interval, as a fraction of the time that it has waited so far. */
-const WAIT_SHARE = 1 / 8;
+const WAIT_FRACTION = 1 / 8;
 /**
  * The initial polling interval while all workers are busy, when updates matter only for progress
  * displays.
@@ -32,8 +32,8 @@ export const BUSY_POLL_MS = 1_000;
 /** `isReadLocal` is true if rereading a register needs no round trip to a server. */
 export const memberIntervalsFor = (memberTtlMs: number, isReadLocal: boolean): MemberIntervals => {
   if (isReadLocal) return { beatMs: HEARTBEAT_MS, pollMs: HEARTBEAT_MS };
-  const beatMs = Math.max(HEARTBEAT_MS, Math.min(BEAT_MS_MAX, memberTtlMs * BEAT_SHARE));
-  return { beatMs, pollMs: Math.max(HEARTBEAT_MS, beatMs * POLL_SHARE) };
+  const beatMs = Math.max(HEARTBEAT_MS, Math.min(BEAT_MS_MAX, memberTtlMs * BEAT_FRACTION));
+  return { beatMs, pollMs: Math.max(HEARTBEAT_MS, beatMs * POLL_FRACTION) };
 };
 
 /**
@@ -59,4 +59,4 @@ export const largeViewBeatMs = (masters: number, { pollMs }: MemberIntervals): n
 export const nextPollMs = (
   waitedMs: number,
   { leastMs, mostMs }: { readonly leastMs: number; readonly mostMs: number },
-): number => Math.min(mostMs, Math.max(leastMs, waitedMs * WAIT_SHARE));
+): number => Math.min(mostMs, Math.max(leastMs, waitedMs * WAIT_FRACTION));

@@ -32,13 +32,13 @@ export type FrameState = Omit<FrameBody, 'schema' | 'sequence'>;
 
 /** The state of a master that has just started and is in no view. */
 export const newFrameState = (
-  who: Pick<FrameState, 'run' | 'rank' | 'incarnation'>,
+  identity: Pick<FrameState, 'run' | 'rank' | 'incarnation'>,
 ): FrameState => ({
   epoch: '',
   view: 0,
-  run: who.run,
-  rank: who.rank,
-  incarnation: who.incarnation,
+  run: identity.run,
+  rank: identity.rank,
+  incarnation: identity.incarnation,
   heartbeat: 0,
   lifecycle: 'joining',
   contribution: null,
@@ -63,15 +63,15 @@ const BRACE = 0x7d;
  * `calls` field, which holds the RPC messages. During RPC traffic, this prefix rarely changes
  * between frames.
  */
-const heads = new WeakMap<FrameState, string>();
+const prefixCache = new WeakMap<FrameState, string>();
 
-const headOf = (frame: FrameState & Partial<Frame>): string => {
-  const known = heads.get(frame);
+const canonicalPrefixOf = (frame: FrameState & Partial<Frame>): string => {
+  const known = prefixCache.get(frame);
   if (known !== undefined) return known;
   const { calls: _calls, sequence: _sequence, digest: _digest, ...state } = frame;
-  const head = `${JSON.stringify({ schema: FRAME.schema, ...state }).slice(0, -1)},`;
-  heads.set(frame, head);
-  return head;
+  const prefix = `${JSON.stringify({ schema: FRAME.schema, ...state }).slice(0, -1)},`;
+  prefixCache.set(frame, prefix);
+  return prefix;
 };
 
 /**
@@ -79,11 +79,11 @@ const headOf = (frame: FrameState & Partial<Frame>): string => {
  * `calls` field.
  */
 export const canonicalFrameText = (state: FrameState, sequence: number, calls: string): string =>
-  `${headOf(state)}"calls":${calls},"sequence":${sequence}}`;
+  `${canonicalPrefixOf(state)}"calls":${calls},"sequence":${sequence}}`;
 
 /** Whether two frames from the same master are equal except for their RPC messages. */
 export const differOnlyInCalls = (a: Frame | null, b: Frame | null): boolean =>
-  a === b || (a !== null && b !== null && headOf(a) === headOf(b));
+  a === b || (a !== null && b !== null && canonicalPrefixOf(a) === canonicalPrefixOf(b));
 
 /**
  * Encodes a line of `capacity` bytes, or returns null if the frame does not fit. Callers may pass
@@ -134,7 +134,7 @@ const BLANK_PAGE = Buffer.alloc(REGISTER_PAGE_BYTES, SPACE);
  * Whether the rest of a line is only padding. Compares a page at a time, because a loop over bytes
  * would cost as much as decoding the frame.
  */
-const isPadded = (rest: Buffer): boolean => {
+const isOnlyPadding = (rest: Buffer): boolean => {
   const spaces = rest.at(-1) === NEWLINE ? rest.subarray(0, -1) : rest;
   for (let at = 0; at < spaces.length; at += REGISTER_PAGE_BYTES) {
     const page = spaces.subarray(at, at + REGISTER_PAGE_BYTES);
@@ -143,14 +143,16 @@ const isPadded = (rest: Buffer): boolean => {
   return true;
 };
 
-const isPadding = (byte: number): boolean => byte === SPACE || byte === NEWLINE || byte === 0;
+const isPaddingByte = (byte: number): boolean => byte === SPACE || byte === NEWLINE || byte === 0;
 
-/** Checks the padding of a line, and passes its text to `open`. Returns null if the line is blank. */
+/**
+ * Checks the padding of a line, and passes its text to `open`. Returns null if the line is blank.
+ */
 const parsePadded = <T>(line: Uint8Array, open: (text: string) => Opened<T>): Opened<T> | null => {
   const bytes = Buffer.from(line.buffer, line.byteOffset, line.byteLength);
   const end = bytes.lastIndexOf(BRACE) + 1;
-  if (end === 0 && bytes.every(isPadding)) return null;
-  if (!isPadded(bytes.subarray(end)))
+  if (end === 0 && bytes.every(isPaddingByte)) return null;
+  if (!isOnlyPadding(bytes.subarray(end)))
     return { ok: false, reason: 'unexpected bytes follow the record' };
   return open(bytes.toString('utf8', 0, end));
 };
@@ -180,15 +182,15 @@ export const parseLatestRecord = <T extends { digest: string; sequence: number }
  * digest of the whole text. Returns null if the fast path does not apply.
  */
 const parseSuccessor = (text: string, previous: Frame): Opened<Frame> | null => {
-  const head = headOf(previous);
-  if (text.slice(0, head.length) !== head) return null;
-  const rest = parseJson(`{${text.slice(head.length)}`) as Partial<Frame> | undefined;
+  const prefix = canonicalPrefixOf(previous);
+  if (text.slice(0, prefix.length) !== prefix) return null;
+  const rest = parseJson(`{${text.slice(prefix.length)}`) as Partial<Frame> | undefined;
   const { calls = null, sequence = 0, digest = '' } = rest ?? {};
   if (!Number.isSafeInteger(sequence) || sequence <= previous.sequence) return null;
   const tail = tryStringifyJson({ calls, sequence });
-  if (tail === null || sealCanonical(head + tail.slice(1)) !== text) return null;
+  if (tail === null || sealCanonical(prefix + tail.slice(1)) !== text) return null;
   const frame = { ...previous, calls, sequence, digest };
-  heads.set(frame, head);
+  prefixCache.set(frame, prefix);
   return { ok: true, value: frame, digest };
 };
 
@@ -198,10 +200,11 @@ const parseSuccessor = (text: string, previous: Frame): Opened<Frame> | null => 
  */
 export const decodeLine = (line: Uint8Array, previous: Frame | null = null): LineReading => {
   // Skip the fast path for a master without calls, which writes only when its state has changed.
-  const mayRepeat = previous !== null && previous.calls !== null;
+  const mayShareState = previous !== null && previous.calls !== null;
   const opened = parsePadded(
     line,
-    (text) => (mayRepeat ? parseSuccessor(text, previous) : null) ?? parseSealedRecord(text, FRAME),
+    (text) =>
+      (mayShareState ? parseSuccessor(text, previous) : null) ?? parseSealedRecord(text, FRAME),
   );
   if (opened === null) return { kind: 'blank' };
   return opened.ok

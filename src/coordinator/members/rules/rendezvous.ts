@@ -94,34 +94,34 @@ const describeCandidate = (roster: Roster): string =>
  * The decision to wait for a previous member to time out. A killed master cannot report its exit,
  * so only the TTL reveals it.
  */
-const awaitEnd = ({ member }: PreviousMember, { run }: View): RendezvousDecision => ({
+const waitForTimeout = ({ member }: PreviousMember, { run }: View): RendezvousDecision => ({
   kind: 'wait',
   why: `waiting up to --member-ttl to see whether ${describeMember(member)} of run ${run} is alive`,
   untilGone: true,
 });
 
-const otherEpoch = (held: string, wanted: string): string =>
-  `--epoch ${wanted} does not match the job in this directory, whose epoch is ${held}`;
+const describeEpochMismatch = (actual: string, wanted: string): string =>
+  `--epoch ${wanted} does not match the job in this directory, whose epoch is ${actual}`;
 
 const checkPreviousView = ({ previous, self }: RendezvousSnapshot): RendezvousDecision | null => {
   if (previous === null) return null;
   if (self.epoch !== '' && self.epoch !== previous.view.epoch)
-    return refuse('E_EPOCH', otherEpoch(previous.view.epoch, self.epoch));
+    return refuse('E_EPOCH', describeEpochMismatch(previous.view.epoch, self.epoch));
   const alive = previous.members.find((entry) => entry.state === 'alive');
   if (alive === undefined) return null;
-  const isAlive = `${describeMember(alive.member)} is still running`;
+  const aliveText = `${describeMember(alive.member)} is still running`;
   const text =
     previous.view.run === self.run
       ? `run ${self.run} has already started with all of its masters ` +
-        `(${previous.view.members.length}), and ${isAlive}`
-      : `the directory is in use by run ${previous.view.run}, in which ${isAlive}; ` +
+        `(${previous.view.members.length}), and ${aliveText}`
+      : `the directory is in use by run ${previous.view.run}, in which ${aliveText}; ` +
         'to join that run, use `flockstep master --join`';
   return refuse('E_IN_USE', text);
 };
 
-type Key = Pick<Roster, 'clusterKey'>;
+type WithClusterKey = Pick<Roster, 'clusterKey'>;
 
-const otherKey = (roster: Key, self: Key): string => {
+const describeKeyMismatch = (roster: WithClusterKey, self: WithClusterKey): string => {
   if (roster.clusterKey === '')
     return 'was started without --cluster-key, but this master was started with it';
   if (self.clusterKey === '')
@@ -129,10 +129,10 @@ const otherKey = (roster: Key, self: Key): string => {
   return 'has a different cluster key than this master; use identical key files';
 };
 
-const otherOptions = (options: string): string =>
+const describeOptionsMismatch = (options: string): string =>
   `was started with different options than this master: ${options} must be equal`;
 
-const otherLock = (theirs: LockOption = 'flock', own: LockOption = 'flock'): string =>
+const describeLockMismatch = (theirs: LockOption = 'flock', own: LockOption = 'flock'): string =>
   `uses --lock ${theirs}, but this master uses --lock ${own}; give all masters the same --lock`;
 
 const checkAgreement = (
@@ -148,13 +148,19 @@ const checkAgreement = (
       );
     const options = differingOptions(roster, self);
     if (options !== null)
-      return refuse('E_RENDEZVOUS', `${describeCandidate(roster)} ${otherOptions(options)}`);
+      return refuse(
+        'E_RENDEZVOUS',
+        `${describeCandidate(roster)} ${describeOptionsMismatch(options)}`,
+      );
     if (roster.clusterKey !== self.clusterKey)
-      return refuse('E_RENDEZVOUS', `${describeCandidate(roster)} ${otherKey(roster, self)}`);
+      return refuse(
+        'E_RENDEZVOUS',
+        `${describeCandidate(roster)} ${describeKeyMismatch(roster, self)}`,
+      );
     if (!locksAgree(roster.lock, self.lock))
       return refuse(
         'E_RENDEZVOUS',
-        `${describeCandidate(roster)} ${otherLock(roster.lock, self.lock)}`,
+        `${describeCandidate(roster)} ${describeLockMismatch(roster.lock, self.lock)}`,
       );
     if (roster.epoch !== self.epoch)
       return refuse(
@@ -188,17 +194,17 @@ export const decideJoin = ({
   requiresRun,
   lock = null,
 }: JoinSnapshot): RendezvousDecision => {
-  const alone: RendezvousDecision = { kind: 'propose', members: [memberOf(self, 0)] };
-  if (previous === null) return alone;
+  const startAlone: RendezvousDecision = { kind: 'propose', members: [memberOf(self, 0)] };
+  if (previous === null) return startAlone;
   const { view, members } = previous;
   if (self.epoch !== '' && self.epoch !== view.epoch)
-    return refuse('E_EPOCH', otherEpoch(view.epoch, self.epoch));
+    return refuse('E_EPOCH', describeEpochMismatch(view.epoch, self.epoch));
   const alive = members.find(({ state }) => state === 'alive');
   if (alive === undefined) {
     const unknown = members.find(({ state }) => state === 'unknown');
-    return unknown === undefined ? alone : awaitEnd(unknown, view);
+    return unknown === undefined ? startAlone : waitForTimeout(unknown, view);
   }
-  const they = `${describeMember(alive.member)} of run ${view.run}`;
+  const memberText = `${describeMember(alive.member)} of run ${view.run}`;
   if (requiresRun && view.run !== self.run)
     return refuse(
       'E_IN_USE',
@@ -207,11 +213,12 @@ export const decideJoin = ({
     );
   const { configuration } = view;
   const options = differingOptions({ configuration, timing: member?.timing ?? self.timing }, self);
-  if (options !== null) return refuse('E_RENDEZVOUS', `${they} ${otherOptions(options)}`);
+  if (options !== null)
+    return refuse('E_RENDEZVOUS', `${memberText} ${describeOptionsMismatch(options)}`);
   if (member !== null && member.clusterKey !== self.clusterKey)
-    return refuse('E_RENDEZVOUS', `${they} ${otherKey(member, self)}`);
+    return refuse('E_RENDEZVOUS', `${memberText} ${describeKeyMismatch(member, self)}`);
   if (lock !== null && !locksAgree(self.lock, lock))
-    return refuse('E_RENDEZVOUS', `${they} ${otherLock(lock, self.lock)}`);
+    return refuse('E_RENDEZVOUS', `${memberText} ${describeLockMismatch(lock, self.lock)}`);
   return { kind: 'wait', why: `waiting to be admitted by the masters of run ${view.run}` };
 };
 
@@ -234,14 +241,14 @@ export const compatibleJoiners = (
   candidates: readonly JoinerStatus[],
 ): JoinerStatus[] =>
   candidates.filter(({ roster, live, failed }) => {
-    const fits =
+    const optionsMatch =
       roster.configuration === view.configuration &&
       roster.timing === member.timing &&
       roster.clusterKey === member.clusterKey &&
       locksAgree(roster.lock, member.lock);
-    const ofEpoch = roster.epoch === '' || roster.epoch === view.epoch;
-    const isReadable = roster.schema === ROSTER.schema;
-    return isReadable && live && !failed && fits && ofEpoch;
+    const epochMatches = roster.epoch === '' || roster.epoch === view.epoch;
+    const schemaMatches = roster.schema === ROSTER.schema;
+    return schemaMatches && live && !failed && optionsMatch && epochMatches;
   });
 
 const checkRanks = (
@@ -282,7 +289,7 @@ export const decideRendezvous = (snapshot: RendezvousSnapshot): RendezvousDecisi
       why: `${live.length} of ${self.size} masters of run ${self.run} have started`,
     };
   const unknown = previous?.members.find((entry) => entry.state === 'unknown');
-  if (unknown !== undefined && previous !== null) return awaitEnd(unknown, previous.view);
+  if (unknown !== undefined && previous !== null) return waitForTimeout(unknown, previous.view);
   if (isFollowing) {
     const gatherer = self.rank === null ? 'another master' : 'rank 0';
     const why =

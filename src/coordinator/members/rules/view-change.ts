@@ -37,7 +37,7 @@ export interface ViewStatus {
 
 export type MembershipChange = Pick<View, 'members' | 'cause'>;
 
-const isDropped = (state: MemberState): boolean => state === 'gone' || state === 'lost';
+const isGoneOrLost = (state: MemberState): boolean => state === 'gone' || state === 'lost';
 
 /** True if no member stays active. The job then stops instead of changing its view [P-179]. */
 export const allLeave = (members: readonly MemberStatus[]): boolean =>
@@ -48,14 +48,14 @@ export const neededChange = (status: ViewStatus): MembershipChange | null => {
   const { members, joiners } = status;
   const areAllLeaving = allLeave(members);
   const isStaying = ({ state }: MemberStatus): boolean =>
-    !isDropped(state) && (areAllLeaving || state !== 'leaving');
+    !isGoneOrLost(state) && (areAllLeaving || state !== 'leaving');
   const staying = members.filter(isStaying);
-  const named = (states: readonly MemberState[]): string[] =>
+  const droppedIdsIn = (states: readonly MemberState[]): string[] =>
     members
       .filter((each) => !isStaying(each) && states.includes(each.state))
       .map(({ member }) => member.incarnation);
-  const left = named(['leaving', 'gone']);
-  const evicted = named(['lost']);
+  const left = droppedIdsIn(['leaving', 'gone']);
+  const evicted = droppedIdsIn(['lost']);
   const known = new Set(members.map(({ member }) => member.incarnation));
   const joined = areAllLeaving
     ? []
@@ -78,8 +78,8 @@ export const neededChange = (status: ViewStatus): MembershipChange | null => {
  * Each master delays its proposal in proportion to its position, so it steps in if those before it
  * fail to propose [P-173].
  */
-export const turnOf = (members: readonly MemberStatus[], incarnation: string): number => {
-  const live = members.filter(({ state }) => !isDropped(state));
+export const proposerPosition = (members: readonly MemberStatus[], incarnation: string): number => {
+  const live = members.filter(({ state }) => !isGoneOrLost(state));
   const order = [
     ...live.filter(({ state }) => state === 'here'),
     ...live.filter(({ state }) => state !== 'here'),

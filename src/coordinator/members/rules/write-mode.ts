@@ -102,7 +102,7 @@ export interface WriteModeRead {
 /**
  * Updates a mode's delays after a read in that mode, which either found the due frame or missed it.
  */
-const afterRead = (measurement: ModeDelay, { beganMs, sequence }: WriteModeRead): ModeDelay => {
+const updateDelay = (measurement: ModeDelay, { beganMs, sequence }: WriteModeRead): ModeDelay => {
   const shown = Math.max(measurement.shown, sequence);
   if (measurement.due === 0) return { ...measurement, shown };
   if (shown >= measurement.due)
@@ -121,7 +121,7 @@ const afterRead = (measurement: ModeDelay, { beganMs, sequence }: WriteModeRead)
  * Records that `sequence` is known to have been written in this mode, so that a read that misses it
  * counts as a delay.
  */
-const expect = (measurement: ModeDelay, sequence: number, sinceMs: number): ModeDelay =>
+const markDue = (measurement: ModeDelay, sequence: number, sinceMs: number): ModeDelay =>
   measurement.due > 0 || measurement.shown >= sequence
     ? measurement
     : { ...measurement, due: sequence, dueSinceMs: sinceMs };
@@ -137,35 +137,45 @@ export const recordRead = (
 ): WriteModeMeasurement => {
   const { way, sequence, uses, endedMs } = read;
   if (way === 'fresh-name') {
-    const freshName = afterRead(measurement.freshName, read);
+    const freshName = updateDelay(measurement.freshName, read);
     const inPlace =
-      uses === 'both' ? expect(measurement.inPlace, sequence, endedMs) : measurement.inPlace;
-    return compared({ ...measurement, freshName, inPlace }, endedMs);
+      uses === 'both' ? markDue(measurement.inPlace, sequence, endedMs) : measurement.inPlace;
+    return advanceComparison({ ...measurement, freshName, inPlace }, endedMs);
   }
-  const inPlace = afterRead(measurement.inPlace, read);
+  const inPlace = updateDelay(measurement.inPlace, read);
   if (uses === 'in-place' || sequence <= measurement.lastInPlace)
-    return compared({ ...measurement, inPlace }, endedMs);
+    return advanceComparison({ ...measurement, inPlace }, endedMs);
   const { lastInPlace } = measurement;
   const freshName =
-    lastInPlace === 0 ? measurement.freshName : expect(measurement.freshName, lastInPlace, endedMs);
-  return compared({ ...measurement, inPlace, freshName, lastInPlace: sequence }, endedMs);
+    lastInPlace === 0
+      ? measurement.freshName
+      : markDue(measurement.freshName, lastInPlace, endedMs);
+  return advanceComparison({ ...measurement, inPlace, freshName, lastInPlace: sequence }, endedMs);
 };
 
 /** Advances the comparison if a new frame has now been seen in both modes. */
-const compared = (measurement: WriteModeMeasurement, now: number): WriteModeMeasurement => {
-  const both = Math.min(measurement.inPlace.shown, measurement.freshName.shown);
-  if (both <= measurement.comparedTo) return measurement;
+const advanceComparison = (
+  measurement: WriteModeMeasurement,
+  now: number,
+): WriteModeMeasurement => {
+  const seenInBoth = Math.min(measurement.inPlace.shown, measurement.freshName.shown);
+  if (seenInBoth <= measurement.comparedTo) return measurement;
   const comparedFromMs = measurement.compared === 0 ? now : measurement.comparedFromMs;
-  return { ...measurement, compared: measurement.compared + 1, comparedTo: both, comparedFromMs };
+  return {
+    ...measurement,
+    compared: measurement.compared + 1,
+    comparedTo: seenInBoth,
+    comparedFromMs,
+  };
 };
 
-const isSettled = (measurement: WriteModeMeasurement, now: number): boolean =>
+const isComparisonComplete = (measurement: WriteModeMeasurement, now: number): boolean =>
   measurement.compared >= COMPARISON_FRAMES &&
   now - measurement.comparedFromMs >= COMPARISON_WINDOW_MS;
 
 const isLate = (measurements: readonly ModeDelay[]): boolean =>
   measurements.some(({ longestMs }) => longestMs >= WRITE_MODE_LATE_MS);
-const lateness = (measurements: readonly ModeDelay[]): number =>
+const totalDelayMs = (measurements: readonly ModeDelay[]): number =>
   measurements.reduce((sum, { totalMs, delayMs }) => sum + (totalMs + delayMs), 0);
 
 /** A reader's report, from its measurements of all writers that it reads. */
@@ -176,10 +186,11 @@ export const writeModeReport = (
   const inPlace = measurements.map((measurement) => measurement.inPlace);
   const freshName = measurements.map((measurement) => measurement.freshName);
   if (isLate(inPlace) && isLate(freshName))
-    return lateness(inPlace) > lateness(freshName) ? 'fresh-name' : 'in-place';
+    return totalDelayMs(inPlace) > totalDelayMs(freshName) ? 'fresh-name' : 'in-place';
   if (isLate(inPlace)) return 'fresh-name';
   if (isLate(freshName)) return 'in-place';
-  return measurements.length > 0 && measurements.every((measurement) => isSettled(measurement, now))
+  return measurements.length > 0 &&
+    measurements.every((measurement) => isComparisonComplete(measurement, now))
     ? 'either'
     : 'unknown';
 };

@@ -36,7 +36,7 @@ const sha256 = (domain: string, ...parts: readonly Uint8Array[]): Hex256 =>
 
 const ascii = (text: string): Buffer => Buffer.from(text, 'ascii');
 
-const raw = (token: Hex256): Buffer => {
+const digestBytes = (token: Hex256): Buffer => {
   check(isHex256(token), 'a hash input must be 64 lowercase hex characters');
   return Buffer.from(token, 'hex');
 };
@@ -80,7 +80,7 @@ export const lockRecord = (epoch: unknown): Uint8Array =>
 export const exchangeToken = (identity: Hex256, generation: unknown): Hex256 =>
   sha256(
     'symcc-cluster-lock-exchange-v2',
-    raw(identity),
+    digestBytes(identity),
     u64(isGeneration(generation) ? generation : 0n),
   );
 
@@ -89,7 +89,7 @@ export const exchangeToken = (identity: Hex256, generation: unknown): Hex256 =>
  * so a resumed job never mistakes old messages for new ones.
  */
 export const envelopeToken = (exchange: Hex256, viewDigest: Hex256): Hex256 =>
-  sha256('flockstep-exchange-v1', raw(exchange), raw(viewDigest));
+  sha256('flockstep-exchange-v1', digestBytes(exchange), digestBytes(viewDigest));
 
 /** The three numbers on which all masters must agree before the first renewal. */
 export interface RenewalTiming {
@@ -108,11 +108,11 @@ export const isRenewalTiming = (timing: RenewalTiming): boolean => {
     intervalSeconds >= 0 &&
     Number.isFinite(timeoutSeconds) &&
     timeoutSeconds > 0 &&
-    isJitter(intervalSeconds, jitterFraction)
+    isValidJitter(intervalSeconds, jitterFraction)
   );
 };
 
-const isJitter = (intervalSeconds: number, jitterFraction: number): boolean =>
+const isValidJitter = (intervalSeconds: number, jitterFraction: number): boolean =>
   Number.isFinite(jitterFraction) &&
   jitterFraction >= 0 &&
   jitterFraction <= JITTER_FRACTION_MAX &&
@@ -123,7 +123,7 @@ export const configurationFingerprint = (epoch: Hex256, timing: RenewalTiming): 
   check(isRenewalTiming(timing), 'the timing settings for lock proof renewal must be in range');
   return sha256(
     'symcc-cluster-lock-renewal-config-v1',
-    raw(epoch),
+    digestBytes(epoch),
     f64(timing.intervalSeconds),
     f64(timing.timeoutSeconds),
     // Adding +0 turns -0 into +0 and changes nothing else.
@@ -141,7 +141,12 @@ export const renewalRequestToken = (
     isGeneration(generation) && generation >= 1n,
     'lock proof renewals must be numbered from 1',
   );
-  return sha256('symcc-cluster-lock-renewal-v2', raw(epoch), u64(generation), raw(fingerprint));
+  return sha256(
+    'symcc-cluster-lock-renewal-v2',
+    digestBytes(epoch),
+    u64(generation),
+    digestBytes(fingerprint),
+  );
 };
 
 /** The digest (J_g) from which the jitter of generation g is derived. */
@@ -150,7 +155,7 @@ export const jitterDigest = (epoch: Hex256, generation: Generation): Hex256 => {
     isGeneration(generation) && generation >= 1n,
     'lock proof renewals must be numbered from 1',
   );
-  return sha256('symcc-cluster-lock-renewal-jitter-v1', raw(epoch), u64(generation));
+  return sha256('symcc-cluster-lock-renewal-jitter-v1', digestBytes(epoch), u64(generation));
 };
 
 /** The largest representable number below the positive `value`. */
@@ -173,14 +178,14 @@ export const delayFromDigest = (
   check(
     Number.isFinite(intervalSeconds) &&
       intervalSeconds >= 0 &&
-      isJitter(intervalSeconds, jitterFraction),
+      isValidJitter(intervalSeconds, jitterFraction),
     'the renewal interval and jitter must be in range',
   );
-  const unit = Number(raw(digest).readBigUInt64BE(0) >> 11n) / 2 ** 53;
+  const randomFraction = Number(digestBytes(digest).readBigUInt64BE(0) >> 11n) / 2 ** 53;
   const upper = intervalSeconds * (1 + jitterFraction);
   if (intervalSeconds === 0 || jitterFraction === 0 || upper === intervalSeconds)
     return intervalSeconds;
-  const delay = intervalSeconds * (1 + jitterFraction * unit);
+  const delay = intervalSeconds * (1 + jitterFraction * randomFraction);
   return delay >= upper ? nextBelow(upper) : delay;
 };
 
@@ -236,7 +241,7 @@ export const proofTranscript = (facts: TranscriptFacts): Hex256 => {
   });
   return sha256(
     'symcc-cluster-lock-proof-transcript-v1',
-    raw(facts.epoch),
+    digestBytes(facts.epoch),
     ...counts.map(u64),
     ...members,
     ...facts.representatives.map(u64),

@@ -30,7 +30,7 @@ import {
 } from './phases.ts';
 import { EVIDENCE_KEPT_MAX } from '../../../base/records/limits.ts';
 import { EVIDENCE } from '../../../base/records/record-kinds.ts';
-import { isClient, type ProofResult, COUNT_NAMES } from './result.ts';
+import { isClientId, type ProofResult, COUNT_NAMES } from './result.ts';
 import { operationsFor } from '../../../base/ports/identity.ts';
 import { boundedText } from '../../../base/strings/error-text.ts';
 import { verifyVisibility, type Visibility } from './visibility.ts';
@@ -49,26 +49,26 @@ export const NO_FACTS: HostFacts = {
  */
 const FACT_BYTES_MAX = { name: 100, path: 200, options: 400 };
 
-const withinBytes = (text: string, bytesMax: number): string => {
+const truncateToJsonBytes = (text: string, bytesMax: number): string => {
   let cut = boundedText(text);
   while (Buffer.byteLength(JSON.stringify(cut)) > bytesMax) cut = boundedText(cut.slice(0, -1));
   return cut;
 };
 
 /** Rounds to microseconds, which keeps the record short. */
-const milliseconds = (value: number): number => Math.round(Math.max(0, value) * 1000) / 1000;
+const roundToMicroseconds = (value: number): number => Math.round(Math.max(0, value) * 1000) / 1000;
 
 export const factsPayload = (rank: number, facts: HostFacts): PayloadFacts => ({
   schema: 'flockstep-payload-facts-v1',
   rank,
-  host: withinBytes(facts.host, FACT_BYTES_MAX.name),
-  kernel: withinBytes(facts.kernel, FACT_BYTES_MAX.name),
+  host: truncateToJsonBytes(facts.host, FACT_BYTES_MAX.name),
+  kernel: truncateToJsonBytes(facts.kernel, FACT_BYTES_MAX.name),
   mount: {
-    type: withinBytes(facts.mount.type, FACT_BYTES_MAX.name),
-    source: withinBytes(facts.mount.source, FACT_BYTES_MAX.path),
-    options: withinBytes(facts.mount.options, FACT_BYTES_MAX.options),
+    type: truncateToJsonBytes(facts.mount.type, FACT_BYTES_MAX.name),
+    source: truncateToJsonBytes(facts.mount.source, FACT_BYTES_MAX.path),
+    options: truncateToJsonBytes(facts.mount.options, FACT_BYTES_MAX.options),
   },
-  roundTripMs: milliseconds(facts.roundTripMs ?? 0),
+  roundTripMs: roundToMicroseconds(facts.roundTripMs ?? 0),
   ...(facts.lock === undefined ? {} : { lock: facts.lock }),
 });
 
@@ -137,10 +137,10 @@ export const evidenceOf = (sources: EvidenceSources): Omit<Evidence, 'digest'> =
     operations: [...(result.capability?.operations ?? [])],
     phases: result.phases.map(({ phase, localMs, elapsedMs }) => ({
       phase,
-      localMs: milliseconds(localMs),
-      elapsedMs: milliseconds(elapsedMs),
+      localMs: roundToMicroseconds(localMs),
+      elapsedMs: roundToMicroseconds(elapsedMs),
     })),
-    elapsedMs: milliseconds(result.elapsedMs),
+    elapsedMs: roundToMicroseconds(result.elapsedMs),
     visibility: sources.visibility,
     transcript: result.transcript,
     error: result.error,
@@ -158,7 +158,7 @@ export const sealEvidence = (sources: EvidenceSources): Uint8Array => {
 /** Tolerance for comparing two rounded durations. */
 const ROUNDING_MS = 0.002;
 
-const listed = (values: readonly unknown[]): string => `[${values.join(', ')}]`;
+const formatList = (values: readonly unknown[]): string => `[${values.join(', ')}]`;
 
 /** Checks the fields that are derived from the list of members. */
 const topologyFindings = (record: Evidence, topology: Topology): string[] => {
@@ -171,7 +171,7 @@ const topologyFindings = (record: Evidence, topology: Topology): string[] => {
   if (!isDeepStrictEqual(representatives, topology.representatives))
     found.push(
       `the field 'representatives' must list the lowest rank on each client, ` +
-        `${listed(topology.representatives)}, but lists ${listed(representatives)}`,
+        `${formatList(topology.representatives)}, but lists ${formatList(representatives)}`,
     );
   if (record.clients !== topology.representatives.length)
     found.push(
@@ -184,10 +184,10 @@ const topologyFindings = (record: Evidence, topology: Topology): string[] => {
         `but the member list implies ${synthetic}`,
     );
   const kernels = new Map<string, string>();
-  for (const { rank, client, kernel, synthetic: injected } of members) {
+  for (const { rank, client, kernel, synthetic: isSynthetic } of members) {
     // Masters on a real client share a kernel, so their versions must match. That need not hold for
     // a synthetic test identity.
-    if (injected || client === '' || kernel === '') continue;
+    if (isSynthetic || client === '' || kernel === '') continue;
     const known = kernels.get(client) ?? kernel;
     if (known !== kernel)
       found.push(
@@ -261,18 +261,20 @@ const verifiedFindings = (record: Evidence, topology: Topology): string[] => {
     found.push('a verified proof requires at least two clients');
   if (!areHoldersOf(holders, topology.representatives, BigInt(record.generation)))
     found.push(
-      `the ranks that held the lock, ${listed(holders)}, are not the ones scheduled to test it`,
+      `the ranks that held the lock, ${formatList(holders)}, are not the ones scheduled to test it`,
     );
-  if (!record.members.every(({ client }) => isClient(client)))
+  if (!record.members.every(({ client }) => isClientId(client)))
     found.push('a verified proof requires a client id for every member');
   if (record.ways.length === 0 || new Set(record.ways).size !== record.ways.length)
     found.push(
       `the field 'ways' of a verified proof must list at least one read method and no ` +
-        `duplicates, but lists ${listed(record.ways)}`,
+        `duplicates, but lists ${formatList(record.ways)}`,
     );
   const missing = operationsFor(record.lock).filter((name) => !record.operations.includes(name));
   if (missing.length > 0)
-    found.push(`the proof is marked as verified, but lacks the local checks ${listed(missing)}`);
+    found.push(
+      `the proof is marked as verified, but lacks the local checks ${formatList(missing)}`,
+    );
   if (record.error !== '') found.push('the proof is marked as verified, but records an error');
   found.push(...phaseFindings(record, phases));
   if (record.members.length === 0 || BigInt(record.generation) > GENERATION_MAX) return found;
@@ -297,16 +299,14 @@ const verifiedFindings = (record: Evidence, topology: Topology): string[] => {
 const unverifiedFindings = (record: Evidence, topology: Topology): string[] => {
   const found = countFindings(record, NO_COUNTS);
   if (record.scope !== 'same-client-v1')
-    found.push(
-      `the 'scope' field of a single-client proof cannot be '${record.scope}'`,
-    );
+    found.push(`the 'scope' field of a single-client proof cannot be '${record.scope}'`);
   if (topology.representatives.length !== 1)
     found.push(
       `a proof with ${topology.representatives.length} clients must be marked as verified or failed`,
     );
   if (record.ways.length > 0)
     found.push(
-      `the proof is not marked as verified, but its 'ways' field lists ${listed(record.ways)}`,
+      `the proof is not marked as verified, but its 'ways' field lists ${formatList(record.ways)}`,
     );
   if (record.transcript !== '')
     found.push("the proof is not marked as verified, but its 'transcript' field is not empty");
@@ -343,15 +343,15 @@ export const verifyEvidence = (record: Evidence): string[] => {
   if (record.members.length > 0 && !record.members.some(({ rank }) => rank === record.writer))
     found.push(`the proof was recorded by rank ${record.writer}, which is not a member`);
   if (record.ways.some((way) => !READ_METHODS.includes(way)))
-    found.push(`the field 'ways' lists an unknown read method: ${listed(record.ways)}`);
-  const kind = record.verified
+    found.push(`the field 'ways' lists an unknown read method: ${formatList(record.ways)}`);
+  const outcomeFindings = record.verified
     ? verifiedFindings
     : record.clean
       ? unverifiedFindings
       : failedFindings;
   if (record.visibility !== null)
     found.push(...verifyVisibility(record.visibility, record.representatives));
-  return [...found, ...kind(record, topology), ...timeFindings(record)];
+  return [...found, ...outcomeFindings(record, topology), ...timeFindings(record)];
 };
 
 /**

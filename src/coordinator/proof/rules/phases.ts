@@ -75,7 +75,7 @@ export const topologyOf = (members: readonly ProofMember[]): Topology => {
 };
 
 /** True if the ranks ascend strictly and contain the local one. */
-export const isExpectedTopology = (ranks: readonly number[], localRank: number): boolean =>
+export const areValidRanks = (ranks: readonly number[], localRank: number): boolean =>
   ranks.length > 0 &&
   ranks.every((rank, index) => {
     const prior = index === 0 ? -1 : (ranks[index - 1] as number);
@@ -109,16 +109,16 @@ export const locksOf = (
 ): ProofLock[] => {
   const { length } = representatives;
   if (length < 2) return [];
-  const turn = 1 + Number(generation % BigInt(length - 1));
-  const parts = isWhole || generation === 0n ? 1 : Math.ceil(length / LOCK_HOLDERS_MAX);
-  const part = Number(generation % BigInt(parts));
+  const rotation = 1 + Number(generation % BigInt(length - 1));
+  const groupCount = isWhole || generation === 0n ? 1 : Math.ceil(length / LOCK_HOLDERS_MAX);
+  const activeGroup = Number(generation % BigInt(groupCount));
   return representatives
     .map((holder, index) => ({
-      file: (index + length - turn) % length,
+      file: (index + length - rotation) % length,
       holder,
       successor: representatives[(index + 1) % length] as number,
     }))
-    .filter((_, index) => index % parts === part);
+    .filter((_, index) => index % groupCount === activeGroup);
 };
 
 /**
@@ -149,8 +149,8 @@ export const freeLockOwnersOf = (
 ): number[] => {
   const index = representatives.indexOf(rank);
   if (index < 0) return [];
-  const before = representatives.at(index - 1);
-  const client = members.find((member) => member.rank === before)?.client;
+  const previousRank = representatives.at(index - 1);
+  const client = members.find((member) => member.rank === previousRank)?.client;
   return members.filter((member) => member.client === client).map((member) => member.rank);
 };
 
@@ -200,7 +200,7 @@ export const phaseNamesOf = (kind?: LockKind): readonly string[] => [
 export const PHASE_NAMES = phaseNamesOf('flock');
 
 /** File system calls per master: for each lock (open, read, try, close) and for each exchange. */
-const CALLS = { lock: 4, exchange: 6 };
+const FILE_CALLS_PER = { lock: 4, exchange: 6 };
 /** Safety factor, because all masters use the same server at the same time. */
 const LOAD_FACTOR = 4;
 
@@ -212,8 +212,8 @@ export const proofMs = (
   { locks, masters }: { readonly locks: number; readonly masters: number },
   roundTripMs: number,
 ): number => {
-  const exchange = CALLS.exchange + Math.floor(masters / READS_AT_ONCE);
-  return LOAD_FACTOR * roundTripMs * (CALLS.lock * locks + exchange * PHASE_NAMES.length);
+  const exchange = FILE_CALLS_PER.exchange + Math.floor(masters / READS_AT_ONCE);
+  return LOAD_FACTOR * roundTripMs * (FILE_CALLS_PER.lock * locks + exchange * PHASE_NAMES.length);
 };
 
 export interface Counts {
@@ -297,21 +297,21 @@ export const evaluateMembership = (
   const failed = records.find(({ localProbeOk }) => !localProbeOk);
   if (failed !== undefined)
     return {
-      ...refuse(phaseFailure(failed.rank, 'local probe', reason(failed.localError))),
+      ...refuse(phaseFailure(failed.rank, 'local probe', reasonOrDefault(failed.localError))),
       members,
     };
   const topology = topologyOf(members);
   const locks = locksOf(topology.representatives, generation, isWhole);
-  const nothing = {
+  const initialProgress = {
     counts: NO_COUNTS,
     ways: READ_METHODS,
     nonceFiles: new Map(),
     nonces: new Map(),
   };
-  return { ok: true, progress: { topology, locks, ...nothing } };
+  return { ok: true, progress: { topology, locks, ...initialProgress } };
 };
 
-const reason = (error: string): string => (error === '' ? 'no reason given' : error);
+const reasonOrDefault = (error: string): string => (error === '' ? 'no reason given' : error);
 
 /**
  * Evaluates a phase. A malformed message is reported first, then the lowest rank's failure.
@@ -326,23 +326,27 @@ export const evaluatePhase = (
   if (payloads.length !== topology.members.length) return refuse(INCOMPLETE_RESPONSE);
   // In each phase, only certain masters announce a value in `nonce`, or report read methods in
   // `ways`. Their success messages must fill in that field, and all others must leave it empty.
-  const announce = new Set(phase === 'prepare' ? topology.representatives : []);
-  if (phase === 'released') for (const { holder } of locks) announce.add(holder);
-  if (phase === RACE) for (const { rank } of topology.members) announce.add(rank);
-  const read = new Set(phase === 'reacquired' ? locks.map(({ successor }) => successor) : []);
+  const announcingRanks = new Set(phase === 'prepare' ? topology.representatives : []);
+  if (phase === 'released') for (const { holder } of locks) announcingRanks.add(holder);
+  if (phase === RACE) for (const { rank } of topology.members) announcingRanks.add(rank);
+  const readingRanks = new Set(
+    phase === 'reacquired' ? locks.map(({ successor }) => successor) : [],
+  );
   const messages: PayloadPhase[] = [];
   for (const [index, { rank }] of topology.members.entries()) {
     const message = payloads[index];
     if (!isPayloadPhase(message) || message.rank !== rank) return malformed(rank);
     if (new Set(message.ways).size !== message.ways.length) return malformed(rank);
-    if ((message.nonce !== '') !== (message.ok && announce.has(rank))) return malformed(rank);
-    if (message.ways.length > 0 !== (message.ok && read.has(rank))) return malformed(rank);
+    if ((message.nonce !== '') !== (message.ok && announcingRanks.has(rank)))
+      return malformed(rank);
+    if (message.ways.length > 0 !== (message.ok && readingRanks.has(rank))) return malformed(rank);
     messages.push(message);
   }
   const failures = messages.filter(({ ok }) => !ok);
   const failed =
     failures.find(({ error }) => !isUnanswered(decodeProofFailure(error))) ?? failures[0];
-  if (failed !== undefined) return refuse(phaseFailure(failed.rank, phase, reason(failed.error)));
+  if (failed !== undefined)
+    return refuse(phaseFailure(failed.rank, phase, reasonOrDefault(failed.error)));
   return advance(progress, phase, messages);
 };
 
@@ -353,7 +357,7 @@ const advance = (
   messages: readonly PayloadPhase[],
 ): PhaseEvaluation<{ readonly progress: ProofProgress }> => {
   const { counts, locks } = progress;
-  const moved = (change: Partial<ProofProgress>): { ok: true; progress: ProofProgress } => ({
+  const passWith = (change: Partial<ProofProgress>): { ok: true; progress: ProofProgress } => ({
     ok: true,
     progress: { ...progress, ...change },
   });
@@ -363,39 +367,39 @@ const advance = (
   switch (phase) {
     case 'prepare':
       return new Set(announced.values()).size === announced.size
-        ? moved({ nonceFiles: announced })
+        ? passWith({ nonceFiles: announced })
         : refuse('two masters announced the same nonce file');
     case RACE: {
       // In this phase, a message's `nonce` field holds the rank that its sender saw win the race.
       // All masters must have seen the same winner.
       const winners = new Set(announced.values()).size;
       return winners === 1
-        ? moved({})
+        ? passWith({})
         : refuse(`${NAME_WON_TWICE}: ${winners} masters won the race`);
     }
     case 'excluded': {
       // Each lock was tried by every master except its holder.
       const contentionChecks = locks.length * messages.length - locks.length;
-      return moved({ counts: { ...counts, contentionChecks } });
+      return passWith({ counts: { ...counts, contentionChecks } });
     }
     case 'released':
-      return moved({ nonces: announced });
+      return passWith({ nonces: announced });
     case 'reacquired': {
-      const read = messages.filter((message) => message.ways.length > 0);
+      const readerMessages = messages.filter((message) => message.ways.length > 0);
       const ways = READ_METHODS.filter((way) =>
-        read.every((message) => message.ways.includes(way)),
+        readerMessages.every((message) => message.ways.includes(way)),
       );
       if (ways.length === 0) return refuse('no way of reading was current under every lock');
-      const { length } = read;
+      const { length } = readerMessages;
       const taken = { rounds: length, releaseChecks: length, visibilityChecks: length };
-      return moved({ ways, counts: { ...counts, ...taken } });
+      return passWith({ ways, counts: { ...counts, ...taken } });
     }
     case 'namespace-identity-closed':
-      return moved({ counts: { ...counts, identityChecks: messages.length } });
+      return passWith({ counts: { ...counts, identityChecks: messages.length } });
     case 'open':
     case 'held':
     case 'attested':
-      return moved({});
+      return passWith({});
   }
 };
 
@@ -418,7 +422,7 @@ export const evaluateTranscripts = (
   }
   const failed = records.find(({ ok }) => !ok);
   if (failed !== undefined)
-    return refuse(phaseFailure(failed.rank, TRANSCRIPT_COMMIT, reason(failed.error)));
+    return refuse(phaseFailure(failed.rank, TRANSCRIPT_COMMIT, reasonOrDefault(failed.error)));
   const generation = own.generation.toString();
   const agreed = records.every(
     (record) => record.generation === generation && record.transcript === own.transcript,

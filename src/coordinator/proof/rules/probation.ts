@@ -55,7 +55,7 @@ const hostOf = ({ hosts }: ProbationFacts, rank: number): string =>
   hosts.get(rank)?.host || 'without a name';
 
 /** The likely cause of the failure, based only on the mounts of `ranks`. */
-const suspicionBy = (
+const suspicionFromMounts = (
   { hosts }: ProbationFacts,
   ranks: readonly number[],
   failure: ProofFailure,
@@ -73,16 +73,19 @@ const onHost = (host: string, rank: number): string =>
  * Describes the likely cause when all members share one client. Only two mounts are then involved,
  * and either could be the faulty one.
  */
-const causeBetweenTwo = (facts: ProbationFacts, failure: ProofFailure): string | null => {
-  const [ofCandidate, ofRoot] = [CANDIDATE, EXAMINER].map(
-    (rank) => suspicionBy(facts, [rank], failure)?.code,
+const describeCauseBetweenTwoMounts = (
+  facts: ProbationFacts,
+  failure: ProofFailure,
+): string | null => {
+  const [candidateCause, rootCause] = [CANDIDATE, EXAMINER].map(
+    (rank) => suspicionFromMounts(facts, [rank], failure)?.code,
   );
-  const suspicion = suspicionBy(facts, [CANDIDATE, EXAMINER], failure);
-  return suspicionText(suspicion, ofCandidate === ofRoot ? () => 'on either host' : onHost);
+  const suspicion = suspicionFromMounts(facts, [CANDIDATE, EXAMINER], failure);
+  return suspicionText(suspicion, candidateCause === rootCause ? () => 'on either host' : onHost);
 };
 
 /** Whether a mount option of this side keeps every permitted lock type local to its host. */
-const isLocalByOption = ({ hosts, preference }: ProbationFacts, rank: number): boolean => {
+const hasLocalOnlyLocks = ({ hosts, preference }: ProbationFacts, rank: number): boolean => {
   const mount = hosts.get(rank)?.mount;
   return mount !== undefined && optionThatKeepsLocal(mount, preference) !== null;
 };
@@ -92,7 +95,7 @@ const isLocalByOption = ({ hosts, preference }: ProbationFacts, rank: number): b
  * rather than root's, is at fault.
  */
 export const mayBeRootsFault = (facts: ProbationFacts, failure: ProofFailure): boolean =>
-  facts.clients === 1 && failure.kind === 'granted-twice' && !isLocalByOption(facts, CANDIDATE);
+  facts.clients === 1 && failure.kind === 'granted-twice' && !hasLocalOnlyLocks(facts, CANDIDATE);
 
 /**
  * Describes whether the candidate's mount or root's is probably at fault, when all members are on
@@ -100,14 +103,14 @@ export const mayBeRootsFault = (facts: ProbationFacts, failure: ProofFailure): b
  * Handing the job to the candidate might not help, because every host's mount may have the same
  * fault.
  */
-const suspectOfTwo = (facts: ProbationFacts, failure: ProofFailure): string => {
+const describeSuspectMount = (facts: ProbationFacts, failure: ProofFailure): string => {
   const root = hostOf(facts, EXAMINER);
   const remedy = 'stop the job and restart it without that host';
-  if (isLocalByOption(facts, CANDIDATE))
-    return isLocalByOption(facts, EXAMINER)
+  if (hasLocalOnlyLocks(facts, CANDIDATE))
+    return hasLocalOnlyLocks(facts, EXAMINER)
       ? 'both mounts are at fault'
       : "the joining host's mount is at fault";
-  if (isLocalByOption(facts, EXAMINER)) return `the mount of ${root} is at fault, so ${remedy}`;
+  if (hasLocalOnlyLocks(facts, EXAMINER)) return `the mount of ${root} is at fault, so ${remedy}`;
   if (mayBeRootsFault(facts, failure) && facts.failedClients > 1)
     return (
       `${facts.failedClients} clients have failed the lock test with ${root}; ` +
@@ -122,13 +125,13 @@ const refusalText = (facts: ProbationFacts, failure: ProofFailure, detail: strin
     facts.clients > 1
       ? [
           `${refused}: it failed a lock test that the running masters passed (${detail})`,
-          suspicionText(suspicionBy(facts, [CANDIDATE], failure), onHost),
+          suspicionText(suspicionFromMounts(facts, [CANDIDATE], failure), onHost),
         ]
       : [
           `${refused}: locks do not work between it and host ${hostOf(facts, EXAMINER)} ` +
             `(${detail})`,
-          suspectOfTwo(facts, failure),
-          causeBetweenTwo(facts, failure),
+          describeSuspectMount(facts, failure),
+          describeCauseBetweenTwoMounts(facts, failure),
         ];
   return parts.filter((part) => part !== null).join('; ');
 };
@@ -145,11 +148,17 @@ export const decideProbation = (
   if (clean) return { kind: 'passed', lock };
   const failure = decodeProofFailure(error);
   const { rank, phase = '' } = failure.origin ?? {};
-  const isOfRoot = rank === EXAMINER;
-  const isRootsOwn = isOfRoot && !SHARED_PHASES.has(phase);
+  const isReportedByRoot = rank === EXAMINER;
+  const isRootsOwnFailure = isReportedByRoot && !SHARED_PHASES.has(phase);
   const hasLostLocks = phase === ATTESTATION || failure.kind === 'lock-process-lost';
-  if (isSilent || isSlow(failure) || failure.kind === 'full-disk' || hasLostLocks || isRootsOwn)
+  if (
+    isSilent ||
+    isSlow(failure) ||
+    failure.kind === 'full-disk' ||
+    hasLostLocks ||
+    isRootsOwnFailure
+  )
     return { kind: 'undecided', why: error };
-  const detail = `${isOfRoot ? 'a member reported: ' : ''}${failure.detail.replace(/ \(master \d[^)]*\)/, '')}`;
+  const detail = `${isReportedByRoot ? 'a member reported: ' : ''}${failure.detail.replace(/ \(master \d[^)]*\)/, '')}`;
   return { kind: 'refused', text: refusalText(facts, failure, detail) };
 };

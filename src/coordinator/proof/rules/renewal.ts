@@ -99,7 +99,7 @@ export const initialRenewalState = (
 });
 
 /** Newest generation that has begun. */
-export const newestOf = ({ generation, isInFlight }: RenewalState): Generation =>
+export const newestGenerationOf = ({ generation, isInFlight }: RenewalState): Generation =>
   isInFlight ? generation + 1n : generation;
 
 /**
@@ -152,8 +152,10 @@ export const validateRenewalRequest = (state: RenewalState, request: unknown): s
   if (!isRenewalRequest(request)) return 'the request is malformed';
   const expected = nextRequest(state);
   const fields = Object.keys(expected) as (keyof RenewalRequest)[];
-  const other = fields.find((field) => request[field] !== expected[field]);
-  return other === undefined ? null : `the request's '${other}' field has an unexpected value`;
+  const mismatchedField = fields.find((field) => request[field] !== expected[field]);
+  return mismatchedField === undefined
+    ? null
+    : `the request's '${mismatchedField}' field has an unexpected value`;
 };
 
 export const begun = (state: RenewalState): RenewalState => ({ ...state, isInFlight: true });
@@ -243,7 +245,7 @@ export const renewalMetrics = (
     nextScheduledIntervalSeconds: state.nextDelaySeconds,
     timeoutSeconds,
     generation: state.generation.toString(),
-    inFlightGeneration: state.isInFlight ? newestOf(state).toString() : '0',
+    inFlightGeneration: state.isInFlight ? newestGenerationOf(state).toString() : '0',
     attempts: successes + failures,
     successes,
     failures,
@@ -251,15 +253,15 @@ export const renewalMetrics = (
     lastElapsedSeconds: state.lastElapsedSeconds,
     earlier: {
       views: before === null ? 0 : before.earlier.views + 1,
-      attempts: sumOf(before, 'attempts'),
-      successes: sumOf(before, 'successes'),
-      failures: sumOf(before, 'failures'),
-      totalElapsedSeconds: sumOf(before, 'totalElapsedSeconds'),
+      attempts: totalOverEarlierViews(before, 'attempts'),
+      successes: totalOverEarlierViews(before, 'successes'),
+      failures: totalOverEarlierViews(before, 'failures'),
+      totalElapsedSeconds: totalOverEarlierViews(before, 'totalElapsedSeconds'),
     },
   };
 };
 
-const sumOf = (
+const totalOverEarlierViews = (
   before: RenewalMetrics | null,
   field: 'attempts' | 'successes' | 'failures' | 'totalElapsedSeconds',
 ): number => (before === null ? 0 : before.earlier[field] + before[field]);

@@ -27,7 +27,7 @@ import { LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
 
 const CLIENT_CHARACTERS_MAX = 255;
 
-export const isClient = (value: unknown): value is string =>
+export const isClientId = (value: unknown): value is string =>
   typeof value === 'string' &&
   value !== '' &&
   // The limit is in Unicode code points. `length` counts UTF-16 code units, which is never less, so
@@ -66,7 +66,7 @@ export const preconditionError = (given: Preconditions): string | null => {
   if (!isHex256(given.epoch)) return 'invalid work epoch';
   if (!isGeneration(given.generation)) return 'invalid cluster lock generation';
   if (given.localError !== '') return boundedText(given.localError);
-  if (!isClient(given.client)) return 'invalid client identity';
+  if (!isClientId(given.client)) return 'invalid client identity';
   const { capability } = given;
   if (capability === null || capability === undefined)
     return 'local filesystem capability is unavailable';
@@ -78,18 +78,18 @@ export const preconditionError = (given: Preconditions): string | null => {
 };
 
 /** Describes how two mounts differ, leaving out the options that they share. */
-const changedOptions = (before: string, after: string): string => {
+const describeOptionChanges = (before: string, after: string): string => {
   const optionsOf = (text: string): string[] => text.split(/[ ,]/);
-  const only = (text: string, other: string): string =>
+  const optionsOnlyIn = (text: string, other: string): string =>
     optionsOf(text)
       .filter((option) => !optionsOf(other).includes(option))
       .join(',') || 'nothing';
-  return `had ${only(before, after)}, has ${only(after, before)}`;
+  return `had ${optionsOnlyIn(before, after)}, has ${optionsOnlyIn(after, before)}`;
 };
 
 /**
- * Describes how the job's directories differ from those that were probed at startup, or returns null
- * if they match.
+ * Describes how the job's directories differ from those that were probed at startup, or returns
+ * null if they match.
  */
 export const describeRootMismatch = (
   expected: readonly RootIdentity[],
@@ -100,13 +100,13 @@ export const describeRootMismatch = (
     if (current?.device === root.device && current.inode === root.inode) {
       if ((current.mount ?? '') === (root.mount ?? '')) continue;
       return boundedText(
-        `${root.label} ${LOCK_TEXTS.remounted}: ${changedOptions(root.mount ?? '', current.mount ?? '')}`,
+        `${root.label} ${LOCK_TEXTS.remounted}: ${describeOptionChanges(root.mount ?? '', current.mount ?? '')}`,
       );
     }
-    const text = (identity: RootIdentity | undefined): string =>
+    const formatIdentity = (identity: RootIdentity | undefined): string =>
       identity === undefined ? 'nothing' : `${identity.device}/${identity.inode}`;
     return boundedText(
-      `${root.label} filesystem identity changed: expected device/inode=${text(root)}, observed=${text(current)}`,
+      `${root.label} filesystem identity changed: expected device/inode=${formatIdentity(root)}, observed=${formatIdentity(current)}`,
     );
   }
   return expected.length === observed.length
@@ -143,7 +143,7 @@ const validateMembers = (members: readonly ProofMember[]): string | null => {
     if (!Number.isSafeInteger(rank) || rank < 0)
       return 'a member rank is not a non-negative integer';
     if (ranks.has(rank)) return 'a member rank appears twice';
-    if (!isClient(client)) return 'a member has no valid client';
+    if (!isClientId(client)) return 'a member has no valid client';
     ranks.add(rank);
   }
   return members.length < 2 ? 'fewer than two members' : null;
@@ -231,7 +231,7 @@ export interface ResultFacts {
   readonly elapsedMs: number;
 }
 
-const factsOf = (topology: Topology): Topology & Pick<ProofResult, 'clients'> => ({
+const withClientCount = (topology: Topology): Topology & Pick<ProofResult, 'clients'> => ({
   ...topology,
   clients: topology.representatives.length,
 });
@@ -248,7 +248,7 @@ export const verifiedResult = (
 ): ProofResult => {
   const result: ProofResult = {
     ...facts,
-    ...factsOf(proof.topology),
+    ...withClientCount(proof.topology),
     ...proof.counts,
     holders: proof.holders,
     ways: proof.ways,
@@ -275,7 +275,7 @@ export const unverifiedResult = (facts: ResultFacts, topology: Topology): ProofR
   );
   return {
     ...facts,
-    ...factsOf(topology),
+    ...withClientCount(topology),
     ...NO_COUNTS,
     holders: [],
     ways: [],
@@ -299,7 +299,7 @@ export const failedResult = (
   ...facts,
   // A member that failed locally may have no client identity, and is then left out of the client
   // count.
-  ...factsOf(topologyOf((failure.members ?? []).filter(({ client }) => client !== ''))),
+  ...withClientCount(topologyOf((failure.members ?? []).filter(({ client }) => client !== ''))),
   members: failure.members ?? [],
   ...(failure.counts ?? NO_COUNTS),
   holders: failure.holders ?? [],

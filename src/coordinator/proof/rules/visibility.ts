@@ -115,8 +115,8 @@ export const applyVisibilityStep = (
   const readers = progress.representatives.filter((rank) => rank !== step.writer);
   const writerError = errors.get(step.writer) ?? '';
   const measured = readers.map((reader): VisibilityMeasurement => {
-    const own = errors.get(reader) ?? '';
-    const error = writerError === '' ? own : boundedText(`the writer: ${writerError}`);
+    const readerError = errors.get(reader) ?? '';
+    const error = writerError === '' ? readerError : boundedText(`the writer: ${writerError}`);
     const delayMs = error === '' ? (messages[reader]?.delayMs ?? null) : null;
     return { kind: step.kind, writer: step.writer, reader, delayMs, error };
   });
@@ -150,14 +150,16 @@ export const verifyVisibility = (
 ): string[] => {
   const { verdict, deadlineMs, measurements, error } = visibility;
   const found: string[] = [];
-  const key = (kind: string, writer: number, reader: number): string =>
+  const describeMeasurement = (kind: string, writer: number, reader: number): string =>
     `'${kind}' from rank ${writer} to rank ${reader}`;
-  const seen = measurements.map(({ kind, writer, reader }) => key(kind, writer, reader));
+  const seen = measurements.map(({ kind, writer, reader }) =>
+    describeMeasurement(kind, writer, reader),
+  );
   const expected = representatives.flatMap((writer) =>
     VISIBILITY_KINDS.flatMap((kind) =>
       representatives
         .filter((reader) => reader !== writer)
-        .map((reader) => key(kind, writer, reader)),
+        .map((reader) => describeMeasurement(kind, writer, reader)),
     ),
   );
   for (const [index, name] of seen.entries()) {
@@ -172,15 +174,15 @@ export const verifyVisibility = (
   for (const { kind, writer, reader, delayMs } of measurements)
     if (delayMs !== null && delayMs > deadlineMs)
       found.push(
-        `the file visibility test records ${delayMs} ms for ${key(kind, writer, reader)}, ` +
+        `the file visibility test records ${delayMs} ms for ${describeMeasurement(kind, writer, reader)}, ` +
           `longer than its deadline of ${deadlineMs} ms`,
       );
   const measured = { ...beginVisibility(representatives), measurements };
-  const due = visibilityOf(measured, error).verdict;
-  if (verdict !== due)
+  const impliedVerdict = visibilityOf(measured, error).verdict;
+  if (verdict !== impliedVerdict)
     found.push(
       `the file visibility test is recorded as '${verdict}', ` +
-        `but its measurements imply '${due}'`,
+        `but its measurements imply '${impliedVerdict}'`,
     );
   return found;
 };

@@ -28,15 +28,18 @@ import {
 import { plural } from '../../../base/strings/words.ts';
 import { parseJson } from '../../../base/strings/json.ts';
 
-export const describeJournalGeneration = (life: CallLife, context: InspectContext): Description => {
-  const named = /^([1-9][0-9]{0,9})\.json$/.exec(context.name)?.[1];
+export const describeJournalGeneration = (
+  generationRecord: CallLife,
+  context: InspectContext,
+): Description => {
+  const generationInName = /^([1-9][0-9]{0,9})\.json$/.exec(context.name)?.[1];
   return {
-    headline: `a process opened the log of remote calls, starting generation ${life.life}`,
-    facts: [fact('begun by', life.incarnation)],
+    headline: `a process opened the log of remote calls, starting generation ${generationRecord.life}`,
+    facts: [fact('begun by', generationRecord.incarnation)],
     findings:
-      named === undefined || Number(named) === life.life
+      generationInName === undefined || Number(generationInName) === generationRecord.life
         ? []
-        : [`its file name indicates generation ${named}`],
+        : [`its file name indicates generation ${generationInName}`],
   };
 };
 
@@ -119,14 +122,15 @@ export const describeJournal = (bytes: Uint8Array): Description => {
 export const describeOutbox = (bytes: Uint8Array, context: InspectContext): Description => {
   const { lines, isCut } = readSegment(bytes);
   // Damaged lines are skipped here, because `recoverOutbox` reports them.
-  const last = lines.map(parseJson).findLast((line) => isCallOutboxSession(line));
-  const { epoch = '', from: endpoint = '', to: peer = '' } = last ?? {};
-  const whose = last === undefined ? 'outgoing calls' : `calls from ${endpoint} to ${peer}`;
+  const sessionRecord = lines.map(parseJson).findLast((line) => isCallOutboxSession(line));
+  const { epoch = '', from: endpoint = '', to: peer = '' } = sessionRecord ?? {};
+  const subject =
+    sessionRecord === undefined ? 'outgoing calls' : `calls from ${endpoint} to ${peer}`;
   const facts = linesFacts(lines, isCut);
   const recovered = recoverOutbox({ epoch, endpoint, peer }, lines, isCut);
   if (recovered.kind === 'fresh')
     return {
-      headline: `${whose}: none to resume after a restart`,
+      headline: `${subject}: none to resume after a restart`,
       facts,
       findings:
         recovered.reason === ''
@@ -137,7 +141,7 @@ export const describeOutbox = (bytes: Uint8Array, context: InspectContext): Desc
     };
   const { record, out } = recovered;
   return {
-    headline: `${whose}: ${plural(out.length, 'call')} without a known outcome`,
+    headline: `${subject}: ${plural(out.length, 'call')} without a known outcome`,
     facts: [
       ...facts,
       fact('session', `${record.session}, ${plural(record.limits.slots, 'slot')}`),

@@ -84,10 +84,10 @@ const nameFindings = (context: InspectContext, address: SlotAddress | null): str
 };
 
 /** Checks the work digest, a checksum of what the call asks for and on whose behalf. */
-const workFindings = (call: Call): string[] => {
-  const named = parseCredential(call.credential);
-  if (!named.ok) return [];
-  return workDigestOf(call, named.principal) === call.workDigest
+const workDigestFindings = (call: Call): string[] => {
+  const parsedCredential = parseCredential(call.credential);
+  if (!parsedCredential.ok) return [];
+  return workDigestOf(call, parsedCredential.principal) === call.workDigest
     ? []
     : [
         'the call checksum does not match the contents of the call, ' +
@@ -137,7 +137,7 @@ const shortAddress = ({ session, slot, sequence }: SlotAddress): string =>
 
 export const describeCall = (call: Call, context: InspectContext): Description => {
   const header = headerOf(call);
-  const named = parseCredential(call.credential);
+  const parsedCredential = parseCredential(call.credential);
   const where = header === null ? 'outside a session' : shortAddress(header);
   return {
     headline: `${call.from} asks ${call.to} ${requestText(call)} (${where})`,
@@ -154,23 +154,23 @@ export const describeCall = (call: Call, context: InspectContext): Description =
       programFact(call),
       fact(
         'principal',
-        named.ok
-          ? `${named.principal.id}, groups ${named.principal.groups.join(', ') || '(none)'}`
-          : `none: the call would be rejected with AUTH_ERROR ${authName(named.status)}`,
+        parsedCredential.ok
+          ? `${parsedCredential.principal.id}, groups ${parsedCredential.principal.groups.join(', ') || '(none)'}`
+          : `none: the call would be rejected with AUTH_ERROR ${authName(parsedCredential.status)}`,
       ),
       verifierFact(call, context),
       ...call.steps.map(stepFact),
       fact('work digest', call.workDigest),
     ],
     findings: [
-      ...workFindings(call),
+      ...workDigestFindings(call),
       ...verifierFindings(call, context),
       ...nameFindings(context, header),
     ],
   };
 };
 
-const bodyOf = ({ body }: Reply): ReplyBody | null => (isReplyBody(body) ? body : null);
+const validBodyOf = ({ body }: Reply): ReplyBody | null => (isReplyBody(body) ? body : null);
 
 /** The outcome of the call, starting with "refused" or "answered". */
 const describeOutcome = (reply: Reply): string => {
@@ -186,7 +186,7 @@ const describeOutcome = (reply: Reply): string => {
   }
   if (header !== null && header.status !== STATUS.OK)
     return `refused: ${statusName(header.status)}`;
-  const body = bodyOf(reply);
+  const body = validBodyOf(reply);
   if (body === null) return 'answered, without a body';
   return body.status === STATUS.OK ? 'answered: OK' : `answered: ${statusName(body.status)}`;
 };
@@ -200,7 +200,7 @@ const resultFact = (result: ReplyBody['results'][number], index: number): Fact =
 
 export const describeReply = (reply: Reply, context: InspectContext): Description => {
   const { header } = reply;
-  const body = bodyOf(reply);
+  const body = validBodyOf(reply);
   const where = header === null ? '' : ` (${shortAddress(header)})`;
   return {
     headline: `${reply.from} to ${reply.to}, ${describeOutcome(reply)}${where}`,
@@ -247,7 +247,7 @@ interface Announcement extends Omit<MailAnnouncement, 'envelope'> {
  * Decodes one entry of `Frame.calls`, the list of RPC messages in a master's state file. A
  * malformed entry yields `[null]`.
  */
-const announcedBy = (
+const decodeAnnouncements = (
   each: unknown,
   frame: Pick<Frame, 'epoch' | 'rank'>,
 ): readonly (Announcement | null)[] => {
@@ -265,11 +265,11 @@ const announcementFact = (announced: Announcement | null, context: InspectContex
   const { peer, kind, name, text } = announced;
   const head = `${peer}: ${kind} ${name}`;
   if (text === null) return fact('rings', `${head}, stored in a separate file`);
-  const within = { ...context, name };
+  const messageContext = { ...context, name };
   const description =
     kind === 'call'
-      ? describeOpened(parseSealedCall(text), describeCall, within)
-      : describeOpened(parseSealedReply(text), describeReply, within);
+      ? describeOpened(parseSealedCall(text), describeCall, messageContext)
+      : describeOpened(parseSealedReply(text), describeReply, messageContext);
   if (typeof description === 'string')
     return fact('rings', `${head}, stored inline but damaged: ${description}`);
   const problems = (description.findings ?? []).map((finding) => `; INVALID: ${finding}`).join('');
@@ -289,7 +289,7 @@ export const announcementFacts = (
   const pairs = entries.flatMap((each) => announcedPairs(each) ?? []);
   const bulletin = announcedBulletin(entries);
   const mail = entries.filter((each) => each !== bulletin && announcedPairs(each) === null);
-  const announced = mail.flatMap((each) => announcedBy(each, frame));
+  const announced = mail.flatMap((each) => decodeAnnouncements(each, frame));
   return [
     ...pairs
       .slice(0, ENTRIES_SHOWN)

@@ -71,7 +71,7 @@ export const isCanonicalObject = (text: string): boolean => {
 /** Re-encodes a message (an envelope) that was parsed as part of a frame. */
 export const envelopeText = (envelope: object): string => JSON.stringify(envelope);
 
-const readEnvelopes = new WeakMap<object, string>();
+const envelopeTextCache = new WeakMap<object, string>();
 
 /**
  * Returns the text of a message that was parsed as part of a frame. The first call also returns the
@@ -79,10 +79,10 @@ const readEnvelopes = new WeakMap<object, string>();
  * because a procedure may have modified its arguments in that value.
  */
 export const readEnvelope = (envelope: object): EnvelopeText => {
-  const known = readEnvelopes.get(envelope);
+  const known = envelopeTextCache.get(envelope);
   if (known !== undefined) return { text: known };
   const text = envelopeText(envelope);
-  readEnvelopes.set(envelope, text);
+  envelopeTextCache.set(envelope, text);
   return { text, source: envelope };
 };
 
@@ -129,25 +129,26 @@ export const chooseAnnouncements = <M extends WaitingMail>(
   const announced: { mail: M; entry: OutgoingEntry }[] = [];
   const needsFile: M[] = [];
   const waiting: M[] = [];
-  let leftBytes = roomBytes - LIST_BYTES;
+  let remainingBytes = roomBytes - LIST_BYTES;
   // An inline envelope gets at most half the space, so that an answer's announcement fits beside
   // the oldest call.
-  const inlineBytesMax = Math.floor(leftBytes / 2);
+  const inlineBytesMax = Math.floor(remainingBytes / 2);
   // Reserve enough space for every later message to be announced as a reference to a file. Writing
   // a file is faster than waiting for another message to be withdrawn.
-  let laterBytes = mail.reduce((sum, each) => sum + entryBytes(each, NO_ENVELOPE_BYTES), 0);
+  let reservedBytes = mail.reduce((sum, each) => sum + entryBytes(each, NO_ENVELOPE_BYTES), 0);
   for (const each of byPriority(mail)) {
     const { peer, kind, name, envelope } = each;
     const inlineBytes = entryBytes(each, each.bytes);
-    const plainBytes = entryBytes(each, NO_ENVELOPE_BYTES);
-    laterBytes -= plainBytes;
-    const freeBytes = each.staysInline === true ? leftBytes : leftBytes - laterBytes;
+    const referenceBytes = entryBytes(each, NO_ENVELOPE_BYTES);
+    reservedBytes -= referenceBytes;
+    const freeBytes = each.staysInline === true ? remainingBytes : remainingBytes - reservedBytes;
     if (envelope !== null && inlineBytes <= Math.min(inlineBytesMax, freeBytes)) {
-      leftBytes -= inlineBytes;
+      remainingBytes -= inlineBytes;
       announced.push({ mail: each, entry: { peer, kind, name, envelope } });
-    } else if (plainBytes > leftBytes || announced.length >= ANNOUNCEMENTS_MAX) waiting.push(each);
+    } else if (referenceBytes > remainingBytes || announced.length >= ANNOUNCEMENTS_MAX)
+      waiting.push(each);
     else {
-      leftBytes -= plainBytes;
+      remainingBytes -= referenceBytes;
       if (each.hasFile) announced.push({ mail: each, entry: { peer, kind, name, envelope: null } });
       else needsFile.push(each);
     }

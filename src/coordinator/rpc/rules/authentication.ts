@@ -37,14 +37,14 @@ const GROUPS_MAX = 16;
 
 const isName = (value: unknown): value is string => typeof value === 'string' && NAME.test(value);
 
-interface NamedBody {
+interface NamedCredentialBody {
   readonly machine: string;
   readonly id: string;
   readonly groups: readonly string[];
 }
 
-const isNamedBody = (body: object): body is NamedBody => {
-  const { machine, id, groups } = body as Partial<NamedBody>;
+const isNamedCredentialBody = (body: object): body is NamedCredentialBody => {
+  const { machine, id, groups } = body as Partial<NamedCredentialBody>;
   return (
     Object.keys(body).length === 3 &&
     typeof machine === 'string' &&
@@ -64,12 +64,16 @@ export const credentialOf = (
   machine: string,
 ): Credential => {
   const body = { machine: '', id: principal.id, groups: [...principal.groups] };
-  check(isNamedBody(body), 'the identity of the caller must have a valid name');
-  const restBytes = CREDENTIAL_BYTES_MAX - Buffer.byteLength(JSON.stringify(body));
-  check(restBytes >= 0, 'the identity of the caller must fit within the credential size limit');
+  check(isNamedCredentialBody(body), 'the identity of the caller must have a valid name');
+  const machineBytesMax = CREDENTIAL_BYTES_MAX - Buffer.byteLength(JSON.stringify(body));
+  check(
+    machineBytesMax >= 0,
+    'the identity of the caller must fit within the credential size limit',
+  );
   const characters = [...machine.replaceAll('\0', '?')].slice(0, 255);
   // Measure the JSON text, because an escape is longer than its character.
-  while (Buffer.byteLength(JSON.stringify(characters.join(''))) - 2 > restBytes) characters.pop();
+  while (Buffer.byteLength(JSON.stringify(characters.join(''))) - 2 > machineBytesMax)
+    characters.pop();
   return { flavor: CREDENTIAL.NAMED, body: { ...body, machine: characters.join('') } };
 };
 
@@ -85,7 +89,7 @@ export const parseCredential = (credential: Credential): Authenticated => {
   if (flavor === CREDENTIAL.NONE) return refused(AUTH.BADCRED);
   if (Buffer.byteLength(JSON.stringify(body)) > CREDENTIAL_BYTES_MAX) return refused(AUTH.BADCRED);
   if (flavor !== CREDENTIAL.NAMED) return refused(AUTH.REJECTEDCRED);
-  if (!isNamedBody(body)) return refused(AUTH.BADCRED);
+  if (!isNamedCredentialBody(body)) return refused(AUTH.BADCRED);
   return { ok: true, principal: { flavor, id: body.id, groups: [...body.groups] } };
 };
 
@@ -95,7 +99,7 @@ const RANK_ENDPOINT = /^rank-(0|[1-9][0-9]{0,9})$/;
  * Only the master of a rank may use that rank's mailbox, and a principal named after a rank may use
  * no other.
  */
-export const mayUse = (principal: Principal, endpoint: string): boolean =>
+export const mayUseMailbox = (principal: Principal, endpoint: string): boolean =>
   principal.id === endpoint || (!RANK_ENDPOINT.test(endpoint) && !RANK_ENDPOINT.test(principal.id));
 
 /** Prefixed to the signed text, so that an HMAC made for another purpose is never a verifier. */
@@ -127,8 +131,8 @@ export const isVerified = (envelope: Envelope, key: ClusterKey): boolean => {
   const { flavor, body } = envelope.verifier;
   if (key === null) return flavor === VERIFIER.NONE && body === '';
   const given = Buffer.from(body, 'hex');
-  const right = macOf(envelope, key);
-  const isSame = given.length === right.length && timingSafeEqual(given, right);
+  const expected = macOf(envelope, key);
+  const isSame = given.length === expected.length && timingSafeEqual(given, expected);
   return flavor === VERIFIER.HMAC && isSame;
 };
 
@@ -143,7 +147,7 @@ export const authenticate = (
   const named = parseCredential(call.credential);
   if (!named.ok) return named;
   if (!isVerified(call, key)) return refused(AUTH.BADVERF);
-  return mayUse(named.principal, endpoint) ? named : refused(AUTH.TOOWEAK);
+  return mayUseMailbox(named.principal, endpoint) ? named : refused(AUTH.TOOWEAK);
 };
 
 const FINGERPRINT_DOMAIN = 'flockstep-cluster-key-v1\0';

@@ -12,7 +12,7 @@ import {
 import { isCallers } from '../../../base/records/generated/callers.ts';
 
 /** The ranks of a caller and of the member that it calls. */
-export type Pair = readonly [caller: number, callee: number];
+export type CallerCalleePair = readonly [caller: number, callee: number];
 
 export const PAIRS_MAX = 256;
 const ENDPOINT = 'all';
@@ -23,7 +23,7 @@ const entriesOf = (calls: unknown): readonly unknown[] => (Array.isArray(calls) 
  * Encodes the list as an entry for the `calls` field of root's state. The entry's name is derived
  * from `root`.
  */
-export const announcementOfPairs = (root: string, pairs: Pair[]): MailAnnouncement => ({
+export const announcementOfPairs = (root: string, pairs: CallerCalleePair[]): MailAnnouncement => ({
   peer: ENDPOINT,
   kind: 'call',
   name: `${root}.0`,
@@ -33,9 +33,9 @@ export const announcementOfPairs = (root: string, pairs: Pair[]): MailAnnounceme
 /**
  * Decodes an entry in the `calls` field of root's state. Returns null if the entry is not the list.
  */
-export const announcedPairs = (entry: unknown): readonly Pair[] | null =>
+export const announcedPairs = (entry: unknown): readonly CallerCalleePair[] | null =>
   isMailAnnouncement(entry) && entry.peer === ENDPOINT && isCallers(entry.envelope)
-    ? (entry.envelope.pairs as readonly (readonly number[])[] as readonly Pair[])
+    ? (entry.envelope.pairs as readonly (readonly number[])[] as readonly CallerCalleePair[])
     : null;
 
 /** The ranks that are calling member `rank`, according to the `calls` field of root's state. */

@@ -10,13 +10,13 @@
  * group are corruption, and are passed on so that recovery reports them.
  */
 const NEWLINE = 0x0a;
-const NOTHING = 0x00;
+const NUL = 0x00;
 
 /** Separates groups. JSON readers see it as white space, and no record looks like it. */
 const GROUP_MARK = ' \n';
 
 /** Encodes lines that share a sync. The first group of a segment has no mark. */
-export const groupBytes = (lines: readonly string[], isFirst: boolean): Uint8Array =>
+export const encodeGroup = (lines: readonly string[], isFirst: boolean): Uint8Array =>
   lines.length === 0
     ? Buffer.alloc(0)
     : Buffer.from(`${isFirst ? '' : GROUP_MARK}${lines.join('\n')}\n`, 'utf8');
@@ -32,7 +32,7 @@ export interface SegmentText {
 /** The end of the written data, excluding what a crash has torn from the last group. */
 const writtenEnd = (buffer: Buffer): number => {
   const lastGroup = Math.max(0, buffer.lastIndexOf(GROUP_MARK));
-  const end = buffer.indexOf(NOTHING, lastGroup);
+  const end = buffer.indexOf(NUL, lastGroup);
   return end < 0 ? buffer.length : end;
 };
 

@@ -48,7 +48,7 @@ export const isElementType = (name: unknown): name is ElementType =>
  * Whether `array` is the typed array for this element type. Compares `Symbol.toStringTag`, because
  * `instanceof` fails for arrays from another realm, such as a `vm` context.
  */
-const holds = (array: ArrayBufferView, type: ElementType): boolean =>
+const isArrayOfType = (array: ArrayBufferView, type: ElementType): boolean =>
   ArrayBuffer.isView(array) &&
   (array as NumericArray)[Symbol.toStringTag] === ELEMENTS[type][0].name;
 
@@ -57,7 +57,7 @@ const holds = (array: ArrayBufferView, type: ElementType): boolean =>
  * the first in `ELEMENTS` wins: a `Uint8Array` yields `uint8` rather than `bool`.
  */
 export const elementTypeOf = (array: ArrayBufferView): ElementType | null =>
-  (Object.keys(ELEMENTS) as ElementType[]).find((type) => holds(array, type)) ?? null;
+  (Object.keys(ELEMENTS) as ElementType[]).find((type) => isArrayOfType(array, type)) ?? null;
 
 export const arrayOver = (type: ElementType, buffer: ArrayBuffer): NumericArray =>
   new ELEMENTS[type][0](buffer);
@@ -83,7 +83,7 @@ export class NdArray<Data extends NumericArray = NumericArray> {
   /** Throws E_USAGE if `data` does not match the shape or the element type. */
   constructor(data: Data, shape: readonly number[], dtype?: ElementType) {
     const type = dtype ?? elementTypeOf(data);
-    if (!isElementType(type) || !holds(data, type))
+    if (!isElementType(type) || !isArrayOfType(data, type))
       refuseUsage(`NdArray: data must be a typed array of ${dtype ?? 'numbers'}`);
     const length = shape.reduce((product: number, each) => product * each, ELEMENTS[type][1]);
     if (length !== data.length || !shape.every((each) => Number.isSafeInteger(each) && each >= 0))

@@ -39,7 +39,7 @@ export interface Parts {
   readonly arrays: readonly Uint8Array[];
 }
 
-const nameOf = (value: unknown): string => {
+const describeType = (value: unknown): string => {
   if (typeof value !== 'object' || value === null) return `a ${typeof value}`;
   const { constructor } = Object.getPrototypeOf(value) as { constructor?: { name?: string } };
   return `an instance of ${constructor?.name || 'a class'}`;
@@ -56,15 +56,15 @@ export const isPlain = (value: object): boolean => {
 };
 
 /** Traverses one value, and collects its marks and arrays while building its JSON part. */
-class Walk {
+class ValueSplitter {
   readonly marks: Mark[] = [];
   readonly arrays: Uint8Array[] = [];
   private readonly path: Path = [];
   /** How many outer levels flockstep added around the program's value. Errors omit them. */
-  private readonly wrappers: number;
+  private readonly wrapperDepth: number;
 
-  constructor(wrappers: number) {
-    this.wrappers = wrappers;
+  constructor(wrapperDepth: number) {
+    this.wrapperDepth = wrapperDepth;
   }
 
   /** Returns the value's JSON part. */
@@ -80,7 +80,7 @@ class Walk {
     if (Number.isFinite(value)) return value;
     if (typeof value === 'number')
       return this.mark({ type: 'float', number: String(value) }, String(value));
-    if (typeof value === 'bigint') return this.visitInteger(value);
+    if (typeof value === 'bigint') return this.visitBigInt(value);
     if (typeof value !== 'object') return this.refuse(value);
     if (this.path.length >= DEPTH_MAX)
       refuseUsage(`the value contains itself, or is nested deeper than ${DEPTH_MAX} levels`);
@@ -109,7 +109,7 @@ class Walk {
    * decimal. Above DECIMAL_BITS_MAX it is an explanatory string marked as a float, so that such a
    * reader fails to convert it instead of getting a wrong number.
    */
-  private visitInteger(value: bigint): bigint | string {
+  private visitBigInt(value: bigint): bigint | string {
     const digits = (value < 0n ? -value : value).toString(16);
     const number = `${value < 0n ? '-' : ''}0x${digits}`;
     return digits.length * 4 <= DECIMAL_BITS_MAX
@@ -145,7 +145,7 @@ class Walk {
 
   private refuse(value: unknown): never {
     refuseUsage(
-      `${describePath(this.path.slice(this.wrappers))} is ${nameOf(value)}, which cannot be sent without loss: ` +
+      `${describePath(this.path.slice(this.wrapperDepth))} is ${describeType(value)}, which cannot be sent without loss: ` +
         'send plain objects, arrays, typed arrays, strings and numbers',
     );
   }
@@ -153,24 +153,24 @@ class Walk {
 
 /**
  * Splits a value into parts. Throws E_USAGE for a value that would not arrive unchanged. The path
- * in the error omits the outermost `wrappers` levels, which flockstep added around the program's
- * value.
+ * in the error omits the outermost `wrapperDepth` levels, which flockstep added around the
+ * program's value.
  */
-export const partsOf = (value: unknown, wrappers = 0): Parts => {
-  const walk = new Walk(wrappers);
-  const json = walk.visit(value) ?? null;
-  return { json, marks: walk.marks, arrays: walk.arrays };
+export const partsOf = (value: unknown, wrapperDepth = 0): Parts => {
+  const splitter = new ValueSplitter(wrapperDepth);
+  const json = splitter.visit(value) ?? null;
+  return { json, marks: splitter.marks, arrays: splitter.arrays };
 };
 
 export const sizeOf = (chunks: readonly Uint8Array[]): number =>
   chunks.reduce((sum, { length }) => sum + length, 0);
 
-const textWithIntegers = (json: unknown): string => {
+const stringifyWithBigInts = (json: unknown): string => {
   if (typeof json === 'bigint') return String(json);
   if (typeof json !== 'object' || json === null) return JSON.stringify(json ?? null);
-  if (Array.isArray(json)) return `[${json.map(textWithIntegers).join()}]`;
+  if (Array.isArray(json)) return `[${json.map(stringifyWithBigInts).join()}]`;
   const fields = Object.entries(json).filter(([, each]) => each !== undefined);
-  return `{${fields.map(([key, each]) => `${JSON.stringify(key)}:${textWithIntegers(each)}`).join()}}`;
+  return `{${fields.map(([key, each]) => `${JSON.stringify(key)}:${stringifyWithBigInts(each)}`).join()}}`;
 };
 
 /**
@@ -178,7 +178,7 @@ const textWithIntegers = (json: unknown): string => {
  * which that function rejects.
  */
 export const stringifyParts = ({ json, marks }: Parts): string =>
-  marks.some(({ type }) => type === 'integer') ? textWithIntegers(json) : JSON.stringify(json);
+  marks.some(({ type }) => type === 'integer') ? stringifyWithBigInts(json) : JSON.stringify(json);
 
 const headerOf = (parts: Parts): Buffer => {
   try {
@@ -225,35 +225,38 @@ export const parseHeader = (line: Uint8Array): PackedHeader => {
 };
 
 /** Parses a mark's `number`: a bigint in hex, or a float such as NaN or -Infinity. */
-const numberOf = (text: string): number | bigint => {
-  if (text.startsWith('-')) return -numberOf(text.slice(1));
+const parseMarkedNumber = (text: string): number | bigint => {
+  if (text.startsWith('-')) return -parseMarkedNumber(text.slice(1));
   return text.startsWith('0x') ? BigInt(text) : Number(text);
 };
 
 /** Whether the marked number is unchanged by a plain JSON round trip. */
 export const survivesJson = ({ type, number }: Mark): boolean => {
   if (number === undefined) return true;
-  return type === 'integer' && String(Number(numberOf(number))) === String(numberOf(number));
+  return (
+    type === 'integer' &&
+    String(Number(parseMarkedNumber(number))) === String(parseMarkedNumber(number))
+  );
 };
 
 /**
  * Rebuilds a part that was sent as raw bytes. The mark's `class` says what the sender had. A
  * `scalar` is a single NumPy value, which becomes a number, bigint or boolean where possible.
  */
-const arrayOf = (mark: Mark, buffer: ArrayBuffer): unknown => {
+const decodeBinaryPart = (mark: Mark, buffer: ArrayBuffer): unknown => {
   const { dtype, shape = [] } = mark;
   if (dtype === undefined) {
     if (mark.class === 'Buffer') return Buffer.from(buffer);
     return new (mark.class === 'Uint8ClampedArray' ? Uint8ClampedArray : Uint8Array)(buffer);
   }
   const { data } = new NdArray(arrayOver(dtype, buffer), shape, dtype);
-  const isTyped = elementTypeOf(data) === dtype && mark.class !== 'NdArray';
-  if (mark.class === 'scalar' && (isTyped || dtype === 'bool')) {
+  const fitsPlainTypedArray = elementTypeOf(data) === dtype && mark.class !== 'NdArray';
+  if (mark.class === 'scalar' && (fitsPlainTypedArray || dtype === 'bool')) {
     const [only = 0] = data;
     if (dtype === 'bool') return only !== 0;
     return Number.isSafeInteger(Number(only)) ? Number(only) : only;
   }
-  return isTyped && shape.length === 1 ? data : new NdArray(data, shape, dtype);
+  return fitsPlainTypedArray && shape.length === 1 ? data : new NdArray(data, shape, dtype);
 };
 
 /**
@@ -282,9 +285,10 @@ export const assemble = (
   let next = 0;
   for (const mark of header.marks) {
     const array = mark.bytes === undefined ? undefined : arrays[next++];
-    if (array !== undefined) value = withValueAt(value, mark.path, arrayOf(mark, array.buffer));
+    if (array !== undefined)
+      value = withValueAt(value, mark.path, decodeBinaryPart(mark, array.buffer));
     else if (mark.number !== undefined)
-      value = withValueAt(value, mark.path, numberOf(mark.number));
+      value = withValueAt(value, mark.path, parseMarkedNumber(mark.number));
     else if (mark.type === 'undefined') value = withValueAt(value, mark.path, undefined);
     else if (mark.type === 'negative-zero') value = withValueAt(value, mark.path, -0);
   }
@@ -293,39 +297,39 @@ export const assemble = (
 
 /** Rebuilds a value from chunks. The data is copied, so the caller may reuse each chunk. */
 export class Unpacker {
-  private readonly bytes: number;
+  private readonly totalBytes: number;
   /** The pieces of the header line, until its newline arrives. */
-  private readonly line: Uint8Array[] = [];
+  private readonly headerPieces: Uint8Array[] = [];
   private header: PackedHeader | null = null;
   private arrays: Uint8Array<ArrayBuffer>[] = [];
   /** The array that is being filled. `offset` is the number of bytes that it has received. */
-  private index = 0;
+  private arrayIndex = 0;
   private offset = 0;
 
   /** `bytes` is the size of the packed form, which bounds what a damaged header can allocate. */
   constructor(bytes: number) {
-    this.bytes = bytes;
+    this.totalBytes = bytes;
   }
 
   /** Adds the next chunk. Throws E_RECORD if the data is invalid. */
   push(chunk: Uint8Array): void {
     let rest = this.header === null ? this.takeHeader(chunk) : chunk;
     while (rest.length > 0) {
-      const array = this.arrays[this.index];
+      const array = this.arrays[this.arrayIndex];
       if (array === undefined) throw damagedValue('it is longer than its header declares');
       const part = rest.subarray(0, array.length - this.offset);
       array.set(part, this.offset);
       rest = rest.subarray(part.length);
       this.offset += part.length;
       if (this.offset < array.length) return;
-      this.index += 1;
+      this.arrayIndex += 1;
       this.offset = 0;
     }
   }
 
   /** Throws E_RECORD if bytes are missing. */
   finish(): unknown {
-    if (this.header === null || sizeOf(this.arrays.slice(this.index)) > 0)
+    if (this.header === null || sizeOf(this.arrays.slice(this.arrayIndex)) > 0)
       throw damagedValue('it is truncated');
     return assemble(this.header, this.arrays);
   }
@@ -333,12 +337,12 @@ export class Unpacker {
   /** Returns the part of the chunk that follows the header. */
   private takeHeader(chunk: Uint8Array): Uint8Array {
     const end = chunk.indexOf(NEWLINE) + 1 || chunk.length;
-    this.line.push(Buffer.from(chunk.subarray(0, end)));
+    this.headerPieces.push(Buffer.from(chunk.subarray(0, end)));
     if (chunk[end - 1] === NEWLINE) {
-      const line = Buffer.concat(this.line.splice(0));
+      const line = Buffer.concat(this.headerPieces.splice(0));
       this.header = parseHeader(line);
       const sizes = this.header.marks.flatMap(({ bytes }) => bytes ?? []);
-      if (sizes.reduce((sum, each) => sum + each, line.length) !== this.bytes)
+      if (sizes.reduce((sum, each) => sum + each, line.length) !== this.totalBytes)
         throw damagedValue('its total size does not match the array sizes in its header');
       this.arrays = sizes.map((bytes) => new Uint8Array(bytes));
     }

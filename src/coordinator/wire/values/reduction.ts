@@ -73,13 +73,13 @@ export const reduceInIsolation = <T>(
     usesOuterVariable = true;
     throw new ReferenceError('the reducer uses a variable from an outer scope');
   };
-  const program = new Proxy({}, { has: refuse, get: refuse, set: refuse });
+  const outerScope = new Proxy({}, { has: refuse, get: refuse, set: refuse });
   const names = Object.keys(STANDARD_NAMES).join();
   // `with` routes every non-standard name to the proxy. The proxy is also passed as `this`, to
   // detect an arrow function that uses the `this` of its original scope.
   const source = `with (program) return (${names}) => { 'use strict'; return (${String(reducer)}); };`;
   const outcome = callForeign(() => {
-    const bind = compileFunction(source, ['program']).call(program, program) as (
+    const bind = compileFunction(source, ['program']).call(outerScope, outerScope) as (
       ...standard: unknown[]
     ) => Reducer<T>;
     return reduce(values, bind(...Object.values(STANDARD_NAMES)));

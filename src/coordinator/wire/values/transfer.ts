@@ -98,7 +98,7 @@ export class Transfer {
    * alive.
    */
   private readonly snapshots = new WeakMap<LineValue, Snapshot>();
-  private written = 0;
+  private filesWritten = 0;
 
   constructor(files: ItemFiles) {
     this.files = files;
@@ -119,11 +119,11 @@ export class Transfer {
 
   /**
    * Prepares a value for sending. Throws E_USAGE if it would not arrive unchanged, and E_BUDGET if
-   * it is too large. `wrappers` is the number of outer levels that flockstep added around the
+   * it is too large. `wrapperDepth` is the number of outer levels that flockstep added around the
    * program's value; they are omitted from the path in an error message.
    */
-  prepare(value: unknown, inlineBytesMax = INLINE_BYTES_MAX, wrappers = 0): Outgoing {
-    const parts = partsOf(value, wrappers);
+  prepare(value: unknown, inlineBytesMax = INLINE_BYTES_MAX, wrapperDepth = 0): Outgoing {
+    const parts = partsOf(value, wrapperDepth);
     const chunks = packParts(parts);
     const isCopy = value instanceof Object && this.copies.delete(value);
     const isLarge = sizeOf(chunks) > inlineBytesMax;
@@ -195,8 +195,8 @@ export class Transfer {
     chunks: readonly Uint8Array[],
     { withSha256 = false }: WriteOptions = {},
   ): Promise<LineValue> {
-    this.written += 1;
-    const path = `${this.prefix}${this.written}.value`;
+    this.filesWritten += 1;
+    const path = `${this.prefix}${this.filesWritten}.value`;
     const hash = withSha256 ? createHash('sha256') : null;
     let crc32 = 0;
     function* hashedParts(): Generator<Uint8Array> {

@@ -19,9 +19,9 @@ export const el = <K extends keyof HTMLElementTagNameMap>(
   return element;
 };
 
-export const button = (text: string, press: () => void, attributes: ElementAttributes = {}) => {
+export const button = (text: string, onClick: () => void, attributes: ElementAttributes = {}) => {
   const element = el('button', { type: 'button', ...attributes }, text);
-  element.addEventListener('click', press);
+  element.addEventListener('click', onClick);
   return element;
 };
 
@@ -80,7 +80,7 @@ export const longTable = (
  * Returns a chart's data as a table in a collapsed `<details>` element, for users who cannot see
  * the chart.
  */
-export const asTable = (
+export const chartDataTable = (
   caption: string,
   titles: readonly string[],
   rows: readonly (readonly ElementChild[])[],

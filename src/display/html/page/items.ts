@@ -6,7 +6,13 @@ import { shortNumber } from '../../../base/strings/numbers.ts';
 import { printable, shellWords, sizeText } from '../../../base/strings/words.ts';
 import type { ITEM_HEADINGS, ReportData } from '../data.ts';
 import { countText } from '../headline.ts';
-import { EVERYTHING, Selection, type Filter, type SortOrder, type SortKey } from '../selection.ts';
+import {
+  NO_FILTER,
+  ItemRowFinder,
+  type Filter,
+  type SortOrder,
+  type SortKey,
+} from '../selection.ts';
 import { button, el, section, type ElementChild } from './dom.ts';
 import { momentText, formatTrimmedDuration } from '../../text/time.ts';
 
@@ -23,12 +29,12 @@ const LINE_CHARACTERS_MAX = 80;
 const VALUE_CHARACTERS_MAX = 30;
 const ROWS_PRINTED = 200;
 /** Delay between showing the page and building the search index. */
-const PREPARE_MS = 200;
+const SEARCH_INDEX_DELAY_MS = 200;
 /**
  * The maximum height of the table in pixels, because browsers limit the height of an element. If
  * the rows need more, each pixel of scrolling moves through them proportionally faster.
  */
-const HEIGHT_MAX = 12_000_000;
+const HEIGHT_PX_MAX = 12_000_000;
 
 const STATUS: Readonly<Record<string, string>> = {
   d: 'done',
@@ -67,7 +73,7 @@ const numberCells =
   };
 
 /** Returns a cell formatter for a column that stores indexes into `texts`. */
-const indexed = (indexes: readonly number[], texts: readonly string[]): Column['text'] =>
+const indexedCells = (indexes: readonly number[], texts: readonly string[]): Column['text'] =>
   numberCells(indexes, (at) => texts[at] ?? '');
 
 const column = (
@@ -98,7 +104,7 @@ const columnsOf = (data: ReportData): Column[] => {
   // Ignore JSON output when sizing the "last line" column, because its fields are shown in columns
   // of their own.
   const plainLines = lines.filter((line) => !line.startsWith('{'));
-  const silentCauses = causes.filter(({ said }) => said === '').map(({ text }) => text);
+  const causesWithoutMessage = causes.filter(({ said }) => said === '').map(({ text }) => text);
   return [
     {
       ...column('item', 'names', 'name', (item) => items.names[item] ?? ''),
@@ -107,7 +113,7 @@ const columnsOf = (data: ReportData): Column[] => {
     column('status', 'status', 'status', (item) => STATUS[items.status[item] ?? ''] ?? ''),
     {
       ...column('last line', null, 'line minor', lastLine),
-      characters: widthFor([...plainLines, ...silentCauses], LINE_CHARACTERS_MAX),
+      characters: widthFor([...plainLines, ...causesWithoutMessage], LINE_CHARACTERS_MAX),
     },
     ...data.parameters.map(({ name, values, value }, parameter): Column => ({
       title: name,
@@ -117,12 +123,12 @@ const columnsOf = (data: ReportData): Column[] => {
         [name, ...values.map((text) => cellOf(text, 'value'))],
         VALUE_CHARACTERS_MAX,
       ),
-      text: indexed(value, values),
+      text: indexedCells(value, values),
     })),
-    column('exit', 'outcome', 'exit minor', indexed(items.outcome, outcomes)),
+    column('exit', 'outcome', 'exit minor', indexedCells(items.outcome, outcomes)),
     column('took', 'took', 'number', numberCells(items.took, formatTrimmedDuration)),
     column('tries', 'attempts', 'number tries minor', numberCells(items.attempts, String)),
-    column('host', 'host', 'host minor', indexed(items.host, hosts)),
+    column('host', 'host', 'host minor', indexedCells(items.host, hosts)),
     column('began', 'start', 'began minor', began),
     ...usage
       .filter(({ key }) => items[key].some((value) => value >= 0))
@@ -143,14 +149,14 @@ export class ItemTableView {
   readonly element: HTMLElement;
   private readonly data: ReportData;
   private readonly columns: readonly Column[];
-  private readonly selection: Selection;
-  private filter = EVERYTHING;
+  private readonly selection: ItemRowFinder;
+  private filter = NO_FILTER;
   private order: SortOrder = { key: 'input', isDescending: false };
   /** The indexes of the items that match the filter, in display order. */
   private rows: Uint32Array;
   /** The selected row, as an index into `rows`. */
-  private chosen: number | null = null;
-  private isPrinted = false;
+  private selectedRow: number | null = null;
+  private isPrinting = false;
 
   private readonly search = el('input', {
     type: 'search',
@@ -166,11 +172,12 @@ export class ItemTableView {
   private readonly count = el('output', { for: 'search' });
   private readonly head = el('tr', { 'aria-rowindex': 1 });
   /**
-   * `above` and `below` are empty spacers that take the place of the rows that are not in the DOM.
+   * `topSpacer` and `bottomSpacer` are empty spacers that take the place of the rows that are not
+   * in the DOM.
    */
-  private readonly above = el('tbody', { 'aria-hidden': 'true' });
+  private readonly topSpacer = el('tbody', { 'aria-hidden': 'true' });
   private readonly body = el('tbody');
-  private readonly below = el('tbody', { 'aria-hidden': 'true' });
+  private readonly bottomSpacer = el('tbody', { 'aria-hidden': 'true' });
   private readonly table = el('table', {
     class: 'items',
     role: 'grid',
@@ -183,11 +190,11 @@ export class ItemTableView {
   constructor(data: ReportData) {
     this.data = data;
     this.columns = columnsOf(data);
-    this.selection = new Selection(data);
+    this.selection = new ItemRowFinder(data);
     this.rows = this.selection.rows(this.filter, this.order);
-    this.table.append(el('thead', {}, this.head), this.above, this.body, this.below);
+    this.table.append(el('thead', {}, this.head), this.topSpacer, this.body, this.bottomSpacer);
     this.pane.append(this.table);
-    this.fillStatus();
+    this.addStatusOptions();
     this.element = section(
       'items',
       'Items',
@@ -206,9 +213,9 @@ export class ItemTableView {
     this.status.addEventListener('change', () => this.updateFilter({ status: this.status.value }));
     this.pane.addEventListener('scroll', () => this.draw(), { passive: true });
     this.table.addEventListener('keydown', (event) => this.handleKey(event));
-    this.body.addEventListener('click', (event) => this.click(event));
-    addEventListener('beforeprint', () => this.print(true));
-    addEventListener('afterprint', () => this.print(false));
+    this.body.addEventListener('click', (event) => this.handleClick(event));
+    addEventListener('beforeprint', () => this.setPrinting(true));
+    addEventListener('afterprint', () => this.setPrinting(false));
     this.drawHead();
   }
 
@@ -218,10 +225,10 @@ export class ItemTableView {
     // page layout does not shift while the user searches.
     this.pane.style.maxHeight = `${(this.data.items.names.length + 1) * ROW_PX + SCROLLBAR_PX}px`;
     this.draw();
-    setTimeout(() => this.selection.searchIndex(), PREPARE_MS);
+    setTimeout(() => this.selection.searchIndex(), SEARCH_INDEX_DELAY_MS);
   }
 
-  private fillStatus(): void {
+  private addStatusOptions(): void {
     const found = new Set(this.data.items.status);
     const options = [
       ['', 'all'],
@@ -234,7 +241,7 @@ export class ItemTableView {
   only(part: Partial<Filter>): void {
     this.search.value = '';
     this.status.value = '';
-    this.updateFilter({ ...EVERYTHING, ...part });
+    this.updateFilter({ ...NO_FILTER, ...part });
     this.element.scrollIntoView();
     this.table.focus({ preventScroll: true });
   }
@@ -242,7 +249,7 @@ export class ItemTableView {
   /** Scrolls to an item, clearing the filter first if it hides the item. */
   show(item: number): void {
     if (!this.rows.includes(item)) this.only({});
-    this.choose(this.rows.indexOf(item));
+    this.selectRow(this.rows.indexOf(item));
     this.element.scrollIntoView();
   }
 
@@ -257,13 +264,13 @@ export class ItemTableView {
       ...(cause === null ? [] : [chip(this.data.causes[cause]?.text ?? '', { cause: null })]),
       ...(host === null ? [] : [chip(this.data.hosts[host] ?? '', { host: null })]),
     );
-    this.arrange();
+    this.refreshRows();
   }
 
   /** Applies the filter and the sort order, clears the selection and scrolls to the top. */
-  private arrange(): void {
+  private refreshRows(): void {
     this.rows = this.selection.rows(this.filter, this.order);
-    this.chosen = null;
+    this.selectedRow = null;
     this.details.replaceChildren();
     this.pane.scrollTop = 0;
     this.draw();
@@ -275,7 +282,7 @@ export class ItemTableView {
     if (isSame && this.order.isDescending) this.order = { key: 'input', isDescending: false };
     else this.order = { key, isDescending: isSame };
     this.drawHead();
-    this.arrange();
+    this.refreshRows();
   }
 
   private drawHead(): void {
@@ -299,29 +306,29 @@ export class ItemTableView {
   }
 
   private get height(): number {
-    return Math.min(HEIGHT_MAX, this.rows.length * ROW_PX);
+    return Math.min(HEIGHT_PX_MAX, this.rows.length * ROW_PX);
   }
 
   /** Index of the first visible row; may be fractional. */
-  private get first(): number {
+  private get firstVisibleRow(): number {
     const viewportPx = this.pane.clientHeight - ROW_PX;
-    const room = this.height - viewportPx;
-    if (room <= 0) return 0;
-    const all = this.rows.length * ROW_PX - viewportPx;
-    return Math.min(1, this.pane.scrollTop / room) * (all / ROW_PX);
+    const scrollRangePx = this.height - viewportPx;
+    if (scrollRangePx <= 0) return 0;
+    const unscaledRangePx = this.rows.length * ROW_PX - viewportPx;
+    return Math.min(1, this.pane.scrollTop / scrollRangePx) * (unscaledRangePx / ROW_PX);
   }
 
   /**
    * Switches print mode, which renders a fixed number of rows. A printed table does not scroll, so
    * every row would otherwise count as visible.
    */
-  private print(isPrinted: boolean): void {
-    this.isPrinted = isPrinted;
+  private setPrinting(isPrinting: boolean): void {
+    this.isPrinting = isPrinting;
     this.draw();
   }
 
   private draw(): void {
-    const printed = this.isPrinted ? ROWS_PRINTED : undefined;
+    const printedRowsMax = this.isPrinting ? ROWS_PRINTED : undefined;
     const { length } = this.rows;
     const total = this.data.items.names.length;
     this.count.textContent =
@@ -330,88 +337,94 @@ export class ItemTableView {
         : `${countText(length)} of ${countText(total)} items`;
     this.table.setAttribute('aria-rowcount', String(length + 1));
     const visibleRows = Math.ceil(this.pane.clientHeight / ROW_PX);
-    const from = printed === undefined ? Math.max(0, Math.floor(this.first) - OVERSCAN_ROWS) : 0;
-    const to = Math.min(length, printed ?? Math.floor(this.first) + visibleRows + OVERSCAN_ROWS);
+    const from =
+      printedRowsMax === undefined
+        ? Math.max(0, Math.floor(this.firstVisibleRow) - OVERSCAN_ROWS)
+        : 0;
+    const to = Math.min(
+      length,
+      printedRowsMax ?? Math.floor(this.firstVisibleRow) + visibleRows + OVERSCAN_ROWS,
+    );
     const rows = Array.from(this.rows.subarray(from, to), (item, index) =>
       this.rowOf(item, from + index),
     );
     this.body.replaceChildren(...rows);
-    const isScaled = this.rows.length * ROW_PX > HEIGHT_MAX;
+    const isScaled = this.rows.length * ROW_PX > HEIGHT_PX_MAX;
     const before = isScaled
-      ? Math.max(0, this.pane.scrollTop - (this.first - from) * ROW_PX)
+      ? Math.max(0, this.pane.scrollTop - (this.firstVisibleRow - from) * ROW_PX)
       : from * ROW_PX;
     const after = Math.max(0, this.height - before - (to - from) * ROW_PX);
     for (const [spacer, height] of [
-      [this.above, before],
-      [this.below, after],
+      [this.topSpacer, before],
+      [this.bottomSpacer, after],
     ] as const) {
       const row = el('tr');
-      row.style.height = `${printed === undefined ? height : 0}px`;
+      row.style.height = `${printedRowsMax === undefined ? height : 0}px`;
       spacer.replaceChildren(...(height > 0 ? [row] : []));
     }
-    if (printed !== undefined && length > printed)
-      this.count.textContent += ` (only the first ${printed} are printed)`;
-    this.mark();
+    if (printedRowsMax !== undefined && length > printedRowsMax)
+      this.count.textContent += ` (only the first ${printedRowsMax} are printed)`;
+    this.highlightSelectedRow();
   }
 
-  private rowOf(item: number, place: number): HTMLElement {
+  private rowOf(item: number, rowIndex: number): HTMLElement {
     const row = el(
       'tr',
       {
-        id: `row-${place}`,
-        'aria-rowindex': place + 2,
+        id: `row-${rowIndex}`,
+        'aria-rowindex': rowIndex + 2,
         class: STATUS[this.data.items.status[item] ?? ''] ?? '',
       },
       ...this.columns.map(({ className, text }) =>
         el('td', { class: className }, cellOf(text(item), className)),
       ),
     );
-    row.dataset['place'] = String(place);
+    row.dataset['place'] = String(rowIndex);
     return row;
   }
 
-  private mark(): void {
+  private highlightSelectedRow(): void {
     for (const row of this.body.rows)
-      row.setAttribute('aria-selected', String(Number(row.dataset['place']) === this.chosen));
-    if (this.chosen === null) this.table.removeAttribute('aria-activedescendant');
-    else this.table.setAttribute('aria-activedescendant', `row-${this.chosen}`);
+      row.setAttribute('aria-selected', String(Number(row.dataset['place']) === this.selectedRow));
+    if (this.selectedRow === null) this.table.removeAttribute('aria-activedescendant');
+    else this.table.setAttribute('aria-activedescendant', `row-${this.selectedRow}`);
   }
 
-  private click(event: Event): void {
+  private handleClick(event: Event): void {
     const row = event.target instanceof Element ? event.target.closest('tr') : null;
-    if (row?.dataset['place'] !== undefined) this.choose(Number(row.dataset['place']));
+    if (row?.dataset['place'] !== undefined) this.selectRow(Number(row.dataset['place']));
   }
 
   private handleKey(event: KeyboardEvent): void {
     if (event.target !== this.table) return;
     const page = Math.floor(this.pane.clientHeight / ROW_PX) - 2;
-    const now = this.chosen ?? -1;
-    const wanted: Readonly<Record<string, number>> = {
-      ArrowDown: now + 1,
-      ArrowUp: now - 1,
-      PageDown: now + page,
-      PageUp: now - page,
+    const currentRow = this.selectedRow ?? -1;
+    const rowByKey: Readonly<Record<string, number>> = {
+      ArrowDown: currentRow + 1,
+      ArrowUp: currentRow - 1,
+      PageDown: currentRow + page,
+      PageUp: currentRow - page,
       Home: 0,
       End: this.rows.length - 1,
     };
-    const next = wanted[event.key];
+    const next = rowByKey[event.key];
     if (next === undefined) return;
     event.preventDefault();
-    this.choose(Math.min(this.rows.length - 1, Math.max(0, next)));
+    this.selectRow(Math.min(this.rows.length - 1, Math.max(0, next)));
   }
 
-  private choose(place: number): void {
-    const item = this.rows[place];
+  private selectRow(rowIndex: number): void {
+    const item = this.rows[rowIndex];
     if (item === undefined) return;
-    this.chosen = place;
+    this.selectedRow = rowIndex;
     const viewportPx = this.pane.clientHeight - ROW_PX;
-    const first = this.first;
-    if (place < first || place + 1 > first + viewportPx / ROW_PX) {
-      const top = place < first ? place : place + 1 - viewportPx / ROW_PX;
-      const all = this.rows.length - viewportPx / ROW_PX;
-      this.pane.scrollTop = (top / all) * (this.height - viewportPx);
+    const firstVisibleRow = this.firstVisibleRow;
+    if (rowIndex < firstVisibleRow || rowIndex + 1 > firstVisibleRow + viewportPx / ROW_PX) {
+      const top = rowIndex < firstVisibleRow ? rowIndex : rowIndex + 1 - viewportPx / ROW_PX;
+      const scrollRangeRows = this.rows.length - viewportPx / ROW_PX;
+      this.pane.scrollTop = (top / scrollRangeRows) * (this.height - viewportPx);
       this.draw();
-    } else this.mark();
+    } else this.highlightSelectedRow();
     this.showDetails(item);
   }
 
@@ -424,11 +437,11 @@ export class ItemTableView {
       .filter(([, text]) => text !== '');
     const cause = this.data.causes[items.cause[item] ?? -1]?.text ?? '';
     const logs = shellWords(['flockstep', 'logs', place, this.data.words[item] ?? name]);
-    const isPlain = printable(logs) === logs;
+    const isPrintable = printable(logs) === logs;
     const facts: (readonly [string, ElementChild])[] = [
       ...rows,
       ...(cause === '' ? [] : [['cause', cause] as const]),
-      ...(isPlain ? [['logs', el('code', {}, logs)] as const] : []),
+      ...(isPrintable ? [['logs', el('code', {}, logs)] as const] : []),
     ];
     this.details.replaceChildren(
       el('dl', {}, ...facts.flatMap(([title, text]) => [el('dt', {}, title), el('dd', {}, text)])),

@@ -129,7 +129,7 @@ const hostsSection = (data: ReportData, items: ItemTableView): HTMLElement | nul
   return section('hosts', 'Hosts', ...longTable('Items by host', columns, rows));
 };
 
-const timesSection = (data: ReportData, items: ItemTableView): HTMLElement | null => {
+const durationsSection = (data: ReportData, items: ItemTableView): HTMLElement | null => {
   const times = computeDurationStatistics(data);
   if (times.count === 0) return null;
   const most = Math.max(...times.bins.map(({ count }) => count));
@@ -203,7 +203,7 @@ const runSection = (data: ReportData): HTMLElement | null => {
   );
 };
 
-const show = (place: HTMLElement, data: ReportData): void => {
+const renderReport = (container: HTMLElement, data: ReportData): void => {
   const spans = spansOf(data);
   const totals = totalsOf(data, spans);
   const items = new ItemTableView(data);
@@ -218,12 +218,12 @@ const show = (place: HTMLElement, data: ReportData): void => {
     causesSection(data, items),
     progress?.element ?? null,
     hostsSection(data, items),
-    timesSection(data, items),
+    durationsSection(data, items),
     timeline?.element ?? null,
     items.element,
     runSection(data),
   ];
-  place.replaceChildren(...header(data, totals), ...sections.filter((part) => part !== null));
+  container.replaceChildren(...header(data, totals), ...sections.filter((part) => part !== null));
   items.fit();
   const charts = new TimeCharts(data.from / 1000, (data.from + totals.wallMs) / 1000);
   coverage?.draw(charts);
@@ -232,17 +232,17 @@ const show = (place: HTMLElement, data: ReportData): void => {
 };
 
 const packed = document.getElementById('data');
-const place = document.getElementById('report');
-if (packed !== null && place !== null) {
+const container = document.getElementById('report');
+if (packed !== null && container !== null) {
   const text = packed.textContent ?? '';
   packed.remove();
   unpackReport(text).then(
     (data) => {
-      show(place, data);
+      renderReport(container, data);
       document.documentElement.dataset['shown'] = '';
     },
     (error: unknown) => {
-      place.append(
+      container.append(
         el('p', {}, `This browser cannot show the rest of the report: ${String(error)}`),
       );
     },

@@ -4,7 +4,7 @@ import { plural } from '../../../base/strings/words.ts';
 import type { ReportData } from '../data.ts';
 import { progressOf, type Span, type Totals } from '../figures.ts';
 import { countText } from '../headline.ts';
-import { asTable, section, el } from './dom.ts';
+import { chartDataTable, section, el } from './dom.ts';
 import {
   axisOf,
   chartBox,
@@ -21,36 +21,36 @@ const STEPS = 400;
 const ROWS = 10;
 
 /** The allowed distances between ticks (1, 2, 5, 10, 20, ...), so that no count is fractional. */
-const wholeNumbers = Array.from({ length: 30 }, (_, index) => {
+const TICK_INCREMENTS = Array.from({ length: 30 }, (_, index) => {
   const first = [1, 2, 5][index % 3] ?? 1;
   return first * 10 ** Math.floor(index / 3);
 });
 
-const fixed = (value: number): string => value.toFixed(1);
+const oneDecimal = (value: number): string => value.toFixed(1);
 
 /**
- * Defines one line of a chart. Its legend shows the value `last` while the pointer is outside the
- * chart.
+ * Defines one line of a chart. Its legend shows the value `defaultValue` while the pointer is
+ * outside the chart.
  */
 export const series = (
   name: string,
   colour: string,
-  text: (value: number) => string,
-  last: number,
+  formatValue: (value: number) => string,
+  defaultValue: number,
 ) => ({
   label: name,
   width: 1.5,
   points: { show: false },
   stroke: () => colourOf(colour),
   fill: () => colourOf(`${colour}-pale`),
-  value: (_: unknown, value: number | null) => text(value ?? last),
+  value: (_: unknown, value: number | null) => formatValue(value ?? defaultValue),
 });
 
 /** The uPlot options for a chart of counts, with a y axis that starts at 0. */
 export const countOptions = (...lines: readonly uPlot.Series[]): TimeChart['options'] => ({
   series: [timeSeries, ...lines],
   scales: { y: { range: (_, _min, max) => [0, Math.max(1, max)] } },
-  axes: [axisOf({ size: 64, incrs: wholeNumbers, values: (_, all) => all.map(countText) })],
+  axes: [axisOf({ size: 64, incrs: TICK_INCREMENTS, values: (_, all) => all.map(countText) })],
 });
 
 export const progressSection = (
@@ -60,29 +60,34 @@ export const progressSection = (
 ): { element: HTMLElement; draw: (charts: TimeCharts) => void } => {
   const progress = progressOf(spans, totals.wallMs, STEPS);
   const at = progress.at.map((since) => (from + since) / 1000);
-  const ended = chartBox();
-  const busy = chartBox();
+  const finishedChart = chartBox();
+  const concurrencyChart = chartBox();
   const rows = Array.from({ length: ROWS }, (_, row) => {
     const index = ((row + 1) * STEPS) / ROWS;
     const [done = 0, failed = 0] = [progress.done[index], progress.failed[index]];
     const part = progress.running.slice(index - STEPS / ROWS + 1, index + 1);
     const mean = part.reduce((sum, count) => sum + count, 0) / part.length;
-    return [momentText((at[index] ?? 0) * 1000), countText(done), countText(failed), fixed(mean)];
+    return [
+      momentText((at[index] ?? 0) * 1000),
+      countText(done),
+      countText(failed),
+      oneDecimal(mean),
+    ];
   });
   const columns = ['until', 'done', 'failed', 'concurrent commands'];
   const element = section(
     'progress',
     'Progress',
-    ended,
-    busy,
-    asTable(
+    finishedChart,
+    concurrencyChart,
+    chartDataTable(
       'Finished items over time, with the average number of running commands per interval',
       columns,
       rows,
     ),
   );
   const draw = (charts: TimeCharts): void => {
-    charts.add(ended, {
+    charts.add(finishedChart, {
       label: `Finished items: ${plural(totals.done, 'item')} done and ${totals.failed} failed in total.`,
       height: 220,
       data: [at, [...progress.done], [...progress.failed]],
@@ -91,11 +96,11 @@ export const progressSection = (
         series('failed', 'failed', countText, totals.failed),
       ),
     });
-    charts.add(busy, {
-      label: `Concurrent commands: ${fixed(totals.atOnce)} on average.`,
+    charts.add(concurrencyChart, {
+      label: `Concurrent commands: ${oneDecimal(totals.atOnce)} on average.`,
       height: 130,
       data: [at, [...progress.running]],
-      options: countOptions(series('concurrent commands', 'busy', fixed, totals.atOnce)),
+      options: countOptions(series('concurrent commands', 'busy', oneDecimal, totals.atOnce)),
     });
   };
   return { element, draw };
@@ -112,8 +117,12 @@ export const coverageSection = (
   // Clamp times to the time axis, which ends when the last command exits. Coverage can be recorded
   // later than that, because the inputs that a command generates are evaluated after it exits.
   const at = [from, ...coverage.at.map((moment) => Math.min(to, Math.max(from, moment))), to];
-  const spanned = (values: readonly number[]): number[] => [0, ...values, values.at(-1) ?? 0];
-  const [edges, findings] = [spanned(coverage.edges), spanned(coverage.findings)];
+  const extendToAxisEnds = (values: readonly number[]): number[] => [
+    0,
+    ...values,
+    values.at(-1) ?? 0,
+  ];
+  const [edges, findings] = [extendToAxisEnds(coverage.edges), extendToAxisEnds(coverage.findings)];
   const [allEdges = 0, allFindings = 0] = [edges.at(-1), findings.at(-1)];
   const rows = Array.from({ length: ROWS }, (_, row) => {
     const until = from + ((row + 1) * wallMs) / ROWS;
@@ -130,7 +139,7 @@ export const coverageSection = (
     'Coverage',
     el('p', {}, `${summary}. ${children}${imports}`),
     chart,
-    asTable('Edges and findings over time', columns, rows),
+    chartDataTable('Edges and findings over time', columns, rows),
   );
   const steps = { paths: uPlot.paths.stepped?.({ align: 1 }) as uPlot.Series.PathBuilder };
   const draw = (charts: TimeCharts): void => {

@@ -1,6 +1,6 @@
 /**
  * Charts with the job's time on the x axis. They share one cursor and one range, which the user
- * zooms by dragging or with the keys in `KEYS`.
+ * zooms by dragging or with the keys in `KEY_HELP`.
  */
 import uPlot from 'uplot';
 import { el } from './dom.ts';
@@ -8,8 +8,8 @@ import { clockText, dayText, momentText } from '../../text/time.ts';
 
 const DAY_S = 86_400;
 export const TIME_AXIS_PX = 38;
-const WIDTH_PRINTED = 680;
-const SYNC = 'time';
+const PRINTED_WIDTH_PX = 680;
+const CURSOR_SYNC_KEY = 'time';
 
 /** A colour of the current theme: light, dark or print. */
 export const colourOf = (name: string): string =>
@@ -19,27 +19,33 @@ export const colourOf = (name: string): string =>
  * Formats the labels of the time axis. `splits` are the ticks in Unix seconds, and `step` is the
  * distance between them. The date is shown only at the first tick of each day.
  */
-const timesOfAxis = (_: uPlot, splits: number[], _axis: number, _space: number, step: number) => {
-  let before = '';
+const formatTimeTicks = (
+  _: uPlot,
+  splits: number[],
+  _axis: number,
+  _space: number,
+  step: number,
+) => {
+  let previousDay = '';
   return splits.map((split) => {
     const at = new Date(split * 1000);
     const day = dayText(at).slice(5);
-    const isNewDay = day !== before;
-    before = day;
+    const isNewDay = day !== previousDay;
+    previousDay = day;
     if (step >= DAY_S) return day;
-    const part = step < 1 ? (split % 1).toFixed(step < 0.1 ? 2 : 1).slice(1) : '';
-    const clock = `${clockText(at, step < 60)}${part}`;
+    const fractionText = step < 1 ? (split % 1).toFixed(step < 0.1 ? 2 : 1).slice(1) : '';
+    const clock = `${clockText(at, step < 60)}${fractionText}`;
     return isNewDay ? `${clock}\n${day}` : clock;
   });
 };
 
-/** An axis in the page's style, with `more` overriding the defaults. */
-export const axisOf = (more: uPlot.Axis): uPlot.Axis => ({
+/** An axis in the page's style, with `overrides` overriding the defaults. */
+export const axisOf = (overrides: uPlot.Axis): uPlot.Axis => ({
   stroke: () => colourOf('quiet'),
   grid: { stroke: () => colourOf('line'), width: 1 },
   ticks: { show: false },
   font: '12px system-ui, sans-serif',
-  ...more,
+  ...overrides,
 });
 
 export interface TimeChart {
@@ -52,23 +58,25 @@ export interface TimeChart {
   };
 }
 
-const KEYS = 'Zoom: drag, + or −. Pan: ← or →. Reset: double-click or 0.';
+const KEY_HELP = 'Zoom: drag, + or −. Pan: ← or →. Reset: double-click or 0.';
 
 export class TimeCharts {
   private readonly plots: { readonly plot: uPlot; readonly place: HTMLElement }[] = [];
   /** The start and end of the job, in Unix seconds. */
   private readonly from: number;
   private readonly to: number;
-  /** True while `show` is applying a new range to the charts. */
-  private isMoving = false;
-  private isPrinted = false;
+  /** True while `setRange` is applying a new range to the charts. */
+  private isSettingRange = false;
+  private isPrinting = false;
 
   constructor(from: number, to: number) {
     this.from = from;
     this.to = Math.max(to, from + 0.001);
-    matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => this.paint());
-    addEventListener('beforeprint', () => this.print(true));
-    addEventListener('afterprint', () => this.print(false));
+    matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () =>
+      this.redrawCharts(),
+    );
+    addEventListener('beforeprint', () => this.setPrinting(true));
+    addEventListener('afterprint', () => this.setPrinting(false));
   }
 
   /**
@@ -77,57 +85,58 @@ export class TimeCharts {
    */
   add(place: HTMLElement, { label, height, data, options }: TimeChart): uPlot {
     const { axes = [], hooks = {}, scales = {}, cursor = {} } = options;
-    const moved = (plot: uPlot, scale: string): void => {
+    const onSetScale = (plot: uPlot, scale: string): void => {
       const { min, max } = plot.scales['x'] ?? {};
-      if (scale === 'x' && typeof min === 'number' && typeof max === 'number') this.show(min, max);
+      if (scale === 'x' && typeof min === 'number' && typeof max === 'number')
+        this.setRange(min, max);
     };
     const plot = new uPlot(
       {
         ...options,
         width: place.clientWidth,
         height,
-        scales: { x: { time: true, range: (_, min, max) => this.within(min, max) }, ...scales },
-        axes: [axisOf({ values: timesOfAxis, space: 80, size: TIME_AXIS_PX }), ...axes],
+        scales: { x: { time: true, range: (_, min, max) => this.clampRange(min, max) }, ...scales },
+        axes: [axisOf({ values: formatTimeTicks, space: 80, size: TIME_AXIS_PX }), ...axes],
         cursor: {
-          sync: { key: SYNC, scales: ['x', null] },
+          sync: { key: CURSOR_SYNC_KEY, scales: ['x', null] },
           drag: { x: true, y: false },
           ...cursor,
         },
-        hooks: { ...hooks, setScale: [moved] },
+        hooks: { ...hooks, setScale: [onSetScale] },
       },
       data,
       place,
     );
     place.tabIndex = 0;
     place.setAttribute('role', 'group');
-    place.setAttribute('aria-label', `${label} ${KEYS}`);
-    place.title = KEYS;
-    place.addEventListener('keydown', (event) => this.press(event));
+    place.setAttribute('aria-label', `${label} ${KEY_HELP}`);
+    place.title = KEY_HELP;
+    place.addEventListener('keydown', (event) => this.handleKey(event));
     this.plots.push({ plot, place });
-    new ResizeObserver(() => this.fit()).observe(place);
+    new ResizeObserver(() => this.resizeCharts()).observe(place);
     return plot;
   }
 
   /** Clamps a range to the job's. Returns the job's whole range if the result would be empty. */
-  private within(min: number | null, max: number | null): [number, number] {
+  private clampRange(min: number | null, max: number | null): [number, number] {
     const [from, to] = [Math.max(this.from, min ?? this.from), Math.min(this.to, max ?? this.to)];
     return from < to ? [from, to] : [this.from, this.to];
   }
 
   /** Zooms every chart to this range. */
-  show(min: number, max: number): void {
-    if (this.isMoving) return;
-    this.isMoving = true;
+  setRange(min: number, max: number): void {
+    if (this.isSettingRange) return;
+    this.isSettingRange = true;
     for (const { plot } of this.plots) {
       const { min: from, max: to } = plot.scales['x'] ?? {};
       if (from !== min || to !== max) plot.setScale('x', { min, max });
     }
     // uPlot calls each chart's `setScale` hook in a microtask, which re-enters this method. Keep
     // ignoring those calls until they have all run.
-    queueMicrotask(() => queueMicrotask(() => (this.isMoving = false)));
+    queueMicrotask(() => queueMicrotask(() => (this.isSettingRange = false)));
   }
 
-  private press(event: KeyboardEvent): void {
+  private handleKey(event: KeyboardEvent): void {
     const { min, max } = this.plots[0]?.plot.scales['x'] ?? {};
     if (typeof min !== 'number' || typeof max !== 'number' || event.ctrlKey || event.metaKey)
       return;
@@ -137,35 +146,35 @@ export class TimeCharts {
       const from = Math.min(Math.max(this.from, min + by), this.to - width);
       return [from, from + width];
     };
-    const wanted: Readonly<Record<string, [number, number]>> = {
+    const rangeByKey: Readonly<Record<string, [number, number]>> = {
       '+': [middle - width / 4, middle + width / 4],
-      '-': this.within(middle - width, middle + width),
+      '-': this.clampRange(middle - width, middle + width),
       '0': [this.from, this.to],
       ArrowLeft: move(-width / 4),
       ArrowRight: move(width / 4),
     };
-    const next = wanted[event.key];
+    const next = rangeByKey[event.key];
     if (next === undefined) return;
     event.preventDefault();
-    this.show(...next);
+    this.setRange(...next);
   }
 
-  private fit(): void {
+  private resizeCharts(): void {
     for (const { plot, place } of this.plots) {
-      const width = this.isPrinted ? WIDTH_PRINTED : place.clientWidth;
+      const width = this.isPrinting ? PRINTED_WIDTH_PX : place.clientWidth;
       if (width !== plot.width) plot.setSize({ width, height: plot.height });
     }
   }
 
-  private paint(): void {
+  private redrawCharts(): void {
     for (const { plot } of this.plots) plot.redraw(false);
   }
 
-  private print(isPrinted: boolean): void {
-    this.isPrinted = isPrinted;
-    document.documentElement.classList.toggle('printed', isPrinted);
-    this.fit();
-    this.paint();
+  private setPrinting(isPrinting: boolean): void {
+    this.isPrinting = isPrinting;
+    document.documentElement.classList.toggle('printed', isPrinting);
+    this.resizeCharts();
+    this.redrawCharts();
   }
 }
 

@@ -8,7 +8,7 @@ import type { JobEvent, ReportData } from '../data.ts';
 import { countText } from '../headline.ts';
 import type { Span } from '../figures.ts';
 import { assignLanes, type HostLanes } from '../lanes.ts';
-import { asTable, el, longTable, section, type ElementChild } from './dom.ts';
+import { chartDataTable, el, longTable, section, type ElementChild } from './dom.ts';
 import {
   axisOf,
   chartBox,
@@ -20,16 +20,16 @@ import {
 import { momentText, formatTrimmedDuration } from '../../text/time.ts';
 
 /** The height that the lanes share. The limits below can make the chart shorter or taller. */
-const HEIGHT = 640;
-const LANE_MAX = 12;
-const LANE_MIN = 0.5;
+const TARGET_HEIGHT_PX = 640;
+const LANE_PX_MAX = 12;
+const LANE_PX_MIN = 0.5;
 /**
  * Minimum height in pixels of a band (all the lanes of one host), so that the host's name fits
  * beside it.
  */
-const BAND_MIN = 15;
-const GAP = 3;
-const NAME_CHARACTERS = 20;
+const BAND_PX_MIN = 15;
+const BAND_GAP_PX = 3;
+const HOST_CHARACTERS_MAX = 20;
 /** An event is described when the pointer is closer than this to its marker. */
 const NEAR_PX = 4;
 
@@ -37,26 +37,30 @@ const NEAR_PX = 4;
 interface Band {
   readonly host: HostLanes;
   readonly top: number;
-  readonly lane: number;
+  readonly laneHeightPx: number;
 }
 
 const bandsOf = (hosts: readonly HostLanes[]): { bands: Band[]; height: number } => {
   const lanes = hosts.reduce((sum, host) => sum + host.lanes.length, 0);
-  const lane = Math.min(LANE_MAX, Math.max(LANE_MIN, HEIGHT / lanes));
+  const laneHeightPx = Math.min(LANE_PX_MAX, Math.max(LANE_PX_MIN, TARGET_HEIGHT_PX / lanes));
   let top = 0;
   const bands = hosts.map((host) => {
-    const band = { host, top, lane: Math.max(lane, BAND_MIN / host.lanes.length) };
-    top += band.lane * host.lanes.length + GAP;
+    const band = {
+      host,
+      top,
+      laneHeightPx: Math.max(laneHeightPx, BAND_PX_MIN / host.lanes.length),
+    };
+    top += band.laneHeightPx * host.lanes.length + BAND_GAP_PX;
     return band;
   });
-  return { bands, height: Math.max(BAND_MIN, top - GAP) };
+  return { bands, height: Math.max(BAND_PX_MIN, top - BAND_GAP_PX) };
 };
 
 /** In drawing order: later kinds cover earlier ones. */
 const KINDS = ['done', 'retried', 'failed'] as const satisfies readonly Span['kind'][];
 
 /** The horizontal scale of the timeline. */
-interface Stretch {
+interface TimeScale {
   /** The width of the plot area, in canvas pixels. */
   readonly width: number;
   /** Maps a time, in milliseconds since the job began, to its offset from the left edge. */
@@ -67,7 +71,7 @@ interface Stretch {
  * For each pixel of a lane, the fraction that is covered by executions of this kind. Fractions
  * matter because many executions are narrower than a pixel.
  */
-const coverage = (spans: readonly Span[], kind: Span['kind'], { width, at }: Stretch) => {
+const coveredFractions = (spans: readonly Span[], kind: Span['kind'], { width, at }: TimeScale) => {
   const covered = new Float32Array(width);
   for (const span of spans) {
     if (span.kind !== kind) continue;
@@ -87,23 +91,26 @@ const coverage = (spans: readonly Span[], kind: Span['kind'], { width, at }: Str
  * Renders an image with one row of pixels per lane, which the caller stretches vertically. Drawing
  * a rectangle for each execution would be too slow.
  */
-const renderLanes = (lanes: readonly (readonly Span[])[], stretch: Stretch): HTMLCanvasElement => {
-  const canvas = el('canvas', { width: stretch.width, height: lanes.length });
+const renderLanes = (
+  lanes: readonly (readonly Span[])[],
+  timeScale: TimeScale,
+): HTMLCanvasElement => {
+  const canvas = el('canvas', { width: timeScale.width, height: lanes.length });
   const context = canvas.getContext('2d');
   if (context === null) return canvas;
   const image = context.createImageData(canvas.width, canvas.height);
   const pixels = new Uint32Array(image.data.buffer);
   for (const kind of KINDS) {
     const colour = colourOf(kind);
-    const [red = 0, green = 0, blue = 0] = [1, 3, 5].map((box) =>
-      Number.parseInt(colour.slice(box, box + 2), 16),
+    const [red = 0, green = 0, blue = 0] = [1, 3, 5].map((offset) =>
+      Number.parseInt(colour.slice(offset, offset + 2), 16),
     );
-    const opaque = (blue << 16) | (green << 8) | red;
+    const rgb = (blue << 16) | (green << 8) | red;
     for (const [row, spans] of lanes.entries()) {
-      const covered = coverage(spans, kind, stretch);
+      const covered = coveredFractions(spans, kind, timeScale);
       for (let column = 0; column < covered.length; column++) {
-        const part = Math.min(255, Math.ceil((covered[column] ?? 0) * 255));
-        if (part > 0) pixels[row * covered.length + column] = (part << 24) | opaque;
+        const alpha = Math.min(255, Math.ceil((covered[column] ?? 0) * 255));
+        if (alpha > 0) pixels[row * covered.length + column] = (alpha << 24) | rgb;
       }
     }
   }
@@ -121,17 +128,17 @@ const drawBands = (plot: uPlot, bands: readonly Band[], from: number): void => {
   const scale = bbox.width / (((max ?? 1) - (min ?? 0)) * 1000);
   const begin = (min ?? 0) * 1000 - from;
   const all = bands.flatMap(({ host }) => host.lanes);
-  const stretch = { width: Math.round(bbox.width), at: (time: number) => (time - begin) * scale };
-  const image = renderLanes(all, stretch);
+  const timeScale = { width: Math.round(bbox.width), at: (time: number) => (time - begin) * scale };
+  const image = renderLanes(all, timeScale);
   context.imageSmoothingEnabled = false;
   let row = 0;
-  for (const { host, top, lane } of bands)
+  for (const { host, top, laneHeightPx } of bands)
     for (const index of host.lanes.keys()) {
-      const height = lane * ratio;
+      const height = laneHeightPx * ratio;
       // Leave a gap between lanes if they are tall enough.
-      const shown = height > 4 * ratio ? height - ratio : height;
+      const drawnHeight = height > 4 * ratio ? height - ratio : height;
       const [x, y] = [bbox.left, bbox.top + top * ratio + index * height];
-      context.drawImage(image, 0, row, image.width, 1, x, y, image.width, shown);
+      context.drawImage(image, 0, row, image.width, 1, x, y, image.width, drawnHeight);
       row += 1;
     }
 };
@@ -159,27 +166,29 @@ const spanAt = (
   y: number,
   time: number,
 ): { band: Band; span: Span } | null => {
-  const band = bands.find(({ host, top, lane }) => y >= top && y < top + lane * host.lanes.length);
+  const band = bands.find(
+    ({ host, top, laneHeightPx }) => y >= top && y < top + laneHeightPx * host.lanes.length,
+  );
   if (band === undefined) return null;
-  const spans = band.host.lanes[Math.floor((y - band.top) / band.lane)] ?? [];
+  const spans = band.host.lanes[Math.floor((y - band.top) / band.laneHeightPx)] ?? [];
   const span = spans.findLast(({ start }) => start <= time);
   return span === undefined || span.end < time ? null : { band, span };
 };
 
-const laneRows = (hosts: readonly HostLanes[], wallMs: number): ElementChild[][] =>
+const hostActivityRows = (hosts: readonly HostLanes[], wallMs: number): ElementChild[][] =>
   hosts.map(({ host, lanes }) => {
     const spans = lanes.flat();
     const busy = spans.reduce((sum, { start, end }) => sum + end - start, 0);
     const first = spans.reduce((least, { start }) => Math.min(least, start), Infinity);
     const last = spans.reduce((most, { end }) => Math.max(most, end), 0);
-    const share = wallMs === 0 ? 0 : busy / (wallMs * lanes.length);
+    const busyFraction = wallMs === 0 ? 0 : busy / (wallMs * lanes.length);
     return [
       host,
       countText(lanes.length),
       countText(spans.length),
       formatTrimmedDuration(first),
       formatTrimmedDuration(last),
-      `${Math.round(share * 100)} %`,
+      `${Math.round(busyFraction * 100)} %`,
     ];
   });
 
@@ -205,13 +214,13 @@ const legend = (): HTMLElement =>
     ]),
   );
 
-interface Pointed {
+interface PointerTarget {
   readonly span: Span | null;
   readonly text: string;
 }
 
 /** Returns the execution under the pointer, with text that describes it and any nearby event. */
-const pointedAt = (plot: uPlot, data: ReportData, bands: readonly Band[]): Pointed => {
+const pointedAt = (plot: uPlot, data: ReportData, bands: readonly Band[]): PointerTarget => {
   const { left = -1, top = -1 } = plot.cursor;
   if (left < 0) return { span: null, text: '' };
   const found = spanAt(bands, top, plot.posToVal(left, 'x') * 1000 - data.from);
@@ -232,18 +241,19 @@ const chartOf = (
   data: ReportData,
   wallMs: number,
   { bands, height }: ReturnType<typeof bandsOf>,
-  point: (plot: uPlot) => void,
+  onPointerMove: (plot: uPlot) => void,
 ): TimeChart => {
   const workers = bands.reduce((sum, { host }) => sum + host.lanes.length, 0);
   const names = bands.map(({ host }) => {
     const name = printable(host.host);
-    return name.length > NAME_CHARACTERS ? `${name.slice(0, NAME_CHARACTERS - 1)}…` : name;
+    return name.length > HOST_CHARACTERS_MAX ? `${name.slice(0, HOST_CHARACTERS_MAX - 1)}…` : name;
   });
-  const hosts = axisOf({
+  const hostAxis = axisOf({
     size: 14 + Math.max(...names.map((name) => name.length)) * 7,
     gap: 6,
     grid: { show: false },
-    splits: () => bands.map(({ host, top, lane }) => top + (lane * host.lanes.length) / 2),
+    splits: () =>
+      bands.map(({ host, top, laneHeightPx }) => top + (laneHeightPx * host.lanes.length) / 2),
     values: () => names,
   });
   const draw = (plot: uPlot): void => {
@@ -264,26 +274,27 @@ const chartOf = (
       padding: [0, null, 0, null],
       series: [{}, { paths: () => null, points: { show: false } }],
       scales: { y: { range: () => [0, height], dir: -1 } },
-      axes: [hosts],
+      axes: [hostAxis],
       cursor: { y: false, points: { show: false } },
-      hooks: { draw: [draw], setCursor: [point] },
+      hooks: { draw: [draw], setCursor: [onPointerMove] },
     },
   };
 };
 
 /**
- * Returns null if nothing has run. `choose` is called with the index of an item that is clicked.
+ * Returns null if nothing has run. `onItemClick` is called with the index of an item that is
+ * clicked.
  */
 export const timelineSection = (
   data: ReportData,
   spans: readonly Span[],
   wallMs: number,
-  choose: (item: number) => void,
+  onItemClick: (item: number) => void,
 ): { element: HTMLElement; draw: (charts: TimeCharts) => void } | null => {
   const hosts = assignLanes(data.hosts, spans);
   if (hosts.length === 0) return null;
   const bands = bandsOf(hosts);
-  const box = chartBox();
+  const container = chartBox();
   const readout = el('p', { class: 'readout' });
   const columns = [
     'host',
@@ -297,19 +308,19 @@ export const timelineSection = (
     'timeline',
     'Workers',
     legend(),
-    box,
+    container,
     readout,
-    asTable('Worker activity by host', columns, laneRows(hosts, wallMs)),
+    chartDataTable('Worker activity by host', columns, hostActivityRows(hosts, wallMs)),
     ...eventList(data),
   );
   const draw = (charts: TimeCharts): void => {
-    const point = (plot: uPlot): void => {
+    const onPointerMove = (plot: uPlot): void => {
       readout.textContent = printable(pointedAt(plot, data, bands.bands).text);
     };
-    const plot = charts.add(box, chartOf(data, wallMs, bands, point));
+    const plot = charts.add(container, chartOf(data, wallMs, bands, onPointerMove));
     plot.over.addEventListener('click', () => {
       const { span } = pointedAt(plot, data, bands.bands);
-      if (span !== null) choose(span.item);
+      if (span !== null) onItemClick(span.item);
     });
   };
   return { element, draw };

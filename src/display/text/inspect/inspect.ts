@@ -1,7 +1,7 @@
 /**
- * Implements `inspect`, which describes any single file that flockstep writes. `ROWS` maps each
- * value of the `schema` field to a function that parses the record in the same way as the rest of
- * flockstep, and then describes it. Problems with the file are reported as `findings`.
+ * Implements `inspect`, which describes any single file that flockstep writes. `ROWS_BY_SCHEMA`
+ * maps each value of the `schema` field to a function that parses the record in the same way as the
+ * rest of flockstep, and then describes it. Problems with the file are reported as `findings`.
  *
  * Guarantee: a record without findings is complete, is serialized exactly as flockstep would write
  * it, and matches its schema and digest. It may still be incorrect, stale or inconsistent with
@@ -70,7 +70,7 @@ export interface Inspection
   /** The kind of file, or '' if it is not a flockstep file. */
   readonly kind: string;
   /** Whether the record could be parsed. If not, the first finding gives the reason. */
-  readonly isOpen: boolean;
+  readonly isParsed: boolean;
 }
 
 /**
@@ -90,17 +90,17 @@ const rpcMessageRow = <T extends { digest: string }>(
     ),
   );
 
-const FRAMES: readonly string[] = readableVersions(FRAME);
-const OUTBOX_LINES = ['session', 'posted', 'settled'].map(
+const REGISTER_SCHEMAS: readonly string[] = readableVersions(FRAME);
+const OUTBOX_SCHEMAS = ['session', 'posted', 'settled'].map(
   (line) => `flockstep-call-outbox-${line}-v1`,
 );
 
-const KINDS: readonly InspectorRow[] = [
+const ALL_ROWS: readonly InspectorRow[] = [
   ...RECORD_ROWS,
   ...ALLOCATION_ROWS,
   rpcMessageRow('call', CALL, describeCall),
   rpcMessageRow('reply', REPLY, describeReply),
-  inspectorRow('register', FRAMES, describeRegister, INSPECT_BYTES_MAX),
+  inspectorRow('register', REGISTER_SCHEMAS, describeRegister, INSPECT_BYTES_MAX),
   inspectorRow('overview', readableVersions(OVERVIEW), describeOverview),
   inspectorRow('register of a proof', [PROOF.schema], describeProof),
   sealedRecordRow('life of a journal', CALL_LIFE, RECORD_BYTES_MAX, describeJournalGeneration),
@@ -112,7 +112,7 @@ const KINDS: readonly InspectorRow[] = [
     describeJournal,
     INSPECT_BYTES_MAX,
   ),
-  inspectorRow('outbox', OUTBOX_LINES, describeOutbox, INSPECT_BYTES_MAX),
+  inspectorRow('outbox', OUTBOX_SCHEMAS, describeOutbox, INSPECT_BYTES_MAX),
   inspectorRow('mark', ['flockstep-directory-v1'], describeMarker),
   inspectorRow('state of a member', ['flockstep-member-state-v1'], describeMemberState),
   inspectorRow('ranks of an MPI program', ['flockstep-mpi-ranks-v1'], describeMpiRanks),
@@ -123,7 +123,9 @@ const KINDS: readonly InspectorRow[] = [
   inspectorRow('log index', ['flockstep-log-index-v1'], describeLogIndex, INSPECT_BYTES_MAX),
 ];
 
-const ROWS = new Map(KINDS.flatMap((kind) => kind.schemas.map((schema) => [schema, kind])));
+const ROWS_BY_SCHEMA = new Map(
+  ALL_ROWS.flatMap((kind) => kind.schemas.map((schema) => [schema, kind])),
+);
 
 /**
  * Every record is written with `schema` first, so even a partly written record reveals its kind.
@@ -144,10 +146,10 @@ export const detectSchema = (bytes: Uint8Array): string | null => {
   // Check first for a register (a master's state file), which must be recognized even if its start
   // is damaged. It consists of two lines of equal length, so look for a schema at the midpoint of
   // the file, where the second line starts.
-  const capacity = Math.floor(bytes.length / 2 / REGISTER_PAGE_BYTES) * REGISTER_PAGE_BYTES;
+  const lineBytes = Math.floor(bytes.length / 2 / REGISTER_PAGE_BYTES) * REGISTER_PAGE_BYTES;
   const second =
-    capacity > 0 ? SCHEMA_FIRST.exec(decodeFileText(bytes.subarray(capacity)))?.[1] : undefined;
-  if (second !== undefined && FRAMES.includes(second)) return second;
+    lineBytes > 0 ? SCHEMA_FIRST.exec(decodeFileText(bytes.subarray(lineBytes)))?.[1] : undefined;
+  if (second !== undefined && REGISTER_SCHEMAS.includes(second)) return second;
   const first = SCHEMA_FIRST.exec(text)?.[1];
   if (first !== undefined) return first;
   const value = parseJson(text) ?? parseJson(text.slice(0, Math.max(0, text.indexOf('\n'))));
@@ -157,7 +159,7 @@ export const detectSchema = (bytes: Uint8Array): string | null => {
 const isPadding = (byte: number): boolean => byte === 0x20 || byte === 0x0a || byte === 0;
 
 /** Builds the result for a file that cannot be parsed. `headline` gives the reason. */
-const rejected = (
+const buildRejection = (
   bytes: Pick<Uint8Array, 'length'>,
   about: { readonly exitCode: 1 | 69; readonly record?: string; readonly kind?: string },
   headline: string,
@@ -166,7 +168,7 @@ const rejected = (
   bytes: bytes.length,
   record: about.record ?? '',
   kind: about.kind ?? '',
-  isOpen: false,
+  isParsed: false,
   headline: printable(headline),
   facts: [],
   findings: [printable(headline)],
@@ -175,18 +177,18 @@ const rejected = (
 /** Captures the name of a schema without its version. */
 const STEM = /^(flockstep-[a-z-]+)-v[0-9]+$/;
 
-/** Explains why `ROWS` has no entry for a schema. */
-const unknownText = (schema: string): string => {
+/** Explains why `ROWS_BY_SCHEMA` has no entry for a schema. */
+const unknownSchemaText = (schema: string): string => {
   const stem = STEM.exec(schema)?.[1];
   if (stem === undefined) return `is from another program: its schema is ${JSON.stringify(schema)}`;
-  const known = [...ROWS.keys()].find((other) => STEM.exec(other)?.[1] === stem);
+  const known = [...ROWS_BY_SCHEMA.keys()].find((other) => STEM.exec(other)?.[1] === stem);
   return known === undefined
     ? `cannot be inspected: this release has no description for its schema, ${schema}`
     : `unsupported format version: its schema is ${schema}, but this release reads ${known}`;
 };
 
 /** Builds the result for a file that was parsed. */
-const described = (
+const buildInspection = (
   bytes: Uint8Array,
   about: { readonly record: string; readonly kind: string },
   { headline, facts = [], findings = [], verdict }: Description,
@@ -198,22 +200,31 @@ const described = (
   findings: findings.map(printable),
   exitCode: findings.length === 0 ? 0 : 1,
   bytes: bytes.length,
-  isOpen: true,
+  isParsed: true,
 });
 
 const inspectSchemaless = (bytes: Uint8Array, context: InspectContext): Inspection => {
-  const bare = describeSchemaless(bytes, context);
-  if (bare !== null) return described(bytes, { record: '', kind: bare.kind }, bare.description);
-  if (bytes.length === 0) return rejected(bytes, { exitCode: 1 }, 'is empty');
+  const schemaless = describeSchemaless(bytes, context);
+  if (schemaless !== null)
+    return buildInspection(bytes, { record: '', kind: schemaless.kind }, schemaless.description);
+  if (bytes.length === 0) return buildRejection(bytes, { exitCode: 1 }, 'is empty');
   // A register that has not been written yet consists only of padding.
   if (bytes.length >= 2 * REGISTER_PAGE_BYTES && bytes.every(isPadding)) {
-    const row = ROWS.get(FRAME.schema) as InspectorRow;
+    const row = ROWS_BY_SCHEMA.get(FRAME.schema) as InspectorRow;
     return inspectRecord(bytes, FRAME.schema, row, { name: '', clusterKey: null });
   }
   const text = decodeFileText(bytes);
   if (parseJson(text) === undefined)
-    return rejected(bytes, { exitCode: 69 }, 'is not a flockstep record: it is not valid JSON');
-  return rejected(bytes, { exitCode: 69 }, 'is not a flockstep record: it has no "schema" key');
+    return buildRejection(
+      bytes,
+      { exitCode: 69 },
+      'is not a flockstep record: it is not valid JSON',
+    );
+  return buildRejection(
+    bytes,
+    { exitCode: 69 },
+    'is not a flockstep record: it has no "schema" key',
+  );
 };
 
 const inspectRecord = (
@@ -225,15 +236,15 @@ const inspectRecord = (
   const { kind } = row;
   const about = { exitCode: 1, record, kind } as const;
   if (bytes.length > row.bytesMax)
-    return rejected(
+    return buildRejection(
       bytes,
       about,
       `${labelOf(kind)}: exceeds the size limit (${row.bytesMax} bytes)`,
     );
   const description = row.describe(bytes, context);
   if (typeof description === 'string')
-    return rejected(bytes, about, `damaged ${labelOf(kind)}: ${description}`);
-  return described(bytes, { record, kind }, description);
+    return buildRejection(bytes, about, `damaged ${labelOf(kind)}: ${description}`);
+  return buildInspection(bytes, { record, kind }, description);
 };
 
 /**
@@ -247,21 +258,21 @@ export const inspectSize = (size: number, beginning: Uint8Array): Inspection | n
   if (size <= EVIDENCE_BYTES_MAX) return null;
   const file = { length: size };
   const record = detectSchema(beginning) ?? '';
-  const row = ROWS.get(record);
+  const row = ROWS_BY_SCHEMA.get(record);
   const { kind = '', bytesMax = EVIDENCE_BYTES_MAX } = row ?? {};
   if (size <= bytesMax) return null;
   const text = `too large (${size} bytes; the limit is ${bytesMax})`;
   return row === undefined
-    ? rejected(file, { exitCode: 69 }, `is not a flockstep record: ${text}`)
-    : rejected(file, { exitCode: 1, record, kind }, `${labelOf(kind)}: ${text}`);
+    ? buildRejection(file, { exitCode: 69 }, `is not a flockstep record: ${text}`)
+    : buildRejection(file, { exitCode: 1, record, kind }, `${labelOf(kind)}: ${text}`);
 };
 
 export const inspect = (bytes: Uint8Array, context: InspectContext): Inspection => {
   const schema = detectSchema(bytes);
   if (schema === null) return inspectSchemaless(bytes, context);
-  const row = ROWS.get(schema);
+  const row = ROWS_BY_SCHEMA.get(schema);
   if (row === undefined)
-    return rejected(bytes, { exitCode: 69, record: schema }, unknownText(schema));
+    return buildRejection(bytes, { exitCode: 69, record: schema }, unknownSchemaText(schema));
   return inspectRecord(bytes, schema, row, context);
 };
 
@@ -386,10 +397,16 @@ const factLabelOf = (kind: string, name: string): string =>
 
 /** The headline, the aligned facts and the findings. Ends with a newline. */
 export const formatInspection = (path: string, inspection: Inspection): string => {
-  const { kind, headline, facts, findings, verdict: intact = 'the record is valid' } = inspection;
+  const {
+    kind,
+    headline,
+    facts,
+    findings,
+    verdict: validText = 'the record is valid',
+  } = inspection;
   const width = Math.max(6, ...facts.map(({ name }) => factLabelOf(kind, name).length)) + 2;
   const verdict =
-    findings.length === 0 ? [`  ${intact}`] : findings.map((finding) => `  INVALID: ${finding}`);
+    findings.length === 0 ? [`  ${validText}`] : findings.map((finding) => `  INVALID: ${finding}`);
   return [
     `${printable(path)}: ${labelOf(kind)}: ${headline}`,
     ...facts.map(({ name, text }) => `  ${factLabelOf(kind, name).padEnd(width)}${text}`),

@@ -75,12 +75,12 @@ export const describeMpiRanks = (bytes: Uint8Array): Description | string => {
  */
 const parseAppendOnly = <T extends { readonly kind: string }>(
   bytes: Uint8Array,
-  is: (value: unknown) => value is T,
+  isRecord: (value: unknown) => value is T,
 ): { readonly whole: readonly T[] } & Required<Pick<Description, 'facts' | 'findings'>> => {
   const lines = decodeFileText(bytes).split('\n');
   const rest = lines.pop() ?? '';
   const records = lines.map(parseJson);
-  const whole = records.filter((record): record is T => is(record));
+  const whole = records.filter((record): record is T => isRecord(record));
   const damaged = records.length - whole.length;
   return {
     whole,
@@ -112,11 +112,11 @@ export const describeLogIndex = (bytes: Uint8Array): Description => {
 
 /** Describes the cache of the rows that `results` prints: a header line, followed by the rows. */
 export const describeListing = (bytes: Uint8Array): Description | string => {
-  const end = bytes.indexOf(0x0a) + 1;
-  const opened = openRecord(bytes.subarray(0, end), STORED_LISTING);
+  const headerBytes = bytes.indexOf(0x0a) + 1;
+  const opened = openRecord(bytes.subarray(0, headerBytes), STORED_LISTING);
   if (!opened.ok) return opened.reason;
   const { shards, sha256 } = opened.value;
-  if (contentDigest(bytes.subarray(end)) !== sha256) return 'its checksum does not match';
+  if (contentDigest(bytes.subarray(headerBytes)) !== sha256) return 'its checksum does not match';
   const transactions = shards.reduce((sum, { number }) => sum + number, 0);
   return {
     headline:
@@ -131,11 +131,15 @@ export const describeListing = (bytes: Uint8Array): Description | string => {
  * image is a snapshot in binary form.
  */
 export const describeSnapshot = (bytes: Uint8Array): Description | string => {
-  const end = bytes.indexOf(0x0a) + 1;
-  const opened = openRecord(bytes.subarray(0, end), SNAPSHOT);
+  const headerBytes = bytes.indexOf(0x0a) + 1;
+  const opened = openRecord(bytes.subarray(0, headerBytes), SNAPSHOT);
   if (!opened.ok) return opened.reason;
   const { shard, number, since, sha256 } = opened.value;
-  const body = Buffer.from(bytes.buffer, bytes.byteOffset + end, bytes.length - end);
+  const body = Buffer.from(
+    bytes.buffer,
+    bytes.byteOffset + headerBytes,
+    bytes.length - headerBytes,
+  );
   const isIntact = [TEXT, BINARY].some((form) => {
     const sum = createHash('sha256');
     let start = 0;
@@ -180,12 +184,12 @@ export const describeSchemaless = (
     const kind = context.name.startsWith('cluster') ? 'free lock of a proof' : 'lock of a shard';
     return { kind, description: { headline } };
   }
-  const [, selection, named] = /^([0-9]+)\.([0-9a-f]{64})$/.exec(context.name) ?? [];
-  if (named !== undefined && /^\[[0-9]/.test(decodeFileText(bytes.subarray(0, 2)))) {
+  const [, selection, digestInName] = /^([0-9]+)\.([0-9a-f]{64})$/.exec(context.name) ?? [];
+  if (digestInName !== undefined && /^\[[0-9]/.test(decodeFileText(bytes.subarray(0, 2)))) {
     const headline = `records the sequence in which selection ${selection} listed its inputs`;
     return {
       kind: 'order of the inputs',
-      description: { headline, findings: checkName(bytes, named) },
+      description: { headline, findings: checkName(bytes, digestInName) },
     };
   }
   const digest = /^([0-9a-f]{64})\.json$/.exec(context.name)?.[1];

@@ -162,7 +162,7 @@ const operationText = (operation: Transaction['operations'][number]): string => 
   return `item ${short(operation.item)} ${OPERATION_EFFECTS[operation.kind]}${token}`;
 };
 
-const endOf = ({ exitStatus, signal, timedOut }: Result): string => {
+const exitText = ({ exitStatus, signal, timedOut }: Result): string => {
   if (timedOut) return 'timed out';
   return signal === null ? `exited with status ${exitStatus}` : `was killed by ${signal}`;
 };
@@ -178,16 +178,25 @@ const lineText = (line: LineReading): string => {
  * belong to the check that no work remains.
  */
 const frameFacts = (frame: Frame, context: InspectContext): OptionalFact[] => {
-  const { contribution: word, decision, work, probe, vote, renewal, stop, failure } = frame;
+  const {
+    contribution: barrierMessage,
+    decision,
+    work,
+    probe,
+    vote,
+    renewal,
+    stop,
+    failure,
+  } = frame;
   return [
     fact('incarnation', frame.incarnation),
     fact('job', frame.epoch === '' ? 'not known yet' : `${frame.epoch}, view ${frame.view}`),
     fact('heartbeat', String(frame.heartbeat)),
     fact('carrier', `${WRITE_MODES[frame.carrier.uses]}; ${VISIBLE_WRITES[frame.carrier.sees]}`),
-    word &&
+    barrierMessage &&
       fact(
         'its word',
-        `this master reached phase "${word.phase}" (barrier ID ${short(word.token)})`,
+        `this master reached phase "${barrierMessage.phase}" (barrier ID ${short(barrierMessage.token)})`,
       ),
     decision &&
       fact(
@@ -234,12 +243,12 @@ export const describeRegister = (
   bytes: Uint8Array,
   context: InspectContext,
 ): Description | string => {
-  const alone = decodeLine(bytes);
-  if (alone.kind === 'frame') return describeFrame(alone.frame, context);
-  const capacity = capacityOf(bytes.length);
-  if (capacity === 0) return `truncated to ${bytes.length} bytes: expected two complete lines`;
+  const singleFrame = decodeLine(bytes);
+  if (singleFrame.kind === 'frame') return describeFrame(singleFrame.frame, context);
+  const lineBytes = capacityOf(bytes.length);
+  if (lineBytes === 0) return `truncated to ${bytes.length} bytes: expected two complete lines`;
   const lines = [0, 1].map((index) =>
-    decodeLine(bytes.subarray(index * capacity, (index + 1) * capacity)),
+    decodeLine(bytes.subarray(index * lineBytes, (index + 1) * lineBytes)),
   ) as [LineReading, LineReading];
   const current = chooseNewestLine(...lines);
   if (current.kind === 'damaged')
@@ -302,12 +311,12 @@ export const describeProof = (bytes: Uint8Array, context: InspectContext): Descr
   if (latest?.ok !== true)
     return `both copies of the record are unreadable: ${latest?.reason ?? 'not written yet'}`;
   const { rank, view, name, sequence, token, words, verdict } = latest.value;
-  const word = words.at(-1);
+  const barrierMessage = words.at(-1);
   return {
     headline: `written for master ${rank} in view ${view} (update ${sequence})`,
     facts: [
       fact('exchange', token === '' ? 'none yet' : short(token)),
-      word !== undefined && fact('its word', `reached phase "${word.phase}"`),
+      barrierMessage !== undefined && fact('its word', `reached phase "${barrierMessage.phase}"`),
       verdict &&
         fact(
           'verdict',
@@ -502,7 +511,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
   })),
   sealedRecordRow('transaction', TRANSACTION, TRANSACTION_BYTES_MAX, (transaction, context) => {
     const { shard, number, operations } = transaction;
-    const named = numberInName(context) ?? number;
+    const numberFromName = numberInName(context) ?? number;
     return {
       headline:
         `number ${number} in shard ${shard}, with ${plural(operations.length, 'operation')} ` +
@@ -521,7 +530,8 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
           .map((operation) => fact(operation.kind, operationText(operation))),
         moreFact(operations.length, ITEMS_SHOWN, 'operations'),
       ],
-      findings: named === number ? [] : [`its file name indicates update ${named}`],
+      findings:
+        numberFromName === number ? [] : [`its file name indicates update ${numberFromName}`],
     };
   }),
   sealedRecordRow('endings of a ledger segment', ENDINGS, TRANSACTION_BYTES_MAX, (record) => {
@@ -613,7 +623,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     headline:
       `the command for item ${short(result.item)}` +
       `${result.name === null ? '' : ` (${result.name})`} ` +
-      endOf(result),
+      exitText(result),
     facts: [
       fact('job', result.epoch),
       fact('token', String(result.token)),

@@ -57,10 +57,10 @@ const COMMANDS: Readonly<Record<string, Perform>> = {
 
 export const perform: Perform = (parsed) => (COMMANDS[parsed.command.name] ?? runMasters)(parsed);
 
-const ALL = { perform, withUserCommand, executor };
+const ALL_COMMANDS = { perform, withUserCommand, executor };
 
 export const runCommand = (words: readonly string[], output: Streams): Promise<number> =>
-  runAmong(ALL, words, output);
+  runAmong(ALL_COMMANDS, words, output);
 
 /** The bundle's main function, which start.ts calls. It runs a command line and exits. */
-export const answer = createMain(ALL);
+export const answer = createMain(ALL_COMMANDS);

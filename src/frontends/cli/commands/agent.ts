@@ -44,7 +44,7 @@ import { LineSplitter } from '../../../base/strings/lines.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
 import { version } from '../version.ts';
 import { writeWithParents } from '../../../host/fs/user-files.ts';
-import { failureLog } from '../../run/agent-failures.ts';
+import { createFailureLog } from '../../run/agent-failures.ts';
 import { extraMemberNotice } from '../../../library/agent/extra-member.ts';
 import { outages } from '../../../host/fs/hangs/outages.ts';
 import { reconnectMsOf, ridesOutOutages } from '../../../coordinator/members/outage-policy.ts';
@@ -54,7 +54,7 @@ const BACKLOG_BYTES_MAX = 1024 * 1024;
 /** Informational events are dropped while the unread output exceeds this size. */
 const EVENT_BACKLOG_BYTES_MAX = 64 * 1024;
 /** After the program disconnects, the agent has the shutdown grace plus this margin to exit. */
-const GONE_MARGIN_MS = 10_000;
+const DISCONNECT_MARGIN_MS = 10_000;
 /** How long to wait at exit for pending writes to the log. */
 const LOG_CLOSE_MS = 5_000;
 const PARENT_POLL_MS = 500;
@@ -62,12 +62,12 @@ const PARENT_POLL_MS = 500;
  * How long to wait before checking whether the program has died. An exiting process closes its
  * pipes first, so the agent can see the end of its input before its parent process ID changes.
  */
-const DYING_MS = 500;
+const DEATH_CHECK_DELAY_MS = 500;
 /**
  * If the program dies within this time of a stop signal, it counts as stopped rather than crashed.
  * If it survives longer, it is assumed to have handled the signal.
  */
-const SIGNALLED_MS = 5_000;
+const STOP_SIGNAL_WINDOW_MS = 5_000;
 
 const INFORMATIONAL: ReadonlySet<AgentMessage['type']> = new Set(['progress', 'notice', 'waiting']);
 
@@ -125,7 +125,7 @@ class Program {
    * Falls back to the parent if it is not found, as can happen with a container's PID namespace.
    * Returns null before `watch` is called, and once the parent has exited.
    */
-  use(pid = process.ppid): ProcessUse | null {
+  readProcessUse(pid = process.ppid): ProcessUse | null {
     if (this.parent !== process.ppid) return null;
     const parent = processState(this.parent);
     let state = parent;
@@ -141,11 +141,11 @@ class Program {
    * pipe still has a reader.
    */
   async hasDied(): Promise<boolean> {
-    await sleep(DYING_MS);
-    if (performance.now() - this.signalledAtMs < SIGNALLED_MS) return false;
+    await sleep(DEATH_CHECK_DELAY_MS);
+    if (performance.now() - this.signalledAtMs < STOP_SIGNAL_WINDOW_MS) return false;
     if (process.ppid !== this.parent) return true;
     const probe: AgentMessage = { type: 'stopping', why: 'the client is gone' };
-    await withinRealTime(DYING_MS, printJson(probe).catch(ignoreFailure));
+    await withinRealTime(DEATH_CHECK_DELAY_MS, printJson(probe).catch(ignoreFailure));
     return DATA.stdout.isClosed;
   }
 }
@@ -184,13 +184,13 @@ const readLines = (
  * Returns the function with which the agent runs its master. That function opens the job's
  * directories, runs the master until it ends, and then flushes the master's metrics and logs.
  */
-const openAndRun = (
+const createMasterRunner = (
   settings: Settings,
   log: typeof silentLog,
   flags: Parsed['values'],
 ): ConstructorParameters<typeof Agent>[0]['run'] => {
   const metrics = new MetricsAndNotify(flags, settings, (line) => void printMessage(line));
-  const figures =
+  const metricsPublisher =
     flags.metrics === undefined
       ? null
       : new FiguresPublisher(settings.master.workers, (message) => metrics.onMessage(message));
@@ -199,20 +199,20 @@ const openAndRun = (
     const host = { ...settings, log: notes.wrap(log) };
     const corpus = await fileCorpusOptions(host, settings.master);
     const ports = await openPorts(host, settings.master, corpus, pool);
-    const attempts = failureLog(settings.dir);
+    const attempts = createFailureLog(settings.dir);
     const outcome = await runPlainMaster(settings.master, notes.follow(ports), {
       ...control,
       attempts,
-      ...figures?.callbacks,
+      ...metricsPublisher?.callbacks,
       onEvent: (event) => {
         notes.onEvent(event);
-        figures?.onEvent(event);
+        metricsPublisher?.onEvent(event);
         if (event.kind === 'renewals' && event.hasFailed && !settings.quiet)
           void printMessage(`flockstep: ${formatEventLine(event)}\n`);
         control.onEvent?.(event);
       },
     });
-    figures?.end();
+    metricsPublisher?.end();
     await Promise.all([notes.end(outcome), metrics.endMetrics(outcome.exitCode, outcome.summary)]);
     await withinRealTime(LOG_CLOSE_MS, attempts.close());
     return outcome;
@@ -224,13 +224,13 @@ const openAndRun = (
  * the file server and the other members, so the deadline is extended during a file server outage
  * and the recovery from it.
  */
-const exitUnlessLeftInTime = (options: Settings['master']): NodeJS.Timeout => {
-  const boundMs = options.shutdownGraceMs + GONE_MARGIN_MS;
+const startShutdownDeadline = (options: Settings['master']): NodeJS.Timeout => {
+  const deadlineMs = options.shutdownGraceMs + DISCONNECT_MARGIN_MS;
   const timer = setTimeout(() => {
-    const isRecovering = outages.sinceLastMs < boundMs + reconnectMsOf(options);
+    const isRecovering = outages.sinceLastMs < deadlineMs + reconnectMsOf(options);
     if (ridesOutOutages(options) && isRecovering) timer.refresh();
     else void exitWith(70);
-  }, boundMs);
+  }, deadlineMs);
   return timer;
 };
 
@@ -266,7 +266,7 @@ export const agent = async (parsed: Parsed): Promise<number> => {
     },
   };
   const { run } = settings.master;
-  const subject = new Agent({
+  const agentInstance = new Agent({
     clock: new RealClock(),
     outages,
     version: version(),
@@ -290,8 +290,8 @@ export const agent = async (parsed: Parsed): Promise<number> => {
     },
     writeFile: writeWithParents,
     hasClientDied: () => program.hasDied(),
-    processUse: (pid) => program.use(pid),
-    run: openAndRun(settings, log, parsed.values),
+    processUse: (pid) => program.readProcessUse(pid),
+    run: createMasterRunner(settings, log, parsed.values),
     leave: stop.drain,
     now: stop.now,
     reportOf: (outcome) =>
@@ -299,18 +299,18 @@ export const agent = async (parsed: Parsed): Promise<number> => {
   });
   guardStop(stop);
   const releaseEventLoop = guardEventLoop();
-  let bound: NodeJS.Timeout | null = null;
+  let shutdownTimer: NodeJS.Timeout | null = null;
   const gone = (): void => {
-    bound ??= exitUnlessLeftInTime(settings.master);
-    subject.clientGone();
+    shutdownTimer ??= startShutdownDeadline(settings.master);
+    agentInstance.clientGone();
   };
   const died = (): void => {
     exitAsOrphan(settings.master);
     gone();
   };
-  readLines(subject, output, program, { gone, died });
-  const exitCode = await subject.ended;
-  if (bound !== null) clearTimeout(bound);
+  readLines(agentInstance, output, program, { gone, died });
+  const exitCode = await agentInstance.ended;
+  if (shutdownTimer !== null) clearTimeout(shutdownTimer);
   stop.dispose();
   releaseEventLoop();
   await withinRealTime(2000, output.flushed());

@@ -26,7 +26,7 @@ import { isProgrammingError } from '../../../base/errors/expected-failures.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { bugStateOf, type ListedBug } from '../../../display/text/findings.ts';
 import { withScratch } from '../../../host/fuzzing/coverage/scratch.ts';
-import { locateHere } from '../../../host/process/locate-program.ts';
+import { locateInOwnPath } from '../../../host/process/locate-program.ts';
 import { withFormerVariables } from '../../../host/fuzzing/crashes/former-variables.ts';
 import { minimize, type MinimizeOptions } from '../../../host/fuzzing/crashes/minimize.ts';
 import { TMIN } from '../../../host/fuzzing/crashes/tmin.ts';
@@ -44,7 +44,7 @@ interface Options {
 }
 
 /** Why a bug in each of these states cannot be minimized. */
-const NOT_OPEN: Partial<Record<ListedBug['state'], string>> = {
+const REFUSAL_BY_STATE: Partial<Record<ListedBug['state'], string>> = {
   hang: 'hangs have no stack trace, so a smaller input cannot be checked for the same bug',
   unreproduced: 'the crash cannot be reproduced',
   moved: 'its inputs now trigger a different bug',
@@ -58,7 +58,7 @@ const requireBuild = (build: CoverageBuild | null): CoverageBuild => {
   if (missing !== undefined)
     throw new FlockstepError('E_BUILD', `--minimize: ${missing} does not exist`);
   for (const program of [build.argv[0], build.sanitizerArgv?.[0]]) {
-    const why = program === undefined ? null : locateHere(program).refusal;
+    const why = program === undefined ? null : locateInOwnPath(program).refusal;
     if (why !== null) throw new FlockstepError('E_BUILD', `--minimize: ${why}`);
   }
   return build;
@@ -75,15 +75,15 @@ const minimizeOne = async (
   options: MinimizeOptions,
 ): Promise<Minimization> => {
   const { input, bytes: bytesBefore, isMinimized } = reproducerOf(output, bug, options.build);
-  const refusal = NOT_OPEN[bugStateOf(bug)];
+  const refusal = REFUSAL_BY_STATE[bugStateOf(bug)];
   if (refusal !== undefined) return { outcome: 'impossible', bytesBefore, reason: refusal };
   const paths = [input, ...(isMinimized ? [keptPathOf(output, bug)] : [])].filter(existsSync);
   if (paths.length === 0)
     return { outcome: 'impossible', bytesBefore, reason: 'its input is missing' };
-  const starts = await Promise.all(
+  const candidates = await Promise.all(
     paths.map((path) => readFile(path).catch(asStoreError('read', path))),
   );
-  const result = await minimize(bug, starts, options).catch((error: unknown) => {
+  const result = await minimize(bug, candidates, options).catch((error: unknown) => {
     if (isFlockstepError(error) || isProgrammingError(error)) throw error;
     throw new FlockstepError('E_BUILD', `--minimize: ${messageOf(error)}`);
   });
@@ -107,18 +107,23 @@ export const minimizeEach = async (bugs: readonly Bug[], options: Options): Prom
   if (bugs.length === 0) return 0;
   const { output, limitMs, onMinimized } = options;
   const build = requireBuild(options.build);
-  const missing = locateHere(TMIN).refusal;
-  if (missing !== null) printWarning(`${missing}; minimising is slower without it`);
+  const tminRefusal = locateInOwnPath(TMIN).refusal;
+  if (tminRefusal !== null) printWarning(`${tminRefusal}; minimising is slower without it`);
   const interruption = new AbortController();
   const interrupted = interruption.signal;
   const stopListening = listen((signal) => signal !== 'SIGUSR1' && interruption.abort());
   let status = 0;
   try {
     for (const bug of bugs) {
-      const own = withFormerVariables(build, bug.smallest.variables);
-      const how = { build: own, hasTmin: missing === null, limitMs, interrupted };
+      const buildForBug = withFormerVariables(build, bug.smallest.variables);
+      const minimizeOptions = {
+        build: buildForBug,
+        hasTmin: tminRefusal === null,
+        limitMs,
+        interrupted,
+      };
       const result = await withScratch((directory) =>
-        minimizeOne(bug, output, { ...how, directory }),
+        minimizeOne(bug, output, { ...minimizeOptions, directory }),
       );
       await onMinimized(bug, result);
       if (result.outcome === 'impossible') status = 1;

@@ -35,9 +35,15 @@ import { NO_MASTER_STARTED } from '../../../library/api/steering/queued.ts';
 import { minimizeEach, type Minimization } from './findings-minimize.ts';
 import { openExplorationReader } from './results-findings.ts';
 
-const STATES: readonly ListedBug['state'][] = ['open', 'hang', 'unreproduced', 'moved', 'fixed'];
+const STATE_ORDER: readonly ListedBug['state'][] = [
+  'open',
+  'hang',
+  'unreproduced',
+  'moved',
+  'fixed',
+];
 const MINIMIZE_MS_DEFAULT = 60_000;
-const IDS_NAMED = 5;
+const AMBIGUOUS_IDS_SHOWN = 5;
 
 const holdsJob = (path: string): boolean =>
   unlessExpectedFailure(() => locateResults(path, {})) !== null;
@@ -53,9 +59,9 @@ const splitOperands = ({ operands }: Parsed): { directory?: string; id?: string 
   return /^[0-9a-f]{1,16}$/i.test(first) && !holdsJob(first) ? { id: first } : { directory: first };
 };
 
-const bugNamed = (typed: string, bugs: readonly Bug[], { output }: ResultsDirs): Bug => {
+const findBugByIdPrefix = (typed: string, bugs: readonly Bug[], { output }: ResultsDirs): Bug => {
   const found = bugs.filter(({ id }) => typed !== '' && id.startsWith(typed.toLowerCase()));
-  const ids = found.slice(0, IDS_NAMED).map(({ id }) => id);
+  const ids = found.slice(0, AMBIGUOUS_IDS_SHOWN).map(({ id }) => id);
   if (found.length > 1)
     refuseUsage(
       `${JSON.stringify(typed)} matches ${found.length} bugs, such as ${ids.join(', ')}; ` +
@@ -79,7 +85,7 @@ const toListedBug = (bug: Bug, output: string, build: CoverageBuild | null): Lis
   const { id, type, frames, count, foundAt, fixedAt, inputs, smallest } = bug;
   const reproducer = reproducerOf(output, bug, build);
   const report = reportPathOf(bug);
-  const own = build && withFormerVariables(build, smallest.variables);
+  const buildForBug = build && withFormerVariables(build, smallest.variables);
   const hint = hintFor(bug, output, build);
   return {
     id,
@@ -95,7 +101,9 @@ const toListedBug = (bug: Bug, output: string, build: CoverageBuild | null): Lis
     ...(hint && { hint }),
     ...reproducer,
     report: report === null ? null : join(output, report),
-    command: own && reproducingCommand(own, reproducer.input, smallest.isOfSanitizerBuild, type),
+    command:
+      buildForBug &&
+      reproducingCommand(buildForBug, reproducer.input, smallest.isOfSanitizerBuild, type),
   };
 };
 
@@ -109,7 +117,7 @@ const withReport = (bug: ListedBug): ListedBug => {
   }
 };
 
-const warnOfMissing = (build: CoverageBuild | null): void => {
+const warnIfBuildIsMissing = (build: CoverageBuild | null): void => {
   const [path] = build === null ? [] : missingPathsOf(build);
   if (path !== undefined)
     printWarning(
@@ -131,9 +139,9 @@ export const findings = async (parsed: Parsed): Promise<number> => {
 
   const chosen =
     id === undefined
-      ? STATES.flatMap((state) => bugs.filter((bug) => bugStateOf(bug) === state))
-      : [bugNamed(id, bugs, dirs)];
-  if (id !== undefined && minimize !== true) warnOfMissing(build);
+      ? STATE_ORDER.flatMap((state) => bugs.filter((bug) => bugStateOf(bug) === state))
+      : [findBugByIdPrefix(id, bugs, dirs)];
+  if (id !== undefined && minimize !== true) warnIfBuildIsMissing(build);
   const view: FindingsView = {
     place: typedDirs({ ...parsed, operands: directory === undefined ? [] : [directory] }),
     idCharacters: idCharactersOf(bugs.map((bug) => bug.id)),
@@ -141,7 +149,7 @@ export const findings = async (parsed: Parsed): Promise<number> => {
     momentText,
     totals,
   };
-  const wanted = chosen.filter((bug) => id !== undefined || bugStateOf(bug) === 'open');
+  const bugsToMinimize = chosen.filter((bug) => id !== undefined || bugStateOf(bug) === 'open');
   const minimized = new Map<Bug, ListedBug>();
   const onMinimized = async (bug: Bug, minimization: Minimization): Promise<void> => {
     const row = { ...toListedBug(bug, output, build), minimization };
@@ -149,7 +157,9 @@ export const findings = async (parsed: Parsed): Promise<number> => {
     if (json !== true) await printData(minimizationText(row, view));
   };
   const exitCode =
-    minimize === true ? await minimizeEach(wanted, { output, build, limitMs, onMinimized }) : 0;
+    minimize === true
+      ? await minimizeEach(bugsToMinimize, { output, build, limitMs, onMinimized })
+      : 0;
   const rows = chosen.map((bug) => minimized.get(bug) ?? toListedBug(bug, output, build));
   const record: Findings = {
     schema: 'flockstep-findings-v1',
@@ -160,7 +170,8 @@ export const findings = async (parsed: Parsed): Promise<number> => {
   };
   if (job === null) await printNotice(NO_MASTER_STARTED);
   return printRecord(record, parsed.values, ({ bugs: [first] }) => {
-    if (minimize === true) return wanted.length === 0 ? 'there is no open bug to minimise\n' : '';
+    if (minimize === true)
+      return bugsToMinimize.length === 0 ? 'there is no open bug to minimise\n' : '';
     return id === undefined || first === undefined
       ? formatBugList(record, view)
       : formatBugDetails(first, view);

@@ -36,12 +36,12 @@ const lacksSpace = (error: unknown): boolean =>
  * frees space with the removals that need none, and then tries again. It does not take the lock
  * that excludes other `gc` commands, because creating that lock also needs an inode.
  */
-const collectWithoutRoom = async (
+const collectOnFullDisk = async (
   ports: CollectionPorts,
   options: CollectionOptions,
 ): Promise<Collection> => {
-  const { store: _, ...plain } = options;
-  const swept = await collectGarbage(ports, { ...plain, retire: false });
+  const { store: _, ...optionsWithoutStore } = options;
+  const swept = await collectGarbage(ports, { ...optionsWithoutStore, retire: false });
   // If there is a job and none of its masters is alive, also remove the files that it can do
   // without.
   if (swept.live === 0 && swept.epoch !== '') await makeRoom(ports, swept.epoch, options.retire);
@@ -100,7 +100,7 @@ export const gc = async (parsed: Parsed): Promise<number> => {
   const record = isDry
     ? await collectOnce()
     : await underAdministrativeLock(directory.root, collectOnce).catch((error: unknown) => {
-        if (lacksSpace(error)) return collectWithoutRoom(ports, options);
+        if (lacksSpace(error)) return collectOnFullDisk(ports, options);
         throw error;
       });
   return printRecord(record, values, formatGcReport);

@@ -35,7 +35,7 @@ type FileRecord = InspectionRecord['files'][number];
 const EXIT_UNREADABLE = 69;
 
 /** The message for a path that is not a regular file; null if it is one. */
-const irregularity = (status: Stats): string | null => {
+const fileTypeProblem = (status: Stats): string | null => {
   if (status.isFile()) return null;
   if (status.isDirectory()) return 'is a directory; `flockstep verify DIR` checks a whole job';
   if (status.isFIFO()) return 'is a pipe; use - to read standard input';
@@ -53,12 +53,12 @@ const readFileAt = (path: string): Uint8Array | Inspection | string => {
   try {
     const real = realpathSync(path);
     const status = statSync(real);
-    const problem = irregularity(status);
+    const problem = fileTypeProblem(status);
     if (problem !== null) return problem;
     if (status.size > INSPECT_BYTES_MAX)
       return `is too large to be a record (${status.size} bytes; the limit is ${INSPECT_BYTES_MAX})`;
-    const known = inspectSize(status.size, readHead(real, BEGINNING_BYTES));
-    return known ?? readRegularFile(real, INSPECT_BYTES_MAX) ?? 'no longer exists';
+    const earlyResult = inspectSize(status.size, readHead(real, BEGINNING_BYTES));
+    return earlyResult ?? readRegularFile(real, INSPECT_BYTES_MAX) ?? 'no longer exists';
   } catch (error) {
     ignoreFailure(error);
     const errno = errnoOf(error);
@@ -85,8 +85,8 @@ const readStandardInput = (): Uint8Array | Inspection | string => {
       if (total > INSPECT_BYTES_MAX)
         return `is too large to be a record (the limit is ${INSPECT_BYTES_MAX} bytes)`;
       chunks.push(Buffer.from(chunk.subarray(0, count)));
-      const known = inspectSize(total, chunks[0] ?? chunk);
-      if (known !== null) return known;
+      const earlyResult = inspectSize(total, chunks[0] ?? chunk);
+      if (earlyResult !== null) return earlyResult;
     } catch (error) {
       ignoreFailure(error);
       const errno = errnoOf(error);
@@ -124,12 +124,12 @@ const inspectFile = (path: string, clusterKey: Uint8Array | null): InspectedFile
   if (typeof read === 'string') return { record: unreadable(path, read), text: null };
   const name = path === '-' ? '' : basename(path);
   const inspection = read instanceof Uint8Array ? inspect(read, { name, clusterKey }) : read;
-  const { isOpen, verdict: _, facts, findings, ...rest } = inspection;
+  const { isParsed, verdict: _, facts, findings, ...rest } = inspection;
   const record = { path, ...rest, facts: [...facts], findings: [...findings] };
-  return { record, text: isOpen ? formatInspection(path, inspection) : null };
+  return { record, text: isParsed ? formatInspection(path, inspection) : null };
 };
 
-const lineOf = ({ path, headline }: FileRecord): string =>
+const errorLineOf = ({ path, headline }: FileRecord): string =>
   `flockstep: ${path === '-' ? 'standard input' : printable(path)}: ${headline}\n`;
 
 export const inspectFiles = async ({ operands, values }: Parsed): Promise<number> => {
@@ -143,7 +143,7 @@ export const inspectFiles = async ({ operands, values }: Parsed): Promise<number
     const { record, text } = inspectFile(path, clusterKey);
     files.push(record);
     if (values.json === true) continue;
-    if (text === null) await printMessage(lineOf(record));
+    if (text === null) await printMessage(errorLineOf(record));
     else await printData(`${index === 0 ? '' : '\n'}${text}`);
   }
   const exitCode = mostSevere(files.map((file) => file.exitCode));

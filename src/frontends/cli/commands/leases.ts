@@ -13,14 +13,18 @@ import { plural, printable } from '../../../base/strings/words.ts';
 import { assertValid } from '../../../base/records/envelope.ts';
 import { LEASES, type Leases } from '../../../base/records/generated/leases.ts';
 import { layout } from '../../../base/records/layout.ts';
-import { revokeLeases, type HeldLease, type Released } from '../../../runner/ledger/leases.ts';
+import {
+  revokeLeases,
+  type HeldLease,
+  type RevocationOutcome,
+} from '../../../runner/ledger/leases.ts';
 import { PeerRegister, pollQuietly } from '../../../coordinator/members/peers.ts';
 import { NO_REGISTER, type MemberLiveness } from '../../../jobs/reader/liveness.ts';
 import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import { NO_MASTER_STARTED } from '../../../library/api/steering/queued.ts';
 import { openJob, type JobLedger, type JobReader } from '../../../jobs/reader/open.ts';
 import { findItems, ID_CHARACTERS_MIN } from '../../../jobs/reader/results/item-query.ts';
-import { locateAmong } from '../../../jobs/reader/locate.ts';
+import { locateJobInOperands } from '../../../jobs/reader/locate.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { namedDirs } from '../job-dirs.ts';
 import { printRecord } from '../../terminal/output.ts';
@@ -56,10 +60,10 @@ const parseLeasesRequest = (parsed: Parsed): Request => {
   if (words.includes('')) refuseUsage('the item argument is empty');
   if (action === 'list' && (all || values.yes === true))
     refuseUsage('--all and --yes apply only to `leases release`');
-  const { dirs, rest } = locateAmong(words, namedDirs(parsed));
+  const { dirs, rest } = locateJobInOperands(words, namedDirs(parsed));
   const [item] = rest;
-  const ways = [item !== undefined, master !== undefined, all].filter(Boolean).length;
-  if (action === 'release' && ways !== 1)
+  const selectorCount = [item !== undefined, master !== undefined, all].filter(Boolean).length;
+  if (action === 'release' && selectorCount !== 1)
     refuseUsage('`leases release` needs exactly one of an item, --master R or --all');
   return { action, dir: dirs.dir, item, master, isDry: values.yes !== true };
 };
@@ -82,8 +86,8 @@ const selectLeases = (
   if (item === undefined) return held;
   const quoted = JSON.stringify(printable(item));
   const found = findItems(ledger.states, item);
-  const [any] = found;
-  if (any === undefined)
+  const [firstMatch] = found;
+  if (firstMatch === undefined)
     refuseUsage(
       `the job has no item ${quoted}: specify its name, its id, or at least ${ID_CHARACTERS_MIN} characters of the id`,
     );
@@ -94,7 +98,7 @@ const selectLeases = (
   if (first === undefined)
     throw new FlockstepError(
       'E_RELEASE',
-      `item ${any.item} has no lease to release: its state is "${any.state.phase}"`,
+      `item ${firstMatch.item} has no lease to release: its state is "${firstMatch.state.phase}"`,
     );
   if (held.length > 1)
     refuseUsage(`${plural(held.length, 'leased item')} match ${quoted}; use a longer name or id`);
@@ -137,7 +141,7 @@ const leasesOf = async (
   held: readonly HeldLease[],
   outcomes: readonly (Lease['outcome'] | undefined)[],
 ): Promise<Lease[]> => {
-  const known = await readHolders(job, held);
+  const holders = await readHolders(job, held);
   return held.map(({ item, state, since }, index) => {
     const member = job.view.members.find(({ incarnation }) => incarnation === state.owner);
     return {
@@ -151,8 +155,8 @@ const leasesOf = async (
         member === undefined
           ? null
           : { rank: member.rank, host: printable(member.host), pid: member.pid },
-      lifecycle: known.get(state.owner)?.lifecycle ?? null,
-      alive: known.get(state.owner)?.alive ?? false,
+      lifecycle: holders.get(state.owner)?.lifecycle ?? null,
+      alive: holders.get(state.owner)?.alive ?? false,
       expired: member === undefined,
       since,
       outcome: outcomes[index] ?? null,
@@ -169,7 +173,7 @@ const livenessText = ({ lifecycle, alive }: Lease): string => {
   return alive === true || hasMasterExited({ lifecycle }) ? lifecycle : 'no heartbeat';
 };
 
-const lineOf = (lease: Lease): string => {
+const formatLease = (lease: Lease): string => {
   const { item, name, token, attempts, phase, master, incarnation, since, outcome } = lease;
   const holder =
     master === null
@@ -183,18 +187,18 @@ const lineOf = (lease: Lease): string => {
   return [
     `  ${item.slice(0, 12)} ${name ?? '(unnamed)'}: ` +
       `${phase === 'committing' ? 'result committed' : phase} by ${holder}`,
-    `token ${token}, attempt ${attempts}, since ${granted}${outcome === null ? '' : `: ${OUTCOMES[outcome]}`}`,
+    `token ${token}, attempt ${attempts}, since ${granted}${outcome === null ? '' : `: ${OUTCOME_TEXTS[outcome]}`}`,
   ].join(', ');
 };
 
-const OUTCOMES: Readonly<Record<NonNullable<Lease['outcome']>, string>> = {
+const OUTCOME_TEXTS: Readonly<Record<NonNullable<Lease['outcome']>, string>> = {
   releasable: 'would be released',
   released: 'released',
   decided: 'not released, because its result is already committed',
   moved: 'not released, because its state changed in the meantime',
 };
 
-const textOf = (record: Leases): string => {
+const formatLeases = (record: Leases): string => {
   const { action, dryRun, leases, leasesCount, epoch, view } = record;
   const count = (outcome: Lease['outcome']): number =>
     leases.filter((lease) => lease.outcome === outcome).length;
@@ -206,7 +210,7 @@ const textOf = (record: Leases): string => {
         ? `${plural(count('releasable'), 'lease')} to release in ${job}; pass --yes to proceed`
         : `released ${count('released')} of ${plural(leasesCount, 'lease')} in ${job}`;
   const more = leasesCount - LEASES_SHOWN;
-  const shown = leases.slice(0, LEASES_SHOWN).map(lineOf);
+  const shown = leases.slice(0, LEASES_SHOWN).map(formatLease);
   return [`flockstep: ${head}`, ...shown, ...(more > 0 ? [`  and ${more} more`] : []), ''].join(
     '\n',
   );
@@ -216,7 +220,10 @@ const textOf = (record: Leases): string => {
 const predictedOutcome = ({ state }: HeldLease): Lease['outcome'] =>
   state.phase === 'committing' ? 'decided' : 'releasable';
 
-const releaseLeases = async (job: JobReader, held: readonly HeldLease[]): Promise<Released[]> => {
+const releaseLeases = async (
+  job: JobReader,
+  held: readonly HeldLease[],
+): Promise<RevocationOutcome[]> => {
   const { shards } = await job.ledger();
   const wanted = held.map(({ item, state }) => ({ item, token: state.grants }));
   return revokeLeases({ epoch: job.view.epoch, shards }, job.ports, wanted);
@@ -239,12 +246,12 @@ export const leases = async (parsed: Parsed): Promise<number> => {
       : await releaseLeases(job, held);
   // `list` fails if the specified item or master has no lease. `release` fails if any lease was not
   // released.
-  const isAnswered = isList
+  const hasSucceeded = isList
     ? held.length > 0 || (request.item === undefined && request.master === undefined)
     : isDry || outcomes.every((outcome) => outcome === 'released');
   const record: Leases = {
     schema: 'flockstep-leases-v1',
-    exitCode: isAnswered ? 0 : 1,
+    exitCode: hasSucceeded ? 0 : 1,
     action,
     dryRun: isList || isDry,
     epoch: job.view.epoch,
@@ -253,5 +260,5 @@ export const leases = async (parsed: Parsed): Promise<number> => {
     leases: await leasesOf(job, held.slice(0, LEASES_MAX), outcomes),
   };
   assertValid(record, LEASES);
-  return printRecord(record, parsed.values, textOf);
+  return printRecord(record, parsed.values, formatLeases);
 };

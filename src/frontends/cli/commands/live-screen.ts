@@ -17,7 +17,7 @@ const ENTER = '\u001b[?1049h\u001b[?25l\u001b[?7l\u001b[H\u001b[2J';
 const LEAVE = '\u001b[?7h\u001b[?25h\u001b[?1049l';
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
 
-const NAMES: Readonly<Record<string, string>> = {
+const KEY_NAMES: Readonly<Record<string, string>> = {
   '\u001b[A': 'up',
   '\u001bOA': 'up',
   k: 'up',
@@ -39,11 +39,13 @@ const NAMES: Readonly<Record<string, string>> = {
 };
 
 // eslint-disable-next-line no-control-regex
-const KEY = /\u001b(?:\[[0-9;]*[A-Za-z~]|O[A-Z])|[\s\S]/gu;
+const KEYSTROKE = /\u001b(?:\[[0-9;]*[A-Za-z~]|O[A-Z])|[\s\S]/gu;
 
 /** One chunk of input may hold several keys. */
 export const parseKeystrokes = (text: string): string[] =>
-  (text.match(KEY) ?? []).map((key) => (Object.hasOwn(NAMES, key) ? (NAMES[key] ?? key) : key));
+  (text.match(KEYSTROKE) ?? []).map((key) =>
+    Object.hasOwn(KEY_NAMES, key) ? (KEY_NAMES[key] ?? key) : key,
+  );
 
 export interface ScreenListener {
   readonly key: (key: string) => void;
@@ -55,7 +57,7 @@ export interface ScreenListener {
 export class LiveScreen {
   private readonly colour: boolean;
   private readonly listener: ScreenListener;
-  private isOpen = false;
+  private isOnAlternateScreen = false;
   /** The lines now on the screen. */
   private drawn: readonly string[] = [];
 
@@ -72,13 +74,13 @@ export class LiveScreen {
     process.on('exit', this.leave);
     // Leave the alternate screen first, so that the error message stays visible.
     process.on('uncaughtExceptionMonitor', this.leave);
-    for (const signal of SIGNALS) process.on(signal, this.end);
+    for (const signal of SIGNALS) process.on(signal, this.exitOnSignal);
     process.on('SIGTSTP', this.suspend);
     process.on('SIGCONT', this.resume);
     process.stdout.on('resize', this.onResize);
     process.stdin.setEncoding('utf8').on('data', this.onInput);
     // End of input means that the terminal is gone.
-    process.stdin.on('end', () => this.end('SIGHUP'));
+    process.stdin.on('end', () => this.exitOnSignal('SIGHUP'));
     this.enter();
   }
 
@@ -86,7 +88,7 @@ export class LiveScreen {
     this.leave();
     process.off('exit', this.leave);
     process.off('uncaughtExceptionMonitor', this.leave);
-    for (const signal of SIGNALS) process.off(signal, this.end);
+    for (const signal of SIGNALS) process.off(signal, this.exitOnSignal);
     process.off('SIGTSTP', this.suspend);
     process.off('SIGCONT', this.resume);
     process.stdout.off('resize', this.onResize);
@@ -95,7 +97,7 @@ export class LiveScreen {
 
   /** Sends only the changed lines, because the connection may be slow. */
   draw(lines: readonly ScreenLine[]): void {
-    if (!this.isOpen) return;
+    if (!this.isOnAlternateScreen) return;
     const next = lines.map(({ text, how }) =>
       how === undefined ? text : paint(text, how, this.colour),
     );
@@ -114,7 +116,7 @@ export class LiveScreen {
   };
 
   private readonly onResize = (): void => {
-    if (!this.isOpen) return;
+    if (!this.isOnAlternateScreen) return;
     process.stdout.write('\u001b[2J');
     this.drawn = [];
     this.listener.redraw();
@@ -124,7 +126,7 @@ export class LiveScreen {
     process.stdin.setRawMode(true).resume();
     endReadingLine();
     process.stdout.write(ENTER);
-    this.isOpen = true;
+    this.isOnAlternateScreen = true;
     this.drawn = [];
   }
 
@@ -133,8 +135,8 @@ export class LiveScreen {
    * output.
    */
   private readonly leave = (): void => {
-    if (!this.isOpen) return;
-    this.isOpen = false;
+    if (!this.isOnAlternateScreen) return;
+    this.isOnAlternateScreen = false;
     // If the terminal is gone, there is nothing to restore.
     unlessFailing(() => {
       writeSync(1, LEAVE);
@@ -143,7 +145,7 @@ export class LiveScreen {
   };
 
   /** Raises the signal again without our handler, so that it has its default effect. */
-  private readonly end = (signal: NodeJS.Signals): void => {
+  private readonly exitOnSignal = (signal: NodeJS.Signals): void => {
     this.close();
     process.kill(process.pid, signal);
   };

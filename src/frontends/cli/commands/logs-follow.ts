@@ -1,4 +1,6 @@
-/** `logs --follow`: waits for an item, and yields its output until the item or its job has ended. */
+/**
+ * `logs --follow`: waits for an item, and yields its output until the item or its job has ended.
+ */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
@@ -23,7 +25,7 @@ const POLL_MS = 500;
  * search is extended by the last search's duration times this factor.
  */
 const SEARCH_PAUSE_FACTOR = 4;
-const SILENCE_MS = 10_000;
+const BUFFERING_HINT_DELAY_MS = 10_000;
 
 export const BUFFERING_HINT =
   'many programs buffer output until they exit; use `python3 -u` or `stdbuf -oL PROGRAM` to flush each line';
@@ -38,7 +40,7 @@ export interface FollowedItem {
  * finished: it already has its result, but may stay in that phase until its master next writes to
  * the ledger.
  */
-const isOpen = (state: ItemState | undefined): boolean =>
+const isUnfinished = (state: ItemState | undefined): boolean =>
   state !== undefined && ['pending', 'leased'].includes(state.phase);
 
 const isActive = ({ status: { state }, isSuspended }: StatusFollower): boolean =>
@@ -85,7 +87,7 @@ export class ItemFollower {
       await this.job.poll();
       const { status } = this.job;
       const startedMs = performance.now();
-      const queued = await this.queuedAs();
+      const queued = await this.searchQueuedInputs();
       const job = await findJob(directory);
       const hasLedger = job?.hasLedger() === true;
       // The job started after the status was read, so poll again.
@@ -96,10 +98,10 @@ export class ItemFollower {
       if (queued === 'waiting' && !isActive(this.job)) return null;
       if (queued !== 'waiting' && hasLedger) {
         const { epoch } = job.view;
-        const isSettled = !(await isListing(this.job, epoch));
+        const isListingFinished = !(await isListing(this.job, epoch));
         const item = await search(epoch);
-        if (isSettled) return item === undefined ? null : { epoch, item };
-        if (item !== undefined && isOpen(await readItemState(directory, epoch, item)))
+        if (isListingFinished) return item === undefined ? null : { epoch, item };
+        if (item !== undefined && isUnfinished(await readItemState(directory, epoch, item)))
           return { epoch, item };
       } else if (queued === 'other') return null;
       else if (queued === null && (await job?.members())?.members.some((it) => it.alive) !== true)
@@ -114,7 +116,7 @@ export class ItemFollower {
    * an item that is waiting to run, and 'other' if it does not. Returns null if the job is not
    * queued, for example because a master has started listing its inputs.
    */
-  private async queuedAs(): Promise<'waiting' | 'other' | null> {
+  private async searchQueuedInputs(): Promise<'waiting' | 'other' | null> {
     const queued = await QueuedJob.open(this.job.directory);
     if (queued === null || (queued.job !== null && !isActive(this.job))) return null;
     const { dir, output } = this.dirs;
@@ -154,27 +156,28 @@ export class ItemFollower {
         yield entry;
         if (DATA.stdout.isClosed) return;
       }
-      const isLeftOut = !ledger.isListing && !isSelected(state, shard.selection);
-      if (attempts.isIdle && (isStopped || isLeftOut || !isOpen(state)))
-        return this.conclude(state, isLeftOut);
+      const isOutsideSelection = !ledger.isListing && !isSelected(state, shard.selection);
+      if (attempts.isIdle && (isStopped || isOutsideSelection || !isUnfinished(state)))
+        return this.conclude(state, isOutsideSelection);
       if (this.job.isSuspended)
         await this.printNoticeOnce('waiting for a master that may be suspended');
       if (startedMs === undefined) {
-        if (isOpen(state)) await this.printNoticeOnce('waiting for the item to start');
+        if (isUnfinished(state)) await this.printNoticeOnce('waiting for the item to start');
       } else if (
         !hasStdout &&
         state.phase === 'leased' &&
-        performance.now() - startedMs > SILENCE_MS
+        performance.now() - startedMs > BUFFERING_HINT_DELAY_MS
       )
         await this.printNoticeOnce(`stdout is empty so far: ${BUFFERING_HINT}`);
       await sleep(POLL_MS);
     }
   }
 
-  private conclude({ phase, reason }: ItemState, isLeftOut: boolean): void {
+  private conclude({ phase, reason }: ItemState, isOutsideSelection: boolean): void {
     if (phase === 'done' || phase === 'committing') return;
     if (phase === 'failed') return this.end(1, `has failed: ${printable(reason)}`);
-    if (phase === 'withdrawn' || isLeftOut) return this.end(1, 'is no longer among the inputs');
+    if (phase === 'withdrawn' || isOutsideSelection)
+      return this.end(1, 'is no longer among the inputs');
     this.end(ERRORS.E_INTERRUPTED.exitCode, 'is not done, and no master is working on the job');
   }
 

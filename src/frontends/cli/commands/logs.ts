@@ -1,7 +1,7 @@
 /**
  * `logs`: prints the command's output for one item, or for the failed items, from the logs of all
- * masters. jobs/reader/logs/log-reader.ts reads the logs; this file resolves the query and formats the
- * entries.
+ * masters. jobs/reader/logs/log-reader.ts reads the logs; this file resolves the query and formats
+ * the entries.
  */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -28,7 +28,7 @@ import {
 import {
   findItems,
   matchesQuery,
-  mentionOf,
+  requiredSubstringOf,
   ID_CHARACTERS_MIN,
   isIdPrefix,
   findResults,
@@ -41,7 +41,7 @@ import { NO_MASTER_STARTED } from '../../../library/api/steering/queued.ts';
 import { openJob, portsOf, readJobLedger } from '../../../jobs/reader/open.ts';
 import { withLongOutput } from '../../../jobs/reader/logs/long-output.ts';
 import { findStarted } from '../../../jobs/reader/logs/started-item.ts';
-import { locateAmong, type JobDirs } from '../../../jobs/reader/locate.ts';
+import { locateJobInOperands, type JobDirs } from '../../../jobs/reader/locate.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { namedDirs } from '../job-dirs.ts';
 import { printData, printNotice } from '../../terminal/output.ts';
@@ -51,23 +51,23 @@ import { readListing } from '../../../jobs/reader/results/results.ts';
 import { sha256OfFile } from '../../../host/fs/content.ts';
 import { listSortedNames } from '../../../host/fs/read.ts';
 
-/** The log entry that ends an attempt, with the two facts that `withLeftovers` adds. */
-type End = Extract<LogEntry, { kind: 'end' }> & {
+/** The log entry that ends an attempt, with the two facts that `withLedgerFacts` adds. */
+type AttemptEnd = Extract<LogEntry, { kind: 'end' }> & {
   readonly leftoversKilled?: true;
   readonly cause?: string;
 };
-type Entry = Exclude<FollowedEntry, { kind: 'end' }> | End;
-type Head = Extract<FollowedEntry, { kind: 'execution' }>;
+type Entry = Exclude<FollowedEntry, { kind: 'end' }> | AttemptEnd;
+type AttemptStart = Extract<FollowedEntry, { kind: 'execution' }>;
 
 /**
  * The epoch with the most recently modified log directory, or undefined if its logs have no
  * entries.
  */
 const lastLoggedEpoch = (dir: string): string | undefined => {
-  const changed = (epoch: string): number =>
+  const modifiedAtMs = (epoch: string): number =>
     unlessFailing(() => statSync(join(dir, layout.logs(epoch))))?.mtimeMs ?? 0;
   const [latest] = listSortedNames(join(dir, layout.epochs)).sort(
-    (a, b) => changed(b) - changed(a),
+    (a, b) => modifiedAtMs(b) - modifiedAtMs(a),
   );
   if (latest === undefined) return undefined;
   const [entry] = extractLog(dir, latest, () => true);
@@ -96,7 +96,7 @@ const epochOf = async (dir: string, wanted: string | undefined): Promise<string>
   }
 };
 
-const describeOutcome = (end: End): string => {
+const describeOutcome = (end: AttemptEnd): string => {
   const after = `after ${duration(end.at / 1000)}`;
   if (end.startError !== null) return `could not be started: ${printable(end.startError)}`;
   if (end.cause === 'memory') return `ran out of memory ${after}`;
@@ -104,14 +104,18 @@ const describeOutcome = (end: End): string => {
   return end.signal === null ? `exit ${end.exitStatus} ${after}` : `${end.signal} ${after}`;
 };
 
-type Printed = Record<'stdout' | 'stderr', number>;
+type BytesPerStream = Record<'stdout' | 'stderr', number>;
 
 /**
  * Returns a note for each stream of an attempt that could not be shown in full. `printed` is the
  * number of bytes shown. Long output is stored in a separate file to which the log refers, and
  * `referred` is that file's size according to the log.
  */
-const missingOutputNotes = (end: End, printed: Printed, referred: Printed): string[] =>
+const missingOutputNotes = (
+  end: AttemptEnd,
+  printed: BytesPerStream,
+  referred: BytesPerStream,
+): string[] =>
   (['stdout', 'stderr'] as const).flatMap((stream) => {
     const { bytes, truncated } = end[stream];
     const left = bytes - printed[stream];
@@ -127,7 +131,7 @@ const missingOutputNotes = (end: End, printed: Printed, referred: Printed): stri
     return [`--- ${stream} had ${bytes} bytes, ${why}\n`];
   });
 
-const leftovers = ({ leftoversKilled }: End): string[] =>
+const leftoverProcessNotes = ({ leftoversKilled }: AttemptEnd): string[] =>
   leftoversKilled === true ? ['--- the command left processes running, which were killed\n'] : [];
 
 /**
@@ -136,7 +140,7 @@ const leftovers = ({ leftoversKilled }: End): string[] =>
  */
 const BUFFER_BYTES_MIN = 4096;
 
-const bufferingNotes = ({ timedOut, signal, stdout: { bytes } }: End): string[] => {
+const bufferingNotes = ({ timedOut, signal, stdout: { bytes } }: AttemptEnd): string[] => {
   if ((!timedOut && signal === null) || (bytes > 0 && bytes < BUFFER_BYTES_MIN)) return [];
   return [
     `--- ${bytes === 0 ? 'stdout is empty' : 'stdout may be incomplete'}: ${BUFFERING_HINT}\n`,
@@ -147,14 +151,14 @@ const bufferingNotes = ({ timedOut, signal, stdout: { bytes } }: End): string[] 
  * The heading above one attempt's output. It shows the lease token, because the log does not record
  * the attempt number. The token may be higher than the attempt number.
  */
-const heading = ({ item, name, token, startedAt, host, isContinued }: Head): string => {
+const heading = ({ item, name, token, startedAt, host, isContinued }: AttemptStart): string => {
   const when = new Date(startedAt).toISOString().replace('T', ' ').slice(0, 19);
   const where = host === undefined ? '' : ` on ${printable(host)}`;
   const who = name === null ? item : `${printable(name)} (${item.slice(0, 12)})`;
   return `--- ${who}, attempt with token ${token}${where}, ${when} UTC${isContinued ? ', continued' : ''}\n`;
 };
 
-interface Found {
+interface PrintSummary {
   /** The keys of the items whose output was printed. */
   readonly items: ReadonlySet<string>;
   /** The number of damaged log lines that were skipped. */
@@ -165,13 +169,13 @@ interface Found {
   readonly incomplete?: number;
 }
 
-const printAsText = async (entries: AsyncIterable<Entry>): Promise<Found> => {
+const printAsText = async (entries: AsyncIterable<Entry>): Promise<PrintSummary> => {
   const items = new Set<string>();
   let damaged = 0;
   let isLineOpen = false;
-  let printed: Printed = { stdout: 0, stderr: 0 };
-  let referred: Printed = { stdout: 0, stderr: 0 };
-  const printedByToken = new Map<number, Printed>();
+  let printed: BytesPerStream = { stdout: 0, stderr: 0 };
+  let referred: BytesPerStream = { stdout: 0, stderr: 0 };
+  const printedByToken = new Map<number, BytesPerStream>();
   const closeLine = (): string => {
     const end = isLineOpen ? '\n' : '';
     isLineOpen = false;
@@ -194,7 +198,7 @@ const printAsText = async (entries: AsyncIterable<Entry>): Promise<Found> => {
       const remarks = [
         ...missingOutputNotes(entry, printed, referred),
         ...bufferingNotes(entry),
-        ...leftovers(entry),
+        ...leftoverProcessNotes(entry),
       ].join('');
       await printData(`${closeLine()}${remarks}--- ${describeOutcome(entry)}\n`);
     } else
@@ -206,13 +210,13 @@ const printAsText = async (entries: AsyncIterable<Entry>): Promise<Found> => {
 };
 
 /** Streams the JSON, because the output of one item may exceed the maximum length of a string. */
-const printAsJson = async (epoch: string, entries: AsyncIterable<Entry>): Promise<Found> => {
+const printAsJson = async (epoch: string, entries: AsyncIterable<Entry>): Promise<PrintSummary> => {
   const items = new Set<string>();
   let damaged = 0;
   let incomplete = 0;
   let separator = '';
-  let printed: Printed = { stdout: 0, stderr: 0 };
-  let referred: Printed = { stdout: 0, stderr: 0 };
+  let printed: BytesPerStream = { stdout: 0, stderr: 0 };
+  let referred: BytesPerStream = { stdout: 0, stderr: 0 };
   await printData(`{"schema":"flockstep-logs-v1","epoch":${jsonText(epoch)},"executions":[`);
   for await (const entry of entries) {
     const { kind, ...fields } = entry;
@@ -273,9 +277,9 @@ const findLastCompletion = async (
  * for an item's last attempt. For other attempts, the first fact comes from the index that
  * accompanies each log.
  */
-async function* withLeftovers(entries: Iterable<LogEntry>, job: Job): AsyncIterable<Entry> {
+async function* withLedgerFacts(entries: Iterable<LogEntry>, job: Job): AsyncIterable<Entry> {
   const completions = new Map<string, CompletionRecord | undefined>();
-  let known: Pick<End, 'leftoversKilled' | 'cause'> = {};
+  let annotations: Pick<AttemptEnd, 'leftoversKilled' | 'cause'> = {};
   for (const entry of entries) {
     if (entry.kind === 'execution') {
       if (!completions.has(entry.item))
@@ -283,12 +287,12 @@ async function* withLeftovers(entries: Iterable<LogEntry>, job: Job): AsyncItera
       const latest = completions.get(entry.item);
       const result = latest?.token === entry.token ? latest.result : undefined;
       const isKilled = job.logs.hadLeftovers(entry) || result?.leftoversKilled === true;
-      known = {
+      annotations = {
         ...(isKilled && { leftoversKilled: true }),
         ...(result?.cause === 'memory' && { cause: result.cause }),
       };
     }
-    yield entry.kind === 'end' ? { ...entry, ...known } : entry;
+    yield entry.kind === 'end' ? { ...entry, ...annotations } : entry;
   }
 }
 
@@ -321,7 +325,7 @@ const jobAt = ({ dir: directory, output }: JobDirs, epoch: string): Job => {
   return { directory, epoch, states: null, logs, output };
 };
 
-interface LogQuery {
+interface QueryResult {
   readonly entries: Iterable<LogEntry>;
   /** The key of the item, if the query matches exactly one. */
   readonly item?: string;
@@ -334,7 +338,7 @@ interface LogQuery {
 const FAILURES_SHOWN = 10;
 
 /** The last attempt of each failed item. */
-const queryFailures = (job: Job): LogQuery => {
+const queryFailures = (job: Job): QueryResult => {
   const failed = (job.states ?? []).flatMap(({ items, failed: keys }) =>
     [...keys].flatMap((item) => {
       const state = items.get(item);
@@ -374,49 +378,55 @@ const findByResult = async (
 ): Promise<readonly FoundItem<Searchable>[]> => {
   if (output === null) return [];
   const options = { output, dir: directory, lastLines: false, unfinished: true };
-  const listing = await readListing({ ...options, mentioning: [mentionOf(query)] });
+  const listing = await readListing({ ...options, mentioning: [requiredSubstringOf(query)] });
   return findResults(listing.rows(), query);
 };
 
-const hasFailed = (known: Searchable & { phase?: string; status?: string }): boolean =>
-  (known.phase ?? known.status) === 'failed';
+const hasFailed = (annotations: Searchable & { phase?: string; status?: string }): boolean =>
+  (annotations.phase ?? annotations.status) === 'failed';
 
 /**
  * Finds the log entries of the item that `query` identifies by its name, ID, position or input
  * path. Throws E_USAGE if the query is ambiguous.
  */
-const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
-  const open = job.states === null ? [] : findItems(job.states, query);
+const queryItem = async (job: Job, query: string): Promise<QueryResult> => {
+  const ledgerMatches = job.states === null ? [] : findItems(job.states, query);
   const selection = job.states?.[0]?.selection ?? 0;
-  // The ledger's state does not hold the names of done items, so `open` may be incomplete. In
-  // particular, if it has an item that only an earlier run selected, the user may really mean a
-  // current, done item with the same name. Therefore, rely on `open` only if it is not empty and
-  // all its items are current. Otherwise, search the results, if the output directory is known.
-  const isPlain =
+  // The ledger's state does not hold the names of done items, so `ledgerMatches` may be incomplete.
+  // In particular, if it has an item that only an earlier run selected, the user may really mean a
+  // current, done item with the same name. Therefore, rely on `ledgerMatches` only if it is not
+  // empty and all its items are current. Otherwise, search the results, if the output directory is
+  // known.
+  const usesLedgerMatches =
     job.output === null ||
-    (open.length > 0 && open.every(({ state }) => isSelected(state, selection)));
-  const named = isPlain ? open : await findByResult(job, query);
-  const file = named.length > 0 ? null : await sha256OfFile(query);
-  const found = file === null || job.states === null ? named : findItems(job.states, file);
+    (ledgerMatches.length > 0 && ledgerMatches.every(({ state }) => isSelected(state, selection)));
+  const named = usesLedgerMatches ? ledgerMatches : await findByResult(job, query);
+  const fileDigest = named.length > 0 ? null : await sha256OfFile(query);
+  const found =
+    fileDigest === null || job.states === null ? named : findItems(job.states, fileDigest);
   const quoted = JSON.stringify(printable(query));
   const nothing =
     `no command ran for ${quoted}. Specify an item by its name, the last part of its name, ` +
     'its id, its position (#N) or the path of its input';
   const [item, ...more] = found;
   if (item === undefined) {
-    const isSpecific = file !== null || !/^[0-9a-f]*$/.test(query) || isIdPrefix(query);
+    const isSpecific = fileDigest !== null || !/^[0-9a-f]*$/.test(query) || isIdPrefix(query);
     if (!isSpecific)
       refuseUsage(
         `no item is named ${quoted}, and an id needs at least ${ID_CHARACTERS_MIN} characters`,
       );
-    return { entries: extractLog(job.directory, job.epoch, file ?? query), nothing, remark: '' };
+    return {
+      entries: extractLog(job.directory, job.epoch, fileDigest ?? query),
+      nothing,
+      remark: '',
+    };
   }
   const isPrefix = isIdPrefix(query) && found.every(({ item: key }) => key.startsWith(query));
   if (more.length > 0 && !isPrefix) {
-    const isShared = found.every(({ state }) => state.name === item.state.name);
+    const haveSameName = found.every(({ state }) => state.name === item.state.name);
     rejectAmbiguousQuery(
       quoted,
-      found.map(({ item: key, state }) => (isShared ? state.origin : state.name) ?? key),
+      found.map(({ item: key, state }) => (haveSameName ? state.origin : state.name) ?? key),
     );
   }
   return {
@@ -432,7 +442,7 @@ const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
  * Finds the log entries for `query`, or for the failed items if it is undefined. Each log has an
  * index of its attempts, which is tried first to avoid reading the whole ledger.
  */
-const queryJob = async (job: Job, query: string | undefined): Promise<LogQuery> => {
+const queryJob = async (job: Job, query: string | undefined): Promise<QueryResult> => {
   const { directory, epoch, logs } = job;
   if (query !== undefined) {
     const store = { directory: openCoordinationForReading(directory), epoch };
@@ -456,7 +466,7 @@ const queryJob = async (job: Job, query: string | undefined): Promise<LogQuery> 
 const queryQueued = async (
   { dir, output }: JobDirs,
   query: string | undefined,
-): Promise<(LogQuery & { readonly epoch: string }) | null> => {
+): Promise<(QueryResult & { readonly epoch: string }) | null> => {
   // Ignore errors, because the logs are useful even if the job's records are damaged.
   const queued = await QueuedJob.open(openCoordinationForReading(dir)).catch(onFailure(null));
   if (queued === null) return null;
@@ -496,7 +506,7 @@ const follow = async (dirs: JobDirs, query: string): Promise<number | null> => {
 
 export const logs = async (parsed: Parsed): Promise<number> => {
   const { operands, values } = parsed;
-  const { dirs, rest } = locateAmong(operands, namedDirs(parsed));
+  const { dirs, rest } = locateJobInOperands(operands, namedDirs(parsed));
   const [query] = rest;
   const isFailures = values.failed === true;
   if (isFailures === (query !== undefined))
@@ -510,11 +520,11 @@ export const logs = async (parsed: Parsed): Promise<number> => {
     refuseUsage('--follow cannot be used with --failed, --json or --epoch');
   const followed = values.follow === true ? await follow(dirs, query ?? '') : null;
   if (followed !== null) return followed;
-  const waiting = values.epoch === undefined ? await queryQueued(dirs, query) : null;
-  const epoch = waiting?.epoch ?? (await epochOf(dirs.dir, values.epoch));
+  const queuedResult = values.epoch === undefined ? await queryQueued(dirs, query) : null;
+  const epoch = queuedResult?.epoch ?? (await epochOf(dirs.dir, values.epoch));
   const job = jobAt(dirs, epoch);
-  const search = waiting ?? (await queryJob(job, query));
-  const entries = withLongOutput(withLeftovers(search.entries, job), job);
+  const search = queuedResult ?? (await queryJob(job, query));
+  const entries = withLongOutput(withLedgerFacts(search.entries, job), job);
   const print = values.json === true ? printAsJson(epoch, entries) : printAsText(entries);
   const { items, damaged, incomplete = 0 } = await print;
   const remarks = [

@@ -3,7 +3,11 @@
  * it need not duplicate launcher detection in Python.
  */
 import { isatty } from 'node:tty';
-import { isInSlurmShell, isLaunchNamed, memberPlacementOf } from '../../../jobs/site/launcher.ts';
+import {
+  isInSlurmShell,
+  hasLaunchSpecificRunId,
+  memberPlacementOf,
+} from '../../../jobs/site/launcher.ts';
 import { printJson } from '../../terminal/output.ts';
 
 const describePlacement = (): object => {
@@ -12,7 +16,7 @@ const describePlacement = (): object => {
   if (launched.kind === 'none' || isInSlurmShell(process.env, isatty(0)))
     return { size: 1, run: null };
   const { size, run } = launched.placement;
-  return { size, run, isNamed: isLaunchNamed(process.env, launched.placement) };
+  return { size, run, isNamed: hasLaunchSpecificRunId(process.env, launched.placement) };
 };
 
 export const printPlacement = async (): Promise<number> => {

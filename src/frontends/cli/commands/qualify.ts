@@ -24,15 +24,15 @@ import { hasColour, createProgressPrinter, SharedTerminal } from '../../run/term
 import { qualificationOptionsOf } from '../../../library/api/defaults.ts';
 import { optionsOfFlags } from '../../../library/options/flags.ts';
 
-const hostOf = ({ values, given }: Parsed, current: string): QualificationHostOptions => {
+const hostOptionsOf = ({ values, given }: Parsed, cwd: string): QualificationHostOptions => {
   const { dir, output, create = false } = values;
   if (dir === undefined)
     refuseUsage('qualify requires --dir, a directory on the shared file system');
   // Ignore the defaults of --output and --lock, which are intended for commands that run a job.
   const hasOutput = given.has('output') && output !== undefined;
   return {
-    dir: resolve(current, dir),
-    output: hasOutput ? resolve(current, output) : null,
+    dir: resolve(cwd, dir),
+    output: hasOutput ? resolve(cwd, output) : null,
     create,
   };
 };
@@ -56,13 +56,18 @@ export const qualify = async (
   const startedMs = performance.now();
   const launched = placementOf(process.env);
   const { values } = parsed;
-  const host = hostOf(parsed, workingDirectory());
+  const host = hostOptionsOf(parsed, workingDirectory());
   const options = optionsOf(parsed, launched);
   const colour = hasColour();
   const quiet = values.quiet ?? false;
   const stop = listenForStopRequests(null);
-  const shown = { progress: values.progress ?? 'auto', quiet, isVerbose: true, mayLead: true };
-  const progress = createProgressPrinter(new SharedTerminal(), shown);
+  const progressOptions = {
+    progress: values.progress ?? 'auto',
+    quiet,
+    isVerbose: true,
+    mayLead: true,
+  };
+  const progress = createProgressPrinter(new SharedTerminal(), progressOptions);
   const releaseEventLoop = guardEventLoop();
   let outcome: QualificationOutcome;
   try {
@@ -79,8 +84,8 @@ export const qualify = async (
   const elapsedMs = performance.now() - startedMs;
   const record = qualificationOf(outcome, { run: options.run, masters: options.size, elapsedMs });
   // A launcher merges the output of its tasks. Only rank 0 reports, so that the JSON stays valid.
-  const isGathered = launched.kind === 'task' && launched.placement.size > 1;
-  const isReporter = !isGathered || (outcome.rank ?? options.rank ?? 0) === 0;
+  const isOutputMerged = launched.kind === 'task' && launched.placement.size > 1;
+  const isReporter = !isOutputMerged || (outcome.rank ?? options.rank ?? 0) === 0;
   if (isReporter && values.json === true) await printJson(record);
   if (!quiet || record.error !== null)
     await printMessage(qualificationText(record, { colour, full: isReporter && !quiet }));

@@ -37,7 +37,7 @@ import { ResultRecords } from '../../../jobs/store/records.ts';
 const STANDARD_OUTPUT = '-';
 const BEGINNING_BYTES = 4096;
 
-const STATES: Readonly<Record<JobState['phase'], ReportFacts['state']>> = {
+const REPORT_STATE_BY_PHASE: Readonly<Record<JobState['phase'], ReportFacts['state']>> = {
   running: 'running',
   done: 'finished',
   resumable: 'stopped',
@@ -97,11 +97,11 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
   };
   const { attempts, losses } = history;
   const common = { results, attempts, messageOf: messageReader(options.output) };
-  const waits = queued?.submission.isClosed === false ? 'queued' : null;
+  const queuedState = queued?.submission.isClosed === false ? 'queued' : null;
   if (job === null || state === null)
     return {
       ...common,
-      state: waits ?? (queued === null ? 'unknown' : 'stopped'),
+      state: queuedState ?? (queued === null ? 'unknown' : 'stopped'),
       events: () => [],
       commands: [],
       machines: [],
@@ -112,7 +112,7 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
   const found = campaign && { campaign, bugs: (await bugsOf(job)).bugs };
   return {
     ...common,
-    state: waits ?? STATES[state.phase],
+    state: queuedState ?? REPORT_STATE_BY_PHASE[state.phase],
     events: (endedAt) => collectJobEvents({ ...records, losses }, endedAt),
     commands,
     machines: groupMachines(records.views, records.evidence),
@@ -134,7 +134,7 @@ const headOrNull = (path: string, bytesMax: number): Buffer | null =>
   unlessFailing(() => readHead(path, bytesMax, constants.O_RDONLY | constants.O_NONBLOCK));
 
 /** The path to write. An existing file must be a flockstep report, unless the user gave --yes. */
-const targetOf = (typed: string, mayReplace: boolean): string => {
+const resolveReportPath = (typed: string, mayReplace: boolean): string => {
   const path = resolve(typed);
   try {
     const status = statSync(path, { throwIfNoEntry: false });
@@ -154,7 +154,7 @@ const targetOf = (typed: string, mayReplace: boolean): string => {
  * Builds the error for a failed write. It names the path that the user typed, rather than the
  * temporary file that was being written.
  */
-const unwritable = (typed: string, cause: unknown): FlockstepError => {
+const writeFailure = (typed: string, cause: unknown): FlockstepError => {
   const { code, message } = storeError('write the report to', `${typed} (-o)`, cause);
   return new FlockstepError(code === 'E_NO_SPACE' ? code : 'E_DIRECTORY', message, { cause });
 };
@@ -164,7 +164,7 @@ export const report = async (parsed: Parsed): Promise<number> => {
   const typed = values['report-file'] ?? STANDARD_OUTPUT;
   const isPrinted = typed === STANDARD_OUTPUT;
   // Check the destination first, because reading a large job is slow.
-  const target = isPrinted ? null : targetOf(typed, values.yes ?? false);
+  const target = isPrinted ? null : resolveReportPath(typed, values.yes ?? false);
   const { output, dir } = locateResults(parsed.operands[0], namedDirs(parsed));
   const { found, outdated = [], ...facts } = await readFacts({ output, dir, unfinished: true });
   const data = packReport({ ...facts, madeAt: Date.now(), place: output });
@@ -182,12 +182,12 @@ export const report = async (parsed: Parsed): Promise<number> => {
   }
   await replaceRestricted(target, Buffer.from(text)).catch((error: unknown) => {
     ignoreFailure(error);
-    throw unwritable(typed, error);
+    throw writeFailure(typed, error);
   });
   const size = `${Math.ceil(Buffer.byteLength(text) / 1000)} kB`;
   const { earlier } = statusCounts(data.items.status);
-  const apart = earlier === 0 ? '' : ` and ${plural(earlier, 'earlier result')}`;
-  const what = `${plural(data.items.names.length - earlier, 'item')}${apart}, ${size}`;
+  const earlierText = earlier === 0 ? '' : ` and ${plural(earlier, 'earlier result')}`;
+  const what = `${plural(data.items.names.length - earlier, 'item')}${earlierText}, ${size}`;
   await printNotice(`report written to ${printable(typed)} (${what})`);
   return 0;
 };

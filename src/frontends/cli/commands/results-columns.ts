@@ -44,14 +44,16 @@ export const builtInNamed = (word: string): BuiltInColumn | undefined =>
  * `--columns`. Any name may refer to a JSON field, unless a built-in column always keeps that name.
  * The fields are parsed from the last lines, so they need those too.
  */
-export const readingFor = (wanted: string | undefined): { fields: boolean; lastLines: boolean } => {
+export const dataNeededFor = (
+  wanted: string | undefined,
+): { fields: boolean; lastLines: boolean } => {
   const named = wanted?.split(',').map(builtInNamed);
   const fields = named?.some((column) => column?.keepsName !== true) ?? false;
   const lastLines = named?.some((column) => column?.reads === 'last-line') ?? true;
   return { fields, lastLines: fields || lastLines };
 };
 
-interface Request {
+interface ColumnRequest {
   /** The value of `--columns`. */
   readonly wanted: string | undefined;
   /** True for the terminal table and tab-separated lines, and false for CSV and JSON Lines. */
@@ -69,7 +71,7 @@ interface Request {
  * The columns of a job, grouped by kind and keyed by name. If names collide, a column's heading may
  * differ from its name, as in `(timeout)`.
  */
-type Available = Readonly<
+type AvailableColumns = Readonly<
   Record<'builtIn' | 'parameters' | 'fields', ReadonlyMap<string, ResultColumn>>
 >;
 
@@ -95,18 +97,18 @@ const fieldColumns = (headings: ReadonlyMap<string, string>): Map<string, Result
   );
 };
 
-const availableIn = (
+const availableColumnsOf = (
   samples: readonly ItemResult[],
-  { recordOf, fieldNames = [] }: Request,
-): Available => {
+  { recordOf, fieldNames = [] }: ColumnRequest,
+): AvailableColumns => {
   const parameters = new Set(samples.flatMap((row) => row.parameters.map(({ name }) => name)));
   parameters.delete('#');
   const builtIn = new Map(
     BUILT_IN_COLUMNS.map((column): [string, ResultColumn] => {
       const { name, keepsName = false } = column;
-      const yields = !keepsName && (parameters.has(name) || fieldNames.includes(name));
+      const isRenamed = !keepsName && (parameters.has(name) || fieldNames.includes(name));
       const value = (row: ItemResult): Cell => column.value(row, recordOf);
-      return [name, { ...column, name: yields ? `(${name})` : name, value }];
+      return [name, { ...column, name: isRenamed ? `(${name})` : name, value }];
     }),
   );
   const taken = [...builtIn.values()].map(({ name }) => name);
@@ -120,9 +122,9 @@ const availableIn = (
   };
 };
 
-const columnNamed = (word: string, available: Available): ResultColumn | undefined => {
+const columnNamed = (word: string, available: AvailableColumns): ResultColumn | undefined => {
   const { builtIn, parameters, fields } = available;
-  const inside = (
+  const lookUpByPattern = (
     form: RegExp,
     columns: ReadonlyMap<string, ResultColumn>,
   ): ResultColumn | undefined => {
@@ -132,14 +134,14 @@ const columnNamed = (word: string, available: Available): ResultColumn | undefin
   const all = [...builtIn.values(), ...parameters.values(), ...fields.values()];
   return (
     all.find(({ name }) => name === word) ??
-    inside(/^\((.+)\)$/s, builtIn) ??
-    inside(/^\{(.+)\}$/s, parameters) ??
-    inside(/^\.(.*)$/s, fields) ??
+    lookUpByPattern(/^\((.+)\)$/s, builtIn) ??
+    lookUpByPattern(/^\{(.+)\}$/s, parameters) ??
+    lookUpByPattern(/^\.(.*)$/s, fields) ??
     fields.get(word)
   );
 };
 
-const refuseUnknown = (word: string, { builtIn, parameters, fields }: Available): never => {
+const refuseUnknown = (word: string, { builtIn, parameters, fields }: AvailableColumns): never => {
   const known = [
     ...builtIn.values(),
     ...parameters.values(),
@@ -151,7 +153,10 @@ const refuseUnknown = (word: string, { builtIn, parameters, fields }: Available)
 };
 
 /** The built-in columns to show for these rows. Iterates over the rows once. */
-const shownFor = (rows: Iterable<ItemResult>, form: 'inTable' | 'inData'): BuiltInColumn[] => {
+const visibleBuiltInColumns = (
+  rows: Iterable<ItemResult>,
+  form: 'inTable' | 'inData',
+): BuiltInColumn[] => {
   const undecided = new Map<BuiltInColumn, ReturnType<Exclude<ColumnVisibility, 'always'>>>();
   for (const column of BUILT_IN_COLUMNS) {
     const when = column[form];
@@ -162,22 +167,24 @@ const shownFor = (rows: Iterable<ItemResult>, form: 'inTable' | 'inData'): Built
   return BUILT_IN_COLUMNS.filter((column) => column[form] !== undefined && !undecided.has(column));
 };
 
-const placeOf = (name: string): number => BUILT_IN_COLUMNS.findIndex((it) => it.name === name);
+const positionOf = (name: string): number => BUILT_IN_COLUMNS.findIndex((it) => it.name === name);
 
 const defaultColumns = (
   samples: readonly ItemResult[],
-  { isForPeople, terminalRows = [], hasAllFields = false }: Request,
-  { builtIn, parameters, fields }: Available,
+  { isForPeople, terminalRows = [], hasAllFields = false }: ColumnRequest,
+  { builtIn, parameters, fields }: AvailableColumns,
 ): ResultColumn[] => {
-  const shown = isForPeople ? shownFor(terminalRows, 'inTable') : shownFor(samples, 'inData');
+  const shown = isForPeople
+    ? visibleBuiltInColumns(terminalRows, 'inTable')
+    : visibleBuiltInColumns(samples, 'inData');
   const placed = shown.map(({ name, follows }) => ({
-    place: placeOf(isForPeople ? (follows ?? name) : name),
+    place: positionOf(isForPeople ? (follows ?? name) : name),
     columns: [builtIn.get(name) as ResultColumn],
   }));
   if (!isForPeople)
-    placed.push({ place: placeOf(LAST_BEFORE_PARAMETERS), columns: [...parameters.values()] });
+    placed.push({ place: positionOf(LAST_BEFORE_PARAMETERS), columns: [...parameters.values()] });
   if (hasAllFields)
-    placed.push({ place: placeOf(LAST_BEFORE_FIELDS), columns: [...fields.values()] });
+    placed.push({ place: positionOf(LAST_BEFORE_FIELDS), columns: [...fields.values()] });
   // Some entries share the `place` of the column that they should follow. They come later in
   // `placed`, and the sort is stable, so they end up right after that column.
   return placed.sort((a, b) => a.place - b.place).flatMap(({ columns }) => columns);
@@ -189,9 +196,9 @@ const defaultColumns = (
  */
 export const duplicateNameNotices = (
   samples: readonly ItemResult[],
-  request: Request,
+  request: ColumnRequest,
 ): string[] => {
-  const { parameters, fields } = availableIn(samples, request);
+  const { parameters, fields } = availableColumnsOf(samples, request);
   const words = request.wanted?.split(',') ?? [];
   const reserved = BUILT_IN_COLUMNS.filter(
     ({ name, keepsName }) => keepsName && words.includes(name),
@@ -210,8 +217,11 @@ export const duplicateNameNotices = (
  * Selects the columns to print. `samples` may be all rows or a representative subset. Throws
  * E_USAGE for an unknown name.
  */
-export const selectColumns = (samples: readonly ItemResult[], request: Request): ResultColumn[] => {
-  const available = availableIn(samples, request);
+export const selectColumns = (
+  samples: readonly ItemResult[],
+  request: ColumnRequest,
+): ResultColumn[] => {
+  const available = availableColumnsOf(samples, request);
   if (request.wanted === undefined) return defaultColumns(samples, request, available);
   const named = request.wanted.split(',').map(
     (word) =>

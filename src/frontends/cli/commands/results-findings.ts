@@ -10,7 +10,7 @@ import type { Parsed } from '../../../library/options/parse.ts';
 import { type ResultColumn } from './results-columns.ts';
 import { momentText } from '../../../display/text/time.ts';
 
-const FLAGS_OF_ITEMS = ['failed', 'done', 'current', 'all', 'fields', 'export'] as const;
+const ITEM_ONLY_FLAGS = ['failed', 'done', 'current', 'all', 'fields', 'export'] as const;
 const DEFAULT_COLUMNS = ['kind', 'signal', 'parent', 'found', 'fixed', 'path'];
 /**
  * The number of characters of an item ID that the table shows. This prefix is enough to pass to
@@ -18,7 +18,7 @@ const DEFAULT_COLUMNS = ['kind', 'signal', 'parent', 'found', 'fixed', 'path'];
  */
 const ID_CHARACTERS = 12;
 
-const columnsIn = (output: string): ResultColumn<FindingInput>[] => [
+const findingColumns = (output: string): ResultColumn<FindingInput>[] => [
   { name: 'kind', value: ({ kind }) => kind },
   { name: 'signal', value: ({ signal }) => signal },
   {
@@ -60,7 +60,7 @@ export const openExplorationReader = async ({
     );
   if ((await QueuedJob.open(openCoordinationForReading(dir)))?.job === null) return null;
   const job = await openJob(dir, 'findings');
-  if (!job.explores())
+  if (!job.isExploration())
     refuseUsage(`the job in ${output} is not an exploration and has no findings`);
   return job;
 };
@@ -69,9 +69,9 @@ export const findingsTable = async (
   dirs: ResultsDirs,
   { values, given }: Parsed,
 ): Promise<{ rows: FindingInput[]; columns: ResultColumn<FindingInput>[] }> => {
-  const other = FLAGS_OF_ITEMS.find((name) => given.has(name) && values[name] !== false);
+  const other = ITEM_ONLY_FLAGS.find((name) => given.has(name) && values[name] !== false);
   if (other !== undefined) refuseUsage(`--findings and --${other} are mutually exclusive`);
-  const all = columnsIn(dirs.output);
+  const all = findingColumns(dirs.output);
   const names = all.map(({ name }) => name);
   const isData = values.csv === true || values.jsonl === true;
   const columns = (values.columns?.split(',') ?? (isData ? names : DEFAULT_COLUMNS)).map(

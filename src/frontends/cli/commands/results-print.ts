@@ -25,7 +25,7 @@ import { mapConcurrently } from '../../../base/async/concurrency.ts';
 import { lanesFor } from '../../../host/fs/lanes.ts';
 import { callsFor } from '../../../host/fs/file-calls.ts';
 
-const OTHER_FORMS = [
+const CONFLICTING_FLAGS = [
   'csv',
   'raw',
   'jsonl',
@@ -41,7 +41,7 @@ const OTHER_FORMS = [
  * be fetched from the job's logs. Batching lets one pass over the logs serve many items.
  */
 const BATCH_BYTES = 64 * 1024 * 1024;
-const ROW_BYTES = 1024;
+const ROW_OVERHEAD_BYTES = 1024;
 /** The maximum number of rows that are read ahead of printing. */
 const ROWS_AHEAD = 256;
 /** This much output counts as one more row towards `ROWS_AHEAD`. */
@@ -57,20 +57,20 @@ export const wantsPrint = ({ values, typed }: Parsed): boolean => {
     if (typed.has('tag')) refuseUsage('--tag requires --print');
     return false;
   }
-  const other = OTHER_FORMS.find((name) => typed.has(name));
+  const other = CONFLICTING_FLAGS.find((name) => typed.has(name));
   if (other !== undefined) refuseUsage(`--print and --${other} are mutually exclusive`);
   return true;
 };
 
-const hasLoggedErrors = ({ path, stderrBytes }: ItemResult): boolean =>
+const hasStderrOnlyInLog = ({ path, stderrBytes }: ItemResult): boolean =>
   path === null && (stderrBytes ?? 0) > 0;
 
 function* withOutput(rows: Iterable<ItemResult>): Generator<ItemResult> {
   for (const row of rows) if (row.stdoutBytes !== 0 || row.stderrBytes !== 0) yield row;
 }
 
-const loggedBytesOf = (row: ItemResult): number =>
-  ROW_BYTES + (hasLoggedErrors(row) ? (row.stderrBytes ?? 0) : 0);
+const memoryBytesOf = (row: ItemResult): number =>
+  ROW_OVERHEAD_BYTES + (hasStderrOnlyInLog(row) ? (row.stderrBytes ?? 0) : 0);
 
 /**
  * How much a row counts towards ROWS_AHEAD, the limit on rows that are read concurrently. All their
@@ -104,8 +104,8 @@ class StoredOutputs {
   private readonly source: Source;
   private readonly losses: ExportLosses;
   private readonly records: ResultRecords;
-  private unread = 0;
-  private unlogged = 0;
+  private unreadableCount = 0;
+  private incompleteStderrCount = 0;
 
   constructor(source: Source) {
     this.source = source;
@@ -118,12 +118,12 @@ class StoredOutputs {
    * missing or damaged.
    */
   async *of(rows: Iterable<ItemResult>): AsyncIterable<ItemOutput> {
-    const calls = callsFor(this.source.output);
-    for (const batch of batchesOf(withOutput(rows), BATCH_BYTES, loggedBytesOf)) {
-      const items = new Set(batch.filter(hasLoggedErrors).map(({ item }) => item));
+    const fileCalls = callsFor(this.source.output);
+    for (const batch of batchesOf(withOutput(rows), BATCH_BYTES, memoryBytesOf)) {
+      const items = new Set(batch.filter(hasStderrOnlyInLog).map(({ item }) => item));
       const logged = readLoggedErrors(this.source.job, items);
-      for (const ahead of batchesOf(batch, calls.isQuick ? 1 : ROWS_AHEAD, weightOf)) {
-        const outputs = await mapConcurrently(ahead, lanesFor(calls), (row) =>
+      for (const ahead of batchesOf(batch, fileCalls.isQuick ? 1 : ROWS_AHEAD, weightOf)) {
+        const outputs = await mapConcurrently(ahead, lanesFor(fileCalls), (row) =>
           row.path === null ? this.fromLog(row, logged.get(row.item)) : this.fromRecord(row),
         );
         for (const output of outputs) if (output !== null) yield output;
@@ -135,7 +135,7 @@ class StoredOutputs {
     const { item, name, stderrBytes } = row;
     const wasCut = tailOf(errors) !== null;
     const bytes = stderrBytes ?? 0;
-    if (!wasCut && errors.length < bytes) this.unlogged += 1;
+    if (!wasCut && errors.length < bytes) this.incompleteStderrCount += 1;
     const stderr = inMemory(errors, wasCut ? bytes : errors.length);
     return { item, name, stdout: inMemory(Buffer.of()), stderr };
   }
@@ -143,7 +143,7 @@ class StoredOutputs {
   private async fromRecord(row: ItemResult): Promise<ItemOutput | null> {
     const { losses } = this;
     const record = await losses.recordOf(row, this.records);
-    if (record === 'unread') this.unread += 1;
+    if (record === 'unread') this.unreadableCount += 1;
     if (record === 'unread' || record === 'lost') return null;
     // Do not check the {out} files, because stdout and stderr can be printed without them.
     const loss = await losses.check({ ...record, files: [] });
@@ -161,13 +161,15 @@ class StoredOutputs {
    * Standard error that is missing from the logs only causes a warning.
    */
   async conclude(): Promise<boolean> {
-    const { losses, unread, unlogged } = this;
-    if (unlogged > 0)
-      printWarning(`the logs are missing some or all of the stderr of ${plural(unlogged, 'item')}`);
+    const { losses, unreadableCount, incompleteStderrCount } = this;
+    if (incompleteStderrCount > 0)
+      printWarning(
+        `the logs are missing some or all of the stderr of ${plural(incompleteStderrCount, 'item')}`,
+      );
     const lines = await losses.conclude('printed');
-    if (unread > 0)
+    if (unreadableCount > 0)
       lines.push(
-        `${plural(unread, 'result')} could not be read${await losses.adviceForUnread('print')}`,
+        `${plural(unreadableCount, 'result')} could not be read${await losses.adviceForUnread('print')}`,
       );
     for (const line of lines) await printNotice(printable(line));
     return lines.length === 0;

@@ -10,14 +10,14 @@ import type { ResultColumn } from './results-columns.ts';
 import {
   csvFormat,
   jsonFormat,
-  linesFormat,
+  tabSeparatedFormat,
   tableFormat,
   type RowFormat,
   type PrintableRow,
 } from './results-text.ts';
 
-const COLUMNS_UNKNOWN = 80;
-const CHARACTERS_AT_ONCE = 64 * 1024;
+const TERMINAL_WIDTH_DEFAULT = 80;
+const CHARACTERS_PER_WRITE = 64 * 1024;
 
 interface Table<Row> {
   readonly rows: Iterable<Row>;
@@ -37,8 +37,8 @@ const formatFor = <Row extends PrintableRow>(
   const isTerminal = streams.stdout.isTTY;
   if (csv) return csvFormat(columns, { isTerminal, isRaw: raw });
   if (jsonl) return jsonFormat(columns);
-  if (!isTerminal) return linesFormat(columns);
-  const width = terminalColumns('stdout') ?? COLUMNS_UNKNOWN;
+  if (!isTerminal) return tabSeparatedFormat(columns);
+  const width = terminalColumns('stdout') ?? TERMINAL_WIDTH_DEFAULT;
   return tableFormat(columns, { width, colour: wantsColour(process.env, isTerminal) });
 };
 
@@ -61,7 +61,7 @@ export const printRows = async <Row extends PrintableRow>(
   for await (const batch of prefetched(rows))
     for (const row of batch) {
       pending += line(row);
-      if (pending.length < CHARACTERS_AT_ONCE) continue;
+      if (pending.length < CHARACTERS_PER_WRITE) continue;
       await printData(pending);
       if (DATA.stdout.isClosed) return;
       pending = '';

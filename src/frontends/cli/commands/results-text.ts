@@ -26,21 +26,21 @@ const GAP = '  ';
 const plainOf = (cell: Cell): string | number | null =>
   typeof cell === 'object' && cell !== null ? cell.text : cell;
 
-const shownIn = <Row>({ shown, value }: ResultColumn<Row>, result: Row): string =>
+const tableCellText = <Row>({ shown, value }: ResultColumn<Row>, result: Row): string =>
   printable(shown?.(result) ?? String(plainOf(value(result)) ?? ''));
 
 export const tableFormat = <Row extends PrintableRow>(
   columns: readonly ResultColumn<Row>[],
   terminal: { readonly width: number; readonly colour: boolean },
 ): RowFormat<Row> => {
-  const cellsOf = (result: Row): string[] => columns.map((column) => shownIn(column, result));
+  const cellsOf = (result: Row): string[] => columns.map((column) => tableCellText(column, result));
   const heads = columns.map(({ name }) => printable(name));
   const widths = heads.map((head) => displayWidthOf(head));
   const room = terminal.width - GAP.length * (columns.length - 1);
-  let fitting: readonly number[] | undefined;
+  let fittedWidths: readonly number[] | undefined;
   const lineOf = (cells: readonly string[]): string =>
     cells
-      .map((cell, index) => fit(cell, (fitting ??= shrinkColumns(widths, room))[index] ?? 0))
+      .map((cell, index) => fit(cell, (fittedWidths ??= shrinkColumns(widths, room))[index] ?? 0))
       .join(GAP)
       .trimEnd();
   return {
@@ -62,7 +62,7 @@ export const tableFormat = <Row extends PrintableRow>(
  * newlines or tabs. An empty `last` cell shows why the item failed, and any cell that is still
  * empty shows "-".
  */
-export const linesFormat = <Row extends PrintableRow>(
+export const tabSeparatedFormat = <Row extends PrintableRow>(
   columns: readonly ResultColumn<Row>[],
 ): RowFormat<Row> => {
   const textOf = (cell: Cell): string => `${plainOf(cell) ?? ''}` || '-';

@@ -1,18 +1,21 @@
-/** `results`: lists the outcome of each input as a table or as data, or prints or exports the outputs. */
+/**
+ * `results`: lists the outcome of each input as a table or as data, or prints or exports the
+ * outputs.
+ */
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { openResults, type QueuedJob } from '../../../jobs/batch/queued-job.ts';
-import { planIn } from '../../../jobs/pipelines/job-plan.ts';
+import { itemPlanIn } from '../../../jobs/pipelines/job-plan.ts';
 import { messageLines, messagesOfPlan } from '../../../jobs/pipelines/plan-messages.ts';
 import { readUpstreamProblems } from '../../../jobs/pipelines/problems.ts';
 import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
 import { statusesOf, type ResultListing } from '../../../jobs/reader/results/listing.ts';
 import { withProgress } from '../../../base/async/reading-progress.ts';
-import { plural, fewNames } from '../../../base/strings/words.ts';
+import { plural, listFirstNames } from '../../../base/strings/words.ts';
 import { mayBeStep } from '../../../jobs/reader/step-record.ts';
 import { readPlannedListing, type PlannedListing } from '../../../library/api/planned-listing.ts';
 import { NO_MASTER_STARTED } from '../../../library/api/steering/queued.ts';
-import { openItemsOfExport } from '../../../jobs/export/rivals.ts';
+import { unfinishedItemsOfExport } from '../../../jobs/export/rivals.ts';
 import { countedResults } from '../../../runner/plan/notices.ts';
 import { exportResults } from '../../run/export.ts';
 import { printOutputs, wantsPrint, warnOfItemsNotDone } from './results-print.ts';
@@ -29,7 +32,7 @@ import {
   builtInNamed,
   selectColumns,
   duplicateNameNotices,
-  readingFor,
+  dataNeededFor,
 } from './results-columns.ts';
 import { ResultRecords } from '../../../jobs/store/records.ts';
 import { printRows } from './results-rows.ts';
@@ -41,7 +44,7 @@ import { lastSelection } from '../../../runner/ledger/selection/selections.ts';
  * The selected rows, which can be iterated repeatedly, and a small representative sample of them
  * (jobs/reader/results/samples.ts).
  */
-interface Chosen {
+interface SelectedRows {
   readonly rows: Iterable<ItemResult>;
   readonly samples: readonly ItemResult[];
 }
@@ -50,7 +53,11 @@ interface Chosen {
  * Filters the rows according to the flags. If several input files have the same name, their input
  * directories are added to the names to distinguish them, unless `keepsNames` is set.
  */
-const choose = (listing: ResultListing, values: FlagValues, keepsNames = false): Chosen => {
+const selectRows = (
+  listing: ResultListing,
+  values: FlagValues,
+  keepsNames = false,
+): SelectedRows => {
   const { failed = false, done = false, all = false, current = false } = values;
   const excluded = failed === done ? null : failed ? 'done' : 'failed';
   const statuses = statusesOf({ unfinished: all }).filter((status) => status !== excluded);
@@ -66,17 +73,20 @@ const choose = (listing: ResultListing, values: FlagValues, keepsNames = false):
 const wantsOnlyFailed = ({ failed, done }: FlagValues): boolean => failed === true && done !== true;
 
 /**
- * Counts the rows that satisfy `counts`. The samples include a row of every kind that this file
+ * Counts the rows that satisfy `matches`. The samples include a row of every kind that this file
  * counts, so the full scan is skipped if none of them matches.
  */
-const countOf = ({ rows, samples }: Chosen, counts: (row: ItemResult) => boolean): number => {
+const countOf = (
+  { rows, samples }: SelectedRows,
+  matches: (row: ItemResult) => boolean,
+): number => {
   let count = 0;
-  for (const row of samples.some(counts) ? withProgress('counting', rows) : [])
-    if (counts(row)) count += 1;
+  for (const row of samples.some(matches) ? withProgress('counting', rows) : [])
+    if (matches(row)) count += 1;
   return count;
 };
 
-const reportNonCurrent = async (chosen: Chosen): Promise<void> => {
+const reportNonCurrent = async (chosen: SelectedRows): Promise<void> => {
   const count = countOf(chosen, ({ current }) => !current);
   if (count > 0)
     await printNotice(
@@ -94,7 +104,7 @@ const reportNonCurrent = async (chosen: Chosen): Promise<void> => {
  * - lost results of a job whose ledger was removed (`unrecorded`).
  */
 const reportUnplanned = async (
-  chosen: Chosen,
+  chosen: SelectedRows,
   { listing, plan }: PlannedListing,
 ): Promise<void> => {
   const { retained, unrecorded } = listing.parts;
@@ -102,20 +112,20 @@ const reportUnplanned = async (
   const state = retained === undefined ? 'lost' : 'outdated';
   const planned = new Set(Array.from(plan?.facts.predecessors.values() ?? [], ({ item }) => item));
   const names: string[] = [];
-  for (const { item, name, current, stateReason, state: own } of chosen.rows) {
-    if (own !== state || !current || planned.has(item)) continue;
-    if (plan === null || planIn(plan, item)?.state === 'up-to-date')
+  for (const { item, name, current, stateReason, state: rowState } of chosen.rows) {
+    if (rowState !== state || !current || planned.has(item)) continue;
+    if (plan === null || itemPlanIn(plan, item)?.state === 'up-to-date')
       names.push(`${name ?? item} (${stateReason})`);
   }
   if (names.length === 0) return;
   const run = state === 'lost' ? 'run the job on all items' : 'repeat the last run';
   await printNotice(
-    `${countedResults(names.length, state)}: ${fewNames(names)}; ` +
+    `${countedResults(names.length, state)}: ${listFirstNames(names)}; ` +
       `${run} to remake ${names.length === 1 ? 'it' : 'them'}`,
   );
 };
 
-const reportOutdated = async (chosen: Chosen, planned: PlannedListing): Promise<void> => {
+const reportOutdated = async (chosen: SelectedRows, planned: PlannedListing): Promise<void> => {
   const { plan } = planned;
   await reportUnplanned(chosen, planned);
   if (plan === null) return;
@@ -134,7 +144,7 @@ const reportOutdated = async (chosen: Chosen, planned: PlannedListing): Promise<
  * consequences, for example that --all has no effect. Returns true if results are known to be
  * missing.
  */
-const warnOfUnrecorded = (
+const warnOfMissingLedger = (
   { parts: { unrecorded, marks } }: ResultListing,
   { typed }: Parsed,
 ): boolean => {
@@ -158,9 +168,11 @@ const warnOfUnrecorded = (
  */
 const reportUnfinished = async (listing: ResultListing, job: JobReader | null): Promise<void> => {
   if (job === null) return;
-  const isOpen = ({ status }: ItemResult): boolean => status === 'waiting' || status === 'running';
-  const mayHaveOpen = listing.parts.lacksOpen === true || listing.samples().some(isOpen);
-  const { pending, leased } = countsOf(mayHaveOpen ? (await job.ledger()).states : []);
+  const isUnfinished = ({ status }: ItemResult): boolean =>
+    status === 'waiting' || status === 'running';
+  const mayHaveUnfinished =
+    listing.parts.lacksOpen === true || listing.samples().some(isUnfinished);
+  const { pending, leased } = countsOf(mayHaveUnfinished ? (await job.ledger()).states : []);
   const { isIncomplete } = await lastSelection(job.directory, job.view.epoch);
   const left = pending + leased;
   if (left === 0 && !isIncomplete) return;
@@ -187,7 +199,7 @@ const mayPrune = async (job: JobReader | null): Promise<boolean> => {
  * Reports how many items of a queued job are waiting. `shown` holds the listed rows if `--all` was
  * given, and is null otherwise.
  */
-const reportQueued = async (queued: QueuedJob, shown: Chosen | null): Promise<void> => {
+const reportQueued = async (queued: QueuedJob, shown: SelectedRows | null): Promise<void> => {
   const { pending } = await queued.counts();
   const listed = shown && countOf(shown, ({ status, current }) => status === 'waiting' && current);
   const rest =
@@ -200,7 +212,7 @@ const reportQueued = async (queued: QueuedJob, shown: Chosen | null): Promise<vo
  * could not be read.
  */
 const warnOfUnreadFields = (
-  found: Chosen,
+  found: SelectedRows,
   records: ResultRecords,
   fieldNames: readonly string[],
   { fields = false, columns }: Parsed['values'],
@@ -223,7 +235,7 @@ const warnOfUnreadFields = (
   );
 };
 
-const printStored = async (parsed: Parsed): Promise<number> => {
+const printStoredOutput = async (parsed: Parsed): Promise<number> => {
   const { values } = parsed;
   const { output, dir } = locateResults(parsed.operands[0], namedDirs(parsed));
   const { job, queued, list } = await openResults({ output, dir });
@@ -236,18 +248,18 @@ const printStored = async (parsed: Parsed): Promise<number> => {
     retained,
   });
   const { listing } = planned;
-  const hasGap = warnOfUnrecorded(listing, parsed);
-  const chosen = choose(listing, { ...values, all: false }, true);
+  const hasMissingResults = warnOfMissingLedger(listing, parsed);
+  const chosen = selectRows(listing, { ...values, all: false }, true);
   const isComplete = await printOutputs(chosen.rows, { output, dir, job }, values);
   await reportNonCurrent(chosen);
   await reportOutdated(chosen, planned);
   await warnOfItemsNotDone(listing, job, values);
   if (queued !== null) printWarning(NO_MASTER_STARTED);
-  return isComplete && !hasGap ? 0 : 1;
+  return isComplete && !hasMissingResults ? 0 : 1;
 };
 
 export const results = async (parsed: Parsed): Promise<number> => {
-  if (wantsPrint(parsed)) return printStored(parsed);
+  if (wantsPrint(parsed)) return printStoredOutput(parsed);
   const { values } = parsed;
   const { csv = false, jsonl = false, raw = false, fields = false, columns: wanted } = values;
   if (csv && jsonl) refuseUsage('--csv and --jsonl are mutually exclusive');
@@ -259,19 +271,24 @@ export const results = async (parsed: Parsed): Promise<number> => {
     return 0;
   }
   const { job, queued, list } = await openResults(dirs);
-  const isPartial = job !== null && values.current === true && (await hasUnlistedInputs(job));
-  if (isPartial)
+  const isListingIncomplete =
+    job !== null && values.current === true && (await hasUnlistedInputs(job));
+  if (isListingIncomplete)
     printWarning('the last run has not listed all its inputs, so --current may omit results');
   const records = new ResultRecords(dirs.output);
   if (values.export !== undefined) {
-    const rows = { alsoOpen: openItemsOfExport, retained: !wantsOnlyFailed(values) };
-    const planned = await readPlannedListing(job, list, { ...dirs, ...rows, lastLines: false });
+    const rowOptions = { alsoOpen: unfinishedItemsOfExport, retained: !wantsOnlyFailed(values) };
+    const planned = await readPlannedListing(job, list, {
+      ...dirs,
+      ...rowOptions,
+      lastLines: false,
+    });
     const { listing } = planned;
-    const hasGap = warnOfUnrecorded(listing, parsed);
-    const ended = choose(listing, { ...values, all: false });
+    const hasMissingResults = warnOfMissingLedger(listing, parsed);
+    const ended = selectRows(listing, { ...values, all: false });
     await reportOutdated(ended, planned);
     await reportNonCurrent(ended);
-    if (!isPartial) await reportUnfinished(listing, job);
+    if (!isListingIncomplete) await reportUnfinished(listing, job);
     const epoch = job?.view.epoch ?? null;
     const source = {
       ...dirs,
@@ -279,11 +296,14 @@ export const results = async (parsed: Parsed): Promise<number> => {
       listing,
       epoch,
       isCurrentOnly: values.current === true,
-      prunes: values.current === true && !isPartial && (await mayPrune(job)),
+      prunes: values.current === true && !isListingIncomplete && (await mayPrune(job)),
     };
-    return Math.max(await exportResults(values.export, ended.rows, source), hasGap ? 1 : 0);
+    return Math.max(
+      await exportResults(values.export, ended.rows, source),
+      hasMissingResults ? 1 : 0,
+    );
   }
-  const reading = readingFor(wanted);
+  const reading = dataNeededFor(wanted);
   const planned = await readPlannedListing(job, list, {
     ...dirs,
     unfinished: values.all === true,
@@ -293,8 +313,8 @@ export const results = async (parsed: Parsed): Promise<number> => {
     fields: fields || reading.fields,
   });
   const { listing } = planned;
-  warnOfUnrecorded(listing, parsed);
-  const found = choose(listing, values);
+  warnOfMissingLedger(listing, parsed);
+  const found = selectRows(listing, values);
   const fieldNames = fieldNamesOf(listing.samples());
   warnOfUnreadFields(found, records, fieldNames, values);
   const request = {
@@ -317,6 +337,6 @@ export const results = async (parsed: Parsed): Promise<number> => {
   await reportNonCurrent(found);
   await reportOutdated(found, planned);
   if (queued !== null) await reportQueued(queued, values.all === true ? found : null);
-  else if (values.all !== true && !isPartial) await reportUnfinished(listing, job);
+  else if (values.all !== true && !isListingIncomplete) await reportUnfinished(listing, job);
   return 0;
 };

@@ -18,29 +18,29 @@ const TAB = '    ';
  */
 const start = (words: readonly string[]): Child => spawnSelf(words, { stdio: 'pipe' });
 
-export interface Following {
-  readonly heard: (status: Status) => void;
-  /** Called when the child exits unexpectedly. `words` is its standard error. */
-  readonly failed: (exitCode: number, words: string) => void;
+export interface StatusListener {
+  readonly onStatus: (status: Status) => void;
+  /** Called when the child exits unexpectedly. `stderr` is its standard error. */
+  readonly failed: (exitCode: number, stderr: string) => void;
 }
 
 /** Starts a child process that polls the job's status. Returns a function that stops the child. */
-export const followJob = (dir: string, { heard, failed }: Following): (() => void) => {
+export const followJob = (dir: string, { onStatus, failed }: StatusListener): (() => void) => {
   const child = start(['status', '--follow', '--json', '--dir', dir]);
-  let isWanted = true;
-  let words = '';
+  let isActive = true;
+  let stderr = '';
   const take = (line: string): void => {
     const status: unknown = JSON.parse(line);
-    if (isWanted && isStatus(status)) heard(status);
+    if (isActive && isStatus(status)) onStatus(status);
   };
   child.readLines(take);
-  child.process.stderr?.setEncoding('utf8').on('data', (text: string) => (words += text));
+  child.process.stderr?.setEncoding('utf8').on('data', (text: string) => (stderr += text));
   void child.ended.then(({ status, startError }) => {
-    if (startError !== null) words += `flockstep: ${startError.message}\n`;
-    if (isWanted) failed(status ?? 1, words);
+    if (startError !== null) stderr += `flockstep: ${startError.message}\n`;
+    if (isActive) failed(status ?? 1, stderr);
   });
   return () => {
-    isWanted = false;
+    isActive = false;
     child.abandon();
   };
 };
@@ -67,13 +67,13 @@ export const captureSubcommand = (
   };
   child.process.stdout?.setEncoding('utf8').on('data', take);
   child.process.stderr?.setEncoding('utf8').on('data', take);
-  let isWanted = true;
+  let isActive = true;
   void child.ended.then(({ startError }) => {
     take(startError?.message ?? '');
-    if (isWanted) done(linesIn(text.slice(-CHARACTERS_MAX)));
+    if (isActive) done(linesIn(text.slice(-CHARACTERS_MAX)));
   });
   return () => {
-    isWanted = false;
+    isActive = false;
     child.abandon();
   };
 };

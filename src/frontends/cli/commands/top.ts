@@ -1,6 +1,6 @@
 /** `top`: a live full-screen view of a job. */
 import {
-  entriesOf,
+  selectableRowsOf,
   helpLines,
   jobLines,
   outputLines,
@@ -22,7 +22,7 @@ import { printStatus } from './status.ts';
 import { deferred } from '../../../base/async/queues.ts';
 
 /** The screen that shows the output of the selected row's item. */
-interface Output {
+interface OutputView {
   readonly entry: SelectableRow;
   readonly lines: readonly string[];
   /** The scroll position: the number of lines below the last visible one. */
@@ -40,15 +40,15 @@ class Top {
   private updatedAtMs = performance.now();
   private sort: JobScreen['sort'] = 'host';
   /** The key of the selected row, or '' if none is selected. */
-  private chosen = '';
-  private isHelp = false;
+  private selectedKey = '';
+  private isHelpShown = false;
   /** The item to cancel if the user confirms. */
   private toCancel: string | null = null;
   /** A prompt or the outcome of a request, shown until the next key press. */
   private notice = '';
   /** The value of --cluster-key, which is passed on to requests. */
   private readonly keyFile: string | undefined;
-  private output: Output | null = null;
+  private output: OutputView | null = null;
   private stopFollowing: (() => void) | null = null;
   private cancelFetch: (() => void) | null = null;
   private readonly ended = deferred<{ exitCode: number; message: string }>();
@@ -57,7 +57,7 @@ class Top {
     this.dirs = dirs;
     this.keyFile = keyFile;
     this.screen = new LiveScreen(wantsColour(process.env, true), {
-      key: (key) => this.key(key),
+      key: (key) => this.handleKey(key),
       redraw: () => this.resume(),
       suspended: () => this.stopReading(),
     });
@@ -90,7 +90,7 @@ class Top {
 
   private resume(): void {
     this.stopFollowing ??= followJob(this.dirs.dir, {
-      heard: (status) => {
+      onStatus: (status) => {
         this.status = status;
         this.updatedAtMs = performance.now();
         this.draw();
@@ -106,8 +106,8 @@ class Top {
 
   private lines(): readonly ScreenLine[] {
     const { size } = this.screen;
-    const { status, output, sort, chosen } = this;
-    if (this.isHelp) return helpLines(size);
+    const { status, output, sort, selectedKey } = this;
+    if (this.isHelpShown) return helpLines(size);
     if (output !== null) {
       const { entry, lines, below } = output;
       return outputLines({ title: `output of ${entry.name}`, lines, below }, size);
@@ -120,18 +120,18 @@ class Top {
         ? this.notice
         : `no update for ${Math.round(staleMs / 1000)} s: the file system is slow, or this host is busy`;
     const command = shellWords(['flockstep', 'results', results ?? dir]);
-    return jobLines({ status, sort, chosen, results: command, remark }, size);
+    return jobLines({ status, sort, chosen: selectedKey, results: command, remark }, size);
   }
 
-  private key(key: string): void {
+  private handleKey(key: string): void {
     if (key === 'interrupt') return this.end(0, '');
     const { toCancel } = this;
     this.toCancel = null;
     this.notice = '';
     if (toCancel !== null) {
-      if (key === 'y') this.steer('cancel', toCancel);
-    } else if (this.isHelp) this.isHelp = false;
-    else if (key === '?' || key === 'h') this.isHelp = true;
+      if (key === 'y') this.sendRequest('cancel', toCancel);
+    } else if (this.isHelpShown) this.isHelpShown = false;
+    else if (key === '?' || key === 'h') this.isHelpShown = true;
     else if (this.output !== null) this.handleOutputKey(key, this.output);
     else if (key === 'q') return this.end(0, '');
     else this.handleJobKey(key);
@@ -139,16 +139,17 @@ class Top {
   }
 
   private handleJobKey(key: string): void {
-    const { status, sort, chosen } = this;
+    const { status, sort, selectedKey } = this;
     if (status === null) return;
-    const entries = entriesOf({ status, sort });
-    const at = entries.findIndex((entry) => entry.key === chosen);
+    const entries = selectableRowsOf({ status, sort });
+    const at = entries.findIndex((entry) => entry.key === selectedKey);
     if (key === 's') this.sort = SORTS[(SORTS.indexOf(sort) + 1) % SORTS.length] ?? 'host';
-    else if (key === 'up') this.chosen = entries[Math.max(0, at - 1)]?.key ?? '';
-    else if (key === 'down') this.chosen = entries[Math.min(entries.length - 1, at + 1)]?.key ?? '';
-    else if (key === 'escape') this.chosen = '';
+    else if (key === 'up') this.selectedKey = entries[Math.max(0, at - 1)]?.key ?? '';
+    else if (key === 'down')
+      this.selectedKey = entries[Math.min(entries.length - 1, at + 1)]?.key ?? '';
+    else if (key === 'escape') this.selectedKey = '';
     else if (key === 'enter') this.showChosen(entries[Math.max(0, at)]);
-    else if (key === 'p') this.steer(status.paused === true ? 'resume' : 'pause');
+    else if (key === 'p') this.sendRequest(status.paused === true ? 'resume' : 'pause');
     else if (key === 'c') this.askToCancel(entries[at]);
   }
 
@@ -156,8 +157,8 @@ class Top {
     if (entry === undefined)
       this.notice = 'nothing to show: no host is active, and no item has failed';
     else {
-      this.chosen = entry.key;
-      this.show(entry);
+      this.selectedKey = entry.key;
+      this.showOutput(entry);
     }
   }
 
@@ -173,17 +174,17 @@ class Top {
         : `cancel ${entry?.name}? Press y to confirm`;
   }
 
-  private steer(command: string, ...items: readonly string[]): void {
-    const key = this.keyFile === undefined ? [] : ['--cluster-key', this.keyFile];
+  private sendRequest(command: string, ...items: readonly string[]): void {
+    const keyOptions = this.keyFile === undefined ? [] : ['--cluster-key', this.keyFile];
     this.notice = `${command}: sending the request to the masters …`;
     // This command is never cancelled, so the request completes even if `top` exits.
-    captureSubcommand([command, '--dir', this.dirs.dir, ...key, ...items], (lines) => {
+    captureSubcommand([command, '--dir', this.dirs.dir, ...keyOptions, ...items], (lines) => {
       if (this.toCancel === null) this.notice = (lines.at(-1) ?? '').replace(/^flockstep: /, '');
       this.draw();
     });
   }
 
-  private show(entry: SelectableRow): void {
+  private showOutput(entry: SelectableRow): void {
     const { item } = entry;
     this.output = {
       entry,
@@ -201,7 +202,7 @@ class Top {
     });
   }
 
-  private handleOutputKey(key: string, { entry, lines, below }: Output): void {
+  private handleOutputKey(key: string, { entry, lines, below }: OutputView): void {
     const page = this.screen.size.rows - 3;
     const steps: Readonly<Record<string, number>> = {
       up: 1,
@@ -212,10 +213,10 @@ class Top {
       end: -lines.length,
     };
     if (key === 'q' || key === 'escape') this.output = null;
-    else if (key === 'r') this.show(entry);
+    else if (key === 'r') this.showOutput(entry);
     else {
-      const most = Math.max(0, lines.length - page - 1);
-      const next = Math.min(most, Math.max(0, below + (steps[key] ?? 0)));
+      const belowMax = Math.max(0, lines.length - page - 1);
+      const next = Math.min(belowMax, Math.max(0, below + (steps[key] ?? 0)));
       this.output = { entry, lines, below: next };
     }
   }

@@ -11,7 +11,7 @@ import {
 } from '../../../jobs/reader/exploration/corpus-files.ts';
 import { findJob, type JobReader } from '../../../jobs/reader/open.ts';
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
-import { NO_MASTER_STARTED, openSubmission } from '../../../library/api/steering/queued.ts';
+import { NO_MASTER_STARTED, openActiveSubmission } from '../../../library/api/steering/queued.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { jobDirsOf } from '../job-dirs.ts';
 import { printNotice, printRecord } from '../../terminal/output.ts';
@@ -51,7 +51,10 @@ const recordOf = (audit: CountedAudit): Verification => {
   return record;
 };
 
-const textOf = (record: Verification, roots: Readonly<Record<string, string>>): string => {
+const formatVerification = (
+  record: Verification,
+  roots: Readonly<Record<string, string>>,
+): string => {
   const { views, evidence, verified, transactions, items, coverage, results, findings } = record;
   const { failedProofs, lastProofError } = record;
   const failed = failedProofs === undefined ? '' : `, ${failedProofs} failed`;
@@ -88,8 +91,10 @@ const textOf = (record: Verification, roots: Readonly<Record<string, string>>): 
  * Labels each finding with the directory that its path is relative to: the coordination directory
  * ('dir') or the output directory.
  */
-const below = (root: 'dir' | 'output', findings: readonly InspectionFinding[]): Audit['findings'] =>
-  findings.map((finding) => ({ root, ...finding }));
+const withRoot = (
+  root: 'dir' | 'output',
+  findings: readonly InspectionFinding[],
+): Audit['findings'] => findings.map((finding) => ({ root, ...finding }));
 
 /**
  * Hashes every stored file and adds any problems to the audit. The inputs that an exploration kept
@@ -109,7 +114,7 @@ const withContents = async (
   return {
     ...audit,
     contents: files + kept.size,
-    findings: [...below('output', findings), ...others],
+    findings: [...withRoot('output', findings), ...others],
   };
 };
 
@@ -161,13 +166,13 @@ export const verify = async (parsed: Parsed): Promise<number> => {
   const dirs = jobDirsOf(parsed);
   const directory = openCoordinationForReading(dirs.dir);
   const job = await findJob(directory);
-  if (job === null && (await openSubmission(directory)) !== null)
+  if (job === null && (await openActiveSubmission(directory)) !== null)
     throw new FlockstepError('E_UNANSWERED', `${NO_MASTER_STARTED}, so there is nothing to verify`);
   // Check the output directory only if the user specified the job by that directory. If the user
   // gave a coordination directory instead, it may be an old copy, whose records no longer describe
   // the output directory.
   const output = dirs.output === null || dirs.isDirNamed ? null : openForReading(dirs.output);
-  const measured = output && {
+  const outputWithSizes = output && {
     readFresh: output.readFresh.bind(output),
     listFresh: output.listFresh.bind(output),
     prefetcher: output.prefetcher.bind(output),
@@ -180,24 +185,26 @@ export const verify = async (parsed: Parsed): Promise<number> => {
       '--contents checks result files, so specify the job by its output directory ' +
         'instead of its coordination directory',
     );
-  const isRead = contents && output !== null;
-  const retired = isRead && job === null ? await auditRetired(output) : null;
-  const audit = retired ?? (await auditWithPrefetch({ directory, output: measured }));
-  const checked: CountedAudit = isRead ? await withContents(audit, directory, output) : audit;
-  const ofKept = isRead
+  const checksContents = contents && output !== null;
+  const retired = checksContents && job === null ? await auditRetired(output) : null;
+  const audit = retired ?? (await auditWithPrefetch({ directory, output: outputWithSizes }));
+  const checked: CountedAudit = checksContents
+    ? await withContents(audit, directory, output)
+    : audit;
+  const corpusFindings = checksContents
     ? await (retired ? auditRetiredCopies(output) : auditKeptFiles(output, audit.kept ?? new Map()))
     : [];
   const { findings, advice } = await evaluateLosses(checked, job, output);
-  const states = await auditIterations(directory, audit.epoch, contents);
-  const ofInputs = job?.hasLedger() === true ? await auditInputs(job) : [];
-  const inDir = below('dir', [...ofInputs, ...states.findings]);
+  const iterationAudit = await auditIterations(directory, audit.epoch, contents);
+  const inputFindings = job?.hasLedger() === true ? await auditInputs(job) : [];
+  const coordinationFindings = withRoot('dir', [...inputFindings, ...iterationAudit.findings]);
   const record = recordOf({
     ...checked,
-    ...(checked.contents !== undefined && { contents: checked.contents + states.files }),
-    findings: [...findings, ...below('output', ofKept), ...inDir],
+    ...(checked.contents !== undefined && { contents: checked.contents + iterationAudit.files }),
+    findings: [...findings, ...withRoot('output', corpusFindings), ...coordinationFindings],
   });
   const roots = { dir: directory.root, output: output?.root ?? '' };
-  const status = await printRecord(record, parsed.values, () => textOf(record, roots));
+  const status = await printRecord(record, parsed.values, () => formatVerification(record, roots));
   for (const line of contents ? advice : []) await printNotice(line);
   return status;
 };

@@ -17,8 +17,8 @@ import { streams } from '../../terminal/streams.ts';
 import { excludeHostAdviceOf } from '../../../jobs/batch/systems/known.ts';
 
 const LINES_INTERVAL_MS = 10_000;
-const LISTING = 'the job is listing its inputs';
-const COLUMNS_UNKNOWN = 80;
+const LISTING_TEXT = 'the job is listing its inputs';
+const TERMINAL_WIDTH_DEFAULT = 80;
 
 export const countsText = (status: Status): string => {
   const { done, committing, failed, pending, leased } = withinSelection(status.items);
@@ -29,24 +29,29 @@ export const countsText = (status: Status): string => {
  * Builds the progress line, `text`. `facts` is the same information without the rate and the time
  * left, which change constantly. It is compared to decide whether there is any progress to print.
  */
-const lineOf = (status: Status): { readonly facts: string; readonly text: string } => {
+const progressLineOf = (status: Status): { readonly facts: string; readonly text: string } => {
   const { allocations, epoch, state } = status;
   const nodes = allocations === undefined ? [] : [`nodes: ${allocationsText(allocations)}`];
   const { items, pending, leased } = withinSelection(status.items);
   // Hide the counts while they would mislead: until the new masters have listed their inputs, a
   // resubmitted job still has the counts of its previous run.
-  const isOpening = status.incomplete === true && items === pending + leased;
-  const hasCounts = epoch !== null && (state === 'running' ? !isOpening : pending + leased > 0);
+  const isStartingUp = status.incomplete === true && items === pending + leased;
+  const hasCounts = epoch !== null && (state === 'running' ? !isStartingUp : pending + leased > 0);
   const counts = hasCounts
     ? [`${progressBar(items - pending - leased, items)} ${countsText(status)}`]
     : [];
-  const found = hasCounts && status.campaign !== undefined ? [campaignBrief(status.campaign)] : [];
-  const parts = [...counts, ...found, rateText(status), awaitedText(status), ...nodes].filter(
-    (part) => part !== '',
-  );
-  if (parts.length === 0 && state === 'running') return { facts: LISTING, text: LISTING };
+  const campaignParts =
+    hasCounts && status.campaign !== undefined ? [campaignBrief(status.campaign)] : [];
+  const parts = [
+    ...counts,
+    ...campaignParts,
+    rateText(status),
+    awaitedText(status),
+    ...nodes,
+  ].filter((part) => part !== '');
+  if (parts.length === 0 && state === 'running') return { facts: LISTING_TEXT, text: LISTING_TEXT };
   return {
-    facts: [...counts, ...found, awaitedText(status), ...nodes].join(),
+    facts: [...counts, ...campaignParts, awaitedText(status), ...nodes].join(),
     text: parts.join('; '),
   };
 };
@@ -59,7 +64,7 @@ export class WaitProgress {
    * before the first poll, so that bugs found before `wait` started are not announced.
    */
   private bugs: number | null = null;
-  private shown = '';
+  private shownFacts = '';
   private shownAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(wanted: 'auto' | ProgressMode, quiet: boolean) {
@@ -93,23 +98,23 @@ export class WaitProgress {
     endReadingLine();
     this.warn(status);
     this.announceBugs(status);
-    const { facts, text } = lineOf(status);
+    const { facts, text } = progressLineOf(status);
     const now = performance.now();
     if (this.mode === 'live') {
-      const columns = terminalColumns('stderr') ?? COLUMNS_UNKNOWN;
+      const columns = terminalColumns('stderr') ?? TERMINAL_WIDTH_DEFAULT;
       streams.stderr.write(`${CLEAR_LINE}${text.slice(0, columns - 1)}`);
     } else if (
       this.mode === 'lines' &&
-      facts !== this.shown &&
+      facts !== this.shownFacts &&
       now - this.shownAtMs >= LINES_INTERVAL_MS
     ) {
       this.shownAtMs = now;
       streams.stderr.write(`flockstep: ${text}\n`);
     } else return;
-    this.shown = facts;
+    this.shownFacts = facts;
   }
 
   finish(): void {
-    if (this.mode === 'live' && this.shown !== '') streams.stderr.write(CLEAR_LINE);
+    if (this.mode === 'live' && this.shownFacts !== '') streams.stderr.write(CLEAR_LINE);
   }
 }

@@ -1,6 +1,6 @@
 /** Implements `wait`: shows a job's progress until it ends, and exits with the job's status. */
 import { PlanReader } from '../../../jobs/pipelines/job-plan.ts';
-import { QUICK_PLAN } from '../../../jobs/pipelines/overview.ts';
+import { QUICK_PLAN_LIMITS } from '../../../jobs/pipelines/overview.ts';
 import { messageLines, messagesOfPlan } from '../../../jobs/pipelines/plan-messages.ts';
 import { waitForJob } from '../../../library/api/status/wait.ts';
 import type { JobDirs } from '../../../jobs/reader/locate.ts';
@@ -25,7 +25,9 @@ const warnOfOutdatedResults = async ({ dir, output }: JobDirs): Promise<void> =>
   try {
     const job = await findJob(dir);
     if (job?.hasLedger() !== true) return;
-    for (const message of await messagesOfPlan(await new PlanReader(QUICK_PLAN).read(job, output)))
+    for (const message of await messagesOfPlan(
+      await new PlanReader(QUICK_PLAN_LIMITS).read(job, output),
+    ))
       await printNotice(`warning: ${messageLines(message)}`);
   } catch (error) {
     if (!isExpectedFailure(error)) throw error;

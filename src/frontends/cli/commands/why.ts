@@ -18,7 +18,7 @@ import { assertValid } from '../../../base/records/envelope.ts';
 import { WHY, type Why } from '../../../base/records/generated/why.ts';
 import { processState } from '../../../host/process/process-table.ts';
 import { spawnSelf } from '../../../host/process/spawn-self.ts';
-import { whyWithPlan } from '../../../library/api/status/outdated.ts';
+import { addPlanCauses } from '../../../library/api/status/outdated.ts';
 import { readQueuedFacts, whyWithQueued } from '../../../library/api/status/queued-status.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { dirOptionsOf, jobDirsOf, typedDirs } from '../job-dirs.ts';
@@ -36,7 +36,7 @@ import { excludeHostAdviceOf } from '../../../jobs/batch/systems/known.ts';
  * system call.
  */
 const SILENCE_MS = 15_000;
-const BEAT_MS = 1_000;
+const HEARTBEAT_MS = 1_000;
 /**
  * If the diagnosis takes longer than this and stderr is a terminal, print what the child is doing.
  */
@@ -55,37 +55,37 @@ type ChildMessage =
   | { readonly kind: 'error'; readonly code: string; readonly message: string };
 
 /**
- * Reads the job and returns the diagnosis. Before each stage that reads files, `doing` is called
- * with a description of it, so that the parent can report where the child hangs.
+ * Reads the job and returns the diagnosis. Before each stage that reads files, `announceStage` is
+ * called with a description of it, so that the parent can report where the child hangs.
  */
-const diagnose = async (parsed: Parsed, doing: (what: string) => void): Promise<Why> => {
-  doing('looking for the job');
+const diagnose = async (parsed: Parsed, announceStage: (what: string) => void): Promise<Why> => {
+  announceStage('looking for the job');
   const dirs = jobDirsOf(parsed);
   let job: JobReader | undefined;
-  const seen = await gatherFacts(dirs, doing, (reader) => (job = reader));
-  doing('checking the programs and files of the job');
+  const gathered = await gatherFacts(dirs, announceStage, (reader) => (job = reader));
+  announceStage('checking the programs and files of the job');
   // Skip the check for outdated results while masters are running. They report changes themselves,
   // and a rerun may be in progress.
-  const isRunning = seen.facts.job?.masters.some(({ isAlive }) => isAlive) === true;
+  const isRunning = gathered.facts.job?.masters.some(({ isAlive }) => isAlive) === true;
   const directory = openCoordinationForReading(dirs.dir);
-  let record = whyWithRanks(buildWhyRecord(seen, typedDirs(parsed)), readRanks(directory));
-  if (job !== undefined && !isRunning) record = await whyWithPlan(record, job, dirs.output);
-  doing('reading the submissions');
+  let record = whyWithRanks(buildWhyRecord(gathered, typedDirs(parsed)), readRanks(directory));
+  if (job !== undefined && !isRunning) record = await addPlanCauses(record, job, dirs.output);
+  announceStage('reading the submissions');
   const allocations = await readAllocations(directory);
   record = whyWithEarlyEnd(record, await readEarlyEnd(directory));
   record = whyWithAllocations(record, allocations, excludeHostAdviceOf);
   record = whyWithQueued(record, await readQueuedFacts(directory));
-  doing('checking the earlier steps');
+  announceStage('checking the earlier steps');
   return whyWithSteps(record, await readEarlierSteps(directory), allocations);
 };
 
 /** Runs the diagnosis in the child process, and reports to the parent on standard output. */
 const gatherForParent = async (parsed: Parsed): Promise<number> => {
   const send = (line: ChildMessage): void => void writeSync(1, `${JSON.stringify(line)}\n`);
-  const beat = setInterval(() => send({ kind: 'beat' }), BEAT_MS);
-  const doing = (what: string): void => send({ kind: 'doing', what });
+  const beat = setInterval(() => send({ kind: 'beat' }), HEARTBEAT_MS);
+  const announceStage = (what: string): void => send({ kind: 'doing', what });
   try {
-    send({ kind: 'answer', record: await diagnose(parsed, doing) });
+    send({ kind: 'answer', record: await diagnose(parsed, announceStage) });
   } catch (error) {
     const code = isFlockstepError(error) ? error.code : 'E_INVARIANT';
     send({ kind: 'error', code, message: messageOf(error) });
@@ -107,10 +107,10 @@ const gatherInChild = async (parsed: Parsed): Promise<Why> => {
   child.setDeadline(SILENCE_MS);
   // On a busy host, a silent child may just be computing or waiting for a CPU, so extend the
   // deadline while it is runnable.
-  const watch = setInterval(() => {
+  const cpuCheckTimer = setInterval(() => {
     const { pid } = child.process;
     if (pid !== undefined && processState(pid)?.letter === 'R') child.setDeadline(SILENCE_MS);
-  }, BEAT_MS);
+  }, HEARTBEAT_MS);
   child.readLines((text) => {
     child.setDeadline(SILENCE_MS);
     const line = JSON.parse(text) as ChildMessage;
@@ -122,7 +122,7 @@ const gatherInChild = async (parsed: Parsed): Promise<Why> => {
   });
   const { startError, timedOut } = await child.ended;
   clearTimeout(notice);
-  clearInterval(watch);
+  clearInterval(cpuCheckTimer);
   if (answer?.kind === 'answer') return answer.record;
   if (answer?.kind === 'error') throw new FlockstepError(knownCode(answer.code), answer.message);
   if (timedOut) return hangingRecord(what, SILENCE_MS);

@@ -10,7 +10,7 @@ import { COMMANDS, type CommandSpec } from '../../../library/options/table.ts';
 /** The completions at one position: a list of words, a path, or nothing. */
 type Completions = readonly string[] | 'files' | 'directories' | 'nothing';
 
-const pathsOf = (placeholder: string): Completions => {
+const pathCompletions = (placeholder: string): Completions => {
   if (/\bFILE\b/.test(placeholder)) return 'files';
   return /\bDIR2?\b/.test(placeholder) ? 'directories' : 'nothing';
 };
@@ -18,7 +18,7 @@ const pathsOf = (placeholder: string): Completions => {
 /** The completions for a flag's value, or null if the flag takes no value. */
 const flagCompletions = (name: FlagName): Completions | null => {
   const { value }: FlagSpec = FLAGS[name];
-  return value === null ? null : (value.words ?? pathsOf(value.placeholder));
+  return value === null ? null : (value.words ?? pathCompletions(value.placeholder));
 };
 
 /**
@@ -32,8 +32,8 @@ const operandCompletions = ({
   const [first = '', ...others] = operands.split(' ');
   if (first === '[CODE]') return { first: Object.keys(ERRORS), others: 'nothing' };
   return /^[a-z]+\|/.test(first)
-    ? { first: first.split('|'), others: pathsOf(others.join(' ')) }
-    : { first: pathsOf(operands), others: pathsOf(operands) };
+    ? { first: first.split('|'), others: pathCompletions(others.join(' ')) }
+    : { first: pathCompletions(operands), others: pathCompletions(operands) };
 };
 
 const BRIEF_CHARACTERS = 60;
@@ -46,8 +46,8 @@ const brief = (text: string): string => {
 };
 
 const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
-const names = COMMANDS.map(({ name }) => name);
-const allFlags = [...new Set(COMMANDS.flatMap(visibleFlags))];
+const COMMAND_NAMES = COMMANDS.map(({ name }) => name);
+const ALL_FLAGS = [...new Set(COMMANDS.flatMap(visibleFlags))];
 
 const ACTIONS = {
   files: { bash: 'compgen -f -- "$word"', zsh: '_files', fish: '-r -F' },
@@ -67,7 +67,7 @@ const actionOf = (completions: Completions): Record<'bash' | 'zsh' | 'fish', str
 };
 
 const bash = (): string => {
-  const valued = allFlags.flatMap((name) => {
+  const valueCases = ALL_FLAGS.flatMap((name) => {
     const completions = flagCompletions(name);
     return completions === null ? [] : [`    --${name}) ${actionOf(completions).bash}; return ;;`];
   });
@@ -96,11 +96,11 @@ const bash = (): string => {
     '    return',
     '  done',
     '  if ((COMP_CWORD == 1)); then',
-    `    compgen -W "${names.join(' ')} --help --version" -- "$word"`,
+    `    compgen -W "${COMMAND_NAMES.join(' ')} --help --version" -- "$word"`,
     '    return',
     '  fi',
     '  case "$prior" in',
-    ...valued,
+    ...valueCases,
     '  esac',
     '  case "${COMP_WORDS[1]}" in',
     ...branches,

@@ -54,7 +54,7 @@ export const flagHelp = ({ help, alias }: FlagSpec): string =>
   alias === undefined ? help : `${help}; also spelled --${alias}`;
 
 /** Lays out pairs of texts in two columns, wrapping the second column. */
-const rows = (pairs: readonly (readonly [string, string])[], width: number): string[] => {
+const twoColumnLines = (pairs: readonly (readonly [string, string])[], width: number): string[] => {
   const column = Math.max(0, ...pairs.map(([left]) => left.length)) + 2;
   return pairs.flatMap(([left, right]) =>
     wrap(right, width - column - 2).map((line, index) =>
@@ -64,15 +64,15 @@ const rows = (pairs: readonly (readonly [string, string])[], width: number): str
 };
 
 const flagRow = (command: CommandSpec, name: FlagName): readonly [string, string] => {
-  const own = command.meanings?.[name];
-  if (own !== undefined) return [flagUsage(name), own];
+  const commandSpecificHelp = command.meanings?.[name];
+  if (commandSpecificHelp !== undefined) return [flagUsage(name), commandSpecificHelp];
   const spec: FlagSpec = FLAGS[name];
   const schema = name === 'json' && command.schema ? ` (schema ${command.schema})` : '';
   const fallback = spec.fallback === undefined ? '' : ` (default: ${spec.fallback})`;
   return [flagUsage(name), flagHelp(spec) + schema + fallback];
 };
 
-const basicRows = (command: CommandSpec): (readonly [string, string])[] =>
+const shortHelpRows = (command: CommandSpec): (readonly [string, string])[] =>
   command.basics === undefined
     ? visibleFlags(command).map((name) => flagRow(command, name))
     : Object.entries(command.basics).map(([name, text]) => [flagUsage(name as FlagName), text]);
@@ -88,7 +88,7 @@ const shortExamples = ({ examples }: CommandSpec, width: number): string[] =>
 
 const groupLines = (command: CommandSpec, { title, flags }: FlagGroup, width: number): string[] => [
   `${title}:`,
-  ...rows(
+  ...twoColumnLines(
     flags.map((name) => flagRow(command, name)),
     width,
   ),
@@ -147,7 +147,7 @@ const environmentLines = (command: CommandSpec, width: number): string[] => {
 
 /** Short help: the options that most users need. */
 export const commandHelp = (command: CommandSpec, width = COLUMNS): string => {
-  const options = rows(basicRows(command), width);
+  const options = twoColumnLines(shortHelpRows(command), width);
   return [
     ...wrap(`flockstep ${command.name}: ${command.summary}`, width),
     `Usage: ${usageLineOf(command)}`,
@@ -183,7 +183,7 @@ const commandRows = (commands: readonly CommandSpec[]): (readonly [string, strin
   commands.map(({ name, summary }) => [name, summary]);
 
 export const overview = (width = COLUMNS): string => {
-  const daily = COMMON_COMMANDS.flatMap((name) =>
+  const commonCommands = COMMON_COMMANDS.flatMap((name) =>
     COMMANDS.filter((command) => command.name === name),
   );
   const others = COMMANDS.filter(({ name }) => !COMMON_COMMANDS.includes(name)).map(
@@ -196,7 +196,7 @@ export const overview = (width = COLUMNS): string => {
     'Usage: flockstep COMMAND [options]',
     '       flockstep run --input DIR -- CMD {}',
     '',
-    ...rows(commandRows(daily), width),
+    ...twoColumnLines(commandRows(commonCommands), width),
     ...wrap(`Also: ${others.join(', ')}`, width),
     '',
     'flockstep COMMAND --help    the most common options and an example',
@@ -210,10 +210,10 @@ export const fullOverview = (width = COLUMNS): string =>
     'Usage: flockstep COMMAND [options]',
     '',
     'Commands:',
-    ...rows(commandRows(COMMANDS), width),
+    ...twoColumnLines(commandRows(COMMANDS), width),
     '',
     'Exit status, the most severe first:',
-    ...rows(
+    ...twoColumnLines(
       EXIT_STATUSES.map(({ code, meaning }) => [String(code), meaning]),
       width,
     ),

@@ -7,7 +7,7 @@ import { cancelItems } from '../../../library/api/steering/cancel.ts';
 import { setPaused } from '../../../library/api/steering/pause.ts';
 import { stopJob } from '../../../library/api/steering/stop.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
-import { changeableDirs, locateAmong, locateJob } from '../../../jobs/reader/locate.ts';
+import { changeableDirs, locateJobInOperands, locateJob } from '../../../jobs/reader/locate.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { jobDirsOf, namedDirs } from '../job-dirs.ts';
@@ -36,7 +36,7 @@ export const add = async (parsed: Parsed): Promise<number> => {
 };
 
 export const cancel = async (parsed: Parsed): Promise<number> => {
-  const { dirs, rest } = locateAmong(parsed.operands.slice(0, 1), namedDirs(parsed));
+  const { dirs, rest } = locateJobInOperands(parsed.operands.slice(0, 1), namedDirs(parsed));
   const queries = [...rest, ...parsed.operands.slice(1)];
   if (queries.length === 0)
     refuseUsage(

@@ -23,14 +23,14 @@ export interface FileCallTarget {
   readonly isWatched: boolean;
 }
 
-const NUMBERS = new Map(CALL_NAMES.map((name, index) => [name, index]));
+const INDEX_BY_CALL_NAME = new Map(CALL_NAMES.map((name, index) => [name, index]));
 const NO_CALL = -1;
 /**
  * The indexes of the 32-bit fields in the header of the shared memory. The path follows the header.
- * `NAME` holds an index into `CALL_NAMES`, or `NO_CALL`. `IS_HELD` is set by `hold`, and `SLOW_MS`
- * by `markSlow`.
+ * `NAME` holds an index into `CALL_NAMES`, or `NO_CALL`. `IS_FROZEN` is set by `hold`, and
+ * `SLOW_MS` by `markSlow`.
  */
-const [BEGUN, NAME, IS_WATCHED, PATH_LENGTH, IS_HELD, SLOW_MS] = [0, 1, 2, 3, 4, 5];
+const [CALLS_BEGUN, NAME, IS_WATCHED, PATH_LENGTH, IS_FROZEN, SLOW_MS] = [0, 1, 2, 3, 4, 5];
 const HEADER_BYTES = 24;
 const PATH_BYTES_MAX = 4096;
 
@@ -62,8 +62,8 @@ export class BlockingCall {
       this.header[PATH_LENGTH] = this.path.write(target.path);
       this.header[IS_WATCHED] = Number(target.isWatched);
     }
-    Atomics.add(this.header, BEGUN, 1);
-    this.header[NAME] = NUMBERS.get(name) ?? NO_CALL;
+    Atomics.add(this.header, CALLS_BEGUN, 1);
+    this.header[NAME] = INDEX_BY_CALL_NAME.get(name) ?? NO_CALL;
   }
 
   /**
@@ -72,7 +72,7 @@ export class BlockingCall {
    */
   end(): number {
     Atomics.store(this.header, NAME, NO_CALL);
-    if (Atomics.load(this.header, IS_HELD) === 1) Atomics.wait(this.header, IS_HELD, 1);
+    if (Atomics.load(this.header, IS_FROZEN) === 1) Atomics.wait(this.header, IS_FROZEN, 1);
     return Atomics.exchange(this.header, SLOW_MS, 0);
   }
 
@@ -90,7 +90,7 @@ export class BlockingCall {
    * thread using them again. Returns true if the main thread is in a call now.
    */
   hold(): boolean {
-    Atomics.store(this.header, IS_HELD, 1);
+    Atomics.store(this.header, IS_FROZEN, 1);
     return Atomics.load(this.header, NAME) !== NO_CALL;
   }
 
@@ -98,8 +98,8 @@ export class BlockingCall {
    * The number of calls started so far. It lets the watchdog distinguish one long call from a
    * series of short ones.
    */
-  get begun(): number {
-    return Atomics.load(this.header, BEGUN);
+  get callsBegun(): number {
+    return Atomics.load(this.header, CALLS_BEGUN);
   }
 
   get current(): { readonly name: CallName; readonly target: FileCallTarget } | null {

@@ -17,29 +17,29 @@ export class OutageTracker implements OutagePort {
   private readonly now: () => number;
   private readonly listeners = new Set<(event: OutageEvent) => void>();
   /** The watchers that are currently reporting a slow call. */
-  private readonly waiting = new Set<object>();
+  private readonly waitingWatchers = new Set<object>();
   /** The current outage, until its end is announced. */
   private current: { readonly beganAtMs: number; readonly call: SlowCall } | null = null;
   /** When the last slow call returned or was abandoned. */
   private endedAtMs = Number.NEGATIVE_INFINITY;
-  private earlierMs = 0;
-  private confirmation: NodeJS.Timeout | undefined;
+  private earlierOutagesMs = 0;
+  private recoveryTimer: NodeJS.Timeout | undefined;
 
   constructor(now = (): number => performance.now()) {
     this.now = now;
   }
 
   get sinceLastMs(): number {
-    return this.waiting.size > 0 ? 0 : this.now() - this.endedAtMs;
+    return this.waitingWatchers.size > 0 ? 0 : this.now() - this.endedAtMs;
   }
 
   get totalMs(): number {
-    return this.earlierMs + this.currentMs;
+    return this.earlierOutagesMs + this.currentMs;
   }
 
   private get currentMs(): number {
     if (this.current === null) return 0;
-    return (this.waiting.size > 0 ? this.now() : this.endedAtMs) - this.current.beganAtMs;
+    return (this.waitingWatchers.size > 0 ? this.now() : this.endedAtMs) - this.current.beganAtMs;
   }
 
   /** A listener that is added during an outage is notified of it immediately. */
@@ -63,7 +63,7 @@ export class OutageTracker implements OutagePort {
     // Ignore a report that arrives just after an outage ended. Reports are delayed while the event
     // loop is blocked, so it may refer to that outage rather than a new one.
     if (sinceEndMs < CONFIRM_RECOVERY_MS) return;
-    this.waiting.add(watcher);
+    this.waitingWatchers.add(watcher);
     if (this.current !== null) return;
     this.current = { beganAtMs: this.now() - Math.min(call.waitedMs, sinceEndMs), call };
     this.emit({ kind: 'outage', ...call });
@@ -74,9 +74,9 @@ export class OutageTracker implements OutagePort {
    * recovery is announced.
    */
   abandon(watcher: object): void {
-    if (!this.waiting.delete(watcher) || this.waiting.size > 0) return;
+    if (!this.waitingWatchers.delete(watcher) || this.waitingWatchers.size > 0) return;
     this.endedAtMs = this.now();
-    this.earlierMs += this.currentMs;
+    this.earlierOutagesMs += this.currentMs;
     this.current = null;
   }
 
@@ -89,19 +89,19 @@ export class OutageTracker implements OutagePort {
 
   /** Announces the end of an outage now, if all its calls have returned. */
   announceRecovery(): void {
-    if (this.current === null || this.waiting.size > 0) return;
-    clearTimeout(this.confirmation);
+    if (this.current === null || this.waitingWatchers.size > 0) return;
+    clearTimeout(this.recoveryTimer);
     const durationMs = this.currentMs;
-    this.earlierMs += durationMs;
+    this.earlierOutagesMs += durationMs;
     this.current = null;
     this.emit({ kind: 'recovered', durationMs });
   }
 
   private noteReturned(watcher: object): void {
-    if (!this.waiting.delete(watcher) || this.waiting.size > 0) return;
+    if (!this.waitingWatchers.delete(watcher) || this.waitingWatchers.size > 0) return;
     this.endedAtMs = this.now();
-    clearTimeout(this.confirmation);
-    this.confirmation = setTimeout(() => this.announceRecovery(), CONFIRM_RECOVERY_MS).unref();
+    clearTimeout(this.recoveryTimer);
+    this.recoveryTimer = setTimeout(() => this.announceRecovery(), CONFIRM_RECOVERY_MS).unref();
   }
 
   private emit(event: OutageEvent): void {

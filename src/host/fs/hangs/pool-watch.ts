@@ -30,10 +30,10 @@ export const BYTES_PER_MS_MIN = 1024 ** 2 / 1000;
  * has no overhead. A call counts as slow after this fraction of its deadline, or of `OUTAGE_MS_MIN`
  * (the delay that is reported as an outage) if that is shorter.
  */
-const SLOW_SHARE = 1 / 4;
+const SLOW_FRACTION = 1 / 4;
 
 /** The calls whose duration grows with the size of their file or directory. */
-const ON_WHOLE_FILE: ReadonlySet<CallName> = new Set([
+const WHOLE_FILE_CALLS: ReadonlySet<CallName> = new Set([
   ...(['fsync', 'fdatasync', 'close', 'ftruncate', 'unlink'] as const),
   ...(['readFile', 'copyFile', 'readdir'] as const),
 ]);
@@ -54,7 +54,7 @@ const readHostLoad = (): HostLoad => {
   };
 };
 
-const POST_SIZE = `const { parentPort, workerData } = require('node:worker_threads');
+const STAT_WORKER_SOURCE = `const { parentPort, workerData } = require('node:worker_threads');
   parentPort.postMessage(require('node:fs').statSync(workerData).size);`;
 
 /**
@@ -64,7 +64,12 @@ const POST_SIZE = `const { parentPort, workerData } = require('node:worker_threa
 const sizeOf = async (path: string): Promise<number> => {
   if (pooledCallsInProgress.size < poolThreads) return (await stat(path)).size;
   // The pool is full, so the stat would queue behind the slow call itself. Use a separate thread.
-  const thread = new Worker(POST_SIZE, { eval: true, workerData: path, execArgv: [], env: {} });
+  const thread = new Worker(STAT_WORKER_SOURCE, {
+    eval: true,
+    workerData: path,
+    execArgv: [],
+    env: {},
+  });
   const [size] = (await once(thread, 'message')) as [number];
   return size;
 };
@@ -72,10 +77,10 @@ const sizeOf = async (path: string): Promise<number> => {
 /** The number of bytes that a call transfers. */
 const bytesOf = async ({ name, target, given: [file, data] }: PooledCall): Promise<number> => {
   if (ArrayBuffer.isView(data)) return data.byteLength;
-  if (!ON_WHOLE_FILE.has(name)) return 0;
+  if (!WHOLE_FILE_CALLS.has(name)) return 0;
   // Stat an open file through its descriptor, because it may have been renamed.
-  const isOpen = typeof file === 'number' && name !== 'close';
-  return sizeOf(isOpen ? `/proc/self/fd/${file}` : target.path);
+  const hasOpenDescriptor = typeof file === 'number' && name !== 'close';
+  return sizeOf(hasOpenDescriptor ? `/proc/self/fd/${file}` : target.path);
 };
 
 /** Tracks how long one call has been running, and the I/O load that extends its deadline. */
@@ -100,8 +105,8 @@ export class CallTimer {
 
   /** Whether the call has outlasted `deadlineMs`, extended for the I/O load as described above. */
   exceeds(deadlineMs: number): boolean {
-    const forOthersMs = Math.min(this.ioWaitMs, this.unwrittenBytesMax / BYTES_PER_MS_MIN);
-    return this.waitedMs >= deadlineMs + this.runningBytesMax / BYTES_PER_MS_MIN + forOthersMs;
+    const otherWritersMs = Math.min(this.ioWaitMs, this.unwrittenBytesMax / BYTES_PER_MS_MIN);
+    return this.waitedMs >= deadlineMs + this.runningBytesMax / BYTES_PER_MS_MIN + otherWritersMs;
   }
 }
 
@@ -118,13 +123,13 @@ interface PoolListener {
 export const watchPool = (deadlineMs: () => number, { onHang, onSlow }: PoolListener): void => {
   let hasReported = false;
   const reportOldest = (calls: ReadonlyMap<PooledCall, CallTimer>): void => {
-    const [call, wait] = [...calls].find(([, each]) => each.exceeds(OUTAGE_MS_MIN)) ?? [];
-    if (call !== undefined && wait !== undefined)
-      onSlow({ call: call.name, path: call.target.path, waitedMs: wait.waitedMs });
+    const [call, timer] = [...calls].find(([, each]) => each.exceeds(OUTAGE_MS_MIN)) ?? [];
+    if (call !== undefined && timer !== undefined)
+      onSlow({ call: call.name, path: call.target.path, waitedMs: timer.waitedMs });
     else if (hasReported) onSlow(null);
     hasReported = call !== undefined;
   };
-  const waits = new WeakMap<PooledCall, CallTimer>();
+  const timers = new WeakMap<PooledCall, CallTimer>();
   let tickedAtMs = performance.now();
   const tick = (): void => {
     // Cap the interval, so that time in which this process was suspended hardly counts.
@@ -132,25 +137,25 @@ export const watchPool = (deadlineMs: () => number, { onHang, onSlow }: PoolList
     tickedAtMs = performance.now();
     // The pool runs calls in order, so any beyond the number of threads are still queued.
     const running = [...pooledCallsInProgress].slice(0, poolThreads);
-    const examinedFromMs = SLOW_SHARE * Math.min(deadlineMs(), OUTAGE_MS_MIN);
+    const slowThresholdMs = SLOW_FRACTION * Math.min(deadlineMs(), OUTAGE_MS_MIN);
     const slow = new Map<PooledCall, CallTimer>();
     for (const call of running.filter(({ target }) => target.isWatched)) {
-      const wait = waits.get(call);
-      if (wait === undefined) waits.set(call, new CallTimer());
-      else if ((wait.waitedMs += elapsedMs) >= examinedFromMs) slow.set(call, wait);
+      const timer = timers.get(call);
+      if (timer === undefined) timers.set(call, new CallTimer());
+      else if ((timer.waitedMs += elapsedMs) >= slowThresholdMs) slow.set(call, timer);
     }
     reportOldest(slow);
     if (slow.size === 0) return;
     const runningBytes = [...slow.values()].reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
     const host = readHostLoad();
-    for (const [call, wait] of slow) {
-      wait.noteLoad(elapsedMs, runningBytes, host);
-      if (wait.exceeds(deadlineMs()))
-        return onHang(hangText(call.name, call.target.path, wait.waitedMs));
-      if (wait.bytes !== null) continue;
+    for (const [call, timer] of slow) {
+      timer.noteLoad(elapsedMs, runningBytes, host);
+      if (timer.exceeds(deadlineMs()))
+        return onHang(hangText(call.name, call.target.path, timer.waitedMs));
+      if (timer.bytes !== null) continue;
       // Mark the measurement as started, so that later ticks do not repeat it.
-      wait.bytes = 0;
-      bytesOf(call).then((bytes) => (wait.bytes = bytes), ignoreFailure);
+      timer.bytes = 0;
+      bytesOf(call).then((bytes) => (timer.bytes = bytes), ignoreFailure);
     }
   };
   setInterval(tick, HANG_TICK_MS).unref();

@@ -35,8 +35,8 @@ const openFiles = new Map<number, FileCallTarget>([
   [1, { path: 'standard output', isWatched: false }],
   [2, { path: 'standard error', isWatched: false }],
 ]);
-const UNKNOWN: FileCallTarget = { path: 'a descriptor', isWatched: false };
-const THROUGH_DESCRIPTOR = /^\/proc\/self\/fd\/(\d+)(\/.*)$/s;
+const UNKNOWN_TARGET: FileCallTarget = { path: 'a descriptor', isWatched: false };
+const PROC_FD_PATH = /^\/proc\/self\/fd\/(\d+)(\/.*)$/s;
 let isInstalled = false;
 
 /** Watches calls within this directory and on its ancestors. The path must be absolute. */
@@ -58,9 +58,9 @@ const isWatched = (path: string, name?: CallName): boolean => {
 
 /** Determines the file to which a path or descriptor argument refers, and whether it is watched. */
 const targetOf = (file: unknown, name?: CallName): FileCallTarget => {
-  if (typeof file === 'number') return openFiles.get(file) ?? UNKNOWN;
+  if (typeof file === 'number') return openFiles.get(file) ?? UNKNOWN_TARGET;
   const text = String(file);
-  const [, descriptor, rest] = THROUGH_DESCRIPTOR.exec(text) ?? [];
+  const [, descriptor, rest] = PROC_FD_PATH.exec(text) ?? [];
   if (descriptor !== undefined) {
     const directory = targetOf(Number(descriptor));
     return { path: `${directory.path}${rest}`, isWatched: directory.isWatched };
@@ -87,7 +87,7 @@ type Wrap = (name: CallName, call: Call) => Call;
  * Replaces `owner[key]` with a wrapper, preserving the function's properties, such as those that
  * `promisify` reads.
  */
-const replace = (owner: object, key: string, name: CallName, wrap: Wrap): void => {
+const installWrapper = (owner: object, key: string, name: CallName, wrap: Wrap): void => {
   const calls = owner as Record<string, Call | undefined>;
   const call = calls[key];
   if (call !== undefined)
@@ -95,7 +95,7 @@ const replace = (owner: object, key: string, name: CallName, wrap: Wrap): void =
 };
 
 /** Runs a blocking call, and reports an outage afterwards if it was slow. */
-const timed = <T>(name: CallName, path: string, call: () => T): T => {
+const runTimed = <T>(name: CallName, path: string, call: () => T): T => {
   const beganMs = performance.now();
   try {
     return call();
@@ -106,11 +106,11 @@ const timed = <T>(name: CallName, path: string, call: () => T): T => {
 };
 
 /** Runs a blocking call, recording it in `blockingCall` for the watchdog thread. */
-const blocking = (name: CallName, target: FileCallTarget, call: () => unknown): unknown => {
+const runBlocking = (name: CallName, target: FileCallTarget, call: () => unknown): unknown => {
   blockingCall.begin(name, target);
   try {
     // A CLI command that only reads a job has no watchdog thread, so time the call here.
-    const result = jobDirectories.size === 0 ? timed(name, target.path, call) : call();
+    const result = jobDirectories.size === 0 ? runTimed(name, target.path, call) : call();
     return noteOpened(name, target, result);
   } finally {
     const waitedMs = blockingCall.end();
@@ -119,7 +119,7 @@ const blocking = (name: CallName, target: FileCallTarget, call: () => unknown): 
 };
 
 /** Runs an asynchronous call, listing it in `pooledCallsInProgress` until it settles. */
-const pooled = async (record: PooledCall, call: () => unknown): Promise<unknown> => {
+const runPooled = async (record: PooledCall, call: () => unknown): Promise<unknown> => {
   pooledCallsInProgress.add(record);
   try {
     return noteOpened(record.name, record.target, await call());
@@ -137,8 +137,8 @@ const wrapHandle = (handle: { readonly fd?: number }, target: FileCallTarget): v
     const [call, callSync] = [methods[name]?.bind(handle), methods[`${name}Sync`]?.bind(handle)];
     if (call !== undefined)
       methods[name] = (...given) =>
-        pooled({ name, target, given: [handle.fd, ...given] }, () => call(...given));
-    if (callSync !== undefined) methods[`${name}Sync`] = () => blocking(name, target, callSync);
+        runPooled({ name, target, given: [handle.fd, ...given] }, () => call(...given));
+    if (callSync !== undefined) methods[`${name}Sync`] = () => runBlocking(name, target, callSync);
   }
 };
 
@@ -153,14 +153,14 @@ const noteOpened = (name: CallName, target: FileCallTarget, result: unknown): un
 const wrapBlocking: Wrap =
   (name, call) =>
   (...given) =>
-    blocking(name, targetOfCall(name, given), () => call(...given));
+    runBlocking(name, targetOfCall(name, given), () => call(...given));
 
-const wrapPromising: Wrap =
+const wrapPromiseCall: Wrap =
   (name, call) =>
   (...given) =>
-    pooled({ name, target: targetOfCall(name, given), given }, () => call(...given));
+    runPooled({ name, target: targetOfCall(name, given), given }, () => call(...given));
 
-const wrapCallingBack: Wrap =
+const wrapCallbackCall: Wrap =
   (name, call) =>
   (...given) => {
     if (typeof given.at(-1) !== 'function') return call(...given);
@@ -181,32 +181,32 @@ const wrapCallingBack: Wrap =
 
 /** Watches a blocking call that does not go through `node:fs`. */
 export const watchBlocking = (name: CallName, descriptor: number, call: () => void): void =>
-  void blocking(name, targetOf(descriptor), call);
+  void runBlocking(name, targetOf(descriptor), call);
 
 /** Like `watchBlocking`, for a call in the thread pool. */
 export const watchPooled = (
   name: CallName,
   descriptor: number,
   call: () => unknown,
-): Promise<unknown> => pooled({ name, target: targetOf(descriptor), given: [descriptor] }, call);
+): Promise<unknown> => runPooled({ name, target: targetOf(descriptor), given: [descriptor] }, call);
 
 /**
  * Times one of a master's frequent blocking calls. This detects outages when flockstep is used as a
  * library, where `node:fs` is not wrapped.
  */
 export const timeBlocking = <T>(name: CallName, path: string, call: () => T): T =>
-  isInstalled ? call() : timed(name, path, call);
+  isInstalled ? call() : runTimed(name, path, call);
 
 export const wrapPooledCalls = (): void => {
   isInstalled = true;
   for (const name of FS_CALL_NAMES) {
-    replace(fs, name, name, wrapCallingBack);
-    replace(fs.promises, name, name, wrapPromising);
+    installWrapper(fs, name, name, wrapCallbackCall);
+    installWrapper(fs.promises, name, name, wrapPromiseCall);
   }
 };
 
 export const wrapBlockingCalls = (): void => {
-  for (const name of FS_CALL_NAMES) replace(fs, `${name}Sync`, name, wrapBlocking);
-  replace(fs, 'watch', 'watch', wrapBlocking);
-  replace(fs.realpathSync, 'native', 'realpath', wrapBlocking);
+  for (const name of FS_CALL_NAMES) installWrapper(fs, `${name}Sync`, name, wrapBlocking);
+  installWrapper(fs, 'watch', 'watch', wrapBlocking);
+  installWrapper(fs.realpathSync, 'native', 'realpath', wrapBlocking);
 };

@@ -14,10 +14,10 @@ import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 /** The lock of a killed holder can be taken over after this time. */
 const STALE_MS = 10_000;
 
-/** Runs `part` under the lock. Throws E_IN_USE if another process holds it. */
+/** Runs `action` under the lock. Throws E_IN_USE if another process holds it. */
 export const underAdministrativeLock = async <T>(
   directory: string,
-  part: () => Promise<T>,
+  action: () => Promise<T>,
 ): Promise<T> => {
   const { lock } = await import('proper-lockfile');
   const lockfilePath = `${directory}/gc.lock`;
@@ -34,7 +34,7 @@ export const underAdministrativeLock = async <T>(
   } catch (error) {
     // Proceed without the lock if the disk is too full to create it, because that is when `gc` is
     // needed most.
-    if (NO_SPACE_ERRNOS.has(errnoOf(error) ?? '')) return part();
+    if (NO_SPACE_ERRNOS.has(errnoOf(error) ?? '')) return action();
     if (errnoOf(error) !== 'ELOCKED')
       throw new FlockstepError('E_STORE', `cannot lock ${lockfilePath}: ${messageOf(error)}`, {
         cause: error,
@@ -46,7 +46,7 @@ export const underAdministrativeLock = async <T>(
     );
   }
   try {
-    return await part();
+    return await action();
   } finally {
     await release().catch(ignoreFailure);
   }

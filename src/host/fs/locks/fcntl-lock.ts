@@ -20,7 +20,7 @@ export interface OpenFile {
 /** The operations that depend on the kind of lock. */
 export type Locking = Pick<LockDescriptor, 'tryExclusive' | 'close'>;
 
-interface Holding {
+interface HeldLock {
   readonly holder: OpenFile;
   /** Other descriptors of the file, whose close is deferred until the lock is released. */
   readonly closing: OpenFile[];
@@ -29,35 +29,35 @@ interface Holding {
 /**
  * The locked files, keyed by device and inode. An entry is added as soon as a lock attempt starts.
  */
-const holdings = new Map<string, Holding>();
+const heldLocks = new Map<string, HeldLock>();
 
 export const fcntlLocking = (file: OpenFile): Locking => {
   const key = `${file.identity.device}/${file.identity.inode}`;
-  const endHolding = (): void => {
-    const closing = holdings.get(key)?.closing ?? [];
-    holdings.delete(key);
+  const forgetLock = (): void => {
+    const closing = heldLocks.get(key)?.closing ?? [];
+    heldLocks.delete(key);
     for (const other of closing) other.close();
   };
   return {
     tryExclusive: async () => {
-      const holding = holdings.get(key);
-      if (holding?.holder === file) return tryFcntl(file.descriptor);
-      if (holding !== undefined) return { kind: 'contended' };
+      const heldLock = heldLocks.get(key);
+      if (heldLock?.holder === file) return tryFcntl(file.descriptor);
+      if (heldLock !== undefined) return { kind: 'contended' };
       const { descriptor } = file;
-      holdings.set(key, { holder: file, closing: [] });
+      heldLocks.set(key, { holder: file, closing: [] });
       const outcome = await tryFcntl(descriptor);
-      if (outcome.kind !== 'acquired') endHolding();
+      if (outcome.kind !== 'acquired') forgetLock();
       return outcome;
     },
     close: async () => {
-      const holding = holdings.get(key);
-      if (holding === undefined) return file.close();
-      if (holding.holder !== file) return void holding.closing.push(file);
+      const heldLock = heldLocks.get(key);
+      if (heldLock === undefined) return file.close();
+      if (heldLock.holder !== file) return void heldLock.closing.push(file);
       await releaseFcntl(file.descriptor);
       try {
         file.close();
       } finally {
-        endHolding();
+        forgetLock();
       }
     },
   };

@@ -44,7 +44,7 @@ export const loadFlock = (load: () => { flockSync: FlockSync } = loadAddon): Flo
 };
 
 /** What each errno of flock usually means on a shared mount, and which mount option to check. */
-export const FLOCK_ERRNOS: Readonly<Record<string, string>> = {
+export const FLOCK_ERRNO_EXPLANATIONS: Readonly<Record<string, string>> = {
   EBADF:
     'the file is not open for writing (required on NFSv4 and SMB, where flock is a byte-range ' +
     'lock), or the server dropped the lock (as MooseFS does after a lost session)',
@@ -69,7 +69,7 @@ export const FLOCK_ERRNOS: Readonly<Record<string, string>> = {
   EINVAL: 'the file system refuses flock on this kind of file',
 };
 
-const CONTENDED: ReadonlySet<string> = new Set(['EAGAIN', 'EWOULDBLOCK', 'EACCES']);
+const CONTENDED_ERRNOS: ReadonlySet<string> = new Set(['EAGAIN', 'EWOULDBLOCK', 'EACCES']);
 const INTERRUPTED_RETRIES_MAX = 64;
 
 /**
@@ -97,10 +97,11 @@ const outcomeOf = (
 ): LockOutcome | null => {
   ignoreFailure(error);
   const errno = normalizeErrno(errnoOf(error) ?? 'unknown');
-  if (CONTENDED.has(errno)) return { kind: 'contended' };
+  if (CONTENDED_ERRNOS.has(errno)) return { kind: 'contended' };
   if (errno === 'EINTR' && retries < INTERRUPTED_RETRIES_MAX) return null;
   const meaning =
-    FLOCK_ERRNOS[errno]?.replace('support flock', `support ${call}`) ?? messageOf(error);
+    FLOCK_ERRNO_EXPLANATIONS[errno]?.replace('support flock', `support ${call}`) ??
+    messageOf(error);
   return { kind: 'failed', errno, text: boundedText(`${lockCallFailed(call, errno)}: ${meaning}`) };
 };
 

@@ -51,7 +51,7 @@ const HUNG = 'ELOCKHANG';
 const GONE = LOCK_TEXTS.processGone;
 type OwnErrno = typeof HUNG | typeof GONE;
 
-const failure = (errno: OwnErrno, text: string): FlockstepError =>
+const createFailure = (errno: OwnErrno, text: string): FlockstepError =>
   new FlockstepError('E_LOCK', boundedText(text), { details: { errno } });
 
 /**
@@ -66,7 +66,7 @@ export const lockProcessFailureOf = (
   return errno === HUNG || errno === GONE ? { errno, text: error.message } : null;
 };
 
-export const goneFailure = (text: string): FlockstepError => failure(GONE, text);
+export const goneFailure = (text: string): FlockstepError => createFailure(GONE, text);
 
 export interface LockProcessCall {
   readonly request: LockProcessRequest;
@@ -114,8 +114,8 @@ const dependsOnHandle = ({ request }: LockProcessCall): boolean => 'handle' in r
  * Processes that are not ready yet, which are killed when the master exits. If Node cannot create
  * its threads, it hangs before running any code, and would otherwise outlive the master.
  */
-const starting = new Set<Child>();
-const abandonStarting = (): void => starting.forEach((child) => child.abandon());
+const startingProcesses = new Set<Child>();
+const abandonStarting = (): void => startingProcesses.forEach((child) => child.abandon());
 
 export class LockHelper {
   readonly #options: HelperOptions;
@@ -129,10 +129,10 @@ export class LockHelper {
    * When the process started the oldest call in flight. Until the process is ready, the time at
    * which it was spawned.
    */
-  #sinceMs = performance.now();
+  #startedAtMs = performance.now();
   #isReady = false;
   /** The start time of the call that was last reported as late. */
-  #lateSinceMs = 0;
+  #reportedStartMs = 0;
   /** Why the process was abandoned, or null while it is in use. */
   #endReason: string | null = null;
   #watchdog: NodeJS.Timeout | null = null;
@@ -149,7 +149,7 @@ export class LockHelper {
     });
     this.#child = child;
     if (!process.listeners('exit').includes(abandonStarting)) process.on('exit', abandonStarting);
-    starting.add(child);
+    startingProcesses.add(child);
     child.readLines((line) => this.#onAnswer(JSON.parse(line) as LockAnswer));
     void child.exited.then(() => options.onExit());
     void child.ended.then(({ status, signal, startError }) =>
@@ -176,7 +176,7 @@ export class LockHelper {
 
   /** True while a call takes so long that new calls should go to another process. */
   get isStalled(): boolean {
-    return this.#inFlight.length > 0 && performance.now() - this.#sinceMs >= STALLED_MS;
+    return this.#inFlight.length > 0 && performance.now() - this.#startedAtMs >= STALLED_MS;
   }
 
   /** The number of calls that are queued or in flight. */
@@ -186,7 +186,7 @@ export class LockHelper {
 
   submit(call: LockProcessCall): void {
     if (this.#endReason !== null) {
-      call.reject(this.#lost(call));
+      call.reject(this.#goneError(call));
       return;
     }
     if (this.load === 0) this.#child.keepAlive(true);
@@ -195,42 +195,42 @@ export class LockHelper {
   }
 
   /** Removes and returns the unsent calls that need no descriptor of this process. */
-  takeWaiting(): readonly LockProcessCall[] {
-    const free = this.#queue.filter((call) => !dependsOnHandle(call));
+  takeMovableCalls(): readonly LockProcessCall[] {
+    const movable = this.#queue.filter((call) => !dependsOnHandle(call));
     this.#queue = this.#queue.filter(dependsOnHandle);
-    if (free.length > 0 && this.load === 0) this.#child.keepAlive(false);
-    return free;
+    if (movable.length > 0 && this.load === 0) this.#child.keepAlive(false);
+    return movable;
   }
 
   /**
    * Kills the process without waiting for its exit, and fails all calls that need it. `reason`
-   * completes the sentence "the lock process …" in their errors. If `hung` is given, the call in
-   * progress fails with that error instead.
+   * completes the sentence "the lock process …" in their errors. If `timeoutError` is given, the
+   * call in progress fails with that error instead.
    */
-  giveUp(reason: string, hung?: FlockstepError): void {
+  giveUp(reason: string, timeoutError?: FlockstepError): void {
     if (this.#endReason !== null) return;
     this.#endReason = this.#isReady ? reason : withTaskLimit(reason);
     if (this.#watchdog !== null) clearInterval(this.#watchdog);
-    starting.delete(this.#child);
+    startingProcesses.delete(this.#child);
     outages.abandon(this);
     this.#child.abandon();
     const calls = this.#queue;
     this.#queue = [];
     const [first, ...others] = this.#inFlight;
     this.#inFlight = [];
-    first?.reject(hung ?? this.#lost(first));
-    for (const call of others) call.reject(this.#lost(call));
-    for (const call of calls.filter(dependsOnHandle)) call.reject(this.#lost(call));
-    const free = calls.filter((call) => !dependsOnHandle(call));
+    first?.reject(timeoutError ?? this.#goneError(first));
+    for (const call of others) call.reject(this.#goneError(call));
+    for (const call of calls.filter(dependsOnHandle)) call.reject(this.#goneError(call));
+    const movable = calls.filter((call) => !dependsOnHandle(call));
     // If the process never became ready, a replacement would fail too, so its calls are rejected
     // instead of reassigned.
-    if (this.#isReady) this.#options.onDisplaced(free);
-    else for (const call of free) call.reject(this.#lost(call));
+    if (this.#isReady) this.#options.onDisplaced(movable);
+    else for (const call of movable) call.reject(this.#goneError(call));
   }
 
-  #lost({ what, request }: LockProcessCall): FlockstepError {
-    const lost = 'handle' in request ? ', and every lock that it held is lost' : '';
-    return goneFailure(`${what}: the lock process ${this.#endReason ?? 'ended'}${lost}`);
+  #goneError({ what, request }: LockProcessCall): FlockstepError {
+    const locksNote = 'handle' in request ? ', and every lock that it held is lost' : '';
+    return goneFailure(`${what}: the lock process ${this.#endReason ?? 'ended'}${locksNote}`);
   }
 
   #sendNext(): void {
@@ -242,7 +242,7 @@ export class LockHelper {
       // move to another process if this one stalls.
       if (call === undefined || (this.#inFlight.length > 0 && !dependsOnHandle(call))) break;
       this.#queue.shift();
-      if (this.#inFlight.length === 0) this.#sinceMs = performance.now();
+      if (this.#inFlight.length === 0) this.#startedAtMs = performance.now();
       this.#inFlight.push(call);
       lines += encodeLockMessage(call.request);
     }
@@ -254,11 +254,11 @@ export class LockHelper {
   #onAnswer(answer: LockAnswer): void {
     if (answer.kind === 'ready') {
       this.#isReady = true;
-      starting.delete(this.#child);
+      startingProcesses.delete(this.#child);
     } else {
       const call = this.#inFlight.shift();
       outages.report(this, null);
-      this.#sinceMs = performance.now();
+      this.#startedAtMs = performance.now();
       if (answer.kind === 'value') call?.resolve(answer.value, this);
       // An error that arrives with no call in flight reports a startup failure.
       else if (call === undefined) this.giveUp(`could not be started: ${answer.error.message}`);
@@ -281,27 +281,28 @@ export class LockHelper {
       this.#watchdog = null;
       return;
     }
-    const sinceMs = this.#sinceMs;
-    const ageMs = performance.now() - sinceMs;
+    const startedAtMs = this.#startedAtMs;
+    const ageMs = performance.now() - startedAtMs;
     // Do not time out a start during or just after an outage: Node itself may be installed on the
     // unresponsive server.
     if (!this.#isReady && outages.sinceLastMs < START_TIMEOUT_MS) return;
-    const boundMs = this.#isReady ? this.#options.callTimeoutMs : START_TIMEOUT_MS;
-    const [late] = this.#inFlight;
-    if (late !== undefined && ageMs >= LATE_MS && this.#lateSinceMs !== sinceMs) {
-      this.#lateSinceMs = sinceMs;
-      this.#options.onLate?.(late.what);
+    const limitMs = this.#isReady ? this.#options.callTimeoutMs : START_TIMEOUT_MS;
+    const [oldestCall] = this.#inFlight;
+    if (oldestCall !== undefined && ageMs >= LATE_MS && this.#reportedStartMs !== startedAtMs) {
+      this.#reportedStartMs = startedAtMs;
+      this.#options.onLate?.(oldestCall.what);
     }
-    if (late !== undefined && ageMs >= LATE_MS) setImmediate(() => this.reportOutage(late, ageMs));
-    if (ageMs >= boundMs) {
+    if (oldestCall !== undefined && ageMs >= LATE_MS)
+      setImmediate(() => this.reportOutage(oldestCall, ageMs));
+    if (ageMs >= limitMs) {
       // This event loop may itself have been blocked, so first read any answer that has already
       // arrived.
       setImmediate(() => {
-        if (this.#sinceMs === sinceMs && this.load > 0) this.#expire(boundMs);
+        if (this.#startedAtMs === startedAtMs && this.load > 0) this.#expire(limitMs);
       });
     } else if (this.isStalled) {
-      const free = this.takeWaiting();
-      if (free.length > 0) this.#options.onDisplaced(free);
+      const movable = this.takeMovableCalls();
+      if (movable.length > 0) this.#options.onDisplaced(movable);
     }
   }
 
@@ -309,22 +310,22 @@ export class LockHelper {
    * Reports a slow call as an outage, unless its answer had already arrived and was merely waiting
    * to be read.
    */
-  private reportOutage(late: LockProcessCall, waitedMs: number): void {
-    if (this.#inFlight[0] !== late) return;
-    const { call, path } = late.target;
+  private reportOutage(oldestCall: LockProcessCall, waitedMs: number): void {
+    if (this.#inFlight[0] !== oldestCall) return;
+    const { call, path } = oldestCall.target;
     outages.report(this, { call, path: `${this.#options.root}/${path}`, waitedMs });
   }
 
   /**
-   * Abandons the process because its startup or its current call has taken longer than `boundMs`.
+   * Abandons the process because its startup or its current call has taken longer than `limitMs`.
    */
-  #expire(boundMs: number): void {
+  #expire(limitMs: number): void {
     const [call] = this.#inFlight;
     if (call === undefined) {
-      this.giveUp(`was not ready within ${boundMs} ms`);
+      this.giveUp(`was not ready within ${limitMs} ms`);
       return;
     }
-    const text = `${call.what} ${LOCK_TEXTS.notReturned} within ${boundMs} ms: ${LOCK_TEXTS.serviceHangs}`;
-    this.giveUp(`was killed because ${text}`, failure(HUNG, text));
+    const text = `${call.what} ${LOCK_TEXTS.notReturned} within ${limitMs} ms: ${LOCK_TEXTS.serviceHangs}`;
+    this.giveUp(`was killed because ${text}`, createFailure(HUNG, text));
   }
 }

@@ -81,14 +81,16 @@ export type LockAnswer =
 export const encodeLockMessage = (message: LockProcessRequest | LockAnswer): string =>
   `${JSON.stringify(message)}\n`;
 
-const PLAIN: ReadonlySet<string> = new Set(['string', 'number', 'boolean']);
+const SCALAR_TYPES: ReadonlySet<string> = new Set(['string', 'number', 'boolean']);
 
 export const toWireError = (error: unknown): WireError => {
   if (!isFlockstepError(error)) {
     const code = isProgrammingError(error) ? 'E_INVARIANT' : 'E_LOCK';
     return { code, message: messageOf(error), details: {} };
   }
-  const details = Object.entries(error.details).filter(([, value]) => PLAIN.has(typeof value));
+  const details = Object.entries(error.details).filter(([, value]) =>
+    SCALAR_TYPES.has(typeof value),
+  );
   return { code: error.code, message: error.message, details: Object.fromEntries(details) };
 };
 

@@ -20,29 +20,29 @@ import {
   type OpenedHandle,
 } from './lock-messages.ts';
 import { FileLocks } from './locks.ts';
-import { answerLine, exitWithMaster, requestLines } from '../serving.ts';
+import { writeAnswer, exitWithMaster, requestLines } from '../serving.ts';
 import { mapUncaughtErrors } from '../../process/stack-traces.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 mapUncaughtErrors();
 
-const open = new Map<Handle, LockDescriptor | DirectoryAnchor>();
-let handles = 0;
+const openHandles = new Map<Handle, LockDescriptor | DirectoryAnchor>();
+let lastHandle = 0;
 
 const registerHandle = (opened: LockDescriptor | DirectoryAnchor): OpenedHandle => {
-  const handle = ++handles;
-  open.set(handle, opened);
+  const handle = ++lastHandle;
+  openHandles.set(handle, opened);
   return { handle, ...opened.identity };
 };
 
 const anchorOf = ({ handle }: { readonly handle: Handle }): DirectoryAnchor => {
-  const found = open.get(handle);
+  const found = openHandles.get(handle);
   invariant(found !== undefined && 'openLock' in found, `handle ${handle} is an anchor`);
   return found;
 };
 
 const lockOf = ({ handle }: { readonly handle: Handle }): LockDescriptor => {
-  const found = open.get(handle);
+  const found = openHandles.get(handle);
   invariant(found !== undefined && 'tryExclusive' in found, `handle ${handle} is a lock`);
   return found;
 };
@@ -65,15 +65,15 @@ const perform = async (
     case 'read':
       return Buffer.from(await lockOf(request).read()).toString('base64');
     case 'close': {
-      const closing = open.get(request.handle);
-      open.delete(request.handle);
+      const closing = openHandles.get(request.handle);
+      openHandles.delete(request.handle);
       await closing?.close();
       return null;
     }
   }
 };
 
-const answer = (message: LockAnswer): void => answerLine(encodeLockMessage(message));
+const answer = (message: LockAnswer): void => writeAnswer(encodeLockMessage(message));
 
 const serve = async (root: string): Promise<void> => {
   exitWithMaster();

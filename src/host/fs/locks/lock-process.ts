@@ -37,7 +37,7 @@ import { LOCK_KINDS, type LockKind } from '../../../base/records/lock-kinds.ts';
  * The maximum number of processes in use. A new one is started only while all existing ones are
  * stalled.
  */
-const SERVING_MAX = 4;
+const HELPERS_IN_USE_MAX = 4;
 /**
  * The maximum total number of processes. It includes killed processes that have not exited, so that
  * they cannot accumulate on a hung mount.
@@ -53,18 +53,18 @@ interface Answered<V> {
 
 /**
  * Passes a request to `submit`, and resolves to the answer and the process that gave it. `target`
- * and `what` describe the call in outage reports and error messages.
+ * and `description` describe the call in outage reports and error messages.
  */
 const ask = <R extends LockProcessRequest>(
   submit: (call: LockProcessCall) => void,
   request: R,
   target: LockProcessCall['target'],
-  what: string,
+  description: string,
 ): Promise<Answered<LockValues[R['call']]>> =>
   new Promise((resolve, reject) => {
-    const answered = (value: LockValues[LockProcessRequest['call']], helper: LockHelper): void =>
+    const onAnswer = (value: LockValues[LockProcessRequest['call']], helper: LockHelper): void =>
       resolve({ value: value as LockValues[R['call']], helper });
-    submit({ request, target, what, resolve: answered, reject, moves: 0 });
+    submit({ request, target, what: description, resolve: onAnswer, reject, moves: 0 });
   });
 
 const askToOpen = (
@@ -75,7 +75,7 @@ const askToOpen = (
   ask(submit, request, { call: 'open', path }, `opening ${path}`);
 
 /** A lock file or directory that is open in a helper process. All its calls go to that process. */
-class Remote {
+class RemoteDescriptor {
   readonly identity: FileIdentity;
   protected readonly name: string;
   protected readonly kind: LockKind;
@@ -109,16 +109,16 @@ class Remote {
   }
 }
 
-class RemoteLock extends Remote implements LockDescriptor {
+class RemoteLock extends RemoteDescriptor implements LockDescriptor {
   async tryExclusive(): Promise<LockOutcome> {
     try {
       const request = { call: 'flock', handle: this.handle } as const;
       return (await ask(this.submit, request, { call: this.kind, path: this.name }, this.kind))
         .value;
     } catch (error) {
-      const own = lockProcessFailureOf(error);
-      if (own === null) throw error;
-      return { kind: 'failed', ...own };
+      const processFailure = lockProcessFailureOf(error);
+      if (processFailure === null) throw error;
+      return { kind: 'failed', ...processFailure };
     }
   }
 
@@ -136,7 +136,7 @@ class RemoteLock extends Remote implements LockDescriptor {
 }
 
 /** An anchor: an open directory of lock files (see locks.ts). */
-class RemoteAnchor extends Remote implements DirectoryAnchor {
+class RemoteAnchor extends RemoteDescriptor implements DirectoryAnchor {
   async openLock(name: string): Promise<LockDescriptor> {
     const { handle } = this;
     const path = `${this.name}/${name}`;
@@ -156,9 +156,9 @@ export class LockProcess implements LockPort {
   readonly kinds = LOCK_KINDS;
   readonly #options: LockProcessOptions;
   /** The processes in use, including those that are starting or stalled. */
-  #serving: LockHelper[] = [];
+  #helpers: LockHelper[] = [];
   /** The number of processes that have not exited, including killed ones. */
-  #processes = 0;
+  #processCount = 0;
   #isClosed = false;
 
   constructor(options: LockProcessOptions) {
@@ -167,7 +167,7 @@ export class LockProcess implements LockPort {
 
   /** The pids of the processes in use, for diagnosis. */
   get pids(): number[] {
-    return this.#serving
+    return this.#helpers
       .filter(({ isGone }) => !isGone)
       .map(({ pid }) => pid)
       .filter((pid) => pid !== null);
@@ -175,7 +175,7 @@ export class LockProcess implements LockPort {
 
   /** Starts a process now, so that the first call need not wait for it. */
   warmUp(): void {
-    if (!this.#isClosed && this.#serving.length === 0) this.#start();
+    if (!this.#isClosed && this.#helpers.length === 0) this.#start();
   }
 
   async open(
@@ -198,8 +198,8 @@ export class LockProcess implements LockPort {
 
   /** Kills the current processes, including any hanging calls. The next call starts a new one. */
   giveUp(reason: string): void {
-    for (const helper of this.#serving) helper.giveUp(reason);
-    this.#serving = [];
+    for (const helper of this.#helpers) helper.giveUp(reason);
+    this.#helpers = [];
   }
 
   /**
@@ -211,23 +211,24 @@ export class LockProcess implements LockPort {
     if (this.#isClosed) return fail('flockstep is shutting down and can no longer take locks');
     if (call.moves > MOVES_MAX)
       return fail(`flockstep's helper process for file locks exited ${call.moves} times in a row`);
-    this.#serving = this.#serving.filter((helper) => !helper.isGone);
-    const free = this.#serving.filter((each) => !each.isStalled);
+    this.#helpers = this.#helpers.filter((helper) => !helper.isGone);
+    const unstalled = this.#helpers.filter((each) => !each.isStalled);
     // Prefer a process that is ready, because a busy host may take seconds to start one.
     const helper =
-      free.find((each) => each.isServing) ??
-      free[0] ??
+      unstalled.find((each) => each.isServing) ??
+      unstalled[0] ??
       this.#start() ??
-      this.#serving.toSorted((a, b) => a.load - b.load)[0];
+      this.#helpers.toSorted((a, b) => a.load - b.load)[0];
     if (helper === undefined)
-      fail(`${this.#processes} helper processes for file locks are stuck in system calls`);
+      fail(`${this.#processCount} helper processes for file locks are stuck in system calls`);
     else helper.submit(call);
   };
 
   /** Returns null if a limit on processes has been reached. */
   #start(): LockHelper | null {
-    if (this.#serving.length >= SERVING_MAX || this.#processes >= PROCESSES_MAX) return null;
-    this.#processes++;
+    if (this.#helpers.length >= HELPERS_IN_USE_MAX || this.#processCount >= PROCESSES_MAX)
+      return null;
+    this.#processCount++;
     const helper = new LockHelper({
       ...this.#options,
       onDisplaced: (calls) => {
@@ -237,14 +238,14 @@ export class LockProcess implements LockPort {
         }
       },
       onIdle: () => {
-        for (const each of this.#serving)
-          if (!each.isServing) for (const call of each.takeWaiting()) this.#dispatch(call);
+        for (const each of this.#helpers)
+          if (!each.isServing) for (const call of each.takeMovableCalls()) this.#dispatch(call);
       },
       onExit: () => {
-        this.#processes--;
+        this.#processCount--;
       },
     });
-    this.#serving.push(helper);
+    this.#helpers.push(helper);
     return helper;
   }
 }

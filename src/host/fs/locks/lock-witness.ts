@@ -89,9 +89,11 @@ export const withLockInHelper = async <T>(
   const holder = new LockProcess({ root: dirname(hostPath), callTimeoutMs: timeoutMs });
   try {
     const lock = await holder.open(basename(hostPath), { create: false, kind });
-    const own = await lock.tryExclusive();
-    if (own.kind !== 'acquired')
-      throw new Error(own.kind === 'failed' ? own.text : 'a free lock was refused: contended');
+    const outcome = await lock.tryExclusive();
+    if (outcome.kind !== 'acquired')
+      throw new Error(
+        outcome.kind === 'failed' ? outcome.text : 'a free lock was refused: contended',
+      );
     const value = await act();
     await lock.close();
     return value;

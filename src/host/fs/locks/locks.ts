@@ -25,7 +25,7 @@ import { FILE_MODE, fsyncDescriptor, writeAllAt } from '../durable.ts';
 import { fileIdentityOf } from '../file-stamp.ts';
 import { releaseFlock, tryFlock } from './flock.ts';
 import { checkLeaf, hostPathOf } from '../paths.ts';
-import { closeQuietly, notRegular, openError, openFresh } from '../read.ts';
+import { closeQuietly, notRegularError, openError, openFresh } from '../read.ts';
 import { LOCK_KINDS, type LockKind } from '../../../base/records/lock-kinds.ts';
 import { fcntlLocking, type Locking } from './fcntl-lock.ts';
 import { nameLocking } from './name-lock.ts';
@@ -52,7 +52,7 @@ class LockFile {
     this.#descriptor = descriptor;
     this.name = name;
     const status = fstatSync(descriptor, { bigint: true });
-    if (!status.isFile()) throw notRegular(name);
+    if (!status.isFile()) throw notRegularError(name);
     this.identity = fileIdentityOf(status);
   }
 
@@ -87,8 +87,8 @@ class LockFile {
   read(): Uint8Array {
     try {
       // One read is enough, because a regular file returns a short read only at its end.
-      const filled = readSync(this.descriptor, scratch, 0, scratch.length, 0);
-      return Buffer.from(scratch.subarray(0, filled));
+      const bytesRead = readSync(this.descriptor, scratch, 0, scratch.length, 0);
+      return Buffer.from(scratch.subarray(0, bytesRead));
     } catch (error) {
       throw storeError('read lock file', this.name, error);
     }
@@ -104,7 +104,7 @@ class LockFile {
   }
 }
 
-const LOCKINGS: Readonly<Record<LockKind, (file: LockFile) => Locking>> = {
+const LOCKING_BY_KIND: Readonly<Record<LockKind, (file: LockFile) => Locking>> = {
   flock: (file) => ({ tryExclusive: async () => file.take(), close: async () => file.close() }),
   fcntl: fcntlLocking,
   names: (file) => nameLocking(file, file.name),
@@ -113,7 +113,7 @@ const LOCKINGS: Readonly<Record<LockKind, (file: LockFile) => Locking>> = {
 const lockOf = (file: LockFile, kind: LockKind): LockDescriptor => ({
   identity: file.identity,
   read: async () => file.read(),
-  ...LOCKINGS[kind](file),
+  ...LOCKING_BY_KIND[kind](file),
 });
 
 /** An open directory of lock files. */

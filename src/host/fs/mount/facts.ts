@@ -16,12 +16,12 @@ export interface SpaceFacts {
 
 export const spaceOf = (path: string): SpaceFacts => {
   const status = statfsSync(path);
-  const counted = status.files > 0;
+  const countsInodes = status.files > 0;
   return {
     bytesFree: status.bavail * status.bsize,
     bytesTotal: status.blocks * status.bsize,
-    inodesFree: counted ? status.ffree : null,
-    inodesTotal: counted ? status.files : null,
+    inodesFree: countsInodes ? status.ffree : null,
+    inodesTotal: countsInodes ? status.files : null,
   };
 };
 
@@ -48,9 +48,9 @@ export const measureLinkCount = (path: string): number | null => {
  * stores.
  */
 const FINE_TIME_S = 1_000_000_001.123456;
-const STEPS_NS: readonly number[] = [2e9, 1e9, 1e6];
+const RESOLUTIONS_NS: readonly number[] = [2e9, 1e9, 1e6];
 /** Node sets times in microseconds, so a finer resolution cannot be detected. */
-const FINEST_STEP_NS = 1000;
+const FINEST_RESOLUTION_NS = 1000;
 
 /** The resolution of modification times in nanoseconds. Null if times cannot be set. */
 export const measureMtimeResolution = (path: string): number | null =>
@@ -58,6 +58,9 @@ export const measureMtimeResolution = (path: string): number | null =>
     withFileSync(path, constants.O_RDWR | constants.O_NOFOLLOW, (descriptor) => {
       futimesSync(descriptor, FINE_TIME_S, FINE_TIME_S);
       const stored = fstatSync(descriptor, { bigint: true }).mtimeNs;
-      return STEPS_NS.find((stepNs) => stored % BigInt(stepNs) === 0n) ?? FINEST_STEP_NS;
+      return (
+        RESOLUTIONS_NS.find((resolutionNs) => stored % BigInt(resolutionNs) === 0n) ??
+        FINEST_RESOLUTION_NS
+      );
     }),
   );

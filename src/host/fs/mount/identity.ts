@@ -40,7 +40,7 @@ const superblockOf = (directory: string): string =>
 /**
  * True if the member ran on this host, going by its host name, and its process no longer exists.
  */
-export const isMissingHere = ({ host, pid }: Pick<ClientIdentity, 'host' | 'pid'>): boolean =>
+export const isDeadOnThisHost = ({ host, pid }: Pick<ClientIdentity, 'host' | 'pid'>): boolean =>
   host === hostname() && !existsSync(`/proc/${pid}`);
 
 export class RealIdentity implements IdentityPort {

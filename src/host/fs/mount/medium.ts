@@ -49,22 +49,22 @@ const DIRECT_READERS_MAX = 4;
 
 export class Medium {
   readonly #samples: number[] = [];
-  #next = 0;
+  #nextSample = 0;
   /** How many members are on this client (`here`) and on others (`elsewhere`). Null until known. */
   #reach: Reach | null = null;
   #hasWatcherEvent = false;
   /** True once any read has been fast. */
   #wasQuick = false;
-  readonly #isLocal: () => boolean;
+  readonly #isLocalFileSystem: () => boolean;
 
-  constructor(isLocal: () => boolean = () => false) {
-    this.#isLocal = isLocal;
+  constructor(isLocalFileSystem: () => boolean = () => false) {
+    this.#isLocalFileSystem = isLocalFileSystem;
   }
 
   /** Records the duration of one read of a register. */
   noteRead(elapsedMs: number): void {
-    this.#samples[this.#next] = elapsedMs;
-    this.#next = (this.#next + 1) % SAMPLES;
+    this.#samples[this.#nextSample] = elapsedMs;
+    this.#nextSample = (this.#nextSample + 1) % SAMPLES;
     this.#wasQuick ||= elapsedMs < QUICK_MS;
   }
 
@@ -88,7 +88,7 @@ export class Medium {
     // A local file system that was once fast still counts as fast, because slow reads there only
     // indicate a busy CPU. NFS, in contrast, really becomes slow when the server revokes the
     // client's delegation (its permission to read from the cache).
-    return this.#wasQuick && this.#isLocal();
+    return this.#wasQuick && this.#isLocalFileSystem();
   }
 
   get favorsDirectReads(): boolean {
@@ -105,9 +105,9 @@ export class Medium {
 
   pollingHints(): PollingHints {
     const { isQuick, rereadMs } = this;
-    const isAlone = this.#reach === null ? isQuick : this.#reach.elsewhere === 0;
+    const allOnThisClient = this.#reach === null ? isQuick : this.#reach.elsewhere === 0;
     return {
-      watcherSeesAll: this.#hasWatcherEvent && isAlone,
+      watcherSeesAll: this.#hasWatcherEvent && allOnThisClient,
       pollMinMs:
         isQuick || rereadMs === null ? 0 : Math.min(POLL_MIN_MS_MAX, POLL_TO_READ_RATIO * rereadMs),
     };

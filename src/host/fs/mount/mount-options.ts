@@ -19,9 +19,9 @@ export const moosefsOptions = (params: string): string | null => {
   if (!/^moosefs_mount_version:/m.test(params)) return null;
   const valueOf = (name: string): string =>
     new RegExp(`^${name}: *(.*)$`, 'm').exec(params)?.[1]?.trim() ?? '';
-  const isLocal = !['', '(not defined)', '0'].includes(valueOf('mfsnobsdlocks'));
+  const hasLocalLocks = !['', '(not defined)', '0'].includes(valueOf('mfsnobsdlocks'));
   const server = [valueOf('mfsmaster'), valueOf('mfsport')].filter((part) => part !== '').join(':');
-  return `mfsmaster=${server},${isLocal ? 'mfsnobsdlocks' : 'mfsbsdlocks'}`;
+  return `mfsmaster=${server},${hasLocalLocks ? 'mfsnobsdlocks' : 'mfsbsdlocks'}`;
 };
 
 export const mountWithFuseOptions = (directory: string): MountFacts => {

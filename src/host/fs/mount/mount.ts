@@ -123,7 +123,7 @@ const LINKS_MAX = 40;
  * Whether a path, which need not exist, passes only through local file systems. It follows symbolic
  * links, but makes no call on a file system that is not local, where it could block.
  */
-export const staysOnLocalMounts = (path: string, links = 0): boolean => {
+export const staysOnLocalMounts = (path: string, linksFollowed = 0): boolean => {
   const names = resolve(path).split('/');
   let parent = '/';
   for (const [at, name] of names.entries()) {
@@ -132,8 +132,8 @@ export const staysOnLocalMounts = (path: string, links = 0): boolean => {
     const target = unlessFailing(() => readlinkSync(reached));
     if (target !== null)
       return (
-        links < LINKS_MAX &&
-        staysOnLocalMounts(resolve(parent, target, ...names.slice(at + 1)), links + 1)
+        linksFollowed < LINKS_MAX &&
+        staysOnLocalMounts(resolve(parent, target, ...names.slice(at + 1)), linksFollowed + 1)
       );
     parent = reached;
   }

@@ -110,7 +110,7 @@ const remedyOf = (stage: ProbeStage, kind: FailureKind): string | null => {
 };
 
 /** Wraps the error of a stage in one that names the stage, the cause and, if known, the remedy. */
-const failure = (stage: ProbeStage, error: unknown): FlockstepError => {
+const createProbeError = (stage: ProbeStage, error: unknown): FlockstepError => {
   ignoreFailure(error);
   const { kind } = decodeProofFailure(messageOf(error));
   if (kind === 'task-limit') {
@@ -119,20 +119,20 @@ const failure = (stage: ProbeStage, error: unknown): FlockstepError => {
   }
   const cause = isFlockstepError(error) ? error.details.errno : errnoOf(error);
   const errno = typeof cause === 'string' ? cause : undefined;
-  const full = errno !== undefined && NO_SPACE_ERRNOS.has(errno);
-  const native = isFlockstepError(error) && error.code === 'E_NATIVE';
-  const advice = full
+  const isFull = errno !== undefined && NO_SPACE_ERRNOS.has(errno);
+  const isAddonError = isFlockstepError(error) && error.code === 'E_NATIVE';
+  const advice = isFull
     ? 'free up space or inodes on that file system'
-    : native
+    : isAddonError
       ? null
       : remedyOf(stage, kind);
-  const before = `shared filesystem capability probe failed during ${stage}: `;
-  const after = advice === null ? '' : `; ${advice}`;
+  const prefix = `shared filesystem capability probe failed during ${stage}: `;
+  const suffix = advice === null ? '' : `; ${advice}`;
   // Truncate the cause, which may hold long paths, and never the advice.
-  const room = ERROR_CHARACTERS_MAX - before.length - after.length;
+  const room = ERROR_CHARACTERS_MAX - prefix.length - suffix.length;
   return new FlockstepError(
-    full ? 'E_NO_SPACE' : native ? 'E_NATIVE' : 'E_NOT_QUALIFIED',
-    `${before}${messageOf(error).slice(0, room)}${after}`,
+    isFull ? 'E_NO_SPACE' : isAddonError ? 'E_NATIVE' : 'E_NOT_QUALIFIED',
+    `${prefix}${messageOf(error).slice(0, room)}${suffix}`,
     { details: { probe: stage, errno }, cause: error },
   );
 };
@@ -155,18 +155,18 @@ const replaceAndCheck = async (source: string, target: string, content: string):
 };
 
 const checkLink = async (source: string, target: string): Promise<void> => {
-  let refused: unknown = null;
+  let linkError: unknown = null;
   try {
     linkSync(source, target);
   } catch (error) {
     // The link may have succeeded although the server's reply was lost, so check whether the target
     // exists.
-    refused = error;
+    linkError = error;
     if (!existsSync(target)) throw error;
   }
   const [first, second] = [source, target].map((path) => inodeOf(statSync(path, { bigint: true })));
   if (first !== second)
-    throw new Error(`${target} is not a hard link to ${source}`, { cause: refused });
+    throw new Error(`${target} is not a hard link to ${source}`, { cause: linkError });
 };
 
 const checkUnlink = async (path: string, directory: string): Promise<void> => {
@@ -196,9 +196,11 @@ const checkExclusion = async (context: ProbeContext): Promise<void> => {
     return withLockInHelper(lockFile, { kind, timeoutMs }, () => expectContended(context));
   const descriptor = openSync(lockFile, constants.O_RDWR | constants.O_NOFOLLOW);
   try {
-    const own = tryFlock(descriptor);
-    if (own.kind !== 'acquired')
-      throw new Error(own.kind === 'failed' ? own.text : 'a free lock was refused: contended');
+    const outcome = tryFlock(descriptor);
+    if (outcome.kind !== 'acquired')
+      throw new Error(
+        outcome.kind === 'failed' ? outcome.text : 'a free lock was refused: contended',
+      );
     await expectContended(context);
     closeSync(descriptor);
   } catch (error) {
@@ -235,12 +237,12 @@ export const PROBE_STEPS: Readonly<
   advisory_lock_release: checkRelease,
 };
 
-const clamp = (timeoutMs: number): number =>
+const clampTimeout = (timeoutMs: number): number =>
   Math.min(TIMEOUT_MS_MAX, Math.max(TIMEOUT_MS_MIN, timeoutMs));
 
 /** Runs one stage, and reports its error as the failure of that stage. */
 const runStage = (stage: ProbeStage, run: () => Promise<void>): Promise<void> =>
-  run().catch((error: unknown) => Promise.reject(failure(stage, error)));
+  run().catch((error: unknown) => Promise.reject(createProbeError(stage, error)));
 
 /** Runs all nine probes. Throws E_NOT_QUALIFIED, E_NO_SPACE, E_LIMIT or E_NATIVE. */
 export const probeCapabilities = async (options: ProbeOptions): Promise<void> => {
@@ -252,7 +254,7 @@ export const probeCapabilities = async (options: ProbeOptions): Promise<void> =>
   });
   const name = `${PROBE_DIRECTORY}${randomBytes(8).toString('hex')}`;
   const state = `${stateRoot}/${name}`;
-  const timeoutMs = clamp(options.timeoutMs ?? PROBE_TIMEOUT_MS_DEFAULT);
+  const timeoutMs = clampTimeout(options.timeoutMs ?? PROBE_TIMEOUT_MS_DEFAULT);
   const context: ProbeContext = {
     left: `${state}/left`,
     right: `${state}/right`,
@@ -286,9 +288,9 @@ export const runLocalProbes = async (options: ProbeOptions): Promise<string | nu
     await probeCapabilities(options);
     return null;
   } catch (error) {
-    const isOrdinary =
+    const isProbeFailure =
       isFlockstepError(error) && error.code !== 'E_INVARIANT' && error.code !== 'E_NO_SPACE';
-    if (!isOrdinary) throw error;
+    if (!isProbeFailure) throw error;
     return messageOf(error);
   }
 };

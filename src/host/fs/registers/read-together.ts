@@ -15,7 +15,7 @@ const BYTES_MAX = 64 * 1024;
  */
 const GROWTH_BYTES = 256;
 
-interface Wanted {
+interface FileToRead {
   readonly path: SharedPath;
   /** The file's previous content, if any. It sizes the buffer, and is reused if unchanged. */
   readonly known: Uint8Array | null;
@@ -42,7 +42,7 @@ const readOne = async (hostPath: string, known: Uint8Array | null): Promise<Uint
  */
 export const readTogether = async (
   root: string,
-  files: readonly Wanted[],
+  files: readonly FileToRead[],
   maxBytes: number,
 ): Promise<ReadonlyMap<SharedPath, Uint8Array>> => {
   const found = new Map<SharedPath, Uint8Array>();

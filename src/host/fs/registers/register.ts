@@ -73,7 +73,7 @@ class RegisterFile implements RegisterWriter {
    * An in-memory copy of both lines and the longest possible tail, for `writeToEnd`. Null if that
    * optimization is disabled.
    */
-  private image: Buffer | null = null;
+  private fileImage: Buffer | null = null;
   /** The file's length on the server, or null if that is uncertain. */
   private syncedLength: number | null = null;
 
@@ -82,7 +82,7 @@ class RegisterFile implements RegisterWriter {
     // Enable `writeToEnd` only if the whole file fits in one request. If a write were split, the
     // new length could reach the server before the new line.
     if (2 * capacity + REGISTER_TAIL_MODULUS <= writeRequestBytes)
-      this.image = Buffer.concat([blankLines(capacity), Buffer.alloc(REGISTER_TAIL_MODULUS)]);
+      this.fileImage = Buffer.concat([blankLines(capacity), Buffer.alloc(REGISTER_TAIL_MODULUS)]);
     this.#path = path;
     this.#capacity = capacity;
     this.#padding = Buffer.alloc(capacity, SPACE).subarray(REGISTER_PAGE_BYTES, -1);
@@ -102,7 +102,7 @@ class RegisterFile implements RegisterWriter {
       line.length === capacity && line[capacity - 1] === NEWLINE,
       'a register line fills its slot and ends with a newline',
     );
-    this.image?.set(line, (sequence % 2) * capacity);
+    this.fileImage?.set(line, (sequence % 2) * capacity);
     this.#length = 2 * capacity + (sequence % REGISTER_TAIL_MODULUS);
     if (inBurst && this.writeToEnd(this.#descriptor, line, sequence % 2)) return;
     this.syncedLength = null;
@@ -131,19 +131,19 @@ class RegisterFile implements RegisterWriter {
    * write instead.
    */
   private writeToEnd(descriptor: number, line: Uint8Array, slot: number): boolean {
-    const { image, syncedLength } = this;
-    if (image === null || syncedLength === null || this.#length <= syncedLength) return false;
+    const { fileImage, syncedLength } = this;
+    if (fileImage === null || syncedLength === null || this.#length <= syncedLength) return false;
     if (!this.fitsFirstPage(line)) return false;
     const offset = slot * this.#capacity;
     try {
-      writeAllAt(descriptor, image.subarray(offset, this.#length), offset);
+      writeAllAt(descriptor, fileImage.subarray(offset, this.#length), offset);
       fsyncSync(descriptor);
     } catch (error) {
       // Fall back to ordinary writes, which may still succeed on a full file system. They extend
       // the file with ftruncate, which needs no disk space, whereas writing the tail allocates a
       // block.
       ignoreFailure(error);
-      this.image = null;
+      this.fileImage = null;
       this.#hasFailed = true;
       this.#isShort.fill(false);
       return false;
@@ -187,15 +187,17 @@ class RegisterFile implements RegisterWriter {
       return;
     }
     this.#syncing = 'yes';
-    const end = (error: Error | null): void => {
-      const isDue = this.#syncing === 'again';
+    const finishSync = (error: Error | null): void => {
+      const needsAnotherSync = this.#syncing === 'again';
       this.#syncing = 'no';
       this.#syncError ??= error;
-      if (isDue && error === null) this.#syncInBackground(descriptor);
+      if (needsAnotherSync && error === null) this.#syncInBackground(descriptor);
       // If `close` was called during the sync, it left the descriptor to be closed here.
       else if (this.#descriptor === null) closeQuietly(descriptor);
     };
-    ftruncate(descriptor, this.#length, (error) => (error ? end(error) : fsync(descriptor, end)));
+    ftruncate(descriptor, this.#length, (error) =>
+      error ? finishSync(error) : fsync(descriptor, finishSync),
+    );
   }
 
   close(): void {
@@ -211,14 +213,14 @@ class RegisterFile implements RegisterWriter {
  * Paths of registers whose creation failed. The next attempt removes them again, because during an
  * outage the immediate cleanup fails too.
  */
-const halfMade = new Set<string>();
+const failedCreations = new Set<string>();
 
 export const createRegisterFile = (path: string, options: RegisterFileOptions): RegisterWriter => {
   const { capacity, syncMode } = options;
   invariant(Number.isSafeInteger(capacity) && capacity > 0, 'register capacity is positive');
-  if (halfMade.has(path)) unlinkQuietlySync(path);
+  if (failedCreations.has(path)) unlinkQuietlySync(path);
   const descriptor = createOwnFile(path, REGISTER_FLAGS);
-  halfMade.delete(path);
+  failedCreations.delete(path);
   try {
     writeAllAt(descriptor, blankLines(capacity), 0);
     if (syncMode() === 'before') fsyncSync(descriptor);
@@ -226,7 +228,7 @@ export const createRegisterFile = (path: string, options: RegisterFileOptions): 
     closeQuietly(descriptor);
     // Remove the partial file, so that a retry can create it.
     unlinkQuietlySync(path);
-    halfMade.add(path);
+    failedCreations.add(path);
     throw storeError('create coordination file', path, error);
   }
   return new RegisterFile(path, options, descriptor);

@@ -40,7 +40,7 @@ export const pollIntervalMs = (attempt: number, isWatched: boolean): number =>
 type WakeReason = 'nudged' | 'changed' | 'timeout';
 
 interface Waiter {
-  readonly wake: (end: WakeReason) => void;
+  readonly wake: (reason: WakeReason) => void;
   /** If true, file change notifications do not wake this waiter. */
   readonly ignoresWatcher: boolean;
 }
@@ -97,8 +97,8 @@ export class DirectoryWakeup implements Wakeup {
    */
   async idle(untilMs: number, calmMs = 0): Promise<void> {
     const calmUntilMs = Math.min(untilMs, this.#clock.now() + calmMs);
-    const end = await this.#sleep(untilMs);
-    if (end === 'changed' && calmMs > 0) await this.#sleep(calmUntilMs, true);
+    const reason = await this.#sleep(untilMs);
+    if (reason === 'changed' && calmMs > 0) await this.#sleep(calmUntilMs, true);
   }
 
   follow(incarnations: readonly string[], options: { readonly othersToo: boolean }): void {
@@ -149,10 +149,10 @@ export class DirectoryWakeup implements Wakeup {
     if (earlier !== null || restMs <= 0)
       return new Promise((resolve) => setImmediate(resolve, earlier ?? 'timeout'));
     return new Promise((resolve) => {
-      const wake = (end: WakeReason): void => {
+      const wake = (reason: WakeReason): void => {
         clearTimeout(timer);
         this.#waiters.delete(waiter);
-        resolve(end);
+        resolve(reason);
       };
       const waiter = { wake, ignoresWatcher };
       const timer = setTimeout(wake, restMs, 'timeout');

@@ -14,7 +14,7 @@ import { layout } from '../../../base/records/layout.ts';
 /** The key of the watch on the directory itself. */
 const DIRECTORY = '.';
 
-const nameOf = (incarnation: string): string => basename(layout.register(incarnation));
+const registerNameOf = (incarnation: string): string => basename(layout.register(incarnation));
 
 export class RegisterWatcher {
   readonly #directory: string | null;
@@ -48,14 +48,14 @@ export class RegisterWatcher {
    * masters are no longer reported, unless `othersToo` is set.
    */
   follow(incarnations: readonly string[], { othersToo }: { readonly othersToo: boolean }): void {
-    const names = incarnations.map(nameOf);
+    const names = incarnations.map(registerNameOf);
     this.#counts = new Map(names.map((name) => [name, this.#counts.get(name) ?? 0]));
     this.#watchOnly(othersToo ? [DIRECTORY] : names);
   }
 
   /** The number of writes reported for a followed master, or 0 if its file is not being watched. */
   notifications(incarnation: string): number {
-    const name = nameOf(incarnation);
+    const name = registerNameOf(incarnation);
     const isWatched = this.#watches.has(name) || this.#watches.has(DIRECTORY);
     return isWatched ? (this.#counts.get(name) ?? 0) : 0;
   }
@@ -82,7 +82,8 @@ export class RegisterWatcher {
       watcher.on('error', () => this.#unwatch(name));
       this.#watches.set(name, watcher);
     } catch (error) {
-      // ENOSPC or EMFILE: an inotify limit was reached. ENOENT: this host does not see the file yet.
+      // ENOSPC or EMFILE: an inotify limit was reached. ENOENT: this host does not see the file
+      // yet.
       ignoreFailure(error);
     }
   }

@@ -44,7 +44,7 @@ const UNSEEN_ROUNDS_MAX = 120;
  * change, because it determines the queue numbers. If the job has no coverage build (`program` is
  * ''), `rank` is not based on AFL++'s coverage, and is ignored.
  */
-const exportedOf = ({ inputs, program }: CoverageEntry): KeptInput[] =>
+const exportableInputsOf = ({ inputs, program }: CoverageEntry): KeptInput[] =>
   inputs
     .filter(({ source, finding }) => source !== 'import' && finding === undefined)
     .filter(({ isRedundant }) => isRedundant !== true)
@@ -70,22 +70,22 @@ export class Exporter {
   #next = { entry: 1, number: 0 };
   #unseenRounds = 0;
 
-  constructor(sync: string, context: ExporterContext) {
+  constructor(syncDirectory: string, context: ExporterContext) {
     this.#context = context;
     this.#name = explorerName(context.epoch);
-    this.#queue = `${sync}/${this.#name}/queue`;
-    this.#temporary = `${sync}/${this.#name}/tmp`;
+    this.#queue = `${syncDirectory}/${this.#name}/queue`;
+    this.#temporary = `${syncDirectory}/${this.#name}/tmp`;
   }
 
   /** Exports the new log entries, for as long as `mayWrite` returns true. */
   async run(mayWrite: () => boolean): Promise<void> {
-    const present = (this.#present ??= await this.#open());
+    const present = (this.#present ??= await this.#prepareDirectories());
     for await (const entry of this.#context.entries(this.#next.entry)) {
       if (!mayWrite()) return;
       let { number } = this.#next;
       const sizeBefore = present.size;
       const names: string[] = [];
-      for (const input of exportedOf(entry).slice(0, ENTRIES_MAX - number)) {
+      for (const input of exportableInputsOf(entry).slice(0, ENTRIES_MAX - number)) {
         const id = `${number++}`.padStart(6, '0');
         const name = `id:${id},from:${this.#name},sha256:${input.content.slice(0, 16)}`;
         if (!present.has(name) && !(await this.#write(name, input, mayWrite))) return;
@@ -98,11 +98,11 @@ export class Exporter {
     }
   }
 
-  async #open(): Promise<Set<string>> {
+  async #prepareDirectories(): Promise<Set<string>> {
     await makeDirectoriesDurable(this.#queue);
     await makeDirectoriesDurable(this.#temporary);
-    for (const left of await namesIn(this.#temporary))
-      await unlinkQuietly(`${this.#temporary}/${left}`);
+    for (const leftover of await namesIn(this.#temporary))
+      await unlinkQuietly(`${this.#temporary}/${leftover}`);
     return new Set(await namesIn(this.#queue));
   }
 

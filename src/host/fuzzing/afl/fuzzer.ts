@@ -29,7 +29,7 @@ const BACKOFF_MS = { least: 1_000, most: 300_000 };
  * If an instance fails this many times without ever starting to fuzz, the master exits with an
  * error.
  */
-const STARTS_MAX = 3;
+const FAILED_STARTS_MAX = 3;
 const POLL_MS = 500;
 /**
  * Warn if there is still no usable seed after this time. Normally the first seeds are ready within
@@ -45,7 +45,7 @@ const PIPE_WAIT_MS = 500;
  * A shell script that delays the fuzzer's start until its pid is registered with the watchdog,
  * which kills it if the master dies.
  */
-const GATE = 'read -r go && exec "$@" </dev/null 2>&1';
+const START_GATE_SCRIPT = 'read -r go && exec "$@" </dev/null 2>&1';
 
 /** Startup errors of `afl-fuzz` that a restart cannot fix, each with its remedy. */
 const REMEDIES: readonly (readonly [RegExp, string])[] = [
@@ -90,11 +90,13 @@ interface RunEnd {
 const argumentsOf = (spec: FuzzerSpec, resumes: boolean, harness: Harness): string[] => {
   const { sync, name, isMain, seeds, build, options } = spec;
   // Without -t, one slow seed makes afl-fuzz refuse to start.
-  const limit = options.some((word) => word.startsWith('-t')) ? [] : ['-t', `${build.hangMs}`];
-  const places = ['-i', resumes ? '-' : seeds, '-o', sync, isMain ? '-M' : '-S', name];
+  const timeoutOption = options.some((word) => word.startsWith('-t'))
+    ? []
+    : ['-t', `${build.hangMs}`];
+  const directoryOptions = ['-i', resumes ? '-' : seeds, '-o', sync, isMain ? '-M' : '-S', name];
   const extension = build.extension === undefined ? [] : ['-e', build.extension];
   const target = bareDriverArgv(build, harness) ?? build.argv;
-  return [...places, ...limit, ...extension, ...options, '--', ...target];
+  return [...directoryOptions, ...timeoutOption, ...extension, ...options, '--', ...target];
 };
 
 /**
@@ -155,7 +157,7 @@ export class Fuzzer {
       if (end === null || this.#isStopped) return;
       hasFuzzed ||= end.hasFuzzed;
       const remedy = REMEDIES.find(([pattern]) => pattern.test(end.why))?.[1];
-      if (!hasFuzzed && (starts >= STARTS_MAX || remedy !== undefined)) {
+      if (!hasFuzzed && (starts >= FAILED_STARTS_MAX || remedy !== undefined)) {
         const text = [`${FUZZER} cannot start: ${end.why}`, remedy ?? []].flat().join('; ');
         throw new FlockstepError('E_FUZZER', boundedText(text));
       }
@@ -202,7 +204,7 @@ export class Fuzzer {
     const resumes = await this.#prepare();
     if (resumes === null || this.#isStopped) return null;
     const words = argumentsOf(this.#spec, resumes, harness);
-    const child = new Child('/bin/sh', ['-c', GATE, 'sh', FUZZER, ...words], {
+    const child = new Child('/bin/sh', ['-c', START_GATE_SCRIPT, 'sh', FUZZER, ...words], {
       // Use a separate process group, so that only the master receives the terminal's signals.
       detached: true,
       stdio: ['pipe', 'pipe', 'ignore'],

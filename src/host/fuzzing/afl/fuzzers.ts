@@ -31,19 +31,21 @@ export interface HostsView extends SeatView {
 }
 
 /**
- * The number of fuzzers that the master with ID `own` runs. `fuzzers` is the number per host.
- * Masters that were started together on one host (`sharesHost`) divide it among them.
+ * The number of fuzzers that the master with ID `ownIncarnation` runs. `fuzzers` is the number per
+ * host. Masters that were started together on one host (`sharesHost`) divide it among them.
  */
 export const shareOfFuzzers = (
   { fuzzers, sharesHost }: Pick<HybridOptions, 'fuzzers' | 'sharesHost'>,
   { members }: HostsView,
-  own: string,
+  ownIncarnation: string,
 ): number => {
   if (!sharesHost) return fuzzers;
-  const host = members.find(({ incarnation }) => incarnation === own)?.host;
-  const here = members.filter((member) => member.host === host);
-  const index = here.findIndex(({ incarnation }) => incarnation === own);
-  return Math.floor(fuzzers / here.length) + (index < fuzzers % here.length ? 1 : 0);
+  const host = members.find(({ incarnation }) => incarnation === ownIncarnation)?.host;
+  const membersOnHost = members.filter((member) => member.host === host);
+  const index = membersOnHost.findIndex(({ incarnation }) => incarnation === ownIncarnation);
+  return (
+    Math.floor(fuzzers / membersOnHost.length) + (index < fuzzers % membersOnHost.length ? 1 : 0)
+  );
 };
 
 export class Fuzzers {
@@ -51,7 +53,7 @@ export class Fuzzers {
   readonly #options: FuzzersOptions;
   readonly #context: HybridContext;
   /** The exploration's own subdirectory of the AFL++ sync directory. */
-  readonly #home: string;
+  readonly #explorerDirectory: string;
   readonly #seats: Seats;
   readonly #scratch = new Scratch();
   readonly #running: Fuzzer[] = [];
@@ -62,8 +64,8 @@ export class Fuzzers {
   constructor(options: FuzzersOptions, context: HybridContext) {
     this.#options = options;
     this.#context = context;
-    this.#home = `${options.sync}/${explorerName(context.epoch)}`;
-    this.#seats = new Seats(`${this.#home}/seats`, context.incarnation);
+    this.#explorerDirectory = `${options.sync}/${explorerName(context.epoch)}`;
+    this.#seats = new Seats(`${this.#explorerDirectory}/seats`, context.incarnation);
     this.watchdog = new Watchdog(options.memberTtlMs / 2);
   }
 
@@ -111,8 +113,11 @@ export class Fuzzers {
   #start(seat: number, index: number): Fuzzer {
     const { sync, build, fuzzerOptions: options } = this.#options;
     const name = fuzzerName(this.#context.epoch, seat, index);
-    const places = { seeds: `${this.#home}/queue`, scratch: `${this.#scratch.path}/${index}` };
-    const spec = { sync, name, isMain: seat === 0 && index === 0, build, options, ...places };
+    const directories = {
+      seeds: `${this.#explorerDirectory}/queue`,
+      scratch: `${this.#scratch.path}/${index}`,
+    };
+    const spec = { sync, name, isMain: seat === 0 && index === 0, build, options, ...directories };
     return new Fuzzer({ ...spec, watchdog: this.watchdog }, this.#context);
   }
 

@@ -76,14 +76,14 @@ export class Hybrid implements HybridPort {
     this.#view = view;
     if (!isFirst || this.#isStopping()) return;
     const { fuzzers: count, coverage: build, memberTtlMs } = this.#settings;
-    const importMs = (): number =>
+    const importPauseMs = (): number =>
       Math.max(PAUSE_MS.importer, IMPORT_MS_PER_FUZZER * count * (this.#view?.members.length ?? 1));
     this.#syncing = Promise.all([
       this.#repeat(
         () => PAUSE_MS.exporter,
         () => this.#export(),
       ),
-      this.#repeat(importMs, async () => {
+      this.#repeat(importPauseMs, async () => {
         if (this.#maySync()) await this.#importer.run(this.#maySync);
       }),
     ]);

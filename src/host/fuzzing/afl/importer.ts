@@ -50,7 +50,7 @@ const FIRST_INSTANCE_MS = 120_000;
 
 type Kind = keyof typeof FILES_AT_ONCE;
 
-interface Waiting {
+interface WaitingFile {
   readonly kind: Kind;
   /** The file's path relative to the sync directory. */
   readonly name: string;
@@ -58,7 +58,7 @@ interface Waiting {
   stamp: string;
 }
 
-interface QueueListing {
+interface DirectoryListing {
   readonly stamp: string;
   readonly changedAtMs: number;
   readonly listedAtMs: number;
@@ -96,13 +96,13 @@ const stampOf = (path: string): Promise<string> =>
 export class Importer {
   readonly #sync: string;
   readonly #context: ImporterContext;
-  readonly #own: string;
+  readonly #explorerName: string;
   /** The paths of the two files that list the keys of offered files. */
   readonly #lists: { readonly crashes: string; readonly others: string };
-  readonly #listings = new Map<string, QueueListing>();
+  readonly #listings = new Map<string, DirectoryListing>();
   readonly #subdirectories = new Map<string, string[]>();
   /** The files that have been found but not yet offered, by key. */
-  readonly #waiting = new Map<string, Waiting>();
+  readonly #waiting = new Map<string, WaitingFile>();
   readonly #unreadable = new Set<string>();
   /** The keys of the files already offered. Null until they have been loaded from `#lists`. */
   #offered: Set<string> | null = null;
@@ -115,17 +115,17 @@ export class Importer {
   constructor(sync: string, build: string, context: ImporterContext) {
     this.#sync = sync;
     this.#context = context;
-    this.#own = explorerName(context.epoch);
+    this.#explorerName = explorerName(context.epoch);
     this.#lists = {
-      crashes: `${sync}/${this.#own}/offered-crashes`,
-      others: `${sync}/${this.#own}/offered-${build.slice(0, 16) || 'unmeasured'}`,
+      crashes: `${sync}/${this.#explorerName}/offered-crashes`,
+      others: `${sync}/${this.#explorerName}/offered-${build.slice(0, 16) || 'unmeasured'}`,
     };
   }
 
   /** Runs one import round. */
   async run(mayOffer: () => boolean): Promise<void> {
     await this.#scan();
-    this.#warnIfAlone();
+    this.#warnIfNoFuzzer();
     for (const kind of ['crashes', 'queue', 'hangs'] as const) {
       const stableKeys = await this.#findStableFiles(kind);
       // Offer only one batch of hangs per round, so that they do not delay other files.
@@ -148,7 +148,7 @@ export class Importer {
     while (await this.#offer('crashes', stableKeys.splice(0, FILES_AT_ONCE.crashes), true));
   }
 
-  #warnIfAlone(): void {
+  #warnIfNoFuzzer(): void {
     const { clock, warn } = this.#context;
     this.#warnAtMs ??= clock.now() + FIRST_INSTANCE_MS;
     if (clock.now() < this.#warnAtMs) return;
@@ -161,7 +161,7 @@ export class Importer {
 
   async #scan(): Promise<void> {
     if (this.#offered === null) {
-      await makeDirectoriesDurable(`${this.#sync}/${this.#own}`);
+      await makeDirectoriesDurable(`${this.#sync}/${this.#explorerName}`);
       const texts = await Promise.all(
         Object.values(this.#lists).map((list) => readFile(list, 'latin1').catch(onFailure(''))),
       );
@@ -169,7 +169,7 @@ export class Importer {
     }
     const instances = new Set((await namesIn(this.#sync)).filter((name) => !name.startsWith('.')));
     for (const instance of instances) {
-      if (instance === this.#own) continue;
+      if (instance === this.#explorerName) continue;
       const subdirectories = (await this.#listIfChanged(instance))?.filter((name) =>
         SUBDIRECTORY_PATTERN.test(name),
       );
@@ -182,14 +182,16 @@ export class Importer {
   async #scanSubdirectory(
     instance: string,
     subdirectory: string,
-    all: ReadonlySet<string>,
+    allInstances: ReadonlySet<string>,
   ): Promise<void> {
     const kind = SUBDIRECTORY_PATTERN.exec(subdirectory)?.[0] as Kind;
     for (const leaf of (await this.#listIfChanged(`${instance}/${subdirectory}`))?.toSorted() ??
       []) {
       // Skip queue entries that were synced from another instance, since the original is imported.
       // Crashes and hangs are always offered.
-      const isCopy = leaf.includes(this.#own) || all.has(/,sync:([^,]+)/.exec(leaf)?.[1] ?? '');
+      const isCopy =
+        leaf.includes(this.#explorerName) ||
+        allInstances.has(/,sync:([^,]+)/.exec(leaf)?.[1] ?? '');
       if (!isEntry(leaf) || (kind === 'queue' && isCopy)) continue;
       const key = hash('sha256', `${instance}/${kind}/${originalName(leaf)}`).slice(0, 16);
       const name = `${instance}/${subdirectory}/${leaf}`;

@@ -27,7 +27,7 @@ const entriesIn = async (directory: string): Promise<string[]> =>
  * Returns the digests of the entries in a directory, except for empty files, which `afl-fuzz`
  * skips.
  */
-const contentsIn = async (directory: string): Promise<Set<string>> => {
+const digestsIn = async (directory: string): Promise<Set<string>> => {
   const digests = new Set<string>();
   for (const path of await entriesIn(directory)) {
     const bytes = await readFile(path);
@@ -36,7 +36,7 @@ const contentsIn = async (directory: string): Promise<Set<string>> => {
   return digests;
 };
 
-const hasContent = async (directory: string): Promise<boolean> => {
+const hasNonEmptyEntry = async (directory: string): Promise<boolean> => {
   for (const path of await entriesIn(directory)) if ((await stat(path)).size > 0) return true;
   return false;
 };
@@ -52,14 +52,14 @@ export const prepareInstance = async (instance: string): Promise<boolean> => {
     `${instance}/fuzzer_stats`,
   ];
   if ((await namesIn(instance)).includes('_resume')) {
-    const linked = await contentsIn(queue);
-    if ([...(await contentsIn(resume))].every((content) => linked.has(content)))
+    const linked = await digestsIn(queue);
+    if ([...(await digestsIn(resume))].every((content) => linked.has(content)))
       await rm(resume, { recursive: true, force: true });
   }
   // A secondary instance promotes itself if it finds no main instance, and leaves this marker
   // behind if it is then killed.
   await unlinkIfPresent(`${instance}/is_main_node`);
-  if (!(await hasContent(resume)) && !(await hasContent(queue))) {
+  if (!(await hasNonEmptyEntry(resume)) && !(await hasNonEmptyEntry(queue))) {
     // Move the directory aside, because a fresh start would delete the crashes in it.
     await renameIfPresent(instance, `${instance}.${randomBytes(4).toString('hex')}`);
     return false;

@@ -32,12 +32,12 @@ export interface SeatView {
 }
 
 const stateOf = (line: string, { view, members }: SeatView): 'free' | 'lost' | 'held' => {
-  const [holder, since, state] = line.trim().split(' ');
+  const [holder, claimedInView, state] = line.trim().split(' ');
   if (state === 'free') return 'free';
   const isMember = members.some(({ incarnation }) => incarnation === holder);
   // A claim from a later view counts as held, because it may belong to a member that this master
   // has not seen yet.
-  return isMember || Number(since) >= view ? 'held' : 'lost';
+  return isMember || Number(claimedInView) >= view ? 'held' : 'lost';
 };
 
 export class Seats {
@@ -59,24 +59,25 @@ export class Seats {
         latest.set(Number(seat), Math.max(Number(claim), latest.get(Number(seat)) ?? 0));
     }
     for (let number = 0; number < limit; number++) {
-      const seat = await this.#try(number, latest.get(number) ?? 0, view);
+      const seat = await this.#tryToClaim(number, latest.get(number) ?? 0, view);
       if (seat !== null) return seat;
     }
     return null;
   }
 
   /**
-   * Claims seat `number`, or returns null if it is held. `listed` is the highest sequence number
-   * that the directory listing showed for the seat, or 0 if it showed none.
+   * Claims seat `number`, or returns null if it is held. `lastListedClaim` is the highest sequence
+   * number that the directory listing showed for the seat, or 0 if it showed none.
    */
-  async #try(number: number, listed: number, view: SeatView): Promise<Seat | null> {
-    const path = `${this.#directory}/${number}.${listed}`;
+  async #tryToClaim(number: number, lastListedClaim: number, view: SeatView): Promise<Seat | null> {
+    const path = `${this.#directory}/${number}.${lastListedClaim}`;
     let line: string | null = '- 0 free';
-    if (listed > 0) line = await readFile(path, 'latin1').catch(asStoreError('read', path));
+    if (lastListedClaim > 0)
+      line = await readFile(path, 'latin1').catch(asStoreError('read', path));
     // The claim is our own: an earlier attempt created it but reported an error.
     if (line.startsWith(this.#incarnation) && line.endsWith('held\n'))
-      return { number, claim: listed, wasLost: true };
-    for (let claim = listed + 1; ; claim++) {
+      return { number, claim: lastListedClaim, wasLost: true };
+    for (let claim = lastListedClaim + 1; ; claim++) {
       const state = stateOf(line, view);
       if (state === 'held') return null;
       line = await this.#write(`${number}.${claim}`, view, 'held');

@@ -10,7 +10,7 @@ import { workingDirectory } from '../../process/raw-bytes.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { hasRawBytes } from '../../../base/strings/bytes.ts';
-import { locateHere, locateProgram } from '../../process/locate-program.ts';
+import { locateInOwnPath, locateProgram } from '../../process/locate-program.ts';
 import { killMarked } from '../../process/process-group.ts';
 import { withoutWrappers } from '../../process/wrappers.ts';
 import { crashVariables } from '../crashes/sanitizer-options.ts';
@@ -41,7 +41,7 @@ const probe = async (build: CoverageBuild, directory: string): Promise<string | 
   }
 };
 
-const absolute = (path: string): string =>
+const toAbsolutePath = (path: string): string =>
   path.startsWith('/') || hasRawBytes(workingDirectory())
     ? path
     : `${workingDirectory()}/${path.replace(/^(?:\.\/+)+/, '')}`;
@@ -55,7 +55,7 @@ const namesFile = (word: string): boolean =>
   false;
 
 export const withAbsoluteFileArguments = (words: readonly string[]): string[] =>
-  words.map((word) => (namesFile(word) ? absolute(word) : word));
+  words.map((word) => (namesFile(word) ? toAbsolutePath(word) : word));
 
 /** Reduces absolute paths to their last component, because mount points differ between hosts. */
 export const portableWords = (words: readonly string[]): string[] =>
@@ -65,7 +65,7 @@ export const portableWords = (words: readonly string[]): string[] =>
  * Returns the executable whose content identifies the build, skipping wrappers such as `timeout`.
  */
 export const targetFileOf = (file: string, words: readonly string[]): string =>
-  locateHere(withoutWrappers([file, ...words])[0] ?? file).file ?? file;
+  locateInOwnPath(withoutWrappers([file, ...words])[0] ?? file).file ?? file;
 
 /**
  * Returns the absolute path of `program`, and the digest of the executable that `targetFileOf`
@@ -80,7 +80,7 @@ export const locateBuild = async (
   const target = targetFileOf(file, words);
   const found = await hashFile(target, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
   if (found.kind !== 'content') return { refusal: `${program} ${found.text}` };
-  return { file: absolute(file), sha256: found.sha256 };
+  return { file: toAbsolutePath(file), sha256: found.sha256 };
 };
 
 /**
@@ -96,24 +96,35 @@ export const openCoverageBuild = async (
 ): Promise<CoverageBuild> => {
   const found = await locateBuild(program, words);
   if ('refusal' in found) return refuse(found.refusal);
-  const missing = locateHere(SHOWMAP).refusal;
+  const missing = locateInOwnPath(SHOWMAP).refusal;
   if (missing !== null) refuse(`${missing}; it comes with AFL++`);
-  const named = extension === undefined ? {} : { extension };
-  const parts = [found.sha256, portableWords(words), ...Object.values(named)];
+  const extensionField = extension === undefined ? {} : { extension };
+  const digestParts = [found.sha256, portableWords(words), ...Object.values(extensionField)];
   const { file } = found;
-  const harness = await harnessOf({ argv: [file], digest: hash('sha256', JSON.stringify(parts)) });
+  const harness = await harnessOf({
+    argv: [file],
+    digest: hash('sha256', JSON.stringify(digestParts)),
+  });
   const { isLibFuzzer, crashStatuses } = harness;
   // The digest identifies the build, and the job measures its corpus again when it changes. It
   // includes the exit statuses that count as crashes, because changing them can turn a corpus input
   // into a crash.
-  const digest = hash('sha256', JSON.stringify([...parts, ...crashStatuses]));
-  const own = withAbsoluteFileArguments(words);
-  const argv = [file, ...(isLibFuzzer ? standaloneDriverWords(own) : own)];
-  const place = hasRawBytes(workingDirectory()) ? {} : { directory: workingDirectory() };
+  const digest = hash('sha256', JSON.stringify([...digestParts, ...crashStatuses]));
+  const resolvedWords = withAbsoluteFileArguments(words);
+  const argv = [file, ...(isLibFuzzer ? standaloneDriverWords(resolvedWords) : resolvedWords)];
+  const directoryField = hasRawBytes(workingDirectory()) ? {} : { directory: workingDirectory() };
   const variables = crashVariables({ ...process.env, ...impliedVariables(harness) });
   // The memory limit is not part of the digest, because it does not affect coverage.
-  const limit = memoryBytes === undefined ? {} : { memoryBytes };
-  const build = { argv, digest, hangMs, ...limit, ...named, ...place, variables };
+  const memoryField = memoryBytes === undefined ? {} : { memoryBytes };
+  const build = {
+    argv,
+    digest,
+    hangMs,
+    ...memoryField,
+    ...extensionField,
+    ...directoryField,
+    variables,
+  };
   const why = await withScratch((directory) => probe(build, directory));
   if (why !== null)
     refuse(`${SHOWMAP} got no coverage from ${program} (${why}); build it with afl-cc`);

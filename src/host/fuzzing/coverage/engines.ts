@@ -57,13 +57,13 @@ export const configureEngine = (assignment: Assignment, context: RunContext): As
   const input = environment['FLOCKSTEP_INPUT'] ?? '';
   // If the command has no placeholder, flockstep has appended the input's path to it. The slice
   // removes that path, since the input arrives on standard input.
-  const words = readsStdin
+  const commandArgv = readsStdin
     ? ['/bin/sh', '-c', FROM_STDIN, STDIN_SHELL, ...argv.slice(0, context.words)]
     : argv;
   return {
     ...assignment,
     ...(memoryBytes === undefined ? {} : { memoryBytes }),
-    argv: words,
+    argv: commandArgv,
     environment: { ...environment, ...(engine === 'symcc' ? symccVariables(input, context) : {}) },
   };
 };

@@ -59,16 +59,16 @@ const marksIn = async (program: string): Promise<Set<string>> => {
   return found;
 };
 
-const read = async (program: string): Promise<Harness> => {
+const inspectExecutable = async (program: string): Promise<Harness> => {
   // Read errors are ignored here. They are reported when the program is started.
   const marks = await marksIn(program).catch(onFailure(new Set<string>()));
-  const seeksLeaks = marks.has(MARKS.asan) ? asksForLeaks(process.env) : marks.has(MARKS.lsan);
-  const chosen = Number.parseInt(process.env['AFL_CRASH_EXITCODE'] ?? '', 10);
+  const detectsLeaks = marks.has(MARKS.asan) ? asksForLeaks(process.env) : marks.has(MARKS.lsan);
+  const userCrashStatus = Number.parseInt(process.env['AFL_CRASH_EXITCODE'] ?? '', 10);
   // A Rust panic normally ends in an exit status, which must be declared as a crash. That is
   // unnecessary in cargo-afl's persistent mode, where a panic aborts the process and is detected by
   // its signal.
   const exitsOnPanic = marks.has(MARKS.unwinds) && !marks.has(MARKS.persistent);
-  const impliedStatus = exitsOnPanic && Number.isNaN(chosen) ? PANIC_STATUS : null;
+  const impliedStatus = exitsOnPanic && Number.isNaN(userCrashStatus) ? PANIC_STATUS : null;
   return {
     isLibFuzzer: marks.has(MARKS.driver),
     isPersistent: marks.has(MARKS.persistent),
@@ -76,14 +76,14 @@ const read = async (program: string): Promise<Harness> => {
     impliedStatus,
     // AFL++ accepts a negative status, and compares its low byte.
     crashStatuses: [
-      ...(Number.isNaN(chosen) ? [] : [chosen & 0xff]),
+      ...(Number.isNaN(userCrashStatus) ? [] : [userCrashStatus & 0xff]),
       ...(impliedStatus === null ? [] : [impliedStatus]),
-      ...(seeksLeaks ? [LEAK_STATUS] : []),
+      ...(detectsLeaks ? [LEAK_STATUS] : []),
     ],
   };
 };
 
-const known = new Map<string, Promise<Harness>>();
+const harnessCache = new Map<string, Promise<Harness>>();
 
 /** Inspects a build's executable. The result is cached per build. */
 export const harnessOf = ({
@@ -91,8 +91,8 @@ export const harnessOf = ({
   digest,
 }: Pick<CoverageBuild, 'argv' | 'digest'>): Promise<Harness> => {
   const key = `${digest} ${program}`;
-  const harness = known.get(key) ?? read(program);
-  known.set(key, harness);
+  const harness = harnessCache.get(key) ?? inspectExecutable(program);
+  harnessCache.set(key, harness);
   return harness;
 };
 
@@ -115,8 +115,10 @@ const isLoopCount = (word: string): boolean => /^-\d+$/.test(word);
  * that case the input goes first.
  */
 export const standaloneDriverWords = (words: readonly string[]): string[] => {
-  const own = words.filter((word) => ![AFL_INPUT, STDIN_PATH, '-'].includes(word));
-  return own[0]?.startsWith('-') === true ? [AFL_INPUT, ...own] : [...own, AFL_INPUT];
+  const otherWords = words.filter((word) => ![AFL_INPUT, STDIN_PATH, '-'].includes(word));
+  return otherWords[0]?.startsWith('-') === true
+    ? [AFL_INPUT, ...otherWords]
+    : [...otherWords, AFL_INPUT];
 };
 
 /**
@@ -128,8 +130,10 @@ export const bareDriverArgv = (
   { argv: [program = '', ...words] }: CoverageBuild,
   { isLibFuzzer }: Harness,
 ): string[] | null => {
-  const own = words.filter((word) => word !== AFL_INPUT);
-  return isLibFuzzer && own.length <= 1 && own.every(isLoopCount) ? [program, ...own] : null;
+  const otherWords = words.filter((word) => word !== AFL_INPUT);
+  return isLibFuzzer && otherWords.length <= 1 && otherWords.every(isLoopCount)
+    ? [program, ...otherWords]
+    : null;
 };
 
 /** Appends `extension` to a file name, if there is one. */

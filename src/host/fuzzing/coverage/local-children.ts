@@ -18,8 +18,8 @@ import type {
   CopiedInput,
   IsKnown,
   LocalFile,
-  Sanitized,
-  Unmeasured,
+  SanitizerCrashes,
+  MeasurementFailure,
 } from '../../../base/ports/children.ts';
 import type { Assignment } from '../../../base/ports/workers.ts';
 import type { ExploreOptions, CoverageBuild } from '../../../base/records/exploration/options.ts';
@@ -163,7 +163,7 @@ export class LocalChildren implements ChildrenPort {
     batch: string,
     input: LocalFile | null,
     isKnown: IsKnown,
-  ): Promise<Batch | Unmeasured> {
+  ): Promise<Batch | MeasurementFailure> {
     const out = this.outOf(batch);
     let entries: WalkEntry[] | null;
     try {
@@ -187,9 +187,9 @@ export class LocalChildren implements ChildrenPort {
         list: files.get(name + FEATURES),
       }));
     const path = this.#originals.get(batch) ?? input?.path ?? '';
-    const own: Source[] =
+    const inputSources: Source[] =
       input === null ? [] : [{ ...input, path, role: 'input', list: files.get(FEATURES) }];
-    return this.#measure(batch, [...own, ...children], isKnown);
+    return this.#measure(batch, [...inputSources, ...children], isKnown);
   }
 
   /** Measures files that did not come from the executor, such as those imported from a fuzzer. */
@@ -197,7 +197,7 @@ export class LocalChildren implements ChildrenPort {
     batch: string,
     files: readonly LocalFile[],
     isKnown: IsKnown,
-  ): Promise<Batch | Unmeasured> {
+  ): Promise<Batch | MeasurementFailure> {
     const sources = files.map((file): Source => ({ ...file, role: 'outside' }));
     return this.#measure(batch, sources, isKnown);
   }
@@ -206,7 +206,7 @@ export class LocalChildren implements ChildrenPort {
     batch: string,
     sources: readonly Source[],
     isKnown: IsKnown,
-  ): Promise<Batch | Unmeasured> {
+  ): Promise<Batch | MeasurementFailure> {
     this.#builds.checkIfDue();
     const workspace = this.#idle.pop() ?? this.#newWorkspace();
     this.#busy.set(batch, workspace);
@@ -215,7 +215,10 @@ export class LocalChildren implements ChildrenPort {
     return 'failed' in measured ? { ...measured, isOfHost: true } : measured;
   }
 
-  async sanitize(batch: string, files: readonly LocalFile[]): Promise<Sanitized | Unmeasured> {
+  async sanitize(
+    batch: string,
+    files: readonly LocalFile[],
+  ): Promise<SanitizerCrashes | MeasurementFailure> {
     const workspace = this.#busy.get(batch);
     invariant(workspace !== undefined, 'a batch is measured before the sanitizer build sees it');
     const found = await workspace.sanitize(files);

@@ -4,7 +4,7 @@
  */
 import { removeGradually } from '../../fs/remove-gradually.ts';
 import { createPrivateDirectory, scratchParent } from '../../workers/host-resources.ts';
-import { newScratch, Neighbours } from '../../workers/neighbours.ts';
+import { newScratchPath, Neighbours } from '../../workers/neighbours.ts';
 import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 /**
@@ -12,7 +12,7 @@ import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-fail
  * because the worker pool already warns about them.
  */
 export class Scratch {
-  readonly path = newScratch(scratchParent());
+  readonly path = newScratchPath(scratchParent());
   private neighbours = unlessFailing(() => new Neighbours());
 
   constructor() {

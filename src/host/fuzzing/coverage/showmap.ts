@@ -16,7 +16,7 @@ import { yieldIfDue } from '../../fs/listing.ts';
 import { Child, type ChildEnd } from '../../process/child.ts';
 import { exactEnvironment } from '../../process/raw-bytes.ts';
 import { withoutLauncher } from '../../workers/launcher-variables.ts';
-import type { MeasuredFile, Unmeasured } from '../../../base/ports/children.ts';
+import type { MeasuredFile, MeasurementFailure } from '../../../base/ports/children.ts';
 import {
   parseMap,
   type Finding,
@@ -43,8 +43,8 @@ const START_MS = 60_000;
 /** The time between TERM and KILL. */
 const STOP_MS = 2_000;
 /**
- * The time limit of the trial run in `#endsByItself`. If the trial times out, inputs are measured
- * by `#oneByOne`, which is slower but gives the same results.
+ * The time limit of the trial run in `#exitsAfterOneInput`. If the trial times out, inputs are
+ * measured by `#measureOneByOne`, which is slower but gives the same results.
  */
 const TRIAL_MS = 1_000;
 /**
@@ -75,7 +75,7 @@ const FORKED = ['/bin/sh', '-c', EXEC, 'sh'];
  * wrapper, because `afl-showmap` pauses for 2 s if its own environment contains that variable or
  * AFL_DEFER_FORKSRV.
  */
-const FORKED_LATE = ['/bin/sh', '-c', `export __AFL_DEFER_FORKSRV=1; ${EXEC}`, 'sh'];
+const FORKED_DEFERRED = ['/bin/sh', '-c', `export __AFL_DEFER_FORKSRV=1; ${EXEC}`, 'sh'];
 /**
  * A script that reads one path per line, runs the target on it, and prints the exit status. The
  * target gets a copy of each file, since it may modify it.
@@ -107,7 +107,7 @@ const parseFindings = (messages: string): Map<number, Finding | null> => {
 };
 
 /** Parses and then deletes the coverage map that `afl-showmap` wrote for one input. */
-const takeMap = (path: string, finding: Finding | null): Measurement => {
+const consumeMap = (path: string, finding: Finding | null): Measurement => {
   // Read as UTF-8 because that is fastest: Node does it in one native call.
   const features = parseMap(readFileSync(path, 'utf8'));
   unlinkSync(path);
@@ -129,14 +129,15 @@ const showmapErrorOf = (
 
 const NOT_MEASURED = `${SHOWMAP} could not measure with --coverage: `;
 
-/** Converts an error to an `Unmeasured` result. Rethrows programming errors. */
-const failure = (error: unknown): Unmeasured => {
+/** Converts an error to an `MeasurementFailure` result. Rethrows programming errors. */
+const toUnmeasured = (error: unknown): MeasurementFailure => {
   ignoreFailure(error);
   return { failed: boundedText(NOT_MEASURED + messageOf(error)) };
 };
 
 /** Strips the common prefix from a failure that `Showmap` returned. */
-export const causeOfFailure = ({ failed }: Unmeasured): string => failed.slice(NOT_MEASURED.length);
+export const causeOfFailure = ({ failed }: MeasurementFailure): string =>
+  failed.slice(NOT_MEASURED.length);
 
 const environmentWith = (mark: string): NodeJS.ProcessEnv => {
   const inherited = withoutVariables(withoutLauncher(exactEnvironment()), WITHHELD);
@@ -174,7 +175,7 @@ interface Launch {
   readonly mayGrow?: boolean;
 }
 
-type Measured = Map<number, Measurement> | Unmeasured;
+type Measured = Map<number, Measurement> | MeasurementFailure;
 
 /** Runs `afl-showmap` for one coverage build. Calls on one instance must not overlap. */
 export class Showmap {
@@ -226,15 +227,15 @@ export class Showmap {
     const [driver] = bareDriverArgv(this.#build, harness) ?? [];
     // The argument -1 limits AFL++'s libFuzzer driver to one input per process.
     if (driver !== undefined)
-      return this.#batch(subdirectory, count, { ...direct, argv: [driver, '-1'] });
-    if (!harness.isPersistent) return this.#batch(subdirectory, count, direct);
-    const starter = harness.isDeferred ? FORKED_LATE : FORKED;
+      return this.#measureBatch(subdirectory, count, { ...direct, argv: [driver, '-1'] });
+    if (!harness.isPersistent) return this.#measureBatch(subdirectory, count, direct);
+    const wrapper = harness.isDeferred ? FORKED_DEFERRED : FORKED;
     const environment = shellEnvironment(this.#environment);
-    const forked = { ...direct, argv: [...starter, ...argv], environment };
-    this.#canFork ??= await this.#endsByItself(forked);
+    const forked = { ...direct, argv: [...wrapper, ...argv], environment };
+    this.#canFork ??= await this.#exitsAfterOneInput(forked);
     return this.#canFork
-      ? this.#batch(subdirectory, count, forked)
-      : this.#oneByOne(subdirectory, direct);
+      ? this.#measureBatch(subdirectory, count, forked)
+      : this.#measureOneByOne(subdirectory, direct);
   }
 
   #current(extension = this.#build.extension): string {
@@ -246,10 +247,10 @@ export class Showmap {
    * fails to with newer versions of AFL++, where `__AFL_LOOP` waits for the next input whenever it
    * runs under a fork server.
    */
-  async #endsByItself(launch: Launch): Promise<boolean> {
+  async #exitsAfterOneInput(launch: Launch): Promise<boolean> {
     mkdirSync(`${this.#directory}/trial`, { recursive: true });
     writeFileSync(`${this.#directory}/trial/0`, '\n');
-    const measured = await this.#batch('trial', 1, { ...launch, hangMs: TRIAL_MS });
+    const measured = await this.#measureBatch('trial', 1, { ...launch, hangMs: TRIAL_MS });
     return !('failed' in measured) && measured.get(0)?.finding?.kind !== 'hang';
   }
 
@@ -257,7 +258,7 @@ export class Showmap {
    * Measures each input separately, without the fork server. Startup then counts towards the time
    * limit, so hangs are confirmed in a second run with the fork server.
    */
-  async #oneByOne(subdirectory: string, persistent: Launch): Promise<Measured> {
+  async #measureOneByOne(subdirectory: string, persistent: Launch): Promise<Measured> {
     const measurements = new Map<number, Measurement>();
     const hangs: number[] = [];
     for (const name of readdirSync(`${this.#directory}/${subdirectory}`)) {
@@ -269,24 +270,25 @@ export class Showmap {
       if (measured.finding?.kind === 'hang') hangs.push(Number(name));
     }
     if (hangs.length === 0) return measurements;
-    const served = await this.#batch(subdirectory, measurements.size, persistent);
-    if ('failed' in served) return served;
-    for (const number of hangs) measurements.set(number, served.get(number) ?? { features: null });
+    const withForkServer = await this.#measureBatch(subdirectory, measurements.size, persistent);
+    if ('failed' in withForkServer) return withForkServer;
+    for (const number of hangs)
+      measurements.set(number, withForkServer.get(number) ?? { features: null });
     return measurements;
   }
 
-  async #batch(subdirectory: string, count: number, launch: Launch): Promise<Measured> {
+  async #measureBatch(subdirectory: string, count: number, launch: Launch): Promise<Measured> {
     const maps = `${this.#directory}/maps`;
     const options = ['-i', `${this.#directory}/${subdirectory}`, '-o', maps];
     try {
       const measurements = new Map<number, Measurement>();
       for (const [number, finding] of parseFindings(await this.#run(options, launch, count))) {
         await yieldIfDue();
-        measurements.set(number, takeMap(`${maps}/${number}`, finding));
+        measurements.set(number, consumeMap(`${maps}/${number}`, finding));
       }
       return measurements;
     } catch (error) {
-      return failure(error);
+      return toUnmeasured(error);
     }
   }
 
@@ -297,7 +299,7 @@ export class Showmap {
   async measureAlone(
     path: string,
     { current = this.#current(), mayGrow = false } = {},
-  ): Promise<Measurement | Unmeasured> {
+  ): Promise<Measurement | MeasurementFailure> {
     const map = `${this.#directory}/map`;
     const argv = [...REDIRECTED, current, ...this.#build.argv];
     const launch = { argv, environment: shellEnvironment(this.#environment), current, mayGrow };
@@ -307,9 +309,9 @@ export class Showmap {
       await chmod(current, 0o600);
       const messages = await this.#run(['-o', map], launch, 1);
       await rm(current, { force: true });
-      return takeMap(map, parseFindings(messages).get(UNNAMED) ?? null);
+      return consumeMap(map, parseFindings(messages).get(UNNAMED) ?? null);
     } catch (error) {
-      return failure(error);
+      return toUnmeasured(error);
     }
   }
 
@@ -318,11 +320,11 @@ export class Showmap {
    * as the value of AFL_CRASH_EXITCODE. The target is run directly for this, because `afl-showmap`
    * never reports the exit status, even when that variable is set.
    */
-  async checkStatuses(files: readonly MeasuredFile[]): Promise<Unmeasured | null> {
+  async checkStatuses(files: readonly MeasuredFile[]): Promise<MeasurementFailure | null> {
     const { crashStatuses } = await harnessOf(this.#build);
     const withoutFindings = files.filter(({ finding }) => finding === undefined);
     if (crashStatuses.length === 0 || withoutFindings.length === 0) return null;
-    if (this.#isClosed) return failure('it was stopped');
+    if (this.#isClosed) return toUnmeasured('it was stopped');
     const current = this.#current();
     const { argv, hangMs } = this.#build;
     const words = [
@@ -340,17 +342,17 @@ export class Showmap {
       env: shellEnvironment(this.#environment),
     });
     this.#child = child;
-    const found: number[] = [];
-    child.readLines((line) => found.push(Number(line)));
+    const exitStatuses: number[] = [];
+    child.readLines((line) => exitStatuses.push(Number(line)));
     child.process.stdin?.end(withoutFindings.map(({ path }) => `${path}\n`).join(''));
     await child.ended;
     this.#child = null;
-    for (const [at, status] of found.entries())
+    for (const [at, status] of exitStatuses.entries())
       if (crashStatuses.includes(status))
         Object.assign(withoutFindings[at] as MeasuredFile, { finding: { kind: 'crash' } });
-    return found.length === withoutFindings.length
+    return exitStatuses.length === withoutFindings.length
       ? null
-      : failure('not all exit statuses were read');
+      : toUnmeasured('not all exit statuses were read');
   }
 
   /**
@@ -358,7 +360,7 @@ export class Showmap {
    * candidate is rerun alone, because a persistent-mode process also holds memory from earlier
    * inputs, and because the time limit may have been reached before the memory limit.
    */
-  async checkMemory(files: MeasuredFile[]): Promise<Unmeasured | null> {
+  async checkMemory(files: MeasuredFile[]): Promise<MeasurementFailure | null> {
     const hasGrown = this.#hasGrown;
     for (const [number, { finding, ...file }] of files.entries()) {
       const isKilled = finding?.signal === KILLED.signal && this.#build.memoryBytes !== undefined;

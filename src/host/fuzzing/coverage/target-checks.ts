@@ -8,7 +8,7 @@ import type { MeasuredFile } from '../../../base/ports/children.ts';
 import { edgeOf, type Measurement } from '../../../base/records/exploration/features.ts';
 import { plural, printable } from '../../../base/strings/words.ts';
 
-const FILES_MAX = 8;
+const RERUN_FILES_MAX = 8;
 
 /**
  * Measures files of the batch again, by default with the configured `--extension`. Resolves to null
@@ -22,8 +22,10 @@ export type MeasureAgain = (
 /** Counts the edges that appear in only one measurement, or whose hit count buckets differ. */
 const differingEdges = (a: Measurement | undefined, b: Measurement | undefined): number => {
   const [first, second] = [new Set(a?.features), new Set(b?.features)];
-  const single = [...first, ...second].filter((each) => first.has(each) !== second.has(each));
-  return new Set(single.map(edgeOf)).size;
+  const unsharedFeatures = [...first, ...second].filter(
+    (each) => first.has(each) !== second.has(each),
+  );
+  return new Set(unsharedFeatures.map(edgeOf)).size;
 };
 
 const edgesOf = (measurement: Measurement | undefined): string =>
@@ -40,12 +42,12 @@ export class TargetChecks {
   readonly #warnedTopics = new Set<string>();
 
   /**
-   * Set `hasExtension` to skip the check of file extensions, because the user has chosen one or the
-   * target reads standard input.
+   * Set `skipsExtensionCheck` to skip the check of file extensions, because the user has chosen one
+   * or the target reads standard input.
    */
-  constructor(warn: (text: string) => void, hasExtension: boolean) {
+  constructor(warn: (text: string) => void, skipsExtensionCheck: boolean) {
     this.#warn = warn;
-    this.#isExtensionSettled = hasExtension;
+    this.#isExtensionSettled = skipsExtensionCheck;
   }
 
   #warnOnce(topic: string, text: string): void {
@@ -84,10 +86,10 @@ export class TargetChecks {
   async check(files: readonly MeasuredFile[], measureAgain: MeasureAgain): Promise<void> {
     if (files.length === 0 || this.#isUnstable || !Number.isInteger(Math.log2(++this.#batches)))
       return;
-    await this.#checkStability(files.slice(0, FILES_MAX), measureAgain);
-    const named = files.find((file) => extensionOf(file) !== '');
-    if (named !== undefined && !this.#isUnstable && !this.#isExtensionSettled)
-      await this.#checkExtension(named, measureAgain);
+    await this.#checkStability(files.slice(0, RERUN_FILES_MAX), measureAgain);
+    const fileWithExtension = files.find((file) => extensionOf(file) !== '');
+    if (fileWithExtension !== undefined && !this.#isUnstable && !this.#isExtensionSettled)
+      await this.#checkExtension(fileWithExtension, measureAgain);
   }
 
   async #checkStability(files: readonly MeasuredFile[], measureAgain: MeasureAgain): Promise<void> {
@@ -112,10 +114,18 @@ export class TargetChecks {
   async #checkExtension(file: MeasuredFile, measureAgain: MeasureAgain): Promise<void> {
     this.#isExtensionSettled = true;
     const extension = extensionOf(file);
-    const [own] = (await measureAgain([file], extension)) ?? [];
-    const [other] = (await measureAgain([file], 'q'.repeat(extension.length))) ?? [];
-    if (own === undefined || other === undefined || other.finding !== undefined) return;
-    if (edgesOf(own) !== edgesOf(other) && edgesOf(own) !== edgesOf(file))
+    const [withRealExtension] = (await measureAgain([file], extension)) ?? [];
+    const [withDummyExtension] = (await measureAgain([file], 'q'.repeat(extension.length))) ?? [];
+    if (
+      withRealExtension === undefined ||
+      withDummyExtension === undefined ||
+      withDummyExtension.finding !== undefined
+    )
+      return;
+    if (
+      edgesOf(withRealExtension) !== edgesOf(withDummyExtension) &&
+      edgesOf(withRealExtension) !== edgesOf(file)
+    )
       this.#warn(
         `the coverage build treats files named *.${extension} differently, ` +
           `but gets its inputs without an extension; add --extension ${extension}`,

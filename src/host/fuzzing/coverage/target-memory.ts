@@ -40,7 +40,7 @@ export class TargetMemory {
   /** True if an execution was killed because its memory stopped growing. */
   hasStalled = false;
   readonly stop: () => void;
-  readonly #tool: number;
+  readonly #toolPid: number;
   readonly #limitBytes: number;
   readonly #hangMs: number;
   #peakBytes = 0;
@@ -48,27 +48,27 @@ export class TargetMemory {
   #window: { readonly atMs: number; readonly bytes: number } | null = null;
 
   /**
-   * `tool` is the pid of the AFL++ tool. Does nothing if that is undefined or the build has no
-   * memory limit. Set `endsStalled` if the tool runs one input without the usual time limit: the
+   * `toolPid` is the pid of the AFL++ tool. Does nothing if that is undefined or the build has no
+   * memory limit. Set `killsIfStalled` if the tool runs one input without the usual time limit: the
    * execution is then killed once its memory stops growing.
    */
-  constructor(tool: number | undefined, build: CoverageBuild, endsStalled = false) {
-    this.#tool = tool ?? 0;
+  constructor(toolPid: number | undefined, build: CoverageBuild, killsIfStalled = false) {
+    this.#toolPid = toolPid ?? 0;
     this.#limitBytes = build.memoryBytes ?? Infinity;
     this.#hangMs = build.hangMs;
     this.stop = () => {};
-    if (tool === undefined || build.memoryBytes === undefined) return;
+    if (toolPid === undefined || build.memoryBytes === undefined) return;
     this.stop = watchMemory({
       limitBytes: build.memoryBytes,
       pauseMsMax: build.hangMs / 4,
-      sets: () => executionsBelow(tool),
+      sets: () => executionsBelow(toolPid),
       onAbove: (pids) => {
         this.hasExceeded = true;
         signalEach(pids, 'SIGKILL');
       },
       onSample: (bytes) => {
         this.#peakBytes = Math.max(this.#peakBytes, bytes);
-        if (endsStalled && bytes > 0) this.#endIfStalled();
+        if (killsIfStalled && bytes > 0) this.#endIfStalled();
       },
     });
   }
@@ -77,7 +77,7 @@ export class TargetMemory {
    * The number of bytes by which a program must grow in `timeMs` to be on course to reach the limit
    * within GROWTH_MS_MAX.
    */
-  #growthIn(timeMs: number): number {
+  #requiredGrowthIn(timeMs: number): number {
     return (this.#limitBytes * timeMs) / GROWTH_MS_MAX;
   }
 
@@ -87,7 +87,9 @@ export class TargetMemory {
    * sample is taken some time before the execution is killed.
    */
   get hasGrown(): boolean {
-    return this.#hangMs < GROWTH_MS_MAX && this.#peakBytes >= this.#growthIn(this.#hangMs / 2);
+    return (
+      this.#hangMs < GROWTH_MS_MAX && this.#peakBytes >= this.#requiredGrowthIn(this.#hangMs / 2)
+    );
   }
 
   #endIfStalled(): void {
@@ -95,8 +97,8 @@ export class TargetMemory {
     const { atMs, bytes } = (this.#window ??= { ...now, bytes: 0 });
     if (now.atMs - atMs < Math.max(WINDOW_MS_MIN, this.#hangMs)) return;
     this.#window = now;
-    if (now.bytes - bytes >= this.#growthIn(now.atMs - atMs)) return;
+    if (now.bytes - bytes >= this.#requiredGrowthIn(now.atMs - atMs)) return;
     this.hasStalled = true;
-    signalEach(executionsBelow(this.#tool).flat(), 'SIGKILL');
+    signalEach(executionsBelow(this.#toolPid).flat(), 'SIGKILL');
   }
 }

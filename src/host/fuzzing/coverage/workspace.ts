@@ -21,8 +21,8 @@ import type {
   IsKnown,
   LocalFile,
   MeasuredFile,
-  Sanitized,
-  Unmeasured,
+  SanitizerCrashes,
+  MeasurementFailure,
 } from '../../../base/ports/children.ts';
 import { parseFeatures, type Measurement } from '../../../base/records/exploration/features.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
@@ -66,7 +66,8 @@ export interface WorkspaceOptions {
 const transfer = async ({ role, path }: Source, target: string): Promise<boolean> => {
   try {
     if (role === 'child') renameSync(path, target);
-    // Without COPYFILE_EXCL, Node truncates the new file, and ext4 then writes it to the disk at once.
+    // Without COPYFILE_EXCL, Node truncates the new file, and ext4 then writes it to the disk at
+    // once.
     else await copyFile(path, target, constants.COPYFILE_EXCL);
     return true;
   } catch (error) {
@@ -76,7 +77,7 @@ const transfer = async ({ role, path }: Source, target: string): Promise<boolean
   }
 };
 
-const listedIn = (list: Source['list']): Measurement => {
+const readListedFeatures = (list: Source['list']): Measurement => {
   const text = list === undefined ? null : unlessFailing(() => readFileSync(list, 'latin1'));
   return text === null ? { features: null } : parseFeatures(text);
 };
@@ -88,9 +89,9 @@ export class Workspace {
   readonly #options: WorkspaceOptions;
   readonly #showmap: Showmap | null;
   /** Diagnoses the inputs that crash. Null without a coverage build. */
-  readonly #crashes: BatchExaminer | null;
+  readonly #crashExaminer: BatchExaminer | null;
   /** Runs the sanitizer build on inputs that did not crash. Null without a coverage build. */
-  readonly #sanitized: BatchExaminer | null;
+  readonly #sanitizerExaminer: BatchExaminer | null;
   /** The files in `inputs/`, indexed by their number. */
   #files: MeasuredFile[] = [];
   /**
@@ -106,13 +107,14 @@ export class Workspace {
     this.#options = options;
     this.#showmap = coverage === null ? null : new Showmap(coverage, directory, mark);
     const onRefusal = (why: string): void => checks?.noteSanitizerRefusal(why);
-    this.#crashes =
+    this.#crashExaminer =
       coverage && new BatchExaminer(coverage, `${directory}/crashes`, mark, onRefusal);
-    this.#sanitized = coverage && new BatchExaminer(coverage, `${directory}/sanitized`, mark);
+    this.#sanitizerExaminer =
+      coverage && new BatchExaminer(coverage, `${directory}/sanitized`, mark);
   }
 
   /** Measures one batch of files. Call `clear` before measuring the next. */
-  async measure(sources: readonly Source[], isKnown: IsKnown): Promise<Batch | Unmeasured> {
+  async measure(sources: readonly Source[], isKnown: IsKnown): Promise<Batch | MeasurementFailure> {
     this.#isTidy = false;
     // Recreate the directory for each batch, because a cleaner of old temporary files may have
     // removed it.
@@ -124,20 +126,20 @@ export class Workspace {
     return { files: this.#files, skipped };
   }
 
-  async #run(showmap: Showmap): Promise<Unmeasured | null> {
+  async #run(showmap: Showmap): Promise<MeasurementFailure | null> {
     const failure =
       (await this.#runBatch(showmap)) ??
-      (await this.#runOthers(showmap)) ??
+      (await this.#measureEmptyAndLarge(showmap)) ??
       (await showmap.checkMemory(this.#files)) ??
       (await showmap.checkStatuses(this.#files));
     if (failure !== null) return failure;
     await this.#checkTarget(showmap);
-    return this.#crashes?.examine(this.#files) ?? null;
+    return this.#crashExaminer?.examine(this.#files) ?? null;
   }
 
   /** Runs the sanitizer build on files from the batch that was just measured. */
-  async sanitize(files: readonly LocalFile[]): Promise<Sanitized | Unmeasured> {
-    return (await this.#sanitized?.sanitize(files)) ?? new Map();
+  async sanitize(files: readonly LocalFile[]): Promise<SanitizerCrashes | MeasurementFailure> {
+    return (await this.#sanitizerExaminer?.sanitize(files)) ?? new Map();
   }
 
   /**
@@ -155,8 +157,8 @@ export class Workspace {
       const { name, role, suspected, isStored, variables } = source;
       const isInput = role === 'input';
       const path = `${this.#directory}/inputs/${files.length}`;
-      const isThere = await transfer(source, path);
-      const found = isThere
+      const wasTransferred = await transfer(source, path);
+      const found = wasTransferred
         ? (hashSmallFile(path, options) ?? (await hashFile(path, options)))
         : null;
       if (
@@ -164,7 +166,7 @@ export class Workspace {
         (isInput || !(seen.has(found.sha256) || isKnown(found.sha256)))
       ) {
         const { sha256: content, bytes } = found;
-        const listed = listedIn(this.#showmap === null ? source.list : undefined);
+        const listed = readListedFeatures(this.#showmap === null ? source.list : undefined);
         files.push({
           name,
           path,
@@ -179,7 +181,7 @@ export class Workspace {
         seen.add(content);
         continue;
       }
-      if (isThere) unlinkSync(path);
+      if (wasTransferred) unlinkSync(path);
       if (found?.kind === 'too-large' && !isInput) checks?.noteTooLarge(bytesMax);
       if (!isInput) skipped += 1;
     }
@@ -190,7 +192,7 @@ export class Workspace {
    * Measures the files that the batch mode of `afl-showmap` accepts. A hang counts only if it
    * happens twice, because a busy host may delay any input.
    */
-  async #runBatch(showmap: Showmap): Promise<Unmeasured | null> {
+  async #runBatch(showmap: Showmap): Promise<MeasurementFailure | null> {
     const files = this.#files;
     const numbers = [...files.keys()].filter((number) => fitsBatch(files[number]?.bytes ?? 0));
     if (numbers.length === 0) return null;
@@ -240,7 +242,7 @@ export class Workspace {
    * Individually measures the files that batch mode cannot handle: those that are too large or
    * empty.
    */
-  async #runOthers(showmap: Showmap): Promise<Unmeasured | null> {
+  async #measureEmptyAndLarge(showmap: Showmap): Promise<MeasurementFailure | null> {
     for (const file of this.#files.filter(({ bytes }) => !fitsBatch(bytes))) {
       const first = await showmap.measureAlone(file.path);
       const measured =
@@ -262,8 +264,8 @@ export class Workspace {
         if (bytes <= QUICK_REMOVAL_BYTES_MAX) unlinkSync(path);
         else await removeGradually(path);
       }
-      await this.#crashes?.clear();
-      await this.#sanitized?.clear();
+      await this.#crashExaminer?.clear();
+      await this.#sanitizerExaminer?.clear();
       return !this.#isStopped;
     } catch (error) {
       ignoreFailure(error);
@@ -274,7 +276,11 @@ export class Workspace {
   /** Aborts a running measurement, and makes all later ones fail. */
   async stop(): Promise<void> {
     this.#isStopped = true;
-    await Promise.all([this.#showmap?.close(), this.#crashes?.stop(), this.#sanitized?.stop()]);
+    await Promise.all([
+      this.#showmap?.close(),
+      this.#crashExaminer?.stop(),
+      this.#sanitizerExaminer?.stop(),
+    ]);
   }
 
   async remove(): Promise<void> {

@@ -8,10 +8,14 @@ import { removeGradually } from '../../fs/remove-gradually.ts';
 import type {
   LocalFile,
   MeasuredFile,
-  Sanitized,
-  Unmeasured,
+  SanitizerCrashes,
+  MeasurementFailure,
 } from '../../../base/ports/children.ts';
-import { familyOf, siteOf, type SanitizerCrash } from '../../../base/records/exploration/bugs.ts';
+import {
+  groupingKeyOf,
+  failedCheckLineOf,
+  type SanitizerCrash,
+} from '../../../base/records/exploration/bugs.ts';
 import { edgeOf } from '../../../base/records/exploration/features.ts';
 import { OUT_OF_MEMORY } from '../../../base/records/exploration/memory.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
@@ -28,7 +32,7 @@ import { handledElsewhere, ignoreFailure } from '../../../base/errors/expected-f
 const FLOOD = { afterMs: 30_000, crashes: 100 };
 
 /** The examined crashes of one bug with one signal. */
-interface Group {
+interface CrashGroup {
   readonly signal: string | undefined;
   count: number;
   /** The edges that at least one of the crashes reached. */
@@ -46,7 +50,7 @@ const needsExamining = ({ finding, suspected }: MeasuredFile): boolean =>
  * Orders files for examination: those with a new edge first, and otherwise by size, because the
  * smallest inputs are the ones stored for a bug.
  */
-const inOrder = (files: readonly MeasuredFile[]): MeasuredFile[] => {
+const sortForExamination = (files: readonly MeasuredFile[]): MeasuredFile[] => {
   const seen = new Set<number>();
   const [novel, others]: [MeasuredFile[], MeasuredFile[]] = [[], []];
   for (const file of files.toSorted((a, b) => a.bytes - b.bytes)) {
@@ -61,7 +65,11 @@ const inOrder = (files: readonly MeasuredFile[]): MeasuredFile[] => {
  * Whether the group is large enough, and the file similar enough to it, to assume the same bug. The
  * file must have the group's signal, reach all its common edges, and reach no edge new to it.
  */
-const explains = (group: Group, file: MeasuredFile, edges: ReadonlySet<number>): boolean =>
+const resemblesGroup = (
+  group: CrashGroup,
+  file: MeasuredFile,
+  edges: ReadonlySet<number>,
+): boolean =>
   group.count >= FLOOD.crashes &&
   group.signal === file.finding?.signal &&
   group.commonEdges.every((edge) => edges.has(edge)) &&
@@ -78,15 +86,15 @@ export const examineBatch = async (
   examiner: Pick<CrashExaminer, 'examine'>,
   now: () => number = () => performance.now(),
 ): Promise<void> => {
-  const floodFrom = now() + FLOOD.afterMs;
-  const groups = new Map<string, Group>();
-  for (const file of inOrder(files.filter(needsExamining))) {
+  const skippingFromMs = now() + FLOOD.afterMs;
+  const groups = new Map<string, CrashGroup>();
+  for (const file of sortForExamination(files.filter(needsExamining))) {
     await yieldIfDue();
     const edges = new Set(edgesOf(file));
     // A file that has crashed before is never skipped, because rerunning it is how the job learns
     // whether its bug has been fixed.
-    const isOptional = file.suspected === undefined && edges.size > 0 && now() >= floodFrom;
-    if (isOptional && [...groups.values()].some((group) => explains(group, file, edges))) {
+    const isOptional = file.suspected === undefined && edges.size > 0 && now() >= skippingFromMs;
+    if (isOptional && [...groups.values()].some((group) => resemblesGroup(group, file, edges))) {
       Object.assign(file, { examination: 'unexamined' });
       continue;
     }
@@ -109,7 +117,7 @@ export const examineBatch = async (
       continue;
     }
     const { signal } = file.finding;
-    const key = `${signal} ${familyOf(diagnosis)} ${siteOf(diagnosis)}`;
+    const key = `${signal} ${groupingKeyOf(diagnosis)} ${failedCheckLineOf(diagnosis)}`;
     const group = groups.get(key) ?? { signal, count: 0, anyEdges: edges, commonEdges: [...edges] };
     groups.set(key, group);
     group.count += 1;
@@ -138,7 +146,7 @@ export class BatchExaminer {
   }
 
   /** Diagnoses the crashing files. Returns null on success. Call `clear` before the next batch. */
-  async examine(files: readonly MeasuredFile[]): Promise<Unmeasured | null> {
+  async examine(files: readonly MeasuredFile[]): Promise<MeasurementFailure | null> {
     if (!files.some(needsExamining)) return null;
     return (this.#running = this.#run('a crash could not be run again', async (examiner) => {
       await examineBatch(files, examiner);
@@ -147,7 +155,7 @@ export class BatchExaminer {
   }
 
   /** Runs each file once with the sanitizer build. Call `clear` before the next batch. */
-  sanitize(files: readonly LocalFile[]): Promise<Sanitized | Unmeasured> {
+  sanitize(files: readonly LocalFile[]): Promise<SanitizerCrashes | MeasurementFailure> {
     return (this.#running = this.#run('the sanitizer build cannot be started', async (examiner) => {
       const crashes = new Map<string, SanitizerCrash>();
       for (const { path } of files) {
@@ -163,7 +171,7 @@ export class BatchExaminer {
   async #run<T>(
     failure: string,
     use: (examiner: CrashExaminer) => Promise<T>,
-  ): Promise<T | Unmeasured> {
+  ): Promise<T | MeasurementFailure> {
     const examiner = this.#newExaminer();
     try {
       return await use(examiner);

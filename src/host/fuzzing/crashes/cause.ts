@@ -4,8 +4,8 @@
  */
 import {
   FAILED_CHECK,
-  familyOf,
-  OVERFLOW,
+  groupingKeyOf,
+  STACK_OVERFLOW,
   UNCAUGHT,
   type CrashCause,
   type CrashFrame,
@@ -64,22 +64,22 @@ const ABORTS: readonly (readonly [RegExp, type: string, isCheck: boolean])[] = [
   [/(?:Fatal glibc error: malloc|: malloc\.c:\d+: ).*\n*$/, HEAP, false],
   [/Assertion (?:.* failed\.|failed: .*: \d+\))\n*$/, 'assertion-failure', true],
   [/terminate called |terminating (?:with|due to) uncaught /, UNCAUGHT, true],
-  [/has overflowed its stack\nfatal runtime error: .*\n*$/, OVERFLOW, false],
+  [/has overflowed its stack\nfatal runtime error: .*\n*$/, STACK_OVERFLOW, false],
 ];
 
 const causeWith = (type: string, frames: CrashFrame[], isCheck: boolean): CrashCause =>
   isCheck && frames.length > 0 ? { type, frames, isCheck } : { type, frames };
 
 /** Locates a crash by its stack. `isCheck` says whether it is a failed check (see `CHECKS`). */
-const causeAt = (type: string, stack: Stack, isCheck: boolean): CrashCause => {
-  const frames = type === OVERFLOW ? cycleFrames(stack) : topFrames(stack);
+const causeFromStack = (type: string, stack: Stack, isCheck: boolean): CrashCause => {
+  const frames = type === STACK_OVERFLOW ? cycleFrames(stack) : topFrames(stack);
   // After stack smashing, use only the top frame, because the return addresses of its callers may
   // have been overwritten.
   return causeWith(type, type === 'stack-smashing' ? frames.slice(0, 1) : frames, isCheck);
 };
 
 /** Locates a failed check by its stack, and by the `location` in its message if there is one. */
-const checkAt = (type: string, stack: Stack, location?: SourceLocation): CrashCause =>
+const failedCheckCause = (type: string, stack: Stack, location?: SourceLocation): CrashCause =>
   causeWith(type.slice(0, TYPE_CHARACTERS_MAX), checkFrames(stack, location), true);
 
 /**
@@ -87,21 +87,23 @@ const checkAt = (type: string, stack: Stack, location?: SourceLocation): CrashCa
  * precedence over the stack, because optimization cannot change it.
  */
 const classifyTermination = (ending: string, stack: Stack, messages: string): CrashCause => {
-  const known = ending === 'SIGABRT' ? ABORTS.find(([words]) => words.test(messages)) : undefined;
+  const runtimeAbort =
+    ending === 'SIGABRT' ? ABORTS.find(([words]) => words.test(messages)) : undefined;
   // True if the program ended itself, as opposed to faulting or being aborted by a runtime library.
   // Only then can its own last messages explain the crash.
-  const isOwnEnd = known === undefined && (CHECKS.has(ending) || ending.startsWith('exit-'));
-  const panic = isOwnEnd ? parsePanic(messages) : null;
-  if (panic !== null) return checkAt('panic', panic.stack, panic.location);
-  const [, type, isCheck] = known ?? [null, ending, CHECKS.has(ending)];
+  const isSelfTerminated =
+    runtimeAbort === undefined && (CHECKS.has(ending) || ending.startsWith('exit-'));
+  const panic = isSelfTerminated ? parsePanic(messages) : null;
+  if (panic !== null) return failedCheckCause('panic', panic.stack, panic.location);
+  const [, type, isCheck] = runtimeAbort ?? [null, ending, CHECKS.has(ending)];
   const exception = type === UNCAUGHT ? parseExceptionType(messages) : undefined;
-  if (exception !== undefined) return checkAt(`${type} ${exception}`, stack);
+  if (exception !== undefined) return failedCheckCause(`${type} ${exception}`, stack);
   const assertion = type === 'assertion-failure' ? parseAssertion(messages) : undefined;
-  if (assertion !== undefined) return checkAt(type, stack, assertion);
-  const location = isOwnEnd ? parseFailedCheck(messages, stack) : undefined;
-  if (location !== undefined) return checkAt(FAILED_CHECK, stack, location);
+  if (assertion !== undefined) return failedCheckCause(type, stack, assertion);
+  const location = isSelfTerminated ? parseFailedCheck(messages, stack) : undefined;
+  if (location !== undefined) return failedCheckCause(FAILED_CHECK, stack, location);
   if (stack.length === 0) return { type: ending, frames: [] };
-  return isCheck ? checkAt(type, stack) : causeAt(type, stack, false);
+  return isCheck ? failedCheckCause(type, stack) : causeFromStack(type, stack, false);
 };
 
 /**
@@ -118,9 +120,14 @@ const typeOf = (words: string): string =>
  * time, and a bug's identity must not depend on either.
  */
 const firstByName = (type: string, stacks: readonly { stack: Stack }[]): CrashCause => {
-  const causes = stacks.map(({ stack }) => causeAt(type, stack, false));
-  const placed = causes.filter(({ frames }) => frames.length > 0);
-  return placed.toSorted((a, b) => (familyOf(a) < familyOf(b) ? -1 : 1))[0] ?? { type, frames: [] };
+  const causes = stacks.map(({ stack }) => causeFromStack(type, stack, false));
+  const withFrames = causes.filter(({ frames }) => frames.length > 0);
+  return (
+    withFrames.toSorted((a, b) => (groupingKeyOf(a) < groupingKeyOf(b) ? -1 : 1))[0] ?? {
+      type,
+      frames: [],
+    }
+  );
 };
 
 export const classifyCrash = ({ report, messages, ending }: CrashEvidence): CrashCause => {
@@ -135,7 +142,11 @@ export const classifyCrash = ({ report, messages, ending }: CrashEvidence): Cras
   if (location !== undefined) {
     const [, file, line] = /^(.+?):(\d{1,9})(?::\d+)?$/.exec(location) ?? [];
     const type = typeOf(summary ?? 'undefined-behavior');
-    return checkAt(type, stack, file === undefined ? undefined : { file, line: Number(line) });
+    return failedCheckCause(
+      type,
+      stack,
+      file === undefined ? undefined : { file, line: Number(line) },
+    );
   }
   if (words.startsWith('detected memory leaks')) {
     const direct = stacks.filter(({ title }) => title.startsWith('Direct leak'));
@@ -144,5 +155,5 @@ export const classifyCrash = ({ report, messages, ending }: CrashEvidence): Cras
   const type = typeOf(summary ?? words);
   if (type === 'data-race') return firstByName(type, stacks.slice(0, 2));
   if (SIGNAL.test(type)) return classifyTermination(`SIG${type}`, stack, messages);
-  return causeAt(type, stack, CHECKS.has(type));
+  return causeFromStack(type, stack, CHECKS.has(type));
 };

@@ -5,7 +5,7 @@
  */
 import type { Child } from '../../process/child.ts';
 import { treeOf } from '../../process/process-tree.ts';
-import { OVERFLOW } from '../../../base/records/exploration/bugs.ts';
+import { STACK_OVERFLOW } from '../../../base/records/exploration/bugs.ts';
 import { THROWN } from './cause.ts';
 import { KILL_WAIT_MS, type Processes } from './processes.ts';
 import { loadModule } from './symbolizer.ts';
@@ -52,7 +52,7 @@ const OBJECT = /@object (thrown|rethrown) (\w+)$/;
  * Sets a breakpoint that runs `actions` and continues. The actions must not fail, because gdb would
  * then skip `continue`.
  */
-const atEach = (location: string, ...actions: string[]): string[] => [
+const breakpointCommands = (location: string, ...actions: string[]): string[] => [
   `break ${location}`,
   'commands',
   'silent',
@@ -73,12 +73,12 @@ const atEach = (location: string, ...actions: string[]): string[] => [
  */
 const PRINT_EACH_THROW = [
   ...['throw', 'rethrow'].flatMap((probe) =>
-    atEach(
+    breakpointCommands(
       `-probe-stap libstdcxx:${probe}`,
       String.raw`printf "@object ${probe}n %lx\n", $_probe_arg0`,
     ),
   ),
-  ...atEach(
+  ...breakpointCommands(
     '__cxa_throw',
     String.raw`echo ${THROW}\n`,
     `frame apply ${STACK_FRAMES_MAX} -q -s ${PRINT_FRAME}`,
@@ -124,9 +124,9 @@ const parseBacktrace = async (output: string, signal: string): Promise<Backtrace
     frames.push(`    #${frames.length} ${text} (${location || '<unknown module>'})\n`);
   }
   if (output.startsWith(THROW)) return { report: `${THROWN}\n${frames.join('')}`, ending: signal };
-  const [, fault, pointer] = /@fault (0x[\da-f]+) (0x[\da-f]+)/m.exec(output) ?? [];
-  const distance = Number(fault) - Number(pointer);
-  const isFull =
+  const [, fault, stackPointer] = /@fault (0x[\da-f]+) (0x[\da-f]+)/m.exec(output) ?? [];
+  const distance = Number(fault) - Number(stackPointer);
+  const isStackOverflow =
     signal === 'SIGSEGV' &&
     distance > -NEAR_STACK_BYTES.below &&
     distance < NEAR_STACK_BYTES.above &&
@@ -136,9 +136,9 @@ const parseBacktrace = async (output: string, signal: string): Promise<Backtrace
       ({ start, end, path }) =>
         path === '[stack]' && Number(fault) >= start && Number(fault) <= end + 4096,
     );
-  const where = fault !== undefined && /SEGV|BUS/.test(signal) ? ` at address ${fault}` : '';
-  const heading = `gdb: ${signal}${where}${isFull ? ` (${OVERFLOW})` : ''}\n`;
-  return { report: heading + frames.join(''), ending: isFull ? OVERFLOW : signal };
+  const addressText = fault !== undefined && /SEGV|BUS/.test(signal) ? ` at address ${fault}` : '';
+  const heading = `gdb: ${signal}${addressText}${isStackOverflow ? ` (${STACK_OVERFLOW})` : ''}\n`;
+  return { report: heading + frames.join(''), ending: isStackOverflow ? STACK_OVERFLOW : signal };
 };
 
 export class Debugger {
@@ -185,17 +185,17 @@ export class Debugger {
   async backtrace(
     signal: string,
     limitMs: number,
-    moment: CapturePoint,
+    capturePoint: CapturePoint,
   ): Promise<Backtrace | 'exited' | null> {
     const commands = [
       'handle all nostop noprint pass',
       ...(signal === 'SIGTRAP' ? [] : [`handle ${signal} stop print`]),
       'delete',
-      ...(moment === 'throw' ? PRINT_EACH_THROW : []),
+      ...(capturePoint === 'throw' ? PRINT_EACH_THROW : []),
       'run',
       'info proc mappings',
       String.raw`printf "@fault 0x%lx 0x%lx\n", $_siginfo._sifields._sigfault.si_addr, $sp`,
-      ...(moment === 'signal' ? PRINT_STACK : []),
+      ...(capturePoint === 'signal' ? PRINT_STACK : []),
       'kill',
       String.raw`echo ${DONE}\n`,
     ];

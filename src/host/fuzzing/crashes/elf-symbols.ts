@@ -39,23 +39,29 @@ const symbolsIn = async (file: FileHandle): Promise<ElfSymbols | null> => {
     (await file.read(Buffer.alloc(Math.min(length, size)), { position: at })).buffer;
   const header = await read(0, 64);
   if (header.toString('latin1', 0, MAGIC.length) !== MAGIC) return null;
-  const rows = async (at: number, countAt: number, rowBytes: number): Promise<Buffer[]> =>
+  const readHeaderTable = async (
+    at: number,
+    countAt: number,
+    rowBytes: number,
+  ): Promise<Buffer[]> =>
     rowsOf(await read(numberAt(header, at), header.readUInt16LE(countAt) * rowBytes), rowBytes);
-  const first = (await rows(32, 56, SEGMENT_BYTES)).find((row) => row.readUInt32LE() === PT_LOAD);
-  const sections = await rows(40, 60, SECTION_BYTES);
+  const firstSegment = (await readHeaderTable(32, 56, SEGMENT_BYTES)).find(
+    (row) => row.readUInt32LE() === PT_LOAD,
+  );
+  const sections = await readHeaderTable(40, 60, SECTION_BYTES);
   const table =
     sections.find((row) => row.readUInt32LE(4) === SHT_SYMTAB) ??
     sections.find((row) => row.readUInt32LE(4) === SHT_DYNSYM);
-  const content = async (row?: Buffer): Promise<Buffer> =>
+  const readSection = async (row?: Buffer): Promise<Buffer> =>
     row === undefined ? Buffer.alloc(0) : read(numberAt(row, 24), numberAt(row, 32));
-  const symbols = await content(table);
-  const names = await content(table && sections[table.readUInt32LE(40)]);
+  const symbols = await readSection(table);
+  const names = await readSection(table && sections[table.readUInt32LE(40)]);
   return {
-    base: first === undefined ? 0 : numberAt(first, 16) - numberAt(first, 8),
+    base: firstSegment === undefined ? 0 : numberAt(firstSegment, 16) - numberAt(firstSegment, 8),
     nameAt: (address) => {
       for (let at = 0; at + SYMBOL_BYTES <= symbols.length; at += SYMBOL_BYTES) {
-        const inside = address - numberAt(symbols, at + 8);
-        if (inside < 0 || inside >= numberAt(symbols, at + 16)) continue;
+        const offsetInSymbol = address - numberAt(symbols, at + 8);
+        if (offsetInSymbol < 0 || offsetInSymbol >= numberAt(symbols, at + 16)) continue;
         if ((symbols.readUInt8(at + 4) & 0xf) !== STT_FUNC) continue;
         const start = symbols.readUInt32LE(at);
         return names.toString('utf8', start, names.indexOf(0, start)).replace(/@.*/, '');

@@ -8,7 +8,7 @@ import { OUT_OF_MEMORY } from '../../../base/records/exploration/memory.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { messageOf } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
-import { locateHere } from '../../process/locate-program.ts';
+import { locateInOwnPath } from '../../process/locate-program.ts';
 import { classifyCrash, isRethrown, LEAK, THROWN, type CrashEvidence } from './cause.ts';
 import { withFormerVariables } from './former-variables.ts';
 import { memoryReport } from './out-of-memory.ts';
@@ -52,7 +52,7 @@ type BuildKind = 'sanitizer' | 'coverage';
  * The outcome of one rerun. It is 'inconclusive' if the build could not start, ran out of time, or
  * has a sanitizer that does not work on this host.
  */
-type Attempt = Crash | 'no-crash' | 'inconclusive';
+type RerunOutcome = Crash | 'no-crash' | 'inconclusive';
 
 /**
  * Formats the end of the program's stderr, followed by the report, as text that is safe to print on
@@ -83,13 +83,13 @@ export class CrashExaminer {
   readonly #directory: string;
   readonly #processes: Processes;
   readonly #symbolizer: Symbolizer;
-  readonly #hasDebugger = locateHere('gdb').file !== null;
+  readonly #hasDebugger = locateInOwnPath('gdb').file !== null;
   /** The environment variables for the current examination. */
   #variables: CoverageBuild['variables'];
   /** Caches one `TargetRunner` for each combination of build and environment variables. */
   readonly #targets = new Map<string, TargetRunner>();
   readonly #onRefusal: ((why: string) => void) | undefined;
-  #reports = 0;
+  #reportCount = 0;
 
   /**
    * Reports are written to `directory` and left there. Call `close` when done. If `onRefusal` is
@@ -121,11 +121,15 @@ export class CrashExaminer {
   }
 
   /**
-   * Runs the input, unless `first` supplies a finished run, and decides whether it crashed. If no
-   * sanitizer printed a stack, tries to get one from gdb.
+   * Runs the input, unless `existingRun` supplies a finished run, and decides whether it crashed.
+   * If no sanitizer printed a stack, tries to get one from gdb.
    */
-  async #crashOf(target: TargetRunner, path: string, first?: TargetRun): Promise<Attempt> {
-    let run = first ?? (await target.run(path));
+  async #crashOf(
+    target: TargetRunner,
+    path: string,
+    existingRun?: TargetRun,
+  ): Promise<RerunOutcome> {
+    let run = existingRun ?? (await target.run(path));
     // Retry if the stack is empty, which happens if the signal arrives while ASan is recording the
     // stack of an allocation.
     for (
@@ -160,7 +164,7 @@ export class CrashExaminer {
     return crash;
   }
 
-  async #try(kind: BuildKind, path: string): Promise<Attempt> {
+  async #rerun(kind: BuildKind, path: string): Promise<RerunOutcome> {
     try {
       return await this.#crashOf(this.#target(kind), path);
     } catch (error) {
@@ -187,7 +191,7 @@ export class CrashExaminer {
 
   #diagnose(evidence: Crash, kind: BuildKind): DiagnosedCrash {
     const text = Buffer.from(reportText(evidence));
-    const path = `${this.#directory}/report-${this.#reports++}`;
+    const path = `${this.#directory}/report-${this.#reportCount++}`;
     if (text.length > 0) writeFileSync(path, text);
     const report = { path, content: hash('sha256', text), bytes: text.length };
     const diagnosis: CrashDiagnosis = {
@@ -207,10 +211,10 @@ export class CrashExaminer {
    */
   async examine(path: string, former?: readonly string[]): Promise<CrashExamination> {
     const { variables } = withFormerVariables(this.#build, former);
-    const first = await this.#examineUnder(variables, path);
+    const first = await this.#examineWithVariables(variables, path);
     const isFinal = first.examined !== null || first.isInDoubt;
     if (isFinal || isDeepStrictEqual(variables, this.#build.variables)) return first;
-    return this.#examineUnder(this.#build.variables, path);
+    return this.#examineWithVariables(this.#build.variables, path);
   }
 
   /**
@@ -230,16 +234,16 @@ export class CrashExaminer {
     return this.#diagnose(await this.#evidenceOf(crash, 'sanitizer', path), 'sanitizer');
   }
 
-  async #examineUnder(
+  async #examineWithVariables(
     variables: CoverageBuild['variables'],
     path: string,
   ): Promise<CrashExamination> {
     this.#variables = variables;
     const all: BuildKind[] =
       this.#build.sanitizerArgv === undefined ? ['coverage'] : ['sanitizer', 'coverage'];
-    const answering = new Set(all);
-    const examined = await this.#examineWith(answering, path);
-    const inconclusive = all.filter((kind) => !answering.has(kind));
+    const conclusiveBuilds = new Set(all);
+    const examined = await this.#examineWithBuilds(conclusiveBuilds, path);
+    const inconclusive = all.filter((kind) => !conclusiveBuilds.has(kind));
     const isInDoubt =
       examined === null
         ? inconclusive.length > 0
@@ -251,12 +255,12 @@ export class CrashExaminer {
    * Runs the input with each build in `builds` until one yields a diagnosis. A build whose run is
    * inconclusive is removed from `builds`.
    */
-  async #examineWith(builds: Set<BuildKind>, path: string): Promise<DiagnosedCrash | null> {
-    let weak: DiagnosedCrash | null = null;
+  async #examineWithBuilds(builds: Set<BuildKind>, path: string): Promise<DiagnosedCrash | null> {
+    let fallback: DiagnosedCrash | null = null;
     let sanitizerAboveLimit: DiagnosedCrash | null = null;
-    for (let tries = 0; tries < TRIES && weak === null; tries++)
+    for (let tries = 0; tries < TRIES && fallback === null; tries++)
       for (const kind of builds) {
-        const crash = await this.#try(kind, path);
+        const crash = await this.#rerun(kind, path);
         if (crash === 'inconclusive') builds.delete(kind);
         if (typeof crash === 'string') continue;
         const examined = this.#diagnose(await this.#evidenceOf(crash, kind, path), kind);
@@ -274,9 +278,10 @@ export class CrashExaminer {
         // fallback, because the other build may give a better diagnosis. In particular, a leak in
         // the sanitizer build must not hide a crash of the coverage build.
         if (type !== LEAK && frames.length > 0) return examined;
-        if (weak === null || (weak.diagnosis.type === LEAK && type !== LEAK)) weak = examined;
+        if (fallback === null || (fallback.diagnosis.type === LEAK && type !== LEAK))
+          fallback = examined;
       }
-    return weak;
+    return fallback;
   }
 
   async close(): Promise<void> {

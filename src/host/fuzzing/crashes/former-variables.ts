@@ -10,7 +10,7 @@ import type { CoverageBuild } from '../../../base/records/exploration/options.ts
  * Dynamic loader variables. Their current values take precedence, because a new build may need
  * different libraries.
  */
-const OF_LOADER = /^(?:LD_LIBRARY_PATH|LD_PRELOAD|AFL_PRELOAD)=/;
+const LOADER_VARIABLE = /^(?:LD_LIBRARY_PATH|LD_PRELOAD|AFL_PRELOAD)=/;
 /**
  * Matches sanitizer options that name a file. A sanitizer aborts at startup if that file is
  * missing.
@@ -28,20 +28,25 @@ export const withFormerVariables = (
   former: readonly string[] | undefined,
 ): CoverageBuild => {
   if (former === undefined) return build;
-  const { variables: present = [], directory = '.' } = build;
+  const { variables: currentVariables = [], directory = '.' } = build;
   // If a stored option names a file that no longer exists, it is replaced by the current value of
   // that option, or dropped if there is none.
-  const presentOption = (variable: string, option: string): string => {
-    const now = present.find((each) => nameOf(each) === nameOf(variable));
-    return now?.match(NAMED_FILE)?.findLast((each) => nameOf(each) === nameOf(option)) ?? '';
+  const currentOption = (variable: string, option: string): string => {
+    const currentVariable = currentVariables.find((each) => nameOf(each) === nameOf(variable));
+    return (
+      currentVariable?.match(NAMED_FILE)?.findLast((each) => nameOf(each) === nameOf(option)) ?? ''
+    );
   };
   const withExistingFiles = (variable: string): string =>
     variable.replaceAll(NAMED_FILE, (option, ...[first, second, third]: (string | undefined)[]) =>
       existsSync(resolve(directory, first ?? second ?? third ?? ''))
         ? option
-        : presentOption(variable, option),
+        : currentOption(variable, option),
     );
-  const all = [...former.map(withExistingFiles), ...present.filter((each) => OF_LOADER.test(each))];
+  const all = [
+    ...former.map(withExistingFiles),
+    ...currentVariables.filter((each) => LOADER_VARIABLE.test(each)),
+  ];
   const byName = new Map(all.map((variable) => [nameOf(variable), variable]));
   return { ...build, variables: [...byName.values()].toSorted() };
 };

@@ -26,7 +26,7 @@ export const HINTS = {
  * Matches a race report that may concern an AFL++ coverage counter, which is one byte of a global
  * array.
  */
-const ON_COUNTER = / of size 1 at [^]*Location is global/;
+const RACE_ON_COUNTER = / of size 1 at [^]*Location is global/;
 /**
  * Matches the source paths of Rust libraries. Their frames do not identify a bug, because many
  * callers can fail the same check there.
@@ -47,7 +47,7 @@ export const hintOf = (
   report: string,
   traits: ReadonlySet<Trait>,
 ): string | undefined => {
-  if (type === 'data-race' && traits.has('counters') && ON_COUNTER.test(report))
+  if (type === 'data-race' && traits.has('counters') && RACE_ON_COUNTER.test(report))
     return HINTS.counters;
   const top = frames.find(({ file = '' }) => !DEPENDENCY.test(file));
   if (top === undefined && type !== 'panic')
@@ -59,7 +59,7 @@ export const hintOf = (
   // When the optimizer merges several calls into one, LLVM gives it no line number, and gcc gives
   // it the line of one of them.
   if (top.line === undefined) return isCheck === true ? HINTS.merged : HINTS.noLines;
-  const isByStack =
+  const isLocatedOnlyByStack =
     isCheck === true && type !== 'panic' && type !== FAILED_CHECK && !NAMES_LOCATION.test(report);
-  return isByStack && traits.has('mergesCalls') ? HINTS.merged : undefined;
+  return isLocatedOnlyByStack && traits.has('mergesCalls') ? HINTS.merged : undefined;
 };

@@ -63,7 +63,7 @@ const OMITTED_OPTION_PATTERN = new RegExp(
 
 const CHUNK_BYTES = 1024 * 1024;
 /** Chunks overlap by this much, so that a string that crosses a boundary is still found. */
-const SIGN_BYTES_MAX = 1024;
+const CHUNK_OVERLAP_BYTES = 1024;
 const traitsByVersion = new Map<string, ReadonlySet<Trait>>();
 
 /**
@@ -72,19 +72,19 @@ const traitsByVersion = new Map<string, ReadonlySet<Trait>>();
  */
 const GCC_OPTIMIZES = / -O(?:[2-9sz]|fast)\b/;
 /** Matches the options of gcc's own runtime libraries, which say nothing about the user's code. */
-const OF_GCC_LIBRARY = / -fbuilding-libgcc| -fno-builtin -fno-exceptions/;
+const GCC_LIBRARY_OPTIONS = / -fbuilding-libgcc| -fno-builtin -fno-exceptions/;
 
 const mergesCalls = (chunk: Buffer): boolean => {
   for (let at = chunk.indexOf('GNU C'); at >= 0; at = chunk.indexOf('GNU C', at + 1)) {
     const options = chunk.toString('latin1', at, chunk.indexOf(0, at));
-    if (GCC_OPTIMIZES.test(options) && !OF_GCC_LIBRARY.test(options)) return true;
+    if (GCC_OPTIMIZES.test(options) && !GCC_LIBRARY_OPTIONS.test(options)) return true;
   }
   return false;
 };
 
-const scan = (path: Buffer): Set<Trait> => {
+const scanForTraits = (path: Buffer): Set<Trait> => {
   const traits = new Set<Trait>();
-  const buffer = Buffer.alloc(CHUNK_BYTES + SIGN_BYTES_MAX);
+  const buffer = Buffer.alloc(CHUNK_BYTES + CHUNK_OVERLAP_BYTES);
   return withFileSync(path, 'r', (descriptor) => {
     for (let at = 0, count; (count = readSync(descriptor, buffer, { position: at })) > 0;) {
       const chunk = buffer.subarray(0, count);
@@ -106,7 +106,7 @@ const traitsOf = (program: string): ReadonlySet<Trait> =>
     const found = statSync(bytesOfText(program), { bigint: true });
     const version = `${program} ${versionKey(found)}`;
     if (found.isFile() && !traitsByVersion.has(version))
-      traitsByVersion.set(version, scan(bytesOfText(program)));
+      traitsByVersion.set(version, scanForTraits(bytesOfText(program)));
     return traitsByVersion.get(version) ?? new Set();
   }) ?? new Set();
 
@@ -174,7 +174,7 @@ export const shellWord = (text: string): string => {
   return replaceRawBytes(visible, (byte) => printed([byte]));
 };
 
-export const assignments = (variables: Readonly<Record<string, string>>): string[] =>
+export const formatAssignments = (variables: Readonly<Record<string, string>>): string[] =>
   Object.entries(variables).map(([name, value]) => `${name}=${shellWord(value)}`);
 
 /** Formats the shell command. `input` is the input's path, already quoted. */
@@ -227,7 +227,7 @@ export const reproducingCommand = (
     ...(build.directory === undefined ? [] : [`cd ${shellWord(build.directory)}`]),
     `f=$(mktemp -d)/${shellWord(inputName)}`,
     `cat ${stored} >"$f"`,
-    [...assignments(shownVariables(invocation)), ...limit, command].join(' '),
+    [...formatAssignments(shownVariables(invocation)), ...limit, command].join(' '),
   ];
   return `(${steps.join(' && ')})`;
 };

@@ -30,7 +30,7 @@ const PANIC_START = /(?=thread '[^'\n]*' (?:\(\d+\) )?panicked at )/;
  * Matches secondary panics, which the standard library or an `unwrap` raises as a result of an
  * earlier one.
  */
-const CONSEQUENCE =
+const SECONDARY_PANIC =
   /function that cannot unwind|destructor during cleanup|Any \{ \.\. \}|PoisonError|JoinError/;
 
 const threadOf = (panic = ''): string => panic.slice(0, panic.indexOf(' panicked at '));
@@ -38,7 +38,7 @@ const threadOf = (panic = ''): string => panic.slice(0, panic.indexOf(' panicked
 /**
  * Finds the panic that caused the crash. Only the first thread to panic is considered, because the
  * others usually fail as a result. Of that thread's panics, the last one that does not match
- * `CONSEQUENCE` is used, because the program may have caught the earlier ones.
+ * `SECONDARY_PANIC` is used, because the program may have caught the earlier ones.
  */
 export const parsePanic = (
   messages: string,
@@ -48,7 +48,7 @@ export const parsePanic = (
     .filter((text) => threadOf(text) === threadOf(all[0]))
     .map((text) => text.split('\nstack backtrace:\n'));
   const [message, backtrace = ''] =
-    panics.findLast(([text = '']) => !CONSEQUENCE.test(text)) ?? panics[0] ?? [];
+    panics.findLast(([text = '']) => !SECONDARY_PANIC.test(text)) ?? panics[0] ?? [];
   return message === undefined
     ? null
     : { location: locationOf(PANIC.exec(message)), stack: parseRustStack(backtrace) };
@@ -98,12 +98,12 @@ export const parseFailedCheck = (messages: string, stack: Stack): SourceLocation
   const last = lastLineOf(messages);
   const location = locationOf(SOURCE_LOCATION.exec(last));
   if (location === undefined || INPUT_FILE.test(location.file)) return undefined;
-  const inFile = stack.filter(({ file }) => isSameSourceFile(file, location.file));
+  const framesInFile = stack.filter(({ file }) => isSameSourceFile(file, location.file));
   // The last line may mention a location for any reason. Trust it if the stack confirms it.
   // Otherwise the line must read like a failure, and a stack with source files must include its
   // file.
-  if (inFile.some(({ line }) => line === location.line)) return location;
-  const isContradicted = inFile.length === 0 && topFrames(stack)[0]?.file !== undefined;
+  if (framesInFile.some(({ line }) => line === location.line)) return location;
+  const isContradicted = framesInFile.length === 0 && topFrames(stack)[0]?.file !== undefined;
   const words = last.replace(location.file, '').toLowerCase();
   return !isContradicted && FAILURE.test(words) && !HARMLESS.test(words) ? location : undefined;
 };
@@ -113,6 +113,6 @@ const EXCEPTION =
   /terminate called after throwing an instance of '(.+)'$|uncaught exception of type (.+?)(?:: |$)/m;
 
 export const parseExceptionType = (messages: string): string | undefined => {
-  const [, ofGnu, name = ofGnu] = EXCEPTION.exec(messages) ?? [];
+  const [, gnuName, name = gnuName] = EXCEPTION.exec(messages) ?? [];
   return name && printable(name);
 };

@@ -42,7 +42,7 @@ export type Minimized =
   | { readonly outcome: 'impossible'; readonly reason: string };
 
 /** Calls `use` with a signal that aborts when `outer` does, or after `limitMs`. */
-const within = async <T>(
+const withTimeLimit = async <T>(
   limitMs: number,
   outer: AbortSignal,
   use: (stop: AbortSignal) => Promise<T>,
@@ -89,7 +89,7 @@ class Minimizer {
   /** The smallest input that has reproduced the bug. */
   best: Uint8Array | null = null;
   /** The crash that the last candidate caused, or null if it did not crash. */
-  #seen: CrashCause | null = null;
+  #lastCrash: CrashCause | null = null;
   #bug: CrashCause;
   readonly #options: MinimizeOptions;
   readonly #processes = new Processes();
@@ -116,7 +116,7 @@ class Minimizer {
     writeFileSync(path, input);
     const { diagnosis } = (await this.#examiner.examine(path)).examined ?? {};
     if (diagnosis?.report !== undefined) await rm(diagnosis.report.path);
-    this.#seen = diagnosis ?? null;
+    this.#lastCrash = diagnosis ?? null;
     // The first rerun may diagnose the stored bug more precisely. Compare later candidates with
     // that diagnosis.
     if (diagnosis !== undefined && this.best === null && isRefinedBy(this.#bug, diagnosis))
@@ -131,36 +131,42 @@ class Minimizer {
    * `START_TRIES` times. Returns the outcomes that did not match the bug.
    */
   async reproduce(input: Uint8Array): Promise<(CrashCause | null)[]> {
-    const others: (CrashCause | null)[] = [];
-    while (others.length < START_TRIES && !others.includes(null) && !(await this.offer(input)))
-      others.push(this.#seen);
-    return others;
+    const mismatches: (CrashCause | null)[] = [];
+    while (
+      mismatches.length < START_TRIES &&
+      !mismatches.includes(null) &&
+      !(await this.offer(input))
+    )
+      mismatches.push(this.#lastCrash);
+    return mismatches;
   }
 
   /** Returns true if afl-tmin has removed all that it could, and the bug is still the same. */
   async #tryTmin(start: Uint8Array): Promise<boolean> {
     const { build, directory, limitMs } = this.#options;
     const run = (isExact: boolean): ReturnType<typeof runTmin> =>
-      within(limitMs * TMIN_SHARE, this.#stop, (stop) =>
+      withTimeLimit(limitMs * TMIN_SHARE, this.#stop, (stop) =>
         runTmin(start, { build, directory: `${directory}/tmin`, isExact, stop }),
       );
-    const any = await run(false);
-    if (any === null) return false;
-    if (await this.offer(any.bytes)) return any.sawCrash && any.isFinished;
-    const exact = any.sawCrash ? await run(true) : null;
+    const loose = await run(false);
+    if (loose === null) return false;
+    if (await this.offer(loose.bytes)) return loose.sawCrash && loose.isFinished;
+    const exact = loose.sawCrash ? await run(true) : null;
     if (exact !== null) await this.offer(exact.bytes);
     return false;
   }
 
-  async run(starts: readonly Uint8Array[]): Promise<Minimized> {
+  async run(startingInputs: readonly Uint8Array[]): Promise<Minimized> {
     const stop = this.#stop;
     if (stop.aborted) return { outcome: 'unfinished', best: null };
     const end = (): void => this.#processes.stop();
     stop.addEventListener('abort', end);
     try {
       let runs: (CrashCause | null)[] = [];
-      for (const start of starts) if (this.best === null) runs = await this.reproduce(start);
-      if (this.best === null) return { outcome: 'impossible', reason: reasonOf(runs) };
+      for (const start of startingInputs)
+        if (this.best === null) runs = await this.reproduce(start);
+      if (this.best === null)
+        return { outcome: 'impossible', reason: describeFailureToReproduce(runs) };
       const isMinimal = this.#options.hasTmin && (await this.#tryTmin(this.best));
       if (!isMinimal) await removeBlocks(this.best, (input) => this.offer(input), stop);
     } catch (error) {
@@ -179,7 +185,7 @@ class Minimizer {
  * was rebuilt or the crash depends on the host or on chance. These causes cannot be distinguished,
  * so the message mentions both.
  */
-const reasonOf = (runs: readonly (CrashCause | null)[]): string => {
+const describeFailureToReproduce = (runs: readonly (CrashCause | null)[]): string => {
   const titles = [...new Set(runs.map((run) => (run === null ? 'no crash' : bugTitleOf(run))))];
   if (titles.length > 1)
     return `the crash varies between runs of the same input (observed: ${titles.join(', ')}); try again`;
@@ -189,14 +195,14 @@ const reasonOf = (runs: readonly (CrashCause | null)[]): string => {
 };
 
 /**
- * Minimizes the first input in `starts` that reproduces the bug on this host. Throws if a build
- * cannot be started.
+ * Minimizes the first input in `startingInputs` that reproduces the bug on this host. Throws if a
+ * build cannot be started.
  */
 export const minimize = (
   bug: CrashCause,
-  starts: readonly Uint8Array[],
+  startingInputs: readonly Uint8Array[],
   options: MinimizeOptions,
 ): Promise<Minimized> =>
-  within(options.limitMs, options.interrupted, (stop) =>
-    new Minimizer(bug, options, stop).run(starts),
+  withTimeLimit(options.limitMs, options.interrupted, (stop) =>
+    new Minimizer(bug, options, stop).run(startingInputs),
   );

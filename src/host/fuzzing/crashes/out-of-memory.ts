@@ -28,25 +28,25 @@ export const limitMemory = (
   wantsStack: boolean,
 ): (() => boolean) => {
   if (limitBytes === undefined) return () => false;
-  let isAbove = false;
+  let hasExceeded = false;
   // The baseline for measuring growth: the first memory sample after the signal was sent. The
   // sample before it may be too low, because this process can be descheduled between sampling and
   // signalling, while the program keeps growing.
-  let firstBytes: number | null = null;
+  let baselineBytes: number | null = null;
   const stop = watchMemory({
     limitBytes,
     sets: () => [processes()],
     onAbove: (pids, bytes) => {
-      const isGrowing = bytes > (firstBytes ?? bytes) + GROWTH_AFTER_SIGNAL * limitBytes;
+      const isGrowing = bytes > (baselineBytes ?? bytes) + GROWTH_AFTER_SIGNAL * limitBytes;
       if (!wantsStack || pids.length > 1 || isGrowing) signalEach(pids, 'SIGKILL');
-      else if (!isAbove) signalEach(pids, STACK_SIGNAL);
-      if (isAbove) firstBytes ??= bytes;
-      isAbove = true;
+      else if (!hasExceeded) signalEach(pids, STACK_SIGNAL);
+      if (hasExceeded) baselineBytes ??= bytes;
+      hasExceeded = true;
     },
   });
   return () => {
     stop();
-    return isAbove;
+    return hasExceeded;
   };
 };
 

@@ -45,19 +45,19 @@ const probe = async (build: CoverageBuild, directory: string): Promise<string | 
 
 /**
  * Adds a sanitizer build to `coverage`. If the user gave it no arguments, it gets those of
- * `coverageLine`, the coverage build's original command line. `coverage.argv` is not always
+ * `coverageCommand`, the coverage build's original command line. `coverage.argv` is not always
  * suitable for this, because for a libFuzzer harness it includes a file argument even with --stdin.
  * Throws E_USAGE.
  */
 export const withSanitizerBuild = async (
   coverage: CoverageBuild,
   [program = '', ...words]: readonly string[],
-  coverageLine: readonly string[] = coverage.argv,
+  coverageCommand: readonly string[] = coverage.argv,
 ): Promise<CoverageBuild> => {
   const found = await locateBuild(program, words);
   if ('refusal' in found) return refuse(found.refusal);
-  const own = withAbsoluteFileArguments(
-    words.length > 0 ? words : withoutWrappers(coverageLine).slice(1),
+  const resolvedWords = withAbsoluteFileArguments(
+    words.length > 0 ? words : withoutWrappers(coverageCommand).slice(1),
   );
   // The constant 'kept inputs' serves as a version tag. Older releases did not run corpus inputs
   // through the sanitizer build. The tag makes the digest differ from theirs, so resuming one of
@@ -65,7 +65,7 @@ export const withSanitizerBuild = async (
   const parts = ['kept inputs', coverage.digest, found.sha256, portableWords(words)];
   const build = {
     ...coverage,
-    sanitizerArgv: [found.file, ...own],
+    sanitizerArgv: [found.file, ...resolvedWords],
     digest: hash('sha256', JSON.stringify(parts)),
   };
   const why = await withScratch((directory) => probe(build, directory));

@@ -19,7 +19,7 @@ interface Options {
 
 const HALT = 'halt_on_error=1';
 /** The options that are specific to each variable, as opposed to `sharedOptions`. */
-const OWN: Readonly<Record<string, Options>> = {
+const OPTIONS_BY_VARIABLE: Readonly<Record<string, Options>> = {
   // As in AFL++, leak detection in an ASan build is off unless the user enables it.
   ASAN_OPTIONS: { defaults: ['detect_leaks=0', 'detect_odr_violation=0'], required: [HALT] },
   LSAN_OPTIONS: { defaults: ['print_suppressions=0'] },
@@ -30,7 +30,7 @@ const OWN: Readonly<Record<string, Options>> = {
 };
 
 /** Options that make the sanitizer intercept fatal signals (1) or leave them alone (0). */
-const handlers = (value: 0 | 1): string[] =>
+const signalHandlerOptions = (value: 0 | 1): string[] =>
   ['segv', 'sigbus', 'abort', 'sigfpe', 'sigill'].map((name) => `handle_${name}=${value}`);
 
 /**
@@ -46,7 +46,7 @@ const FAST = ['symbolize=0', 'malloc_context_size=2'];
 /** Options for complete, symbolized stacks. */
 const STACKS = ['symbolize=1', 'malloc_context_size=30', 'fast_unwind_on_malloc=0'];
 /** Options that fix the format of a report, so that it can be parsed. */
-const READABLE = [
+const PARSEABLE = [
   'print_summary=1',
   'color=never',
   'stack_trace_format=DEFAULT',
@@ -58,17 +58,20 @@ const UBSAN_REPORT = ['print_stacktrace=1', 'report_error_type=1'];
 const isNamedIn = (text: string, option: string): boolean =>
   text.split(/[\s,:]/).some((word) => word.startsWith(option.replace(/=.*/, '=')));
 
-const sharedOptions = (typed: string, purpose: Purpose): Required<Options> => {
-  const defaults = ['allocator_may_return_null=1', ...(purpose === 'measure' ? handlers(0) : [])];
+const sharedOptions = (userOptions: string, purpose: Purpose): Required<Options> => {
+  const defaults = [
+    'allocator_may_return_null=1',
+    ...(purpose === 'measure' ? signalHandlerOptions(0) : []),
+  ];
   // Suppressions match function names, so they need symbolize=1, but afl-fuzz refuses to start
   // unless the options contain "symbolize=0". Passing both works, because the sanitizer uses the
   // last value.
-  const measuring = isNamedIn(typed, 'suppressions=') ? [...FAST, ...STACKS] : FAST;
-  const reporting = [...STACKS, ...READABLE, ...handlers(1)];
+  const measuring = isNamedIn(userOptions, 'suppressions=') ? [...FAST, ...STACKS] : FAST;
+  const reporting = [...STACKS, ...PARSEABLE, ...signalHandlerOptions(1)];
   return {
     // Omit a default that the user has set in any variable, because a default in a later variable
     // would override the user's value in an earlier one.
-    defaults: defaults.filter((option) => !isNamedIn(typed, option)),
+    defaults: defaults.filter((option) => !isNamedIn(userOptions, option)),
     required: [...FATAL, ...(purpose === 'measure' ? measuring : reporting)],
   };
 };
@@ -83,10 +86,10 @@ export const sanitizerVariables = (
   environment: Environment,
   purpose: Purpose,
 ): Record<string, string> => {
-  const typed = Object.keys(OWN).map((name) => environment[name] ?? '');
-  const shared = sharedOptions(typed.join(':'), purpose);
+  const userOptions = Object.keys(OPTIONS_BY_VARIABLE).map((name) => environment[name] ?? '');
+  const shared = sharedOptions(userOptions.join(':'), purpose);
   return Object.fromEntries(
-    Object.entries(OWN).map(([name, { defaults = [], required = [] }]) => {
+    Object.entries(OPTIONS_BY_VARIABLE).map(([name, { defaults = [], required = [] }]) => {
       const more = name === 'UBSAN_OPTIONS' && purpose === 'report' ? UBSAN_REPORT : [];
       const before = [...shared.defaults, ...defaults, environment[name] ?? ''];
       const after = [...shared.required, ...required, ...more];
@@ -97,8 +100,8 @@ export const sanitizerVariables = (
 
 /** Whether the user has enabled leak detection for an ASan build. */
 export const asksForLeaks = (environment: Environment): boolean => {
-  const typed = ['ASAN', 'LSAN', 'UBSAN'].map((name) => environment[`${name}_OPTIONS`] ?? '');
-  const last = typed
+  const userOptions = ['ASAN', 'LSAN', 'UBSAN'].map((name) => environment[`${name}_OPTIONS`] ?? '');
+  const last = userOptions
     .join(':')
     .split(/[\s,:]/)
     .findLast((word) => word.startsWith('detect_leaks='));
@@ -110,7 +113,7 @@ export const asksForLeaks = (environment: Environment): boolean => {
  * may be able to read the stored values.
  */
 export const AFFECTS_CRASHES = new Set([
-  ...Object.keys(OWN),
+  ...Object.keys(OPTIONS_BY_VARIABLE),
   'AFL_CRASH_EXITCODE',
   'AFL_PRELOAD',
   'LD_LIBRARY_PATH',

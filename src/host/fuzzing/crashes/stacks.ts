@@ -39,8 +39,8 @@ const RUST_FRAME = /^ +\d+: (.+)(?:\n +at (.+?):(\d{1,9})(?::\d+)?$)?/gm;
 const frameOf = (text: string): StackFrame => {
   const [, name = '', module, offset = ''] = IN_MODULE.exec(text) ?? [];
   if (module !== undefined) return { name, module, offset };
-  const [, inside = '', file, line] = IN_FILE[0]?.exec(text) ?? IN_FILE[1]?.exec(text) ?? [];
-  return file === undefined ? { name: '' } : { name: inside, file, line: Number(line) };
+  const [, functionName = '', file, line] = IN_FILE[0]?.exec(text) ?? IN_FILE[1]?.exec(text) ?? [];
+  return file === undefined ? { name: '' } : { name: functionName, file, line: Number(line) };
 };
 
 /**
@@ -152,22 +152,23 @@ const isRuntime = ({ name, file, module }: StackFrame): boolean => {
   return isRuntimeModule(module) || RESERVED_NAME.test(name) || ENTRY_NAME.test(name);
 };
 
-const isLost = ({ name, module }: StackFrame): boolean => name === '' && module === undefined;
+const isUnknownFrame = ({ name, module }: StackFrame): boolean =>
+  name === '' && module === undefined;
 
 /** Removes the frames of runtime libraries, sanitizers and the fuzzing driver. */
 const usersFrames = (whole: Stack): Stack => {
   // Truncate the stack at an unknown frame. It indicates an overwritten return address, beyond
   // which the frames depend on the input.
-  const lost = whole.findIndex((frame, at) => at > 0 && isLost(frame));
+  const firstUnknown = whole.findIndex((frame, at) => at > 0 && isUnknownFrame(frame));
   const stack = whole
-    .slice(0, lost < 0 ? undefined : lost)
+    .slice(0, firstUnknown < 0 ? undefined : firstUnknown)
     .map((frame) => ({ ...frame, name: plainName(frame.name) }));
   // When the runtime is linked into the program, its internal functions cannot be recognized by
   // name. So find the outermost entry point, such as malloc, among the top frames that share a
   // module, and skip it together with everything that it called.
-  const foreign = stack.findIndex(({ module }) => module !== stack[0]?.module);
+  const firstInOtherModule = stack.findIndex(({ module }) => module !== stack[0]?.module);
   const entry = stack
-    .slice(0, foreign < 0 ? undefined : foreign)
+    .slice(0, firstInOtherModule < 0 ? undefined : firstInOtherModule)
     .findLastIndex(({ name, module }) => module !== undefined && ENTRY_NAME.test(name));
   // An unnamed last frame that calls __libc_start_main is the program's _start.
   const isStart = (at: number): boolean =>
@@ -213,8 +214,8 @@ export const topFrames = (stack: Stack): CrashFrame[] => innermost(framesOf(stac
  * Compares only base names, because a message may contain either the path given to the compiler or
  * just the file name.
  */
-export const isSameSourceFile = (ofFrame: string | undefined, ofMessage: string): boolean =>
-  ofFrame !== undefined && basename(ofFrame) === basename(ofMessage);
+export const isSameSourceFile = (framePath: string | undefined, messagePath: string): boolean =>
+  framePath !== undefined && basename(framePath) === basename(messagePath);
 
 /**
  * Returns the frame at a failed check's location, followed by its callers. Frames nearer the top of
@@ -228,14 +229,14 @@ const fromLocation = (
   // If the message gives no function name, use the file's path instead. An absolute path is cut to
   // its last two components, which distinguish `a/mod.rs` from `b/mod.rs` but usually exclude the
   // build directory.
-  const ofFile = file.startsWith('/') ? file.split('/').slice(-2).join('/') : file;
-  const own = storedFrame({ name: (name && plainName(name)) || ofFile, file, line });
+  const shortPath = file.startsWith('/') ? file.split('/').slice(-2).join('/') : file;
+  const locationFrame = storedFrame({ name: (name && plainName(name)) || shortPath, file, line });
   const match =
     frames.find((frame) => isSameSourceFile(frame.file, file) && frame.line === line) ??
-    frames.find((frame) => frame.function === own.function);
+    frames.find((frame) => frame.function === locationFrame.function);
   if (match !== undefined)
-    return [{ ...own, ...match, line }, ...frames.slice(frames.indexOf(match) + 1)];
-  return [own, ...withoutHelpers(frames)];
+    return [{ ...locationFrame, ...match, line }, ...frames.slice(frames.indexOf(match) + 1)];
+  return [locationFrame, ...withoutHelpers(frames)];
 };
 
 /** Drops the top frames that only report a fatal error, unless no other frame would remain. */
@@ -252,8 +253,8 @@ export const checkFrames = (stack: Stack, location: SourceLocation | undefined):
   const isOnlyLocation = location?.file.endsWith('.rs') === true && frames[0]?.line === undefined;
   if (location === undefined || (RUNTIME_FILE.test(location.file) && !isOnlyLocation))
     return innermost(withoutHelpers(frames));
-  const placed = fromLocation(frames, location);
-  return innermost(location.hasCondition === true ? placed : withoutHelpers(placed));
+  const locatedFrames = fromLocation(frames, location);
+  return innermost(location.hasCondition === true ? locatedFrames : withoutHelpers(locatedFrames));
 };
 
 /**
@@ -279,6 +280,6 @@ export const cycleFrames = (stack: Stack): CrashFrame[] => {
   const turnsOf = (frame: CrashFrame): number => calls.get(frame.function)?.length ?? 0;
   // Subtract one, because the stack may end partway through an iteration.
   const turns = Math.max(...cycle.map(turnsOf)) - 1;
-  const central = cycle.filter((frame) => turnsOf(frame) >= turns);
-  return cycle.length <= FRAMES_MAX ? cycle : innermost([...central, ...cycle]);
+  const inEveryTurn = cycle.filter((frame) => turnsOf(frame) >= turns);
+  return cycle.length <= FRAMES_MAX ? cycle : innermost([...inEveryTurn, ...cycle]);
 };

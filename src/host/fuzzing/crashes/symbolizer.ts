@@ -6,7 +6,7 @@
 import { readdirSync } from 'node:fs';
 import { delimiter, normalize } from 'node:path';
 import { cachedStatus, versionKey } from '../../fs/file-stamp.ts';
-import { locateHere } from '../../process/locate-program.ts';
+import { locateInOwnPath } from '../../process/locate-program.ts';
 import { demangle, readElfSymbols, type ElfSymbols } from './elf-symbols.ts';
 import { KILL_WAIT_MS, type Processes } from './processes.ts';
 import { isRuntimeModule } from './stacks.ts';
@@ -21,7 +21,7 @@ const ANY_FRAME = /^( +#)(\d+)(?= 0x)/;
  * The symbolizer's timeout, which allows for reading the debug information of a very large program
  * from a slow disk.
  */
-const TOOL_MS = 120_000;
+const SYMBOLIZER_TIMEOUT_MS = 120_000;
 const USUAL_DIRECTORIES = ['/usr/local/bin', '/usr/bin'];
 const LLVM = /llvm-symbolizer[^/]*$/;
 
@@ -58,12 +58,12 @@ const toolsIn = (directory: string): string[] =>
 /** Lists the available symbolizers in order of preference. */
 export const findSymbolizers = (
   { PATH = '', ASAN_SYMBOLIZER_PATH = '' } = process.env,
-  usual = USUAL_DIRECTORIES,
+  usualDirectories = USUAL_DIRECTORIES,
 ): string[] => {
-  const found = [...PATH.split(delimiter), ...usual].flatMap(toolsIn);
+  const found = [...PATH.split(delimiter), ...usualDirectories].flatMap(toolsIn);
   const llvm = found.filter((path) => LLVM.test(path));
   const tools = new Set([ASAN_SYMBOLIZER_PATH, ...llvm, ...found]);
-  return [...tools].filter((path) => path !== '' && locateHere(path).file !== null);
+  return [...tools].filter((path) => path !== '' && locateInOwnPath(path).file !== null);
 };
 
 /**
@@ -107,7 +107,7 @@ export class Symbolizer {
       let output = '';
       child.process.stdout?.setEncoding('utf8').on('data', (text: string) => (output += text));
       child.process.stdin?.end(`${offsets.join('\n')}\n`);
-      child.setDeadline(TOOL_MS, KILL_WAIT_MS);
+      child.setDeadline(SYMBOLIZER_TIMEOUT_MS, KILL_WAIT_MS);
       const { status } = await child.ended;
       this.#processes.throwIfStopped();
       const answers = output.split(/^(?=0x[\da-f]+$)/m);
@@ -116,15 +116,18 @@ export class Symbolizer {
     return null;
   }
 
-  async #lookUp(path: string, all: ReadonlySet<string>): Promise<Module['locations'] | undefined> {
+  async #lookUp(
+    path: string,
+    wantedOffsets: ReadonlySet<string>,
+  ): Promise<Module['locations'] | undefined> {
     const module = await loadModule(path);
     if (module === null) return undefined;
-    const offsets = [...all].filter((offset) => !module.locations.has(offset));
+    const offsets = [...wantedOffsets].filter((offset) => !module.locations.has(offset));
     // Skip runtime libraries: only some hosts have their debug information, and it is slow to read.
-    const isAsked = offsets.length > 0 && !isRuntimeModule(path);
-    const answers = isAsked ? await this.#runSymbolizer(path, offsets) : null;
+    const needsSymbolizer = offsets.length > 0 && !isRuntimeModule(path);
+    const answers = needsSymbolizer ? await this.#runSymbolizer(path, offsets) : null;
     // Do not cache the result after a tool failure, which may be transient.
-    const isCacheable = !isAsked || answers !== null || this.#tools?.length === 0;
+    const isCacheable = !needsSymbolizer || answers !== null || this.#tools?.length === 0;
     const locations = isCacheable ? module.locations : new Map(module.locations);
     for (const [at, offset] of offsets.entries()) {
       const symbol = module.symbols?.nameAt(Number(offset)) ?? '';

@@ -27,7 +27,7 @@ import { treeOf } from '../../process/process-tree.ts';
 import { createPrivateDirectory } from '../../workers/host-resources.ts';
 import { HEADING } from './cause.ts';
 import { Debugger, type Backtrace, type CapturePoint } from './debugger.ts';
-import { assignments, commandLine, invocationOf, shellWord } from './invocation.ts';
+import { formatAssignments, commandLine, invocationOf, shellWord } from './invocation.ts';
 import type { Invocation } from './invocation.ts';
 import { limitMemory, STACK_SIGNAL } from './out-of-memory.ts';
 import { KILL_WAIT_MS, type Processes } from './processes.ts';
@@ -82,7 +82,7 @@ export interface TargetRun {
   readonly exceededMemory: boolean;
 }
 
-const shortLines = (bytes: Buffer): string =>
+const truncateLines = (bytes: Buffer): string =>
   bytes
     .toString()
     .split('\n')
@@ -108,7 +108,7 @@ export class TargetRunner {
   readonly #build: CoverageBuild;
   readonly #directory: string;
   /** The user's working directory. */
-  readonly #source: string;
+  readonly #userDirectory: string;
   readonly #processes: Processes;
   readonly #limitMs: number;
   /**
@@ -129,24 +129,24 @@ export class TargetRunner {
     this.invocation = invocationOf(build, isOfSanitizerBuild);
     this.#build = build;
     this.#directory = directory;
-    this.#source = build.directory ?? workingDirectory();
+    this.#userDirectory = build.directory ?? workingDirectory();
     this.#processes = processes;
     const options = Object.entries(sanitizerVariables(this.invocation.variables, 'report'));
-    const needsNames = options.some(([, text]) => /(?:^|[\s,:])suppressions=/.test(text));
-    const limitMs = START_MS + SLOWDOWN * build.hangMs + (needsNames ? SYMBOLS_MS : 0);
+    const needsSymbols = options.some(([, text]) => /(?:^|[\s,:])suppressions=/.test(text));
+    const limitMs = START_MS + SLOWDOWN * build.hangMs + (needsSymbols ? SYMBOLS_MS : 0);
     this.#limitMs = Math.min(TIMER_MS_MAX, limitMs);
     createPrivateDirectory(directory);
     // Sanitizer options allow single or double quotes but no escapes, so a path that contains both
     // cannot be quoted.
     if (directory.includes('"') && directory.includes("'"))
       this.#descriptor = openSync(directory, 'r');
-    const named =
+    const quotablePath =
       this.#descriptor === null ? directory : `/proc/${process.pid}/fd/${this.#descriptor}`;
-    const quote = named.includes('"') ? "'" : '"';
+    const quote = quotablePath.includes('"') ? "'" : '"';
     const ours = [
-      `symbolize=${Number(needsNames)}`,
+      `symbolize=${Number(needsSymbols)}`,
       `stack_trace_format="${RAW_FORMAT}"`,
-      `log_path=${quote}${named}/logs/log${quote}`,
+      `log_path=${quote}${quotablePath}/logs/log${quote}`,
     ].join(':');
     const variables = {
       RUST_BACKTRACE: '1',
@@ -158,11 +158,11 @@ export class TargetRunner {
       'ulimit -c 0',
       // The CPU limit ends an infinite loop even if the master has been killed.
       `ulimit -t ${Math.ceil((2 * limitMs * availableParallelism()) / 1000)} 2>/dev/null`,
-      `cd ${shellWord(targetDirectory(directory, this.#source))} || exit 127`,
+      `cd ${shellWord(targetDirectory(directory, this.#userDirectory))} || exit 127`,
       // Unset the inherited variables that affect crashes, so that only the values recorded for
       // this build or crash apply.
       `unset ${[...AFFECTS_CRASHES].filter((name) => name !== 'LD_LIBRARY_PATH').join(' ')}`,
-      `export ${assignments(variables).join(' ')}`,
+      `export ${formatAssignments(variables).join(' ')}`,
       `exec </dev/null >/dev/null ${commandLine(this.invocation, input)}`,
     ];
     writeFileSync(`${directory}/start.sh`, bytesOfText(`${script.join('\n')}\n`));
@@ -177,7 +177,7 @@ export class TargetRunner {
       await removeGradually(subdirectory);
       createPrivateDirectory(subdirectory);
     }
-    await clearTargetDirectory(this.#directory, this.#source);
+    await clearTargetDirectory(this.#directory, this.#userDirectory);
     const copy = `${this.#directory}/input/${this.invocation.inputName}`;
     await copyFile(inputPath, copy);
     await chmod(copy, 0o600);
@@ -193,22 +193,22 @@ export class TargetRunner {
       // Truncate long lines first. A panic may print the whole input on one line, which must not
       // push the preceding location out of the buffer.
       if (tail.length > MESSAGES_BYTES_MAX)
-        tail = Buffer.from(shortLines(tail)).subarray(-MESSAGES_BYTES_MAX);
+        tail = Buffer.from(truncateLines(tail)).subarray(-MESSAGES_BYTES_MAX);
       return null;
     };
     const words = ['/bin/sh', `${this.#directory}/start.sh`];
     const child = this.#processes.start(words, ['ignore', 'ignore', pipe.hold()]);
     pipe.listen();
     child.setDeadline(this.#limitMs, KILL_WAIT_MS);
-    const hasRuntime = this.invocation.sanitizers.length > 0;
+    const hasSanitizer = this.invocation.sanitizers.length > 0;
     const processes = (): number[] => (child.isRunning ? treeOf(child.process.pid as number) : []);
-    const endWatch = limitMemory(this.#build, processes, hasRuntime);
+    const stopMemoryWatch = limitMemory(this.#build, processes, hasSanitizer);
     const { status, signal, startError, timedOut } = await child.ended;
-    const exceededMemory = endWatch();
+    const exceededMemory = stopMemoryWatch();
     if (pipe.finish() === 'held') this.#closePipe();
     this.#processes.throwIfStopped();
     if (startError !== null) throw startError;
-    const messages = shortLines(tail).replaceAll(SIGNAL_NOTICE, '');
+    const messages = truncateLines(tail).replaceAll(SIGNAL_NOTICE, '');
     const [refusal] =
       (isStartFailureStatus(status) && SHELL_ERROR.exec(messages)) ||
       ((isStartFailureStatus(status) || status === 1) && LOADER_ERROR.exec(messages)) ||
@@ -216,19 +216,21 @@ export class TargetRunner {
     if (refusal !== undefined) throw new Error(refusal.trim());
     const logs = `${this.#directory}/logs`;
     const texts = readdirSync(logs).map((name) =>
-      shortLines(readHead(`${logs}/${name}`, LOG_BYTES_MAX)),
+      truncateLines(readHead(`${logs}/${name}`, LOG_BYTES_MAX)),
     );
     const log = texts.find((text) => HEADING.test(text)) ?? texts[0] ?? '';
-    // A report on standard error counts only if the program has a sanitizer and has failed. Otherwise
-    // the program may merely have echoed its input.
-    const isTrusted = hasRuntime && status !== 0 && !timedOut;
-    const found = takeReport(log, isTrusted ? messages : '');
+    // A report on standard error counts only if the program has a sanitizer and has failed.
+    // Otherwise the program may merely have echoed its input.
+    const stderrMayHoldReport = hasSanitizer && status !== 0 && !timedOut;
+    const found = takeReport(log, stderrMayHoldReport ? messages : '');
     const hasReport = HEADING.test(found.report);
     return {
       ending: timedOut ? null : (signal ?? `exit-${status}`),
-      report: hasReport ? found.report.replaceAll(RELATIVE_MODULE, () => `${this.#source}/`) : '',
-      messages: isTrusted ? found.messages : messages,
-      fault: (isTrusted && !hasReport && findSanitizerFailure(log + messages)) || null,
+      report: hasReport
+        ? found.report.replaceAll(RELATIVE_MODULE, () => `${this.#userDirectory}/`)
+        : '',
+      messages: stderrMayHoldReport ? found.messages : messages,
+      fault: (stderrMayHoldReport && !hasReport && findSanitizerFailure(log + messages)) || null,
       exceededMemory,
     };
   }
@@ -241,7 +243,7 @@ export class TargetRunner {
   async backtrace(
     inputPath: string,
     signal?: string,
-    moment: CapturePoint = 'signal',
+    capturePoint: CapturePoint = 'signal',
   ): Promise<Backtrace | 'exited' | null> {
     await this.#prepare(inputPath);
     if (this.#debugger?.isRunning !== true) {
@@ -249,12 +251,12 @@ export class TargetRunner {
       this.#debugger = new Debugger(this.#processes, this.invocation.program, script);
     }
     const session = this.#debugger;
-    const endWatch = limitMemory(this.#build, () => session.processes, signal === undefined);
+    const stopMemoryWatch = limitMemory(this.#build, () => session.processes, signal === undefined);
     const backtrace = await session
-      .backtrace(signal ?? STACK_SIGNAL, this.#limitMs, moment)
-      .finally(endWatch);
+      .backtrace(signal ?? STACK_SIGNAL, this.#limitMs, capturePoint)
+      .finally(stopMemoryWatch);
     this.#processes.throwIfStopped();
-    return signal === undefined && !endWatch() ? null : backtrace;
+    return signal === undefined && !stopMemoryWatch() ? null : backtrace;
   }
 
   #closePipe(): void {
@@ -265,7 +267,7 @@ export class TargetRunner {
   async close(): Promise<void> {
     this.#closePipe();
     await this.#debugger?.close();
-    returnMovedFiles(this.#directory, this.#source);
+    returnMovedFiles(this.#directory, this.#userDirectory);
     if (this.#descriptor !== null) closeSync(this.#descriptor);
     this.#descriptor = null;
   }

@@ -47,8 +47,8 @@ export interface Proposal {
 const wordsOf = ({ build, directory, isExact }: TminOptions, harness: Harness): string[] => {
   const { program, words, readsFile, inputName } = invocationOf(build, false);
   const stored = (build.variables ?? []).map((text) => text.split(/=(.*)/s));
-  const user = Object.fromEntries(stored) as NodeJS.ProcessEnv;
-  const options = Object.entries(sanitizerVariables(user, 'measure'));
+  const userVariables = Object.fromEntries(stored) as NodeJS.ProcessEnv;
+  const options = Object.entries(sanitizerVariables(userVariables, 'measure'));
   const file = readsFile ? ['-f', `${directory}/current/${inputName}`] : [];
   // A libFuzzer harness runs under AFL++'s driver, which normally runs many inputs per process. The
   // argument `-1` limits it to one, so that no crash depends on an earlier input.

@@ -20,7 +20,7 @@ const hashOf = ({ name }: Named): number => {
  * Suggests the `--makes` template that would produce `file` from `input`. Returns null if the file
  * is not named after the input.
  */
-const declarationOf = (file: string, input: string): string | null => {
+const suggestMakesTemplate = (file: string, input: string): string | null => {
   if (dirname(file) !== dirname(input)) return null;
   const leaf = basename(file);
   // `part` is the text to find in the file's name. `atStart` is the placeholder to use if the name
@@ -59,7 +59,7 @@ export class FirstListing {
     // Prefer the shortest template: `a_2_out` more likely comes from the input `a_2` than from `a`.
     const [declaration = null] = later
       .filter((input) => known.has(hashOf(input)))
-      .flatMap(({ name }) => declarationOf(first.name, name) ?? [])
+      .flatMap(({ name }) => suggestMakesTemplate(first.name, name) ?? [])
       .toSorted((a, b) => a.length - b.length);
     return { first: first.name, count: appeared.length, declaration };
   }

@@ -30,11 +30,11 @@ import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 /** The number of consecutive polls that list a directory after it has changed. */
 const LISTINGS_AFTER_CHANGE = 4;
 /** Even an unchanged directory is listed again after this many polls. */
-const LISTING_EVERY = 60;
+const RELIST_EVERY_POLLS = 60;
 /** A poll yields to the event loop after visiting this many directories. */
 const DIRECTORIES_PER_TURN = 16;
 /** The names of temporary files of editors, copy programs and fuzzers. */
-const UNFINISHED = /^\.|^#.*#$|~$|\.(tmp|part|partial|swp|crdownload)$|^README\.txt$/;
+const TEMPORARY_NAME = /^\.|^#.*#$|~$|\.(tmp|part|partial|swp|crdownload)$|^README\.txt$/;
 const AFL_NAME = /^id:([0-9]{6,9})[,:]/;
 /** The fingerprint of an absent file. */
 const GONE = 'gone';
@@ -119,9 +119,9 @@ export class InputCursor {
   /** The state of each directory, by its path relative to `root`. */
   private readonly known = new Map<string, DirectoryState>();
   /** The directories that could not be listed in the last poll. */
-  private readonly closed = new Set<string>();
+  private readonly unlistable = new Set<string>();
   /** This master's share of the inputs in the last poll, as `rank/size`. */
-  private share = '';
+  private shareKey = '';
   private reported = new Rechecks<SettledEntry>();
   /** The directories that were skipped because they belong to other jobs. */
   readonly jobDirectories = new Set<string>();
@@ -149,13 +149,13 @@ export class InputCursor {
    * If the share has changed, the scan starts over.
    */
   async poll(share: Share): Promise<SettledEntry[]> {
-    const named = `${share.rank}/${share.size}`;
-    if (named !== this.share) {
+    const shareKey = `${share.rank}/${share.size}`;
+    if (shareKey !== this.shareKey) {
       this.known.clear();
-      this.closed.clear();
+      this.unlistable.clear();
       this.reported = new Rechecks();
     }
-    this.share = named;
+    this.shareKey = shareKey;
     await Promise.all(
       this.reported.due().map((entry) => this.confirm({ ...entry, isRewritten: true })),
     );
@@ -208,15 +208,15 @@ export class InputCursor {
     const { name } = at;
     try {
       const known = await this.visit(at, share, found);
-      this.closed.delete(name);
+      this.unlistable.delete(name);
       return known;
     } catch (error) {
       ignoreFailure(error);
       if (name === '') throw storeError('list', this.root, error);
       const errno = errnoOf(error) ?? 'unknown';
-      if (!this.closed.has(name) && rankOfName(name, share.size) === share.rank)
+      if (!this.unlistable.has(name) && rankOfName(name, share.size) === share.rank)
         found.push({ ...walkEntry(at, 'closed'), fingerprint: '', errno });
-      this.closed.add(name);
+      this.unlistable.add(name);
       return null;
     }
   }
@@ -237,7 +237,7 @@ export class InputCursor {
     // Reset the state if the directory is new or was replaced. A restarted AFL++ instance numbers
     // its queue from zero again.
     if (known === undefined || known.identity !== identity) {
-      known = { ...fresh(), identity };
+      known = { ...initialDirectoryState(), identity };
       this.known.set(at.name, known);
     }
     const stamp = versionKey(status);
@@ -251,7 +251,7 @@ export class InputCursor {
       // Also check the elapsed time, because change notifications can trigger several polls in
       // quick succession.
       nowMs - known.changedAtMs < LISTINGS_AFTER_CHANGE * this.settleMs ||
-      known.polls % LISTING_EVERY === 0;
+      known.polls % RELIST_EVERY_POLLS === 0;
     if (isDue) await this.list(at, known, share);
     await this.settle(at.path, known, found);
     return known;
@@ -275,7 +275,7 @@ export class InputCursor {
     const isFuzzer = names.has('queue') && AFL_MARKS.some((mark) => names.has(mark));
     const directories: WalkDirectory[] = [];
     for (const { name, leaf, path, entry } of entries) {
-      if (UNFINISHED.test(leaf)) {
+      if (TEMPORARY_NAME.test(leaf)) {
         if (!isFuzzer && !leaf.startsWith('.')) this.unfinished ??= name;
         continue;
       }
@@ -284,7 +284,7 @@ export class InputCursor {
         continue;
       }
       if (isFuzzer || known.seen.has(leaf) || known.waiting.has(leaf)) continue;
-      if (numberOf(leaf) <= known.highest) continue;
+      if (queueNumberOf(leaf) <= known.highest) continue;
       if (rankOfName(name, share.size) !== share.rank) continue;
       const file = walkEntry({ name, path }, kindOf(entry));
       known.waiting.set(
@@ -329,7 +329,7 @@ export class InputCursor {
   }
 }
 
-const fresh = (): Omit<DirectoryState, 'identity'> => ({
+const initialDirectoryState = (): Omit<DirectoryState, 'identity'> => ({
   stamp: '',
   polls: 0,
   unchangedPolls: 0,
@@ -343,9 +343,9 @@ const fresh = (): Omit<DirectoryState, 'identity'> => ({
 });
 
 /** The number in the name of an AFL++ queue entry, or Infinity for other names. */
-const numberOf = (leaf: string): number => {
-  const named = AFL_NAME.exec(leaf);
-  return named === null ? Infinity : Number(named[1]);
+const queueNumberOf = (leaf: string): number => {
+  const match = AFL_NAME.exec(leaf);
+  return match === null ? Infinity : Number(match[1]);
 };
 
 /**
@@ -355,9 +355,9 @@ const numberOf = (leaf: string): number => {
  */
 const compact = (known: DirectoryState): void => {
   let lowest = Infinity;
-  for (const leaf of known.waiting.keys()) lowest = Math.min(lowest, numberOf(leaf));
+  for (const leaf of known.waiting.keys()) lowest = Math.min(lowest, queueNumberOf(leaf));
   for (const leaf of known.seen) {
-    const number = numberOf(leaf);
+    const number = queueNumberOf(leaf);
     if (number === Infinity || number >= lowest) continue;
     known.seen.delete(leaf);
     known.highest = Math.max(known.highest, number);

@@ -45,8 +45,8 @@ export interface DirectoryListing {
   readonly jobDirectories: string[];
 }
 
-const OWN_NAME = /^\.flockstep/;
-const OUTPUT_PARTS: ReadonlySet<string> = new Set([outputLayout.results, outputLayout.files]);
+const FLOCKSTEP_NAME = /^\.flockstep/;
+const RESULT_DIRECTORIES: ReadonlySet<string> = new Set([outputLayout.results, outputLayout.files]);
 
 /** Device and inode, which identify a directory under any path. Null if stat fails. */
 const identityOf = (path: string): string | null => {
@@ -66,9 +66,9 @@ export const outsideOwnDirectories = (
   own.delete(null);
   // Recognize the result subdirectories by name rather than by inode. They may not exist yet when
   // the filter is created, and a stat at that point would make an NFS client cache them as missing.
-  const isPart = (path: string): boolean =>
-    OUTPUT_PARTS.has(basename(path)) && identityOf(dirname(path)) === outputIdentity;
-  return (path) => !own.has(identityOf(path)) && !isPart(path);
+  const isResultDirectory = (path: string): boolean =>
+    RESULT_DIRECTORIES.has(basename(path)) && identityOf(dirname(path)) === outputIdentity;
+  return (path) => !own.has(identityOf(path)) && !isResultDirectory(path);
 };
 
 export const checkInputDirectory = (path: string): void => {
@@ -114,7 +114,7 @@ export const listInputs = async (
   const entries = await walkTree(root, {
     admit: (name, leaf, isDirectory) => {
       if (leaf.startsWith('.')) {
-        if (!OWN_NAME.test(leaf)) hidden += 1;
+        if (!FLOCKSTEP_NAME.test(leaf)) hidden += 1;
         return false;
       }
       return selection.admits(name, isDirectory) && (!isDirectory || mayEnter(`${root}/${name}`));

@@ -34,7 +34,7 @@ export interface IdentifiedContent
  */
 export const isOncePerContent = (name: string): boolean => isQueueEntry(baseName(name));
 
-interface Placement {
+interface InputDetails {
   /** True if the content was copied into the job's input store. */
   readonly stored: boolean;
   readonly numbering?: Numbering | undefined;
@@ -44,7 +44,7 @@ interface Placement {
 export const foundInput = (
   name: string,
   { sha256, bytes, modifiedNs, inode, unhashed, isFinished }: Omit<IdentifiedContent, 'kind'>,
-  { stored, numbering, origin }: Placement,
+  { stored, numbering, origin }: InputDetails,
 ): FoundInput => ({
   name,
   id: sha256,

@@ -39,7 +39,7 @@ export class FileClocks {
    */
   waitMs(status: Pick<FileStatus, 'device' | 'changedNs'>): number {
     const { device, changedNs } = status;
-    const seenMs = this.note(status);
+    const seenMs = this.observeTimestamp(status);
     const nowMs =
       device === this.measuredDevice ? seenMs : Math.max(seenMs, Date.now() - LAG_MS_MAX);
     const tickMs = changedNs % 1_000_000_000n === 0n ? COARSE_TICK_MS : FINE_TICK_MS;
@@ -47,7 +47,10 @@ export class FileClocks {
   }
 
   /** Records a timestamp, and returns a lower bound on the device's current time. */
-  private note({ device, changedNs }: Pick<FileStatus, 'device' | 'changedNs'>): number {
+  private observeTimestamp({
+    device,
+    changedNs,
+  }: Pick<FileStatus, 'device' | 'changedNs'>): number {
     const elapsedMs = performance.now();
     const earlierMs = this.offsetsMs.get(device) ?? -Infinity;
     const changedMs = millisecondsOf(changedNs);

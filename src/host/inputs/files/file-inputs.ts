@@ -21,7 +21,7 @@ import type {
   AppearedFiles,
   FoundInput,
   OpenedContent,
-  OpenedItem,
+  ItemToOpen,
   ScanEntry,
   ScanShare,
 } from '../../../base/ports/inputs.ts';
@@ -78,13 +78,13 @@ const NAMES_PER_TURN = 512;
 const NAMES_PER_READ = 32;
 const DIRECTORIES_SHOWN = 3;
 
-interface Listed extends DirectoryListing {
+interface CombinedListing extends DirectoryListing {
   /** The entries that remain after removing outputs declared by `--makes`. */
   readonly inputs: readonly ListedInput[];
   readonly selection: InputSelection;
 }
 
-interface PlacedInput {
+interface NumberedInput {
   readonly input: ListedInput;
   readonly numbering: Numbering;
 }
@@ -115,8 +115,8 @@ export class Inputs {
   /** The names of the rejected inputs that this master has already reported. */
   private readonly refused = new Set<string>();
   private firstListing: FirstListing | undefined;
-  private hasRemarked = false;
-  private hasRemarkedUnfinished = false;
+  private hasReportedSkipped = false;
+  private hasReportedTemporary = false;
 
   constructor(options: InputsOptions, store: InputStore) {
     this.options = options;
@@ -179,7 +179,7 @@ export class Inputs {
    * Finds the item's file, in the job's input store or in its original place, and verifies its
    * content.
    */
-  async open(item: OpenedItem): Promise<OpenedContent> {
+  async open(item: ItemToOpen): Promise<OpenedContent> {
     const { id, name, stored, origin } = item;
     if (name === null || stored === true) return this.store.open(id, name);
     if (origin !== undefined) return this.openByOrigin(item, name, origin);
@@ -194,7 +194,7 @@ export class Inputs {
   }
 
   private async openByOrigin(
-    item: OpenedItem,
+    item: ItemToOpen,
     name: string,
     origin: string,
   ): Promise<OpenedContent> {
@@ -222,7 +222,7 @@ export class Inputs {
    * content is reported as a changed input if it is at one of `paths`, and is otherwise ignored.
    */
   private async openAmong(
-    item: OpenedItem,
+    item: ItemToOpen,
     name: string,
     paths: readonly string[],
     ...elsewhere: readonly string[]
@@ -295,7 +295,7 @@ export class Inputs {
     return { mayEnter, selection: await InputSelection.of(filter), roots: this.roots };
   }
 
-  private async listDirectories(): Promise<Listed> {
+  private async listDirectories(): Promise<CombinedListing> {
     const options = await this.listingOptions();
     const listings: DirectoryListing[] = [];
     for (const source of this.directories) {
@@ -318,8 +318,8 @@ export class Inputs {
     const { entries, inputs, hidden, jobDirectories, selection } = await this.listDirectories();
     this.firstListing ??= new FirstListing(inputs);
     if (share.rank === 0 && share.only === undefined) {
-      if (selection.leavesNone && sources.length === this.directories.length && !share.known?.count)
-        refuseUsage(selection.whyNone);
+      if (selection.rejectsAll && sources.length === this.directories.length && !share.known?.count)
+        refuseUsage(selection.rejectsAllMessage);
       // The scan skips `--makes` outputs and `NAME.yours` files, which are flockstep's backups of
       // the user's files. For a new job, tell the user about both. A resumed job is expected to
       // have such files, so mention skipped outputs only if one of them corresponds to no current
@@ -327,14 +327,14 @@ export class Inputs {
       const isNewJob = !share.known?.count;
       const isUnexpected =
         isNewJob || (await this.madeFiles()?.hasOrphan(entries, inputs)) === true;
-      const made = entries.length - inputs.length;
-      const { unmatched: remarks, firstYours } = selection;
+      const skippedOutputCount = entries.length - inputs.length;
+      const { unmatchedMessages: remarks, firstBackup } = selection;
       if (hidden > 0) remarks.push(`hidden files and directories skipped: ${hidden}`);
-      if (isUnexpected && made > 0)
-        remarks.push(`input files skipped because they match --makes: ${made}`);
-      if (isNewJob && firstYours !== undefined)
+      if (isUnexpected && skippedOutputCount > 0)
+        remarks.push(`input files skipped because they match --makes: ${skippedOutputCount}`);
+      if (isNewJob && firstBackup !== undefined)
         remarks.push(
-          `skipped files whose names end in .yours, such as ${abbreviateName(firstYours)}`,
+          `skipped files whose names end in .yours, such as ${abbreviateName(firstBackup)}`,
         );
       this.reportOnce([...remarks, ...skippedJobNotices(jobDirectories)]);
     }
@@ -356,22 +356,22 @@ export class Inputs {
     scan: ListScan,
   ): AsyncIterable<ScanEntry> {
     const { share } = scan;
-    const absent: PlacedInput[] = [];
+    const absent: NumberedInput[] = [];
     const withOrigin = (entry: ScanEntry, { origin }: ListedInput): ScanEntry =>
       entry.kind === 'refused' && share.only !== undefined ? { ...entry, origin } : entry;
-    const read = async ({ input, numbering }: PlacedInput): Promise<ScanEntry | null> => {
+    const read = async ({ input, numbering }: NumberedInput): Promise<ScanEntry | null> => {
       const scanned = await this.reader.read(input, { numbering });
       if (scanned === null) absent.push({ input, numbering });
       return scanned && withOrigin(scanned, input);
     };
-    const isLong = async ({ input }: PlacedInput): Promise<boolean> =>
+    const isLong = async ({ input }: NumberedInput): Promise<boolean> =>
       share.overlaps === true && this.reader.isLongRead(input.path);
     const { bytesRead } = this.reader.identifier;
-    yield* readConcurrently(this.ownAmong(inputs, scan), { read, isLong, bytesRead });
+    yield* readConcurrently(this.inputsInShare(inputs, scan), { read, isLong, bytesRead });
     if (share.signal?.aborted === true) return;
     // Report each missing file a second time. The masters' listings then differ, which shows that
     // the directory changed during the scan.
-    for (const { input } of absent) share.listed?.(listedAs(input));
+    for (const { input } of absent) share.listed?.(listingKeyOf(input));
     const still = new Set(await stillListed(absent.map(({ input }) => input)));
     for (const { input, numbering } of absent)
       if (still.has(input))
@@ -386,10 +386,10 @@ export class Inputs {
    * Yields the inputs in this master's share. The other inputs are numbered and passed to
    * `share.listed` too, so that all masters arrive at the same numbers and can compare listings.
    */
-  private async *ownAmong(
+  private async *inputsInShare(
     inputs: readonly ListedInput[],
     { share, seen, order }: ListScan,
-  ): AsyncIterable<PlacedInput> {
+  ): AsyncIterable<NumberedInput> {
     const { sources } = this.options;
     let effort = 0;
     for (const input of inputs) {
@@ -402,7 +402,7 @@ export class Inputs {
         if (seen.has(input.origin)) continue;
         seen.add(input.origin);
       }
-      share.listed?.(listedAs(input));
+      share.listed?.(listingKeyOf(input));
       if (!isWanted(input, share)) continue;
       const numbering = order.next(input.name, input.origin);
       if (rankOfOrigin(input.origin, share.size) !== share.rank) continue;
@@ -462,8 +462,8 @@ export class Inputs {
 
   private reportSkippedWhileWatching({ jobDirectories, unfinished }: WatchedDirectories): void {
     this.reportOnce(skippedJobNotices(jobDirectories));
-    if (unfinished === null || this.hasRemarkedUnfinished) return;
-    this.hasRemarkedUnfinished = true;
+    if (unfinished === null || this.hasReportedTemporary) return;
+    this.hasReportedTemporary = true;
     this.options.remark(
       `--watch skips files that look temporary, such as ${abbreviateName(unfinished)}`,
     );
@@ -471,8 +471,8 @@ export class Inputs {
 
   /** Prints the remarks, unless an earlier call has already printed some. */
   private reportOnce(remarks: readonly string[]): void {
-    if (this.hasRemarked) return;
-    this.hasRemarked = remarks.length > 0;
+    if (this.hasReportedSkipped) return;
+    this.hasReportedSkipped = remarks.length > 0;
     for (const text of remarks) this.options.remark(text);
   }
 }
@@ -488,7 +488,7 @@ const skippedJobNotices = (directories: readonly string[]): string[] => {
  * The string that represents an input when masters compare their listings. Both the name and the
  * origin must agree for the listings to be equal.
  */
-const listedAs = ({ name, origin }: ListedInput): string => `${name}\0${origin}`;
+const listingKeyOf = ({ name, origin }: ListedInput): string => `${name}\0${origin}`;
 
 /** Applies the scan's `only` filter. Invalid inputs always pass, so that they are reported. */
 const isWanted = ({ name, kind, origin }: ListedInput, { only }: ScanShare): boolean =>

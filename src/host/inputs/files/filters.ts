@@ -8,7 +8,7 @@
  */
 import type picomatch from 'picomatch';
 import { baseName } from '../../../base/strings/paths.ts';
-import { isYours } from '../../../base/strings/yours.ts';
+import { isBackupPath } from '../../../base/strings/yours.ts';
 
 /** The options that select input files. They travel as one object from the settings to the scan. */
 export interface InputFilter {
@@ -33,14 +33,15 @@ interface Pattern {
   hasMatched: boolean;
 }
 
-const compiled = (
+const compilePattern = (
   typed: string,
   kind: 'include' | 'exclude',
   matcher: typeof picomatch,
 ): Pattern => {
   const text = typed.replace(/^(?:\.?\/)+/, '');
-  const isBelow = text.endsWith('/');
-  const pattern = (isBelow ? text.slice(0, -1) + (kind === 'include' ? '/**' : '') : text) || '**';
+  const hasTrailingSlash = text.endsWith('/');
+  const pattern =
+    (hasTrailingSlash ? text.slice(0, -1) + (kind === 'include' ? '/**' : '') : text) || '**';
   const isPath = pattern.includes('/') || text !== typed;
   const match = matcher(pattern, { dot: true, nonegate: true });
   return {
@@ -57,7 +58,7 @@ export class InputSelection {
   private tested = 0;
   private accepted = 0;
   /** The first `NAME.yours` backup that was skipped. */
-  firstYours: string | undefined;
+  firstBackup: string | undefined;
 
   private constructor(include: readonly Pattern[], exclude: readonly Pattern[]) {
     this.include = include;
@@ -72,15 +73,15 @@ export class InputSelection {
     if (include.length + exclude.length === 0) return new InputSelection([], []);
     const { default: matcher } = await import('picomatch');
     return new InputSelection(
-      include.map((pattern) => compiled(pattern, 'include', matcher)),
-      exclude.map((pattern) => compiled(pattern, 'exclude', matcher)),
+      include.map((pattern) => compilePattern(pattern, 'include', matcher)),
+      exclude.map((pattern) => compilePattern(pattern, 'exclude', matcher)),
     );
   }
 
   /** `name` is relative to the input directory. */
   admits(name: string, isDirectory: boolean): boolean {
-    if (isYours(name)) {
-      this.firstYours ??= name;
+    if (isBackupPath(name)) {
+      this.firstBackup ??= name;
       return false;
     }
     if (!isDirectory) this.tested += 1;
@@ -92,19 +93,19 @@ export class InputSelection {
   }
 
   /** Whether there were files and the patterns rejected all of them. */
-  get leavesNone(): boolean {
+  get rejectsAll(): boolean {
     return this.tested > 0 && this.accepted === 0;
   }
 
-  get whyNone(): string {
+  get rejectsAllMessage(): string {
     return (
-      this.unmatched.join('; ') ||
+      this.unmatchedMessages.join('; ') ||
       `the --include and --exclude patterns filter out all ${this.tested} files`
     );
   }
 
   /** One message for each pattern that has matched nothing. */
-  get unmatched(): string[] {
+  get unmatchedMessages(): string[] {
     return [...this.include, ...this.exclude]
       .filter(({ hasMatched }) => !hasMatched)
       .map(({ flag }) => `${flag} matches none of the ${this.tested} files`);

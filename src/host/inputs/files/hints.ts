@@ -67,7 +67,7 @@ export class InputHints {
   }
 
   /** Closes the watcher if the last poll found too many entries (`names`). */
-  async note(names: number): Promise<void> {
+  async closeIfTooLarge(names: number): Promise<void> {
     if (names > NAMES_MAX) await this.close();
   }
 

@@ -15,7 +15,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileStatus, hashFile, type ContentOptions } from '../../fs/content.ts';
 import { fileStatusOf, type FileStatus } from '../../fs/file-stamp.ts';
-import type { EnteredJob, KnownVersion, OpenedItem } from '../../../base/ports/inputs.ts';
+import type { EnteredJob, KnownVersion, ItemToOpen } from '../../../base/ports/inputs.ts';
 import type { ContentFacts, ContentRefusal } from '../../../base/ports/output-files.ts';
 import { SerialQueue } from '../../../base/async/queues.ts';
 import { isUnhashedContent, unhashedContent } from '../../../base/records/items/item-key.ts';
@@ -57,7 +57,7 @@ export interface InputFile {
 }
 
 /** Operations for copying a file into the job's input store. */
-export interface Copying {
+export interface CopyOperations {
   readonly exists: (id: string) => Promise<boolean>;
   /**
    * Copies the file into the store. `isNew` means that the store is unlikely to have this content
@@ -124,13 +124,14 @@ export class ContentIdentifier {
    * Identifies the content of a file that a scan has found. If `copying` is given, the file is also
    * copied into the job's input store.
    */
-  async identify(file: InputFile, copying?: Copying): Promise<Identified> {
-    if (this.scannedFiles++ >= (this.options.readFilesMax ?? Infinity)) return this.unread(file);
+  async identify(file: InputFile, copying?: CopyOperations): Promise<Identified> {
+    if (this.scannedFiles++ >= (this.options.readFilesMax ?? Infinity))
+      return this.identifyForDryRun(file);
     const status = await this.statusOrContent(file, copying);
     if (status.kind !== 'status') return status;
     const identify = async (): Promise<Identified> => {
       const versions = this.versionsOf(file, status);
-      const known = await this.withoutReading(file, status, versions, copying);
+      const known = await this.identifyFromMetadata(file, status, versions, copying);
       if (known !== null) return known;
       const isNew = versions.length === 0 && status.bytes >= SLOW_READ_BYTES;
       return this.read(file, status, copying && ((options) => copying.add({ ...options, isNew })));
@@ -153,12 +154,12 @@ export class ContentIdentifier {
    * Identifies the current content of an item's file. `isScanned` is true if this run has input
    * options, so that its own scan has examined the file.
    */
-  async verify(file: InputFile, item: OpenedItem, isScanned: boolean): Promise<Identified> {
+  async verify(file: InputFile, item: ItemToOpen, isScanned: boolean): Promise<Identified> {
     const status = await this.statusOrContent(file);
     if (status.kind !== 'status') return status;
     if (item.unhashed === true)
       return this.mayStayUnread(file, status)
-        ? this.unhashed(file, status)
+        ? this.identifyUnhashed(file, status)
         : this.read(file, status);
     // With --rehash, a timestamp is trusted only if this run's scan recorded it.
     const isUnchanged =
@@ -170,7 +171,7 @@ export class ContentIdentifier {
     return { kind: 'content', sha256: item.id, bytes: status.bytes };
   }
 
-  private async unread(file: InputFile): Promise<Identified> {
+  private async identifyForDryRun(file: InputFile): Promise<Identified> {
     const status = await fileStatus(file.path, { maxBytes: this.options.bytesMax, follow: true });
     if (status.kind !== 'status') return status;
     const sha256 = unhashedContent(this.identityOf(file), status);
@@ -183,7 +184,7 @@ export class ContentIdentifier {
    */
   private async statusOrContent(
     { path, onStatus }: InputFile,
-    copying?: Copying,
+    copying?: CopyOperations,
   ): Promise<FileStatus | Identified> {
     const maxBytes = this.options.bytesMax;
     if (copying === undefined) {
@@ -201,8 +202,8 @@ export class ContentIdentifier {
         return opened;
     }
     const status = await fileStatus(path, { maxBytes, follow: true });
-    const isBlock = status.kind === 'status' && status.bytes <= BLOCK_BYTES;
-    return isBlock && copying !== undefined ? copying.add({}) : status;
+    const isSmall = status.kind === 'status' && status.bytes <= BLOCK_BYTES;
+    return isSmall && copying !== undefined ? copying.add({}) : status;
   }
 
   /** The string by which the job knows the file: its origin, or its name in storage format 2. */
@@ -216,11 +217,11 @@ export class ContentIdentifier {
   }
 
   /** Tries to identify the content from metadata alone. Returns null if the file must be read. */
-  private async withoutReading(
+  private async identifyFromMetadata(
     file: InputFile,
     status: FileStatus,
     versions: readonly KnownVersion[],
-    copying?: Copying,
+    copying?: CopyOperations,
   ): Promise<IdentifiedContent | null> {
     if (this.options.rehash === true) return null;
     const identity = this.identityOf(file);
@@ -232,8 +233,8 @@ export class ContentIdentifier {
       const finished =
         versions.find(({ id, isFinished }) => isFinished && id === unhashed) ??
         this.originalOf(file, status);
-      if (finished?.isFinished === true) return recalled(finished, status);
-      if (!copying && this.mayStayUnread(file, status)) return this.unhashed(file, status);
+      if (finished?.isFinished === true) return contentFromVersion(finished, status);
+      if (!copying && this.mayStayUnread(file, status)) return this.identifyUnhashed(file, status);
     }
     let version = unchangedAmong(hashed);
     if (version === null && status.bytes >= LONG_READ_BYTES && this.signal?.aborted !== true) {
@@ -244,7 +245,7 @@ export class ContentIdentifier {
     // An item that has yet to run needs its stored copy. If that is missing, read the file to make
     // one.
     const lacksCopy = !version.isFinished && (await copying?.exists(version.id)) === false;
-    return lacksCopy ? null : recalled(version, status);
+    return lacksCopy ? null : contentFromVersion(version, status);
   }
 
   /**
@@ -268,8 +269,8 @@ export class ContentIdentifier {
     return bytes > hashedBytesMax && !needsDigest && !isByContent;
   }
 
-  private async unhashed(file: InputFile, status: FileStatus): Promise<IdentifiedContent> {
-    await this.reliableTime(status);
+  private async identifyUnhashed(file: InputFile, status: FileStatus): Promise<IdentifiedContent> {
+    await this.awaitReliableStamp(status);
     // The substitute digest (`sha256`) is derived from the exact modification time. The time is
     // also recorded in whole seconds, so that `originalOf` can recognize a copy whose timestamp was
     // truncated.
@@ -281,9 +282,9 @@ export class ContentIdentifier {
   private async read(
     file: InputFile,
     status: FileStatus,
-    copy?: Copying['add'],
+    copy?: CopyOperations['add'],
   ): Promise<Identified> {
-    const time = await this.reliableTime(status);
+    const time = await this.awaitReliableStamp(status);
     const options =
       status.bytes < SLOW_READ_BYTES
         ? {}
@@ -298,7 +299,7 @@ export class ContentIdentifier {
    * for the file system's clock to tick if that is quicker than a second read. Call this before
    * reading the file.
    */
-  private async reliableTime(status: FileStatus): Promise<Partial<Stamp>> {
+  private async awaitReliableStamp(status: FileStatus): Promise<Partial<Stamp>> {
     const waitMs = this.clocks.waitMs(status);
     if (waitMs > status.bytes / READ_BYTES_PER_MS) return {};
     if (waitMs > 0) await sleep(Math.ceil(waitMs));
@@ -318,7 +319,10 @@ export const unchangedAmong = (versions: readonly KnownVersion[]): KnownVersion 
   return other?.selection === latest?.selection ? null : latest;
 };
 
-const recalled = ({ id, isFinished }: KnownVersion, status: FileStatus): IdentifiedContent => ({
+const contentFromVersion = (
+  { id, isFinished }: KnownVersion,
+  status: FileStatus,
+): IdentifiedContent => ({
   kind: 'content',
   sha256: id,
   bytes: status.bytes,

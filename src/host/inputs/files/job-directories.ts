@@ -41,16 +41,18 @@ const headOf = (path: string | Buffer): string =>
 
 const namesIn = (path: string | Buffer): string[] => unlessFailing(() => readdirSync(path)) ?? [];
 
-const isCoordination = (path: string | Buffer): boolean =>
+const isCoordinationDirectory = (path: string | Buffer): boolean =>
   headOf(pathBelow(path, layout.marker)).includes('"flockstep-directory-');
 
 /** Whether the directory has published results. Only the first result found is checked. */
 const hasResults = (path: string | Buffer): boolean => {
   const results = pathBelow(path, outputLayout.results);
-  for (const fan of namesIn(results)) {
-    if (!FANOUT_NAME.test(fan)) continue;
-    const subdirectory = pathBelow(results, fan);
-    const name = namesIn(subdirectory).find((each) => RESULT.test(each) && each.startsWith(fan));
+  for (const digestPrefix of namesIn(results)) {
+    if (!FANOUT_NAME.test(digestPrefix)) continue;
+    const subdirectory = pathBelow(results, digestPrefix);
+    const name = namesIn(subdirectory).find(
+      (each) => RESULT.test(each) && each.startsWith(digestPrefix),
+    );
     if (name !== undefined)
       return headOf(pathBelow(subdirectory, name)).includes('"flockstep-result-');
   }
@@ -69,9 +71,9 @@ export const isJobDirectory = (path: string | Buffer, listed: readonly ListedEnt
   return (
     marks.has(STAGE_DIRECTORY) ||
     marks.has(JOB_LINKS.output) ||
-    (marks.has(layout.marker) && isCoordination(path)) ||
+    (marks.has(layout.marker) && isCoordinationDirectory(path)) ||
     (marks.has(COORDINATION_DIRECTORY) &&
-      isCoordination(pathBelow(path, COORDINATION_DIRECTORY))) ||
+      isCoordinationDirectory(pathBelow(path, COORDINATION_DIRECTORY))) ||
     (marks.has(outputLayout.results) && hasResults(path))
   );
 };

@@ -15,7 +15,7 @@ import type { CommandValues } from '../../../base/template/expansion.ts';
 import { yieldIfDue } from '../../fs/listing.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { Declarations, Parameters } from '../../../base/records/items/item.ts';
-import { FILE, ITEM_NUMBER } from '../../../base/records/items/values.ts';
+import { FILE_COLUMN, ITEM_NUMBER } from '../../../base/records/items/values.ts';
 import { parentOf } from '../../../base/strings/paths.ts';
 import type { DirectorySource, ListedInput } from './directories.ts';
 import type { InputRoots } from './roots.ts';
@@ -55,7 +55,7 @@ export class MadeFiles {
   /** Matches the origins of the outputs of any possible input. Null if no template qualifies. */
   private readonly pattern: RegExp | null;
   /** The templates, such as `{.}`, that would match every file and so are left out of `pattern`. */
-  private readonly fittingAll = new Set<string>();
+  private readonly catchAllTemplates = new Set<string>();
 
   /**
    * `options.roots.ready()` must have resolved. Under `--watch`, throws E_USAGE if a template would
@@ -66,22 +66,25 @@ export class MadeFiles {
     this.options = options;
     this.expand = declaredPathsOf(sourceOf(declared));
     // The origin of each input directory, with a trailing slash.
-    const tops = directories.map(({ path }) => roots.originBelow(path, STEM).slice(0, -1));
+    const originPrefixes = directories.map(({ path }) =>
+      roots.originBelow(path, STEM).slice(0, -1),
+    );
     const patterns = new Set<string>();
     for (const { path, prefix = '' } of directories) {
-      const any = { name: prefix + ANY_NAME, path: `${path}/${ANY_NAME}` };
-      for (const [template, origin] of this.originsFor(any)) {
-        const top = tops.find((each) => origin.startsWith(each));
-        if (top === undefined) continue;
+      const imaginaryInput = { name: prefix + ANY_NAME, path: `${path}/${ANY_NAME}` };
+      for (const [template, origin] of this.originsFor(imaginaryInput)) {
+        const originPrefix = originPrefixes.find((each) => origin.startsWith(each));
+        if (originPrefix === undefined) continue;
         const pattern = patternOf(origin);
-        if (atOrBelow([pattern]).test(top + ANY_NAME)) this.fittingAll.add(template);
+        if (atOrBelow([pattern]).test(originPrefix + ANY_NAME))
+          this.catchAllTemplates.add(template);
         else patterns.add(pattern);
       }
     }
-    const [unclear] = this.fittingAll;
-    if (isWatched && unclear !== undefined)
+    const [catchAllTemplate] = this.catchAllTemplates;
+    if (isWatched && catchAllTemplate !== undefined)
       refuseUsage(
-        `--makes ${unclear}: --watch would treat this output as an input; ` +
+        `--makes ${catchAllTemplate}: --watch would treat this output as an input; ` +
           'write the output to a separate directory, or give it a distinct extension',
       );
     this.pattern = patterns.size === 0 ? null : atOrBelow(patterns);
@@ -95,8 +98,10 @@ export class MadeFiles {
   /** Returns `listed`, the files of all input directories, without the declared outputs. */
   async excludeOutputs(listed: readonly ListedInput[]): Promise<ListedInput[]> {
     const others = listed.filter((input) => !this.has(input));
-    if (this.fittingAll.size === 0) return others;
-    const isMade = await this.madeFor(others, (template) => this.fittingAll.has(template));
+    if (this.catchAllTemplates.size === 0) return others;
+    const isMade = await this.buildOutputMatcher(others, (template) =>
+      this.catchAllTemplates.has(template),
+    );
     return others.filter(({ origin }) => !isMade(origin));
   }
 
@@ -108,17 +113,17 @@ export class MadeFiles {
     listed: readonly ListedInput[],
     inputs: readonly ListedInput[],
   ): Promise<boolean> {
-    const fitting = listed.filter((input) => this.has(input));
-    if (fitting.length === 0) return false;
-    const isMade = await this.madeFor(inputs, () => true);
-    return fitting.some(({ origin }) => !isMade(origin));
+    const matching = listed.filter((input) => this.has(input));
+    if (matching.length === 0) return false;
+    const isMade = await this.buildOutputMatcher(inputs, () => true);
+    return matching.some(({ origin }) => !isMade(origin));
   }
 
   /**
    * Expands the templates that `isWanted` selects for all `inputs`. Returns a predicate that tests
    * whether an origin is at or below one of the resulting paths.
    */
-  private async madeFor(
+  private async buildOutputMatcher(
     inputs: readonly ListedInput[],
     isWanted: (template: string) => boolean,
   ): Promise<(origin: string) => boolean> {
@@ -142,7 +147,7 @@ export class MadeFiles {
     // Under --watch, {} refers to the job's stored copy, so paths derived from it are not in the
     // input directory.
     const input = isWatched ? { stored: true, path: '/dev/null' } : { path };
-    const file = { name: FILE, value: name, origin: name };
+    const file = { name: FILE_COLUMN, value: name, origin: name };
     for (const row of rows.length === 0 ? [null] : rows) {
       const parameters = [
         { name: ITEM_NUMBER, value: NUMBER },

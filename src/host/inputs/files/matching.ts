@@ -61,7 +61,7 @@ const isSameDirectory = (one: BigIntStats | null, other: BigIntStats | null): bo
  * Then come the bases, the directories that an input list's paths are relative to. They go from
  * innermost to outermost, so that each gets a short origin of its own.
  */
-const inOrder = (named: readonly NamedDirectory[]): NamedDirectory[] => {
+const sortForMatching = (named: readonly NamedDirectory[]): NamedDirectory[] => {
   const depth = ({ path }: NamedDirectory): number => (path === '/' ? 0 : path.split('/').length);
   const directories = named.filter(({ kind }) => kind === 'directory');
   const bases = named.filter(({ kind }) => kind === 'base');
@@ -88,36 +88,36 @@ class Matching {
   constructor(known: Root[], named: readonly NamedDirectory[], context: MatchContext) {
     this.known = known;
     this.context = context;
-    this.unmatched = inOrder(named);
+    this.unmatched = sortForMatching(named);
   }
 
   run(): RootMatch {
     // Apply rules 1 and 2.
-    this.take((root, { path }) => this.besideOutput(root) === path);
-    this.take((root, { path }) => root.path === path);
+    this.matchBy((root, { path }) => this.pathFromOutput(root) === path);
+    this.matchBy((root, { path }) => root.path === path);
     const statuses = new Map<string, BigIntStats | null>();
     const status = (path: string): BigIntStats | null => {
       if (!statuses.has(path)) statuses.set(path, statusOf(path));
       return statuses.get(path) ?? null;
     };
-    this.take((root, { path }) => isSameDirectory(status(root.path), status(path)));
+    this.matchBy((root, { path }) => isSameDirectory(status(root.path), status(path)));
     // Locate the roots that the command line does not name. Any that cannot be found have
     // disappeared.
     for (const root of this.known.filter((each) => !this.named.has(each))) {
-      const candidates = [this.besideOutput(root), root.path].filter(
+      const candidates = [this.pathFromOutput(root), root.path].filter(
         (each) => status(each) !== null,
       );
-      const path = this.likeliest(root, candidates);
+      const path = this.guessPath(root, candidates);
       if (path === undefined) continue;
       this.paths.set(root, path);
       this.origins.place({ origin: root.origin, path, isOwn: false });
     }
-    for (const [root, directory] of this.named) this.name(root, directory);
+    for (const [root, directory] of this.named) this.assign(root, directory);
     // Apply rules 3 and 4.
     for (const directory of this.unmatched) {
       const gone = this.context.isAddition === true ? undefined : this.goneRootFor(directory);
       if (gone !== undefined) this.moved.add(gone);
-      this.name(gone ?? this.rootFor(directory), directory);
+      this.assign(gone ?? this.rootFor(directory), directory);
     }
     return this.result();
   }
@@ -126,7 +126,7 @@ class Matching {
    * Resolves the root's recorded relative path against the current output directory. The root with
    * the empty origin is always `/`.
    */
-  private besideOutput(root: Root): string {
+  private pathFromOutput(root: Root): string {
     return root.origin === '' ? '/' : resolve(this.context.output, root.relative);
   }
 
@@ -141,7 +141,7 @@ class Matching {
    * The mere existence of the relative path proves little: `..` still exists if only the output
    * directory was moved, but is then a different directory.
    */
-  private likeliest(root: Root, candidates: readonly string[]): string | undefined {
+  private guessPath(root: Root, candidates: readonly string[]): string | undefined {
     const named = [...this.named.values(), ...this.unmatched];
     const innerFirst = candidates.toSorted((a, b) => b.length - a.length);
     return (
@@ -156,7 +156,7 @@ class Matching {
   }
 
   /** Pairs each unmatched directory with the first unmatched root for which `matches` is true. */
-  private take(matches: (root: Root, directory: NamedDirectory) => boolean): void {
+  private matchBy(matches: (root: Root, directory: NamedDirectory) => boolean): void {
     this.unmatched = this.unmatched.filter((directory) => {
       const root = this.known.find((each) => !this.named.has(each) && matches(each, directory));
       if (root !== undefined) this.named.set(root, directory);
@@ -164,7 +164,7 @@ class Matching {
     });
   }
 
-  private name(root: Root, directory: NamedDirectory): void {
+  private assign(root: Root, directory: NamedDirectory): void {
     const { path } = directory;
     const isOwn = this.isUnrecorded(root) || !this.moved.has(root);
     this.named.set(root, directory);
@@ -188,24 +188,26 @@ class Matching {
   private goneRootFor({ kind, path }: NamedDirectory): Root | undefined {
     // A directory that overlaps an existing input root is not treated as a moved root, because its
     // files already have origins.
-    const isKnown = [...this.paths].some(
+    const overlapsRoot = [...this.paths].some(
       ([root, candidate]) =>
         root.kind === 'directory' &&
         (isWithinDirectory(path, candidate) ||
           (kind === 'directory' && isWithinDirectory(candidate, path))),
     );
-    if (isKnown || path === '/') return undefined;
+    if (overlapsRoot || path === '/') return undefined;
     const gone = this.known.filter((root) => root.kind === kind && !this.paths.has(root));
-    const isCalled = (root: Root, like: string): boolean => basename(root.path) === basename(like);
-    const before = this.known
+    const hasSameBaseName = (root: Root, like: string): boolean =>
+      basename(root.path) === basename(like);
+    const previousSelection = this.known
       .filter((root) => this.isUnrecorded(root))
       .reduce((latest, { selection }) => Math.max(latest, selection), 0);
     const latestFirst = gone.toSorted((a, b) => b.selection - a.selection);
     return (
-      latestFirst.find((root) => isCalled(root, path)) ??
+      latestFirst.find((root) => hasSameBaseName(root, path)) ??
       latestFirst.find(
         (root) =>
-          root.selection >= before && !this.unmatched.some((other) => isCalled(root, other.path)),
+          root.selection >= previousSelection &&
+          !this.unmatched.some((other) => hasSameBaseName(root, other.path)),
       )
     );
   }

@@ -12,13 +12,18 @@ import type {
   FoundInput,
   KnownVersion,
   OpenedContent,
-  OpenedItem,
+  ItemToOpen,
   ScanEntry,
   ScanShare,
 } from '../../../base/ports/inputs.ts';
 import type { SourceCatalog } from '../../../base/ports/sources.ts';
 import type { SizeAndTime } from '../../../base/records/items/item-input.ts';
-import { FILE, inputFileOf, numberIn, valuesOf } from '../../../base/records/items/values.ts';
+import {
+  FILE_COLUMN,
+  inputFileOf,
+  numberIn,
+  valuesOf,
+} from '../../../base/records/items/values.ts';
 import { HASHED_BYTES_MAX } from '../../../base/records/limits.ts';
 import { truncateToJsonBytes } from '../../../base/strings/error-text.ts';
 import type { Values } from '../values/value-inputs.ts';
@@ -29,7 +34,7 @@ import { yieldIfDue } from '../../fs/listing.ts';
 
 type Identity = Required<Pick<FoundInput, 'origin' | 'parameters'>> & { readonly name: string };
 
-const joined = (text: string, row: FoundInput): string =>
+const appendRowName = (text: string, row: FoundInput): string =>
   truncateToJsonBytes(`${text} ${row.name}`, NAME_CHARACTERS_MAX, 'beginning');
 
 /**
@@ -38,7 +43,7 @@ const joined = (text: string, row: FoundInput): string =>
  * c", and equal values in different columns.
  */
 const originOf = (file: string, row: FoundInput): string =>
-  `${joined(file, row)}~${hash('sha256', JSON.stringify([file, row.id, row.name])).slice(0, 12)}`;
+  `${appendRowName(file, row)}~${hash('sha256', JSON.stringify([file, row.id, row.name])).slice(0, 12)}`;
 
 /**
  * Computes the item's key. If files are deduplicated by content, the key omits the file's name, so
@@ -56,7 +61,7 @@ const keyOf = (file: FoundInput, { origin, parameters }: Identity, job: EnteredJ
  * the item, because a master that was started without input options does not have the `:::`
  * arguments.
  */
-export const openFile = async (inputs: Inputs, item: OpenedItem): Promise<OpenedContent> => {
+export const openFile = async (inputs: Inputs, item: ItemToOpen): Promise<OpenedContent> => {
   const { name, origin = '', parameters = [] } = item;
   const file = inputFileOf(parameters);
   if (file === undefined || name === null) return inputs.open(item);
@@ -123,7 +128,7 @@ export class MultipliedFiles {
       return flags.includes(true);
     };
     // With a size of 1, rank 0 scans every file and rank 1 scans none.
-    const whole: ScanShare = {
+    const rootOnlyShare: ScanShare = {
       ...common,
       ...(only && { only: anyWanted }),
       get rank() {
@@ -132,7 +137,7 @@ export class MultipliedFiles {
       size: 1,
     };
     const order = new InputOrder(share);
-    for await (const entry of this.inputs.scan(whole)) {
+    for await (const entry of this.inputs.scan(rootOnlyShare)) {
       if (entry.kind === 'input')
         yield* this.itemsOf(entry.input, order, wanted.get(entry.input.origin ?? ''));
       else yield entry;
@@ -151,13 +156,16 @@ export class MultipliedFiles {
     this.finished.delete(origin);
     // The number of items that precede this file's first item. It is not finite under --watch,
     // where files are not numbered.
-    const before = (numberIn(file.parameters) - 1) * this.rows.length;
+    const precedingItems = (numberIn(file.parameters) - 1) * this.rows.length;
     for (const [at, row] of this.rows.entries()) {
       await yieldIfDue();
       if (wanted?.[at] === false) continue;
       const item = this.identityOf(name, origin, row);
-      const numbering = Number.isFinite(before)
-        ? numberingFields(order.next(item.name, item.origin, before + at + 1), item.parameters)
+      const numbering = Number.isFinite(precedingItems)
+        ? numberingFields(
+            order.next(item.name, item.origin, precedingItems + at + 1),
+            item.parameters,
+          )
         : {};
       const id = keys?.[at];
       const key = id === undefined ? { key: keyOf(file, item, this.inputs.roots.job) } : { id };
@@ -168,9 +176,12 @@ export class MultipliedFiles {
   /** Throws E_USAGE if `--name` gives two items the same name. */
   private identityOf(name: string, file: string, row: FoundInput): Identity {
     const origin = originOf(file, row);
-    const parameters = [{ name: FILE, value: name, origin: file }, ...valuesOf(row.parameters)];
-    const given = this.names?.take(name, parameters, joined(file, row));
-    return { name: given ?? joined(name, row), origin, parameters };
+    const parameters = [
+      { name: FILE_COLUMN, value: name, origin: file },
+      ...valuesOf(row.parameters),
+    ];
+    const given = this.names?.take(name, parameters, appendRowName(file, row));
+    return { name: given ?? appendRowName(name, row), origin, parameters };
   }
 
   /**
@@ -184,12 +195,15 @@ export class MultipliedFiles {
    */
   private versionsOf(job: EnteredJob, origin: string, now: SizeAndTime): KnownVersion[] {
     if (job.byName || now.bytes > HASHED_BYTES_MAX) return [];
-    const ofRows = this.rows.map((row) => job.files?.versionsOf(originOf(origin, row), now) ?? []);
-    const unchanged = ofRows.flatMap((versions) => unchangedAmong(versions) ?? []);
-    const open = unchanged.filter(({ isFinished }) => !isFinished);
-    if (open.length > 0) return open.every(({ id }) => id === open[0]?.id) ? open.slice(0, 1) : [];
-    if (unchanged.length < ofRows.length)
-      return ofRows.flat().map((version) => ({ ...version, isUnchanged: false }));
+    const versionsByRow = this.rows.map(
+      (row) => job.files?.versionsOf(originOf(origin, row), now) ?? [],
+    );
+    const unchanged = versionsByRow.flatMap((versions) => unchangedAmong(versions) ?? []);
+    const unfinished = unchanged.filter(({ isFinished }) => !isFinished);
+    if (unfinished.length > 0)
+      return unfinished.every(({ id }) => id === unfinished[0]?.id) ? unfinished.slice(0, 1) : [];
+    if (unchanged.length < versionsByRow.length)
+      return versionsByRow.flat().map((version) => ({ ...version, isUnchanged: false }));
     this.finished.set(
       origin,
       unchanged.map(({ id }) => id),

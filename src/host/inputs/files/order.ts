@@ -22,8 +22,8 @@ export class InputOrder {
   private readonly isFiltered: boolean;
   /** The inputs that the job had before this scan. */
   private readonly known: NonNullable<ScanShare['known']>;
-  private listed = 0;
-  private later = 0;
+  private lastPosition = 0;
+  private newInputCount = 0;
 
   constructor({ known = { count: 0, has: () => false }, only }: Pick<ScanShare, 'known' | 'only'>) {
     this.isFiltered = only !== undefined;
@@ -32,7 +32,7 @@ export class InputOrder {
 
   /** Whether any input numbered so far is new to the job. */
   get hasNew(): boolean {
-    return this.known.count === 0 || this.later > 0;
+    return this.known.count === 0 || this.newInputCount > 0;
   }
 
   /**
@@ -40,13 +40,14 @@ export class InputOrder {
    * position is found by counting calls, so this must then be called for every input in list order,
    * including those that other masters import.
    */
-  next(name: string, origin?: string, listed = this.listed + 1): Numbering {
+  next(name: string, origin?: string, listed = this.lastPosition + 1): Numbering {
     const { count, has } = this.known;
-    this.listed = listed;
-    if (count === 0 || has(name, origin)) return { number: this.listed, position: this.listed };
-    this.later += 1;
-    const number = count + this.later;
-    return { number, position: this.isFiltered ? number : this.listed };
+    this.lastPosition = listed;
+    if (count === 0 || has(name, origin))
+      return { number: this.lastPosition, position: this.lastPosition };
+    this.newInputCount += 1;
+    const number = count + this.newInputCount;
+    return { number, position: this.isFiltered ? number : this.lastPosition };
   }
 }
 

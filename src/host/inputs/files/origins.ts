@@ -66,7 +66,7 @@ export class Origins {
     for (const prefix of prefixesOf(keyOf(path))) {
       const root = this.byPath.get(prefix);
       if (root !== undefined)
-        return this.besideMoved(root, root.origin + keyOf(path).slice(prefix.length));
+        return this.avoidMovedRoots(root, root.origin + keyOf(path).slice(prefix.length));
     }
     return null;
   }
@@ -93,9 +93,9 @@ export class Origins {
    * Adjusts the origin of a file under `root`. If `origin` falls under an inner root that has moved
    * away, inserts a `.` segment after that root's origin, so that it cannot refer to a moved file.
    */
-  private besideMoved(root: PlacedRoot, origin: string): string {
+  private avoidMovedRoots(root: PlacedRoot, origin: string): string {
     const moved = this.rootOf(origin);
     if (moved === null || moved.origin.length <= root.origin.length) return origin;
-    return this.besideMoved(root, `${moved.origin}/.${origin.slice(moved.origin.length)}`);
+    return this.avoidMovedRoots(root, `${moved.origin}/.${origin.slice(moved.origin.length)}`);
   }
 }

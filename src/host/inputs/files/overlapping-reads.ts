@@ -40,7 +40,7 @@ interface Read<Entry> {
   isStalled: boolean;
 }
 
-class OpenReads<Entry> {
+class PendingReads<Entry> {
   readonly all: Read<Entry>[] = [];
   private readonly bytesRead: () => number;
   private onEnd = (): void => undefined;
@@ -97,11 +97,11 @@ export async function* readConcurrently<File, Entry>(
   files: AsyncIterable<File> | Iterable<File>,
   { read, bytesRead = () => 0, isLong }: ConcurrentReadOptions<File, Entry>,
 ): AsyncIterable<Entry> {
-  const reads = new OpenReads<Entry>(bytesRead);
-  const long: File[] = [];
+  const reads = new PendingReads<Entry>(bytesRead);
+  const deferredFiles: File[] = [];
   const readUnlessLong = async (file: File): Promise<Entry | null> => {
     if (isLong === undefined || !(await isLong(file))) return read(file);
-    long.splice(randomInt(long.length + 1), 0, file);
+    deferredFiles.splice(randomInt(deferredFiles.length + 1), 0, file);
     return null;
   };
   try {
@@ -112,11 +112,11 @@ export async function* readConcurrently<File, Entry>(
         if (entry !== null) yield entry;
       }
     }
-    while (reads.all.length + long.length > 0) {
+    while (reads.all.length + deferredFiles.length > 0) {
       // Long files are read one at a time, unless all open reads have stalled.
       const file =
         reads.all.length < READS_MAX && reads.all.every(({ isStalled }) => isStalled)
-          ? long.pop()
+          ? deferredFiles.pop()
           : undefined;
       if (file !== undefined) reads.add(read(file));
       const entry = await reads.take();

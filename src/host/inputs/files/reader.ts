@@ -10,7 +10,7 @@ import { constants, statSync } from 'node:fs';
 import { access } from 'node:fs/promises';
 import { cachedStatusAsync } from '../../fs/file-stamp.ts';
 import { lstatAsync, statAsync } from '../../fs/input-calls.ts';
-import type { OpenedItem, ScanEntry, ScanShare } from '../../../base/ports/inputs.ts';
+import type { ItemToOpen, ScanEntry, ScanShare } from '../../../base/ports/inputs.ts';
 import { directoryContent } from '../../../base/records/items/item-key.ts';
 import { inputFileOf } from '../../../base/records/items/values.ts';
 import { outsideOwnDirectories, type ListedInput } from './directories.ts';
@@ -24,7 +24,7 @@ import {
 import {
   ContentIdentifier,
   LONG_READ_BYTES,
-  type Copying,
+  type CopyOperations,
   type IdentifierOptions,
 } from './identifier.ts';
 import type { Numbering } from './order.ts';
@@ -33,7 +33,7 @@ import type { InputStore } from './store.ts';
 import { isJobDirectory } from './job-directories.ts';
 import { listEntries } from '../../fs/listing.ts';
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
-import { isMomentary } from '../../../base/errors/file-failure.ts';
+import { isServerErrno } from '../../../base/errors/file-failure.ts';
 import { retryOutcome } from '../../../base/async/retry-policy.ts';
 import { NOT_REGULAR } from '../../fs/content.ts';
 
@@ -49,7 +49,7 @@ export interface ReaderOptions extends IdentifierOptions {
   readonly remark: (text: string) => void;
 }
 
-const COPIED =
+const COPY_NOTICE =
   'some listed files may not be visible on other hosts, so commands receive a temporary copy. ' +
   'Files written next to {} will be lost; write to {out} instead';
 
@@ -75,7 +75,7 @@ export const isDirectoryAsync = async (path: string | Buffer): Promise<boolean> 
  * `origin`, or from its name in storage format 2.
  */
 export const isDirectoryItem = (
-  item: Pick<OpenedItem, 'id' | 'name' | 'origin' | 'parameters'>,
+  item: Pick<ItemToOpen, 'id' | 'name' | 'origin' | 'parameters'>,
 ): boolean => {
   const file = inputFileOf(item.parameters);
   const texts = file === undefined ? [item.name, item.origin] : [file.value, file.origin];
@@ -91,8 +91,8 @@ export class InputReader {
   readonly roots: InputRoots;
   readonly identifier: ContentIdentifier;
   /** The device of the coordination directory, which every master can see. */
-  private device: bigint | undefined;
-  private hasRemarked = false;
+  private sharedDevice: bigint | undefined;
+  private hasWarnedOfCopies = false;
 
   constructor(options: ReaderOptions, store: InputStore, roots: InputRoots) {
     this.roots = roots;
@@ -121,15 +121,15 @@ export class InputReader {
       this.identifier.identify({ name, origin, path }, copying),
     );
     if (found.kind === 'absent') return null;
-    const about = { stored: isStored, origin, numbering };
-    if (found.kind === 'content') return { kind: 'input', input: foundInput(name, found, about) };
+    const details = { stored: isStored, origin, numbering };
+    if (found.kind === 'content') return { kind: 'input', input: foundInput(name, found, details) };
     if (!isListed || found.kind !== 'not-a-file' || !(await isDirectoryAsync(path)))
       return refusedInput(name, found);
     if (path === '/') return refusedInput(name, unreadable('is the root of the file system'));
     if (typeof path !== 'string')
       return refusedInput(name, unreadable('is a directory whose name is not UTF-8: rename it'));
     const facts = { sha256: directoryContent(this.roots.job.byName ? name : origin), bytes: 0 };
-    return { kind: 'input', input: foundInput(name, facts, { ...about, stored: false }) };
+    return { kind: 'input', input: foundInput(name, facts, { ...details, stored: false }) };
   }
 
   /**
@@ -145,7 +145,7 @@ export class InputReader {
     const errnoIn = (outcome: T): string | null =>
       partsOf(outcome)
         .map((part) => ('errno' in part ? String(part.errno) : null))
-        .find(isMomentary) ?? null;
+        .find(isServerErrno) ?? null;
     const first = await read();
     if (this.hasExhaustedRetries || errnoIn(first) === null) return first;
     const last = await retryOutcome((step) => this.persist(step), read, errnoIn);
@@ -153,7 +153,7 @@ export class InputReader {
     return last;
   }
 
-  private copying(path: string | Buffer, name: string | null): Copying {
+  private copying(path: string | Buffer, name: string | null): CopyOperations {
     return {
       exists: (id) => this.store.exists(id, name),
       add: (options) => this.persist(() => this.store.add(path, name, options)),
@@ -184,11 +184,11 @@ export class InputReader {
   async skipIfJobDirectory(name: string, path: string): Promise<boolean> {
     const { directory, output, remark } = this.options;
     // If the listing fails, the item's command will report the error.
-    const isOfJob =
+    const belongsToJob =
       !outsideOwnDirectories(directory, output)(path) ||
       isJobDirectory(path, await listEntries(path).catch(onFailure([])));
-    if (isOfJob) remark(`skipped a job directory: ${abbreviateName(name)}`);
-    return isOfJob;
+    if (belongsToJob) remark(`skipped a job directory: ${abbreviateName(name)}`);
+    return belongsToJob;
   }
 
   /**
@@ -197,18 +197,18 @@ export class InputReader {
    */
   private async isSeenByOthers(path: string): Promise<boolean> {
     if (this.options.isLocal || (await this.isOnSharedDevice(path))) return true;
-    if (!this.hasRemarked) this.options.remark(COPIED);
-    this.hasRemarked = true;
+    if (!this.hasWarnedOfCopies) this.options.remark(COPY_NOTICE);
+    this.hasWarnedOfCopies = true;
     return false;
   }
 
   private async isOnSharedDevice(path: string): Promise<boolean> {
-    this.device ??= statSync(this.options.directory, { bigint: true }).dev;
+    this.sharedDevice ??= statSync(this.options.directory, { bigint: true }).dev;
     try {
       const status = await lstatAsync(path);
       const target = status?.isSymbolicLink() === true ? await statAsync(path) : status;
       if (status === null || target === null) return true;
-      return status.dev === this.device && target.dev === this.device;
+      return status.dev === this.sharedDevice && target.dev === this.sharedDevice;
     } catch (error) {
       ignoreFailure(error);
       return true; // The read that follows reports the error.

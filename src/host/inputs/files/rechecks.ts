@@ -11,7 +11,7 @@ export class Rechecks<T extends { readonly name: string }> {
   /** Both maps are in insertion order. */
   private readonly newest = new Map<string, T>();
   private readonly others = new Map<string, T>();
-  private turn = this.others.values();
+  private rotation = this.others.values();
 
   add(file: T): void {
     this.delete(file.name);
@@ -34,9 +34,9 @@ export class Rechecks<T extends { readonly name: string }> {
   due(): T[] {
     const files = [...this.newest.values()];
     for (let count = 0; count < OTHERS_PER_POLL; count++) {
-      const next = this.turn.next();
+      const next = this.rotation.next();
       if (next.done === true) {
-        this.turn = this.others.values();
+        this.rotation = this.others.values();
         break;
       }
       files.push(next.value);

@@ -6,7 +6,7 @@
 import { invariant } from '../../../base/errors/assert.ts';
 import type { EnteredJob } from '../../../base/ports/inputs.ts';
 import type { SourceCatalog } from '../../../base/ports/sources.ts';
-import { fileName } from '../../fs/file-names.ts';
+import { decodeFileName } from '../../fs/file-names.ts';
 import { abbreviateName } from './entry.ts';
 import { matchRoots, type RootMatch, type NamedDirectory } from './matching.ts';
 import { joinPath, resolvePath, type PlacedRoot } from './origins.ts';
@@ -32,7 +32,7 @@ export interface RootsOptions {
 const REAL_PATHS_MAX = 65_536;
 
 const textOf = (path: string | Buffer): string =>
-  typeof path === 'string' ? path : fileName(path).text;
+  typeof path === 'string' ? path : decodeFileName(path).text;
 
 export class InputRoots {
   /** Holds default values until the master has joined the job. */
@@ -42,7 +42,7 @@ export class InputRoots {
   private readonly realPaths = new BoundedMap<string>(REAL_PATHS_MAX);
   private readonly updates = new SerialQueue();
   private match: RootMatch | null = null;
-  private latest: Promise<void> | null = null;
+  private latestUpdate: Promise<void> | null = null;
 
   constructor(options: RootsOptions) {
     this.options = options;
@@ -50,11 +50,11 @@ export class InputRoots {
 
   /** Resolves when the input directories are recorded as roots of the job. */
   ready(): Promise<void> {
-    return this.latest ?? this.update();
+    return this.latestUpdate ?? this.update();
   }
 
   /** Records as roots the directories that a list's paths are relative to. */
-  nameBases(paths: readonly string[]): Promise<void> {
+  addBases(paths: readonly string[]): Promise<void> {
     const { size } = this.bases;
     for (const path of paths) this.bases.add(path);
     return this.bases.size === size ? this.ready() : this.update();
@@ -65,7 +65,8 @@ export class InputRoots {
    * resolution, because a walk does not follow links to directories.
    */
   originBelow(directory: string, name: string): string {
-    const origin = this.match?.origins.originOf(joinPath(this.real(directory), name)) ?? null;
+    const origin =
+      this.match?.origins.originOf(joinPath(this.cachedRealPath(directory), name)) ?? null;
     invariant(origin !== null, 'an input directory is a root before it is listed');
     return origin;
   }
@@ -77,7 +78,7 @@ export class InputRoots {
   originOf(path: string | Buffer): string | null {
     const absolute = resolvePath(textOf(path));
     const start = absolute.lastIndexOf('/') + 1;
-    const directory = this.real(absolute.slice(0, Math.max(1, start - 1)));
+    const directory = this.cachedRealPath(absolute.slice(0, Math.max(1, start - 1)));
     return this.match?.origins.originOf(joinPath(directory, absolute.slice(start))) ?? null;
   }
 
@@ -97,9 +98,9 @@ export class InputRoots {
   /** Updates are serialized, so that the last one includes every directory registered so far. */
   private update(): Promise<void> {
     const next = this.updates.run(() => this.record());
-    this.latest = next;
+    this.latestUpdate = next;
     const forget = (): void => {
-      if (this.latest === next) this.latest = null;
+      if (this.latestUpdate === next) this.latestUpdate = null;
     };
     // The caller gets the error, and the next caller tries again.
     next.catch(forget);
@@ -109,11 +110,21 @@ export class InputRoots {
   private async record(): Promise<void> {
     const { catalog, output, directories, remark } = this.options;
     const named = [
-      ...directories.map((path): NamedDirectory => ({ kind: 'directory', path: this.real(path) })),
-      ...[...this.bases].map((path): NamedDirectory => ({ kind: 'base', path: this.real(path) })),
+      ...directories.map((path): NamedDirectory => ({
+        kind: 'directory',
+        path: this.cachedRealPath(path),
+      })),
+      ...[...this.bases].map((path): NamedDirectory => ({
+        kind: 'base',
+        path: this.cachedRealPath(path),
+      })),
     ];
     const { isAddition = false } = this.options;
-    const context = { output: this.real(output), selection: this.job.selection, isAddition };
+    const context = {
+      output: this.cachedRealPath(output),
+      selection: this.job.selection,
+      isAddition,
+    };
     // The catalog may call the function more than once. The last match is the one that counts.
     const tried: RootMatch[] = [];
     await catalog.update((known) => {
@@ -129,7 +140,7 @@ export class InputRoots {
       );
   }
 
-  private real(directory: string): string {
+  private cachedRealPath(directory: string): string {
     return this.realPaths.getOrCompute(directory, () => realPathOf(directory));
   }
 }

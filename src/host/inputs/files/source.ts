@@ -34,7 +34,7 @@ export type InputSource =
 /**
  * The only device that is accepted, as an empty list. Reading any other device might never finish.
  */
-const NO_LIST = '/dev/null';
+const EMPTY_LIST_DEVICE = '/dev/null';
 
 const refuse = (typed: string, why: string): never =>
   refuseUsage(
@@ -95,7 +95,7 @@ const sourceOf = (
     const status = statusOf(typed, path);
     if (status.isDirectory()) return { kind: 'directory', ...prefixed(typed) };
     if (status.isFIFO()) return { kind: 'pipe', path };
-    if (!status.isFile() && path !== NO_LIST)
+    if (!status.isFile() && path !== EMPTY_LIST_DEVICE)
       return refuse(typed, status.isSocket() ? 'is a socket' : 'is a device');
   }
   checkList(typed, path, isNull, copy);

@@ -9,7 +9,7 @@ import { FlockstepError } from '../../../base/errors/errors.ts';
 import { nameDigest } from '../../../base/records/items/item-key.ts';
 import { layout } from '../../../base/records/layout.ts';
 import type { OpenedContent } from '../../../base/ports/inputs.ts';
-import type { Copying } from './identifier.ts';
+import type { CopyOperations } from './identifier.ts';
 import { copyFileDurable, hashFile, hashKnownFile } from '../../fs/content.ts';
 import { callsFor } from '../../fs/file-calls.ts';
 import type { ContentFacts, ContentRefusal } from '../../../base/ports/output-files.ts';
@@ -31,7 +31,7 @@ export class InputStore {
    * Whether the store already existed when `add` was first called. If so, a file is probably stored
    * already, so it is hashed first to avoid copying it again.
    */
-  private hasContents: boolean | null = null;
+  private existedAtFirstAdd: boolean | null = null;
 
   constructor(options: { root: string; epoch: string; bytesMax: number }) {
     this.root = options.root;
@@ -48,12 +48,12 @@ export class InputStore {
   async add(
     source: string | Buffer,
     name: string | null,
-    { isNew = false, ...reading }: Parameters<Copying['add']>[0] = {},
+    { isNew = false, ...reading }: Parameters<CopyOperations['add']>[0] = {},
   ): Promise<ContentFacts | ContentRefusal> {
     const inputs = layout.inputs(this.epoch);
-    this.hasContents ??= existsSync(`${this.root}/${inputs}`);
+    this.existedAtFirstAdd ??= existsSync(`${this.root}/${inputs}`);
     const options = { ...reading, maxBytes: this.bytesMax, follow: true };
-    if (this.hasContents && !isNew) {
+    if (this.existedAtFirstAdd && !isNew) {
       const found = await hashFile(source, options);
       if (found.kind !== 'content' || (await this.has(found.sha256, name))) return found;
     }

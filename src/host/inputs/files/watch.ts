@@ -85,7 +85,9 @@ export class WatchedDirectories {
 
   /** Waits until the next poll is due, or until the file watcher reports a change. */
   async wait(signal?: AbortSignal): Promise<void> {
-    await this.hints.note(this.cursors.reduce((sum, { cursor }) => sum + cursor.names, 0));
+    await this.hints.closeIfTooLarge(
+      this.cursors.reduce((sum, { cursor }) => sum + cursor.names, 0),
+    );
     await this.hints.wait(WATCH_POLL_MS, signal);
   }
 }

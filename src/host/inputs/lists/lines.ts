@@ -14,10 +14,10 @@ const LIST_BYTES_MAX = 1024 * 1024 * 1024;
 /** Sixteen times the maximum path length on Linux. */
 export const LINE_BYTES_MAX = 64 * 1024;
 const [NUL, LF, CR] = [0, 10, 13];
-const ENDS: readonly number[] = [NUL, LF, CR];
+const LINE_ENDS: readonly number[] = [NUL, LF, CR];
 /** Bytes below BLANK are control characters. Only those in TEXT_CONTROLS are expected in text. */
-const [BLANK, DELETE] = [32, 127];
-const TEXT_CONTROLS: ReadonlySet<number> = new Set([...ENDS, 9, 12, 27]);
+const [SPACE, DELETE] = [32, 127];
+const TEXT_CONTROLS: ReadonlySet<number> = new Set([...LINE_ENDS, 9, 12, 27]);
 
 /** UTF-16 without a byte order mark is detected from this many bytes. */
 const UNMARKED_BYTES = 4096;
@@ -33,7 +33,7 @@ const isUtf16 = (text: Buffer): boolean => markedEncoding(text)?.startsWith('utf
 const isBinary = (head: Buffer): boolean =>
   head.includes(NUL) &&
   (head.includes('\0\0') ||
-    head.some((byte) => byte === DELETE || (byte < BLANK && !TEXT_CONTROLS.has(byte))));
+    head.some((byte) => byte === DELETE || (byte < SPACE && !TEXT_CONTROLS.has(byte))));
 
 /**
  * Checks that `head` could be the start of a list. Returns null if so, and otherwise the reason.
@@ -41,21 +41,21 @@ const isBinary = (head: Buffer): boolean =>
  */
 export const validateListHead = (head: Buffer, isNull = false): string | null => {
   if (!isNull && !isUtf16(head) && isBinary(head)) return 'it is binary';
-  const hasEnd = ENDS.some((end) => head.includes(end));
+  const hasEnd = LINE_ENDS.some((end) => head.includes(end));
   return head.length > LINE_BYTES_MAX && !hasEnd ? TOO_LONG : null;
 };
 
-const notAListError = (what: string, why: string): FlockstepError =>
+const notAListError = (listName: string, why: string): FlockstepError =>
   new FlockstepError(
     'E_USAGE',
-    `${abbreviateName(what)}: not a list of paths (${why}); ` +
+    `${abbreviateName(listName)}: not a list of paths (${why}); ` +
       'pass a directory, a file that lists paths, or - for standard input',
   );
 
 /** Reads and decodes the whole stream, enforcing the size limits as data arrives. */
 export const readListText = async (
   stream: Readable,
-  what: string,
+  listName: string,
   isNull: boolean,
 ): Promise<Buffer> => {
   const chunks: Buffer[] = [];
@@ -64,19 +64,19 @@ export const readListText = async (
   for await (const piece of stream) {
     const chunk = Buffer.from(piece as Uint8Array | string);
     const why = bytes === 0 ? validateListHead(chunk, isNull) : null;
-    if (why !== null) throw notAListError(what, why);
+    if (why !== null) throw notAListError(listName, why);
     bytes += chunk.length;
     if (bytes > LIST_BYTES_MAX)
-      throw new FlockstepError('E_BUDGET', `${what}: the list exceeds ${LIST_BYTES_MAX} bytes`);
-    const first = Math.min(
-      ...ENDS.map((end) => chunk.indexOf(end)).map((at) => (at < 0 ? chunk.length : at)),
+      throw new FlockstepError('E_BUDGET', `${listName}: the list exceeds ${LIST_BYTES_MAX} bytes`);
+    const firstLineEnd = Math.min(
+      ...LINE_ENDS.map((end) => chunk.indexOf(end)).map((at) => (at < 0 ? chunk.length : at)),
     );
-    if (lineBytes + first > LINE_BYTES_MAX) throw notAListError(what, TOO_LONG);
-    const last = Math.max(...ENDS.map((end) => chunk.lastIndexOf(end)));
-    lineBytes = last < 0 ? lineBytes + chunk.length : chunk.length - last - 1;
+    if (lineBytes + firstLineEnd > LINE_BYTES_MAX) throw notAListError(listName, TOO_LONG);
+    const lastLineEnd = Math.max(...LINE_ENDS.map((end) => chunk.lastIndexOf(end)));
+    lineBytes = lastLineEnd < 0 ? lineBytes + chunk.length : chunk.length - lastLineEnd - 1;
     chunks.push(chunk);
   }
-  return decoded(chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks), isNull);
+  return decodeList(chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks), isNull);
 };
 
 /**
@@ -84,7 +84,7 @@ export const readListText = async (
  * is NUL: at even offsets (`nulAt` 0) for big-endian, and at odd ones for little-endian. A list of
  * NUL-terminated one-letter names looks the same, so a line feed is also required.
  */
-const isUnmarked = (text: Buffer, nulAt: 0 | 1): boolean => {
+const isUnmarkedUtf16 = (text: Buffer, nulAt: 0 | 1): boolean => {
   const head = text.subarray(0, UNMARKED_BYTES);
   let [nuls, hasEnd] = [0, false];
   for (let at = 0; at + 1 < head.length; at += 2) {
@@ -98,10 +98,10 @@ const isUnmarked = (text: Buffer, nulAt: 0 | 1): boolean => {
 };
 
 /** Converts UTF-16 to UTF-8 and removes the byte order mark. */
-const decoded = (text: Buffer, isNull: boolean): Buffer => {
+const decodeList = (text: Buffer, isNull: boolean): Buffer => {
   if (isNull) return toUtf8(text);
-  if (isUnmarked(text, 0)) return toUtf8(text, 'utf-16be');
-  return toUtf8(text, isUnmarked(text, 1) ? 'utf-16le' : 'utf-8');
+  if (isUnmarkedUtf16(text, 0)) return toUtf8(text, 'utf-16be');
+  return toUtf8(text, isUnmarkedUtf16(text, 1) ? 'utf-16le' : 'utf-8');
 };
 
 export interface PathListLine {

@@ -32,7 +32,9 @@ import { cachedStatusAsync } from '../../fs/file-stamp.ts';
 import { yieldToEventLoop } from '../../fs/listing.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 
-/** The scan yields to the event loop after this many lines. A file read counts as LINES_PER_READ. */
+/**
+ * The scan yields to the event loop after this many lines. A file read counts as LINES_PER_READ.
+ */
 const LINES_PER_TURN = 512;
 const LINES_PER_READ = 16;
 const [LEAF_BYTES_MAX, PATH_BYTES_MAX] = [255, 4095];
@@ -61,7 +63,7 @@ type SourceScan = ListScan & { readonly source: ListSource; readonly bases: Base
  * Whether `path` is within the file system's length limits, which a line of arbitrary text may
  * exceed.
  */
-const isPossible = (path: string): boolean =>
+const isWithinPathLimits = (path: string): boolean =>
   path.length <= PATH_BYTES_MAX && path.split('/').every(({ length }) => length <= LEAF_BYTES_MAX);
 
 export class ListedInputs {
@@ -94,14 +96,14 @@ export class ListedInputs {
     // Divide the work only if no list is a pipe. Other masters cannot read a pipe, so they would
     // not know the positions of the inputs after it.
     const isDivided = scan.isDivided === true && this.sources.every(({ kind }) => kind === 'list');
-    if (share.rank > 0 && !(isDivided && (await this.hasLongRead(share)))) return;
+    if (share.rank > 0 && !(isDivided && (await this.hasLargeFileToRead(share)))) return;
     for (const source of this.sources) {
       if (this.drained.has(source)) continue;
       if (source.kind !== 'list') this.drained.add(source);
       const bases = basesOf(source);
       const text = await readPathList(source, this.isNull, share.signal);
       await this.reader.persist(() =>
-        this.reader.roots.nameBases(basesUsed(splitListLines(text, this.isNull), bases)),
+        this.reader.roots.addBases(basesUsed(splitListLines(text, this.isNull), bases)),
       );
       yield* this.scanLines(text, { ...scan, source, bases, isDivided });
       if (share.signal?.aborted === true) return;
@@ -114,7 +116,7 @@ export class ListedInputs {
       bytesRead: this.reader.identifier.bytesRead,
       isLong: async ({ line }) => share.overlaps === true && this.isLongRead(line, bases),
       read: async (entry) =>
-        isDivided && !(await this.takes(entry, scan)) ? null : this.readLine(entry, scan),
+        isDivided && !(await this.shouldRead(entry, scan)) ? null : this.readLine(entry, scan),
     });
   }
 
@@ -142,7 +144,7 @@ export class ListedInputs {
    * Whether this master is the one to read the file that a line names, when the masters divide the
    * large files among themselves.
    */
-  private async takes({ line, name }: Entry, { share, bases }: SourceScan): Promise<boolean> {
+  private async shouldRead({ line, name }: Entry, { share, bases }: SourceScan): Promise<boolean> {
     const isOwn = rankOfName(name, share.size) === share.rank;
     if (share.rank > 0) return isOwn && this.isLongRead(line, bases);
     if (isOwn || !(await this.isLongRead(line, bases))) return true;
@@ -167,18 +169,18 @@ export class ListedInputs {
   /**
    * Whether this master can read the lists, and is responsible for at least one large file in them.
    */
-  private async hasLongRead(share: ScanShare): Promise<boolean> {
+  private async hasLargeFileToRead(share: ScanShare): Promise<boolean> {
     // Ignore errors: the list may exist only on root's host, and root reports any problem with it.
     const lists = await Promise.all(
       this.sources.map(
         async (source) => [source, await readPathList(source, this.isNull, share.signal)] as const,
       ),
     ).catch(onFailure([]));
-    let passed = 0;
+    let lineCount = 0;
     for (const [source, text] of lists) {
       const bases = basesOf(source);
       for (const line of splitListLines(text, this.isNull)) {
-        if (++passed % LINES_PER_TURN === 0) await yieldToEventLoop();
+        if (++lineCount % LINES_PER_TURN === 0) await yieldToEventLoop();
         if (share.signal?.aborted === true) return false;
         const [first] = isBlank(line) ? [] : candidatesOf(line, bases);
         const isOwn = first && rankOfName(fileOfCandidate(first).name, share.size) === share.rank;
@@ -195,19 +197,19 @@ export class ListedInputs {
    */
   private async readLine(
     { line, name: written, numbering }: Entry,
-    about: SourceScan,
+    sourceScan: SourceScan,
   ): Promise<ScanEntry | null> {
-    const { bases, seen, share } = about;
+    const { bases, seen, share } = sourceScan;
     let isFirst = true;
     for (const candidate of candidatesOf(line, bases)) {
       const wasFirst = isFirst;
       isFirst = false;
-      if (!isPossible(candidate.path)) continue;
+      if (!isWithinPathLimits(candidate.path)) continue;
       const file = this.fileOf(candidate);
       const { name, path, origin } = file;
       const found = await this.reader.read(file, { numbering, isListed: true });
       if (found === null) continue;
-      if (await this.isOfJob(found, path)) return null;
+      if (await this.skipJobDirectory(found, path)) return null;
       if (wasFirst) return found;
       // The file was found under an alternative interpretation of the line, for example with blanks
       // trimmed, so another line may already have named it.
@@ -216,7 +218,7 @@ export class ListedInputs {
       seen.add(origin);
       return isDuplicate ? null : found;
     }
-    return refusedInput(written, unreadable(missingText(line, about)));
+    return refusedInput(written, unreadable(describeMissingFile(line, sourceScan)));
   }
 
   private fileOf(candidate: PathCandidate): ListedInput {
@@ -224,7 +226,7 @@ export class ListedInputs {
     return { name, path, kind: 'file', origin: this.reader.roots.originOf(path) ?? name };
   }
 
-  private async isOfJob(found: ScanEntry, path: string | Buffer): Promise<boolean> {
+  private async skipJobDirectory(found: ScanEntry, path: string | Buffer): Promise<boolean> {
     if (found.kind !== 'input' || typeof path !== 'string') return false;
     const { name } = found.input;
     return (
@@ -259,7 +261,10 @@ const CAUSES: readonly (readonly [RegExp, string])[] = [
 const causeOf = (line: string): string | null =>
   CAUSES.find(([pattern]) => pattern.test(line.trim()))?.[1] ?? null;
 
-const missingText = ({ bytes, number }: PathListLine, { source, bases }: SourceScan): string => {
+const describeMissingFile = (
+  { bytes, number }: PathListLine,
+  { source, bases }: SourceScan,
+): string => {
   const line = bytes.toString('utf8');
   const paths = new Set(bases.map(({ path }) => abbreviateName(posix.resolve(path, line))));
   const cause = isUtf8(bytes) ? causeOf(line) : 'it is not UTF-8: save the list as UTF-8';

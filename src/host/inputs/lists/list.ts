@@ -11,7 +11,7 @@ import { Socket } from 'node:net';
 import { dirname, posix } from 'node:path';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { FlockstepError, storeError, withStoreError } from '../../../base/errors/errors.ts';
-import { fileName } from '../../fs/file-names.ts';
+import { decodeFileName } from '../../fs/file-names.ts';
 import { readListText, type PathListLine } from './lines.ts';
 import type { InputSource } from '../files/source.ts';
 import { streamOf } from '../copies.ts';
@@ -151,9 +151,10 @@ export const fileOfCandidate = ({
   path,
   listed,
 }: PathCandidate): { name: string; path: string | Buffer } => {
-  const whole = posix.normalize(listed);
-  const name = whole.length > 1 && whole.endsWith('/') ? whole.slice(0, -1) : whole;
-  const { text, isExact } = fileName(Buffer.from(name, 'latin1'));
+  const normalized = posix.normalize(listed);
+  const name =
+    normalized.length > 1 && normalized.endsWith('/') ? normalized.slice(0, -1) : normalized;
+  const { text, isExact } = decodeFileName(Buffer.from(name, 'latin1'));
   const bytes = Buffer.from(path, 'latin1');
   return { name: text, path: isExact && isUtf8(bytes) ? bytes.toString('utf8') : bytes };
 };

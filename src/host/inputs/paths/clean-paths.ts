@@ -9,9 +9,9 @@ import type { DeclaredPath } from '../../../base/template/declared-paths.ts';
 import type { NamedPath } from '../../../base/template/file-words.ts';
 import { InputSelection, type InputFilter } from '../files/filters.ts';
 import { fixedPartOf } from './found-paths.ts';
-import { foreignIn, type OldOutput } from './old-output.ts';
+import { undeletableFilesIn, type OldOutput } from './old-output.ts';
 import { marksJob } from './path-states.ts';
-import { cachedLstat, realOf } from './trees.ts';
+import { cachedLstat, realPathOrNull } from './trees.ts';
 
 export interface ProtectedPath {
   readonly path: string;
@@ -46,17 +46,17 @@ const MOVE_ADVICE = 'declare only what the command writes, or move that away if 
  * Resolves the symbolic links in a path, except in its last component. Returns null if the path
  * does not exist.
  */
-const placeOf = async (path: string): Promise<string | null> => {
+const resolveParentLinks = async (path: string): Promise<string | null> => {
   if ((await cachedLstat(path).catch(onFailure(null))) === null) return null;
-  if (/^\.{0,2}$/.test(basename(path))) return realOf(path);
-  const parent = await realOf(dirname(path));
+  if (/^\.{0,2}$/.test(basename(path))) return realPathOrNull(path);
+  const parent = await realPathOrNull(dirname(path));
   return parent && join(parent, basename(path));
 };
 
 interface Location {
   /** The fully resolved path. */
   readonly target: string | null;
-  /** The result of `placeOf` for the path and for each of its ancestors. */
+  /** The result of `resolveParentLinks` for the path and for each of its ancestors. */
   readonly way: readonly (string | null)[];
 }
 
@@ -66,9 +66,10 @@ const locations = new WeakMap<ProtectedPath, Location>();
 /** Null if the path is absent. */
 const locationOf = async (protectedPath: ProtectedPath): Promise<Location | null> => {
   const known = locations.get(protectedPath);
-  if (known !== undefined || (await placeOf(protectedPath.path)) === null) return known ?? null;
-  const way = await Promise.all(pathsUpFrom(resolve(protectedPath.path)).map(placeOf));
-  const location = { target: await realOf(protectedPath.path), way };
+  if (known !== undefined || (await resolveParentLinks(protectedPath.path)) === null)
+    return known ?? null;
+  const way = await Promise.all(pathsUpFrom(resolve(protectedPath.path)).map(resolveParentLinks));
+  const location = { target: await realPathOrNull(protectedPath.path), way };
   locations.set(protectedPath, location);
   return location;
 };
@@ -93,10 +94,10 @@ const protectedPathsOf = ({ named, paths }: ItemPaths, { origin }: OldOutput): P
         : !(isDeclared || isWritten || place === 'workdir');
     })
     .flatMap(({ name, isRead = false, isValue = false }) => {
-      const unlessRead = isValue
+      const descriptionIfNotRead = isValue
         ? `which a value of the item names; ${MOVE_ADVICE}`
         : 'which the command names; if that is input, declare only what the command writes, and otherwise that too';
-      const what = isRead ? 'which the item reads' : unlessRead;
+      const what = isRead ? 'which the item reads' : descriptionIfNotRead;
       return [...new Set([name, fixedPartOf(name)])].map((path) => ({ path, what }));
     });
 
@@ -123,12 +124,12 @@ const findExcludedInput = async (
   const mayBeCreated = old.origin === 'unknown';
   if (inputs === undefined || (mayBeCreated && inputs.include.length === 0)) return null;
   for (const root of inputs.roots) {
-    const top = await realOf(root);
-    if (top === null || !isAtOrBelow(place, top)) continue;
+    const realRoot = await realPathOrNull(root);
+    if (realRoot === null || !isAtOrBelow(place, realRoot)) continue;
     const selection = await InputSelection.of(inputs);
     for (const below of tree.files.keys()) {
       if (mayBeCreated && below === '.') continue;
-      if (wouldBeInput(relative(top, join(place, below)), selection)) return join(path, below);
+      if (wouldBeInput(relative(realRoot, join(place, below)), selection)) return join(path, below);
     }
   }
   return null;
@@ -144,7 +145,7 @@ export const findCleanConflict = async (
   protection: Protected,
 ): Promise<string | null> => {
   const { template, path, tree, origin } = old;
-  const place = await placeOf(path);
+  const place = await resolveParentLinks(path);
   if (place === null) return null;
   for (const protectedPath of [...protection.paths, ...protectedPathsOf(item, old)]) {
     const { target = null, way = [] } = (await locationOf(protectedPath)) ?? {};
@@ -158,7 +159,7 @@ export const findCleanConflict = async (
     return `--clean would remove the job in ${path}`;
   const isCreated = origin === 'created';
   // The remaining checks protect files that this job did not write, and there are none.
-  if (isCreated && foreignIn(old).length === 0) return null;
+  if (isCreated && undeletableFilesIn(old).length === 0) return null;
   if (old.lacksValues === true && origin === 'foreign')
     return `--clean: an empty value turns ${template} into ${path}, which this job did not create`;
   for (const absolute of new Set([resolve(path), place])) {

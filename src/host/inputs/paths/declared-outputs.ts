@@ -5,7 +5,7 @@
 import { resolve } from 'node:path';
 import { storeError } from '../../../base/errors/errors.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
-import type { AttemptControl, ConflictOf, PreparedPaths } from '../../../base/ports/inputs.ts';
+import type { AttemptControl, FindConflict, PreparedPaths } from '../../../base/ports/inputs.ts';
 import { valuesOf } from '../../../base/records/items/values.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { printable } from '../../../base/strings/words.ts';
@@ -22,7 +22,7 @@ import { exactEnvironment } from '../../process/raw-bytes.ts';
 import { PathValues } from '../named-files.ts';
 import { findCleanConflict, type Protected } from './clean-paths.ts';
 import { watchDeclared } from './made-paths.ts';
-import { examineOutput, foreignIn, planOutputActions } from './old-output.ts';
+import { examineOutput, undeletableFilesIn, planOutputActions } from './old-output.ts';
 import { startOutputAttempt, type OutputAttempt } from './output-attempt.ts';
 import type { OldOutput, PlannedAction } from './old-output.ts';
 import type { OutputRecords } from './output-records.ts';
@@ -51,7 +51,7 @@ interface Examined {
 }
 
 /** Returns a `catch` handler that turns a file system error into a message for the user. */
-const whyNot =
+const describeFailure =
   (what: string, path: string) =>
   (error: unknown): string => {
     ignoreFailure(error);
@@ -68,12 +68,16 @@ export class DeclaredOutputs {
   /** The paths that are protected from `--clean` for all items. Null without that option. */
   private readonly protection: Protected | null;
 
-  constructor(line: CommandSource, protection: Protected | null) {
+  constructor(commandSource: CommandSource, protection: Protected | null) {
     const here = process.cwd();
     const { namesFile } = this.values;
-    this.pathsOf = declaredPathsOf(line, here);
-    this.wordsOf = fileWordsOf(line, { environment: { ...exactEnvironment() }, here }, namesFile);
-    this.expand = commandExpander(line, namesFile);
+    this.pathsOf = declaredPathsOf(commandSource, here);
+    this.wordsOf = fileWordsOf(
+      commandSource,
+      { environment: { ...exactEnvironment() }, here },
+      namesFile,
+    );
+    this.expand = commandExpander(commandSource, namesFile);
     this.protection = protection;
   }
 
@@ -85,7 +89,7 @@ export class DeclaredOutputs {
   async plan(
     item: CommandValues,
     records: OutputRecords,
-    conflictOf?: ConflictOf,
+    conflictOf?: FindConflict,
   ): Promise<OutputPlan> {
     const examined = await this.examine(item, records, conflictOf);
     if ('refusal' in examined) return examined;
@@ -97,7 +101,7 @@ export class DeclaredOutputs {
   async prepare(
     item: CommandValues,
     records: OutputRecords,
-    conflictOf?: ConflictOf,
+    conflictOf?: FindConflict,
     control: AttemptControl = { isWanted: async () => true, warn: () => undefined },
   ): Promise<PreparedPaths | null> {
     const examined = await this.examine(item, records, conflictOf);
@@ -106,7 +110,7 @@ export class DeclaredOutputs {
     if ('refusal' in expansion) return expansion;
     const { paths, outputs, notice } = examined;
     const warn = (text: string): void => control.warn(printable(escapeRawBytes(text)));
-    const clearing = { ...control, warn, records, cleans: this.cleans };
+    const attemptOptions = { ...control, warn, records, cleans: this.cleans };
     const attempts: OutputAttempt[] = [];
     const recordEnd = async (): Promise<void> => {
       await Promise.all(attempts.map((attempt) => attempt.end()));
@@ -119,10 +123,10 @@ export class DeclaredOutputs {
       return why !== undefined && (await control.isWanted()) ? refused(why) : null;
     };
     for (const old of outputs) {
-      const attempt = await startOutputAttempt(old, clearing);
+      const attempt = await startOutputAttempt(old, attemptOptions);
       if (attempt === null) return giveUp();
       attempts.push(attempt);
-      const outcome = await attempt.clear().catch(whyNot('cannot clear', old.path));
+      const outcome = await attempt.clear().catch(describeFailure('cannot clear', old.path));
       if (outcome !== true) return giveUp(outcome === false ? undefined : outcome);
     }
     const watched = await watchDeclared(paths, {
@@ -130,7 +134,8 @@ export class DeclaredOutputs {
       read: possibleInputPathsOf(item).map((text) => resolve(text)),
       name: item.name,
       lastBytes: (path) => outputs.find((old) => old.path === path)?.record?.files?.[0]?.bytes,
-      isForeign: (path) => outputs.some((old) => old.path === path && foreignIn(old).length > 0),
+      isForeign: (path) =>
+        outputs.some((old) => old.path === path && undeletableFilesIn(old).length > 0),
     });
     if ('refusal' in watched) return giveUp(watched.refusal);
     for (const attempt of attempts) await attempt.start();
@@ -144,7 +149,7 @@ export class DeclaredOutputs {
   private async examine(
     item: CommandValues,
     records: OutputRecords,
-    conflictOf: ConflictOf | undefined,
+    conflictOf: FindConflict | undefined,
   ): Promise<Examined | Refusal> {
     const paths = this.pathsOf(item);
     const invalidReason = paths.find(({ refusal }) => refusal !== undefined)?.refusal;
@@ -154,12 +159,12 @@ export class DeclaredOutputs {
     const outputs = new Map<string, OldOutput>();
     let notice: string | undefined;
     for (const declared of own) {
-      const { template, path, isAstray } = declared;
-      if (cleans && isAstray === true)
+      const { template, path, isMisplacedByValue } = declared;
+      if (cleans && isMisplacedByValue === true)
         return {
           refusal: `--clean: a value turns ${template} into ${path}, which is not the item's own`,
         };
-      const tree = await readTree(path).catch(whyNot('cannot examine', path));
+      const tree = await readTree(path).catch(describeFailure('cannot examine', path));
       if (typeof tree === 'string') return { refusal: tree };
       const exists = tree.files.size + tree.directories.size > 0;
       const conflict = exists ? await conflictOf?.(declared) : null;

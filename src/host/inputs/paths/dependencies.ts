@@ -18,7 +18,7 @@ import { ProgramFileWatch } from './program-watch.ts';
 import { findPaths } from './found-paths.ts';
 import { targetsOfAll } from '../../../base/template/redirections.ts';
 import { outputChanges } from './output-changes.ts';
-import { faultOfMade } from './made-paths.ts';
+import { checkDeclaredPath } from './made-paths.ts';
 
 /**
  * The maximum number of recorded paths (`paths` in schemas/shared.json), and the maximum total
@@ -32,19 +32,19 @@ const CHARACTERS_MAX = 128 * 1024;
  * the first omitted path, so that later runs can warn that this directory is not checked for
  * changes.
  */
-const withinLimits = (paths: ComparedPath[]): ComparedPath[] => {
+const truncateToLimits = (paths: ComparedPath[]): ComparedPath[] => {
   let characters = 0;
   const fitting = paths
     .slice(0, PATHS_MAX)
     .filter(({ name, place = '' }) => (characters += name.length + place.length) <= CHARACTERS_MAX);
   if (fitting.length === paths.length) return paths;
   const retained = fitting.slice(0, -1);
-  const cut = paths[retained.length]?.name ?? '';
+  const firstOmitted = paths[retained.length]?.name ?? '';
   return [
     // Also drop the entries of directories that contain the first omitted path. Their records would
     // be incomplete, so they would later appear to have changed.
-    ...retained.filter(({ name }) => !cut.startsWith(`${name}/`)),
-    { name: dirname(cut), directory: { unlisted: true } },
+    ...retained.filter(({ name }) => !firstOmitted.startsWith(`${name}/`)),
+    { name: dirname(firstOmitted), directory: { unlisted: true } },
   ];
 };
 
@@ -59,7 +59,7 @@ const unnamedAmong = (edited: readonly string[], named: readonly NamedPath[]): N
     .filter((path) => !named.some(({ name }) => resolve(name) === resolve(path)))
     .map((name) => ({ name, isLikePath: true, outputs: [] }));
 
-interface Watched {
+interface DependencyOptions {
   /**
    * Dependencies that are text rather than files, such as the --setup command. They are recorded
    * along with the programs, so that a change to them is detected in the same way.
@@ -78,7 +78,7 @@ interface Watched {
  */
 export const realDependencies = (
   findPrograms: () => Promise<ReadonlyMap<string, string>>,
-  { constants = [], fileWords = () => () => null }: Watched = {},
+  { constants = [], fileWords = () => () => null }: DependencyOptions = {},
 ): DependenciesPort & { readonly forget: () => void } => {
   const recorder = new PathRecorder();
   const paths = new PathValues();
@@ -104,7 +104,7 @@ export const realDependencies = (
         const read = (await unnamed.paths(hasFailed))
           .filter(({ during }) => during === undefined)
           .map((path) => ({ ...path, place: EDITED_OUTPUT }));
-        return withinLimits([...(await files.paths(hasFailed)), ...read]);
+        return truncateToLimits([...(await files.paths(hasFailed)), ...read]);
       },
     };
   };
@@ -129,7 +129,7 @@ export const realDependencies = (
         fileWords(() => true),
       ),
     outputChanges,
-    faultOfMade,
+    faultOfMade: checkDeclaredPath,
     namesFile: paths.namesFile,
   };
 };

@@ -26,8 +26,10 @@ const WILDCARD = /[*?]|\[.+\]/;
  * itself if it has none.
  */
 export const fixedPartOf = (name: string): string => {
-  const open = Array.from(name).findIndex((character) => `*?[${EXPANDED}`.includes(character));
-  return open < 0 ? name : dirname(`${Array.from(name).slice(0, open).join('')}x`);
+  const wildcardAt = Array.from(name).findIndex((character) =>
+    `*?[${EXPANDED}`.includes(character),
+  );
+  return wildcardAt < 0 ? name : dirname(`${Array.from(name).slice(0, wildcardAt).join('')}x`);
 };
 
 const kindOfState = ({ status, listing, isOfJob }: PathState): PathKind => {
@@ -42,7 +44,7 @@ const kindOfState = ({ status, listing, isOfJob }: PathState): PathKind => {
  * `kind` is null if the word is probably not a path. `similar` lists related files that the command
  * may read although it does not name them.
  */
-type Finding = Pick<FoundPath, 'kind' | 'similar'>;
+type Inspection = Pick<FoundPath, 'kind' | 'similar'>;
 
 class PathFinder {
   /** All paths that the items' commands name, including the programs. */
@@ -53,7 +55,7 @@ class PathFinder {
     this.named = named;
   }
 
-  async inspect(path: NamedPath): Promise<Finding> {
+  async inspect(path: NamedPath): Promise<Inspection> {
     const { name, exemption } = path;
     if (name.includes(EXPANDED) && !SEEMS_PATH.test(name)) return { kind: null };
     if (exemption !== undefined)
@@ -69,7 +71,7 @@ class PathFinder {
    * which the program adds an extension, such as `ref` for `ref.idx`, so files named like that are
    * returned in `similar`.
    */
-  private async inspectMissing({ name, isLikePath }: NamedPath): Promise<Finding> {
+  private async inspectMissing({ name, isLikePath }: NamedPath): Promise<Inspection> {
     if (WILDCARD.test(name) && SEEMS_PATH.test(name)) {
       // Require the fixed part to exist, so that a sed script such as `s/[0-9]/x/` is not mistaken
       // for a wildcard.
@@ -110,9 +112,13 @@ export const findPaths = async (
       else if (!paths.has(path.name)) paths.set(path.name, path);
   }
   const programs = [...programFiles];
-  const local = programs.filter(([word, file]) => word === file).map(([word]) => tidyPath(word));
-  const finder = new PathFinder(new Set([...paths.keys(), ...local]));
-  const found = new Map<string, FoundPath>(local.map((name) => [name, { name, kind: 'program' }]));
+  const localPrograms = programs
+    .filter(([word, file]) => word === file)
+    .map(([word]) => tidyPath(word));
+  const finder = new PathFinder(new Set([...paths.keys(), ...localPrograms]));
+  const found = new Map<string, FoundPath>(
+    localPrograms.map((name) => [name, { name, kind: 'program' }]),
+  );
   for (const path of [...searched, ...paths.values()]) {
     const isInPath = programs.some(([word, file]) => word === path.name && file !== '');
     // The name of a program in PATH counts as a path only if the working directory has such a file

@@ -13,13 +13,13 @@ import { access, chmod, constants, lchown, mkdir } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
-import { yoursName } from '../../../base/strings/yours.ts';
+import { backupNameOf } from '../../../base/strings/yours.ts';
 import { renameWithRetry } from '../../fs/durable.ts';
 import { cachedStatusAsync } from '../../fs/file-stamp.ts';
 import { isChmodRejected } from '../../fs/input-calls.ts';
-import { beside, cachedLstat, hashTreeEntry, freshLstat, pathIn, type Tree } from './trees.ts';
+import { siblingPath, cachedLstat, hashTreeEntry, freshLstat, pathIn, type Tree } from './trees.ts';
 
-export interface Settled {
+export interface BackupOutcome {
   /** The names of the backed-up files that are identical to the file now in their place. */
   readonly intact: Set<string>;
   /** The paths of the permanent backups. */
@@ -54,45 +54,53 @@ export const mirrorDirectory = async (path: string, original: BigIntStats): Prom
 };
 
 /** Whether a file or directory that already exists at a candidate backup path can be reused. */
-type Fits = (candidate: string, status: BigIntStats) => Promise<boolean> | boolean;
+type IsReusable = (candidate: string, status: BigIntStats) => Promise<boolean> | boolean;
 
 /**
  * Tries the backup names for `base` in order, starting at number `count`, and returns the first
  * that is free or reusable. Number 0 is `base` itself, and number 1 is `base.yours`.
  */
-const firstName = async (base: string, count: number, fits: Fits): Promise<string> => {
-  const candidate = count === 0 ? base : yoursName(base, count);
+const firstUsableName = async (
+  base: string,
+  count: number,
+  isReusable: IsReusable,
+): Promise<string> => {
+  const candidate = count === 0 ? base : backupNameOf(base, count);
   const status = await freshLstat(candidate);
-  const isGood = status === null || (await fits(candidate, status));
-  return isGood ? candidate : firstName(base, count + 1, fits);
+  const isGood = status === null || (await isReusable(candidate, status));
+  return isGood ? candidate : firstUsableName(base, count + 1, isReusable);
 };
 
 /**
  * Returns the directory for the backups from the subdirectory `name` of `path` ('.' for `path`
  * itself).
  */
-const directoryNameOf = async (path: string, name: string): Promise<string> => {
-  const fits: Fits = (candidate, status) =>
+const findBackupDirectory = async (path: string, name: string): Promise<string> => {
+  const isReusable: IsReusable = (candidate, status) =>
     status.isDirectory() &&
     access(bytesOfText(candidate), constants.W_OK | constants.X_OK).then(
       () => true,
       onFailure(false),
     );
-  if (name === '.') return firstName(beside(path, `.${basename(path)}`), 1, fits);
-  return findBackupPath(path, name, fits);
+  if (name === '.') return firstUsableName(siblingPath(path, `.${basename(path)}`), 1, isReusable);
+  return findBackupPath(path, name, isReusable);
 };
 
 /**
  * Returns the backup path for the file `name` under `path` ('.' for `path` itself): the first
- * candidate that either does not exist yet, or holds a file for which `fits` returns true.
+ * candidate that either does not exist yet, or holds a file for which `isReusable` returns true.
  */
 export const findBackupPath = async (
   path: string,
   name: string,
-  fits: Fits = () => false,
+  isReusable: IsReusable = () => false,
 ): Promise<string> => {
-  if (name === '.') return firstName(path, 1, fits);
-  return firstName(`${await directoryNameOf(path, dirname(name))}/${basename(name)}`, 0, fits);
+  if (name === '.') return firstUsableName(path, 1, isReusable);
+  return firstUsableName(
+    `${await findBackupDirectory(path, dirname(name))}/${basename(name)}`,
+    0,
+    isReusable,
+  );
 };
 
 /**
@@ -102,14 +110,14 @@ export const findBackupPath = async (
 export const preserveChangedFiles = async (
   path: string,
   saved: Tree,
-  settled: Settled,
+  settled: BackupOutcome,
 ): Promise<void> => {
   const mirrored = new Set<string>();
   const mirror = async (name: string): Promise<void> => {
     if (mirrored.has(name)) return;
     if (name !== '.') await mirror(dirname(name));
     await mirrorDirectory(
-      await directoryNameOf(path, name),
+      await findBackupDirectory(path, name),
       saved.directories.get(name) as BigIntStats,
     );
     mirrored.add(name);
@@ -117,9 +125,13 @@ export const preserveChangedFiles = async (
   for (const [name, status] of saved.files) {
     const [source, original] = [pathIn(saved.root, name), pathIn(path, name)];
     let content: Promise<string | undefined> | undefined;
-    const isEqual = async (other: string, its: BigIntStats | null): Promise<boolean> => {
-      const own = its?.size === status.size && (await (content ??= hashTreeEntry(source, status)));
-      return typeof own === 'string' && own === (await hashTreeEntry(other, its as BigIntStats));
+    const isEqual = async (other: string, otherStatus: BigIntStats | null): Promise<boolean> => {
+      const savedDigest =
+        otherStatus?.size === status.size && (await (content ??= hashTreeEntry(source, status)));
+      return (
+        typeof savedDigest === 'string' &&
+        savedDigest === (await hashTreeEntry(other, otherStatus as BigIntStats))
+      );
     };
     const inPlace = status.isFile()
       ? cachedStatusAsync(bytesOfText(original))

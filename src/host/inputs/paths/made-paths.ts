@@ -24,7 +24,7 @@ import {
   renewedStatAsync,
 } from '../../fs/file-stamp.ts';
 import { makeInputDirectory } from '../../fs/input-calls.ts';
-import type { CheckDeclaredPath, FindMade, Made } from '../../../base/ports/inputs.ts';
+import type { CheckDeclaredPath, FindMade, MadeOutcome } from '../../../base/ports/inputs.ts';
 import { errnoOf } from '../../../base/errors/errors.ts';
 import type { MadePath } from '../../../base/records/items/item.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
@@ -37,10 +37,10 @@ import {
   filesExcept,
   hasDigests,
   headDigestOf,
-  isCopy,
+  isBackupCopy,
   hashFileHead,
   readPathState,
-  withoutCopies,
+  withoutBackups,
   type PathState,
 } from './path-states.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
@@ -55,10 +55,10 @@ interface PathSnapshot extends PathState {
 }
 
 const clocks = new FileClocks();
-const WHOLE = { isWhole: true };
+const FULL_LISTING = { isWhole: true };
 
 const takeSnapshot = async (path: string): Promise<PathSnapshot | null> => {
-  const state = await readPathState(path, freshStatusAsync, WHOLE);
+  const state = await readPathState(path, freshStatusAsync, FULL_LISTING);
   const link = state && (await cachedLstat(path).catch(onFailure(null)));
   return state && { ...state, link: link ?? state.status };
 };
@@ -108,8 +108,8 @@ const prepare = async ({ path, kind }: DeclaredPath): Promise<PathSnapshot | nul
     if ((await cachedStatusAsync(parent))?.isDirectory() !== true) await makeInputDirectory(parent);
     return null;
   }
-  // Cache the digest of the file's beginning now, so that `leftoverIn` can later tell whether the
-  // command appended to it.
+  // Cache the digest of the file's beginning now, so that `describeLeftovers` can later tell
+  // whether the command appended to it.
   if (before.status.isFile()) await headDigestOf(path, before.status);
   // Wait for the file system's clock to tick, or the command's write might leave the timestamps
   // unchanged.
@@ -136,7 +136,7 @@ const hasOnlyWorkdir = (
  * Returns a warning if the path appears to retain some of its content from before the command, and
  * otherwise null.
  */
-const leftoverIn = async (
+const describeLeftovers = async (
   path: string,
   before: PathSnapshot,
   after: PathSnapshot,
@@ -153,7 +153,7 @@ const leftoverIn = async (
     : `move it aside and repeat the command with ${rerun}`;
   const unchanged = filesExcept(before.listing ?? new Map(), []).filter(([below, status]) => {
     const now = after.listing?.get(below);
-    return now !== undefined && changeBetween(status, now) === 'none' && !isCopy(below);
+    return now !== undefined && changeBetween(status, now) === 'none' && !isBackupCopy(below);
   });
   const [first] = unchanged.map(([below]) => below).toSorted();
   // Do not suggest `--clean` for a user's file, which may be a hand-written input that the command
@@ -173,9 +173,9 @@ const leftoverIn = async (
   // Do not warn if the file has grown back to the size that it had after the last attempt. The
   // command has then restored a truncated file rather than appended to a complete one.
   if (preparation.lastBytes(path) === Number(now.size)) return null;
-  const isContinued =
+  const wasAppendedTo =
     (await headDigestOf(path, old)) === (await hashFileHead(bytesOfText(path), Number(old.size)));
-  return isContinued
+  return wasAppendedTo
     ? 'still begins with the content that it had before the command ran, so it may include ' +
         `old output. If the command appends to this file, ${cleanAdvice}`
     : null;
@@ -203,7 +203,7 @@ const findMade = async (
   paths: readonly DeclaredPath[],
   before: readonly (PathSnapshot | null)[],
   preparation: Preparation & { readonly isAtLimit: boolean },
-): Promise<Made> => {
+): Promise<MadeOutcome> => {
   const { workdir, read, isAtLimit } = preparation;
   const made: MadePath[] = [];
   // Messages suggest `--clean` only if every path is derived from the item through a placeholder.
@@ -226,11 +226,12 @@ const findMade = async (
         failure: `${failure}; if the command skips existing output, ${mayClean ? 'pass --clean' : 'move it aside'}`,
       };
     const isEditedInPlace = now.status.isFile() && read.includes(resolve(path));
-    const left =
+    const leftoverWarning =
       old === null || isEditedInPlace
         ? null
-        : await leftoverIn(path, old, now, { ...preparation, mayClean });
-    if (left !== null) notice ??= printable(escapeRawBytes(`${path} (--makes) ${left}`));
+        : await describeLeftovers(path, old, now, { ...preparation, mayClean });
+    if (leftoverWarning !== null)
+      notice ??= printable(escapeRawBytes(`${path} (--makes) ${leftoverWarning}`));
     if (kind === 'own') made.push(await recordOf(declared, now));
   }
   return { made, ...(notice !== undefined && { notice }) };
@@ -267,15 +268,15 @@ const isWrittenSince = async (
   status: BigIntStats,
   since: NonNullable<Parameters<CheckDeclaredPath>[1]>,
 ): Promise<boolean> => {
-  const mark = await cachedStatusAsync(bytesOfText(since.path));
-  if (mark === null) return false;
+  const referenceStatus = await cachedStatusAsync(bytesOfText(since.path));
+  if (referenceStatus === null) return false;
   const { listing } =
-    (status.isDirectory() ? await readPathState(path, freshStatusAsync, WHOLE) : null) ?? {};
+    (status.isDirectory() ? await readPathState(path, freshStatusAsync, FULL_LISTING) : null) ?? {};
   const statuses = listing
-    ? withoutCopies(filesExcept(listing, [])).map(([, each]) => each)
+    ? withoutBackups(filesExcept(listing, [])).map(([, each]) => each)
     : [status];
   return statuses.some(
-    (each) => modifiedUsOf(each) > Math.max(modifiedUsOf(mark), 1000 * since.ms),
+    (each) => modifiedUsOf(each) > Math.max(modifiedUsOf(referenceStatus), 1000 * since.ms),
   );
 };
 
@@ -284,7 +285,10 @@ const isWrittenSince = async (
  * or null if it is intact. If `since` is given, only a modification after that point counts as a
  * change.
  */
-export const faultOfMade: CheckDeclaredPath = async ({ name: path, file, directory }, since) => {
+export const checkDeclaredPath: CheckDeclaredPath = async (
+  { name: path, file, directory },
+  since,
+) => {
   const bytes = bytesOfText(path);
   // If only the existence of the path was recorded, a stat suffices, which saves opening the file.
   const found =
@@ -296,6 +300,6 @@ export const faultOfMade: CheckDeclaredPath = async ({ name: path, file, directo
   if (file !== undefined)
     return status.isFile() && !(await fileDiffers(path, file, status)) ? null : 'changed';
   if (directory === undefined || directory.unlisted === true) return null;
-  const { listing } = (await readPathState(path, freshStatusAsync, WHOLE)) ?? {};
+  const { listing } = (await readPathState(path, freshStatusAsync, FULL_LISTING)) ?? {};
   return listing && hasDigests(filesExcept(listing, []), directory) ? null : 'changed';
 };

@@ -10,7 +10,7 @@ import { freshStatusAsync, fileTimesOf } from '../../fs/file-stamp.ts';
 import { findBackupPath } from './kept-copies.ts';
 import type { OutputRecords } from './output-records.ts';
 import { isDeletable, findJobFiles, type FileList } from './ownership.ts';
-import { pathIn, readTree, realOf, type Tree } from './trees.ts';
+import { pathIn, readTree, realPathOrNull, type Tree } from './trees.ts';
 
 export type PlannedAction = NonNullable<DryRun['oldOutputs']>[number];
 
@@ -50,7 +50,7 @@ export interface OldOutput {
   readonly isNew: boolean;
 }
 
-const originOf = (
+const creatorOf = (
   { tree, record, isNew }: Omit<OldOutput, 'origin'>,
   jobStartMs: number,
 ): OldOutput['origin'] => {
@@ -93,27 +93,28 @@ export const examineOutput = async (
   const jobStartMs = (found.files.size > 0 ? await records.startOfJobMs() : null) ?? Infinity;
   let [tree, own] = [found, await findJobFiles(found, record ?? null, jobStartMs)];
   if (!cleans && own.size === 0 && found.files.get('.')?.isSymbolicLink() === true) {
-    tree = await readTree((await realOf(path)) ?? path);
+    tree = await readTree((await realPathOrNull(path)) ?? path);
     own = await findJobFiles(tree, record ?? null, jobStartMs);
   }
   if (!cleans) tree = await withLinkedFiles(tree, own);
   const old = { path, tree, own, record, isNew: record === undefined && !wasAttempted };
-  return { ...old, origin: originOf(old, jobStartMs) };
+  return { ...old, origin: creatorOf(old, jobStartMs) };
 };
 
 /**
  * The files that `--clean` must not delete: the user's files, and those that a command overwrote
  * without a backup.
  */
-export const foreignIn = ({ tree, own }: OldOutput): string[] =>
+export const undeletableFilesIn = ({ tree, own }: OldOutput): string[] =>
   [...tree.files.keys()].filter((name) => !isDeletable(own, name));
 
 export const SKIP_REASON =
   'backups are limited to 1 GiB per directory and exclude directories that cannot be listed';
 
-const OLDER_REASON = 'it is older than the job; pass --touch to accept it as a result instead';
+const PREDATES_JOB_REASON =
+  'it is older than the job; pass --touch to accept it as a result instead';
 
-interface Choice {
+interface BackupChoice {
   readonly toSave: readonly string[];
   /** The user's files that are not backed up, because they are too large or cannot be listed. */
   readonly skipped: readonly string[];
@@ -127,8 +128,8 @@ export const chooseFilesToBackUp = async (
   old: OldOutput,
   cleans: boolean,
   jobStartMs: () => Promise<number | null>,
-): Promise<Choice> => {
-  if (cleans) return { toSave: foreignIn(old), skipped: [] };
+): Promise<BackupChoice> => {
+  if (cleans) return { toSave: undeletableFilesIn(old), skipped: [] };
   const { files, directories } = old.tree;
   const choice = { toSave: [] as string[], skipped: [] as string[] };
   if (old.isNew && files.size > 0) {
@@ -169,7 +170,7 @@ export const planOutputActions = async (
   // The path predates the job and gets no backup. Report that it would be overwritten, because it
   // may be another tool's output.
   if (!cleans && old.isNew && tree.files.size > 0 && toSave.length + skipped.length === 0)
-    actions.push({ path: shown('.'), action: 'overwrite', reason: OLDER_REASON });
+    actions.push({ path: shown('.'), action: 'overwrite', reason: PREDATES_JOB_REASON });
   for (const name of skipped)
     actions.push({ path: shown(name), action: 'overwrite', reason: SKIP_REASON });
   return actions;

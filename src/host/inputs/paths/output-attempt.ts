@@ -12,7 +12,7 @@
 import { dirname } from 'node:path';
 import type { AttemptControl } from '../../../base/ports/inputs.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
-import { fewNames } from '../../../base/strings/words.ts';
+import { listFirstNames } from '../../../base/strings/words.ts';
 import { renameWithRetry, unlinkQuietly } from '../../fs/durable.ts';
 import { makeAccessible } from '../../fs/remove-gradually.ts';
 import { chooseFilesToBackUp, SKIP_REASON, type OldOutput } from './old-output.ts';
@@ -20,15 +20,21 @@ import type { OutputRecords } from './output-records.ts';
 import {
   FILES_AT_ONCE,
   isDeletable,
-  isUnwritten,
+  isUnmodified,
   listAfterAttempt,
   findJobFiles,
 } from './ownership.ts';
-import { copyAside, moveAside, openSavedTree, savedTreesOf, settleSaved } from './saved-files.ts';
-import { beside, cachedLstat, freshLstat, pathIn, readTree, realOf } from './trees.ts';
+import {
+  copyAside,
+  moveAside,
+  openSavedTree,
+  savedTreesOf,
+  finalizeBackups,
+} from './saved-files.ts';
+import { siblingPath, cachedLstat, freshLstat, pathIn, readTree, realPathOrNull } from './trees.ts';
 import { forEachConcurrently } from '../../../base/async/concurrency.ts';
 
-interface Clearing extends AttemptControl {
+interface AttemptOptions extends AttemptControl {
   readonly records: OutputRecords;
   readonly cleans: boolean;
 }
@@ -57,24 +63,24 @@ export interface OutputAttempt {
  */
 const clean = async (
   { path, tree, own, record }: OldOutput,
-  { isWanted }: Clearing,
+  { isWanted }: AttemptOptions,
 ): Promise<boolean> => {
-  const top = tree.directories.get('.') ?? tree.files.get('.');
-  if (top?.isDirectory() === true) await makeAccessible(bytesOfText(path), top);
-  const root = top && (await moveAside(path, path));
+  const pathStatus = tree.directories.get('.') ?? tree.files.get('.');
+  if (pathStatus?.isDirectory() === true) await makeAccessible(bytesOfText(path), pathStatus);
+  const movedTo = pathStatus && (await moveAside(path, path));
   // If the attempt is no longer wanted, what was just moved may be the output of the next lease
   // holder. Put it back, unless something else has taken its place.
-  if (root !== undefined && !(await isWanted()) && (await freshLstat(path)) === null) {
-    await renameWithRetry(bytesOfText(root), bytesOfText(path));
+  if (movedTo !== undefined && !(await isWanted()) && (await freshLstat(path)) === null) {
+    await renameWithRetry(bytesOfText(movedTo), bytesOfText(path));
     return false;
   }
   for (const each of (await savedTreesOf(path)) ?? []) {
     const saved = await openSavedTree(each);
     // Also process the files that earlier attempts moved aside, because those attempts may have
     // been killed before they finished deleting them.
-    const listed = each === root ? own : await findJobFiles(saved, record ?? null, Infinity);
+    const listed = each === movedTo ? own : await findJobFiles(saved, record ?? null, Infinity);
     await forEachConcurrently(saved.files.entries(), FILES_AT_ONCE, async ([name, status]) => {
-      const isSame = each !== root || isUnwritten(tree.files.get(name), status);
+      const isSame = each !== movedTo || isUnmodified(tree.files.get(name), status);
       if (isSame && isDeletable(listed, name)) await unlinkQuietly(bytesOfText(pathIn(each, name)));
     });
   }
@@ -87,10 +93,10 @@ const clean = async (
  */
 export const startOutputAttempt = async (
   old: OldOutput,
-  clearing: Clearing,
+  options: AttemptOptions,
 ): Promise<OutputAttempt | null> => {
   const { path, tree: before, own } = old;
-  const { records, cleans, item = '', isWanted, warn } = clearing;
+  const { records, cleans, item = '', isWanted, warn } = options;
   const directory = dirname(before.root);
   const { toSave, skipped } = await chooseFilesToBackUp(old, cleans, () =>
     records.startOfJobMs(directory),
@@ -105,25 +111,28 @@ export const startOutputAttempt = async (
       if (toSave.length > 0) await records.saved.add(path);
       // Recover a backup left by release 0.3.0, which stored a directory's edited files under this
       // name.
-      const edits = beside(path, `.flockstep-edits-${records.keyOf(path)}`);
+      const edits = siblingPath(path, `.flockstep-edits-${records.keyOf(path)}`);
       if (old.record?.found !== undefined && (await freshLstat(edits)) !== null)
         await moveAside(path, edits);
-      if (cleans) return clean(old, clearing);
+      if (cleans) return clean(old, options);
       await copyAside(path, before, toSave);
       const names = skipped.map((name) => pathIn(path, name));
-      if (names.length > 0) warn(`no backup was saved of ${fewNames(names)}: ${SKIP_REASON}`);
+      if (names.length > 0) warn(`no backup was saved of ${listFirstNames(names)}: ${SKIP_REASON}`);
       return true;
     },
     start: async () => void (start.startMs = (await record.timeIn(directory)) ?? Infinity),
     end: () =>
       record.end(async () => {
-        const intact = await settleSaved(path, warn);
+        const intact = await finalizeBackups(path, warn);
         if (toSave.length > 0) await records.saved.remove(path);
         const after = await readTree(path, cachedLstat);
         // If the command wrote through a symbolic link, record the files at its target.
-        const real = !cleans && after.files.get('.')?.isSymbolicLink() && (await realOf(path));
-        const behind = real ? await listAfterAttempt(start, await readTree(real, cachedLstat)) : [];
-        const listed = behind.length > 0 ? behind : await listAfterAttempt(start, after);
+        const linkTarget =
+          !cleans && after.files.get('.')?.isSymbolicLink() && (await realPathOrNull(path));
+        const targetFiles = linkTarget
+          ? await listAfterAttempt(start, await readTree(linkTarget, cachedLstat))
+          : [];
+        const listed = targetFiles.length > 0 ? targetFiles : await listAfterAttempt(start, after);
         // Without --clean, do not record a user's file as the job's if it still equals its backup.
         // The command may have only updated its timestamp, and might be unable to recreate it if it
         // were later deleted.

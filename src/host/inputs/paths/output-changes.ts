@@ -19,8 +19,8 @@ import {
   type FileTimes,
 } from '../../fs/file-stamp.ts';
 import { listEntryNames } from '../../fs/listing.ts';
-import { faultOfMade } from './made-paths.ts';
-import { isCopy, readPathState } from './path-states.ts';
+import { checkDeclaredPath } from './made-paths.ts';
+import { isBackupCopy, readPathState } from './path-states.ts';
 
 type IsBetweenRuns = (status: BigIntStats | null) => boolean;
 
@@ -34,23 +34,23 @@ const timesAt = async (path: string): Promise<FileTimes | null> => {
  * of this run. `logs` is the directory of the masters' logs. `run` is a file whose modification
  * time marks the start of this run; if it is null, the period has no end.
  */
-const periodOf = async ({ logs, run }: TimeMarks): Promise<IsBetweenRuns> => {
+const buildBetweenRunsTest = async ({ logs, run }: TimeMarks): Promise<IsBetweenRuns> => {
   const untilMs = run === null ? Infinity : ((await timesAt(run))?.modifiedMs ?? 0);
   const names = await listEntryNames(logs).catch(onFailure([]));
   const all = await Promise.all(
     names.filter((name) => name.endsWith('.ndjson')).map((name) => timesAt(`${logs}/${name}`)),
   );
-  const [last] = all
+  const [newestLog] = all
     .filter((times) => times !== null)
     .filter(({ modifiedMs }) => modifiedMs <= untilMs)
     .toSorted((a, b) => b.modifiedMs - a.modifiedMs);
-  if (last === undefined) return () => false;
-  const isBetween = (ms: number): boolean => last.modifiedMs < ms && ms < untilMs;
+  if (newestLog === undefined) return () => false;
+  const isBetween = (ms: number): boolean => newestLog.modifiedMs < ms && ms < untilMs;
   // A file replaced by `mv` or `cp -p` has an old mtime, so only its ctime shows the change.
   // However, copying the whole project resets every ctime, which would make all files appear
   // changed. Such a copy is detected by the log's ctime differing from its mtime, and ctimes are
   // then ignored.
-  const isCopied = last.changedMs !== last.modifiedMs;
+  const isCopied = newestLog.changedMs !== newestLog.modifiedMs;
   return (status) => {
     if (status === null) return false;
     const { modifiedMs, changedMs } = fileTimesOf(status);
@@ -59,28 +59,28 @@ const periodOf = async ({ logs, run }: TimeMarks): Promise<IsBetweenRuns> => {
 };
 
 export const outputChanges = (marks: TimeMarks): OutputChanges => {
-  let period: Promise<IsBetweenRuns> | undefined;
-  let start: Promise<FileTimes | null> | undefined;
+  let betweenRunsTest: Promise<IsBetweenRuns> | undefined;
+  let jobTimes: Promise<FileTimes | null> | undefined;
   return {
     changeOf: async (name, looksInside = false) => {
-      const isBetweenRuns = await (period ??= periodOf(marks));
+      const isBetweenRuns = await (betweenRunsTest ??= buildBetweenRunsTest(marks));
       const state = looksInside ? await readPathState(name, freshStatusAsync) : null;
       const status =
         state?.status ?? (await renewedStatAsync(bytesOfText(name)).catch(onFailure(null)));
       if (status === null) {
-        if ((await faultOfMade({ name })) === null) return null;
+        if ((await checkDeclaredPath({ name })) === null) return null;
         return isBetweenRuns(await cachedStatusAsync(bytesOfText(dirname(name))))
           ? 'removed'
           : 'missing';
       }
       if (!status.isFile() && !status.isDirectory()) return null;
-      const inside = [...(state?.listing ?? [])].filter(([below]) => !isCopy(below));
+      const inside = [...(state?.listing ?? [])].filter(([below]) => !isBackupCopy(below));
       return isBetweenRuns(status) || inside.some(([, each]) => isBetweenRuns(each))
         ? 'changed'
         : null;
     },
     isYoungerThanJob: async (name) => {
-      const [job, file] = [await (start ??= timesAt(marks.job)), await timesAt(name)];
+      const [job, file] = [await (jobTimes ??= timesAt(marks.job)), await timesAt(name)];
       return job !== null && file !== null && file.modifiedMs >= job.modifiedMs;
     },
   };

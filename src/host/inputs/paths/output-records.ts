@@ -67,7 +67,7 @@ const writeRecord = (path: string, bytes: Uint8Array): Promise<BigIntStats> =>
  * Reads the clock of the directory's file system by creating a temporary file. Returns null if the
  * directory is not writable.
  */
-const timeIn = async (directory: string): Promise<number | null> => {
+const probeClockMs = async (directory: string): Promise<number | null> => {
   const probe = bytesOfText(`${directory}/.flockstep-clock${temporaryName()}`);
   const status = await overwrite(probe, new Uint8Array()).catch(onFailure(null));
   await unlinkQuietly(probe);
@@ -122,8 +122,8 @@ export class OutputRecords {
     if (near === undefined || (await cachedStatusAsync(bytesOfText(near)))?.dev === job.dev)
       return modifiedMs;
     const [nearMs, ownMs] = [
-      await timeIn(near),
-      await timeIn(`${this.directory}/${layout.temporary}`),
+      await probeClockMs(near),
+      await probeClockMs(`${this.directory}/${layout.temporary}`),
     ];
     return nearMs === null || ownMs === null ? modifiedMs : modifiedMs + nearMs - ownMs;
   }
@@ -147,7 +147,7 @@ export class OutputRecords {
       timeIn: async (directory) =>
         status !== null && status.dev === (await cachedStatusAsync(bytesOfText(directory)))?.dev
           ? fileTimesOf(status).modifiedMs
-          : timeIn(directory),
+          : probeClockMs(directory),
       end: async (describe) => {
         const ended = replace(describe).catch(ignoreFailure);
         this.pendingEnds.set(path, ended);

@@ -100,11 +100,11 @@ export const findJobFiles = async (
 export const isDeletable = (own: FileList, name: string): boolean =>
   own.has(name) && own.get(name)?.overwrote !== true;
 
-export const isUnwritten = (before: BigIntStats | undefined, now: BigIntStats): boolean =>
+export const isUnmodified = (before: BigIntStats | undefined, now: BigIntStats): boolean =>
   before !== undefined && changeBetween(before, now) !== 'written';
 
 /** The state of a path when its command started. */
-interface Start {
+interface StateAtStart {
   readonly before: Tree;
   /** The files in `before` that belonged to the job. */
   readonly own: FileList;
@@ -127,7 +127,7 @@ const isWrittenSince = (startMs: number, status: BigIntStats): boolean => {
  * Lists the job's files after an attempt: those that the attempt wrote, and those that already
  * belonged to the job and are unmodified.
  */
-export const listAfterAttempt = async (start: Start, tree: Tree): Promise<ListedFile[]> => {
+export const listAfterAttempt = async (start: StateAtStart, tree: Tree): Promise<ListedFile[]> => {
   const list: ListedFile[] = [];
   const earlierFiles = new Map<string, ListedFile>();
   for (const [name, entry] of start.own)
@@ -136,7 +136,7 @@ export const listAfterAttempt = async (start: Start, tree: Tree): Promise<Listed
   const smallestFirst = [...tree.files].toSorted(([, a], [, b]) => Number(a.size - b.size));
   await forEachConcurrently(smallestFirst.values(), FILES_AT_ONCE, async ([name, status]) => {
     const [old, earlier] = [start.before.files.get(name), start.own.get(name)];
-    if (isUnwritten(old, status)) {
+    if (isUnmodified(old, status)) {
       if (earlier !== undefined) list.push(earlier);
       return;
     }

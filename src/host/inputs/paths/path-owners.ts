@@ -3,7 +3,7 @@
  * each other's output.
  */
 import { dirname, resolve } from 'node:path';
-import { declaredOfItems } from '../../../base/template/declared-paths.ts';
+import { makesExpanderForItems } from '../../../base/template/declared-paths.ts';
 import type { FoundInput, ScanEntry, ScanShare } from '../../../base/ports/inputs.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { Declarations } from '../../../base/records/items/item.ts';
@@ -11,25 +11,25 @@ import { pathsUpFrom } from '../../../base/strings/paths.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { refusedInput, unreadable } from '../files/entry.ts';
 
-interface Owner {
+interface ItemRef {
   readonly identity: string;
   readonly name: string;
 }
 
 export class PathOwners {
-  private readonly expand: ReturnType<typeof declaredOfItems>;
+  private readonly expand: ReturnType<typeof makesExpanderForItems>;
   private readonly isWatched: boolean;
   /** The item that has declared each absolute path. */
-  private readonly owners = new Map<string, Owner>();
+  private readonly owners = new Map<string, ItemRef>();
   /** For each directory above a declared path, the first item that writes below it. */
-  private readonly above = new Map<string, Owner>();
+  private readonly firstWriterBelow = new Map<string, ItemRef>();
 
   /**
    * Used only with `--clean`. `inputsOf` returns the paths that an item may read, and `readers`
    * maps a path to the first item that reads at or below it.
    */
   private readonly inputsOf: ((input: FoundInput) => string[]) | undefined;
-  private readonly readers = new Map<string, Owner>();
+  private readonly readers = new Map<string, ItemRef>();
 
   constructor(
     declared: Declarations,
@@ -37,7 +37,7 @@ export class PathOwners {
     inputsOf?: (input: FoundInput) => string[],
   ) {
     this.inputsOf = inputsOf;
-    this.expand = declaredOfItems(declared);
+    this.expand = makesExpanderForItems(declared);
     this.isWatched = isWatched;
   }
 
@@ -51,7 +51,7 @@ export class PathOwners {
     scan: (share: ScanShare) => AsyncIterable<ScanEntry>,
   ): AsyncIterable<ScanEntry> {
     // With a size of 1, rank 0 scans every input and rank 1 scans none.
-    const whole: ScanShare = {
+    const rootOnlyShare: ScanShare = {
       ...share,
       // This is a getter because, under `--watch`, this master's rank can change between one poll
       // and the next.
@@ -60,8 +60,8 @@ export class PathOwners {
       },
       size: 1,
     };
-    for await (const entry of scan(whole)) {
-      const why = entry.kind === 'input' ? this.take(entry.input) : null;
+    for await (const entry of scan(rootOnlyShare)) {
+      const why = entry.kind === 'input' ? this.register(entry.input) : null;
       if (why === null || entry.kind !== 'input') yield entry;
       else if (!this.isWatched) refuseUsage(why);
       else yield refusedInput(entry.input.name ?? entry.input.id, unreadable(why));
@@ -69,17 +69,18 @@ export class PathOwners {
   }
 
   /** Registers an item's paths. Returns a description of the conflict, or null if there is none. */
-  private take(input: FoundInput): string | null {
+  private register(input: FoundInput): string | null {
     const name = input.name ?? input.id;
     const item = { identity: input.origin ?? name, name };
-    const removal = (owner: Owner, reader: Owner): string =>
+    const describeCleanConflict = (owner: ItemRef, reader: ItemRef): string =>
       printable(
         `--clean would remove an input of item ${reader.name}, ` +
           `because it is at or under a --makes path of item ${owner.name}`,
       );
     for (const at of (this.inputsOf?.(input) ?? []).flatMap((path) => pathsUpFrom(resolve(path)))) {
       const owner = this.owners.get(at);
-      if (owner !== undefined && owner.identity !== item.identity) return removal(owner, item);
+      if (owner !== undefined && owner.identity !== item.identity)
+        return describeCleanConflict(owner, item);
       if (!this.readers.has(at)) this.readers.set(at, item);
     }
     const templates = new Set<string>();
@@ -90,7 +91,8 @@ export class PathOwners {
       if (templates.has(template)) continue;
       templates.add(template);
       const reader = this.readers.get(resolve(path));
-      if (reader !== undefined && reader.identity !== item.identity) return removal(item, reader);
+      if (reader !== undefined && reader.identity !== item.identity)
+        return describeCleanConflict(item, reader);
       const other = this.claim(resolve(path), item);
       if (other !== undefined)
         return printable(
@@ -105,15 +107,16 @@ export class PathOwners {
    * Claims `path` for `item`. If another item has claimed it, or an ancestor or descendant of it,
    * returns that item instead.
    */
-  private claim(path: string, item: Owner): Owner | undefined {
+  private claim(path: string, item: ItemRef): ItemRef | undefined {
     const directories = pathsUpFrom(dirname(path));
     const other = [
-      this.above.get(path),
+      this.firstWriterBelow.get(path),
       ...[path, ...directories].map((at) => this.owners.get(at)),
     ].find((owner) => owner !== undefined && owner.identity !== item.identity);
     if (other !== undefined) return other;
     this.owners.set(path, item);
-    for (const at of directories) if (!this.above.has(at)) this.above.set(at, item);
+    for (const at of directories)
+      if (!this.firstWriterBelow.has(at)) this.firstWriterBelow.set(at, item);
     return undefined;
   }
 }

@@ -34,11 +34,11 @@ import {
   digestsOf,
   filesExcept,
   headDigestOf,
-  isCopy,
+  isBackupCopy,
   NAMES_REMEMBERED,
   listingScopeOf,
   readPathState,
-  withoutCopies,
+  withoutBackups,
   type StatusListing,
   type PathState,
 } from './path-states.ts';
@@ -46,17 +46,17 @@ import { onFailure, ignoreFailure } from '../../../base/errors/expected-failures
 import { BoundedMap } from '../../../base/async/bounded-map.ts';
 import { Batcher } from '../../../base/async/queues.ts';
 
-const CREATED_REMEMBERED = 65_536;
+const CREATED_PATHS_MAX = 65_536;
 /**
  * In a per-item directory (one whose path depends on the item) with at most this many files, each
  * file gets its own entry. A larger directory gets a single digest.
  */
-const OWN_FILES_MAX = 64;
+const INDIVIDUAL_FILES_MAX = 64;
 /**
  * If more files than this change in a per-item directory during the command, its files get no
  * entries, and the directory's own entry is marked `unlisted` to show that they are missing.
  */
-const MEMBERS_MAX = 512;
+const CHANGED_FILES_MAX = 512;
 /**
  * `FileFinder` switches from individual stats to a listing of the working directory after this many
  * failed lookups. A larger directory costs more to list, so each KiB of its size raises the
@@ -148,13 +148,13 @@ export class PathRecorder {
   /** The latest snapshot of each recently used path. */
   private readonly snapshots = new BoundedMap<Snapshot>(NAMES_REMEMBERED);
   /** The paths whose snapshot was taken after the last `expire`. */
-  private readonly present = new Set<string>();
+  private readonly upToDate = new Set<string>();
   private readonly digests = new WeakMap<StatusListing, ReturnType<typeof digestsOf>>();
   /**
    * The paths that failed attempts have created. A retry finds them already present, but must still
    * record them as created by the command.
    */
-  private readonly created = new BoundedMap<true>(CREATED_REMEMBERED);
+  private readonly created = new BoundedMap<true>(CREATED_PATHS_MAX);
 
   /**
    * Marks all snapshots as stale, so that they are refreshed on their next use. This is called each
@@ -162,7 +162,7 @@ export class PathRecorder {
    */
   expire(): void {
     this.finder.expire();
-    this.present.clear();
+    this.upToDate.clear();
   }
 
   /** Takes the initial snapshots. Await this before the command starts. */
@@ -193,8 +193,8 @@ export class PathRecorder {
     const ownFiles =
       place === undefined || !before?.listing
         ? []
-        : withoutCopies(filesExcept(before.listing, outputs));
-    const files = ownFiles.length > OWN_FILES_MAX ? [] : ownFiles;
+        : withoutBackups(filesExcept(before.listing, outputs));
+    const files = ownFiles.length > INDIVIDUAL_FILES_MAX ? [] : ownFiles;
     // Cache the digests of the files' beginnings before the command can overwrite them.
     if (before?.status.isFile() === true) await headDigestOf(name, before.status);
     await Promise.all(files.map(([below, status]) => headDigestOf(`${name}/${below}`, status)));
@@ -237,11 +237,11 @@ export class PathRecorder {
     const last = this.snapshots.get(name);
     // Snapshots of one path are taken sequentially, so a slow file occupies only one thread,
     // however many commands wait for it.
-    const next = this.present.has(name)
+    const next = this.upToDate.has(name)
       ? last
       : last?.then((state) => this.refreshSnapshot(path, state));
     const snapshot = next ?? this.takeFirstSnapshot(path);
-    this.present.add(name);
+    this.upToDate.add(name);
     this.snapshots.set(name, snapshot);
     return snapshot;
   }
@@ -333,30 +333,33 @@ export class PathRecorder {
       one === undefined || other === undefined || changeBetween(one, other) === 'written';
     const all = old && now ? [...new Set([...old.keys(), ...now.keys()])] : [];
     const changed = all.filter(
-      (below) => !isCopy(below) && isWritten(old?.get(below), now?.get(below)),
+      (below) => !isBackupCopy(below) && isWritten(old?.get(below), now?.get(below)),
     );
     const hasChanged = changed.length > 0 || isWritten(before.status, after.status);
     if (hasChanged && (old?.size === 0 || this.created.has(name)))
       return [{ ...entry, during: 'created' }];
-    const own = { ...entry, ...(hasChanged && { during: 'changed' as const }) };
-    if (!old || !now || (place !== undefined && changed.length > MEMBERS_MAX))
-      return [{ ...own, directory: { unlisted: true } }];
-    if (place === undefined && hasChanged) return [{ ...own, directory: {} }];
+    const directoryEntry = { ...entry, ...(hasChanged && { during: 'changed' as const }) };
+    if (!old || !now || (place !== undefined && changed.length > CHANGED_FILES_MAX))
+      return [{ ...directoryEntry, directory: { unlisted: true } }];
+    if (place === undefined && hasChanged) return [{ ...directoryEntry, directory: {} }];
     if (place === undefined) return [{ name, directory: this.digestsOf(old) }];
-    const members = [...new Set([...named, ...changed])].filter(
+    const individualFiles = [...new Set([...named, ...changed])].filter(
       (below) =>
         old.get(below)?.isDirectory() !== true && !outputs.some((each) => isAtOrBelow(below, each)),
     );
-    const memberAt = (below: string): ComparedPath => ({
+    const entryFor = (below: string): ComparedPath => ({
       name: `${name}/${below}`,
       place: `${place}/${below}`,
     });
-    const entries = members.map((below) =>
-      this.fileEntry(memberAt(below), old.get(below), now.get(below)),
+    const entries = individualFiles.map((below) =>
+      this.fileEntry(entryFor(below), old.get(below), now.get(below)),
     );
     return [
-      { ...own, directory: digestsOf(filesExcept(old, [...members, ...outputs])) },
-      ...outputs.map((below) => ({ ...memberAt(below), during: 'created' as const })),
+      {
+        ...directoryEntry,
+        directory: digestsOf(filesExcept(old, [...individualFiles, ...outputs])),
+      },
+      ...outputs.map((below) => ({ ...entryFor(below), during: 'created' as const })),
       ...(await Promise.all(entries)),
     ];
   }

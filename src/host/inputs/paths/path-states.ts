@@ -21,27 +21,30 @@ import { callsForInput } from '../../fs/input-calls.ts';
 import { examineEach, listEntryNames } from '../../fs/listing.ts';
 import { FOLLOWING_FLAGS, withOpened } from '../../fs/read.ts';
 import { matcherOf, type OutputPattern } from '../../../base/template/output-patterns.ts';
-import type { PathsNow } from '../../../base/ports/inputs.ts';
+import type { PathComparisonPort } from '../../../base/ports/inputs.ts';
 import type { ComparedPath } from '../../../base/records/items/item.ts';
 import { matchesStamp } from '../../../base/records/items/stamp.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { DIRECTORY_NAMES_MAX } from '../../../base/records/limits.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { isAtOrBelow } from '../../../base/strings/paths.ts';
-import { isYours } from '../../../base/strings/yours.ts';
+import { isBackupPath } from '../../../base/strings/yours.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { BoundedMap } from '../../../base/async/bounded-map.ts';
 import { traverse } from '../../fs/traverse.ts';
 
 const HEAD_BYTES = 64 * 1024;
-/** Bounds the caches of paths. It is small, because each entry may hold the listing of a directory. */
+/**
+ * Bounds the caches of paths. It is small, because each entry may hold the listing of a directory.
+ */
 export const NAMES_REMEMBERED = 512;
 /** The sticky bit, which marks a public directory such as /tmp. */
 const STICKY = 0o1000n;
-const OF_JOB = /^\.flockstep(?:-dir|-stage)?$/;
+const JOB_MARKER_NAME = /^\.flockstep(?:-dir|-stage)?$/;
 
 /** Whether an entry with this name marks its parent as a job's directory. */
-export const marksJob = (name: string): boolean => OF_JOB.test(name) || name === layout.marker;
+export const marksJob = (name: string): boolean =>
+  JOB_MARKER_NAME.test(name) || name === layout.marker;
 
 /**
  * Entries that are ignored, because tools and file systems change them even when a directory is
@@ -61,7 +64,7 @@ export const isCheckpoint = (path: string): boolean =>
  * Whether the path is a backup made by JupyterLab or flockstep. Backups do not count as changes to
  * their directory.
  */
-export const isCopy = (path: string): boolean => isCheckpoint(path) || isYours(path);
+export const isBackupCopy = (path: string): boolean => isCheckpoint(path) || isBackupPath(path);
 
 export type StatusOf = (path: Buffer) => Promise<BigIntStats | null>;
 
@@ -195,8 +198,9 @@ export const fileDiffers = async (
 ): Promise<boolean> => {
   const hasStamp = matchesStamp(file, stampOf(now));
   if (hasStamp && file.inode === keyAcrossMounts(now)) return false;
-  const isWhole = file.bytes <= HEAD_BYTES && file.bytes === Number(now.size);
-  const head = file.head !== undefined && (hasStamp || isWhole) && (await headDigestOf(path, now));
+  const headCoversFile = file.bytes <= HEAD_BYTES && file.bytes === Number(now.size);
+  const head =
+    file.head !== undefined && (hasStamp || headCoversFile) && (await headDigestOf(path, now));
   return typeof head === 'string' ? head !== file.head : !hasStamp;
 };
 
@@ -229,23 +233,24 @@ export const digestsOfAll = (files: Files): Digests =>
  * timestamps are whole seconds, which suggests that a copy truncated them.
  */
 export const fitsDigests = (files: Files, { digest, coarse }: Digests): boolean => {
-  const isCut = files.every(
+  const hasWholeSecondTimes = files.every(
     ([, status]) => status.isDirectory() || modifiedNsOf(status) % SECOND_NS === 0n,
   );
   const now = digestsOfAll(files);
-  return now.digest === digest || (isCut && now.coarse === coarse);
+  return now.digest === digest || (hasWholeSecondTimes && now.coarse === coarse);
 };
 
-export const withoutCopies = (files: Files): Files => files.filter(([name]) => !isCopy(name));
+export const withoutBackups = (files: Files): Files =>
+  files.filter(([name]) => !isBackupCopy(name));
 
-export const digestsOf = (files: Files): Digests => digestsOfAll(withoutCopies(files));
+export const digestsOf = (files: Files): Digests => digestsOfAll(withoutBackups(files));
 
 /**
  * Whether the files match the stored digests. Also accepts digests from release 0.2.0, which
  * include `NAME.yours` backups, and from older releases, which include JupyterLab checkpoints too.
  */
 export const hasDigests = (files: Files, digests: Digests): boolean => {
-  const own = withoutCopies(files);
+  const own = withoutBackups(files);
   if (fitsDigests(own, digests)) return true;
   if (own.length === files.length) return false;
   return [files.filter(([name]) => !isCheckpoint(name)), files].some((each) =>
@@ -258,7 +263,7 @@ export const hasDigests = (files: Files, digests: Digests): boolean => {
  * the item), relative to that directory. A file that the command names directly is recorded
  * separately, and is not included.
  */
-const membersOf = ({ name, place }: ComparedPath, all: readonly ComparedPath[]): string[] =>
+const individualFilesOf = ({ name, place }: ComparedPath, all: readonly ComparedPath[]): string[] =>
   all
     .filter((each) => place !== undefined && each.place?.startsWith(`${place}/`) === true)
     .filter((each) => each.name.startsWith(`${name}/`))
@@ -273,7 +278,7 @@ export class PathComparison {
   /** A cache, because many items may name the same file. */
   private readonly states = new BoundedMap<Promise<PathState | null>>(NAMES_REMEMBERED);
   /** Caches whether a listing matches a recorded digest, because many results share both. */
-  private readonly digests = new WeakMap<StatusListing, Map<string, boolean>>();
+  private readonly matchesByListing = new WeakMap<StatusListing, Map<string, boolean>>();
   /** The recorded paths that `differing` found deleted, but did not count as changes. */
   private readonly gone = new WeakSet<ComparedPath>();
 
@@ -281,7 +286,7 @@ export class PathComparison {
     this.pathOf = pathOf;
   }
 
-  get port(): PathsNow {
+  get port(): PathComparisonPort {
     return {
       differing: this.differing,
       isGone: (path) => this.gone.has(path),
@@ -307,7 +312,7 @@ export class PathComparison {
       const state = isListed ? null : await this.stateOf(path, paths);
       const now = listed.get(name) ?? state?.status;
       if (directory !== undefined && state?.listing !== undefined)
-        found.push(...this.inDirectory(path, state.listing, paths, listed));
+        found.push(...this.compareDirectory(path, state.listing, paths, listed));
       else if (now === undefined) {
         // Deleting a path that the command names causes no rerun, since the rerun could only fail.
         // Deleting a file inside a per-item directory does count as a change.
@@ -329,7 +334,7 @@ export class PathComparison {
       return this.states.getOrCompute(name, () =>
         freshStatusAsync(bytesOfText(this.pathOf(name))).then((status) => status && { status }),
       );
-    const outputs = membersOf(
+    const outputs = individualFilesOf(
       path,
       all.filter(({ during }) => during === 'created'),
     );
@@ -344,7 +349,7 @@ export class PathComparison {
    * Compares a directory with its record, and returns the differences. Files that have their own
    * entries are added to `listed`, to be compared separately.
    */
-  private inDirectory(
+  private compareDirectory(
     path: ComparedPath,
     listing: StatusListing | null,
     all: readonly ComparedPath[],
@@ -353,16 +358,16 @@ export class PathComparison {
     if (listing === null) return [path];
     const { name, directory = {} } = path;
     const { digest } = directory;
-    const belows = membersOf(path, all);
-    for (const below of belows) listed.set(`${name}/${below}`, listing.get(below) ?? null);
-    const known = this.digests.get(listing) ?? new Map<string, boolean>();
-    const key = `${digest} ${belows.join('\0')}`;
+    const individualFiles = individualFilesOf(path, all);
+    for (const below of individualFiles) listed.set(`${name}/${below}`, listing.get(below) ?? null);
+    const known = this.matchesByListing.get(listing) ?? new Map<string, boolean>();
+    const key = `${digest} ${individualFiles.join('\0')}`;
     if (known.has(key)) return known.get(key) === true ? [] : [path];
-    const rest = filesExcept(listing, belows);
+    const rest = filesExcept(listing, individualFiles);
     if (digest === undefined)
-      return withoutCopies(rest).map(([below]) => ({ name: `${name}/${below}` }));
+      return withoutBackups(rest).map(([below]) => ({ name: `${name}/${below}` }));
     const isSame = hasDigests(rest, directory);
-    this.digests.set(listing, known.set(key, isSame));
+    this.matchesByListing.set(listing, known.set(key, isSame));
     return isSame ? [] : [path];
   }
 }

@@ -2,7 +2,7 @@
  * Collects, for a dry run, what a real run would back up, delete or overwrite at the items'
  * `--makes` paths.
  */
-import type { ConflictOf, ListedItem } from '../../../base/ports/inputs.ts';
+import type { FindConflict, ListedItem } from '../../../base/ports/inputs.ts';
 import type { CommandValues } from '../../../base/template/expansion.ts';
 import type { RealCorpus } from '../corpus.ts';
 import type { PlannedAction } from './old-output.ts';
@@ -24,7 +24,7 @@ export class PlannedActions {
    * Plans one of the first few items, whose commands the dry run prints. Resolves to the reason why
    * the item would be rejected, or null.
    */
-  async addShown(values: CommandValues, conflictOf?: ConflictOf): Promise<string | null> {
+  async addShown(values: CommandValues, conflictOf?: FindConflict): Promise<string | null> {
     const plan = await this.corpus.planDeclared(values, conflictOf);
     if ('refusal' in plan) return plan.refusal;
     this.actions.push(...plan.actions);
@@ -32,7 +32,7 @@ export class PlannedActions {
   }
 
   /** Plans an item whose command is not printed, without opening its input. */
-  async addOther(item: ListedItem, conflictOf?: ConflictOf): Promise<void> {
+  async addOther(item: ListedItem, conflictOf?: FindConflict): Promise<void> {
     const refusal = await this.addShown({ ...this.corpus.valuesOf(item), out: null }, conflictOf);
     if (refusal !== null) this.refused.push({ name: item.name ?? item.id, refusal });
   }

@@ -50,8 +50,8 @@ const digestOf = async (path: Buffer, status: BigIntStats | null): Promise<strin
   if (path.length === 0) return ABSENT_PROGRAM;
   const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
   if (found.kind === 'unreadable') return null;
-  const isWhole = found.kind === 'content' && isUnchanged(status, await statusAt(path, status));
-  return isWhole ? found.sha256 : CHANGED_PROGRAM_DIGEST;
+  const isStable = found.kind === 'content' && isUnchanged(status, await statusAt(path, status));
+  return isStable ? found.sha256 : CHANGED_PROGRAM_DIGEST;
 };
 
 const versionAt = (name: string, path: Buffer, status: BigIntStats | null): ProgramVersion => ({

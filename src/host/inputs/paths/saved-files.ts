@@ -15,7 +15,7 @@ import { storeError } from '../../../base/errors/errors.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { pathsUpFrom } from '../../../base/strings/paths.ts';
-import { fewNames } from '../../../base/strings/words.ts';
+import { listFirstNames } from '../../../base/strings/words.ts';
 import { fsyncDirectory, renameWithRetry } from '../../fs/durable.ts';
 import { modifiedUsOf } from '../../fs/file-stamp.ts';
 import { makeInputDirectory, pooledInputCalls, copyInput } from '../../fs/input-calls.ts';
@@ -27,9 +27,9 @@ import {
   mirrorDirectory,
   copyOwner,
   makePrivate,
-  type Settled,
+  type BackupOutcome,
 } from './kept-copies.ts';
-import { beside, freshLstat, pathIn, readTree, type Tree } from './trees.ts';
+import { siblingPath, freshLstat, pathIn, readTree, type Tree } from './trees.ts';
 
 /** The entry of the backup directory in which a saved tree is built before it is renamed. */
 const INCOMPLETE = 'incomplete';
@@ -37,7 +37,7 @@ const INCOMPLETE = 'incomplete';
 const backupDirectoryOf = (path: string): string => {
   const name = basename(path);
   const digest = hash('sha256', bytesOfText(name)).slice(0, 16);
-  return beside(path, `.flockstep-saved-${name.slice(0, 40)}-${digest}`);
+  return siblingPath(path, `.flockstep-saved-${name.slice(0, 40)}-${digest}`);
 };
 
 /**
@@ -53,10 +53,10 @@ export const openSavedTree = async (root: string): Promise<Tree> => {
 
 /** The roots of the saved trees, oldest first. Null if nothing has been saved. */
 export const savedTreesOf = async (path: string): Promise<string[] | null> => {
-  const holder = backupDirectoryOf(path);
-  if ((await freshLstat(holder)) === null) return null;
-  const complete = (await listEntryNames(holder)).filter((name) => name !== INCOMPLETE);
-  return complete.toSorted().map((name) => `${holder}/${name}`);
+  const backupDirectory = backupDirectoryOf(path);
+  if ((await freshLstat(backupDirectory)) === null) return null;
+  const complete = (await listEntryNames(backupDirectory)).filter((name) => name !== INCOMPLETE);
+  return complete.toSorted().map((name) => `${backupDirectory}/${name}`);
 };
 
 /**
@@ -89,16 +89,19 @@ export const copyAside = async (
   names: readonly string[],
 ): Promise<void> => {
   if (names.length === 0) return;
-  const holder = backupDirectoryOf(path);
-  const [incomplete, root] = [`${holder}/${INCOMPLETE}`, `${holder}/${INCOMPLETE}/tree`];
-  const above = new Set(names.flatMap((name) => pathsUpFrom(`/${name}`).slice(1)));
+  const backupDirectory = backupDirectoryOf(path);
+  const [incomplete, root] = [
+    `${backupDirectory}/${INCOMPLETE}`,
+    `${backupDirectory}/${INCOMPLETE}/tree`,
+  ];
+  const ancestors = new Set(names.flatMap((name) => pathsUpFrom(`/${name}`).slice(1)));
   const directories = [...tree.directories].filter(
-    ([name]) => name === '.' || above.has(`/${name}`),
+    ([name]) => name === '.' || ancestors.has(`/${name}`),
   );
   let current = path;
   try {
     await removeGradually(bytesOfText(incomplete));
-    await makeInputDirectory(bytesOfText(holder));
+    await makeInputDirectory(bytesOfText(backupDirectory));
     await mkdir(bytesOfText(incomplete), 0o700);
     for (const [name, status] of directories) await mirrorDirectory(pathIn(root, name), status);
     for (const name of names) {
@@ -111,7 +114,8 @@ export const copyAside = async (
     }
     for (const [name] of directories) await fsyncDirectory(bytesOfText(pathIn(root, name)));
     await moveAside(path, root);
-    for (const directory of [holder, dirname(path)]) await fsyncDirectory(bytesOfText(directory));
+    for (const directory of [backupDirectory, dirname(path)])
+      await fsyncDirectory(bytesOfText(directory));
   } catch (error) {
     throw storeError('cannot save a copy of', current, error);
   }
@@ -122,12 +126,12 @@ export const copyAside = async (
  * to the names of the backed-up files that are still unchanged in their original place. After an
  * error, the remaining backups stay where they are.
  */
-export const settleSaved = async (
+export const finalizeBackups = async (
   path: string,
   warn: (text: string) => void,
 ): Promise<Set<string>> => {
-  const holder = backupDirectoryOf(path);
-  const { intact, kept }: Settled = { intact: new Set(), kept: [] };
+  const backupDirectory = backupDirectoryOf(path);
+  const { intact, kept }: BackupOutcome = { intact: new Set(), kept: [] };
   try {
     const roots = await savedTreesOf(path);
     if (roots === null) return intact;
@@ -135,18 +139,18 @@ export const settleSaved = async (
       await preserveChangedFiles(path, await openSavedTree(root), { intact, kept });
     // Failures are ignored: on NFS, a directory cannot be removed while one of its files is open. A
     // later attempt removes it.
-    for (const root of [...roots, `${holder}/${INCOMPLETE}`])
+    for (const root of [...roots, `${backupDirectory}/${INCOMPLETE}`])
       await removeGradually(bytesOfText(root)).catch(ignoreFailure);
-    await pooledInputCalls.rmdir(bytesOfText(holder)).catch(ignoreFailure);
+    await pooledInputCalls.rmdir(bytesOfText(backupDirectory)).catch(ignoreFailure);
   } catch (error) {
     ignoreFailure(error);
     warn(
-      `${storeError('cannot keep a copy of', path, error).message}; your files are in ${holder}`,
+      `${storeError('cannot keep a copy of', path, error).message}; your files are in ${backupDirectory}`,
     );
   }
   if (kept.length > 0)
     warn(
-      `${path} held data that the job has no record of writing; it is kept as ${fewNames([...new Set(kept)])}`,
+      `${path} held data that the job has no record of writing; it is kept as ${listFirstNames([...new Set(kept)])}`,
     );
   return intact;
 };

@@ -35,17 +35,18 @@ export const pathIn = (root: string, name: string): string =>
   name === '.' ? root : `${root}/${name}`;
 
 /** Returns the path of `name` in the directory that contains `path`. */
-export const beside = (path: string, name: string): string => tidyPath(`${dirname(path)}/${name}`);
+export const siblingPath = (path: string, name: string): string =>
+  tidyPath(`${dirname(path)}/${name}`);
 
 /** Resolves symbolic links, and preserves bytes that are not UTF-8. Null on any failure. */
-export const realOf = (path: string): Promise<string | null> =>
+export const realPathOrNull = (path: string): Promise<string | null> =>
   realpath(bytesOfText(path), 'buffer').then(textOfBytes, onFailure(null));
 
 /**
  * Files that are ignored, because file systems and file managers create them even when a directory
  * is only being read.
  */
-const SIDE_EFFECT = /^\.(?:DS_Store|(?:nfs|fuse_hidden)[0-9a-f]+)$/;
+const IGNORED_NAME = /^\.(?:DS_Store|(?:nfs|fuse_hidden)[0-9a-f]+)$/;
 
 /**
  * Returns null if the path does not exist. Any other error is thrown, because treating the path as
@@ -89,7 +90,7 @@ const entriesOf = async (
   directory: string,
   lstat: Lstat,
 ): Promise<[string, BigIntStats | null][]> => {
-  const names = (await listEntryNames(directory)).filter((name) => !SIDE_EFFECT.test(name));
+  const names = (await listEntryNames(directory)).filter((name) => !IGNORED_NAME.test(name));
   return examineEach(names, (name) => lstat(`${directory}/${name}`));
 };
 

@@ -18,14 +18,14 @@ export interface KnownColumns {
   readonly areNew: boolean;
 }
 
-const lacking = (columns: readonly string[], others: readonly string[]): string[] =>
+const columnsNotIn = (columns: readonly string[], others: readonly string[]): string[] =>
   columns.filter((name) => !others.includes(name));
 
 const columnChangeNotice = (
   columns: readonly string[],
   before: readonly string[],
 ): string | null => {
-  const [added, removed] = [lacking(columns, before), lacking(before, columns)];
+  const [added, removed] = [columnsNotIn(columns, before), columnsNotIn(before, columns)];
   // A table that has no column in common with the previous one is treated as a different table
   // rather than an edit, and gets no notice.
   if (added.length === columns.length) return null;
@@ -47,19 +47,22 @@ export const recordColumns = async (
   catalog: SourceCatalog,
   columns: readonly string[],
 ): Promise<KnownColumns> => {
-  let first = columns;
+  let originalOrder = columns;
   let remark: string | null = null;
   let areNew = true;
   await catalog.update((known) => {
     const same = known.tables.find(
-      (table) => table.length === columns.length && lacking(table, columns).length === 0,
+      (table) => table.length === columns.length && columnsNotIn(table, columns).length === 0,
     );
     const last = known.tables.at(-1);
-    first = same ?? columns;
+    originalOrder = same ?? columns;
     remark = same === undefined && last !== undefined ? columnChangeNotice(columns, last) : null;
     areNew = same === undefined || same !== last;
     if (!areNew) return known;
-    return { ...known, tables: [...known.tables.filter((table) => table !== same), [...first]] };
+    return {
+      ...known,
+      tables: [...known.tables.filter((table) => table !== same), [...originalOrder]],
+    };
   });
-  return { order: first.map((name) => columns.indexOf(name)), remark, areNew };
+  return { order: originalOrder.map((name) => columns.indexOf(name)), remark, areNew };
 };

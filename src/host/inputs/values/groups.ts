@@ -21,10 +21,10 @@ export interface ValueColumn {
   readonly values: readonly string[];
 }
 
-const NAME = /^[^{}#,\t\0]{1,256}$/;
+const COLUMN_NAME = /^[^{}#,\t\0]{1,256}$/;
 
 const checkName = (name: string, group: ValueGroup): void => {
-  if (NAME.test(name) && !NUMBER.test(name)) return;
+  if (COLUMN_NAME.test(name) && !NUMBER.test(name)) return;
   const remedy = name.includes(',') ? 'to read a CSV file, use --table' : 'write ::: NAME VALUE …';
   refuseUsage(
     `--header: ${quoteCell(name)} in ${group.name} is not a valid column name; ${remedy}`,
@@ -35,7 +35,7 @@ const checkName = (name: string, group: ValueGroup): void => {
  * Implements `--header :`, where a group's first value is its name. As in GNU parallel, the first
  * line of a file may name several tab-separated columns.
  */
-export const headedColumns = (group: ValueGroup, isFile: boolean): ValueColumn[] => {
+export const columnsFromHeader = (group: ValueGroup, isFile: boolean): ValueColumn[] => {
   const [head = { text: '' }, ...lines] = group.lines;
   const headings = isFile
     ? head.text
@@ -63,26 +63,28 @@ export const headedColumns = (group: ValueGroup, isFile: boolean): ValueColumn[]
  * Returns the names of `columns`. Unnamed columns are numbered, continuing from the numbered
  * columns in `before`.
  */
-export const namesAfter = (
+export const assignColumnNames = (
   before: readonly string[],
   columns: readonly ValueColumn[],
 ): string[] => {
   let number = 0;
   while (before.includes(`${number + 1}`)) number += 1;
   const names = columns.map(({ name }) => name ?? `${(number += 1)}`);
-  const twice = [...before, ...names].find((name, at, all) => all.indexOf(name) !== at);
-  if (twice !== undefined) refuseUsage(`two columns are called ${quoteCell(twice)}: rename one`);
+  const duplicate = [...before, ...names].find((name, at, all) => all.indexOf(name) !== at);
+  if (duplicate !== undefined)
+    refuseUsage(`two columns are called ${quoteCell(duplicate)}: rename one`);
   return names;
 };
 
 /**
  * Yields every combination of a table row with an entry of `groups`. An invalid row is yielded only
- * once. `whyNotItem` returns the reason for rejecting a combination, or null if it is valid.
+ * once. `describeInvalidItem` returns the reason for rejecting a combination, or null if it is
+ * valid.
  */
 export function* productOf(
   table: LoadedValues,
   groups: LoadedValues,
-  whyNotItem: (values: readonly string[]) => string | null,
+  describeInvalidItem: (values: readonly string[]) => string | null,
 ): ReturnType<LoadedValues['entries']> {
   for (const row of table.entries()) {
     if ('why' in row) yield row;
@@ -90,7 +92,7 @@ export function* productOf(
       for (const group of groups.entries()) {
         const { line = 0 } = row;
         const values = [...row.values, ...('values' in group ? group.values : [])];
-        const why = whyNotItem(values);
+        const why = describeInvalidItem(values);
         yield why === null ? { ...row, values, line } : { line, why };
       }
   }

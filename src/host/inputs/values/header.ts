@@ -13,19 +13,19 @@ const YEAR = /^(?:19|20)\d\d$/;
  * Patterns that capture what similar data values have in common: a date separator, a path or URL
  * prefix, or a file extension.
  */
-const KINDS = [/^\d+([-/])\d+\1\d+/, /^(\.{0,2}\/|[a-z]+:\/\/)/, /(\.[a-z][a-z\d]{0,4})$/i];
+const DATA_PATTERNS = [/^\d+([-/])\d+\1\d+/, /^(\.{0,2}\/|[a-z]+:\/\/)/, /(\.[a-z][a-z\d]{0,4})$/i];
 /** The number of rows below a candidate header that are compared with it. */
 const ROWS_COMPARED = 100;
 
 const PLACEHOLDER = /(?<!\$)\{([^{}]+?)(?:\/\/|\/\.|\/|\.)?\}/g;
 const VARIABLE = /\$\{?([A-Za-z_]\w*)/g;
 /** Built-in placeholders, which do not refer to a column name. */
-export const BUILT_IN = /^(?:\d{1,3}|#|id|out|scratch)$/;
+export const BUILT_IN_PLACEHOLDER = /^(?:\d{1,3}|#|id|out|scratch)$/;
 
 const wordsOf = (command: readonly string[], pattern: RegExp): string[] =>
   command
     .flatMap((argument) => [...argument.matchAll(pattern)].map(([, word = '']) => word))
-    .filter((word) => !BUILT_IN.test(word));
+    .filter((word) => !BUILT_IN_PLACEHOLDER.test(word));
 
 /** The words of the command that may name columns. */
 export const columnWords = (command: readonly string[]): string[] => [
@@ -34,7 +34,7 @@ export const columnWords = (command: readonly string[]): string[] => [
 ];
 
 /** Returns the first cell of the row that is one of `words`. */
-const wordIn = ({ cells }: RawRow, words: readonly string[]): string | undefined =>
+const findWordInRow = ({ cells }: RawRow, words: readonly string[]): string | undefined =>
   cells.map((cell) => cell.trim()).find((cell) => words.includes(cell));
 
 export const isComment = ({ cells: [first = ''] }: RawRow): boolean =>
@@ -48,13 +48,13 @@ const columnOf = (rows: readonly RawRow[], at: number): string[] =>
  * Whether a row's numeric cells are column headings rather than data. They are if they are
  * consecutive years, such as 2020 and 2021, and the cells below them are not years.
  */
-const hasYears = (names: readonly string[], below: readonly RawRow[]): boolean => {
+const hasYearHeadings = (names: readonly string[], below: readonly RawRow[]): boolean => {
   const years = names.filter((name) => NUMBER.test(name));
-  const isNext = (year: string, at: number): boolean =>
+  const isConsecutiveYear = (year: string, at: number): boolean =>
     YEAR.test(year) && (at === 0 || Math.abs(Number(year) - Number(years[at - 1])) === 1);
   const isAboveYears = (year: string): boolean =>
     columnOf(below, names.indexOf(year)).some((cell) => YEAR.test(cell));
-  return years.length > 1 && years.every(isNext) && !years.some(isAboveYears);
+  return years.length > 1 && years.every(isConsecutiveYear) && !years.some(isAboveYears);
 };
 
 /**
@@ -63,7 +63,7 @@ const hasYears = (names: readonly string[], below: readonly RawRow[]): boolean =
  */
 const findDataCell = (row: RawRow, below: readonly RawRow[]): string | undefined => {
   const names = row.cells.map((cell) => cell.trim());
-  const areYears = hasYears(names, below);
+  const areYears = hasYearHeadings(names, below);
   // Ignore repeats of the row, because concatenated files repeat their header.
   const others = below.filter(({ cells }) => cells.join() !== row.cells.join());
   return names.find((name, at) => {
@@ -73,7 +73,7 @@ const findDataCell = (row: RawRow, below: readonly RawRow[]): string | undefined
       const part = kind.exec(name)?.[1];
       return part !== undefined && column.some((cell) => kind.exec(cell)?.[1] === part);
     };
-    return column.includes(name) || KINDS.some(isAlike);
+    return column.includes(name) || DATA_PATTERNS.some(isAlike);
   });
 };
 
@@ -86,7 +86,7 @@ const isAboveNumbers = ({ cells }: RawRow, below: readonly RawRow[]): boolean =>
   });
 
 /** A table split at `row`, its first row that is neither a comment nor a possible title. */
-interface Split {
+interface SplitTable {
   readonly above: readonly RawRow[];
   readonly row: RawRow;
   readonly below: readonly RawRow[];
@@ -96,12 +96,16 @@ interface Split {
  * Handles a header that is written as a comment, such as `#CHROM POS`. Returns its index, or throws
  * if it could be an ordinary comment.
  */
-const commentedHeader = (comment: RawRow, { above, row, below }: Split): number => {
-  const isOnly = above.every(
+const indexOfCommentedHeader = (comment: RawRow, { above, row, below }: SplitTable): number => {
+  const isOnlyCandidate = above.every(
     (each) => each === comment || countValues(each) !== countValues(comment),
   );
   const hasNames = /^#[^\s#]+$/.test(comment.cells[0] ?? '') && !isAboveNumbers(row, below);
-  if (isOnly && comment === above.at(-1) && (hasNames || findDataCell(row, below) !== undefined))
+  if (
+    isOnlyCandidate &&
+    comment === above.at(-1) &&
+    (hasNames || findDataCell(row, below) !== undefined)
+  )
     return above.length - 1;
   return refuseLine(
     comment.line,
@@ -115,17 +119,24 @@ const commentedHeader = (comment: RawRow, { above, row, below }: Split): number 
  * Throws unless the single-value lines above `row` are clearly titles. They could instead be the
  * start of a one-column list in which some rows have notes.
  */
-const checkTitles = ({ above, row, below }: Split): void => {
+const checkTitles = ({ above, row, below }: SplitTable): void => {
   const titles = above.filter((each) => !isComment(each));
   const [first] = titles;
   const last = above.at(-1);
   if (first === undefined || last === undefined) return;
-  const isTable = 2 * below.filter((each) => countValues(each) > 1).length > below.length;
-  const isSetOff = last.line + 1 < row.line && (titles.length === 1 || countValues(row) > 2);
+  const isMostlyMultiColumn =
+    2 * below.filter((each) => countValues(each) > 1).length > below.length;
+  const followsBlankLine =
+    last.line + 1 < row.line && (titles.length === 1 || countValues(row) > 2);
   // Empty cells beside a single value suggest a title, because a spreadsheet exports every row at
   // the full width of the table.
   const isPadded = last.cells.length > 1 && isAboveNumbers(row, below);
-  if (isTable && (isSetOff || isPadded) && findDataCell(row, below) === undefined) return;
+  if (
+    isMostlyMultiColumn &&
+    (followsBlankLine || isPadded) &&
+    findDataCell(row, below) === undefined
+  )
+    return;
   const unnamed = row.cells.findIndex(
     (cell, at) => !isEmpty(cell) && isEmpty(first.cells[at] ?? ''),
   );
@@ -141,15 +152,15 @@ const checkTitles = ({ above, row, below }: Split): void => {
  * Detects a two-column table whose first column is unnamed and holds row numbers. Its header has
  * only one value, but is not a title.
  */
-const isBesideRowNumbers = (rows: readonly RawRow[]): boolean =>
+const hasRowNumberColumn = (rows: readonly RawRow[]): boolean =>
   rows[0]?.cells.length === 2 &&
   rows.every(({ cells: [first = ''] }, at) => (at === 0 ? first === '' : /^\d+$/.test(first)));
 
 /**
- * Like `isBesideRowNumbers`, but the unnamed first column holds row names. The second row must look
+ * Like `hasRowNumberColumn`, but the unnamed first column holds row names. The second row must look
  * like data, since it could otherwise be a header below a title.
  */
-const isBesideRowNames = ({ above: [top, other], row, below }: Split): boolean =>
+const hasRowNameColumn = ({ above: [top, other], row, below }: SplitTable): boolean =>
   other === undefined &&
   top?.cells.length === 2 &&
   top.cells[0] === '' &&
@@ -157,23 +168,23 @@ const isBesideRowNames = ({ above: [top, other], row, below }: Split): boolean =
   findDataCell(row, below) !== undefined;
 
 /**
- * Returns the index of the likeliest header, after any comments and titles. `isNamed` tells whether
- * a row contains a column name that the command uses, which identifies it as the header.
+ * Returns the index of the likeliest header, after any comments and titles. `hasUsedName` tells
+ * whether a row contains a column name that the command uses, which identifies it as the header.
  */
-const indexOfHeader = (rows: readonly RawRow[], isNamed: (row: RawRow) => boolean): number => {
-  if (isBesideRowNumbers(rows)) return 0;
-  const wide = rows.findIndex((row) => !isComment(row) && countValues(row) > 1);
-  const at = wide >= 0 ? wide : rows.findIndex((row) => !isComment(row));
+const indexOfHeader = (rows: readonly RawRow[], hasUsedName: (row: RawRow) => boolean): number => {
+  if (hasRowNumberColumn(rows)) return 0;
+  const firstWideIndex = rows.findIndex((row) => !isComment(row) && countValues(row) > 1);
+  const at = firstWideIndex >= 0 ? firstWideIndex : rows.findIndex((row) => !isComment(row));
   const row = rows[at];
   if (row === undefined || at === 0) return 0;
-  if (isNamed(row)) return at;
+  if (hasUsedName(row)) return at;
   const above = rows.slice(0, at);
-  const named = above.findIndex(isNamed);
+  const named = above.findIndex(hasUsedName);
   if (named >= 0) return named;
   const split = { above, row, below: rows.slice(at + 1, at + 1 + ROWS_COMPARED) };
   const comment = above.findLast((each) => isComment(each) && rowWidthOf(each) >= rowWidthOf(row));
-  if (comment !== undefined) return commentedHeader(comment, split);
-  if (isBesideRowNames(split)) return 0;
+  if (comment !== undefined) return indexOfCommentedHeader(comment, split);
+  if (hasRowNameColumn(split)) return 0;
   checkTitles(split);
   return at;
 };
@@ -185,9 +196,9 @@ const indexOfHeader = (rows: readonly RawRow[], isNamed: (row: RawRow) => boolea
 const checkPartialHeader = (
   header: RawRow,
   [next, ...below]: readonly RawRow[],
-  isNamed: (row: RawRow) => boolean,
+  hasUsedName: (row: RawRow) => boolean,
 ): void => {
-  if (next === undefined || !(isNamed(next) || isAboveNumbers(next, below))) return;
+  if (next === undefined || !(hasUsedName(next) || isAboveNumbers(next, below))) return;
   const hasGap = next.cells.some(
     (cell, at) => at > 0 && !isEmpty(cell) && isEmpty(header.cells[at] ?? ''),
   );
@@ -205,13 +216,13 @@ const checkPartialHeader = (
 export const findHeader = (rows: readonly RawRow[], command: readonly string[]): number => {
   const placeholders = wordsOf(command, PLACEHOLDER);
   const words = columnWords(command);
-  const isNamed = (row: RawRow): boolean => wordIn(row, words) !== undefined;
-  const at = indexOfHeader(rows, isNamed);
+  const hasUsedName = (row: RawRow): boolean => findWordInRow(row, words) !== undefined;
+  const at = indexOfHeader(rows, hasUsedName);
   const header = rows[at] as RawRow;
-  if (isNamed(header)) return at;
+  if (hasUsedName(header)) return at;
   const below = rows.slice(at + 1, at + 1 + ROWS_COMPARED);
   for (const row of below) {
-    const word = wordIn(row, placeholders);
+    const word = findWordInRow(row, placeholders);
     if (word !== undefined)
       refuseLine(
         header.line,
@@ -227,6 +238,6 @@ export const findHeader = (rows: readonly RawRow[], command: readonly string[]):
         'pass --no-header if the table has no header, ' +
         `or specify the header line, as in --header-line ${header.line}`,
     );
-  checkPartialHeader(header, below, isNamed);
+  checkPartialHeader(header, below, hasUsedName);
   return at;
 };

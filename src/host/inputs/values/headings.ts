@@ -15,7 +15,7 @@ import {
 const COLUMNS_MAX = 255;
 const COLUMN_CHARACTERS_MAX = 256;
 
-const RENUMBERED =
+const ROW_NUMBERS_NOTICE =
   'row numbers are part of each item, so a finished row runs again if its number changes; ' +
   'to omit the numbers, write the table with row.names = FALSE (R) or index=False (pandas)';
 
@@ -42,7 +42,10 @@ const unnamedColumn = (
     return { columns: [], remarks: ['the row numbers in the unnamed first column are left out'] };
   const name = isMultiplied ? 'row' : '1';
   const remark = `the first column has no name: refer to it as {${name}}`;
-  return { columns: [{ at: 0, name }], remarks: [remark, ...(areNumbers ? [RENUMBERED] : [])] };
+  return {
+    columns: [{ at: 0, name }],
+    remarks: [remark, ...(areNumbers ? [ROW_NUMBERS_NOTICE] : [])],
+  };
 };
 
 /**
@@ -50,7 +53,7 @@ const unnamedColumn = (
  * header's last cell may mean that the row is shifted, for example by a row name or a decimal
  * comma. The cells of a workbook cannot shift.
  */
-const hasPlace = (header: RawRow, at: number): boolean =>
+const isAlignedWithHeader = (header: RawRow, at: number): boolean =>
   header.isOfWorkbook === true || at < header.cells.length;
 
 /**
@@ -59,27 +62,27 @@ const hasPlace = (header: RawRow, at: number): boolean =>
  */
 const mayHaveRowNames = (header: RawRow, below: readonly RawRow[]): boolean => {
   const { length } = header.cells;
-  if (hasPlace(header, length) || header.cells.some(isEmpty)) return false;
+  if (isAlignedWithHeader(header, length) || header.cells.some(isEmpty)) return false;
   // With `append = TRUE`, R repeats the header and restarts the row numbers at 1. Skip the repeated
-  // headers here; `isCounted` allows for the restarts.
+  // headers here; `areRowNumbers` allows for the restarts.
   const rows = below.filter(({ cells }) => cells[0] !== header.cells[0]);
   if (rows.length === 0 || rows.some(({ cells }) => cells.length !== length + 1)) return false;
   const names = rows.map(({ cells }) => cells[0]);
-  const isCounted = names.every(
+  const areRowNumbers = names.every(
     (name, at) => name === '1' || name === `${Number(names[at - 1]) + 1}`,
   );
-  return isCounted || new Set(names).size === names.length;
+  return areRowNumbers || new Set(names).size === names.length;
 };
 
 /** Throws E_USAGE if the rows have more cells than the header, so that values may be misaligned. */
-const refuseShifted = (header: RawRow, rows: readonly RawRow[]): void => {
+const checkAlignment = (header: RawRow, rows: readonly RawRow[]): void => {
   const [first = header] = rows;
   const width = rowWidthOf(first);
   const remedy =
     width === header.cells.length + 1
       ? 'name it in the header (or name the first column, if the rows start with row names)'
       : 'name it';
-  if (width > rowWidthOf(header) && !hasPlace(header, first.cells.length - 1))
+  if (width > rowWidthOf(header) && !isAlignedWithHeader(header, first.cells.length - 1))
     refuse(
       header.line,
       `column ${width} has no name, but has a value on line ${first.line}: ${remedy}, ` +
@@ -103,7 +106,7 @@ const repeatedNameNotices = (headings: readonly string[], names: readonly string
 };
 
 /** Throws E_USAGE if the command refers to an unnamed column by its bare position, such as {2}. */
-const refusePositions = (
+const checkPositionalPlaceholders = (
   header: RawRow,
   unnamed: readonly number[],
   command: readonly string[],
@@ -127,7 +130,7 @@ export const namedColumns = (
   isMultiplied: boolean,
   command: readonly string[],
 ): Columns => {
-  refuseShifted(header, rows);
+  checkAlignment(header, rows);
   const width = Math.max(rowWidthOf(header), rowWidthOf(rows[0] ?? header));
   const headingAt = (at: number): string => (header.cells[at] ?? '').trim();
   const used = Array.from({ length: width }, (_, at) => at).filter(
@@ -137,7 +140,7 @@ export const namedColumns = (
   const first = hasRowNames ? unnamedColumn(rows, isMultiplied) : { columns: [], remarks: [] };
   const others = hasRowNames ? used.slice(1) : used;
   if (!isMultiplied)
-    refusePositions(
+    checkPositionalPlaceholders(
       header,
       others.filter((at) => headingAt(at) === ''),
       command,
@@ -172,7 +175,8 @@ export const extraValuesOf = (
   width: number,
   names: readonly string[],
 ): Parameters | null => {
-  if (!hasPlace(header, row.cells.length - 1) || rowWidthOf(row) > COLUMNS_MAX) return null;
+  if (!isAlignedWithHeader(header, row.cells.length - 1) || rowWidthOf(row) > COLUMNS_MAX)
+    return null;
   const values = row.cells.flatMap((value, at) =>
     at < width || isEmpty(value) ? [] : [{ name: nameByPosition(at + 1), value }],
   );

@@ -3,18 +3,25 @@ import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import { Combinations, type ValueSource } from '../../../base/records/items/combinations.ts';
 import { suspectPlaceholders } from '../../../base/template/expansion.ts';
 import { positionBeyond } from '../../../base/template/foreign-placeholders.ts';
-import { FILE, VALUES_BYTES_MAX } from '../../../base/records/items/values.ts';
+import { FILE_COLUMN, VALUES_BYTES_MAX } from '../../../base/records/items/values.ts';
 import {
-  headedColumns,
-  namesAfter,
+  columnsFromHeader,
+  assignColumnNames,
   productOf,
   type ValueColumn,
   type ValueGroup,
 } from './groups.ts';
 import type { ItemNeeds } from '../../../base/records/items/needs.ts';
 import type { ValueEntry, ValueLine, LoadedValues } from './loaded.ts';
-import { BINARY_TABLE, readTable, type TableOptions, type InputTableRow } from './table.ts';
-import { ITEMS_MAX, decode, readBytes, shownAs, withNewlines, type Access } from './text.ts';
+import { BINARY_TABLE_MESSAGE, readTable, type TableOptions, type InputTableRow } from './table.ts';
+import {
+  ITEMS_MAX,
+  decode,
+  readBytes,
+  displayNameOf,
+  normalizeNewlines,
+  type SourceAccess,
+} from './text.ts';
 import { isWorkbook } from './workbook.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
@@ -84,8 +91,9 @@ export const NO_LOADED_VALUES: LoadedValues = {
   remarks: [],
 };
 
-const VALUES_MAX = 255;
-const BINARY_LINES = 'it is binary; if its values are separated by NUL characters, pass --null';
+const COLUMNS_MAX = 255;
+const BINARY_LINES_MESSAGE =
+  'it is binary; if its values are separated by NUL characters, pass --null';
 
 /**
  * The non-empty lines with their numbers. Trailing whitespace is dropped unless lines end with NUL.
@@ -107,30 +115,34 @@ function* linesOf(whole: string, endsWithNul: boolean): Generator<ValueLine> {
 const readLines = async (
   file: string,
   endsWithNul: boolean,
-  access: Access,
+  access: SourceAccess,
 ): Promise<{ lines: () => Iterable<ValueLine>; isGuessed: boolean }> => {
-  const bytes = await readBytes(file, { endsWithNul, whyNoNul: BINARY_LINES, ...access });
-  const { text, isGuessed } = decode(bytes, shownAs(file));
-  if (!endsWithNul && text.includes('\0')) refuseUsage(`${shownAs(file)}: ${BINARY_LINES}`);
-  const whole = endsWithNul ? text : withNewlines(text);
+  const bytes = await readBytes(file, { endsWithNul, whyNoNul: BINARY_LINES_MESSAGE, ...access });
+  const { text, isGuessed } = decode(bytes, displayNameOf(file));
+  if (!endsWithNul && text.includes('\0'))
+    refuseUsage(`${displayNameOf(file)}: ${BINARY_LINES_MESSAGE}`);
+  const whole = endsWithNul ? text : normalizeNewlines(text);
   return { lines: () => linesOf(whole, endsWithNul), isGuessed };
 };
 
 /** Returns why the values are too large for one item, or null if they fit. */
-const whyNotItem = (values: readonly string[]): string | null => {
+const describeInvalidItem = (values: readonly string[]): string | null => {
   const bytes = values.reduce((sum, value) => sum + Buffer.byteLength(value) + 1, -1);
   return bytes > VALUES_BYTES_MAX
     ? `has ${bytes} bytes, but the limit for an item's values is ${VALUES_BYTES_MAX}`
     : null;
 };
 
-const whyNotRow = (columns: readonly string[], cells: readonly string[]): string | null => {
+const describeInvalidRow = (
+  columns: readonly string[],
+  cells: readonly string[],
+): string | null => {
   const at = cells.findIndex((cell) => cell.includes('\0'));
-  return at < 0 ? whyNotItem(cells) : `has a NUL character in column ${columns[at]}`;
+  return at < 0 ? describeInvalidItem(cells) : `has a NUL character in column ${columns[at]}`;
 };
 
 const encodingNotice = (file: string): string =>
-  `${shownAs(file)} is not UTF-8: it was read as Windows-1252`;
+  `${displayNameOf(file)} is not UTF-8: it was read as Windows-1252`;
 
 /**
  * Whether all lines are distinct. If so, each line can serve as its item's name, and the code that
@@ -146,31 +158,31 @@ const areDistinct = (lines: Iterable<ValueLine>): boolean => {
 const loadLines = async (
   { file, endsWithNul }: Extract<ValuesSpec, { kind: 'lines' }>,
   placeholders: Placeholders,
-  access: Access,
+  access: SourceAccess,
 ): Promise<LoadedValues> => {
   const { lines, isGuessed } = await readLines(file, endsWithNul, access);
   return {
     columns: ['1'],
     *entries() {
       for (const { line, text } of lines()) {
-        const why = whyNotItem([text]);
+        const why = describeInvalidItem([text]);
         yield why === null ? { values: [text], line } : { line, why };
       }
     },
     isDistinct: areDistinct(lines()),
     description: isGuessed ? [encodingNotice(file)] : [],
-    remarks: checkNames(placeholders, ['1']),
+    remarks: checkNumberedPlaceholders(placeholders, ['1']),
   };
 };
 
 /** Normalizes a column name so that spellings such as `Sample ID` and `sample_id` are equal. */
-const keyOf = (name: string): string => name.toLowerCase().replaceAll(/[\s_-]/g, '');
+const normalizeName = (name: string): string => name.toLowerCase().replaceAll(/[\s_-]/g, '');
 
 /**
- * The placeholders of the command that name no column. Throws E_USAGE if a placeholder is ambiguous,
- * or is a misspelled column name.
+ * The placeholders of the command that name no column. Throws E_USAGE if a placeholder is
+ * ambiguous, or is a misspelled column name.
  */
-const unknownAmong = (
+const findUnknownPlaceholders = (
   { command, shared = [], hasOtherColumns }: Placeholders,
   columns: readonly string[],
 ): string[] => {
@@ -181,7 +193,7 @@ const unknownAmong = (
     );
   if (hasOtherColumns === true) return [];
   for (const placeholder of unknown) {
-    const meant = columns.find((name) => keyOf(name) === keyOf(placeholder));
+    const meant = columns.find((name) => normalizeName(name) === normalizeName(placeholder));
     if (meant !== undefined)
       refuseUsage(`the command uses {${placeholder}}, but the column's placeholder is {${meant}}`);
   }
@@ -193,7 +205,7 @@ const unknownColumnNotice = (word: string): string =>
 
 /** Returns a notice for each placeholder of the command that names no column. */
 const checkPlaceholders = (placeholders: Placeholders, columns: readonly string[]): string[] => {
-  return unknownAmong(placeholders, columns).map((placeholder) => {
+  return findUnknownPlaceholders(placeholders, columns).map((placeholder) => {
     const notice = unknownColumnNotice(placeholder);
     // For a positional placeholder such as {2}, suggest the column's name. Positions are not
     // supported in a table with a header. A row remains the same item when its columns are
@@ -209,15 +221,18 @@ const checkPlaceholders = (placeholders: Placeholders, columns: readonly string[
  * Like `checkPlaceholders`, for numbered columns. Numeric placeholders are skipped, because they
  * are checked when the command line is parsed.
  */
-const checkNames = (placeholders: Placeholders, columns: readonly string[]): string[] =>
-  unknownAmong(placeholders, columns)
+const checkNumberedPlaceholders = (
+  placeholders: Placeholders,
+  columns: readonly string[],
+): string[] =>
+  findUnknownPlaceholders(placeholders, columns)
     .filter((word) => !/^\d/.test(word))
     .map(
       (word) =>
         `${unknownColumnNotice(word)}; pass "--header :" to use the first value as the column name`,
     );
 
-const ROWS_PER_TEXT = 1024;
+const ROWS_PER_BUFFER = 1024;
 
 /**
  * Validates a table's rows, and returns a function that iterates over the resulting entries. They
@@ -228,25 +243,25 @@ const entriesOf = (
   columns: readonly string[],
   rows: readonly InputTableRow[],
 ): LoadedValues['entries'] => {
-  const texts: Buffer[] = [];
-  for (let first = 0; first < rows.length; first += ROWS_PER_TEXT) {
+  const buffers: Buffer[] = [];
+  for (let first = 0; first < rows.length; first += ROWS_PER_BUFFER) {
     const entries = rows
-      .slice(first, first + ROWS_PER_TEXT)
+      .slice(first, first + ROWS_PER_BUFFER)
       .map(({ line, cells, beside }): ValueEntry => {
         if (typeof cells === 'string') return { line, why: cells };
         const why =
           beside === undefined
-            ? whyNotRow(columns, cells)
-            : whyNotRow(
+            ? describeInvalidRow(columns, cells)
+            : describeInvalidRow(
                 [...columns, ...beside.map(({ name }) => name)],
                 [...cells, ...beside.map(({ value }) => value)],
               );
         return why === null ? { values: cells, line, ...(beside && { beside }) } : { line, why };
       });
-    texts.push(Buffer.from(JSON.stringify(entries)));
+    buffers.push(Buffer.from(JSON.stringify(entries)));
   }
   return function* () {
-    for (const text of texts) yield* JSON.parse(text.toString()) as ValueEntry[];
+    for (const text of buffers) yield* JSON.parse(text.toString()) as ValueEntry[];
   };
 };
 
@@ -257,13 +272,17 @@ const entriesOf = (
 const loadTable = async (
   { file, ...options }: TableSpec,
   placeholders: Placeholders,
-  access: Access,
+  access: SourceAccess,
   isMultiplied = false,
 ): Promise<LoadedValues> => {
-  const reading = { endsWithNul: false, whyNoNul: BINARY_TABLE, isBinaryFormat: isWorkbook };
+  const reading = {
+    endsWithNul: false,
+    whyNoNul: BINARY_TABLE_MESSAGE,
+    isBinaryFormat: isWorkbook,
+  };
   const bytes = await readBytes(file, { ...reading, ...access });
   if (access.signal?.aborted === true) return NO_LOADED_VALUES;
-  const decoded = isWorkbook(bytes) ? null : decode(bytes, shownAs(file));
+  const decoded = isWorkbook(bytes) ? null : decode(bytes, displayNameOf(file));
   try {
     const { columns, rows, description, remarks } = await readTable(
       decoded?.text ?? bytes,
@@ -276,27 +295,27 @@ const loadTable = async (
       isDistinct: false,
       description: [
         ...(decoded?.isGuessed === true ? [encodingNotice(file)] : []),
-        `columns of ${shownAs(file)}: ${columns.join(', ')}`,
-        ...description.map((text) => `${shownAs(file)}: ${text}`),
+        `columns of ${displayNameOf(file)}: ${columns.join(', ')}`,
+        ...description.map((text) => `${displayNameOf(file)}: ${text}`),
       ],
       remarks: [
-        ...remarks.map((text) => `${shownAs(file)}: ${text}`),
+        ...remarks.map((text) => `${displayNameOf(file)}: ${text}`),
         ...(isMultiplied ? [] : checkPlaceholders(placeholders, columns)),
       ],
     };
   } catch (error) {
     ignoreFailure(error);
     if (!(error instanceof FlockstepError)) throw error;
-    return refuseUsage(`${shownAs(file)}: ${error.message}`);
+    return refuseUsage(`${displayNameOf(file)}: ${error.message}`);
   }
 };
 
 /**
  * Checks two linked sources, whose values are paired in order. Empty lines are skipped, so an empty
  * line in only one source would shift all later pairs; that throws E_USAGE. Returns a notice if the
- * sources differ in length. `headers` is the number of header lines in each: 0 or 1.
+ * sources differ in length. `headerLineCount` is the number of header lines in each: 0 or 1.
  */
-const checkLinked = (one: ValueGroup, other: ValueGroup, headers: number): string[] => {
+const checkLinked = (one: ValueGroup, other: ValueGroup, headerLineCount: number): string[] => {
   for (const [at, { line }] of one.lines.entries()) {
     const otherLine = other.lines[at]?.line ?? line;
     if (otherLine === line) continue;
@@ -308,8 +327,8 @@ const checkLinked = (one: ValueGroup, other: ValueGroup, headers: number): strin
   }
   if (one.lines.length === other.lines.length) return [];
   return [
-    `${one.name} has ${one.lines.length - headers} values, but ${other.name}, which is linked ` +
-      `to it, has ${other.lines.length - headers}; the unpaired values are skipped`,
+    `${one.name} has ${one.lines.length - headerLineCount} values, but ${other.name}, which is linked ` +
+      `to it, has ${other.lines.length - headerLineCount}; the unpaired values are skipped`,
   ];
 };
 
@@ -322,7 +341,7 @@ type LinkedColumn = ValueColumn & { readonly isLinked: boolean };
 /** Reads the sources. Each yields one group of columns: several if its header names several. */
 const readGroups = async (
   { sources, endsWithNul, hasHeader }: CombinationsSpec,
-  access: Access,
+  access: SourceAccess,
 ): Promise<{ groups: LinkedColumn[][]; description: string[]; remarks: string[] }> => {
   const description: string[] = [];
   const remarks: string[] = [];
@@ -333,7 +352,7 @@ const readGroups = async (
     if ('file' in from) {
       const { lines, isGuessed } = await readLines(from.file, endsWithNul, access);
       if (isGuessed) description.push(encodingNotice(from.file));
-      group = { name: shownAs(from.file), lines: [...lines()] };
+      group = { name: displayNameOf(from.file), lines: [...lines()] };
     } else {
       const lines = from.words.map((text, at) => ({ line: at + 1, text }));
       group = { name: `source ${groups.length + 1}`, lines };
@@ -344,7 +363,7 @@ const readGroups = async (
       remarks.push(...checkLinked(previous, group, hasHeader ? 1 : 0));
     previous = group;
     const columns = hasHeader
-      ? headedColumns(group, 'file' in from)
+      ? columnsFromHeader(group, 'file' in from)
       : [{ name: null, values: group.lines.map(({ text }) => text) }];
     groups.push(columns.map((column, at) => ({ ...column, isLinked: isLinked || at > 0 })));
   }
@@ -352,12 +371,12 @@ const readGroups = async (
 };
 
 /**
- * Builds all combinations of the columns' values. `factor` is the number of table rows by which
- * they will later be multiplied, and is used only to check the item limit.
+ * Builds all combinations of the columns' values. `tableRowCount` is the number of table rows by
+ * which they will later be multiplied, and is used only to check the item limit.
  */
 const combine = (
   loaded: readonly LinkedColumn[],
-  factor: number,
+  tableRowCount: number,
 ): Pick<LoadedValues, 'entries' | 'isDistinct'> => {
   const longest = loaded.map(({ values }) =>
     values.reduce(
@@ -365,12 +384,14 @@ const combine = (
       '',
     ),
   );
-  const why = whyNotItem(longest);
+  const why = describeInvalidItem(longest);
   if (why !== null) refuseUsage(`a combination ${why}`);
   const combinations = new Combinations(loaded);
   const { size } = combinations;
-  if (size * factor > ITEMS_MAX)
-    refuseUsage(`the inputs form ${size * factor} combinations, but the limit is ${ITEMS_MAX}`);
+  if (size * tableRowCount > ITEMS_MAX)
+    refuseUsage(
+      `the inputs form ${size * tableRowCount} combinations, but the limit is ${ITEMS_MAX}`,
+    );
   return {
     *entries() {
       for (let at = 0; at < size; at += 1) yield { values: combinations.at(at) };
@@ -388,19 +409,19 @@ const combine = (
  * Checks the command's placeholders against all columns of the combinations. Returns notices, or
  * throws E_USAGE.
  */
-const checkCombined = (
+const checkCombinedColumns = (
   { hasHeader, table }: CombinationsSpec,
   placeholders: Placeholders,
   columns: readonly string[],
 ): string[] => {
-  if (columns.length > VALUES_MAX)
-    refuseUsage(`the inputs have ${columns.length} columns, but the limit is ${VALUES_MAX}`);
-  if ((hasHeader ?? table) === undefined) return checkNames(placeholders, columns);
+  if (columns.length > COLUMNS_MAX)
+    refuseUsage(`the inputs have ${columns.length} columns, but the limit is ${COLUMNS_MAX}`);
+  if ((hasHeader ?? table) === undefined) return checkNumberedPlaceholders(placeholders, columns);
   const numbered = columns.filter((name, at) => name === `${at + 1}`).length;
   const position = hasHeader && positionBeyond(placeholders.command, numbered);
   if (position !== undefined && placeholders.hasOtherColumns !== true)
     refuseUsage(`the command uses ${position}, but the columns are called ${columns.join(', ')}`);
-  return unknownAmong(placeholders, columns).map(unknownColumnNotice);
+  return findUnknownPlaceholders(placeholders, columns).map(unknownColumnNotice);
 };
 
 /**
@@ -422,32 +443,36 @@ const rejectMissingHeaderOption = (
 const loadCombinations = async (
   spec: CombinationsSpec,
   placeholders: Placeholders,
-  access: Access,
+  access: SourceAccess,
 ): Promise<LoadedValues> => {
   const { groups, description, remarks } = await readGroups(spec, access);
   const loaded = groups.flat();
   const table = spec.table && (await loadTable(spec.table, placeholders, access, true));
   if (groups.length === 0 || table === NO_LOADED_VALUES) return NO_LOADED_VALUES;
-  const before = table?.columns ?? (spec.multiplies === 'files' ? [FILE] : []);
-  const names = namesAfter(before, loaded);
+  const before = table?.columns ?? (spec.multiplies === 'files' ? [FILE_COLUMN] : []);
+  const names = assignColumnNames(before, loaded);
   const rows = table === undefined ? 1 : Array.from(table.entries(), () => null).length;
   const combined = { ...combine(loaded, rows), columns: names, description, remarks };
   // With input files, `{rel}` is a valid placeholder too.
   const shared = [...(placeholders.shared ?? []), ...(spec.multiplies === 'files' ? ['rel'] : [])];
   const columns = [...before, ...names];
-  const notices = checkCombined(spec, { ...placeholders, shared }, columns);
+  const notices = checkCombinedColumns(spec, { ...placeholders, shared }, columns);
   // If `:::` is the only input, a forgotten `--header :` causes a notice instead of an error, so
   // that existing scripts keep their exit status.
   if (spec.hasHeader === undefined && (table ?? spec.multiplies) !== undefined)
-    rejectMissingHeaderOption(unknownAmong({ ...placeholders, shared }, columns), loaded);
+    rejectMissingHeaderOption(
+      findUnknownPlaceholders({ ...placeholders, shared }, columns),
+      loaded,
+    );
   const added = spec.multiplies === 'lines' ? names.slice(groups[0]?.length) : names;
-  const isAlone = (table ?? spec.multiplies) === undefined && placeholders.hasOtherColumns !== true;
+  const isOnlyInput =
+    (table ?? spec.multiplies) === undefined && placeholders.hasOtherColumns !== true;
   return {
     ...combined,
-    ...(!isAlone && { added }),
+    ...(!isOnlyInput && { added }),
     ...(table && {
       columns,
-      entries: () => productOf(table, combined, whyNotItem),
+      entries: () => productOf(table, combined, describeInvalidItem),
       isDistinct: false,
     }),
     description: [...(table?.description ?? []), ...description],
@@ -458,7 +483,7 @@ const loadCombinations = async (
 export const loadValues = (
   spec: ValuesSpec,
   placeholders: Placeholders,
-  access: Access,
+  access: SourceAccess,
 ): Promise<LoadedValues> => {
   if (spec.kind === 'lines') return loadLines(spec, placeholders, access);
   return spec.kind === 'table'
@@ -476,7 +501,7 @@ export const checkNeeds = (
   needs: ItemNeeds,
 ): string[] => {
   const path = spec.kind === 'combinations' ? spec.table?.file : spec.file;
-  const file = path === undefined ? '' : `${shownAs(path)}: `;
+  const file = path === undefined ? '' : `${displayNameOf(path)}: `;
   const cellsOf = (values: readonly string[]): Parameters<ItemNeeds['of']>[0] =>
     columns.map((name, at) => ({ name, value: values[at] ?? '' }));
   const blank = needs.of(cellsOf([]));

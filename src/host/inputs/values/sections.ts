@@ -26,7 +26,7 @@ export const isTitle = (row: RawRow): boolean =>
  * Splits text into rows approximately, only to find section titles and column names. An exact parse
  * could fail in an irrelevant section.
  */
-export const roughRows = (text: string): RawRow[] =>
+export const splitRoughly = (text: string): RawRow[] =>
   /^[ "]*\[[\w -]+\]/m.test(text)
     ? text
         .split(/\r\n?|\n/)
@@ -35,7 +35,7 @@ export const roughRows = (text: string): RawRow[] =>
     : [];
 
 /** One of the file's sections, any of which may hold the table. */
-interface Part {
+interface Candidate {
   readonly title: string;
   /** The line of the title. */
   readonly line: number;
@@ -45,15 +45,15 @@ interface Part {
   readonly head: RawRow | undefined;
 }
 
-const partsOf = (all: readonly RawRow[]): Part[] => {
+const findCandidates = (all: readonly RawRow[]): Candidate[] => {
   const rows = all.filter((row) => !isComment(row));
   const titles = rows.flatMap((row, at) => (isTitle(row) ? [{ row, next: rows[at + 1] }] : []));
   // In an ordinary table, a bracketed row is just a value. The file has sections only if it starts
   // with a title or, since some sheets omit the first title, has a [Data] title.
-  const isSheet = titles.some(
+  const hasSections = titles.some(
     ({ row }) => row === rows[0] || /^\[(?:\w+_)?Data\]/.test(row.cells[0] ?? ''),
   );
-  return (isSheet ? titles : []).map(({ row, next }, at) => ({
+  return (hasSections ? titles : []).map(({ row, next }, at) => ({
     title: row.cells[0]?.trim() ?? '',
     line: row.line,
     endLine: titles[at + 1]?.row.line ?? Infinity,
@@ -61,18 +61,23 @@ const partsOf = (all: readonly RawRow[]): Part[] => {
   }));
 };
 
-const namedIn = (row: RawRow | undefined, words: ReadonlySet<string>): number =>
+const countUsedNames = (row: RawRow | undefined, words: ReadonlySet<string>): number =>
   row?.cells.filter((cell) => words.has(cell.trim())).length ?? 0;
 
 /**
  * Returns the sections whose header has the most columns that the command uses. A title such as
  * [Data] breaks a tie.
  */
-const likeliest = (parts: readonly Part[], words: ReadonlySet<string>): Part[] => {
-  const scoreOf = ({ title, head }: Part): number =>
-    head === undefined ? 0 : 2 * namedIn(head, words) + Number(/(?:data|samples)\]$/i.test(title));
-  const best = parts.reduce((most, part) => Math.max(most, scoreOf(part)), 1);
-  return parts.filter((part) => scoreOf(part) === best);
+const findLikeliest = (
+  candidates: readonly Candidate[],
+  words: ReadonlySet<string>,
+): Candidate[] => {
+  const scoreOf = ({ title, head }: Candidate): number =>
+    head === undefined
+      ? 0
+      : 2 * countUsedNames(head, words) + Number(/(?:data|samples)\]$/i.test(title));
+  const best = candidates.reduce((most, candidate) => Math.max(most, scoreOf(candidate)), 1);
+  return candidates.filter((candidate) => scoreOf(candidate) === best);
 };
 
 /**
@@ -85,23 +90,24 @@ export const findSection = (
   headerLine: number | undefined,
   command: readonly string[],
 ): Section | null => {
-  const parts = partsOf(rows);
-  const [first, second] = parts;
+  const candidates = findCandidates(rows);
+  const [first, second] = candidates;
   if (first === undefined || second === undefined) return null;
   const words = new Set(columnWords(command));
   // Bracketed rows are treated as values in a one-column list, and in a table whose first row is
   // its header.
-  const isList = parts.every(
-    ({ head }) => head === undefined || (countValues(head) === 1 && namedIn(head, words) === 0),
+  const isList = candidates.every(
+    ({ head }) =>
+      head === undefined || (countValues(head) === 1 && countUsedNames(head, words) === 0),
   );
   const top = rows.find((row) => !isComment(row));
-  if (isList || (headerLine === undefined && namedIn(top, words) > 0)) return null;
-  const [part, other] =
+  if (isList || (headerLine === undefined && countUsedNames(top, words) > 0)) return null;
+  const [candidate, other] =
     headerLine === undefined
-      ? likeliest(parts, words)
-      : parts.filter(({ line, endLine }) => line < headerLine && headerLine < endLine);
-  if (part === undefined && headerLine !== undefined) return null;
-  if (part === undefined)
+      ? findLikeliest(candidates, words)
+      : candidates.filter(({ line, endLine }) => line < headerLine && headerLine < endLine);
+  if (candidate === undefined && headerLine !== undefined) return null;
+  if (candidate === undefined)
     return refuseLine(
       first.line,
       'cannot determine which section to read; pass --header-line N, where N is the line with its column names',
@@ -109,8 +115,8 @@ export const findSection = (
   const choice =
     other === undefined ? '' : `; for ${other.title}, pass --header-line ${other.head?.line}`;
   return {
-    firstLine: headerLine ?? part.line + 1,
-    endLine: part.endLine,
-    remarks: [`only the section ${part.title} is read${choice}`],
+    firstLine: headerLine ?? candidate.line + 1,
+    endLine: candidate.endLine,
+    remarks: [`only the section ${candidate.title} is read${choice}`],
   };
 };

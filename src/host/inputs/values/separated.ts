@@ -78,10 +78,10 @@ class Splitter {
     let wrong: string | null = null;
     let end: number;
     do {
-      const cell = this.quotedCell();
+      const cell = this.parseQuotedCell();
       if (cell === null || typeof cell === 'string') {
         wrong ??= cell;
-        end = this.after(this.plain, this.at);
+        end = this.skipPast(this.plain, this.at);
         cells.push(text.slice(this.at, end));
       } else {
         end = cell.end;
@@ -102,16 +102,16 @@ class Splitter {
    * Parses the next cell if it is quoted. Returns null if it is unquoted, or an error message if
    * its quotes are malformed.
    */
-  private quotedCell(): QuotedCell | string | null {
+  private parseQuotedCell(): QuotedCell | string | null {
     const { text } = this;
-    const open = this.after(this.blanks, this.at);
+    const open = this.skipPast(this.blanks, this.at);
     if (text[open] !== '"') return null;
     const isTyped = open > this.at;
     let close = text.indexOf('"', open + 1);
     while (close >= 0 && text[close + 1] === '"') close = text.indexOf('"', close + 2);
     if (close < 0) return isTyped ? null : 'a quote that opens here is never closed';
-    const end = this.after(this.blanks, close + 1);
-    if (this.after(this.plain, end) > end)
+    const end = this.skipPast(this.blanks, close + 1);
+    if (this.skipPast(this.plain, end) > end)
       return isTyped ? null : 'a quoted value continues after its closing quote';
     const inside = text.slice(open + 1, close);
     // A quote that follows whitespace and is closed on a later line is ambiguous. It may start a
@@ -122,7 +122,7 @@ class Splitter {
   }
 
   /** Returns the offset just after the match of `pattern` that starts at `at`. */
-  private after(pattern: RegExp, at: number): number {
+  private skipPast(pattern: RegExp, at: number): number {
     pattern.lastIndex = at;
     return pattern.test(this.text) ? pattern.lastIndex : at;
   }
@@ -132,18 +132,19 @@ class Splitter {
  * Returns the number of cells in each of the first rows when split at `separator`. A row with
  * malformed quotes counts as one cell.
  */
-const lengthsWith = (head: string, separator: string): number[] => {
+const countCellsPerRow = (head: string, separator: string): number[] => {
   const lengths: number[] = [];
   for (const { row, wrong } of new Splitter(head, separator, 1).rows()) {
-    const isCut = !head.includes(`${separator}"`) && row.cells.some((cell) => CUT_QUOTE.test(cell));
-    lengths.push(wrong !== null || isCut ? 1 : row.cells.length);
+    const splitsQuotedValue =
+      !head.includes(`${separator}"`) && row.cells.some((cell) => CUT_QUOTE.test(cell));
+    lengths.push(wrong !== null || splitsQuotedValue ? 1 : row.cells.length);
     if (lengths.length === HEAD_ROWS) break;
   }
   return lengths;
 };
 
 /** The most common length, the larger one in a tie, and the fraction of rows that have it. */
-const usualOf = (lengths: readonly number[]): { length: number; share: number } => {
+const mostCommonLength = (lengths: readonly number[]): { length: number; share: number } => {
   const counts = new Map<number, number>();
   for (const length of lengths) counts.set(length, (counts.get(length) ?? 0) + 1);
   const [length, count] = [...counts].toSorted((a, b) => b[1] - a[1] || b[0] - a[0])[0] ?? [0, 0];
@@ -161,23 +162,25 @@ const detectSeparator = (text: string): string => {
   const body = head.replace(LEADING_COMMENTS, '');
   let best = { separator: NO_SEPARATOR, share: 0 };
   for (const separator of SEPARATORS) {
-    const { length, share } = usualOf(lengthsWith(isEmpty(body) ? head : body, separator));
+    const { length, share } = mostCommonLength(
+      countCellsPerRow(isEmpty(body) ? head : body, separator),
+    );
     if (length > 1 && share > best.share) best = { separator, share };
   }
   if (best.separator !== ',') return best.separator;
   // The commas may be decimal commas. If a heading without a comma is followed only by numbers such
   // as 3,14, read the table as a single column.
   const lines = head.split('\n').filter((line) => !isEmpty(line));
-  const first = lines.findLastIndex((line) => !/^\s*[-+]?\d+,\d+\s*$/.test(line));
-  const names = lines.slice(0, first + 1);
+  const lastNonNumberIndex = lines.findLastIndex((line) => !/^\s*[-+]?\d+,\d+\s*$/.test(line));
+  const headingLines = lines.slice(0, lastNonNumberIndex + 1);
   const isOneColumn =
-    lines[first]?.includes(',') === false &&
-    names.slice(0, -1).every((line) => line.startsWith('#'));
+    lines[lastNonNumberIndex]?.includes(',') === false &&
+    headingLines.slice(0, -1).every((line) => line.startsWith('#'));
   return isOneColumn ? NO_SEPARATOR : best.separator;
 };
 
 /** Returns the offset at which a line starts. */
-const startOf = (text: string, line: number): number => {
+const offsetOfLine = (text: string, line: number): number => {
   if (line === 1) return 0;
   let next = 1;
   for (const { index, 0: end } of line === Infinity ? [] : text.matchAll(LINE_END))
@@ -191,7 +194,7 @@ const startOf = (text: string, line: number): number => {
  * written. It does so only for quoted or tab-separated tables, because in others the extra value
  * may come from a decimal comma.
  */
-const withRowNames = (rows: RawRow[], separator: string, isQuoted: boolean): RawRow[] => {
+const withRowNameHeading = (rows: RawRow[], separator: string, isQuoted: boolean): RawRow[] => {
   const at = rows.findIndex((row) => !isComment(row));
   const header = rows[at];
   const isLikeR = isQuoted || separator === '\t';
@@ -203,10 +206,12 @@ const withRowNames = (rows: RawRow[], separator: string, isQuoted: boolean): Raw
   // Rule out two other reasons why rows may have one more cell than the header. Unquoted rows may
   // just end with a separator, which leaves their last cell empty. Or the supposed header may be a
   // one-cell title above a two-column table.
-  const isFull = 2 * below.filter((cells) => !isEmpty(cells.at(-1) ?? '')).length > below.length;
+  const isLastColumnFilled =
+    2 * below.filter((cells) => !isEmpty(cells.at(-1) ?? '')).length > below.length;
   const isTitle =
     separator !== ' ' && width === 2 && below.some(([name = '']) => !/^\d+$/.test(name));
-  if (!(isFull || isQuoted) || isTitle || names.size < below.length || names.has('')) return rows;
+  if (!(isLastColumnFilled || isQuoted) || isTitle || names.size < below.length || names.has(''))
+    return rows;
   return rows.with(at, { line: header.line, cells: ['', ...header.cells] });
 };
 
@@ -225,7 +230,7 @@ export const splitRows = (
   const given = GIVEN_SEPARATOR.exec(text);
   // Remove the `sep=` directive but not its line break, so that the line numbers stay correct.
   const whole = text.slice(given?.[0].length ?? 0);
-  const body = whole.slice(startOf(whole, firstLine), startOf(whole, endLine));
+  const body = whole.slice(offsetOfLine(whole, firstLine), offsetOfLine(whole, endLine));
   const separator = given?.[1] ?? (R_DEFAULT.test(body) ? ' ' : detectSeparator(body));
   // `write.table` escapes a quote with a backslash.
   const isSpaced = given === null && separator === ' ';
@@ -237,5 +242,5 @@ export const splitRows = (
   const rows = Array.from(splitter.rows(), ({ row, wrong }) =>
     wrong === null ? row : refuseLine(row.line, wrong),
   );
-  return hasHeader ? withRowNames(rows, separator, R_QUOTES.test(body)) : rows;
+  return hasHeader ? withRowNameHeading(rows, separator, R_QUOTES.test(body)) : rows;
 };

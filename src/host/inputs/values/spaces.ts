@@ -8,7 +8,7 @@
 import { parseCommand, placeholdersIn } from '../../../base/template/template.ts';
 import { positionBeyond } from '../../../base/template/foreign-placeholders.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
-import { BUILT_IN } from './header.ts';
+import { BUILT_IN_PLACEHOLDER } from './header.ts';
 
 const REMEDY =
   'spaces do not separate columns in a table. Use commas or tabs; to convert the file, run ' +
@@ -28,7 +28,7 @@ export const checkSpaces = (
   if (!isSpaced) return [];
   const names = columns
     .flatMap((name) => name.match(/[^\s#]+/g) ?? [])
-    .filter((name) => !columns.includes(name) && !BUILT_IN.test(name));
+    .filter((name) => !columns.includes(name) && !BUILT_IN_PLACEHOLDER.test(name));
   const slot = placeholdersIn(parseCommand({ command })).find(({ word }) =>
     names.includes(word.replace(/[/.]+$/, '')),
   );

@@ -12,9 +12,9 @@ import { nameByPosition, namesUsedBy } from '../../../base/template/column-names
 import { findHeader, isComment } from './header.ts';
 import { checkNames, namedColumns, numberedColumns, extraValuesOf } from './headings.ts';
 import { isEmpty, refuseLine as refuse, rowWidthOf, type RawRow } from './rows.ts';
-import { findSection, isTitle, roughRows } from './sections.ts';
+import { findSection, isTitle, splitRoughly } from './sections.ts';
 import { splitRows, type LineRange } from './separated.ts';
-import { wellFormed, withNewlines } from './text.ts';
+import { wellFormed, normalizeNewlines } from './text.ts';
 import { readSheet } from './workbook.ts';
 import { parseJson } from '../../../base/strings/json.ts';
 import { plural } from '../../../base/strings/words.ts';
@@ -51,7 +51,7 @@ export interface InputTable {
   readonly remarks: readonly string[];
 }
 
-export const BINARY_TABLE = 'it is binary: save the table as CSV or .xlsx';
+export const BINARY_TABLE_MESSAGE = 'it is binary: save the table as CSV or .xlsx';
 
 /** Limits nesting, because JSON.stringify recurses once per level and could overflow the stack. */
 const JSON_DEPTH_MAX = 2048;
@@ -60,7 +60,7 @@ const JSON_DEPTH_MAX = 2048;
  * Returns notices about rows that will run although they may not be data: comments, repeated
  * headers and section titles.
  */
-const oddRowsOf = (header: RawRow | undefined, rows: readonly RawRow[]): string[] => {
+const oddRowNotices = (header: RawRow | undefined, rows: readonly RawRow[]): string[] => {
   // If every row starts with #, these are probably values such as #ff0000, so only # followed by a
   // space suggests a comment.
   const comment = rows.every(isComment)
@@ -80,13 +80,13 @@ const oddRowsOf = (header: RawRow | undefined, rows: readonly RawRow[]): string[
   ];
 };
 
-const unusualValuesOf = (rows: readonly InputTableRow[]): string[] => {
-  const broken = rows.find(
+const unusualValueNotices = (rows: readonly InputTableRow[]): string[] => {
+  const multiLineRow = rows.find(
     ({ cells }) => typeof cells !== 'string' && cells.some((cell) => /[\r\n]/.test(cell)),
   );
   const wide = rows.find(({ beside }) => beside !== undefined);
   return [
-    ...(broken ? [`line ${broken.line} has a value with a line break`] : []),
+    ...(multiLineRow ? [`line ${multiLineRow.line} has a value with a line break`] : []),
     ...(wide
       ? [
           `line ${wide.line} has a value to the right of the last column; ` +
@@ -113,7 +113,7 @@ const refusePartialColumn = (rows: readonly InputTableRow[], command: readonly s
   }
 };
 
-const hiddenRowsOf = (rows: readonly RawRow[], areSkipped: boolean): string[] => {
+const hiddenRowNotices = (rows: readonly RawRow[], areSkipped: boolean): string[] => {
   const [first, ...more] = rows.filter(({ isHidden }) => isHidden === true);
   if (first === undefined) return [];
   const isOne = more.length === 0;
@@ -127,7 +127,7 @@ const hiddenRowsOf = (rows: readonly RawRow[], areSkipped: boolean): string[] =>
  * into them. An example is a second line that gives units. Returns 0 if the merged cell reaches the
  * table's last row: it is then a label beside the table, not a heading.
  */
-const headingRowsOf = (header: RawRow, below: readonly RawRow[]): number =>
+const countMergedHeaderRows = (header: RawRow, below: readonly RawRow[]): number =>
   Math.max(
     0,
     below.findIndex(({ mergedFrom = Infinity }) => mergedFrom > header.line),
@@ -148,25 +148,26 @@ const buildTable = (
   if (first === undefined) return refuse(1, 'the table is empty');
   const at = given === undefined ? findHeader(all, command) : 0;
   const header = given === 'none' ? undefined : all[at];
-  const merged = header === undefined ? 0 : headingRowsOf(header, all.slice(at + 1));
-  const below = header === undefined ? all : all.slice(at + 1 + merged);
-  const rest = skipsHiddenRows ? below.filter(({ isHidden }) => isHidden !== true) : below;
+  const mergedRowCount =
+    header === undefined ? 0 : countMergedHeaderRows(header, all.slice(at + 1));
+  const below = header === undefined ? all : all.slice(at + 1 + mergedRowCount);
+  const dataRows = skipsHiddenRows ? below.filter(({ isHidden }) => isHidden !== true) : below;
   const { columns, remarks, isTrimmed } = header
-    ? namedColumns(header, rest, isMultiplied, command)
-    : numberedColumns(first, rest);
+    ? namedColumns(header, dataRows, isMultiplied, command)
+    : numberedColumns(first, dataRows);
   const names = columns.map(({ name }) => name);
   const top = header ?? first;
   checkNames(names, top.line);
   const isHandTyped = isTrimmed || top.typedQuotes !== undefined;
   const width = (columns.at(-1)?.at ?? 0) + 1;
-  const rows = rest.map((row): InputTableRow => {
+  const rows = dataRows.map((row): InputTableRow => {
     const { line, cells, typedQuotes } = row;
-    const own = rowWidthOf(row);
-    const beside = own > width ? extraValuesOf(row, top, width, names) : undefined;
+    const rowWidth = rowWidthOf(row);
+    const beside = rowWidth > width ? extraValuesOf(row, top, width, names) : undefined;
     if (beside === null)
       return {
         line,
-        cells: `has ${own} values, but line ${top.line} has only ${plural(width, 'column')}`,
+        cells: `has ${rowWidth} values, but line ${top.line} has only ${plural(width, 'column')}`,
       };
     if (!isHandTyped && cells.length === width && columns.length === width) return { line, cells };
     const valueAt = (index: number): string => {
@@ -178,21 +179,21 @@ const buildTable = (
   refusePartialColumn(rows, command);
   const skipped =
     at > 0 ? [`the column names are on line ${top.line}; the lines above were skipped`] : [];
-  if (merged > 0)
+  if (mergedRowCount > 0)
     skipped.push(
-      `a merged header cell extends to line ${all[at + merged]?.line}; the data starts below it`,
+      `a merged header cell extends to line ${all[at + mergedRowCount]?.line}; the data starts below it`,
     );
-  const hidden = hiddenRowsOf(below, skipsHiddenRows);
+  const hidden = hiddenRowNotices(below, skipsHiddenRows);
   return {
     columns: names,
     rows,
     description: [
       ...remarks,
       ...skipped,
-      ...unusualValuesOf(rows),
+      ...unusualValueNotices(rows),
       ...(skipsHiddenRows ? hidden : []),
     ],
-    remarks: [...(skipsHiddenRows ? [] : hidden), ...oddRowsOf(header, rest)],
+    remarks: [...(skipsHiddenRows ? [] : hidden), ...oddRowNotices(header, dataRows)],
   };
 };
 
@@ -215,14 +216,14 @@ const buildSeparatedTable: typeof buildTable = (rows, options, command) => {
  * parsing, each number is therefore replaced by a string that holds this unique prefix followed by
  * the number's text.
  */
-const MARK = randomUUID();
+const NUMBER_PREFIX = randomUUID();
 const STRING_OR_NUMBER =
   /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|-?Infinity|NaN/g;
 
 /** Parses a line of JSON, with its numbers as marked strings. Null unless it is an object. */
-const objectOf = (line: string): Record<string, unknown> | null => {
+const parseObjectLine = (line: string): Record<string, unknown> | null => {
   const marked = line.replaceAll(STRING_OR_NUMBER, (found) =>
-    found.startsWith('"') ? found : `"${MARK}${found}"`,
+    found.startsWith('"') ? found : `"${NUMBER_PREFIX}${found}"`,
   );
   const value = parseJson(marked);
   const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
@@ -237,12 +238,14 @@ const isTooDeep = (line: string): boolean => {
   return false;
 };
 
-/** Converts a value from `objectOf` to the text of a cell, restoring the text of its numbers. */
+/**
+ * Converts a value from `parseObjectLine` to the text of a cell, restoring the text of its numbers.
+ */
 const cellOf = (value: unknown): string => {
   if (value === null || value === undefined) return '';
   if (typeof value === 'string')
-    return wellFormed(value.startsWith(MARK) ? value.slice(MARK.length) : value);
-  return JSON.stringify(value).replaceAll(new RegExp(`"${MARK}([^"]*)"`, 'g'), '$1');
+    return wellFormed(value.startsWith(NUMBER_PREFIX) ? value.slice(NUMBER_PREFIX.length) : value);
+  return JSON.stringify(value).replaceAll(new RegExp(`"${NUMBER_PREFIX}([^"]*)"`, 'g'), '$1');
 };
 
 const readJsonLines = (text: string): InputTable => {
@@ -250,7 +253,7 @@ const readJsonLines = (text: string): InputTable => {
     .split('\n')
     .map((line, at) => ({ line: at + 1, text: line }))
     .filter((line) => !isEmpty(line.text))
-    .map(({ line, text: own }) => ({ line, object: objectOf(own), isDeep: isTooDeep(own) }));
+    .map(({ line, text: own }) => ({ line, object: parseObjectLine(own), isDeep: isTooDeep(own) }));
   const [first] = lines;
   if (first === undefined || first.object === null)
     return refuse(first?.line ?? 1, 'expected one JSON object per line');
@@ -272,15 +275,16 @@ const readJsonLines = (text: string): InputTable => {
  * Returns a notice about rows that lack values that most rows have, such as a row of totals or
  * units. Only the columns named in `among` are checked.
  */
-const gapsOf = ({ columns, rows }: InputTable, among: readonly string[]): string[] => {
-  const full = rows.filter((row): row is RawRow => typeof row.cells !== 'string');
-  const isUsual = columns.map(
+const missingValueNotices = ({ columns, rows }: InputTable, among: readonly string[]): string[] => {
+  const validRows = rows.filter((row): row is RawRow => typeof row.cells !== 'string');
+  const isUsuallyFilled = columns.map(
     (name, at) =>
       among.includes(name) &&
-      2 * full.filter(({ cells }) => !isEmpty(cells[at] ?? '')).length > full.length,
+      2 * validRows.filter(({ cells }) => !isEmpty(cells[at] ?? '')).length > validRows.length,
   );
-  const isGap = (cell: string, at: number): boolean => isUsual[at] === true && isEmpty(cell);
-  const lacking = full.filter(({ cells }) => cells.some(isGap));
+  const isGap = (cell: string, at: number): boolean =>
+    isUsuallyFilled[at] === true && isEmpty(cell);
+  const lacking = validRows.filter(({ cells }) => cells.some(isGap));
   const [first] = lacking;
   if (first === undefined) return [];
   const names = columns.filter((_, at) => isGap(first.cells[at] ?? '', at));
@@ -316,19 +320,19 @@ const parseTable = async (
   if (sheet !== undefined) refuseUsage('it is not an .xlsx file, so --sheet does not apply');
   if (skipsHiddenRows) refuseUsage('it is not an .xlsx file, so --skip-hidden-rows does not apply');
   const trimmed = content.trimStart();
-  if (trimmed.includes('\0')) refuse(1, BINARY_TABLE);
+  if (trimmed.includes('\0')) refuse(1, BINARY_TABLE_MESSAGE);
   if (/^\[\s*[[{\]]/.test(trimmed))
     refuse(1, 'JSON arrays are not supported; write one object per line');
   // Also treat the file as JSON Lines if only its second line is an object. The malformed first
   // line is then reported, instead of being read as a CSV header.
   const isJson = trimmed.startsWith('{') || /^.*(?:\r\n?|\n)\{ *"/.test(trimmed);
   if (!isJson)
-    return inSection(roughRows(content), (range) =>
+    return inSection(splitRoughly(content), (range) =>
       buildSeparatedTable(splitRows(content, range, header !== 'none'), options, command),
     );
   if (header !== undefined)
     refuseUsage('JSON Lines have no header, so --no-header and --header-line do not apply');
-  return readJsonLines(withNewlines(content));
+  return readJsonLines(normalizeNewlines(content));
 };
 
 /**
@@ -342,11 +346,12 @@ export const readTable = async (
 ): Promise<InputTable> => {
   const table = await parseTable(content, options, command);
   const spaces = typeof content === 'string' ? checkSpaces(table.columns, table.rows, command) : [];
-  const usedGaps = gapsOf(table, namesUsedBy({ command }));
-  const otherGaps = usedGaps.length > 0 ? [] : gapsOf(table, table.columns);
+  const usedColumnNotices = missingValueNotices(table, namesUsedBy({ command }));
+  const otherColumnNotices =
+    usedColumnNotices.length > 0 ? [] : missingValueNotices(table, table.columns);
   return {
     ...table,
-    description: [...table.description, ...otherGaps],
-    remarks: [...table.remarks, ...spaces, ...usedGaps],
+    description: [...table.description, ...otherColumnNotices],
+    remarks: [...table.remarks, ...spaces, ...usedColumnNotices],
   };
 };

@@ -77,7 +77,7 @@ export const decode = (bytes: Buffer, what = 'the text'): Decoded => {
 };
 
 /** Whether the path can be read more than once, unlike a pipe or standard input. */
-export const isRegular = (path: string): boolean => {
+export const isRegularFile = (path: string): boolean => {
   if (path === '-') return false;
   renewName(path);
   try {
@@ -126,19 +126,21 @@ class LineLimits {
   }
 }
 
-export interface Access {
+export interface SourceAccess {
   /** Aborts a read from a pipe or standard input. The result is then empty. */
   readonly signal?: AbortSignal | undefined;
   /** Stored copies of input files, which are read instead of the originals. */
   readonly copies?: Copies | undefined;
 }
 
-export interface TextReadOptions extends Access {
+export interface TextReadOptions extends SourceAccess {
   /** True if lines end with a NUL character instead of a line break (`--null`). */
   readonly endsWithNul: boolean;
   /** The error message for an unexpected NUL character. Not used with `endsWithNul`. */
   readonly whyNoNul: string;
-  /** Recognises a binary format that the caller can read. Only the size of such a file is limited. */
+  /**
+   * Recognises a binary format that the caller can read. Only the size of such a file is limited.
+   */
   readonly isBinaryFormat?: (head: Buffer) => boolean;
 }
 
@@ -166,15 +168,15 @@ const readChunks = async (
   return Buffer.concat(chunks);
 };
 
-export const shownAs = (file: string): string => (file === '-' ? 'standard input' : file);
+export const displayNameOf = (file: string): string => (file === '-' ? 'standard input' : file);
 
 /** Reads a file, a pipe, or standard input ('-'). */
 export const readBytes = async (path: string, reading: TextReadOptions): Promise<Buffer> => {
   const { signal } = reading;
-  const what = shownAs(path);
+  const what = displayNameOf(path);
   const copy = copyOf(reading.copies, path);
   if (copy !== undefined) return readChunks(streamOf(copy), what, reading);
-  const isFile = isRegular(path);
+  const isFile = isRegularFile(path);
   if (isFile && statSync(path).size > TEXT_BYTES_MAX)
     refuse(what, `exceeds the size limit of ${TEXT_BYTES_MAX} bytes`);
   const stream = isFile ? createReadStream(path) : path === '-' ? process.stdin : openPipe(path);
@@ -194,4 +196,4 @@ export const readBytes = async (path: string, reading: TextReadOptions): Promise
 };
 
 /** Converts CR LF and CR to LF. */
-export const withNewlines = (text: string): string => text.replaceAll(/\r\n?/g, '\n');
+export const normalizeNewlines = (text: string): string => text.replaceAll(/\r\n?/g, '\n');

@@ -15,7 +15,7 @@ import {
 import { catalogInMemory, type SourceCatalog } from '../../../base/ports/sources.ts';
 import type { Parameters } from '../../../base/records/items/item.ts';
 import {
-  FILE,
+  FILE_COLUMN,
   digestOfValues,
   isLongValue,
   isTakenVariable,
@@ -37,7 +37,7 @@ import {
   type ValuesSpec,
 } from './load.ts';
 import type { LoadedValues } from './loaded.ts';
-import { isRegular, shownAs, wellFormed } from './text.ts';
+import { isRegularFile, displayNameOf, wellFormed } from './text.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
 import {
   namesUsedBy,
@@ -56,8 +56,8 @@ const ENTRIES_PER_TURN = 4096;
 const ENTRIES_PER_UPDATE = 64;
 
 /** Makes a unique, non-empty name of bounded length from each text. */
-class Names {
-  private readonly times = new Map<string, number>();
+class UniqueNames {
+  private readonly useCounts = new Map<string, number>();
 
   next(text: string): string {
     const whole = text === '' ? '""' : text;
@@ -65,11 +65,11 @@ class Names {
       whole.length > NAME_CHARACTERS_MAX
         ? `${wellFormed(whole.slice(0, NAME_CHARACTERS_MAX))}…`
         : whole;
-    let count = (this.times.get(base) ?? 0) + 1;
+    let count = (this.useCounts.get(base) ?? 0) + 1;
     let name = count === 1 ? base : `${base} (${count})`;
-    while (count > 1 && this.times.has(name)) name = `${base} (${(count += 1)})`;
-    this.times.set(base, count);
-    if (count > 1) this.times.set(name, 1);
+    while (count > 1 && this.useCounts.has(name)) name = `${base} (${(count += 1)})`;
+    this.useCounts.set(base, count);
+    if (count > 1) this.useCounts.set(name, 1);
     return name;
   }
 }
@@ -142,14 +142,14 @@ export class Values {
   private readonly spec: ValuesSpec;
   private readonly options: ValuesOptions;
   private loaded: Promise<LoadedValues> | null = null;
-  private digested: string | null = null;
+  private cachedDigest: string | null = null;
   /** The name that `--name` gives to each entry. Empty without that option. */
   private givenNames: readonly (string | null)[] = [];
-  private allRows: readonly FoundInput[] | null = null;
-  private hasRemarked = false;
-  private hasDescribed = false;
+  private cachedRows: readonly FoundInput[] | null = null;
+  private hasPrintedNotices = false;
+  private hasPrintedDescription = false;
   /** The numbers of the invalid lines that have already been reported. */
-  private readonly refused = new Set<number>();
+  private readonly reportedLines = new Set<number>();
 
   /** The placeholders of `command` are checked against the table's columns. */
   constructor(spec: ValuesSpec, options: ValuesOptions) {
@@ -176,12 +176,12 @@ export class Values {
     { signal, persist }: ScanShare,
     catalog: SourceCatalog,
   ): Promise<readonly FoundInput[]> {
-    if (this.allRows !== null) return this.allRows;
+    if (this.cachedRows !== null) return this.cachedRows;
     const rows: FoundInput[] = [];
     const share = { rank: 0, size: 1, ...(signal && { signal }), ...(persist && { persist }) };
     for await (const entry of this.scan(share, catalog))
       if (entry.kind === 'input') rows.push(entry.input);
-    if (signal?.aborted !== true) this.allRows = rows;
+    if (signal?.aborted !== true) this.cachedRows = rows;
     return rows;
   }
 
@@ -190,7 +190,7 @@ export class Values {
    * job starts. Resolves to true if it loaded them. Throws E_USAGE with a one-line message.
    */
   async check(): Promise<boolean> {
-    const areRegular = this.originals.every(isRegular);
+    const areRegular = this.originals.every(isRegularFile);
     if (areRegular) await this.load();
     return areRegular;
   }
@@ -208,7 +208,7 @@ export class Values {
     this.printNotices(loaded, known, share);
     const columnOrder = known?.order ?? [...columns.keys()];
     const tableWidth = columns.length - (loaded.added?.length ?? 0);
-    const names = new Names();
+    const names = new UniqueNames();
     const order = new InputOrder(share);
     let visited = 0;
     for (const entry of entries()) {
@@ -216,9 +216,9 @@ export class Values {
       if (visited % ENTRIES_PER_TURN === 0) await yieldToEventLoop();
       if (share.signal?.aborted === true) return;
       if ('why' in entry) {
-        const name = `line ${entry.line} of ${shownAs(filesOf(this.spec)[0] ?? '')}`;
-        const isUnreported = !this.refused.has(entry.line);
-        this.refused.add(entry.line);
+        const name = `line ${entry.line} of ${displayNameOf(filesOf(this.spec)[0] ?? '')}`;
+        const isUnreported = !this.reportedLines.has(entry.line);
+        this.reportedLines.add(entry.line);
         if (isUnreported) yield refusedInput(name, unreadable(entry.why));
         continue;
       }
@@ -241,7 +241,7 @@ export class Values {
         (isUnique ? text : names.next(isLong ? cutWithDigest(text, digestOfValues(values)) : text));
       const numbering = order.next(name);
       if (share.only?.(name) === false) continue;
-      if (!this.hasDescribed && order.hasNew) this.describe(loaded);
+      if (!this.hasPrintedDescription && order.hasNew) this.printDescription(loaded);
       const cells = entry.values.map((value, at) => ({ name: columns[at] as string, value }));
       if (entry.beside) cells.splice(tableWidth, 0, ...entry.beside);
       const bytes = Buffer.byteLength(text);
@@ -263,7 +263,7 @@ export class Values {
     // memory.
     if (share.size !== 1 || this.multipliesFiles) return;
     this.loaded = Promise.resolve(NO_LOADED_VALUES);
-    this.digested = null;
+    this.cachedDigest = null;
     this.givenNames = [];
   }
 
@@ -284,20 +284,22 @@ export class Values {
    * is a warning. Otherwise `scan` prints it on finding the first new item.
    */
   private printNotices(loaded: LoadedValues, known: KnownColumns | null, share: ScanShare): void {
-    if (this.hasRemarked) return;
-    this.hasRemarked = true;
+    if (this.hasPrintedNotices) return;
+    this.hasPrintedNotices = true;
     const areNew = known?.areNew ?? (share.known?.count ?? 0) === 0;
-    const read = variablesReadBy(this.options.command);
-    const readsTaken =
-      this.variableConflictNotices(loaded.columns.filter((name) => read.includes(name))).length > 0;
-    if (areNew || readsTaken || loaded.remarks.length > 0) this.describe(loaded);
+    const variablesRead = variablesReadBy(this.options.command);
+    const readsConflictingVariable =
+      this.variableConflictNotices(loaded.columns.filter((name) => variablesRead.includes(name)))
+        .length > 0;
+    if (areNew || readsConflictingVariable || loaded.remarks.length > 0)
+      this.printDescription(loaded);
     for (const text of loaded.remarks) this.options.remark(text);
     this.options.onColumns?.(loaded, areNew);
     if (known !== null && known.remark !== null) this.options.remark(known.remark);
   }
 
-  private describe({ description, columns }: LoadedValues): void {
-    this.hasDescribed = true;
+  private printDescription({ description, columns }: LoadedValues): void {
+    this.hasPrintedDescription = true;
     for (const text of [...description, ...this.variableConflictNotices(columns)])
       this.options.remark(text);
   }
@@ -345,14 +347,14 @@ export class Values {
   async digest(signal?: AbortSignal): Promise<string | null> {
     // Leave file paths out of the digest, because they may differ between hosts.
     const options = [withFiles(this.spec, () => ''), this.options.nameTemplate];
-    return (this.digested ??= await digestOf(await this.load(signal), options, signal));
+    return (this.cachedDigest ??= await digestOf(await this.load(signal), options, signal));
   }
 
   private load(signal?: AbortSignal): Promise<LoadedValues> {
     const { command, used, copies, needs, shared = [], nameTemplate } = this.options;
     this.loaded ??= loadValues(this.spec, this.options, { signal, copies }).then((loaded) => {
       rejectAmbiguousColumns(used ?? namesUsedBy({ command }), loaded.columns);
-      checkSharedNames(shared, [...loaded.columns, ...(this.multipliesFiles ? [FILE] : [])]);
+      checkSharedNames(shared, [...loaded.columns, ...(this.multipliesFiles ? [FILE_COLUMN] : [])]);
       if (nameTemplate !== undefined && !this.multipliesFiles)
         this.givenNames = namesByTemplate(nameTemplate, loaded);
       const notices = needs === undefined ? [] : checkNeeds(this.spec, loaded, needs);
@@ -367,11 +369,11 @@ export class Values {
    */
   private variableConflictNotices(columns: readonly string[]): string[] {
     const inherited = new Set(Object.keys(process.env));
-    const variableConflictNotices = columns.filter((name) => isTakenVariable(name, inherited));
-    if (variableConflictNotices.length === 0) return [];
+    const conflicting = columns.filter((name) => isTakenVariable(name, inherited));
+    if (conflicting.length === 0) return [];
     return [
       'these columns are not passed to the command as environment variables, because their ' +
-        `names are already in use: ${variableConflictNotices.join(', ')}`,
+        `names are already in use: ${conflicting.join(', ')}`,
     ];
   }
 }

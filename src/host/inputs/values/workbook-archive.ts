@@ -63,7 +63,8 @@ const localName = (name: string): string => name.slice(name.indexOf(':') + 1);
  * Normalizes a part name. Part names are case-insensitive, and some programs write them with
  * backslashes.
  */
-const keyOf = (name: string): string => name.replaceAll('\\', '/').replace(/^\//, '').toLowerCase();
+const normalizePartName = (name: string): string =>
+  name.replaceAll('\\', '/').replace(/^\//, '').toLowerCase();
 
 type Libraries = Pick<typeof import('fflate'), 'unzipSync'> & typeof import('saxen');
 
@@ -80,7 +81,10 @@ export class Archive {
     this.bytes = bytes;
     this.libraries = libraries;
     this.unzip(({ name, size, originalSize, compression }) => {
-      this.sizes.set(keyOf(name), compression === 0 ? Math.max(size, originalSize) : originalSize);
+      this.sizes.set(
+        normalizePartName(name),
+        compression === 0 ? Math.max(size, originalSize) : originalSize,
+      );
       return false;
     });
   }
@@ -91,7 +95,7 @@ export class Archive {
   }
 
   has(part: string): boolean {
-    return this.sizes.has(keyOf(part));
+    return this.sizes.has(normalizePartName(part));
   }
 
   /** Throws E_USAGE if the part is missing, too large or not well-formed. */
@@ -124,7 +128,7 @@ export class Archive {
   /** The parts that `part` refers to. '' stands for the archive itself. */
   relationsOf(part: string): Relation[] {
     const directory = posix.dirname(part);
-    const list = posix.join(directory, '_rels', `${posix.basename(part)}.rels`);
+    const relationsPart = posix.join(directory, '_rels', `${posix.basename(part)}.rels`);
     const relations: Relation[] = [];
     const open: Visitor['open'] = (name, attribute) => {
       if (name !== 'Relationship') return;
@@ -135,12 +139,12 @@ export class Archive {
         part: posix.resolve('/', directory, target).slice(1),
       });
     };
-    if (this.has(list)) this.read(list, { open });
+    if (this.has(relationsPart)) this.read(relationsPart, { open });
     return relations;
   }
 
   private textOf(part: string): string {
-    const key = keyOf(part);
+    const key = normalizePartName(part);
     const size = this.sizes.get(key) ?? refuseDamaged(`${abbreviateName(part)} is missing`);
     if (!this.unpacked.has(key)) this.unpackedBytes += size;
     this.unpacked.add(key);
@@ -148,10 +152,10 @@ export class Archive {
       refuseUsage(
         `the workbook unpacks to more than ${UNPACKED_BYTES_MAX} bytes; save the table as CSV`,
       );
-    const [content = new Uint8Array(), twin] = this.unzip(
-      ({ name, originalSize }) => keyOf(name) === key && originalSize <= size,
+    const [content = new Uint8Array(), duplicate] = this.unzip(
+      ({ name, originalSize }) => normalizePartName(name) === key && originalSize <= size,
     );
-    if (twin !== undefined) refuseDamaged(`it contains ${abbreviateName(part)} twice`);
+    if (duplicate !== undefined) refuseDamaged(`it contains ${abbreviateName(part)} twice`);
     const utf8 = toUtf8(Buffer.from(content.buffer, content.byteOffset, content.length));
     if (!isUtf8(utf8)) refuseDamaged(`${abbreviateName(part)} is neither UTF-8 nor UTF-16`);
     // XML 1.0, section 2.11, requires line endings to be normalized to LF, which saxen leaves to

@@ -4,8 +4,8 @@ import { wellFormed } from './text.ts';
 import type { Archive } from './workbook-archive.ts';
 import {
   isoText,
-  meaningOfCode,
-  meaningOfId,
+  kindOfFormatCode,
+  kindOfFormatId,
   numberText,
   type NumberFormatKind,
 } from './workbook-values.ts';
@@ -50,16 +50,16 @@ export const unescapeCellText = (text: string): string =>
 export class RichText {
   private joined = '';
   private isInText = false;
-  private isInAid = false;
+  private isInPhoneticHint = false;
 
   /** Call this with true when an element opens, and with false when it closes. */
   enter(name: string, isInside: boolean): void {
     if (name === 't') this.isInText = isInside;
-    else if (name === 'rPh') this.isInAid = isInside;
+    else if (name === 'rPh') this.isInPhoneticHint = isInside;
   }
 
   add(text: string): void {
-    if (this.isInText && !this.isInAid) this.joined += text;
+    if (this.isInText && !this.isInPhoneticHint) this.joined += text;
   }
 
   take(): string {
@@ -85,26 +85,26 @@ const readStrings = (archive: Archive, part: string): string[] => {
  * duration.
  */
 const readStyles = (archive: Archive, part: string): NumberFormatKind[] => {
-  const defined = new Map<number, NumberFormatKind>();
+  const customFormats = new Map<number, NumberFormatKind>();
   const [inherited, ids]: [number[], number[]] = [[], []];
-  let list = '';
+  let currentList = '';
   archive.read(part, {
     open: (name, attribute) => {
-      if (['numFmts', 'cellStyleXfs', 'cellXfs', 'dxfs'].includes(name)) list = name;
+      if (['numFmts', 'cellStyleXfs', 'cellXfs', 'dxfs'].includes(name)) currentList = name;
       if (name !== 'numFmt' && name !== 'xf') return;
       const id = Number(attribute('numFmtId') ?? inherited[Number(attribute('xfId'))] ?? 0);
       const code = unescapeCellText(attribute('formatCode') ?? '');
-      if (list === 'numFmts' && code !== '') defined.set(id, meaningOfCode(code));
-      else if (list === 'cellStyleXfs') inherited.push(id);
-      else if (list === 'cellXfs') ids.push(id);
+      if (currentList === 'numFmts' && code !== '') customFormats.set(id, kindOfFormatCode(code));
+      else if (currentList === 'cellStyleXfs') inherited.push(id);
+      else if (currentList === 'cellXfs') ids.push(id);
     },
   });
-  return ids.map((id) => defined.get(id) ?? meaningOfId(id));
+  return ids.map((id) => customFormats.get(id) ?? kindOfFormatId(id));
 };
 
 const BOOLEANS = new Map(Object.entries({ 0: 'FALSE', false: 'FALSE', 1: 'TRUE', true: 'TRUE' }));
 
-interface Shared {
+interface WorkbookSettings {
   /** The archive paths of the shared strings and the styles, if the workbook has them. */
   readonly strings: string | undefined;
   readonly styles: string | undefined;
@@ -112,9 +112,9 @@ interface Shared {
   readonly isFrom1904: boolean;
 }
 
-export const createCellReader = (archive: Archive, shared: Shared): CellReader => {
-  const strings = shared.strings === undefined ? [] : readStrings(archive, shared.strings);
-  const meanings = shared.styles === undefined ? [] : readStyles(archive, shared.styles);
+export const createCellReader = (archive: Archive, settings: WorkbookSettings): CellReader => {
+  const strings = settings.strings === undefined ? [] : readStrings(archive, settings.strings);
+  const formatKinds = settings.styles === undefined ? [] : readStyles(archive, settings.styles);
   return ({ type, style, hasFormula, value, inline }) => {
     if (inline !== undefined && (type === 'inlineStr' || value === undefined)) return inline;
     if (value !== undefined && (type === 'str' || type === 'inlineStr'))
@@ -123,7 +123,7 @@ export const createCellReader = (archive: Archive, shared: Shared): CellReader =
     if (type === 's') return strings[Number(value)] ?? null;
     if (type === 'b') return BOOLEANS.get(value.trim()) ?? wellFormed(value);
     if (type === 'd') return wellFormed(isoText(value));
-    const meaning = meanings[style] ?? 'number';
-    return wellFormed(type === 'n' ? numberText(value, meaning, shared.isFrom1904) : value);
+    const formatKind = formatKinds[style] ?? 'number';
+    return wellFormed(type === 'n' ? numberText(value, formatKind, settings.isFrom1904) : value);
   };
 };

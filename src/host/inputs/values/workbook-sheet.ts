@@ -32,7 +32,7 @@ interface Layout {
   readonly merged: readonly string[];
 }
 
-const positionOf = (address: string): CellPosition => {
+const parseAddress = (address: string): CellPosition => {
   const [, letters = '', digits] =
     /^\$?([A-Z]{1,3})\$?(\d{1,9})$/.exec(address.toUpperCase()) ?? [];
   if (digits === undefined) refuseDamaged(`${quoteCell(address)} is not a valid cell address`);
@@ -41,36 +41,38 @@ const positionOf = (address: string): CellPosition => {
   return { line: Number(digits), column: column - 1 };
 };
 
-const shown = ({ line, column }: CellPosition): string => `column ${column + 1} of line ${line}`;
+const describePosition = ({ line, column }: CellPosition): string =>
+  `column ${column + 1} of line ${line}`;
 
 /**
- * Returns an XML visitor that calls `found` for each non-empty cell, and collects the sheet's
+ * Returns an XML visitor that calls `onCell` for each non-empty cell, and collects the sheet's
  * `Layout` as it goes. A row or cell without an address is placed directly after the previous one.
  */
-const cellVisitor = (
+const createCellVisitor = (
   textOf: CellReader,
-  found: (position: CellPosition, text: string) => void,
+  onCell: (position: CellPosition, text: string) => void,
 ): Visitor & Layout => {
   const [hidden, merged, rich] = [new Set<number>(), [] as string[], new RichText()];
   let position: CellPosition = { line: 0, column: -1 };
   let cell: StoredCell | null = null;
   let [isInData, isInValue, isRowHidden] = [false, false, false];
   const beginRow = (attribute: Attribute): void => {
-    position = { line: positionOf(`A${attribute('r') ?? position.line + 1}`).line, column: -1 };
+    position = { line: parseAddress(`A${attribute('r') ?? position.line + 1}`).line, column: -1 };
     isRowHidden = isTrue(attribute('hidden')) || Number(attribute('ht') || 1) === 0;
   };
   const beginCell = (attribute: Attribute): void => {
     const address = attribute('r');
     position =
-      address === undefined ? { ...position, column: position.column + 1 } : positionOf(address);
+      address === undefined ? { ...position, column: position.column + 1 } : parseAddress(address);
     cell = { type: attribute('t') || 'n', style: Number(attribute('s') ?? 0), hasFormula: false };
   };
   const endCell = (stored: StoredCell): void => {
-    const text = textOf(stored) ?? refuseDamaged(`the text in ${shown(position)} is missing`);
+    const text =
+      textOf(stored) ?? refuseDamaged(`the text in ${describePosition(position)} is missing`);
     cell = null;
     if (text === '') return;
     if (isRowHidden) hidden.add(position.line);
-    found(position, text);
+    onCell(position, text);
   };
   return {
     hidden,
@@ -105,7 +107,7 @@ const cellVisitor = (
 /** Whether the sheet at the archive path `part` has any value. Parsing stops at the first one. */
 export const hasValue = (archive: Archive, part: string, textOf: CellReader): boolean => {
   let isFound = false;
-  const visitor = cellVisitor(textOf, (_, text) => (isFound ||= !isEmpty(text)));
+  const visitor = createCellVisitor(textOf, (_, text) => (isFound ||= !isEmpty(text)));
   archive.read(part, { ...visitor, isDone: () => isFound });
   return isFound;
 };
@@ -124,7 +126,8 @@ class Grid {
     // it would in a CSV export, so that header detection (`findHeader`) treats both formats alike.
     const row = this.byLine.get(line) ?? { line, cells: ['', ''], isOfWorkbook: true };
     this.byLine.set(line, row);
-    if ((row.cells[column] ?? '') !== '') refuseDamaged(`${shown(position)} has two values`);
+    if ((row.cells[column] ?? '') !== '')
+      refuseDamaged(`${describePosition(position)} has two values`);
     this.set(row, column, text);
   }
 
@@ -139,9 +142,9 @@ class Grid {
     const rows = [...this.byLine.values()]
       .filter((row) => countValues(row) > 0)
       .sort((a, b) => a.line - b.line);
-    let covered = 0;
+    let coveredCells = 0;
     for (const range of merged) {
-      const [first, last = first] = range.split(':').map(positionOf) as [
+      const [first, last = first] = range.split(':').map(parseAddress) as [
         CellPosition,
         CellPosition?,
       ];
@@ -153,8 +156,8 @@ class Grid {
         const end = Math.min(last.column + 1, row.cells.length);
         for (let at = first.column + 1; at < end; at += 1)
           if (row.cells[at] !== '') row.cells[at] = text;
-        covered += Math.max(1, end - first.column);
-        if (covered > CELLS_MAX) refuseDamaged('its merged cells overlap');
+        coveredCells += Math.max(1, end - first.column);
+        if (coveredCells > CELLS_MAX) refuseDamaged('its merged cells overlap');
       }
     }
     return rows.filter((row) => countValues(row) > 0);
@@ -174,7 +177,7 @@ class Grid {
 /** Returns the non-empty rows, in order. */
 export const readRows = (archive: Archive, part: string, textOf: CellReader): RawRow[] => {
   const grid = new Grid();
-  const visitor = cellVisitor(textOf, (position, text) => grid.add(position, text));
+  const visitor = createCellVisitor(textOf, (position, text) => grid.add(position, text));
   archive.read(part, visitor);
   return grid
     .rows(visitor.merged)

@@ -20,7 +20,7 @@ const [DAY_ZERO, DAY_ZERO_1904] = [Date.UTC(1899, 11, 30), Date.UTC(1904, 0, 1)]
  * February 1900, a day that did not exist but that spreadsheets count. Earlier dates therefore need
  * a correction of one day.
  */
-const LEAP_DAY = 60;
+const FALSE_LEAP_DAY = 60;
 /**
  * The serial number of the first day after the year 9999. Spreadsheets do not display larger
  * numbers as dates.
@@ -32,7 +32,11 @@ const ROUNDING_MS = 0.005;
 const DECIMAL = /^[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?$/i;
 
 /** The ID ranges of the built-in date and time formats (ECMA-376, part 1, 18.8.30). */
-const BUILT_IN: readonly (readonly [from: number, to: number, meaning: NumberFormatKind])[] = [
+const BUILT_IN_FORMATS: readonly (readonly [
+  from: number,
+  to: number,
+  meaning: NumberFormatKind,
+])[] = [
   [14, 17, 'date'],
   [18, 21, 'time'],
   [22, 22, 'date'],
@@ -52,8 +56,8 @@ const BUILT_IN: readonly (readonly [from: number, to: number, meaning: NumberFor
   [81, 81, 'date'],
 ];
 
-export const meaningOfId = (id: number): NumberFormatKind =>
-  BUILT_IN.find(([from, to]) => from <= id && id <= to)?.[2] ?? 'number';
+export const kindOfFormatId = (id: number): NumberFormatKind =>
+  BUILT_IN_FORMATS.find(([from, to]) => from <= id && id <= to)?.[2] ?? 'number';
 
 /**
  * The parts of a format code to ignore: quoted and escaped text, padding, and brackets with a
@@ -61,7 +65,7 @@ export const meaningOfId = (id: number): NumberFormatKind =>
  */
 const LITERAL = /"[^"]*"|[\\_*].|\[(?!(?:h+|m+|s+)\])[^[\]]*\]/g;
 
-const meaningOfSection = (section: string): NumberFormatKind => {
+const kindOfFormatSection = (section: string): NumberFormatKind => {
   const codes = section.replaceAll(/am\/pm|a\/p|(?<=[smhd]\]?)[.,]0+/g, '');
   // The format is numeric if it has a digit placeholder, a letter from a word such as "General", or
   // no date code at all.
@@ -73,12 +77,12 @@ const meaningOfSection = (section: string): NumberFormatKind => {
 /**
  * Classifies a custom format code, such as `yyyy-mm-dd`. Semicolons divide a code into sections.
  */
-export const meaningOfCode = (code: string): NumberFormatKind =>
+export const kindOfFormatCode = (code: string): NumberFormatKind =>
   code
     .toLowerCase()
     .replaceAll(LITERAL, ' ')
     .split(';')
-    .map(meaningOfSection)
+    .map(kindOfFormatSection)
     .find((meaning) => meaning !== 'number') ?? 'number';
 
 /**
@@ -110,12 +114,13 @@ const durationText = (ms: number): string => {
 const daysText = (days: number, meaning: NumberFormatKind, isFrom1904: boolean): string => {
   const ms = Math.sign(days) * wholeMs(Math.abs(days) * DAY_MS);
   const day = Math.floor(ms / DAY_MS);
-  if (meaning === 'duration' || (meaning === 'time' && day <= LEAP_DAY)) return durationText(ms);
+  if (meaning === 'duration' || (meaning === 'time' && day <= FALSE_LEAP_DAY))
+    return durationText(ms);
   if (isFrom1904) return dateText(DAY_ZERO_1904 + ms);
-  if (day < 0 || day > LEAP_DAY) return dateText(DAY_ZERO + ms);
+  if (day < 0 || day > FALSE_LEAP_DAY) return dateText(DAY_ZERO + ms);
   if (day === 0) return durationText(ms);
   const text = dateText(DAY_ZERO + DAY_MS + ms);
-  return day === LEAP_DAY ? text.replace('03-01', '02-29') : text;
+  return day === FALSE_LEAP_DAY ? text.replace('03-01', '02-29') : text;
 };
 
 /**

@@ -29,8 +29,8 @@ interface Workbook {
   readonly textOf: CellReader;
 }
 
-const beginsWith = (bytes: Buffer, mark: Buffer): boolean =>
-  bytes.subarray(0, mark.length).equals(mark);
+const beginsWith = (bytes: Buffer, signature: Buffer): boolean =>
+  bytes.subarray(0, signature.length).equals(signature);
 
 /**
  * Whether the file looks like a workbook. This includes unsupported formats such as .xls and .ods,
@@ -77,22 +77,22 @@ const openWorkbook = async (bytes: Buffer): Promise<Workbook> => {
 const namesOf = (sheets: readonly Sheet[]): string =>
   abbreviateName(sheets.map(({ name }) => quoteCell(name)).join(', '));
 
-const namedSheet = (sheets: readonly Sheet[], wanted: string): Sheet =>
+const findSheet = (sheets: readonly Sheet[], wanted: string): Sheet =>
   sheets.find(({ name }) => name === wanted) ??
   sheets.find((_, at) => String(at + 1) === wanted) ??
   refuseUsage(`no sheet is called ${quoteCell(wanted)}; the workbook has ${namesOf(sheets)}`);
 
 /** Returns the sheet to read when `--sheet` is not given. Throws E_USAGE if several have values. */
-const onlySheet = ({ archive, sheets, textOf }: Workbook): Sheet | undefined => {
-  const tables = sheets.filter(({ type }) => type === 'worksheet');
-  if (tables.length <= 1) return tables[0] ?? sheets[0];
-  const used = tables.filter(({ part }) => hasValue(archive, part, textOf));
+const findDefaultSheet = ({ archive, sheets, textOf }: Workbook): Sheet | undefined => {
+  const worksheets = sheets.filter(({ type }) => type === 'worksheet');
+  if (worksheets.length <= 1) return worksheets[0] ?? sheets[0];
+  const used = worksheets.filter(({ part }) => hasValue(archive, part, textOf));
   if (used.length > 1)
     refuseUsage(`the workbook has several sheets (${namesOf(used)}); choose one with --sheet`);
   return used[0];
 };
 
-interface Choice {
+interface SheetOptions {
   /** The sheet's name or number. It is optional if only one sheet has values. */
   readonly sheet: string | undefined;
   /** Rows above this line are omitted. */
@@ -102,18 +102,21 @@ interface Choice {
 }
 
 /** Returns the non-empty rows of the selected sheet. */
-export const readSheet = async (bytes: Buffer, choice: Choice): Promise<RawRow[]> => {
+export const readSheet = async (bytes: Buffer, options: SheetOptions): Promise<RawRow[]> => {
   const workbook = await openWorkbook(bytes);
   const { archive, sheets, textOf } = workbook;
-  const sheet = choice.sheet === undefined ? onlySheet(workbook) : namedSheet(sheets, choice.sheet);
+  const sheet =
+    options.sheet === undefined ? findDefaultSheet(workbook) : findSheet(sheets, options.sheet);
   if (sheet === undefined) return [];
   if (sheet.type === '')
     refuseDamaged(`the sheet ${quoteCell(sheet.name)} is listed, but cannot be found`);
   if (sheet.type !== 'worksheet')
     refuseUsage(`the sheet ${quoteCell(sheet.name)} is a chart, a dialog or a macro, not a table`);
-  const rows = readRows(archive, sheet.part, textOf).filter(({ line }) => line >= choice.firstLine);
+  const rows = readRows(archive, sheet.part, textOf).filter(
+    ({ line }) => line >= options.firstLine,
+  );
   for (const { line, cells, isHidden = false } of rows)
-    if (cells.includes(NO_RESULT) && !(isHidden && choice.skipsHiddenRows))
+    if (cells.includes(NO_RESULT) && !(isHidden && options.skipsHiddenRows))
       refuseLine(
         line,
         `the formula in column ${cells.indexOf(NO_RESULT) + 1} has no stored result; ` +

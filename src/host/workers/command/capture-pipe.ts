@@ -43,7 +43,7 @@ const READ_BUFFER = Buffer.allocUnsafe(READ_BYTES);
  * full well below its capacity: a write that does not fit in the current page starts a new page,
  * and the rest of the old one is wasted.
  */
-const LONG_READ_PART = 3 / 8;
+const LONG_READ_FRACTION = 3 / 8;
 /** After this many reads, none of them long, each further read is followed by a gap. */
 const UNSPACED_READS = 16;
 /**
@@ -60,7 +60,7 @@ export class CapturePipe {
   private writer: number | null = null;
   private readonly socket: Socket;
   /** Set while reading is paused. */
-  private pause: Promise<void> | null = null;
+  private backpressure: Promise<void> | null = null;
   /**
    * Counts down the reads that are not followed by a gap. Negative while reads are being spaced
    * out, and Infinity once gaps are turned off for this command.
@@ -74,7 +74,7 @@ export class CapturePipe {
   constructor(path: string) {
     this.reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
     this.path = `/proc/${process.pid}/fd/${this.reader}`;
-    this.longReadBytes = LONG_READ_PART * this.measureCapacity();
+    this.longReadBytes = LONG_READ_FRACTION * this.measureCapacity();
     // Use `onread` so that the stream does no buffering of its own. drain() reads directly from the
     // pipe, so after a pause it would miss any data held in such a buffer.
     const onread: OnReadOpts = {
@@ -119,7 +119,7 @@ export class CapturePipe {
     // Deferred, because the previous command's hang-up event may still be pending in this event
     // loop iteration, and would close the socket.
     setImmediate(() => {
-      if (this.writer !== null && this.pause === null) this.socket.resume();
+      if (this.writer !== null && this.backpressure === null) this.socket.resume();
     });
   }
 
@@ -133,7 +133,7 @@ export class CapturePipe {
 
   /** True while `onData` applies backpressure. */
   get isPaused(): boolean {
-    return this.pause !== null;
+    return this.backpressure !== null;
   }
 
   /**
@@ -153,7 +153,7 @@ export class CapturePipe {
   }
 
   private stopListening(): void {
-    this.pause = null;
+    this.backpressure = null;
     this.clearGap();
     if (this.writer === null) return;
     this.socket.pause();
@@ -164,16 +164,16 @@ export class CapturePipe {
   /** Delivers a chunk. Returns false if reading must pause, for a gap or for backpressure. */
   private receive(chunk: Buffer): boolean {
     if (chunk.length >= this.longReadBytes) this.unspacedReadsLeft = Infinity;
-    const pause = this.onData(chunk);
-    if (pause === null) {
+    const backpressure = this.onData(chunk);
+    if (backpressure === null) {
       if (--this.unspacedReadsLeft >= 0 || this.writer === null) return true;
       this.gap = setTimeout(() => this.endGap(), this.gapMs);
       if (8 * chunk.length < this.longReadBytes) this.gapMs = Math.min(2 * this.gapMs, GAP_MS.most);
       return false;
     }
-    this.pause = pause;
-    void pause.then(() => {
-      if (this.pause === pause) this.resume();
+    this.backpressure = backpressure;
+    void backpressure.then(() => {
+      if (this.backpressure === backpressure) this.resume();
     });
     return false;
   }
@@ -189,7 +189,7 @@ export class CapturePipe {
   }
 
   private resume(): void {
-    this.pause = null;
+    this.backpressure = null;
     this.clearGap();
     this.socket.resume();
   }

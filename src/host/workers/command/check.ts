@@ -15,7 +15,7 @@ import {
   commandEnvironment,
   commandExpander,
   programVaries,
-  whyNotCommand,
+  whyInvalidCommand,
   whyTooLong,
   shellLine,
   type StartLimits,
@@ -47,10 +47,10 @@ const pageBytes = (): number => {
  * to 6 MiB.
  */
 export const startLimits = (): StartLimits => {
-  const quarter = Math.floor(ownLimit('Max stack size') / 4);
+  const quarterStackBytes = Math.floor(ownLimit('Max stack size') / 4);
   return {
     textBytesMax: 32 * pageBytes(),
-    totalBytesMax: Math.max(128 * 1024, Math.min(6 * 1024 * 1024, quarter)),
+    totalBytesMax: Math.max(128 * 1024, Math.min(6 * 1024 * 1024, quarterStackBytes)),
   };
 };
 
@@ -61,7 +61,7 @@ export const startLimits = (): StartLimits => {
 const HEADROOM_BYTES = 4096;
 
 /** Returns why even the shortest expansion of the command is too long, or null. */
-const whyAlwaysTooLong = (source: CommandSource): string | null => {
+const describeExcessLength = (source: CommandSource): string | null => {
   const shortest = { path: '/', id: '0'.repeat(64), out: '/', scratch: '/' };
   const environment = { ...process.env, ...commandEnvironment(shortest, 1) };
   const { textBytesMax, totalBytesMax } = startLimits();
@@ -86,28 +86,34 @@ export const checkCommand = (source: CommandSource, path?: string | null): void 
   if (source.workdir !== undefined)
     requireUtf8('cannot use --workdir: the current directory', workingDirectory());
   const [program = ''] = command;
-  const isLine = command.length === 1 && programVaries(source) && /\S\s+\S/.test(program);
+  const isQuotedCommandLine =
+    command.length === 1 && programVaries(source) && /\S\s+\S/.test(program);
   const shell = program.includes('|') ? 'bash -o pipefail -c' : 'sh -c';
-  const refusal = isLine
+  const refusal = isQuotedCommandLine
     ? `${JSON.stringify(program)} was passed as a single argument; ` +
       `remove the quotes, or write \`${shell}\` before it`
-    : whyNotCommand(command);
-  const isSought = path !== null && !programVaries(source);
+    : whyInvalidCommand(command);
+  const shouldLocate = path !== null && !programVaries(source);
   const directories = (exactEnvironment()['PATH'] ?? PATH_DEFAULT).split(delimiter);
   // Refresh the NFS name cache for every PATH directory, because any word of the command may be
   // looked up in PATH.
   for (const directory of directories) renewName(bytesOfText(`${directory || '.'}/.`));
   renewName(bytesOfText(program));
-  const missing = isSought
+  const notFoundMessage = shouldLocate
     ? locateProgram(program, path ?? exactEnvironment()['PATH']).refusal
     : null;
-  const isOfWorkdir = source.workdir !== undefined && /^[^/]+\//.test(program);
-  const meant = join(source.workdir ?? '', program).replace(/^[^/]*$/, './$&');
-  const hint = isOfWorkdir ? `; for a program in --workdir, use ${meant}` : '';
-  const isFunction = missing && exportedFunction(program, exactEnvironment()) !== undefined;
+  const mayBeInWorkdir = source.workdir !== undefined && /^[^/]+\//.test(program);
+  const suggestedPath = join(source.workdir ?? '', program).replace(/^[^/]*$/, './$&');
+  const hint = mayBeInWorkdir ? `; for a program in --workdir, use ${suggestedPath}` : '';
+  const isFunction = notFoundMessage && exportedFunction(program, exactEnvironment()) !== undefined;
   const inBash = ['bash', '-c', `${program} "$@"`, 'bash', ...command.slice(1)];
-  const ofFunction = isFunction && `${program} is a Bash function; run it as ${shellLine(inBash)}`;
-  const why = refusal || ofFunction || (missing && missing + hint) || whyAlwaysTooLong(source);
+  const functionMessage =
+    isFunction && `${program} is a Bash function; run it as ${shellLine(inBash)}`;
+  const why =
+    refusal ||
+    functionMessage ||
+    (notFoundMessage && notFoundMessage + hint) ||
+    describeExcessLength(source);
   if (why !== null) throw new FlockstepError('E_COMMAND', `command: ${escapeRawBytes(why)}`);
 };
 
@@ -121,23 +127,26 @@ const bytesAtMost = (texts: readonly string[]): number =>
 /**
  * Returns a function that checks an expanded command against the execve limits, and returns the
  * problem or null. `mark` is an ID that flockstep adds to each command's environment in order to
- * find its descendants, so it counts towards the limits too. `common` is the environment that all
- * commands inherit.
+ * find its descendants, so it counts towards the limits too. `sharedEnvironment` is the environment
+ * that all commands inherit.
  */
-export const startChecker = (
+export const createLengthChecker = (
   mark: string,
-  common = process.env,
+  sharedEnvironment = process.env,
 ): ((assignment: Assignment) => string | null) => {
   // Each command also gets its own numbered mark, so allow for the longest possible one.
-  const inherited = markedEnvironment(common, `${mark}:${mark}-${Number.MAX_SAFE_INTEGER}`);
+  const inherited = markedEnvironment(
+    sharedEnvironment,
+    `${mark}:${mark}-${Number.MAX_SAFE_INTEGER}`,
+  );
   const limits = startLimits();
   const inheritedBytes = bytesAtMost(Object.entries(inherited).flat());
-  const isSurelyFine = (bytes: number): boolean =>
+  const isWithinLimits = (bytes: number): boolean =>
     bytes <= Math.min(limits.textBytesMax, limits.totalBytesMax);
   return ({ argv, environment }) => {
     // The strings are measured exactly only if the cheap upper bound exceeds a limit.
     const added = bytesAtMost(argv.concat(Object.keys(environment), Object.values(environment)));
-    if (isSurelyFine(inheritedBytes + added)) return null;
+    if (isWithinLimits(inheritedBytes + added)) return null;
     const why = whyTooLong(argv, { ...inherited, ...environment }, limits);
     return why === null ? null : `E2BIG (the expanded command is too long for this item: ${why})`;
   };

@@ -10,7 +10,7 @@ import { mayHavePendingWrites } from '../../process/pending-writes.ts';
  * The interval at which the group is sent SIGSTOP again. The first repeat also checks for pending
  * writes, because a process that has not stopped by then must be waiting in a system call.
  */
-const STOP_MS = 500;
+const STOP_INTERVAL_MS = 500;
 /**
  * The deadline for checking for pending writes. A later check is unreliable, because the file
  * server may have recovered and completed the pending call by then.
@@ -37,7 +37,7 @@ export class Fence {
       // Stop the group again, because a batch system may send CONT to all processes of a job.
       this.stopGroup();
       this.checkPendingWrites();
-    }, STOP_MS).unref();
+    }, STOP_INTERVAL_MS).unref();
   }
 
   lift(): void {

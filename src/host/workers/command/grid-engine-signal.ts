@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { textOrEmpty } from '../../process/small-file.ts';
 
 /** Matches a USR1 in the shepherd's trace file, and captures the announced delay in seconds. */
-const TRACED = /kill\(-\d+, USR1\)(?: -> notification for delayed \((\d+) s\))?/g;
+const USR1_TRACE_LINE = /kill\(-\d+, USR1\)(?: -> notification for delayed \((\d+) s\))?/g;
 
 /**
  * Returns the period after the latest USR1 during which a command's exit should be blamed on that
@@ -14,9 +14,11 @@ const TRACED = /kill\(-\d+, USR1\)(?: -> notification for delayed \((\d+) s\))?/
  *
  * Returns null if it has sent no USR1.
  */
-export const usr1LastsMs = (spool = process.env['SGE_JOB_SPOOL_DIR']): number | null => {
-  if (spool === undefined) return null;
-  const trace = textOrEmpty(join(spool, 'trace'));
-  const latest = [...trace.matchAll(TRACED)].at(-1);
+export const usr1BlamePeriodMs = (
+  spoolDirectory = process.env['SGE_JOB_SPOOL_DIR'],
+): number | null => {
+  if (spoolDirectory === undefined) return null;
+  const trace = textOrEmpty(join(spoolDirectory, 'trace'));
+  const latest = [...trace.matchAll(USR1_TRACE_LINE)].at(-1);
   return latest === undefined ? null : 1000 * Number(latest[1] ?? Infinity);
 };

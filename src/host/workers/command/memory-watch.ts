@@ -21,13 +21,13 @@ const PAUSE_MS = { least: 5, most: 250 };
  * Limits the overhead: the pause after a sample is at least this multiple of the time that the
  * sample took, up to PAUSE_MS.most.
  */
-const PAUSE_PER_SAMPLE = 4;
+const PAUSE_FACTOR = 4;
 
 /**
  * Sums the KiB values in the matching lines of a /proc file, and returns bytes. Null if no line
  * matches.
  */
-const bytesIn = (text: string, lines: RegExp): number | null => {
+const sumBytes = (text: string, lines: RegExp): number | null => {
   const kibibytes = Array.from(text.matchAll(lines), (match) => Number(match[1]));
   return kibibytes.length === 0 ? null : 1024 * kibibytes.reduce((sum, each) => sum + each);
 };
@@ -49,7 +49,7 @@ const readMemoryFile = (pid: number, name: string): string => {
 
 const residentBytes = (pid: number): number => {
   const status = readMemoryFile(pid, 'status');
-  return bytesIn(status, /^Rss(?:Anon|Shmem):\s+(\d+)/gm) ?? 0;
+  return sumBytes(status, /^Rss(?:Anon|Shmem):\s+(\d+)/gm) ?? 0;
 };
 
 /**
@@ -59,8 +59,8 @@ const residentBytes = (pid: number): number => {
 const proportionalBytes = (pid: number): number => {
   const rollup = readMemoryFile(pid, 'smaps_rollup');
   // Linux reports Pss by page type only since 5.3.
-  const bytes = bytesIn(rollup, /^Pss_(?:Anon|Shmem):\s+(\d+)/gm);
-  return bytes ?? Math.min(residentBytes(pid), bytesIn(rollup, /^Pss:\s+(\d+)/gm) ?? Infinity);
+  const bytes = sumBytes(rollup, /^Pss_(?:Anon|Shmem):\s+(\d+)/gm);
+  return bytes ?? Math.min(residentBytes(pid), sumBytes(rollup, /^Pss:\s+(\d+)/gm) ?? Infinity);
 };
 
 const total = (counts: readonly number[]): number => counts.reduce((sum, each) => sum + each, 0);
@@ -69,11 +69,11 @@ const total = (counts: readonly number[]): number => counts.reduce((sum, each) =
  * Measures a set's memory. Deduplicating shared pages is expensive, so it is done only when it
  * could change whether the set exceeds the limit.
  */
-const bytesOf = (pids: readonly number[], limitBytes: number) => {
-  const each = pids.map(residentBytes);
-  const largest = Math.max(0, ...each);
+const measureSet = (pids: readonly number[], limitBytes: number) => {
+  const sizes = pids.map(residentBytes);
+  const largest = Math.max(0, ...sizes);
   if (largest > limitBytes) return { bytes: largest, isCertain: true };
-  if (total(each) <= limitBytes) return { bytes: total(each), isCertain: true };
+  if (total(sizes) <= limitBytes) return { bytes: total(sizes), isCertain: true };
   // This total is uncertain, and needs a second sample to confirm it: between vfork and exec,
   // parent and child both report all of the parent's pages.
   return { bytes: Math.max(largest, total(pids.map(proportionalBytes))), isCertain: false };
@@ -105,7 +105,7 @@ export const watchMemory = (options: MemoryWatchOptions): (() => void) => {
   let timer: NodeJS.Timeout | null = null;
   let wasAbove = false;
   const schedule = (bytes: number, sampleMs: number): void => {
-    const dueMs = Math.max((limitBytes - bytes) / GROWTH_BYTES_PER_MS, PAUSE_PER_SAMPLE * sampleMs);
+    const dueMs = Math.max((limitBytes - bytes) / GROWTH_BYTES_PER_MS, PAUSE_FACTOR * sampleMs);
     const pauseMs = Math.max(PAUSE_MS.least, Math.min(PAUSE_MS.most, pauseMsMax, dueMs));
     timer = setTimeout(sample, options.fixedPauseMs ?? pauseMs).unref();
   };
@@ -113,7 +113,7 @@ export const watchMemory = (options: MemoryWatchOptions): (() => void) => {
     const startedMs = performance.now();
     let largest = 0;
     for (const pids of sets()) {
-      const { bytes, isCertain } = bytesOf(pids, limitBytes);
+      const { bytes, isCertain } = measureSet(pids, limitBytes);
       if (bytes > limitBytes && (isCertain || wasAbove)) onAbove(pids, bytes);
       largest = Math.max(largest, bytes);
     }

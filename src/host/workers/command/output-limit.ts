@@ -11,7 +11,7 @@ import {
   TAIL_BYTES_MIN,
   cutMarker,
 } from '../../../base/records/output-cut.ts';
-import { wholeCharacters } from '../../../base/records/result.ts';
+import { wholeCharactersLength } from '../../../base/records/result.ts';
 
 export const NO_BYTES = Buffer.alloc(0);
 
@@ -38,7 +38,7 @@ export class TailBuffer {
 }
 
 /** Drops leading UTF-8 continuation bytes, so that the result starts with a whole character. */
-const fromCharacter = (bytes: Buffer): Buffer => {
+const trimPartialCharacter = (bytes: Buffer): Buffer => {
   let start = 0;
   while (start < 3 && ((bytes[start] ?? 0) & 0b1100_0000) === 0b1000_0000) start++;
   return bytes.subarray(start);
@@ -46,13 +46,13 @@ const fromCharacter = (bytes: Buffer): Buffer => {
 
 export class OutputLimit {
   private readonly tailBytes: number;
-  private room: number;
+  private headBytesLeft: number;
   private excessBytes = 0;
   /** The last of the bytes that did not fit into the head. `excessBytes` counts all of them. */
   private excess: TailBuffer | null = null;
 
   constructor(bytesMax: number) {
-    this.room = bytesMax;
+    this.headBytesLeft = bytesMax;
     this.tailBytes = Math.min(TAIL_BYTES_MAX, Math.max(TAIL_BYTES_MIN, bytesMax));
   }
 
@@ -66,12 +66,12 @@ export class OutputLimit {
 
   /** Returns the part of `chunk` that belongs to the head. */
   push(chunk: Buffer): Buffer {
-    if (chunk.length < this.room) {
-      this.room -= chunk.length;
+    if (chunk.length < this.headBytesLeft) {
+      this.headBytesLeft -= chunk.length;
       return chunk;
     }
-    const length = wholeCharacters(chunk.subarray(0, this.room));
-    this.room = 0;
+    const length = wholeCharactersLength(chunk.subarray(0, this.headBytesLeft));
+    this.headBytesLeft = 0;
     this.excess ??= new TailBuffer(this.tailBytes + MARKER_BYTES_MAX);
     this.excess.push(chunk.subarray(length));
     this.excessBytes += chunk.length - length;
@@ -82,7 +82,7 @@ export class OutputLimit {
   end(): Buffer {
     const excess = this.excess?.bytes ?? NO_BYTES;
     if (!this.isCut) return excess;
-    const tail = fromCharacter(excess.subarray(-this.tailBytes));
+    const tail = trimPartialCharacter(excess.subarray(-this.tailBytes));
     const marker = cutMarker(this.excessBytes - tail.length, tail.length);
     return Buffer.concat([Buffer.from(marker), tail]);
   }

@@ -13,9 +13,9 @@ import { createHash, type Hash } from 'node:crypto';
 import { isUtf8 } from 'node:buffer';
 import { join } from 'node:path';
 import { errnoOf, NO_SPACE_ERRNOS } from '../../../base/errors/errors.ts';
-import { isMomentary } from '../../../base/errors/file-failure.ts';
+import { isServerErrno } from '../../../base/errors/file-failure.ts';
 import { RESULT_TAIL_BYTES, STDOUT_KEPT_BYTES } from '../../../base/records/limits.ts';
-import { wholeCharacters } from '../../../base/records/result.ts';
+import { wholeCharactersLength } from '../../../base/records/result.ts';
 import type { LogRecord } from '../../../base/records/generated/log-record.ts';
 import type { CommandResult, OutputSpool, StreamDigest } from '../../../base/ports/workers.ts';
 import { NO_BYTES, OutputLimit, TailBuffer } from './output-limit.ts';
@@ -51,12 +51,12 @@ class StreamState {
    * True if the spool file receives the same bytes as the log, so that log records can refer to it
    * by offset.
    */
-  isSpoolLikeLog: boolean;
+  spoolMatchesLog: boolean;
   readonly logLimit: OutputLimit;
   readonly resultLimit: OutputLimit;
 
   constructor({ commands: { outputBytesMax: bytesMax }, spool }: OutputOptions) {
-    this.isSpoolLikeLog = spool?.bytesMax === bytesMax;
+    this.spoolMatchesLog = spool?.bytesMax === bytesMax;
     this.logLimit = new OutputLimit(bytesMax);
     this.resultLimit = new OutputLimit(spool?.bytesMax ?? bytesMax);
   }
@@ -110,7 +110,7 @@ export class CommandOutput {
     }
     state.tail?.push(chunk);
     this.queueForLog(stream, state.logLimit.push(chunk), at);
-    return this.keep(stream, state.resultLimit.push(chunk));
+    return this.storeForResult(stream, state.resultLimit.push(chunk));
   }
 
   /** The longest stream that the result is certain to hold completely. */
@@ -122,16 +122,18 @@ export class CommandOutput {
   }
 
   /** Stores a chunk for the result: inline while there is room, and then in the spool file. */
-  private keep(stream: StreamName, chunk: Buffer): Promise<void> | null {
+  private storeForResult(stream: StreamName, chunk: Buffer): Promise<void> | null {
     if (chunk.length === 0) return null;
     const state = this.streams[stream];
     const part = chunk.subarray(0, STDOUT_KEPT_BYTES - state.keptBytes);
     if (part.length > 0) state.kept.push(part);
     state.keptBytes += part.length;
-    return part.length === chunk.length ? null : this.spool(stream, chunk.subarray(part.length));
+    return part.length === chunk.length
+      ? null
+      : this.writeToSpool(stream, chunk.subarray(part.length));
   }
 
-  private spool(stream: StreamName, rest: Buffer): Promise<void> | null {
+  private writeToSpool(stream: StreamName, rest: Buffer): Promise<void> | null {
     const state = this.streams[stream];
     const { spool } = this.options;
     if (spool === undefined) return null;
@@ -149,8 +151,8 @@ export class CommandOutput {
    */
   private noteSpoolFailure(stream: StreamName, error: Error): void {
     const errno = errnoOf(error) ?? '';
-    this.streams[stream].isSpoolLikeLog = false;
-    if (isMomentary(errno) || NO_SPACE_ERRNOS.has(errno)) this.spoolErrno ??= errno;
+    this.streams[stream].spoolMatchesLog = false;
+    if (isServerErrno(errno) || NO_SPACE_ERRNOS.has(errno)) this.spoolErrno ??= errno;
     this.options.onSpoolFailure(stream, error);
   }
 
@@ -161,9 +163,9 @@ export class CommandOutput {
     this.pending = null;
     const state = this.streams[stream];
     const bytes = joined(state.carry.length === 0 ? chunks : [state.carry, ...chunks]);
-    const whole = wholeCharacters(bytes);
-    state.carry = bytes.subarray(whole);
-    this.logBytes(stream, bytes.subarray(0, whole), at);
+    const wholeLength = wholeCharactersLength(bytes);
+    state.carry = bytes.subarray(wholeLength);
+    this.logBytes(stream, bytes.subarray(0, wholeLength), at);
   }
 
   isLogTruncated(stream: StreamName): boolean {
@@ -178,7 +180,7 @@ export class CommandOutput {
     for (const stream of ['stdout', 'stderr'] as const) {
       const { logLimit, resultLimit } = this.streams[stream];
       this.queueForLog(stream, logLimit.end(), at);
-      void this.keep(stream, resultLimit.end());
+      void this.storeForResult(stream, resultLimit.end());
     }
     this.flush();
     for (const stream of ['stdout', 'stderr'] as const)
@@ -211,15 +213,15 @@ export class CommandOutput {
 
   private logBytes(stream: StreamName, bytes: Buffer, at: number): void {
     for (let start = 0; start < bytes.length;) {
-      const limit = bytes.subarray(start, start + RECORD_DATA_BYTES);
-      const last = start + limit.length === bytes.length;
-      const data = last ? limit : limit.subarray(0, wholeCharacters(limit) || limit.length);
+      const slice = bytes.subarray(start, start + RECORD_DATA_BYTES);
+      const isLast = start + slice.length === bytes.length;
+      const data = isLast ? slice : slice.subarray(0, wholeCharactersLength(slice) || slice.length);
       start += data.length;
       const { item, token, worker, log } = this.options;
       const state = this.streams[stream];
       const offset = state.loggedBytes;
       state.loggedBytes += data.length;
-      const isSpooled = state.isSpoolLikeLog && offset >= STDOUT_KEPT_BYTES;
+      const isSpooled = state.spoolMatchesLog && offset >= STDOUT_KEPT_BYTES;
       const content = isSpooled ? { offset, length: data.length } : logContentOf(data);
       log({
         schema: 'flockstep-log-v1',

@@ -61,7 +61,7 @@ export const readMagicBytes = async (path: string): Promise<string> => {
  * - `isScript`: it follows an interpreter, such as `python`.
  * - `isElsewhere`: as a path, it would be relative to the item's `--workdir`.
  */
-const programAt = async (
+const resolveProgram = async (
   word: string,
   path: string | undefined,
   { isRun, isScript, isElsewhere }: Record<'isRun' | 'isScript' | 'isElsewhere', boolean>,
@@ -77,38 +77,38 @@ const programAt = async (
 };
 
 /** Maps each word that names a program in `environment` to its file, or to '' if it is missing. */
-const filesIn = async (
+const findProgramFiles = async (
   command: readonly string[],
   environment: Environment,
   workdir: string | undefined,
 ): Promise<Map<string, string>> => {
   const files = new Map<string, string>();
-  const split = command.flatMap((argument) => [
+  const roughWords = command.flatMap((argument) => [
     ...new Set([argument, ...argument.split(SEPARATORS)]),
   ]);
-  const add = async (words: readonly string[], isSplit: boolean): Promise<void> => {
-    let awaitsScript = false;
+  const add = async (words: readonly string[], isRoughSplit: boolean): Promise<void> => {
+    let followsInterpreter = false;
     for (const [index, word] of words.slice(0, WORDS_MAX).entries()) {
       if (word === '' || word.startsWith('-') || Buffer.byteLength(word) > WORD_BYTES_MAX) continue;
       // With --workdir, a relative path refers to the item's directory, so it is tracked as a file
       // of that item rather than as a program.
       const isElsewhere = workdir !== undefined && word !== command[0] && !word.startsWith('/');
-      const how = {
+      const role = {
         isElsewhere,
-        isRun: index === 0 || (isSplit && word.startsWith('./')),
-        isScript: awaitsScript,
+        isRun: index === 0 || (isRoughSplit && word.startsWith('./')),
+        isScript: followsInterpreter,
       };
-      const file = files.get(word) ?? (await programAt(word, environment['PATH'], how));
+      const file = files.get(word) ?? (await resolveProgram(word, environment['PATH'], role));
       if (file !== null && files.size < PROGRAMS_MAX && !files.has(word)) {
         // Open the file to refresh its cached attributes. Later checks only call stat, which could
         // otherwise miss an edit made on another host.
         await freshStatusAsync(bytesOfText(file));
         files.set(word, file);
       }
-      awaitsScript = INTERPRETER.test(basename(word));
+      followsInterpreter = INTERPRETER.test(basename(word));
     }
   };
-  await add(split, true);
+  await add(roughWords, true);
   const commands = [...scriptCommands(command, environment)].slice(0, WORDS_MAX);
   for (const { words } of commands) await add(words, false);
   // Record missing programs too. A pipeline such as `missing | sort` exits with status 0, and its
@@ -130,11 +130,11 @@ export const programFiles = async (
   afterSetup?: Environment,
   workdir?: string,
 ): Promise<Map<string, string>> => {
-  const own = await filesIn(command, exactEnvironment(), workdir);
-  if (afterSetup === undefined) return own;
+  const withoutSetup = await findProgramFiles(command, exactEnvironment(), workdir);
+  if (afterSetup === undefined) return withoutSetup;
   return new Map(
-    [...(await filesIn(command, afterSetup, workdir))].map(([word, file]) => [
-      file === word || file === own.get(word) ? word : word + FROM_SETUP,
+    [...(await findProgramFiles(command, afterSetup, workdir))].map(([word, file]) => [
+      file === word || file === withoutSetup.get(word) ? word : word + FROM_SETUP,
       file,
     ]),
   );

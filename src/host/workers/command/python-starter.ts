@@ -12,7 +12,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
-import { below } from '../../../base/template/working-directory.ts';
+import { resolveVerbatim } from '../../../base/template/working-directory.ts';
 import { Child } from '../../process/child.ts';
 import type { AttemptUsage } from '../../../base/records/items/item.ts';
 import type { CapturePipe } from './capture-pipe.ts';
@@ -46,7 +46,7 @@ interface Command {
 }
 
 /** Parses KEY=NUMBER pairs. The master validates the keys when it receives the result. */
-const usageOf = (pairs: readonly string[]): AttemptUsage | undefined => {
+const parseUsage = (pairs: readonly string[]): AttemptUsage | undefined => {
   const figures: Partial<Record<keyof AttemptUsage, number>> = {};
   for (const pair of pairs) {
     const at = pair.indexOf('=');
@@ -69,10 +69,10 @@ export class PythonStarter implements Starter {
    */
   onSignal: (signal: string) => void = () => {};
   /** The number given to the latest command. The helper's messages refer to commands by number. */
-  private count = 0;
+  private lastCommandNumber = 0;
   private readonly commands = new Map<number, Command>();
   /** Caches the lookups in PATH. */
-  private readonly files = new Map<string, string>();
+  private readonly programFiles = new Map<string, string>();
 
   constructor(common: Readonly<Record<string, string>>, mark: string) {
     this.common = common;
@@ -110,7 +110,7 @@ export class PythonStarter implements Starter {
         resolve();
       }),
     );
-    this.send([pipe.path, ...variables(this.common)]);
+    this.send([pipe.path, ...formatVariables(this.common)]);
     await Promise.race([ready, child.ended.then(() => this.abandonCommands())]);
   }
 
@@ -118,38 +118,45 @@ export class PythonStarter implements Starter {
    * Waits for the killed helper to be reaped. Otherwise `time` and batch systems would not count
    * its commands' CPU time.
    */
-  async reaped(): Promise<void> {
+  async awaitReaped(): Promise<void> {
     await withinRealTime(REAP_MS_MAX, this.child?.ended);
   }
 
-  private share(environment: Readonly<Record<string, string>>): void {
+  private sendSharedEnvironment(environment: Readonly<Record<string, string>>): void {
     this.common = environment;
-    this.files.clear();
-    this.send(['share', ...variables(environment)]);
+    this.programFiles.clear();
+    this.send(['share', ...formatVariables(environment)]);
   }
 
   start(request: StartRequest, events: StartEvents): void {
-    if (request.common !== this.common) this.share(request.common);
+    if (request.common !== this.common) this.sendSharedEnvironment(request.common);
     const file = this.isReady ? this.locate(request.argv[0] as string) : null;
     if (file === null) return this.fallback.start(request, events);
-    const number = ++this.count;
+    const number = ++this.lastCommandNumber;
     this.commands.set(number, { request, events, pid: null });
     const { argv, directory, environment, stdout, stderr } = request;
-    const place = directory === undefined ? ['', file] : [directory, below(process.cwd(), file)];
-    const fields = [String(number), stdout.path, stderr.path, String(argv.length), ...place];
-    this.send([...fields, ...argv, ...variables(environment)]);
+    const directoryAndFile =
+      directory === undefined ? ['', file] : [directory, resolveVerbatim(process.cwd(), file)];
+    const fields = [
+      String(number),
+      stdout.path,
+      stderr.path,
+      String(argv.length),
+      ...directoryAndFile,
+    ];
+    this.send([...fields, ...argv, ...formatVariables(environment)]);
   }
 
   private send(fields: readonly string[]): void {
-    this.child?.process.stdin?.write(withLength(fields.join('\0')));
+    this.child?.process.stdin?.write(withLengthPrefix(fields.join('\0')));
   }
 
   private locate(program: string): string | null {
     if (program.includes('/')) return program;
-    const known = this.files.get(program);
+    const known = this.programFiles.get(program);
     if (known !== undefined) return known;
     const { file } = locateProgram(program, this.common['PATH']);
-    if (file !== null) this.files.set(program, file);
+    if (file !== null) this.programFiles.set(program, file);
     return file;
   }
 
@@ -174,9 +181,9 @@ export class PythonStarter implements Starter {
       return command.events.ended(
         ...decodeWaitStatus(value),
         words[3] !== '0',
-        usageOf(words.slice(4)),
+        parseUsage(words.slice(4)),
       );
-    this.files.delete(command.request.argv[0] as string);
+    this.programFiles.delete(command.request.argv[0] as string);
     this.fallback.start(command.request, command.events);
   }
 
@@ -205,13 +212,13 @@ export class PythonStarter implements Starter {
  * Adds the length prefix that starter.py expects. Text that is valid UTF-8 is returned as a string,
  * because converting it to a Buffer would copy it three more times.
  */
-const withLength = (text: string): string | Buffer => {
+const withLengthPrefix = (text: string): string | Buffer => {
   if (!hasRawBytes(text)) return `${Buffer.byteLength(text)}\0${text}`;
   const bytes = bytesOfText(text);
   return Buffer.concat([Buffer.from(`${bytes.length}\0`), bytes]);
 };
 
-const variables = (environment: Readonly<Record<string, string>>): string[] =>
+const formatVariables = (environment: Readonly<Record<string, string>>): string[] =>
   Object.keys(environment).map((name) => `${name}=${environment[name]}`);
 
 /**

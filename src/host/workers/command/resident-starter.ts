@@ -17,7 +17,7 @@ import { Child } from '../../process/child.ts';
 import { forEachLine } from '../../../base/strings/lines.ts';
 import type { CapturePipe } from './capture-pipe.ts';
 import { signalGroup } from '../../process/process-group.ts';
-import { forSpawn, type Starter, type StartEvents, type StartRequest } from './starter.ts';
+import { spawnArgumentsOf, type Starter, type StartEvents, type StartRequest } from './starter.ts';
 
 /**
  * The delay before `events.started` is called. That call starts the polling of the output pipes,
@@ -47,14 +47,14 @@ interface Command {
   /** The timer that will call `events.started`, or null once it has been called. */
   unreported: NodeJS.Timeout | null;
   /** True if the command's stdout so far ends in the middle of a line. */
-  isInLine: boolean;
+  isMidLine: boolean;
 }
 
 /**
  * Drains the pipe, and then adds a line to its output. `text` is a function because the line may
  * depend on what was drained.
  */
-const append = (pipe: CapturePipe, text: () => string): void => {
+const appendLine = (pipe: CapturePipe, text: () => string): void => {
   pipe.finish();
   void pipe.onData(Buffer.from(`${text()}\n`));
 };
@@ -64,10 +64,10 @@ export class ResidentStarter implements Starter {
   private command: Command | null = null;
 
   start(request: StartRequest, events: StartEvents): void {
-    const command: Command = { request, events, unreported: null, isInLine: false };
+    const command: Command = { request, events, unreported: null, isMidLine: false };
     const { onData } = request.stdout;
     request.stdout.onData = (chunk) => {
-      command.isInLine = chunk.at(-1) !== NEWLINE;
+      command.isMidLine = chunk.at(-1) !== NEWLINE;
       return onData(chunk);
     };
     this.send(command);
@@ -88,14 +88,14 @@ export class ResidentStarter implements Starter {
     const { argv, directory, common, environment } = command.request;
     const words = argv.slice(0, argv.indexOf(RESIDENT_MARK) + 1);
     const variables = Object.entries(environment);
-    const lasting = variables.filter(([name]) => !PER_COMMAND.test(name));
-    const setting = JSON.stringify([words, directory, lasting]);
+    const fixedVariables = variables.filter(([name]) => !PER_COMMAND.test(name));
+    const setting = JSON.stringify([words, directory, fixedVariables]);
     if (this.resident?.setting !== setting || this.resident.common !== common) void this.end();
     this.resident ??= this.launch(command, words, setting);
     if (this.resident === null) return;
     const { channel, pid } = this.resident;
-    const own = variables.filter(([name]) => PER_COMMAND.test(name));
-    channel.write(`${JSON.stringify([argv.slice(words.length), own])}\n`);
+    const commandVariables = variables.filter(([name]) => PER_COMMAND.test(name));
+    channel.write(`${JSON.stringify([argv.slice(words.length), commandVariables])}\n`);
     command.unreported = setTimeout(() => this.reportStart(command, pid), REPORT_DELAY_MS);
     this.command = command;
   }
@@ -104,7 +104,7 @@ export class ResidentStarter implements Starter {
     const { common } = request;
     let child: Child;
     try {
-      const { argv, cwd } = forSpawn(words, request.directory);
+      const { argv, cwd } = spawnArgumentsOf(words, request.directory);
       child = new Child(argv[0] as string, argv.slice(1), {
         cwd,
         env: { ...common, ...request.environment },
@@ -124,7 +124,7 @@ export class ResidentStarter implements Starter {
     const receive = forEachLine((line) => this.receive(resident, line));
     // Channel errors are ignored, because the exit handler reports the failure.
     resident.channel.on('data', receive).on('error', () => {});
-    void child.exited.then(() => this.exited(resident));
+    void child.exited.then(() => this.handleExit(resident));
     return resident;
   }
 
@@ -141,22 +141,25 @@ export class ResidentStarter implements Starter {
     const { request, events } = command;
     this.reportStart(command, resident.pid);
     if (line === 'preparing' || line === 'prepared') return events.setTimed(line === 'prepared');
-    const [head, status, cpuMs] = /^returned (\d+) (\d+) /.exec(line) ?? [];
-    if (events.isBeingEnded() || (head === undefined && line !== 'outdated'))
+    const [returnedPrefix, status, cpuMs] = /^returned (\d+) (\d+) /.exec(line) ?? [];
+    if (events.isBeingEnded() || (returnedPrefix === undefined && line !== 'outdated'))
       return void signalGroup(resident.pid, 'SIGKILL');
     this.command = null;
-    if (head === undefined) {
+    if (returnedPrefix === undefined) {
       void this.end();
       this.send(command);
       if (this.resident !== null) this.reportStart(command, this.resident.pid);
       return;
     }
     request.stderr.finish();
-    append(request.stdout, () => (command.isInLine ? '\n' : '') + line.slice(head.length));
+    appendLine(
+      request.stdout,
+      () => (command.isMidLine ? '\n' : '') + line.slice(returnedPrefix.length),
+    );
     events.returned(Number(status), { cpuMs: Number(cpuMs) });
   }
 
-  private exited(resident: Resident): void {
+  private handleExit(resident: Resident): void {
     const { command } = this;
     resident.channel.destroy();
     if (resident !== this.resident) return;
@@ -170,7 +173,7 @@ export class ResidentStarter implements Starter {
     const { exitCode, signalCode } = resident.child.process;
     this.reportStart(command, resident.pid);
     const how = exitCode === null ? 'died' : `exited with status ${exitCode}`;
-    if (!isBeingEnded) append(command.request.stderr, () => `the worker process has ${how}`);
+    if (!isBeingEnded) appendLine(command.request.stderr, () => `the worker process has ${how}`);
     command.events.ended(exitCode === null ? null : RESIDENT_EXITED, signalCode, true);
   }
 }

@@ -31,7 +31,7 @@ import { isGroupAlive, isChildless, signalBit, signalGroup } from '../../process
 import { processState } from '../../process/process-table.ts';
 import { signalEach, treeOf } from '../../process/process-tree.ts';
 import { RunClock, type RunTimer } from './run-clock.ts';
-import { createWorkingDirectory, whyNotStarted } from './start-errors.ts';
+import { createWorkingDirectory, describeStartFailure } from './start-errors.ts';
 import type { Starter, StartRequest } from './starter.ts';
 import type { CommandOptions } from './options.ts';
 import { TimeLimit } from './time-limit.ts';
@@ -61,7 +61,7 @@ const SIGNAL_SPREAD_MS = 1000;
  * The memory sampling interval when there is only a reservation to warn about. The warning is not
  * urgent, and quick commands are never sampled.
  */
-const RESERVED_PAUSE_MS = 1_000;
+const RESERVATION_SAMPLE_MS = 1_000;
 
 /**
  * A failure this soon after a fence is lifted may have been caused by the fence. For example,
@@ -74,7 +74,7 @@ const AFTER_FENCE_MS = 5_000;
  * takes this long, the server is slow and the leftovers may be waiting for it, so they get more
  * time.
  */
-const SLOW_ANSWER_MS = 1_000;
+const SLOW_OUTAGE_CHECK_MS = 1_000;
 
 /** The signals with which batch systems announce a limit (frontends/terminal/stop-requests.ts). */
 export const WARNING_SIGNALS = ['SIGUSR1', 'SIGUSR2', 'SIGXCPU'] as const;
@@ -206,17 +206,17 @@ export class CommandRun {
     const { starter, request } = this.options;
     if (this.activeFence !== null) return this.startAfterFence();
     starter.start(request, {
-      started: (pid) => this.started(pid),
-      failed: (error) => this.failToStart(whyNotStarted(request, error)),
-      ended: (exitStatus, signal, mayBeLeft, usage) => {
-        this.usage = mayBeLeft ? null : (usage ?? null);
-        this.leaderEnded(exitStatus, signal, mayBeLeft);
+      started: (pid) => this.handleStart(pid),
+      failed: (error) => this.failToStart(describeStartFailure(request, error)),
+      ended: (exitStatus, signal, mayHaveLeftovers, usage) => {
+        this.usage = mayHaveLeftovers ? null : (usage ?? null);
+        this.handleLeaderExit(exitStatus, signal, mayHaveLeftovers);
         this.awaitLeftovers({ outputMs: 0, detachedMs: 0 });
       },
       returned: (exitStatus, usage) => {
         this.usage = usage;
         this.isOutputClosed = true;
-        this.leaderEnded(exitStatus, null, false);
+        this.handleLeaderExit(exitStatus, null, false);
         this.end();
       },
       isBeingEnded: () => this.state.termination !== null,
@@ -233,7 +233,7 @@ export class CommandRun {
     else this.failToStart('stopped during a file server outage');
   }
 
-  private step(event: RunEvent): void {
+  private applyEvent(event: RunEvent): void {
     this.state = stepRun(this.state, event);
   }
 
@@ -263,24 +263,24 @@ export class CommandRun {
    * Handles the start of the leader. It is called again with a new pid if a persistent worker
    * process (resident-starter.ts) had to be replaced before it could run the command.
    */
-  private started(pid: number): void {
+  private handleStart(pid: number): void {
     const { memoryBytes, reserved, onStart } = this.options;
-    const isTakenOver = this.pid !== null;
+    const isReplacement = this.pid !== null;
     this.pid = pid;
-    if (!isTakenOver) this.step({ kind: 'started' });
+    if (!isReplacement) this.applyEvent({ kind: 'started' });
     onStart(pid);
     if (this.clock.isPaused) this.descendants.suspend();
     const { termination } = this.state;
     // `terminate` was called before the command had started.
-    if (termination !== null) this.interrupt(termination.signal);
-    if (isTakenOver) return;
+    if (termination !== null) this.sendTermination(termination.signal);
+    if (isReplacement) return;
     this.setTimed(true);
     const limitBytes = memoryBytes ?? reserved?.bytes;
     if (limitBytes === undefined) return;
     this.stopMemoryWatch = watchMemory({
       limitBytes,
       sets: () => [this.descendants.sample()],
-      ...(memoryBytes === undefined && { fixedPauseMs: RESERVED_PAUSE_MS }),
+      ...(memoryBytes === undefined && { fixedPauseMs: RESERVATION_SAMPLE_MS }),
       onAbove: (pids, bytes) => {
         if (memoryBytes !== undefined) return this.killAboveMemory(pids);
         this.stopMemoryWatch?.();
@@ -308,9 +308,9 @@ export class CommandRun {
   terminate(graceMs: number, cause: StopCause = 'stop'): void {
     if (this.activeFence !== null) return this.killFenced(cause);
     const before = this.state.termination;
-    this.step({ kind: 'terminate', cause, killAtMs: this.clock.now() + graceMs });
+    this.applyEvent({ kind: 'terminate', cause, killAtMs: this.clock.now() + graceMs });
     if (this.state.termination === before) return;
-    if (before === null) this.interrupt(cause === 'memory' ? 'SIGKILL' : 'SIGTERM');
+    if (before === null) this.sendTermination(cause === 'memory' ? 'SIGKILL' : 'SIGTERM');
     this.clock.cancel(this.killTimer);
     this.killTimer = this.clock.after(graceMs, () => this.kill());
   }
@@ -321,8 +321,8 @@ export class CommandRun {
    */
   private killFenced(cause: StopCause): void {
     const isFirst = this.state.termination === null;
-    this.step({ kind: 'terminate', cause, killAtMs: this.clock.now() });
-    if (isFirst) this.interrupt('SIGKILL');
+    this.applyEvent({ kind: 'terminate', cause, killAtMs: this.clock.now() });
+    if (isFirst) this.sendTermination('SIGKILL');
     this.kill();
     this.clock.resume();
   }
@@ -404,11 +404,11 @@ export class CommandRun {
   }
 
   /** Sends a terminating signal to the group and to the descendants that have left it. */
-  private interrupt(signal: NodeJS.Signals): void {
+  private sendTermination(signal: NodeJS.Signals): void {
     if (this.pid === null) return;
     // The command may already have exited without the exit being reported yet.
     const hasMembers = this.hasMembers();
-    this.step({ kind: 'signalled', hasMembers });
+    this.applyEvent({ kind: 'signalled', hasMembers });
     this.isUsagePartial = hasMembers && !isChildless(this.pid);
     // Find the descendants before signalling the group, because some can be traced only through a
     // parent that the signal will kill.
@@ -417,15 +417,15 @@ export class CommandRun {
   }
 
   /** Whether flockstep is terminating the command itself, rather than only its leftovers. */
-  private get endsDescendants(): boolean {
+  private get isTerminatingCommand(): boolean {
     const { termination } = this.state;
     return this.pid !== null && termination !== null && termination.cause !== 'leftovers';
   }
 
   private kill(): void {
-    this.step({ kind: 'grace-over' });
+    this.applyEvent({ kind: 'grace-over' });
     if (this.hasEnded) return;
-    if (this.endsDescendants) this.descendants.signalOutsideGroup('SIGKILL');
+    if (this.isTerminatingCommand) this.descendants.signalOutsideGroup('SIGKILL');
     this.signal('SIGKILL');
   }
 
@@ -441,12 +441,16 @@ export class CommandRun {
 
   private failToStart(reason: string): void {
     this.startError = boundedText(reason);
-    this.step({ kind: 'leader-ended' });
+    this.applyEvent({ kind: 'leader-ended' });
     this.awaitLeftovers({ outputMs: 0, detachedMs: 0 });
   }
 
-  /** `mayBeLeft` is false if the leader's process group is known to be empty. */
-  private leaderEnded(exitStatus: number | null, signal: string | null, mayBeLeft: boolean): void {
+  /** `mayHaveLeftovers` is false if the leader's process group is known to be empty. */
+  private handleLeaderExit(
+    exitStatus: number | null,
+    signal: string | null,
+    mayHaveLeftovers: boolean,
+  ): void {
     this.leader = { exitStatus, signal };
     this.durationMs = this.clock.now() - this.startedAt;
     if (this.warning !== null && performance.now() < this.warning.at + this.warning.lastsMs)
@@ -458,8 +462,8 @@ export class CommandRun {
     )
       this.interruption ??= { signal: 'SIGSTOP', at: this.disturbedAtMs };
     this.timeLimit?.cancel();
-    if (!mayBeLeft) this.isGroupEmpty = true;
-    this.step({ kind: 'leader-ended' });
+    if (!mayHaveLeftovers) this.isGroupEmpty = true;
+    this.applyEvent({ kind: 'leader-ended' });
   }
 
   /**
@@ -477,15 +481,15 @@ export class CommandRun {
     const held = isBlocked ? pipes : pipes.filter((pipe) => pipe.finish() === 'held');
     this.isOutputClosed = held.length === 0;
     if (this.state.termination !== null) {
-      if (!this.isOutputClosed) this.step({ kind: 'output-held' });
+      if (!this.isOutputClosed) this.applyEvent({ kind: 'output-held' });
       for (const pipe of held) pipe.listen();
       return this.awaitGroup();
     }
     if (this.isOutputClosed && !this.hasMembers()) return this.awaitGroup();
-    const isOver = this.isOutputClosed
+    const isOverdue = this.isOutputClosed
       ? waited.detachedMs >= DETACHED_WAIT_MS
       : waited.outputMs >= commands.leftoverWaitMs;
-    if (isOver) return void this.killLeftovers();
+    if (isOverdue) return void this.killLeftovers();
     this.signal(0);
     const pauseMs = nextPauseMs();
     if (!isBlocked) {
@@ -502,9 +506,9 @@ export class CommandRun {
   private async killLeftovers(): Promise<void> {
     const askedAtMs = performance.now();
     const isOutage = await this.options.checkForOutage?.();
-    if (isOutage === true || performance.now() - askedAtMs >= SLOW_ANSWER_MS)
+    if (isOutage === true || performance.now() - askedAtMs >= SLOW_OUTAGE_CHECK_MS)
       return this.awaitLeftovers({ outputMs: 0, detachedMs: 0 });
-    this.step({ kind: 'leftovers-overdue', nowMs: this.clock.now() });
+    this.applyEvent({ kind: 'leftovers-overdue', nowMs: this.clock.now() });
     this.kill();
     this.awaitGroup();
   }
@@ -517,7 +521,10 @@ export class CommandRun {
     const { termination } = this.state;
     const mayWait =
       termination !== null && this.clock.now() < termination.killAtMs + GROUP_GONE_MS_MAX;
-    if (mayWait && (this.hasMembers() || (this.endsDescendants && this.descendants.isAnyAlive))) {
+    if (
+      mayWait &&
+      (this.hasMembers() || (this.isTerminatingCommand && this.descendants.isAnyAlive))
+    ) {
       // A process outside the group may have started another just before the KILL.
       if (termination.signal === 'SIGKILL') this.kill();
       return void this.clock.after(nextPauseMs(), () => this.awaitGroup(nextPauseMs));
@@ -529,7 +536,7 @@ export class CommandRun {
 
   private end(): void {
     if (this.hasEnded) return;
-    this.step({ kind: 'ended' });
+    this.applyEvent({ kind: 'ended' });
     this.timeLimit?.cancel();
     this.clock.cancel(this.killTimer);
     // Resume any surviving processes now, because nothing will resume them later.

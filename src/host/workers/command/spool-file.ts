@@ -25,7 +25,7 @@ const openWithParents = (
 
 export class SpoolFile {
   private readonly stream: WriteStream;
-  private isOpen = false;
+  private wasOpened = false;
   private hasFailed = false;
   private readonly closed: Promise<void>;
   private resumeWriter: () => void = () => {};
@@ -35,7 +35,7 @@ export class SpoolFile {
       highWaterMark: SPOOL_BACKLOG_BYTES,
       fs: { open: openWithParents, write, writev, close },
     });
-    this.stream.on('open', () => (this.isOpen = true));
+    this.stream.on('open', () => (this.wasOpened = true));
     this.stream.on('error', (error) => {
       this.hasFailed = true;
       onFailure(error);
@@ -56,6 +56,6 @@ export class SpoolFile {
   async close(): Promise<number | null> {
     this.stream.end();
     await this.closed;
-    return this.isOpen ? this.stream.bytesWritten : null;
+    return this.wasOpened ? this.stream.bytesWritten : null;
   }
 }

@@ -41,7 +41,7 @@ const explainMissingInterpreter = (file: string): string | null => {
     : `its first line names the interpreter ${escapeRawBytes(interpreter)}, which is missing`;
 };
 
-export const whyNotStarted = ({ argv, common }: StartRequest, error: unknown): string => {
+export const describeStartFailure = ({ argv, common }: StartRequest, error: unknown): string => {
   const [program = ''] = argv;
   const errno = errnoOf(error);
   const file = errno === 'ENOENT' ? locateProgram(program, common['PATH']).file : null;

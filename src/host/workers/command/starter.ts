@@ -66,7 +66,7 @@ export interface Starter {
  * Returns the arguments and `cwd` for spawn(). Node cannot pass a `cwd` that is not UTF-8, so in
  * that case a shell changes directory instead.
  */
-export const forSpawn = (
+export const spawnArgumentsOf = (
   argv: readonly string[],
   directory: string | undefined,
 ): { argv: readonly string[]; cwd: string | undefined } =>
@@ -74,12 +74,12 @@ export const forSpawn = (
     ? { argv: ['/bin/sh', '-c', 'cd -P "$0" && exec "$@"', directory, ...argv], cwd: undefined }
     : { argv, cwd: directory };
 
-const SIGNALS = new Map<number, string>();
+const SIGNAL_NAMES = new Map<number, string>();
 for (const [name, number] of Object.entries(constants.signals))
-  if (!SIGNALS.has(number)) SIGNALS.set(number, name);
+  if (!SIGNAL_NAMES.has(number)) SIGNAL_NAMES.set(number, name);
 
 /** A real-time signal has no name, so signal 35 is called SIG35. */
-export const signalName = (signal: number): string => SIGNALS.get(signal) ?? `SIG${signal}`;
+export const signalName = (signal: number): string => SIGNAL_NAMES.get(signal) ?? `SIG${signal}`;
 
 /** Splits a wait(2) status into exit status and signal. */
 export const decodeWaitStatus = (status: number): [number | null, string | null] => {

@@ -17,7 +17,7 @@ import { processState } from '../../process/process-table.ts';
 import { SPAWN_PROGRAM } from './thread-program.ts';
 import {
   decodeWaitStatus,
-  forSpawn,
+  spawnArgumentsOf,
   type Starter,
   type StartEvents,
   type StartRequest,
@@ -141,7 +141,7 @@ class SpawnThread {
 export class ThreadStarter implements Starter {
   private readonly nullDescriptor = openSync('/dev/null', 'r');
   private readonly threads = new Set<SpawnThread>();
-  private count = 0;
+  private lastCommandId = 0;
 
   constructor() {
     process.on('SIGCHLD', () => this.threads.forEach((thread) => thread.reapEnded()));
@@ -149,9 +149,9 @@ export class ThreadStarter implements Starter {
 
   start(request: StartRequest, events: StartEvents): void {
     const { common, environment, stdout, stderr } = request;
-    const { argv, cwd } = forSpawn(request.argv, request.directory);
+    const { argv, cwd } = spawnArgumentsOf(request.argv, request.directory);
     try {
-      const id = ++this.count;
+      const id = ++this.lastCommandId;
       const stdio = [this.nullDescriptor, stdout.hold(), stderr.hold()];
       const thread = this.chooseThread();
       const invocation = spawnable({ argv, environment: { ...common, ...environment } });
@@ -164,9 +164,9 @@ export class ThreadStarter implements Starter {
 
   private chooseThread(): SpawnThread {
     const { threads } = this;
-    const [least] = [...threads].toSorted((a, b) => a.commands.size - b.commands.size);
-    if (least !== undefined && (least.commands.size === 0 || threads.size >= THREADS_MAX))
-      return least;
+    const [leastBusy] = [...threads].toSorted((a, b) => a.commands.size - b.commands.size);
+    if (leastBusy !== undefined && (leastBusy.commands.size === 0 || threads.size >= THREADS_MAX))
+      return leastBusy;
     const thread: SpawnThread = new SpawnThread(() => threads.delete(thread));
     threads.add(thread);
     return thread;

@@ -118,15 +118,18 @@ export const stepShutdown = (
   check(nowMs >= state.startedAtMs, 'the shutdown clock is monotonic');
   switch (event.kind) {
     case 'result':
-      return { state: event.accepted ? state : counted(state, 'resultErrors'), effects: [] };
+      return {
+        state: event.accepted ? state : incrementCounter(state, 'resultErrors'),
+        effects: [],
+      };
     case 'ready':
       return stopWorkers(state, [event.worker]);
     case 'ack':
       return onAck(state, event.source, event.ack);
     case 'communication-error':
-      return { state: counted(state, 'communicationErrors'), effects: [] };
+      return { state: incrementCounter(state, 'communicationErrors'), effects: [] };
     case 'gone':
-      return end(counted(state, 'communicationErrors'));
+      return end(incrementCounter(state, 'communicationErrors'));
     case 'poll':
       return nowMs < state.startedAtMs + state.graceMs ? { state, effects: [] } : end(state);
   }
@@ -144,7 +147,7 @@ const stopWorkers = (state: ShutdownState, ready: readonly number[]): ShutdownSt
 
 const onAck = (before: ShutdownState, source: number, ack: Ack | null): ShutdownStep => {
   if (classifyAck(before, source, ack) !== 'current')
-    return { state: counted(before, 'quarantinedAcks'), effects: [] };
+    return { state: incrementCounter(before, 'quarantinedAcks'), effects: [] };
   const state = withPhase(before, source, 'stopped');
   return state.phases.every((phase) => phase === 'stopped') ? end(state) : { state, effects: [] };
 };
@@ -154,7 +157,7 @@ const end = (state: ShutdownState): ShutdownStep => ({
   effects: [{ kind: 'end' }],
 });
 
-const counted = (
+const incrementCounter = (
   state: ShutdownState,
   counter: 'resultErrors' | 'quarantinedAcks' | 'communicationErrors',
 ): ShutdownState => ({ ...state, [counter]: state[counter] + 1 });
@@ -165,15 +168,15 @@ const withPhase = (state: ShutdownState, worker: number, phase: WorkerPhase): Sh
 });
 
 /** Returns the workers that have stopped or, if `stopped` is false, those that have not. */
-const workersIn = (state: ShutdownState, stopped: boolean): number[] =>
+const selectWorkers = (state: ShutdownState, stopped: boolean): number[] =>
   state.phases.flatMap((phase, index) => ((phase === 'stopped') === stopped ? [index + 1] : []));
 
 /** Summarizes a shutdown. The result has the fields of ShutdownOutcome in base/ports/workers.ts. */
 export const shutdownOutcome = (state: ShutdownState, nowMs: number) => {
-  const pending = workersIn(state, false);
+  const pending = selectWorkers(state, false);
   return {
     clean: pending.length === 0 && state.communicationErrors === 0 && state.resultErrors === 0,
-    acknowledged: workersIn(state, true),
+    acknowledged: selectWorkers(state, true),
     pending,
     quarantinedAcks: state.quarantinedAcks,
     communicationErrors: state.communicationErrors,

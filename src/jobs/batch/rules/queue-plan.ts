@@ -123,7 +123,7 @@ export const validTicketsOf = ({ open }: Tickets): OpenTicket[] =>
   open.filter(({ isVoid }) => !isVoid);
 
 /** The batch jobs whose ids are not recorded in any ticket. */
-const unnamedIn = (queue: readonly BatchJob[], tickets: Tickets): BatchJob[] => {
+const unidentifiedJobsIn = (queue: readonly BatchJob[], tickets: Tickets): BatchJob[] => {
   const named = new Set(tickets.open.map(({ id }) => id));
   return queue.filter(({ id }) => !named.has(id) && !tickets.voidIds.has(id));
 };
@@ -138,7 +138,7 @@ export const matchUnconfirmedTicket = (
   tickets: Tickets,
 ): { readonly ticket: OpenTicket; readonly id: string } | null => {
   const [ticket, ...otherTickets] = validTicketsOf(tickets).filter(({ id }) => id === null);
-  const [job, ...otherJobs] = unnamedIn(queue, tickets);
+  const [job, ...otherJobs] = unidentifiedJobsIn(queue, tickets);
   const isAmbiguous = otherTickets.length + otherJobs.length > 0;
   return ticket === undefined || job === undefined || isAmbiguous ? null : { ticket, id: job.id };
 };
@@ -154,8 +154,8 @@ const stateFinder = (
 ): ((ticket: OpenTicket) => QueueState) => {
   const jobs = new Map(queue.map((job) => [job.id, job]));
   const withoutId = validTicketsOf(tickets).filter(({ id }) => id === null);
-  const unnamed = unnamedIn(queue, tickets).filter(({ state }) => state !== 'ending');
-  const areAllQueued = unnamed.length >= withoutId.length;
+  const unidentified = unidentifiedJobsIn(queue, tickets).filter(({ state }) => state !== 'ending');
+  const areAllQueued = unidentified.length >= withoutId.length;
   return ({ id }) => {
     if (id === null) return areAllQueued ? 'waiting' : 'missing';
     const job = jobs.get(id);
@@ -193,9 +193,10 @@ export const reviewTickets = (
   );
   const surplus = valid.splice(0, Math.max(0, valid.length - nodes));
   const voidings: Voiding[] = surplus.map((ticket) => ({ ticket, returns: 'idle' }));
-  const isUnsure = (ticket: OpenTicket): boolean => ['missing', 'ending'].includes(stateOf(ticket));
-  const sure = valid.filter((ticket) => !isUnsure(ticket));
-  const isShort = sure.length < Math.min(nodes, demand.atLeast ?? 0);
+  const isInDoubt = (ticket: OpenTicket): boolean =>
+    ['missing', 'ending'].includes(stateOf(ticket));
+  const confirmed = valid.filter((ticket) => !isInDoubt(ticket));
+  const isBelowMinimum = confirmed.length < Math.min(nodes, demand.atLeast ?? 0);
   const doubts: number[] = [];
   for (const ticket of valid) {
     const state = stateOf(ticket);
@@ -211,11 +212,11 @@ export const reviewTickets = (
     // `demand.leaving`, which may belong to a successor that it tried to submit earlier without
     // getting a response.
     const isInCharge = demand.leaving === undefined || demand.leaving === ticket.number;
-    const isOwed = isInCharge && recallPolicyOf(ticket) !== null;
+    const needsReplacement = isInCharge && recallPolicyOf(ticket) !== null;
     // A vanished batch job matters only if something would be submitted in its place. For this
     // caller's own tickets, that is so only if the submit request was never confirmed.
-    const matters = isOwn ? ticket.id === null : isShort || isOwed;
-    if (isPaused || !matters || !isUnsure(ticket)) continue;
+    const matters = isOwn ? ticket.id === null : isBelowMinimum || needsReplacement;
+    if (isPaused || !matters || !isInDoubt(ticket)) continue;
     const timeoutMs = state === 'ending' ? TERMINATING_WAIT_MS : MISSING_MS;
     if (progress.doubtedMs(ticket.number) < timeoutMs) doubts.push(ticket.number);
     else voidings.push({ ticket, returns: recallPolicyOf(ticket) });
@@ -227,16 +228,16 @@ export const reviewTickets = (
  * Returns the waiting batch jobs whose tickets are revoked. Running batch jobs with revoked tickets
  * exit by themselves.
  */
-export const toCancel = (queue: readonly BatchJob[], tickets: Tickets): string[] => {
-  const areAllNamed = validTicketsOf(tickets).every(({ id }) => id !== null);
-  const strays = tickets.mayHaveStrays && areAllNamed ? unnamedIn(queue, tickets) : [];
+export const jobIdsToCancel = (queue: readonly BatchJob[], tickets: Tickets): string[] => {
+  const doAllHaveIds = validTicketsOf(tickets).every(({ id }) => id !== null);
+  const strays = tickets.mayHaveStrays && doAllHaveIds ? unidentifiedJobsIn(queue, tickets) : [];
   return [...queue.filter(({ id }) => tickets.voidIds.has(id)), ...strays]
     .filter(({ state }) => state === 'waiting')
     .map(({ id }) => id);
 };
 
 /** The ticket that the next batch job replaces, 'new' for a new slot, or null if none is needed. */
-export const nextSubmission = (
+export const chooseNextBatchJob = (
   { tickets, nodes, isPaused }: Situation,
   { atLeast = 0, recalls = 0, leaving }: NodeDemand,
   { own, accepted, recalled }: ReconcileProgress,
@@ -245,12 +246,12 @@ export const nextSubmission = (
   if (isPaused || valid.length >= nodes) return null;
   // Batch jobs that this caller submitted count even if they have already ended, so that they are
   // not replaced again.
-  const isShort = new Set([...valid, ...accepted]).size < Math.min(nodes, atLeast);
+  const isBelowMinimum = new Set([...valid, ...accepted]).size < Math.min(nodes, atLeast);
   const isOurs = ({ number }: OpenTicket): boolean =>
     leaving === undefined || number === leaving || own.has(number);
-  const returning = (kind: RecallPolicy): OpenTicket | undefined =>
+  const findReleased = (kind: RecallPolicy): OpenTicket | undefined =>
     tickets.open.find((ticket) => ticket.isVoid && ticket.returns === kind && isOurs(ticket));
-  const idle = isShort || recalled < recalls ? returning('idle') : undefined;
+  const idle = isBelowMinimum || recalled < recalls ? findReleased('idle') : undefined;
   const mayGrow = recalled < recalls && tickets.slots < nodes;
-  return returning('due') ?? idle ?? (isShort || mayGrow ? 'new' : null);
+  return findReleased('due') ?? idle ?? (isBelowMinimum || mayGrow ? 'new' : null);
 };

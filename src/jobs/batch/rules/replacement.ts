@@ -30,19 +30,19 @@ export type AllocationMark = 'began' | 'worked' | 'idle' | 'recalled';
 export const markName = ({ slot, number }: Start, mark: AllocationMark | 'json'): string =>
   `${slot}.${number}.${mark}`;
 
-const startsWith = (names: readonly string[], mark: AllocationMark): Start[] =>
-  names.flatMap((name) => {
+const startsWithMark = (markerNames: readonly string[], mark: AllocationMark): Start[] =>
+  markerNames.flatMap((name) => {
     const [slot = '', number = '', kind] = name.split('.');
     return kind === mark ? [{ slot, number: Number(number) }] : [];
   });
 
 /** The starts that released their node as idle and have no successor. */
-export const releasedStarts = (names: readonly string[]): Start[] => {
-  const known = new Set(names);
-  const isOpen = (start: Start): boolean =>
+export const releasedStarts = (markerNames: readonly string[]): Start[] => {
+  const known = new Set(markerNames);
+  const hasNoSuccessor = (start: Start): boolean =>
     !known.has(markName(start, 'recalled')) &&
     !known.has(markName({ ...start, number: start.number + 1 }, 'began'));
-  return startsWith(names, 'idle').filter(isOpen);
+  return startsWithMark(markerNames, 'idle').filter(hasNoSuccessor);
 };
 
 export interface SlotHistory {
@@ -56,9 +56,11 @@ export interface SlotHistory {
   readonly fruitless: number;
 }
 
-export const historyOf = (names: readonly string[], slot: string): SlotHistory => {
+export const historyOf = (markerNames: readonly string[], slot: string): SlotHistory => {
   const numbers = (mark: AllocationMark): number[] =>
-    startsWith(names, mark).flatMap((start) => (start.slot === slot ? [start.number] : []));
+    startsWithMark(markerNames, mark).flatMap((start) =>
+      start.slot === slot ? [start.number] : [],
+    );
   const starts = Math.max(0, ...numbers('began'));
   const idle = numbers('idle');
   return {
@@ -79,7 +81,7 @@ const FRUITLESS_MIN = 3;
  * span `maxInterruptions` allocations, or more if it started near the end of the first. If
  * `maxInterruptions` is 0, interruptions are unlimited and this limit does not apply.
  */
-export const whyNoStart = (
+export const reasonToGiveUpSlot = (
   { interrupted, fruitless }: SlotHistory,
   {
     replacementsMax,
@@ -102,7 +104,7 @@ export const whyNoStart = (
  */
 export type AllocationOutcome = 'job-ended' | 'idle' | 'interrupted' | 'unfit';
 
-interface Outcome {
+interface MasterExit {
   readonly exitCode: number;
   readonly error: { readonly code: string; readonly message: string } | null;
   /** Null if the master never joined a view. */
@@ -123,7 +125,7 @@ const TRANSIENT_ERRORS: ReadonlySet<string> = new Set([
  * whole job was stopped, for example by `--plateau`, so the node must not be replaced.
  */
 export const classifyAllocationEnd = (
-  { exitCode, error, rank }: Outcome,
+  { exitCode, error, rank }: MasterExit,
   wasAskedToLeave: boolean,
 ): AllocationOutcome => {
   if (error === null || ['E_FAILURES', 'E_FINDING', 'E_EXPORT'].includes(error.code))

@@ -20,9 +20,11 @@ const BY_NAME: { readonly [Name in SystemName]: EnclosingJob<Name> } = {
 /** The batch systems, in the order in which detection tries them. */
 export const ENCLOSING_JOBS: readonly EnclosingJob[] = Object.values(BY_NAME);
 
-const anyOf = (words: readonly string[]): string =>
+const joinWithOr = (words: readonly string[]): string =>
   [...new Set(words)].join(', ').replace(/, (?=[^,]*$)/, ' or ');
 
 /** Lists for help text: "Slurm, Grid Engine, PBS or LSF", and "sbatch, qsub or bsub". */
-export const ANY_SYSTEM = anyOf(ENCLOSING_JOBS.map(({ name }) => name));
-export const ANY_SUBMIT_PROGRAM = anyOf(ENCLOSING_JOBS.map(({ submitProgram }) => submitProgram));
+export const ANY_SYSTEM = joinWithOr(ENCLOSING_JOBS.map(({ name }) => name));
+export const ANY_SUBMIT_PROGRAM = joinWithOr(
+  ENCLOSING_JOBS.map(({ submitProgram }) => submitProgram),
+);

@@ -16,7 +16,9 @@ export const LIMIT_VARIABLE = 'FLOCKSTEP_WALLTIME';
 
 /** These variables add debug messages to a command's output. */
 const DEBUG_VARIABLES = /^SGE_(DEBUG_LEVEL|ND)$/;
-/** These describe a running job. With -V, a batch job that is submitted from it would inherit them. */
+/**
+ * These describe a running job. With -V, a batch job that is submitted from it would inherit them.
+ */
 const JOB_VARIABLES = new RegExp(
   `^(PE|PE_HOSTFILE|CUDA_VISIBLE_DEVICES|SGE_(BINDING|HGR_.*|CKPT_.*)|${LIMIT_VARIABLE})$`,
 );
@@ -71,7 +73,7 @@ export const textIn = (xml: string, tag: string): string =>
   (elementsIn(xml, tag)[0] ?? '').replaceAll(/&(\w+);/g, (all, name) => ENTITIES[name] ?? all);
 
 /** Maps the `name` attribute of each XML element named `tag` to the element's content. */
-export const namedIn = (xml: string, tag: string): Map<string, string> =>
+export const elementsByNameIn = (xml: string, tag: string): Map<string, string> =>
   new Map(
     matchesOf(xml, tag).map(([, attributes = '', content = '']) => [
       / name="([^"]*)"/.exec(attributes)?.[1] ?? '',
@@ -158,7 +160,7 @@ type DefaultsFile = 'sge_request' | 'sge_qstat';
  * Reads the files of default options for qsub (sge_request(5)) or qstat (sge_qstat(5)), with
  * comments removed. The site's file comes first, then the user's.
  */
-export const defaultFiles = (file: DefaultsFile): { path: string; text: string }[] => {
+export const readDefaultsFiles = (file: DefaultsFile): { path: string; text: string }[] => {
   // Debian's commands use this root if the variable is not set.
   const { SGE_ROOT: root = '/var/lib/gridengine', SGE_CELL: cell = 'default' } = process.env;
   const paths = [
@@ -170,12 +172,12 @@ export const defaultFiles = (file: DefaultsFile): { path: string; text: string }
 };
 
 /** The first default option that `pattern` matches. */
-export const defaultOption = (
+export const findDefaultOption = (
   file: DefaultsFile,
   pattern: RegExp,
 ): { readonly option: string; readonly path: string } | null => {
   const whole = new RegExp(`(?<!\\S)(${pattern.source})(?!\\S)`);
-  for (const { path, text } of defaultFiles(file)) {
+  for (const { path, text } of readDefaultsFiles(file)) {
     const option = whole.exec(text)?.[0];
     if (option !== undefined) return { option, path };
   }
@@ -188,7 +190,7 @@ export const defaultOption = (
  * run in any queue.
  */
 export const requireUnfilteredQstat = (): void => {
-  const found = defaultOption('sge_qstat', /-(q|l|pe|U|qs|j)/);
+  const found = findDefaultOption('sge_qstat', /-(q|l|pe|U|qs|j)/);
   if (found !== null)
     throw batchError(
       `the default option ${found.option} in ${found.path} may hide batch jobs from qstat; ` +

@@ -18,7 +18,7 @@ import {
   parseGridEngineSize,
   listComplexes,
   elementsIn,
-  namedIn,
+  elementsByNameIn,
   qstat,
   textIn,
   type Complex,
@@ -26,7 +26,7 @@ import {
 import { defaultRequests, resourcesIn } from './grid-engine-options.ts';
 import { lookUpUserName } from '../program.ts';
 
-const USUAL_ENVIRONMENT = /^(smp|shm|shared|sharedmem|threads?|threaded|openmp|omp)$/i;
+const USUAL_PARALLEL_ENVIRONMENT = /^(smp|shm|shared|sharedmem|threads?|threaded|openmp|omp)$/i;
 const GPU = /^(n|num_?|nvidia_)?(gpus?|cuda)(_cards?)?$/i;
 const MEMORY =
   /^(m_mem_free|mem_free|ram_free|virtual_free|h_vmem|h_rss|h_data|mem|memory|t?mem(_req)?)$/;
@@ -36,13 +36,15 @@ const MEMORY =
  */
 const MEMORY_LIMIT = /^(h_vmem|h_rss|h_data|m_mem_free)$/;
 const MIB = 2 ** 20;
-/** h_vmem limits the address space of each process, and Node.js reserves over 1 GiB as it starts. */
+/**
+ * h_vmem limits the address space of each process, and Node.js reserves over 1 GiB as it starts.
+ */
 const ADDRESS_SPACE_BYTES_MIN = 2048 * MIB;
 /** Sites keep some of a host's memory for the system. */
-const HOST_SHARE_MAX = 0.9;
+const HOST_MEMORY_FRACTION_MAX = 0.9;
 
 /** A queue instance, which is Grid Engine's term for the part of a queue that is on one host. */
-interface Instance {
+interface QueueInstance {
   readonly slots: number;
   /** The values that qstat reports for the instance's resources, by resource name. */
   readonly resources: ReadonlyMap<string, string>;
@@ -51,11 +53,11 @@ interface Instance {
 /** A parallel environment, and the queue instances that offer it. */
 interface QueueChoice {
   readonly environment: string;
-  readonly instances: readonly Instance[];
+  readonly instances: readonly QueueInstance[];
 }
 
 /** An allocation request, combined with the site's configuration and the user's options. */
-interface Wanted {
+interface RequestContext {
   readonly request: AllocationRequest;
   /** The mandatory qsub options that the user gave with --batch-option. */
   readonly options: readonly NativeOption[];
@@ -86,13 +88,13 @@ const orNone = async <T>(answer: Promise<T>, stderr: RegExp, none: T): Promise<T
 export const listQconfNames = (option: '-spl' | '-sprjl'): Promise<string[]> =>
   orNone(runGridEngineCommand(['qconf', option]), /no .* defined/, []);
 
-const ruleOf = async (environment: string): Promise<string> =>
+const allocationRuleOf = async (environment: string): Promise<string> =>
   /^allocation_rule\s+(\S+)/m.exec(
     (await runGridEngineCommand(['qconf', '-sp', environment])).join('\n'),
   )?.[1] ?? '';
 
 /** Returns the value that a -l in `options` gives the resource, by its name or its short alias. */
-const typedValue = (options: readonly NativeOption[], complex: Complex): string | undefined => {
+const requestedValue = (options: readonly NativeOption[], complex: Complex): string | undefined => {
   const resources = resourcesIn(options);
   return resources.get(complex.name) ?? resources.get(complex.shortcut);
 };
@@ -105,25 +107,28 @@ const resourceOption = (name: string, value: string | number): NativeOption => [
 const isGpu = ({ name, type, per }: Complex): boolean =>
   GPU.test(name) && per !== null && /^(INT|DOUBLE|RSMAP)$/.test(type);
 const isMemory = ({ name, per }: Complex): boolean => MEMORY.test(name) && per !== null;
-const offers = ({ name }: Complex, { resources }: Instance): boolean => resources.has(name);
+const offers = ({ name }: Complex, { resources }: QueueInstance): boolean => resources.has(name);
 
 /**
  * Finds a resource that the user requested explicitly and whose name suggests that it counts GPUs.
  */
-const typedGpu = (wanted: Wanted): Complex | undefined =>
+const userGpuResource = (wanted: RequestContext): Complex | undefined =>
   wanted.site.find(
     (each) =>
       /gpu|cuda|nvidia|tesla/i.test(each.name) &&
       each.type !== 'MEMORY' &&
       !each.type.endsWith('STRING') &&
-      typedValue(wanted.options, each) !== undefined,
+      requestedValue(wanted.options, each) !== undefined,
   );
 
 /**
  * Lists the queue instances that the user may use, regardless of their state and load. If
  * `environment` is given, lists only those that offer that parallel environment.
  */
-const instancesOf = async (wanted: Wanted, environment: string | null): Promise<Instance[]> => {
+const instancesOf = async (
+  wanted: RequestContext,
+  environment: string | null,
+): Promise<QueueInstance[]> => {
   const { request, options, site, user } = wanted;
   const queues = [
     request.partition ?? [],
@@ -140,16 +145,19 @@ const instancesOf = async (wanted: Wanted, environment: string | null): Promise<
   return elementsIn(xml, 'Queue-List')
     .map((each) => ({
       slots: Number(textIn(each, 'slots_total')),
-      resources: namedIn(each, 'resource'),
+      resources: elementsByNameIn(each, 'resource'),
     }))
     .filter(({ slots }) => slots > 0);
 };
 
 /** Selects the queue instances that have enough memory and, if needed, GPUs. */
-const havingResources = (wanted: Wanted, instances: readonly Instance[]): Instance[] => {
+const havingResources = (
+  wanted: RequestContext,
+  instances: readonly QueueInstance[],
+): QueueInstance[] => {
   const { memoryBytes } = wanted.request.least;
   const gpus = wanted.site.filter(isGpu);
-  const needsGpu = wanted.gpus > 0 && typedGpu(wanted) === undefined;
+  const needsGpu = wanted.gpus > 0 && userGpuResource(wanted) === undefined;
   return instances.filter(
     (each) =>
       (parseGridEngineSize(each.resources.get('mem_total')) ?? Infinity) >= memoryBytes &&
@@ -161,7 +169,7 @@ const havingResources = (wanted: Wanted, instances: readonly Instance[]): Instan
  * Returns the suitable queue instances, without regard to parallel environments. Throws E_USAGE if
  * there are none.
  */
-const plainInstances = async (wanted: Wanted): Promise<Instance[]> => {
+const requireSuitableInstances = async (wanted: RequestContext): Promise<QueueInstance[]> => {
   const { partition, least } = wanted.request;
   const where = partition === undefined ? 'Grid Engine' : `the queue ${partition}`;
   const all = await instancesOf(wanted, null);
@@ -187,11 +195,11 @@ const plainInstances = async (wanted: Wanted): Promise<Instance[]> => {
 };
 
 /** The first parallel environment that keeps all slots on one host, and has enough of them. */
-const parallelChoice = async (wanted: Wanted): Promise<QueueChoice | null> => {
+const chooseParallelEnvironment = async (wanted: RequestContext): Promise<QueueChoice | null> => {
   const names = await listQconfNames('-spl');
-  const usual = names.filter((name) => USUAL_ENVIRONMENT.test(name));
+  const usual = names.filter((name) => USUAL_PARALLEL_ENVIRONMENT.test(name));
   for (const environment of new Set([...usual, ...names])) {
-    if ((await ruleOf(environment)) !== '$pe_slots') continue;
+    if ((await allocationRuleOf(environment)) !== '$pe_slots') continue;
     const all = havingResources(wanted, await instancesOf(wanted, environment));
     const instances = all.filter(({ slots }) => slots >= wanted.slots);
     if (instances.length > 0) return { environment, instances };
@@ -200,19 +208,22 @@ const parallelChoice = async (wanted: Wanted): Promise<QueueChoice | null> => {
 };
 
 /** The options that request a batch job's slots, and what they guarantee. */
-interface Slots extends NodeRequest {
+interface SlotRequest extends NodeRequest {
   /** The fewest slots that the batch job may be granted. */
   readonly min: number;
   /** True if the batch job is certain to get all slots of its host. */
   readonly isWhole?: boolean;
-  readonly instances: readonly Instance[];
+  readonly instances: readonly QueueInstance[];
 }
 
 /**
  * Validates a -pe option given by the user. Throws E_USAGE if it has too few slots, or may spread
  * them over several hosts.
  */
-const typedSlots = async (wanted: Wanted, [name = '', range = '']: string[]): Promise<Slots> => {
+const validateUserSlots = async (
+  wanted: RequestContext,
+  [name = '', range = '']: string[],
+): Promise<SlotRequest> => {
   const typed = `-pe ${name} ${range}`;
   const min = Number(/^[0-9]+/.exec(range)?.[0] ?? 1);
   const { cpus, least } = wanted.request;
@@ -222,7 +233,7 @@ const typedSlots = async (wanted: Wanted, [name = '', range = '']: string[]): Pr
   // A batch job stays on one host if the allocation rule is $pe_slots, or is a fixed number of
   // slots per host that equals the request. A single slot needs no check, and a name with wildcards
   // cannot be looked up.
-  const rule = /^[\w.-]+$/.test(name) && range !== '1' ? await ruleOf(name) : '$pe_slots';
+  const rule = /^[\w.-]+$/.test(name) && range !== '1' ? await allocationRuleOf(name) : '$pe_slots';
   if (rule !== '$pe_slots' && rule !== range)
     refuseOption(`${typed} may spread a batch job over several hosts (allocation_rule ${rule})`);
   return { options: [], min, instances: havingResources(wanted, await instancesOf(wanted, name)) };
@@ -234,7 +245,10 @@ const typedSlots = async (wanted: Wanted, [name = '', range = '']: string[]): Pr
  * exclusive use, it is requested too, which guarantees the whole host. Without it, a large host may
  * be partly occupied, but the batch job still gets at least as many slots as the smallest host has.
  */
-const wholeNode = (wanted: Wanted, { environment, instances }: QueueChoice): Slots => {
+const wholeNodeSlots = (
+  wanted: RequestContext,
+  { environment, instances }: QueueChoice,
+): SlotRequest => {
   const counts = instances.map(({ slots }) => slots);
   const [min, max] = [Math.min(...counts), Math.max(...counts)];
   // Use a fixed slot count if memory or GPUs are counted per slot, because their totals would vary
@@ -251,7 +265,7 @@ const wholeNode = (wanted: Wanted, { environment, instances }: QueueChoice): Slo
     (each) => each.isExclusive && instances.every((instance) => offers(each, instance)),
   );
   const options: NativeOption[] = [['-pe', environment, isFixed ? `${min}` : `${min}-${max}`]];
-  if (exclusive !== undefined && typedValue(wanted.options, exclusive) === undefined)
+  if (exclusive !== undefined && requestedValue(wanted.options, exclusive) === undefined)
     options.push(resourceOption(exclusive.name, 'true'));
   const isWhole = min === max || (exclusive !== undefined && !isFixed);
   const slots = isFixed ? plural(min, 'slot') : `all free slots on its host, but at least ${min}`;
@@ -259,28 +273,30 @@ const wholeNode = (wanted: Wanted, { environment, instances }: QueueChoice): Slo
   return { options, min, instances, isWhole, ...(isWhole ? {} : { notice }) };
 };
 
-const slotsOf = async (wanted: Wanted): Promise<Slots> => {
+const chooseSlots = async (wanted: RequestContext): Promise<SlotRequest> => {
   const { request, options, slots } = wanted;
   const typed = lastOptionValues(options, '-pe');
-  const instances = await plainInstances(typed === undefined ? wanted : { ...wanted, slots: 1 });
-  if (typed !== undefined) return typedSlots(wanted, typed);
+  const instances = await requireSuitableInstances(
+    typed === undefined ? wanted : { ...wanted, slots: 1 },
+  );
+  if (typed !== undefined) return validateUserSlots(wanted, typed);
   const isWholeNode = (request.cpus ?? request.gpus) === undefined;
   const single = { options: [], min: 1, instances };
   if (slots === 1 && (!isWholeNode || instances.every((each) => each.slots === 1))) return single;
-  const choice = await parallelChoice(wanted);
-  if (choice !== null && isWholeNode) return wholeNode(wanted, choice);
+  const choice = await chooseParallelEnvironment(wanted);
+  if (choice !== null && isWholeNode) return wholeNodeSlots(wanted, choice);
   if (choice !== null)
     return { ...choice, options: [['-pe', choice.environment, `${slots}`]], min: slots };
-  const lack =
+  const missingEnvironmentText =
     'no parallel environment keeps the slots of a job on one host (allocation_rule $pe_slots)';
   if (slots > 1)
     refuseUsage(
-      `a batch job needs ${slots} CPUs, but ${lack}; ` +
+      `a batch job needs ${slots} CPUs, but ${missingEnvironmentText}; ` +
         `specify a parallel environment, as in --batch-option="-pe NAME ${slots}"`,
     );
   return {
     ...single,
-    notice: `each batch job requests one slot instead of a whole node, because ${lack}`,
+    notice: `each batch job requests one slot instead of a whole node, because ${missingEnvironmentText}`,
   };
 };
 
@@ -288,75 +304,81 @@ const slotsOf = async (wanted: Wanted): Promise<Slots> => {
  * Returns the option that requests the GPUs. If the user has already requested a GPU resource, only
  * checks that the amount is sufficient. Throws E_USAGE if the request cannot be met.
  */
-const gpuOptions = (wanted: Wanted, { min, instances }: Slots): NativeOption[] => {
+const gpuOptions = (wanted: RequestContext, { min, instances }: SlotRequest): NativeOption[] => {
   const { gpus, site } = wanted;
   if (gpus === 0) return [];
-  const typed = typedGpu(wanted);
+  const typed = userGpuResource(wanted);
   const gpu =
     typed ?? site.find((each) => isGpu(each) && instances.some((one) => offers(each, one)));
   if (gpu === undefined)
     return refuseUsage('no host in the selected parallel environment has GPUs');
-  const shares = gpu.per === 'slot' ? min : 1;
+  const multiplier = gpu.per === 'slot' ? min : 1;
   if (typed !== undefined) {
-    const value = typedValue(wanted.options, typed);
-    if (Number(value) * shares < gpus - 0.01)
+    const value = requestedValue(wanted.options, typed);
+    if (Number(value) * multiplier < gpus - 0.01)
       refuseOption(
         `-l ${gpu.name}=${value} requests fewer than the required ${plural(gpus, 'GPU')}`,
       );
     return [];
   }
-  if (gpus % shares !== 0 && gpu.type === 'RSMAP')
+  if (gpus % multiplier !== 0 && gpu.type === 'RSMAP')
     refuseUsage(
       `this site allocates the resource "${gpu.name}" per slot, and ${plural(gpus, 'GPU')} ` +
         `cannot be split evenly over ${min} slots; pass --cpus ${gpus}`,
     );
   // Round the per-slot amount down, so that the total over all slots never exceeds the GPUs that
   // the host has.
-  return [resourceOption(gpu.name, Math.floor((1e6 * gpus) / shares) / 1e6)];
+  return [resourceOption(gpu.name, Math.floor((1e6 * gpus) / multiplier) / 1e6)];
 };
 
 /**
  * The memory needed to keep all slots busy, capped at what the smallest host can provide, but never
  * less than the largest item needs.
  */
-const memoryToAsk = ({ request }: Wanted, { min, instances }: Slots): number => {
+const memoryBytesToRequest = (
+  { request }: RequestContext,
+  { min, instances }: SlotRequest,
+): number => {
   const { least, cpus = request.gpus, wantedMemoryBytes = least.memoryBytes } = request;
-  const atOnce = cpus === undefined ? Math.floor(min / Math.max(1, least.cpus)) : 0;
+  const concurrentItems = cpus === undefined ? Math.floor(min / Math.max(1, least.cpus)) : 0;
   const totals = instances.map(
     ({ resources }) => parseGridEngineSize(resources.get('mem_total')) ?? Infinity,
   );
-  const wanted = Math.max(wantedMemoryBytes, atOnce * least.memoryBytes);
-  return Math.max(least.memoryBytes, Math.min(wanted, HOST_SHARE_MAX * Math.min(...totals)));
+  const wanted = Math.max(wantedMemoryBytes, concurrentItems * least.memoryBytes);
+  return Math.max(
+    least.memoryBytes,
+    Math.min(wanted, HOST_MEMORY_FRACTION_MAX * Math.min(...totals)),
+  );
 };
 
 /**
  * Raises each consumable memory resource to the amount needed. If the site has none, requests a
  * host with enough total memory instead.
  */
-const memoryOptions = (wanted: Wanted, slots: Slots): NativeOption[] => {
+const memoryOptions = (wanted: RequestContext, slots: SlotRequest): NativeOption[] => {
   const { memoryBytes } = wanted.request.least;
   const option = (name: string, bytes: number): NativeOption =>
     resourceOption(name, `${Math.ceil(bytes / MIB)}M`);
   const counted = wanted.site.filter(
     (each) =>
-      (MEMORY.test(each.name) && typedValue(wanted.options, each) !== undefined) ||
+      (MEMORY.test(each.name) && requestedValue(wanted.options, each) !== undefined) ||
       (isMemory(each) && slots.instances.some((one) => offers(each, one))),
   );
   if (counted.length === 0) return memoryBytes === 0 ? [] : [option('mem_total', memoryBytes)];
   return counted.flatMap((each) => {
-    const shares = each.per === 'job' ? 1 : slots.min;
-    const typed = typedValue(wanted.options, each);
-    const given = (parseGridEngineSize(typed ?? each.fallback) ?? Infinity) * shares;
+    const multiplier = each.per === 'job' ? 1 : slots.min;
+    const typed = requestedValue(wanted.options, each);
+    const given = (parseGridEngineSize(typed ?? each.fallback) ?? Infinity) * multiplier;
     // h_vmem must also leave room for Node.js itself, unless it is 0 and the items specify no
     // memory, in which case it is left alone.
-    const isLimit = each.name === 'h_vmem' && (given > 0 || memoryBytes > 0);
-    const forNode = isLimit ? ADDRESS_SPACE_BYTES_MIN : 0;
-    const bytes = Math.max(forNode, memoryToAsk(wanted, slots));
-    if (typed === undefined) return given < bytes ? [option(each.name, bytes / shares)] : [];
+    const limitsAddressSpace = each.name === 'h_vmem' && (given > 0 || memoryBytes > 0);
+    const nodeJsBytes = limitsAddressSpace ? ADDRESS_SPACE_BYTES_MIN : 0;
+    const bytes = Math.max(nodeJsBytes, memoryBytesToRequest(wanted, slots));
+    if (typed === undefined) return given < bytes ? [option(each.name, bytes / multiplier)] : [];
     const tooSmall = `-l ${each.name}=${typed} is too small`;
     if (given < memoryBytes) refuseOption(`${tooSmall}: an item needs ${sizeText(memoryBytes)}`);
-    if (given < forNode)
-      refuseOption(`${tooSmall}: Node.js needs ${sizeText(forNode)} of address space`);
+    if (given < nodeJsBytes)
+      refuseOption(`${tooSmall}: Node.js needs ${sizeText(nodeJsBytes)} of address space`);
     return [];
   });
 };
@@ -367,25 +389,25 @@ const memoryOptions = (wanted: Wanted, slots: Slots): NativeOption[] => {
  * none if the user has specified the memory.
  */
 const wholeMemoryOptions = (
-  wanted: Wanted,
-  { isWhole, instances }: Slots,
+  wanted: RequestContext,
+  { isWhole, instances }: SlotRequest,
   asked: readonly NativeOption[],
 ): NativeOption[] => {
   const options = [...wanted.defaults, ...wanted.options];
-  const isTyped = wanted.site.some(
-    (each) => MEMORY.test(each.name) && typedValue(options, each) !== undefined,
+  const isMemorySetByUser = wanted.site.some(
+    (each) => MEMORY.test(each.name) && requestedValue(options, each) !== undefined,
   );
   // A host that is down reports no memory.
   const known = instances.filter(({ resources }) => resources.has('mem_total'));
-  if (isWhole !== true || isTyped || known.length === 0) return [];
+  if (isWhole !== true || isMemorySetByUser || known.length === 0) return [];
   return wanted.site.flatMap(({ name, per, fallback }): NativeOption[] => {
     if (!MEMORY_LIMIT.test(name) || per === null) return [];
     const given = parseGridEngineSize(resourcesIn(asked).get(name) ?? fallback) ?? Infinity;
-    const shares = known.map(
+    const capacitiesBytes = known.map(
       ({ resources, slots }) =>
         (parseGridEngineSize(resources.get('mem_total')) ?? 0) / (per === 'slot' ? slots : 1),
     );
-    const mebibytes = Math.floor((HOST_SHARE_MAX * Math.min(...shares)) / MIB);
+    const mebibytes = Math.floor((HOST_MEMORY_FRACTION_MAX * Math.min(...capacitiesBytes)) / MIB);
     return given > 0 && given < mebibytes * MIB ? [resourceOption(name, `${mebibytes}M`)] : [];
   });
 };
@@ -402,7 +424,7 @@ export const nodeRequest = async (
   const defaults = defaultRequests(options);
   const withDefault = (each: Complex): Complex => ({
     ...each,
-    fallback: typedValue([...defaults.site, ...defaults.user], each) ?? each.fallback,
+    fallback: requestedValue([...defaults.site, ...defaults.user], each) ?? each.fallback,
   });
   const wanted = {
     request,
@@ -413,7 +435,7 @@ export const nodeRequest = async (
     slots: cpus ?? Math.max(1, gpus ?? 0, least.cpus),
     gpus: gpus ?? least.gpus,
   };
-  const slots = await slotsOf(wanted);
+  const slots = await chooseSlots(wanted);
   // Request a reservation. Otherwise smaller jobs could take each slot as it becomes free, and
   // starve this one.
   const reservation: NativeOption[] = slots.min > 1 ? [['-R', 'y']] : [];

@@ -9,7 +9,7 @@ import {
   type NativeOption,
   parseNativeOptions,
 } from '../native-options.ts';
-import { defaultFiles, defaultOption } from './grid-engine-commands.ts';
+import { readDefaultsFiles, findDefaultOption } from './grid-engine-commands.ts';
 
 const WITHOUT_VALUE = /^-(clear|cwd|h|hard|help|notify|soft|terse|V|verify)$/;
 /** Options that take several values. All except -binding exist only in Altair Grid Engine. */
@@ -31,13 +31,15 @@ const UNSUPPORTED_DEFAULT = /-(t|verify|sync\s+[yYtT1]\w*)/;
  * the script.
  */
 const checkValues = ([name, ...values]: NativeOption): void => {
-  const wanted = WITHOUT_VALUE.test(name) ? 0 : name === '-pe' ? 2 : 1;
-  if (values.length < wanted)
+  const expectedCount = WITHOUT_VALUE.test(name) ? 0 : name === '-pe' ? 2 : 1;
+  if (values.length < expectedCount)
     refuseOption(
       name === '-pe' ? '-pe needs a name and a number of slots' : `${name} needs a value`,
     );
-  if (values.length > wanted && !WITH_SEVERAL_VALUES.test(name))
-    refuseOption(`${JSON.stringify(values[wanted])} is neither an option nor an option's value`);
+  if (values.length > expectedCount && !WITH_SEVERAL_VALUES.test(name))
+    refuseOption(
+      `${JSON.stringify(values[expectedCount])} is neither an option nor an option's value`,
+    );
 };
 
 /** Parses and validates the user's qsub options. Throws E_USAGE. */
@@ -51,7 +53,7 @@ export const parseGridEngineOptions = (texts: readonly string[]): NativeOption[]
           'as one batch job per node, and does not wait for it',
       );
   }
-  const unsupported = defaultOption('sge_request', UNSUPPORTED_DEFAULT);
+  const unsupported = findDefaultOption('sge_request', UNSUPPORTED_DEFAULT);
   if (unsupported !== null && lastOptionValues(options, '-clear') === undefined)
     refuseOption(
       `${unsupported.option} in ${unsupported.path} cannot be used with submit; ` +
@@ -74,13 +76,14 @@ export const hardOptions = (options: readonly NativeOption[]): NativeOption[] =>
 
 /**
  * Returns the hard requests that qsub takes from the site's and the user's sge_request(5) files.
- * Later requests take precedence. `typed` holds the user's command-line options. A -clear among
- * them discards all defaults, and a -clear in the user's files discards the site's.
+ * Later requests take precedence. `userOptions` holds the user's command-line options. A -clear
+ * among them discards all defaults, and a -clear in the user's files discards the site's.
  */
 export const defaultRequests = (
-  typed: readonly NativeOption[],
+  userOptions: readonly NativeOption[],
 ): { site: NativeOption[]; user: NativeOption[] } => {
-  const files = lastOptionValues(typed, '-clear') === undefined ? defaultFiles('sge_request') : [];
+  const files =
+    lastOptionValues(userOptions, '-clear') === undefined ? readDefaultsFiles('sge_request') : [];
   const [site = [], ...ofUser] = files.map(({ text }) =>
     hardOptions(groupOptions(['-hard', ...(text.match(/[^\s"']+/g) ?? [])])),
   );

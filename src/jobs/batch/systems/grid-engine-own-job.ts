@@ -13,7 +13,7 @@ import {
   elementsIn,
   jobIdIn,
   LIMIT_VARIABLE,
-  namedIn,
+  elementsByNameIn,
   parseGridEngineTime,
   textIn,
 } from './grid-engine-commands.ts';
@@ -30,7 +30,7 @@ export const jobSetting = (environment: Environment, name: string): string | und
  * Whether sge_shepherd's trace file matches `line`. The shepherd logs each signal there before
  * sending it.
  */
-const isTraced = (environment: Environment, line: RegExp): boolean =>
+const traceFileMatches = (environment: Environment, line: RegExp): boolean =>
   line.test(textOrEmpty(spoolPath(environment, 'trace')));
 
 /**
@@ -39,14 +39,14 @@ const isTraced = (environment: Environment, line: RegExp): boolean =>
  * match.
  */
 const isPastSoftLimit = (environment: Environment): boolean =>
-  jobIdIn(environment) !== undefined && isTraced(environment, /kill\(-\d+, USR1\)$/m);
+  jobIdIn(environment) !== undefined && traceFileMatches(environment, /kill\(-\d+, USR1\)$/m);
 
 /**
  * Whether Grid Engine has warned that it is about to send KILL. It does so at the hard time limit
  * (h_rt), on qdel and on `qmod -rj`.
  */
 export const isKillAnnounced = (environment: Environment): boolean =>
-  isTraced(environment, /notification for delayed .* signal KILL$/m);
+  traceFileMatches(environment, /notification for delayed .* signal KILL$/m);
 
 /**
  * The time since the job's config file was written, or 0 if unknown. Time limits start at that
@@ -61,10 +61,9 @@ const sinceJobStartMs = (environment: Environment): number => {
 const limitsIn = (xml: string, id: string): (string | undefined)[] => {
   const job = elementsIn(xml, 'job_list').find((each) => textIn(each, 'JB_job_number') === id);
   if (job === undefined) return [];
-  return [namedIn(job, 'hard_request'), namedIn(xml, 'resource')].flatMap((limits) => [
-    limits.get('h_rt'),
-    limits.get('s_rt'),
-  ]);
+  return [elementsByNameIn(job, 'hard_request'), elementsByNameIn(xml, 'resource')].flatMap(
+    (limits) => [limits.get('h_rt'), limits.get('s_rt')],
+  );
 };
 
 /**
@@ -78,11 +77,11 @@ const limitSeconds = (environment: Environment): number | null => {
   if (id === undefined || queue === undefined || spool === undefined) return null;
   const host = jobSetting(environment, 'host') ?? environment['HOSTNAME'] ?? '*';
   const words = ['-xml', '-r', '-F', 'h_rt,s_rt', '-q', `${queue}@${host}`, '-s', 'rs', '-u', '*'];
-  const answered = limitsIn(
+  const qstatLimits = limitsIn(
     runProgramSync(['qstat', ...words], gridEngineEnvironment(environment)).join('\n'),
     id,
   );
-  const texts = answered.length > 0 ? answered : [environment[LIMIT_VARIABLE]];
+  const texts = qstatLimits.length > 0 ? qstatLimits : [environment[LIMIT_VARIABLE]];
   const limits = texts
     .map(parseGridEngineTime)
     .filter((each): each is number => each !== null && each > 0);

@@ -1,12 +1,17 @@
 /** Reads Grid Engine's queue, and detects batch jobs that can never start. */
 import { onFailure } from '../../../base/errors/expected-failures.ts';
-import { SUSPENDED, type BatchJob, type BatchJobs, type QueueWait } from '../batch-system.ts';
+import {
+  SUSPENDED,
+  type BatchJob,
+  type BatchJobSelector,
+  type QueueWait,
+} from '../batch-system.ts';
 import {
   runGridEngineCommand,
   listComplexes,
   elementsIn,
   stdoutLinesOf,
-  namedIn,
+  elementsByNameIn,
   qstat,
   requireUnfilteredQstat,
   textIn,
@@ -31,7 +36,7 @@ export interface QstatEntry {
 /** Lists the user's batch jobs. -u and -s are passed explicitly to override any default options. */
 export const listGridEngineJobs = async ({
   user,
-}: Pick<BatchJobs, 'user'>): Promise<QstatEntry[]> => {
+}: Pick<BatchJobSelector, 'user'>): Promise<QstatEntry[]> => {
   requireUnfilteredQstat();
   const list = await qstat(['-r', '-s', 'prs', '-u', await lookUpUserName(user)]);
   const jobs = elementsIn(list, 'job_list').map((xml) => ({
@@ -51,7 +56,7 @@ export const gridEngineStateOf = ({ letters }: QstatEntry): BatchJob['state'] =>
 /**
  * Explains why a job is in the error state Eqw, in which it stays until someone clears the error.
  */
-const inError = async (id: string): Promise<QueueWait> => {
+const describeErrorState = async (id: string): Promise<QueueWait> => {
   const lines = await runGridEngineCommand(['qstat', '-j', id]).catch(onFailure([]));
   const [, cause] =
     /^error reason\s+\d+:\s+(?:[\d/-]+ [\d:.]+ \[[\d:]+\]: )?(?:error: )?(.*)$/m.exec(
@@ -68,7 +73,8 @@ const inError = async (id: string): Promise<QueueWait> => {
  * The non-consumable resources that `qalter -w v` can evaluate, because they do not depend on a
  * host's current load.
  */
-const STATIC = /^([hs]_\w+|arch|hostname|qname|num_proc|\w+_total|m_(core|socket|thread))$/;
+const STATIC_RESOURCE =
+  /^([hs]_\w+|arch|hostname|qname|num_proc|\w+_total|m_(core|socket|thread))$/;
 
 /**
  * Checks whether a waiting job can ever start. `qalter -w v` simulates scheduling on an empty
@@ -77,15 +83,15 @@ const STATIC = /^([hs]_\w+|arch|hostname|qname|num_proc|\w+_total|m_(core|socket
  * never reported as stuck.
  */
 const verifySchedulable = async ({ id, xml }: QstatEntry): Promise<QueueWait> => {
-  const unknown = { reason: 'waiting for the scheduler', isStuck: false };
+  const ordinaryWait = { reason: 'waiting for the scheduler', isStuck: false };
   const lines = await runGridEngineCommand(['qalter', '-w', 'v', id]).catch(stdoutLinesOf);
-  if (!lines.some((line) => line.includes('no suitable queues'))) return unknown;
-  const site = await listComplexes().catch(onFailure([]));
-  const isKnown = (name: string): boolean =>
-    STATIC.test(name) ||
+  if (!lines.some((line) => line.includes('no suitable queues'))) return ordinaryWait;
+  const siteResources = await listComplexes().catch(onFailure([]));
+  const canBeSimulated = (name: string): boolean =>
+    STATIC_RESOURCE.test(name) ||
     (!/^(mem|virtual|swap)_free$/.test(name) &&
-      site.some((each) => each.name === name && each.per !== null));
-  if (![...namedIn(xml, 'hard_request').keys()].every(isKnown)) return unknown;
+      siteResources.some((each) => each.name === name && each.per !== null));
+  if (![...elementsByNameIn(xml, 'hard_request').keys()].every(canBeSimulated)) return ordinaryWait;
   const cause = lines
     .map((line) => /^Job \d+ (?:\(.*?\) )?(.*)$/.exec(line)?.[1])
     .findLast(Boolean);
@@ -102,7 +108,7 @@ const verifySchedulable = async ({ id, xml }: QstatEntry): Promise<QueueWait> =>
  * Whether the batch job fits no queue, for any reason. Grid Engine does not report which resource
  * blocks a parallel job.
  */
-export const fitsNoQueue = async (jobs: BatchJobs, id: string): Promise<boolean> => {
+export const fitsNoQueue = async (jobs: BatchJobSelector, id: string): Promise<boolean> => {
   const job = (await listGridEngineJobs(jobs)).find((each) => each.id === id);
   return (
     job !== undefined &&
@@ -115,7 +121,7 @@ export const fitsNoQueue = async (jobs: BatchJobs, id: string): Promise<boolean>
  * Describes a held job. If it is held only until another job ends, it is released automatically, so
  * the user gets no advice.
  */
-const held = ({ xml }: QstatEntry): QueueWait => ({
+const describeHeldJob = ({ xml }: QstatEntry): QueueWait => ({
   reason: 'held',
   isStuck: false,
   ...(xml.includes('<predecessor_jobs')
@@ -124,20 +130,21 @@ const held = ({ xml }: QstatEntry): QueueWait => ({
 });
 
 /** A cache key for a job's resource request, so that identical requests are verified only once. */
-const requestOf = ({ xml }: QstatEntry): string =>
-  JSON.stringify(['hard_request', 'requested_pe'].map((tag) => [...namedIn(xml, tag)])) +
+const requestKeyOf = ({ xml }: QstatEntry): string =>
+  JSON.stringify(['hard_request', 'requested_pe'].map((tag) => [...elementsByNameIn(xml, tag)])) +
   elementsIn(xml, 'hard_req_queue').join();
 
-export const readGridEngineQueue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
+export const readGridEngineQueue = async (jobs: BatchJobSelector): Promise<BatchJob[]> => {
   const waits = new Map<string, QueueWait>();
   const whyWaiting = async (job: QstatEntry): Promise<QueueWait> => {
     const isSuspended = gridEngineStateOf(job) === 'running' && /[sST]/.test(job.letters);
     if (gridEngineStateOf(job) !== 'waiting')
       return { reason: isSuspended ? SUSPENDED : '', isStuck: false };
     const isInError = job.letters.includes('E');
-    if (!isInError && job.letters.includes('h')) return held(job);
-    const key = isInError ? 'error' : requestOf(job);
-    const wait = waits.get(key) ?? (await (isInError ? inError(job.id) : verifySchedulable(job)));
+    if (!isInError && job.letters.includes('h')) return describeHeldJob(job);
+    const key = isInError ? 'error' : requestKeyOf(job);
+    const wait =
+      waits.get(key) ?? (await (isInError ? describeErrorState(job.id) : verifySchedulable(job)));
     waits.set(key, wait);
     return wait;
   };

@@ -10,9 +10,14 @@ import { dirname } from 'node:path';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
 import { messageOf, type FlockstepError } from '../../../base/errors/errors.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
-import type { BatchJobs, BatchSystem, Requeue, BatchSubmitOptions } from '../batch-system.ts';
+import type {
+  BatchJobSelector,
+  BatchSystem,
+  Requeue,
+  BatchSubmitOptions,
+} from '../batch-system.ts';
 import { batchError, REQUEST_TIMEOUT_MS, runSubmit } from '../program.ts';
-import { locateHere } from '../../../host/process/locate-program.ts';
+import { locateInOwnPath } from '../../../host/process/locate-program.ts';
 import {
   runGridEngineCommand,
   jobIdIn,
@@ -49,7 +54,7 @@ const REQUEUE_STATUS = 99;
  * script opens its own log, because if Grid Engine fails to open a log, the job stays in the queue
  * forever in the error state Eqw.
  */
-const FIXED: readonly NativeOption[] = [
+const DEFAULT_OPTIONS: readonly NativeOption[] = [
   ['-S', '/bin/bash'],
   ['-C', ''],
   ['-b', 'n'],
@@ -78,12 +83,13 @@ const accountOptions = async (account: string | undefined): Promise<NativeOption
  * (`hard`) already set h_rt. Also passes the shortest limit to the batch job in LIMIT_VARIABLE.
  */
 const timeOptions = (timeMs: number | undefined, hard: readonly NativeOption[]): NativeOption[] => {
-  const typed = resourcesIn(hard);
-  const seconds = timeMs === undefined || typed.has('h_rt') ? null : Math.ceil(timeMs / 1000);
+  const userRequests = resourcesIn(hard);
+  const seconds =
+    timeMs === undefined || userRequests.has('h_rt') ? null : Math.ceil(timeMs / 1000);
   const limits = [
     seconds,
-    parseGridEngineTime(typed.get('h_rt')),
-    parseGridEngineTime(typed.get('s_rt')),
+    parseGridEngineTime(userRequests.get('h_rt')),
+    parseGridEngineTime(userRequests.get('s_rt')),
   ];
   const limit = Math.min(...limits.map((each) => each ?? Infinity));
   const options: NativeOption[] = seconds === null ? [] : [['-l', `h_rt=${seconds}`]];
@@ -91,36 +97,36 @@ const timeOptions = (timeMs: number | undefined, hard: readonly NativeOption[]):
 };
 
 const plan: BatchSystem['plan'] = async (request) => {
-  const typed = parseGridEngineOptions(request.more);
-  const hard = hardOptions(typed);
+  const userOptions = parseGridEngineOptions(request.more);
+  const hard = hardOptions(userOptions);
   requireUnfilteredQstat();
   const node = await nodeRequest(request, hard);
-  const has = (name: string): boolean => lastOptionValues(typed, name) !== undefined;
+  const has = (name: string): boolean => lastOptionValues(userOptions, name) !== undefined;
   const directory = workingDirectory();
   // Grid Engine expands variables in -wd, so use / if the path has special characters. The script
   // changes directory anyway.
-  const start: NativeOption = ['-wd', /^[\w/.+@=-]+$/.test(directory) ? directory : '/'];
-  const own: NativeOption[] = [
-    ...FIXED,
-    ...(has('-cwd') ? [] : [start]),
+  const directoryOption: NativeOption = ['-wd', /^[\w/.+@=-]+$/.test(directory) ? directory : '/'];
+  const ownOptions: NativeOption[] = [
+    ...DEFAULT_OPTIONS,
+    ...(has('-cwd') ? [] : [directoryOption]),
     ...(await accountOptions(request.account)),
   ].filter(([name]) => !has(name));
-  const optionsWith = (ofNode: readonly NativeOption[]): string[] =>
+  const optionsWith = (nodeOptions: readonly NativeOption[]): string[] =>
     [
       ...(has('-clear') ? [['-clear']] : []),
       // Make the following requests mandatory. A defaults file may end with -soft in effect, which
       // would turn them into mere preferences.
       ['-hard'],
-      ...own,
+      ...ownOptions,
       ...(request.partition === undefined ? [] : [['-q', request.partition]]),
       ...timeOptions(request.timeMs, hard),
-      ...ofNode,
-      ...typed.filter(([name]) => !/^-(N|clear|terse)$/.test(name)),
+      ...nodeOptions,
+      ...userOptions.filter(([name]) => !/^-(N|clear|terse)$/.test(name)),
     ].flat();
   return {
     options: optionsWith(node.options),
     ...(node.fallback && { fallbacks: [optionsWith(node.fallback)] }),
-    name: lastOptionValues(typed, '-N')?.[0] ?? null,
+    name: lastOptionValues(userOptions, '-N')?.[0] ?? null,
     scriptOpensLog: !has('-o'),
     notice: node.notice,
   };
@@ -137,15 +143,15 @@ const roomOf: BatchSystem['roomOf'] = (options) => {
 };
 
 /** Options that delay the first start. They are omitted for replacement batch jobs. */
-const FIRST_START = /^-(a|h|hold_jid)$/;
+const FIRST_START_OPTION = /^-(a|h|hold_jid)$/;
 
 const submitCommand = (
-  { name, options }: BatchJobs,
+  { name, options }: BatchJobSelector,
   script: string,
   { ticket, isReplacement = false, after = [] }: BatchSubmitOptions,
 ): string[] => {
   const applicable = groupOptions(options).filter(
-    ([each]) => !(isReplacement && FIRST_START.test(each)),
+    ([each]) => !(isReplacement && FIRST_START_OPTION.test(each)),
   );
   const awaited = [
     ...applicable.flatMap(([each, list = '']) => (each === '-hold_jid' ? [list] : [])),
@@ -185,7 +191,7 @@ const refusalKind: BatchSystem['refusalKind'] = (message) => {
 };
 
 /** The messages with which qdel reports that a job is already gone or is being deleted. */
-const IS_CANCELLED = /does not exist|has deleted job|for deletion|already in deletion/;
+const CANCELLED_MESSAGE = /does not exist|has deleted job|for deletion|already in deletion/;
 
 const cancel: BatchSystem['cancel'] = async (_jobs, ids) => {
   if (ids.length === 0) return;
@@ -193,7 +199,7 @@ const cancel: BatchSystem['cancel'] = async (_jobs, ids) => {
     (error: FlockstepError) => {
       const lines = stdoutLinesOf(error).filter((line) => line.trim() !== '');
       if (lines.length === 0) throw error;
-      const failures = lines.filter((line) => !IS_CANCELLED.test(line));
+      const failures = lines.filter((line) => !CANCELLED_MESSAGE.test(line));
       if (failures.length > 0) throw batchError(`qdel: ${failures.join('; ')}`);
     },
   );
@@ -201,14 +207,14 @@ const cancel: BatchSystem['cancel'] = async (_jobs, ids) => {
 
 const ownId = (): string | undefined => jobIdIn(process.env);
 
-const ownEntry = async (jobs: BatchJobs): Promise<QstatEntry | undefined> =>
+const ownEntry = async (jobs: BatchJobSelector): Promise<QstatEntry | undefined> =>
   (await listGridEngineJobs(jobs)).find(({ id }) => id === ownId());
 
 /**
  * Whether the user has cancelled this batch job with qdel. The hard time limit (h_rt) sends the
  * same signals, but only qdel gives the job the state `d` in qstat.
  */
-const isCancelled = async (jobs: BatchJobs): Promise<boolean> => {
+const isCancelled = async (jobs: BatchJobSelector): Promise<boolean> => {
   try {
     return (await ownEntry(jobs))?.letters.includes('d') === true;
   } catch (error) {
@@ -231,7 +237,7 @@ const isRequeueForbidden = async (): Promise<boolean> => {
  * Resolves to the exit status that makes Grid Engine requeue this batch job, to 'requeued' if it is
  * already back in the queue, or to 'forbidden' if a new batch job must be submitted instead.
  */
-const requeue = async (jobs: BatchJobs): Promise<Requeue> => {
+const requeue = async (jobs: BatchJobSelector): Promise<Requeue> => {
   if (!isKillAnnounced(process.env))
     return (await isRequeueForbidden()) ? 'forbidden' : REQUEUE_STATUS;
   // Grid Engine is already killing the job, so exiting with REQUEUE_STATUS would have no effect.
@@ -260,7 +266,7 @@ const requeueLine = (max: number): string =>
  */
 const isInstalled = (): boolean => {
   const [qsub, qconf, pbsnodes] = ['qsub', 'qconf', 'pbsnodes'].map((name) => {
-    const path = locateHere(name).file;
+    const path = locateInOwnPath(name).file;
     return path === null ? null : dirname(path);
   });
   return qsub !== null && qconf !== null && (qsub === qconf || qsub !== pbsnodes);

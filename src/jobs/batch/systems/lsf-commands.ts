@@ -7,14 +7,14 @@ import { runProgram } from '../program.ts';
  * Variables to remove, because they change the commands' output, or make bsub block or queue
  * nothing.
  */
-const CHANGES_ANSWERS = /^(BSUB_(QUIET2?|STDERR|BLOCK|CHK_RESREQ)|LSB_B[A-Z]+_FORMAT)$/;
+const INTERFERING_VARIABLES = /^(BSUB_(QUIET2?|STDERR|BLOCK|CHK_RESREQ)|LSB_B[A-Z]+_FORMAT)$/;
 
 /**
  * Returns the environment for LSF commands. It sets LSB_NTRIES=1, because they would otherwise keep
  * retrying while the server is down, as would bsub when a job limit is reached.
  */
 export const lsfEnvironment = (environment: Environment): NodeJS.ProcessEnv => ({
-  ...withoutVariables(environment, CHANGES_ANSWERS),
+  ...withoutVariables(environment, INTERFERING_VARIABLES),
   LSB_NTRIES: '1',
 });
 

@@ -23,7 +23,7 @@ interface Queue {
  */
 const OUT_OF_USE = /^(closed_Adm|closed_LIM|unavail|unreach)$/;
 
-const answerTo = (command: string[]): Promise<string[]> =>
+const outputOrEmpty = (command: string[]): Promise<string[]> =>
   runLsfCommand(command).catch(onFailure([]));
 
 const wordsOf = (text: string | undefined): string[] => text?.match(/\S+/g) ?? [];
@@ -61,24 +61,24 @@ const queueIn = (text: string): Queue => {
 
 const defaultQueues = async (): Promise<string | undefined> =>
   process.env['LSB_DEFAULTQUEUE'] ||
-  /^Default Queues:(.*)/m.exec((await answerTo(['bparams'])).join('\n'))?.[1];
+  /^Default Queues:(.*)/m.exec((await outputOrEmpty(['bparams'])).join('\n'))?.[1];
 
 /**
  * Describes the first queue in the list, because LSF uses the first that accepts the job. Null if
  * the query fails.
  */
-const firstQueue = async (named: string | undefined): Promise<Queue | null> => {
-  const [name] = wordsOf(named ?? (await defaultQueues()));
-  const lines = name === undefined ? [] : await answerTo(['bqueues', '-l', name]);
+const firstQueue = async (queueList: string | undefined): Promise<Queue | null> => {
+  const [name] = wordsOf(queueList ?? (await defaultQueues()));
+  const lines = name === undefined ? [] : await outputOrEmpty(['bqueues', '-l', name]);
   return lines.length === 0 ? null : queueIn(lines.join('\n'));
 };
 
 /** The slots that one user can have on each host. Hosts without a limit are left out. */
-const slotsOf = async (hosts: readonly string[]): Promise<number[]> => {
+const slotsPerHost = async (hosts: readonly string[]): Promise<number[]> => {
   // Try -X first, because without it LSF may condense a host group into one row. volclava, an LSF
   // descendant, lacks that option.
   const expanded = await runLsfCommand(['bhosts', '-w', '-X', ...hosts]).catch(onFailure(null));
-  const lines = expanded ?? (await answerTo(['bhosts', '-w', ...hosts]));
+  const lines = expanded ?? (await outputOrEmpty(['bhosts', '-w', ...hosts]));
   const at = lines.findIndex((line) => line.startsWith('HOST_NAME'));
   return lines
     .slice(at + 1)
@@ -88,25 +88,25 @@ const slotsOf = async (hosts: readonly string[]): Promise<number[]> => {
 };
 
 /**
- * Builds the request for a whole node with at least `least` slots. `options` may select the queue
- * (-q) and the hosts (-m).
+ * Builds the request for a whole node with at least `slotsMin` slots. `options` may select the
+ * queue (-q) and the hosts (-m).
  */
-export const wholeNode = async (
+export const wholeNodeRequest = async (
   options: readonly NativeOption[],
-  least: number,
+  slotsMin: number,
 ): Promise<NodeRequest> => {
   const queue = await firstQueue(lastOptionValues(options, '-q')?.[0]);
   const chosen = hostsIn(lastOptionValues(options, '-m')?.[0]);
-  const slots = (await slotsOf(chosen.length > 0 ? chosen : (queue?.hosts ?? [])))
+  const slots = (await slotsPerHost(chosen.length > 0 ? chosen : (queue?.hosts ?? [])))
     .map((count) => Math.min(count, queue?.slotsMax ?? Infinity))
-    .filter((count) => count >= least)
+    .filter((count) => count >= slotsMin)
     .toSorted((a, b) => a - b);
   const exclusive: NativeOption[] = queue?.allowsExclusive === true ? [['-x']] : [];
   if (slots.length === 0)
     return {
-      options: [['-n', `${least}`]],
+      options: [['-n', `${slotsMin}`]],
       notice:
-        `warning: LSF reports no host with at least ${plural(least, 'slot')}, so each batch job ` +
+        `warning: LSF reports no host with at least ${plural(slotsMin, 'slot')}, so each batch job ` +
         'requests that number of slots instead of a whole node; override with --cpus',
     };
   return { options: [['-n', [...new Set([slots[0], slots.at(-1)])].join()], ...exclusive] };

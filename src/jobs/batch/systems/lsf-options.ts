@@ -4,7 +4,7 @@
  */
 import type { Resources } from '../../../base/records/items/needs.ts';
 import { plural, shellWords, sizeText } from '../../../base/strings/words.ts';
-import type { BatchJobs, BatchSubmitOptions, BatchSystem } from '../batch-system.ts';
+import type { BatchJobSelector, BatchSubmitOptions, BatchSystem } from '../batch-system.ts';
 import {
   groupOptions,
   refuseOption,
@@ -14,7 +14,7 @@ import {
   type NativeOption,
   type NodeRequest,
 } from '../native-options.ts';
-import { wholeNode } from './lsf-node.ts';
+import { wholeNodeRequest } from './lsf-node.ts';
 
 const WITHOUT_VALUE = /^-(ar|B|H|hl|N|Ne|r|rn|ti|ul|x)$/;
 /**
@@ -24,7 +24,7 @@ const WITHOUT_VALUE = /^-(ar|B|H|hl|N|Ne|r|rn|ti|ul|x)$/;
 const UNSUPPORTED = /^-(I\w*|K|h|V|XF|tty|Zs|pack|json|yaml|jsdl\w*|nnodes|hostfile)$/;
 const ONE_HOST = 'span[hosts=1]';
 /** Options that delay the first start. They are omitted for replacement batch jobs. */
-const FIRST_START = /^-(b|H|w|ti)$/;
+const FIRST_START_OPTION = /^-(b|H|w|ti)$/;
 
 /**
  * Rejects unsupported options and wrong numbers of values. With too many or too few values, bsub
@@ -44,10 +44,12 @@ const checkOption = ([name, ...values]: NativeOption): void => {
       `${[name, ...values].join(' ')} is not supported: ` +
         'submit creates one single-host batch job per node and does not wait for it',
     );
-  const wanted = WITHOUT_VALUE.test(name) ? 0 : 1;
-  if (values.length < wanted) refuseOption(`${name} needs a value, as a separate argument`);
-  if (values.length > wanted)
-    refuseOption(`${JSON.stringify(values[wanted])} is neither an option nor an option's value`);
+  const expectedCount = WITHOUT_VALUE.test(name) ? 0 : 1;
+  if (values.length < expectedCount) refuseOption(`${name} needs a value, as a separate argument`);
+  if (values.length > expectedCount)
+    refuseOption(
+      `${JSON.stringify(values[expectedCount])} is neither an option nor an option's value`,
+    );
 };
 
 /**
@@ -74,58 +76,58 @@ export const lsfResourcesOf = (words: readonly string[]): Partial<Resources> => 
 
 const memoryNotice = (
   bytes: number | undefined,
-  typed: readonly NativeOption[],
+  userOptions: readonly NativeOption[],
 ): string | undefined =>
   bytes === undefined ||
-  typed.some(([name, text = '']) => name === '-M' || (name === '-R' && /\bmem\b/.test(text)))
+  userOptions.some(([name, text = '']) => name === '-M' || (name === '-R' && /\bmem\b/.test(text)))
     ? undefined
     : `warning: a batch job needs at least ${sizeText(bytes)} of memory, but flockstep does not request it, ` +
       'because memory accounting varies between LSF sites; pass -M or -R rusage[mem=…] in --batch-option';
 
-const optional = (name: string, value: string | number | undefined): NativeOption[] =>
+const optionIfDefined = (name: string, value: string | number | undefined): NativeOption[] =>
   value === undefined ? [] : [[name, `${value}`]];
 
 export const planLsfAllocation: BatchSystem['plan'] = async (request) => {
   const { timeMs, partition, account, least, cpus = request.gpus } = request;
   const { gpus = least.gpus } = request;
-  const typed = parseNativeOptions('bsub', request.more);
-  for (const option of typed) checkOption(option);
-  const shortage = describeResourceShortage(lsfResourcesOf(typed.flat()), least);
+  const userOptions = parseNativeOptions('bsub', request.more);
+  for (const option of userOptions) checkOption(option);
+  const shortage = describeResourceShortage(lsfResourcesOf(userOptions.flat()), least);
   if (shortage !== null) refuseOption(shortage);
-  const has = (...names: string[]): boolean => typed.some(([name]) => names.includes(name));
+  const has = (...names: string[]): boolean => userOptions.some(([name]) => names.includes(name));
   const withDefaults = (
     given: readonly NativeOption[],
     defaults: readonly NativeOption[],
   ): NativeOption[] => [...defaults.filter(([name]) => !has(name)), ...given];
   const scriptOpensLog = !has('-o', '-oo');
-  const options = withDefaults(typed, [
+  const options = withDefaults(userOptions, [
     ...(has('-rn') ? [] : [['-r'] as const]),
     // The script opens its own log, because LSF withholds output until the batch job ends. -o is
     // still needed, or LSF would mail the output.
-    ...optional('-o', scriptOpensLog ? '/dev/null' : undefined),
-    ...optional('-q', partition),
-    ...optional('-P', account),
-    ...optional('-W', timeMs && Math.ceil(timeMs / 60_000)),
+    ...optionIfDefined('-o', scriptOpensLog ? '/dev/null' : undefined),
+    ...optionIfDefined('-q', partition),
+    ...optionIfDefined('-P', account),
+    ...optionIfDefined('-W', timeMs && Math.ceil(timeMs / 60_000)),
     // Request exclusive GPUs per host. By default, jobs share their GPUs, and the site decides
     // whether the number is per host or per slot.
-    ...optional('-gpu', gpus > 0 ? `num=${gpus}/host:j_exclusive=yes` : undefined),
+    ...optionIfDefined('-gpu', gpus > 0 ? `num=${gpus}/host:j_exclusive=yes` : undefined),
   ]);
   const slots = Math.max(1, least.cpus, cpus ?? 0);
   const isWholeNode = cpus === undefined && !has('-n');
   const node: NodeRequest = isWholeNode
-    ? await wholeNode(options, slots)
-    : { options: optional('-n', slots) };
+    ? await wholeNodeRequest(options, slots)
+    : { options: optionIfDefined('-n', slots) };
   const gpuNotice =
     isWholeNode && gpus > 0 && !has('-gpu')
       ? `warning: requesting only ${plural(gpus, 'GPU')} per node; pass --gpus to request more`
       : undefined;
-  const notices = [node.notice, gpuNotice, memoryNotice(request.wantedMemoryBytes, typed)];
+  const notices = [node.notice, gpuNotice, memoryNotice(request.wantedMemoryBytes, userOptions)];
   const notice = notices.filter((each) => each !== undefined).join('; ');
   return {
     options: onOneHost(withDefaults(options, node.options))
       .filter(([name]) => name !== '-J')
       .flat(),
-    name: lastOptionValues(typed, '-J')?.[0] ?? null,
+    name: lastOptionValues(userOptions, '-J')?.[0] ?? null,
     scriptOpensLog,
     ...(notice === '' ? {} : { notice }),
   };
@@ -146,12 +148,12 @@ const commandOf = (words: readonly string[]): string[] => {
  * as arguments. 'IDENTITY' is a placeholder for a submission that has no ID.
  */
 export const lsfSubmitCommand = (
-  { name, options, identity = 'IDENTITY' }: BatchJobs,
+  { name, options, identity = 'IDENTITY' }: BatchJobSelector,
   script: string,
   { ticket, isReplacement = false, after = [] }: BatchSubmitOptions,
 ): string[] => {
   const applicable = groupOptions(options).filter(
-    ([each]) => !(isReplacement && FIRST_START.test(each)),
+    ([each]) => !(isReplacement && FIRST_START_OPTION.test(each)),
   );
   const conditions = [
     ...applicable.flatMap(([each, text]) => (each === '-w' ? [`(${text})`] : [])),

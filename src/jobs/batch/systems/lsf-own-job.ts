@@ -42,7 +42,7 @@ export const isLsfJobCancelled: BatchSystem['isCancelled'] = async (_jobs, signa
  * Returns the id of the enclosing LSF job, with its array index if it has one, or null outside a
  * job. An id without LSB_JOBFILENAME is ignored, because it must have been set by hand.
  */
-const jobIn = (environment: Environment): string | null => {
+const jobIdIn = (environment: Environment): string | null => {
   const { LSB_JOBID: id = '', LSB_JOBINDEX: index, LSB_JOBFILENAME: file } = environment;
   if (file === undefined || !/^[0-9]+$/.test(id)) return null;
   return Number(index) > 0 ? `${id}[${index}]` : id;
@@ -72,7 +72,7 @@ const sinceStartMs = (lines: readonly string[], nowUnixMs: number): number => {
  * on LSF's USR2 warning.
  */
 const timeLeftMs: EnclosingJob['timeLeftMs'] = (environment, { nowUnixMs, elapsedMs }) => {
-  const job = jobIn(environment);
+  const job = jobIdIn(environment);
   if (job === null) return null;
   const lines = runProgramSync(['bjobs', '-UF', job], {
     ...lsfEnvironment(environment),

@@ -1,7 +1,12 @@
 /** Lists and cancels LSF batch jobs. */
 import type { FlockstepError } from '../../../base/errors/errors.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
-import { SUSPENDED, type BatchJobs, type BatchSystem, type QueueWait } from '../batch-system.ts';
+import {
+  SUSPENDED,
+  type BatchJobSelector,
+  type BatchSystem,
+  type QueueWait,
+} from '../batch-system.ts';
 import { runLsfCommand } from './lsf-commands.ts';
 import { batchError, REQUEST_TIMEOUT_MS, lookUpUserName, sanitizeQueueReason } from '../program.ts';
 
@@ -16,7 +21,11 @@ const WAITING = /^(PEND|PSUSP|WAIT|PROV)$/;
  * Runs a command, ignoring a nonzero exit status if all of its error lines match `absent` (no such
  * job).
  */
-const askAbout = (command: string[], absent: RegExp, timeoutMs?: number): Promise<string[]> =>
+const runIgnoringAbsentJobs = (
+  command: string[],
+  absent: RegExp,
+  timeoutMs?: number,
+): Promise<string[]> =>
   runLsfCommand(command, timeoutMs).catch((error: FlockstepError) => {
     const { status = null, lines = [], stderr = '' } = error.details;
     const causes = stderr.split('\n').filter((line) => line.trim() !== '');
@@ -26,18 +35,18 @@ const askAbout = (command: string[], absent: RegExp, timeoutMs?: number): Promis
   });
 
 const bjobs = (words: readonly string[]): Promise<string[]> =>
-  askAbout(['bjobs', ...words], /^(Job <.*> is not found|No .*job found)/);
+  runIgnoringAbsentJobs(['bjobs', ...words], /^(Job <.*> is not found|No .*job found)/);
 
-const ofUser = async ({ user }: BatchJobs): Promise<string[]> =>
+const userFilterOf = async ({ user }: BatchJobSelector): Promise<string[]> =>
   user === process.getuid?.() ? [] : ['-u', await lookUpUserName(user)];
 
-interface Listed {
+interface ListedJob {
   readonly id: string;
   readonly status: string;
   readonly name: string;
 }
 
-const listJobs = async (filter: readonly string[]): Promise<Listed[]> =>
+const listJobs = async (filter: readonly string[]): Promise<ListedJob[]> =>
   (await bjobs(['-o', 'jobid stat job_name', ...filter])).flatMap((line) => {
     const [, id, status = '', name = ''] = /^([0-9]+) +([A-Z]+) +(.*?) *$/.exec(line) ?? [];
     return id === undefined || ENDED.test(status) ? [] : [{ id, status, name }];
@@ -68,7 +77,7 @@ const waitOf = (reasons: string): QueueWait => {
  * Throws if the batch jobs belong to another user and LSF may hide them. With SECURE_JOB_INFO_LEVEL
  * from 2 to 4, it can silently omit other users' jobs.
  */
-const requireVisible = async ({ user }: BatchJobs): Promise<void> => {
+const requireVisible = async ({ user }: BatchJobSelector): Promise<void> => {
   if (user === process.getuid?.()) return;
   const lines = await runLsfCommand(['bparams', '-a']).catch(onFailure([]));
   if (!lines.some((line) => /SECURE_JOB_INFO_LEVEL *= *[2-4]/.test(line))) return;
@@ -78,7 +87,7 @@ const requireVisible = async ({ user }: BatchJobs): Promise<void> => {
 };
 
 export const readLsfQueue: BatchSystem['queue'] = async (jobs) => {
-  const filter = [...(await ofUser(jobs)), '-J', jobs.name];
+  const filter = [...(await userFilterOf(jobs)), '-J', jobs.name];
   const live = await listJobs(filter);
   if (live.length === 0) await requireVisible(jobs);
   const isAnyWaiting = live.some(({ status }) => WAITING.test(status));
@@ -92,11 +101,12 @@ export const readLsfQueue: BatchSystem['queue'] = async (jobs) => {
 };
 
 export const readLsfUserQueue: BatchSystem['queueOfUser'] = async (jobs) =>
-  (await listJobs(await ofUser(jobs))).map(({ id, name }) => ({ id, name }));
+  (await listJobs(await userFilterOf(jobs))).map(({ id, name }) => ({ id, name }));
 
-const IS_CANCELLED = /already finished|No matching job found|Operation is in progress/;
+const CANCELLED_MESSAGE = /already finished|No matching job found|Operation is in progress/;
 
 export const cancelLsfJobs: BatchSystem['cancel'] = async (_jobs, ids) => {
   // Without an id, bkill would choose a job by itself.
-  if (ids.length > 0) await askAbout(['bkill', ...ids], IS_CANCELLED, REQUEST_TIMEOUT_MS);
+  if (ids.length > 0)
+    await runIgnoringAbsentJobs(['bkill', ...ids], CANCELLED_MESSAGE, REQUEST_TIMEOUT_MS);
 };

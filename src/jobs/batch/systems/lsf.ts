@@ -8,7 +8,7 @@
  */
 import { withoutVariables } from '../../../base/records/environment.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
-import { locateHere } from '../../../host/process/locate-program.ts';
+import { locateInOwnPath } from '../../../host/process/locate-program.ts';
 import type { BatchSystem } from '../batch-system.ts';
 import { runSubmit } from '../program.ts';
 import { RESTARTS_VARIABLE, restartLine } from '../script.ts';
@@ -77,7 +77,8 @@ export const lsf: BatchSystem<'LSF'> = {
   excludeHostAdvice: String.raw`--batch-option="-R \"select[hname!='HOST']\""`,
   // Check for bqueues too, because Slurm's LSF compatibility wrappers provide bsub and bjobs but
   // not bqueues.
-  isInstalled: () => ['bsub', 'bjobs', 'bqueues'].every((name) => locateHere(name).file !== null),
+  isInstalled: () =>
+    ['bsub', 'bjobs', 'bqueues'].every((name) => locateInOwnPath(name).file !== null),
   plan: planLsfAllocation,
   roomOf: lsfResourcesOf,
   submitCommand: lsfSubmitCommand,

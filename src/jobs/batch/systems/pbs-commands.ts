@@ -61,7 +61,7 @@ const ENDED_STATUSES: ReadonlySet<unknown> = new Set([15_001 % 256, 15_139 % 256
 const ENDED = /Unknown Job Id|Job has finished/;
 
 /** The attributes of those batch jobs that have not ended. */
-export const liveJobs = async (
+export const queryLiveJobs = async (
   ids: readonly string[],
   server: string | undefined,
   timeoutMs?: number,

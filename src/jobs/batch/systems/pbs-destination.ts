@@ -38,8 +38,8 @@ const offers = (host: PbsAttributes, chunk: PbsAttributes): boolean =>
   [...chunk].every(([resource, value]) => {
     const offered = host.get(`resources_available.${resource}`)?.toLowerCase().split(',');
     // Numbers, sizes, "false" and one-letter booleans are not compared.
-    const isName = /^(?!false$|[tfyn]$)[a-z]/i.test(value);
-    return !isName || offered?.includes(value.toLowerCase()) === true;
+    const mustMatch = /^(?!false$|[tfyn]$)[a-z]/i.test(value);
+    return !mustMatch || offered?.includes(value.toLowerCase()) === true;
   });
 
 const defaultChunkOf = (queue: PbsAttributes = new Map()): [string, string][] =>
@@ -62,27 +62,28 @@ const amountsFor = (user: string, limits: string): string[] => {
 };
 
 /**
- * Queries `server` for the hosts and limits of a queue. `named` is the queue's name, or '' for the
- * default queue. `given` holds the per-host resources from the user's options.
+ * Queries `server` for the hosts and limits of a queue. `queueName` is the queue's name, or '' for
+ * the default queue. `userChunk` holds the per-host resources from the user's options.
  */
 export const destinationOf = async (
   server: string | undefined,
-  named: string,
-  given: PbsAttributes,
+  queueName: string,
+  userChunk: PbsAttributes,
 ): Promise<Destination> => {
-  const list = async (command: string[], ofServer: string[]): Promise<Objects> =>
+  const queryObjects = async (command: string[], serverArguments: string[]): Promise<Objects> =>
     parsePbsObjects(
-      await runPbsCommand([...command, ...(server === undefined ? [] : ofServer)], server).catch(
-        onFailure([]),
-      ),
+      await runPbsCommand(
+        [...command, ...(server === undefined ? [] : serverArguments)],
+        server,
+      ).catch(onFailure([])),
     );
   const [nodes, queues, servers] = await Promise.all([
-    list(['pbsnodes', '-a'], ['-s', `${server}`]),
-    list(['qstat', '-Q', '-f', '-w'], [`@${server}`]),
-    list(['qstat', '-B', '-f', '-w'], [`${server}`]),
+    queryObjects(['pbsnodes', '-a'], ['-s', `${server}`]),
+    queryObjects(['qstat', '-Q', '-f', '-w'], [`@${server}`]),
+    queryObjects(['qstat', '-B', '-f', '-w'], [`${server}`]),
   ]);
-  const [settings] = servers.values();
-  const name = named || (settings?.get('default_queue') ?? named);
+  const [serverSettings] = servers.values();
+  const name = queueName || (serverSettings?.get('default_queue') ?? queueName);
   const routes = routesOf(name, queues);
   const all = [...nodes.values()];
   // If any nodes are assigned to a queue, it runs jobs only on those. Otherwise it uses the nodes
@@ -90,17 +91,17 @@ export const destinationOf = async (
   const hosts = routes.flatMap((queue) => {
     const own = all.filter((host) => host.get('queue') === queue);
     const usable = own.length > 0 ? own : all.filter((host) => !host.has('queue'));
-    const chunk = new Map([...defaultChunkOf(queues.get(queue)), ...given]);
+    const chunk = new Map([...defaultChunkOf(queues.get(queue)), ...userChunk]);
     const matching = usable.filter((host) => offers(host, chunk));
     return matching.length > 0 ? matching : usable;
   });
   const limitsOn = (resource: string): string[][] => {
     const valuesOf = (key: string, names: readonly string[]): string[] =>
-      [...names.map((each) => queues.get(each)), settings].flatMap(
+      [...names.map((each) => queues.get(each)), serverSettings].flatMap(
         (each) => each?.get(`${key}.${resource}`) ?? [],
       );
     // A queue accepts a job above these limits, but the scheduler never starts it.
-    const forRunning = [
+    const runningLimits = [
       ...valuesOf('max_run_res', routes).flatMap((limits) =>
         amountsFor(userInfo().username, limits),
       ),
@@ -109,7 +110,7 @@ export const destinationOf = async (
     ];
     // A queue's maximum replaces the server's (chk_svr_resc_limit in svr_jobfunc.c).
     const maximumOf = (queue: string): string[] => valuesOf('resources_max', [queue]).slice(0, 1);
-    return routes.map((queue) => [...maximumOf(name), ...maximumOf(queue), ...forRunning]);
+    return routes.map((queue) => [...maximumOf(name), ...maximumOf(queue), ...runningLimits]);
   };
   return { hosts: hosts.length > 0 ? hosts : all, allHosts: all, limitsOn };
 };

@@ -5,10 +5,10 @@
  */
 import type { Resources } from '../../../base/records/items/needs.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
-import type { BatchJobs, BatchSubmitOptions, BatchSystem } from '../batch-system.ts';
+import type { BatchJobSelector, BatchSubmitOptions, BatchSystem } from '../batch-system.ts';
 import { refuseOption, wordsIn } from '../native-options.ts';
 import { runPbsCommand, parsePbsTime, serverIn } from './pbs-commands.ts';
-import { parseChunk, chunksFor, pairOf, roomIn, selectOf } from './pbs-resources.ts';
+import { parseChunk, chunksFor, pairOf, resourcesInChunk, formatSelect } from './pbs-resources.ts';
 import { batchError } from '../program.ts';
 
 /**
@@ -29,20 +29,20 @@ export const VARIABLES = {
 /** The qsub options that take a value, according to GETOPT_ARGS in OpenPBS's qsub_sup.c. */
 const WITH_VALUE = /^-[aAcCejJklmMNopPqrRSuvW]$/;
 /** Matches one element of a comma-separated list. Quoted or escaped commas are not separators. */
-const ITEM = /(?:\\.|"[^"]*"|'[^']*'|[^,])+/gs;
+const LIST_ELEMENT = /(?:\\.|"[^"]*"|'[^']*'|[^,])+/gs;
 /**
  * In the value of -W, a comma is a separator only if it is followed by `name=`
  * (parse_equal_string).
  */
 const NEXT_ATTRIBUTE = /,(?=\s*\w+\s*=)/;
-const REFUSED = /^(-[CIJXuz]|-Wblock=|-l(nodes|nodect)=)/;
+const UNSUPPORTED_OPTION = /^(-[CIJXuz]|-Wblock=|-l(nodes|nodect)=)/;
 /**
  * Options that request per-host resources, which PBS calls a chunk. qsub rejects them alongside `-l
  * select`, so they are moved into its value.
  */
-const OF_CHUNK = /^-l(ncpus|mem|vmem|ngpus|mpiprocs|ompthreads|host|vnode|arch)=/;
+const CHUNK_OPTION = /^-l(ncpus|mem|vmem|ngpus|mpiprocs|ompthreads|host|vnode|arch)=/;
 /** Options that delay the start. They are omitted when submitting a replacement for a batch job. */
-const FIRST_START = /^(-[ah]|-Wdepend=)/;
+const FIRST_START_OPTION = /^(-[ah]|-Wdepend=)/;
 
 /** Splits the text into one word per option. A list is expanded into one option per element. */
 const parseQsubOptions = (text: string): string[] => {
@@ -58,18 +58,18 @@ const parseQsubOptions = (text: string): string[] => {
       continue;
     }
     const value = rest || words.shift() || refuseOption(`${name} needs a value`);
-    const list = name === '-W' ? value.split(NEXT_ATTRIBUTE) : (value.match(ITEM) ?? []);
+    const list = name === '-W' ? value.split(NEXT_ATTRIBUTE) : (value.match(LIST_ELEMENT) ?? []);
     const items = /^-[lvW]$/.test(name) ? list.map((item) => item.trim()) : [value];
     options.push(...items.map((item) => `${name}${item}`));
   }
   return options;
 };
 
-const valuesOf = (options: readonly string[], start: string): string[] =>
-  options.filter((each) => each.startsWith(start)).map((each) => each.slice(start.length));
+const valuesOf = (options: readonly string[], prefix: string): string[] =>
+  options.filter((each) => each.startsWith(prefix)).map((each) => each.slice(prefix.length));
 
-const valueOf = (options: readonly string[], start: string): string | undefined =>
-  valuesOf(options, start).at(-1);
+const valueOf = (options: readonly string[], prefix: string): string | undefined =>
+  valuesOf(options, prefix).at(-1);
 
 const walltimeText = (seconds: number): string =>
   [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60, seconds % 60]
@@ -90,34 +90,39 @@ const refuseTorque = async (): Promise<void> => {
 };
 
 /** A later option of the same name replaces an earlier one. */
-const distinct = (options: readonly string[]): string[] => {
+const withoutOverridden = (options: readonly string[]): string[] => {
   const nameOf = (each: string): string => /^-[lvW][^=]*/.exec(each)?.[0] ?? each.slice(0, 2);
   return [...new Map(options.map((each) => [nameOf(each), each])).values()];
 };
 
 export const planPbsAllocation: BatchSystem['plan'] = async (request) => {
   const { timeMs, partition = '', account, gpus, cpus = gpus } = request;
-  const more = request.more.flatMap(parseQsubOptions);
-  for (const option of more.filter((each) => REFUSED.test(each)))
+  const userOptions = request.more.flatMap(parseQsubOptions);
+  for (const option of userOptions.filter((each) => UNSUPPORTED_OPTION.test(each)))
     refuseOption(
       `${option} is not supported: submit creates one batch job per node, as your user, and does not wait`,
     );
   await refuseTorque();
-  const [queue = '', named] = (valueOf(more, '-q') ?? partition).split('@');
-  const server = named || serverIn(process.env);
+  const [queue = '', queueServer] = (valueOf(userOptions, '-q') ?? partition).split('@');
+  const server = queueServer || serverIn(process.env);
   const given = new Map([
-    ...parseChunk(valueOf(more, '-lselect=') ?? '1'),
-    ...more.filter((each) => OF_CHUNK.test(each)).map((each) => pairOf(each.slice(2))),
+    ...parseChunk(valueOf(userOptions, '-lselect=') ?? '1'),
+    ...userOptions.filter((each) => CHUNK_OPTION.test(each)).map((each) => pairOf(each.slice(2))),
   ]);
-  const isShared = /(^|:)shared(:|$)/.test(valueOf(more, '-lplace=') ?? '');
-  const isPart = ['ncpus', 'mpiprocs', 'ompthreads'].some((name) => given.has(name));
-  const isWholeNode = cpus === undefined && !isPart && !isShared;
-  const [chunk, ...smaller] = await chunksFor(request, { given, isWholeNode, server, queue });
+  const isShared = /(^|:)shared(:|$)/.test(valueOf(userOptions, '-lplace=') ?? '');
+  const specifiesCpus = ['ncpus', 'mpiprocs', 'ompthreads'].some((name) => given.has(name));
+  const isWholeNode = cpus === undefined && !specifiesCpus && !isShared;
+  const [chunk, ...fallbackChunks] = await chunksFor(request, {
+    given,
+    isWholeNode,
+    server,
+    queue,
+  });
   const destination = server === undefined ? queue : `${queue}@${server}`;
-  const place = valueOf(more, '-lplace=')?.split(':') ?? [];
+  const place = valueOf(userOptions, '-lplace=')?.split(':') ?? [];
   if (isWholeNode && !place.some((each) => each.startsWith('excl'))) place.push('exclhost');
-  const scriptOpensLog = valueOf(more, '-o') === undefined;
-  const options = distinct([
+  const scriptOpensLog = valueOf(userOptions, '-o') === undefined;
+  const options = withoutOverridden([
     '-ry',
     '-V',
     '-S/bin/bash',
@@ -129,14 +134,16 @@ export const planPbsAllocation: BatchSystem['plan'] = async (request) => {
     `-Wumask=${process.umask().toString(8).padStart(4, '0')}`,
     ...(account === undefined ? [] : [`-A${account}`]),
     ...(timeMs === undefined ? [] : [`-lwalltime=${walltimeText(Math.ceil(timeMs / 1000))}`]),
-    ...more.filter((each) => !/^-[Nfq]/.test(each) && !OF_CHUNK.test(each)),
+    ...userOptions.filter((each) => !/^-[Nfq]/.test(each) && !CHUNK_OPTION.test(each)),
     ...(destination === '' ? [] : [`-q${destination}`]),
-    `-lselect=${selectOf(chunk)}`,
+    `-lselect=${formatSelect(chunk)}`,
     ...(place.length === 0 ? [] : [`-lplace=${place.join(':')}`]),
     ...(isWholeNode ? [`-v${VARIABLES.wholeNode}=1`] : []),
   ]);
-  const name = valueOf(more, '-N') ?? null;
-  const fallbacks = smaller.map((each) => distinct([...options, `-lselect=${selectOf(each)}`]));
+  const name = valueOf(userOptions, '-N') ?? null;
+  const fallbacks = fallbackChunks.map((each) =>
+    withoutOverridden([...options, `-lselect=${formatSelect(each)}`]),
+  );
   return { options, fallbacks, name, scriptOpensLog, cluster: server };
 };
 
@@ -145,10 +152,10 @@ export const planPbsAllocation: BatchSystem['plan'] = async (request) => {
  * because the batch job uses all that the node has.
  */
 export const pbsResourcesOf = (options: readonly string[]): Partial<Resources> => {
-  const room = roomIn(parseChunk(valueOf(options, '-lselect=') ?? '1'));
+  const resources = resourcesInChunk(parseChunk(valueOf(options, '-lselect=') ?? '1'));
   const isWholeNode = valueOf(options, `-v${VARIABLES.wholeNode}=`) !== undefined;
-  if (!isWholeNode) return { gpus: 0, ...room };
-  return Object.fromEntries(Object.entries(room).filter(([resource]) => resource !== 'cpus'));
+  if (!isWholeNode) return { gpus: 0, ...resources };
+  return Object.fromEntries(Object.entries(resources).filter(([resource]) => resource !== 'cpus'));
 };
 
 /** The names of the variables that the -v options set. */
@@ -156,11 +163,11 @@ export const variablesSetBy = (options: readonly string[]): string[] =>
   valuesOf(options, '-v').flatMap((each) => /^([^=]+)=/.exec(each)?.[1] ?? []);
 
 export const pbsSubmitCommand = (
-  { name, options }: BatchJobs,
+  { name, options }: BatchJobSelector,
   script: string,
   { ticket, isReplacement = false, after = [] }: BatchSubmitOptions,
 ): string[] => {
-  const kept = isReplacement ? options.filter((each) => !FIRST_START.test(each)) : options;
+  const kept = isReplacement ? options.filter((each) => !FIRST_START_OPTION.test(each)) : options;
   const walltime = parsePbsTime(valueOf(kept, '-lwalltime='));
   // Merge repeated options, because qsub uses only the last -v and the last dependency list.
   const variables = [

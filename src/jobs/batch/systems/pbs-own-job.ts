@@ -4,8 +4,19 @@ import { onFailure, unlessFailing } from '../../../base/errors/expected-failures
 import { runProgramSync, runProgram } from '../program.ts';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { BatchJobs, EnclosingJob, JobClock, Requeue, TermContext } from '../batch-system.ts';
-import { liveJobs, parsePbsObjects, parsePbsTime, type PbsAttributes } from './pbs-commands.ts';
+import type {
+  BatchJobSelector,
+  EnclosingJob,
+  JobClock,
+  Requeue,
+  TermContext,
+} from '../batch-system.ts';
+import {
+  queryLiveJobs,
+  parsePbsObjects,
+  parsePbsTime,
+  type PbsAttributes,
+} from './pbs-commands.ts';
 import { VARIABLES } from './pbs-options.ts';
 import { deleterOf, isRerun, pbsStateOf } from './pbs-queue.ts';
 import { processState } from '../../../host/process/process-table.ts';
@@ -25,8 +36,8 @@ const SIGNAL_SPREAD_MS = 200;
 
 export const ownPbsJobId = (): string | undefined => process.env['PBS_JOBID'];
 
-const ownJob = async ({ cluster }: BatchJobs): Promise<PbsAttributes | undefined> => {
-  const [job] = (await liveJobs([ownPbsJobId() ?? ''], cluster, ENDING_TIMEOUT_MS)).values();
+const ownJob = async ({ cluster }: BatchJobSelector): Promise<PbsAttributes | undefined> => {
+  const [job] = (await queryLiveJobs([ownPbsJobId() ?? ''], cluster, ENDING_TIMEOUT_MS)).values();
   return job;
 };
 
@@ -34,7 +45,7 @@ const ownJob = async ({ cluster }: BatchJobs): Promise<PbsAttributes | undefined
  * Whether a person has deleted this batch job. Deletion by the scheduler is a preemption, and does
  * not count. A job that is no longer listed was deleted by force, which does count.
  */
-export const isPbsJobCancelled = async (jobs: BatchJobs): Promise<boolean> => {
+export const isPbsJobCancelled = async (jobs: BatchJobSelector): Promise<boolean> => {
   const job = await ownJob(jobs);
   return job === undefined || /^(?!Scheduler@)./i.test(deleterOf(job) ?? '');
 };
@@ -44,14 +55,14 @@ export const isPbsJobCancelled = async (jobs: BatchJobs): Promise<boolean> => {
  * cannot requeue it, because only operators may use qrerun (req_rerun.c). If the query fails, the
  * result is `forbidden`, so the caller submits a replacement, which at worst finds nothing to do.
  */
-export const checkPbsRequeue = async (jobs: BatchJobs): Promise<Requeue> => {
+export const checkPbsRequeue = async (jobs: BatchJobSelector): Promise<Requeue> => {
   const job = await ownJob(jobs).catch(onFailure(undefined));
-  const returns = job !== undefined && (isRerun(job) || pbsStateOf(job) === 'waiting');
-  return returns ? 'requeued' : 'forbidden';
+  const isRequeued = job !== undefined && (isRerun(job) || pbsStateOf(job) === 'waiting');
+  return isRequeued ? 'requeued' : 'forbidden';
 };
 
 /** Locates qstat through pbs.conf, because a pbsdsh task does not get a login shell's PATH. */
-const qstatOf = (environment: Environment): string => {
+const locateQstat = (environment: Environment): string => {
   const path = environment['PBS_CONF_FILE'] ?? '/etc/pbs.conf';
   const settings = unlessFailing(() => readFileSync(path, 'utf8'));
   if (settings === null) return 'qstat';
@@ -63,8 +74,8 @@ const qstatOf = (environment: Environment): string => {
 const isInJob = (environment: Environment): boolean =>
   environment['PBS_JOBCOOKIE'] !== undefined && /^[0-9]/.test(environment['PBS_JOBID'] ?? '');
 
-const queryOf = (environment: Environment): string[] => [
-  qstatOf(environment),
+const qstatCommandOf = (environment: Environment): string[] => [
+  locateQstat(environment),
   '-f',
   '-w',
   environment['PBS_JOBID'] ?? '',
@@ -91,7 +102,7 @@ const usedMsOf = (job: PbsAttributes | undefined): number => {
  */
 export const pbsTimeLeftMs = (environment: Environment, { elapsedMs }: JobClock): number | null => {
   if (!isInJob(environment) || environment['PBS_WALLTIME'] !== undefined) return null;
-  const job = jobIn(runProgramSync(queryOf(environment), { ...environment, TZ: 'UTC0' }));
+  const job = jobIn(runProgramSync(qstatCommandOf(environment), { ...environment, TZ: 'UTC0' }));
   const limit = parsePbsTime(job?.get('Resource_List.walltime') ?? environment[VARIABLES.walltime]);
   return limit === null ? null : 1000 * limit - Math.max(elapsedMs('PBS_JOBID'), usedMsOf(job));
 };
@@ -117,7 +128,7 @@ export const isPbsJobEnding = async (
   await sleep(SIGNAL_SPREAD_MS);
   if (hasSessionEnded()) return true;
   const options = { environment: { ...environment, TZ: 'UTC0' }, timeoutMs: ENDING_TIMEOUT_MS };
-  const answer = runProgram(queryOf(environment), { ...options, stop: signal });
+  const answer = runProgram(qstatCommandOf(environment), { ...options, stop: signal });
   const job = jobIn(await answer.catch(onFailure([])));
   const limitMs = 1000 * (parsePbsTime(job?.get('Resource_List.walltime')) ?? Infinity);
   return job !== undefined && (pbsStateOf(job) !== 'running' || usedMsOf(job) >= limitMs);

@@ -6,14 +6,14 @@ import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures
 import {
   SUSPENDED,
   type BatchJob,
-  type BatchJobs,
+  type BatchJobSelector,
   type BatchSystem,
   type QueueWait,
 } from '../batch-system.ts';
 import {
   addressOf,
   runPbsCommand,
-  liveJobs,
+  queryLiveJobs,
   parsePbsObjects,
   type PbsAttributes,
 } from './pbs-commands.ts';
@@ -92,7 +92,10 @@ const localTimeIn = (text: string | undefined): string => {
   return text === undefined || Number.isNaN(ms) ? '' : new Date(ms).toISOString().slice(0, 19);
 };
 
-const select = async ({ cluster }: BatchJobs, filter: readonly string[]): Promise<string[]> => {
+const selectJobIds = async (
+  { cluster }: BatchJobSelector,
+  filter: readonly string[],
+): Promise<string[]> => {
   const server = cluster === undefined ? [] : ['-q', `@${cluster}`];
   const lines = await runPbsCommand(['qselect', ...filter, ...server], cluster);
   return lines.filter((line) => JOB_ID.test(line));
@@ -102,7 +105,7 @@ const select = async ({ cluster }: BatchJobs, filter: readonly string[]): Promis
  * Throws if the batch jobs belong to another user and PBS hides them. Unless query_other_jobs is
  * set, the server silently omits other users' jobs.
  */
-const requireVisible = async ({ user, cluster }: BatchJobs): Promise<void> => {
+const requireVisible = async ({ user, cluster }: BatchJobSelector): Promise<void> => {
   if (user === process.getuid?.()) return;
   const lines = await runPbsCommand(
     ['qstat', '-B', '-f', '-w', ...(cluster ? [cluster] : [])],
@@ -115,21 +118,25 @@ const requireVisible = async ({ user, cluster }: BatchJobs): Promise<void> => {
   );
 };
 
-export const readPbsQueue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
-  const ids = await select(jobs, ['-N', jobs.name]);
+export const readPbsQueue = async (jobs: BatchJobSelector): Promise<BatchJob[]> => {
+  const ids = await selectJobIds(jobs, ['-N', jobs.name]);
   if (ids.length === 0) await requireVisible(jobs);
-  const live = await liveJobs(ids, jobs.cluster);
-  const others = [...new Set([...live.values()].flatMap(dependenciesOf))].filter(
+  const live = await queryLiveJobs(ids, jobs.cluster);
+  const outsideDependencies = [...new Set([...live.values()].flatMap(dependenciesOf))].filter(
     (id) => !live.has(id),
   );
   // No server is passed, because each id includes its server's name.
-  const liveOthers = await liveJobs(others, undefined).catch(onFailure(null));
+  const liveOutsideDependencies = await queryLiveJobs(outsideDependencies, undefined).catch(
+    onFailure(null),
+  );
   // A dependency may have ended since the first query and released its dependents, so query them
   // again.
-  const hasEnded = liveOthers !== null && liveOthers.size < others.length;
-  const now = hasEnded ? await liveJobs([...live.keys()], jobs.cluster) : live;
-  const isLive = (id: string): boolean => !others.includes(id) || liveOthers?.has(id) !== false;
-  return [...now].map(([id, job]) => {
+  const hasEnded =
+    liveOutsideDependencies !== null && liveOutsideDependencies.size < outsideDependencies.length;
+  const latestJobs = hasEnded ? await queryLiveJobs([...live.keys()], jobs.cluster) : live;
+  const isLive = (id: string): boolean =>
+    !outsideDependencies.includes(id) || liveOutsideDependencies?.has(id) !== false;
+  return [...latestJobs].map(([id, job]) => {
     const state = pbsStateOf(job);
     const isSuspended = state === 'running' && /^[SU]$/.test(job.get('job_state') ?? '');
     if (state !== 'waiting')
@@ -143,7 +150,7 @@ export const readPbsQueue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
 
 export const readPbsUserQueue: BatchSystem['queueOfUser'] = async (jobs) => {
   const user = await lookUpUserName(jobs.user);
-  const live = await liveJobs(await select(jobs, ['-u', user]), jobs.cluster);
+  const live = await queryLiveJobs(await selectJobIds(jobs, ['-u', user]), jobs.cluster);
   return [...live].map(([id, job]) => ({ id, name: job.get('Job_Name') ?? '' }));
 };
 
@@ -160,7 +167,7 @@ export const cancelPbsJobs: BatchSystem['cancel'] = async ({ cluster }, ids) => 
       ignoreFailure(error);
       // qdel also fails if one of the jobs has already ended, and its output may not cover the
       // other jobs. Query which ones still need deleting.
-      const live = [...(await liveJobs(left, cluster))];
+      const live = [...(await queryLiveJobs(left, cluster))];
       left = live.filter(([, job]) => pbsStateOf(job) !== 'ending').map(([id]) => id);
       if (left.length > 0 && force.length > 0) throw error;
     }

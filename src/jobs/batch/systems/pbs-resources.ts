@@ -12,7 +12,7 @@ import { batchError } from '../program.ts';
 
 export type Chunk = ReadonlyMap<string, string>;
 
-const NAMES = { cpus: 'ncpus', memoryBytes: 'mem', gpus: 'ngpus' } as const;
+const PBS_RESOURCE_NAMES = { cpus: 'ncpus', memoryBytes: 'mem', gpus: 'ngpus' } as const;
 const MEGABYTE = 2 ** 20;
 const WORD_BYTES = 8;
 
@@ -40,23 +40,28 @@ export const parseChunk = (select: string): Map<string, string> => {
   return new Map(parts.filter((part) => part !== '').map(pairOf));
 };
 
-export const selectOf = (chunk: Chunk): string =>
+export const formatSelect = (chunk: Chunk): string =>
   ['1', ...[...chunk].map((pair) => pair.join('='))].join(':');
 
-export const roomIn = (chunk: Chunk): Partial<Resources> =>
+export const resourcesInChunk = (chunk: Chunk): Partial<Resources> =>
   Object.fromEntries(
     RESOURCES.flatMap((resource) => {
-      const amount = amountIn(chunk.get(NAMES[resource]));
+      const amount = amountIn(chunk.get(PBS_RESOURCE_NAMES[resource]));
       return amount === undefined ? [] : [[resource, amount]];
     }),
   );
 
-const sizeOf = (host: PbsAttributes): Resources => {
-  const has = (name: string): number => amountIn(host.get(`resources_available.${name}`)) ?? 0;
-  return { cpus: has(NAMES.cpus), memoryBytes: has(NAMES.memoryBytes), gpus: has(NAMES.gpus) };
+const resourcesOfHost = (host: PbsAttributes): Resources => {
+  const availableAmount = (name: string): number =>
+    amountIn(host.get(`resources_available.${name}`)) ?? 0;
+  return {
+    cpus: availableAmount(PBS_RESOURCE_NAMES.cpus),
+    memoryBytes: availableAmount(PBS_RESOURCE_NAMES.memoryBytes),
+    gpus: availableAmount(PBS_RESOURCE_NAMES.gpus),
+  };
 };
 
-const extreme = (
+const extremeAmount = (
   hosts: readonly Resources[],
   resource: keyof Resources,
   pick: (a: number, b: number) => number,
@@ -68,11 +73,13 @@ const extreme = (
  */
 const rejectOversizedChunk = (hosts: readonly Resources[], needs: Resources): never => {
   const largest = Object.fromEntries(
-    RESOURCES.map((each) => [each, extreme(hosts, each, Math.max)]),
+    RESOURCES.map((each) => [each, extremeAmount(hosts, each, Math.max)]),
   );
   const lacking = RESOURCES.filter((each) => needs[each] > (largest[each] ?? 0));
   const text = (amounts: Partial<Resources>, resources: typeof lacking): string =>
-    resources.map((each) => `${NAMES[each]}=${amountText(each, amounts[each] ?? 0)}`).join(':');
+    resources
+      .map((each) => `${PBS_RESOURCE_NAMES[each]}=${amountText(each, amounts[each] ?? 0)}`)
+      .join(':');
   const wanted = text(
     needs,
     lacking.length > 0 ? lacking : RESOURCES.filter((each) => needs[each]),
@@ -111,52 +118,64 @@ export const chunksFor = async (
   { given, isWholeNode, server, queue }: ChunkRequest,
 ): Promise<[Chunk, ...Chunk[]]> => {
   const { least, gpus, cpus = gpus, wantedMemoryBytes = least.memoryBytes } = request;
-  const room = roomIn(given);
-  const shortage = describeResourceShortage(room, least);
+  const userResources = resourcesInChunk(given);
+  const shortage = describeResourceShortage(userResources, least);
   if (shortage !== null) refuseOption(shortage);
   const needs = {
     cpus: Math.max(1, least.cpus, cpus ?? 0),
     memoryBytes: least.memoryBytes,
     gpus: gpus ?? least.gpus,
-    ...room,
+    ...userResources,
   };
   const destination = await destinationOf(server, queue, given);
   // If no queue was named and the job fits no host of the default queue, consider all hosts,
   // because a site-specific PBS hook may move the job to another queue.
   const mayMove =
     queue === '' &&
-    destination.hosts.every((host) => describeResourceShortage(sizeOf(host), needs) !== null);
+    destination.hosts.every(
+      (host) => describeResourceShortage(resourcesOfHost(host), needs) !== null,
+    );
   const hosts = (mayMove ? destination.allHosts : destination.hosts)
-    .map(sizeOf)
+    .map(resourcesOfHost)
     .filter((host) => host.cpus > 0);
   const fitting = hosts.filter((host) => describeResourceShortage(host, needs) === null);
   // A chunk that the user specified is not rejected, because it may be meant for hosts that the
   // server does not list yet.
   if (hosts.length > 0 && fitting.length === 0 && given.size === 0)
     rejectOversizedChunk(hosts, needs);
-  const ofWholeNode = (resource: keyof Resources): number => {
+  const wholeNodeAmount = (resource: keyof Resources): number => {
     const limits = destination
-      .limitsOn(NAMES[resource])
+      .limitsOn(PBS_RESOURCE_NAMES[resource])
       .map((texts) => Math.min(...texts.map((text) => amountIn(text) ?? Infinity)));
     // A host that has never been up reports no memory.
     const known = fitting.filter((host) => host[resource] > 0);
-    const smallest = extreme(known, resource, Math.min) ?? 0;
+    const smallest = extremeAmount(known, resource, Math.min) ?? 0;
     return Math.max(needs[resource], Math.min(smallest, Math.max(...limits)));
   };
   const wanted = MEGABYTE * Math.ceil(wantedMemoryBytes / MEGABYTE);
-  const forItems = Math.min(wanted, extreme(fitting, 'memoryBytes', Math.max) ?? Infinity);
+  const itemMemoryBytes = Math.min(
+    wanted,
+    extremeAmount(fitting, 'memoryBytes', Math.max) ?? Infinity,
+  );
   const chunkOf = (amounts: Resources): Chunk => {
     const asked = RESOURCES.filter((resource) => amounts[resource] > 0).map(
-      (resource) => [NAMES[resource], amountText(resource, amounts[resource])] as const,
+      (resource) =>
+        [PBS_RESOURCE_NAMES[resource], amountText(resource, amounts[resource])] as const,
     );
     return new Map([...asked, ...given]);
   };
-  if (!isWholeNode) return [chunkOf({ ...needs, memoryBytes: forItems })];
-  const whole = { cpus: ofWholeNode('cpus'), gpus: needs.gpus > 0 ? ofWholeNode('gpus') : 0 };
-  const memoryBytes = Math.min(ofWholeNode('memoryBytes'), amountIn(given.get('vmem')) ?? Infinity);
+  if (!isWholeNode) return [chunkOf({ ...needs, memoryBytes: itemMemoryBytes })];
+  const whole = {
+    cpus: wholeNodeAmount('cpus'),
+    gpus: needs.gpus > 0 ? wholeNodeAmount('gpus') : 0,
+  };
+  const memoryBytes = Math.min(
+    wholeNodeAmount('memoryBytes'),
+    amountIn(given.get('vmem')) ?? Infinity,
+  );
   const fallbacks =
-    given.has('mem') || memoryBytes <= forItems
+    given.has('mem') || memoryBytes <= itemMemoryBytes
       ? []
-      : [chunkOf({ ...whole, memoryBytes: forItems })];
+      : [chunkOf({ ...whole, memoryBytes: itemMemoryBytes })];
   return [chunkOf({ ...whole, memoryBytes }), ...fallbacks];
 };

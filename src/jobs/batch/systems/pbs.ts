@@ -8,11 +8,11 @@
  */
 import type { Environment } from '../../../base/records/environment.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
-import type { BatchJobs, BatchSystem } from '../batch-system.ts';
+import type { BatchJobSelector, BatchSystem } from '../batch-system.ts';
 import { asRefusal, runSubmit } from '../program.ts';
 import { RESTARTS_VARIABLE, restartLine } from '../script.ts';
-import { locateHere } from '../../../host/process/locate-program.ts';
-import { pbsEnvironment, liveJobs } from './pbs-commands.ts';
+import { locateInOwnPath } from '../../../host/process/locate-program.ts';
+import { pbsEnvironment, queryLiveJobs } from './pbs-commands.ts';
 import {
   planPbsAllocation,
   pbsResourcesOf,
@@ -33,14 +33,14 @@ const NOT_EXPORTED = /^PBS_(DPREFIX|JOB\w+|ARRAY_\w+|NODEFILE|ACCOUNT|WALLTIME)$
  * The environment for -V to export. It omits the variables set by -v, because -V would override
  * them (set_job_env in qsub.c).
  */
-const exportedFor = (jobs: BatchJobs, environment: Environment): NodeJS.ProcessEnv => {
-  const set = new Set([
+const exportedFor = (jobs: BatchJobSelector, environment: Environment): NodeJS.ProcessEnv => {
+  const explicitNames = new Set([
     ...Object.values(VARIABLES),
     RESTARTS_VARIABLE,
     ...variablesSetBy(jobs.options),
   ]);
   const kept = Object.entries(pbsEnvironment(jobs.cluster, environment)).filter(
-    ([name]) => !NOT_EXPORTED.test(name) && !set.has(name),
+    ([name]) => !NOT_EXPORTED.test(name) && !explicitNames.has(name),
   );
   const threads = environment['OMP_NUM_THREADS'];
   return { ...Object.fromEntries(kept), ...(threads && { [VARIABLES.threads]: threads }) };
@@ -69,16 +69,19 @@ const refusalKind: BatchSystem['refusalKind'] = (message) => {
  * Drops dependencies that have already ended. The server would accept a job that depends on an
  * unknown job, and then delete it.
  */
-const stillLive = async ({ cluster }: BatchJobs, ids: readonly string[]): Promise<string[]> => {
+const withoutEndedJobs = async (
+  { cluster }: BatchJobSelector,
+  ids: readonly string[],
+): Promise<string[]> => {
   const others = ids.filter((id) => id !== ownPbsJobId());
-  const live = await liveJobs(others, cluster).catch((error: FlockstepError) => {
+  const live = await queryLiveJobs(others, cluster).catch((error: FlockstepError) => {
     throw asRefusal(error);
   });
   return ids.filter((id) => id === ownPbsJobId() || live.has(id));
 };
 
 const submit: BatchSystem['submit'] = async (jobs, script, options) => {
-  const after = await stillLive(jobs, options.after ?? []);
+  const after = await withoutEndedJobs(jobs, options.after ?? []);
   return runSubmit(pbsSubmitCommand(jobs, script, { ...options, after }), options.environment, {
     environmentFor: (inherited) => exportedFor(jobs, inherited),
     isRefusal,
@@ -114,7 +117,7 @@ export const pbs: BatchSystem<'PBS'> = {
   losesDependents: true,
   // Grid Engine has no pbsnodes, and the wrappers that come with Slurm have no qselect.
   isInstalled: () =>
-    ['qsub', 'qselect', 'pbsnodes'].every((name) => locateHere(name).file !== null),
+    ['qsub', 'qselect', 'pbsnodes'].every((name) => locateInOwnPath(name).file !== null),
   plan: planPbsAllocation,
   roomOf: pbsResourcesOf,
   submitCommand: pbsSubmitCommand,

@@ -29,16 +29,16 @@ const amountsIn = (list = ''): Map<string, number> =>
  * in its options, so the size of the smallest suitable node is used instead.
  */
 const requestOf = async (
-  job: string,
+  jobLine: string,
   cluster: string | undefined,
 ): Promise<Map<string, number>> => {
-  const request = amountsIn(fieldIn(job, '(?:Req)?TRES'));
+  const request = amountsIn(fieldIn(jobLine, '(?:Req)?TRES'));
   // Only recent releases of Slurm have this field.
-  const exclusive = fieldIn(job, 'Exclusive');
+  const exclusive = fieldIn(jobLine, 'Exclusive');
   const isWholeNode =
-    exclusive === undefined ? fieldIn(job, 'OverSubscribe') === 'NO' : exclusive === 'NODE';
+    exclusive === undefined ? fieldIn(jobLine, 'OverSubscribe') === 'NO' : exclusive === 'NODE';
   if (!isWholeNode) return request;
-  const partitions = fieldIn(job, 'Partition')?.split(',') ?? [];
+  const partitions = fieldIn(jobLine, 'Partition')?.split(',') ?? [];
   const sizes = (await nodeGroups(cluster))
     .filter(
       ({ partition, cpus }) => partitions.includes(partition) && cpus >= (request.get('cpu') ?? 0),
@@ -48,14 +48,14 @@ const requestOf = async (
 };
 
 /**
- * For each partition of the batch job, returns the names of the QOS that apply there. `job` is the
- * batch job's line from `scontrol show job`.
+ * For each partition of the batch job, returns the names of the QOS that apply there. `jobLine` is
+ * the batch job's line from `scontrol show job`.
  */
-const qosNamesOf = async (job: string, cluster: string | undefined): Promise<string[][]> => {
-  const partitions = fieldIn(job, 'Partition')?.split(',') ?? [];
+const qosNamesOf = async (jobLine: string, cluster: string | undefined): Promise<string[][]> => {
+  const partitions = fieldIn(jobLine, 'Partition')?.split(',') ?? [];
   return (await scontrolShow(cluster, 'partition'))
     .filter((line) => partitions.includes(fieldIn(line, 'PartitionName') ?? ''))
-    .map((line) => [fieldIn(job, 'QOS') ?? [], fieldIn(line, 'QoS') ?? []].flat());
+    .map((line) => [fieldIn(jobLine, 'QOS') ?? [], fieldIn(line, 'QoS') ?? []].flat());
 };
 
 /**
@@ -63,34 +63,34 @@ const qosNamesOf = async (job: string, cluster: string | undefined): Promise<str
  * limits can ever allow.
  */
 export const exceededResources = async (
-  number: string,
+  jobNumber: string,
   cluster: string | undefined,
 ): Promise<string[]> => {
-  const [job = ''] = await scontrolShow(cluster, 'job', number);
-  if (fieldIn(job, 'JobState') !== 'PENDING') return [];
-  if (fieldIn(job, 'Reason') === 'MaxMemPerLimit') return ['mem'];
+  const [jobLine = ''] = await scontrolShow(cluster, 'job', jobNumber);
+  if (fieldIn(jobLine, 'JobState') !== 'PENDING') return [];
+  if (fieldIn(jobLine, 'Reason') === 'MaxMemPerLimit') return ['mem'];
   // A site without accounting has no QOS.
-  if (fieldIn(job, 'QOS') === '(null)') return [];
-  const qosNames = await qosNamesOf(job, cluster);
+  if (fieldIn(jobLine, 'QOS') === '(null)') return [];
+  const qosNames = await qosNamesOf(jobLine, cluster);
   if (qosNames.length === 0) return [];
-  const filter = [`accounts=${fieldIn(job, 'Account')}`, `qos=${qosNames.flat().join()}`];
+  const filter = [`accounts=${fieldIn(jobLine, 'Account')}`, `qos=${qosNames.flat().join()}`];
   const records = await scontrolShow(cluster, 'assoc_mgr', 'flags=assoc,qos', ...filter);
   const associations = records.filter(
     (line) =>
-      fieldIn(line, 'Account') === fieldIn(job, 'Account') &&
-      [undefined, fieldIn(job, 'UserId')].includes(fieldIn(line, 'UserName')) &&
-      [undefined, fieldIn(job, 'Partition')].includes(fieldIn(line, 'Partition')),
+      fieldIn(line, 'Account') === fieldIn(jobLine, 'Account') &&
+      [undefined, fieldIn(jobLine, 'UserId')].includes(fieldIn(line, 'UserName')) &&
+      [undefined, fieldIn(jobLine, 'Partition')].includes(fieldIn(line, 'Partition')),
   );
-  const allowed = (resource: string, limit: string, names: readonly string[]): number => {
+  const allowedAmount = (resource: string, limit: string, names: readonly string[]): number => {
     const limitsIn = (lines: readonly string[]): number[] =>
       lines.flatMap((line) => amountsIn(fieldIn(line, limit)).get(resource) ?? []);
-    const ofQos = limitsIn(
+    const qosLimits = limitsIn(
       records.filter((line) => names.some((name) => line.startsWith(`QOS=${name}(`))),
     );
     // A QOS limit overrides the limits of the user and the account (Slurm's associations). Slurm
     // does not show whether the job's or the partition's QOS takes precedence, so use the larger
     // limit.
-    if (ofQos.length > 0) return Math.max(...ofQos);
+    if (qosLimits.length > 0) return Math.max(...qosLimits);
     // GrpTRES, a limit on total usage, applies at both the account and the user level. The other
     // limits are read only from the user's record, which already shows the effective value, whether
     // inherited from the account or overridden.
@@ -99,9 +99,11 @@ export const exceededResources = async (
     );
     return Math.min(...limitsIn(binding));
   };
-  return [...(await requestOf(job, cluster))]
+  return [...(await requestOf(jobLine, cluster))]
     .filter(([resource, amount]) =>
-      qosNames.every((names) => LIMITS.some((limit) => amount > allowed(resource, limit, names))),
+      qosNames.every((names) =>
+        LIMITS.some((limit) => amount > allowedAmount(resource, limit, names)),
+      ),
     )
     .map(([resource]) => resource);
 };

@@ -58,51 +58,53 @@ const withLimits = async (
   });
 };
 
-const exactly = (megabytes: number): string[] => [`--mem=${megabytes}M`];
+const memOption = (megabytes: number): string[] => [`--mem=${megabytes}M`];
 
 /**
  * Returns the largest --mem or --mem-per-cpu request that every node allows, as a list with one
- * alternative. The list is empty if the items specify no memory (`needed` is 0) and the site's
- * default gives at least as much.
+ * alternative. The list is empty if the items specify no memory (`neededMegabytes` is 0) and the
+ * site's default gives at least as much.
  */
-const largestAmount = (groups: readonly LimitedGroup[], needed: number): string[][] => {
+const largestRequest = (groups: readonly LimitedGroup[], neededMegabytes: number): string[][] => {
   const perNode = Math.min(...groups.map((group) => group.allowedMegabytes));
   const perCpu = Math.floor(
     Math.min(...groups.map((group) => group.allowedMegabytes / group.cpus)),
   );
-  const total = (on: (group: LimitedGroup) => number): number =>
-    groups.reduce((sum, group) => sum + on(group), 0);
+  const total = (amountOf: (group: LimitedGroup) => number): number =>
+    groups.reduce((sum, group) => sum + amountOf(group), 0);
   const byCpus = total(({ cpus }) => cpus * perCpu);
   const byNodes = groups.length * perNode;
   if (
-    needed === 0 &&
+    neededMegabytes === 0 &&
     total(({ defaultMegabytes = 0 }) => defaultMegabytes) >= Math.max(byNodes, byCpus)
   )
     return [];
-  const isEnough = groups.every(({ cpus }) => cpus * perCpu >= needed);
-  return [isEnough && byCpus > byNodes ? [`--mem-per-cpu=${perCpu}M`] : exactly(perNode)];
+  const isEnough = groups.every(({ cpus }) => cpus * perCpu >= neededMegabytes);
+  return [isEnough && byCpus > byNodes ? [`--mem-per-cpu=${perCpu}M`] : memOption(perNode)];
 };
 
 /**
- * Alternative option lists that request all of a node's memory, on nodes with at least `needed`
- * megabytes.
+ * Alternative option lists that request all of a node's memory, on nodes with at least
+ * `neededMegabytes` megabytes.
  */
-const forAllMemory = (
+const allMemoryRequests = (
   options: readonly string[],
   usable: readonly LimitedGroup[],
-  needed: number,
+  neededMegabytes: number,
 ): string[][] => {
-  const fitting = usable.filter((group) => group.allowedMegabytes >= needed);
-  const byNumber = largestAmount(fitting, needed);
+  const fitting = usable.filter((group) => group.allowedMegabytes >= neededMegabytes);
+  const explicitRequests = largestRequest(fitting, neededMegabytes);
   // Slurm rejects --mem=0 if a node has more memory than a job is allowed.
-  if (usable.some((group) => group.allowedMegabytes < group.megabytes)) return byNumber;
-  const small = usable.filter((group) => !fitting.includes(group)).map(({ hosts }) => hosts);
-  if (small.length === 0) return [['--mem=0'], ...byNumber];
+  if (usable.some((group) => group.allowedMegabytes < group.megabytes)) return explicitRequests;
+  const undersizedHosts = usable
+    .filter((group) => !fitting.includes(group))
+    .map(({ hosts }) => hosts);
+  if (undersizedHosts.length === 0) return [['--mem=0'], ...explicitRequests];
   const excluded = sbatchOptionValue(options, 'exclude');
   // An --exclude value with a slash names a file, so hosts cannot be appended to it.
-  if (excluded?.includes('/')) return byNumber;
-  const hosts = [...new Set([excluded ?? [], small].flat())];
-  return [['--mem=0', `--exclude=${hosts.join()}`], ...byNumber];
+  if (excluded?.includes('/')) return explicitRequests;
+  const hosts = [...new Set([excluded ?? [], undersizedHosts].flat())];
+  return [['--mem=0', `--exclude=${hosts.join()}`], ...explicitRequests];
 };
 
 /**
@@ -115,31 +117,38 @@ export const memoryRequests = async (
   { least, wantedMemoryBytes = least.memoryBytes }: AllocationRequest,
   cluster: string | undefined,
 ): Promise<string[][]> => {
-  const needed = Math.ceil(least.memoryBytes / MEGABYTE);
-  const wanted = Math.ceil(wantedMemoryBytes / MEGABYTE);
-  if (needed === 0 && !isWholeNode(options)) return [];
+  const neededMegabytes = Math.ceil(least.memoryBytes / MEGABYTE);
+  const wantedMegabytes = Math.ceil(wantedMemoryBytes / MEGABYTE);
+  if (neededMegabytes === 0 && !isWholeNode(options)) return [];
   const groups = isMultiCluster(cluster) ? [] : await nodeGroups(cluster);
   // Slurm reports 1 MB for a node whose RealMemory is not configured. If that is true of all nodes,
   // any memory request would be rejected, so make none.
   if (groups.length > 0 && groups.every(({ megabytes }) => megabytes === 1)) return [];
-  const named = (sbatchOptionValue(options, 'partition') ?? process.env['SBATCH_PARTITION'])?.split(
-    ',',
+  const partitionNames = (
+    sbatchOptionValue(options, 'partition') ?? process.env['SBATCH_PARTITION']
+  )?.split(',');
+  const chosen = groups.filter(
+    (group) => partitionNames?.includes(group.partition) ?? group.isDefault,
   );
-  const chosen = groups.filter((group) => named?.includes(group.partition) ?? group.isDefault);
   const usable = await withLimits(chosen, cluster);
-  if (usable.length === 0) return needed === 0 ? [['--mem=0'], []] : [exactly(wanted)];
-  const most = Math.max(...usable.map((group) => group.allowedMegabytes));
+  if (usable.length === 0)
+    return neededMegabytes === 0 ? [['--mem=0'], []] : [memOption(wantedMegabytes)];
+  const largestMegabytes = Math.max(...usable.map((group) => group.allowedMegabytes));
   // No node has enough memory, but request it anyway. Slurm will report that no node fits, unless
   // the site redirects the batch job to another partition.
-  if (most < needed) return [exactly(needed)];
+  if (largestMegabytes < neededMegabytes) return [memOption(neededMegabytes)];
   if (!isWholeNode(options))
-    return wanted < most ? [exactly(wanted)] : forAllMemory(options, usable, needed);
+    return wantedMegabytes < largestMegabytes
+      ? [memOption(wantedMegabytes)]
+      : allMemoryRequests(options, usable, neededMegabytes);
   const isDefaultEnough = usable.every(
-    (group) => (group.defaultMegabytes ?? group.allowedMegabytes) >= needed,
+    (group) => (group.defaultMegabytes ?? group.allowedMegabytes) >= neededMegabytes,
   );
   return [
-    ...forAllMemory(options, usable, needed),
-    ...(needed > 0 && wanted < most ? [exactly(wanted)] : []),
+    ...allMemoryRequests(options, usable, neededMegabytes),
+    ...(neededMegabytes > 0 && wantedMegabytes < largestMegabytes
+      ? [memOption(wantedMegabytes)]
+      : []),
     ...(isDefaultEnough ? [[]] : []),
   ];
 };

@@ -16,7 +16,12 @@ import {
 
 const MEMORY_OPTIONS = ['mem', 'mem-per-cpu', 'mem-per-gpu'];
 /** With these options, the number of CPUs depends on the node. */
-const OPEN_ENDED = ['cpus-per-gpu', 'tres-per-task', 'ntasks-per-gpu', 'ntasks-per-socket'];
+const NODE_DEPENDENT_CPU_OPTIONS = [
+  'cpus-per-gpu',
+  'tres-per-task',
+  'ntasks-per-gpu',
+  'ntasks-per-socket',
+];
 /** Environment variables that sbatch reads as memory or GPU options (sbatch/opt.c). */
 const VARIABLES = {
   SBATCH_MEM_PER_NODE: 'mem',
@@ -28,7 +33,7 @@ const VARIABLES = {
   SBATCH_GPUS_PER_TASK: 'gpus-per-task',
 };
 
-const has = (options: readonly string[], names: readonly string[]): boolean =>
+const hasAnyOption = (options: readonly string[], names: readonly string[]): boolean =>
   options.some((word) => names.includes(parseSbatchOption(word).name));
 
 /** Undefined if the option is absent or 0, or if sbatch will refuse its value. */
@@ -52,40 +57,42 @@ const cpusAsked = (options: readonly string[]): number =>
   );
 
 /** The number of CPUs that the batch job gets. Undefined if the options do not determine it. */
-const cpusIn = (options: readonly string[]): number | undefined => {
+const exactCpusIn = (options: readonly string[]): number | undefined => {
   const isCounted = (countIn(options, 'cpus-per-task') ?? tasksIn(options)) !== undefined;
-  const isOpen = isWholeNode(options) || has(options, OPEN_ENDED);
-  return isCounted && !isOpen ? cpusAsked(options) : undefined;
+  const dependsOnNode = isWholeNode(options) || hasAnyOption(options, NODE_DEPENDENT_CPU_OPTIONS);
+  return isCounted && !dependsOnNode ? cpusAsked(options) : undefined;
 };
 
 /**
  * Counts the GPUs in a list such as "a100:2,1". An entry without a count, such as "a100", means one
  * GPU.
  */
-const sumOf = (entries: readonly string[] = []): number | undefined =>
+const sumGpuCounts = (entries: readonly string[] = []): number | undefined =>
   entries.reduce((sum, entry) => sum + Number(/(?:^|:)(\d+)$/.exec(entry)?.[1] ?? 1), 0) ||
   undefined;
 
 const gpusAsked = (options: readonly string[]): number | undefined => {
   const listOf = (name: string): string[] | undefined =>
     sbatchOptionValue(options, name)?.split(',');
-  const perTask = sumOf(listOf('gpus-per-task'));
+  const perTask = sumGpuCounts(listOf('gpus-per-task'));
   return (
-    sumOf(listOf('gpus')) ??
-    sumOf(listOf('gpus-per-node')) ??
+    sumGpuCounts(listOf('gpus')) ??
+    sumGpuCounts(listOf('gpus-per-node')) ??
     (perTask && perTask * (tasksIn(options) ?? 1)) ??
-    sumOf(listOf('gres')?.filter((entry) => /^(gres[:/])?gpu(:|$)/.test(entry)))
+    sumGpuCounts(listOf('gres')?.filter((entry) => /^(gres[:/])?gpu(:|$)/.test(entry)))
   );
 };
 
 export const slurmResourcesOf = (options: readonly string[]): Partial<Resources> => {
-  const cpus = cpusIn(options);
+  const cpus = exactCpusIn(options);
   // A batch job that has the node to itself gets all its GPUs.
   const gpus = isWholeNode(options) ? undefined : gpusAsked(options);
-  const times = (name: string, count = NaN): number | undefined =>
+  const bytesTimesCount = (name: string, count = NaN): number | undefined =>
     (bytesIn(options, name) ?? NaN) * count || undefined;
   const memoryBytes =
-    bytesIn(options, 'mem') ?? times('mem-per-cpu', cpus) ?? times('mem-per-gpu', gpus);
+    bytesIn(options, 'mem') ??
+    bytesTimesCount('mem-per-cpu', cpus) ??
+    bytesTimesCount('mem-per-gpu', gpus);
   return { ...(cpus && { cpus }), ...(gpus && { gpus }), ...(memoryBytes && { memoryBytes }) };
 };
 
@@ -97,13 +104,15 @@ const optionsOfVariables = (options: readonly string[]): Map<string, string> =>
   new Map(
     Object.entries(VARIABLES).flatMap(([variable, name]) => {
       const value = process.env[variable] ?? '';
-      const rivals = MEMORY_OPTIONS.includes(name) ? MEMORY_OPTIONS : [name];
-      return value === '' || has(options, rivals) ? [] : [[variable, `--${name}=${value}`]];
+      const overridingOptions = MEMORY_OPTIONS.includes(name) ? MEMORY_OPTIONS : [name];
+      return value === '' || hasAnyOption(options, overridingOptions)
+        ? []
+        : [[variable, `--${name}=${value}`]];
     }),
   );
 
 /** Like `slurmResourcesOf`, but includes the requested GPUs even for a whole node. */
-const roomAsked = (options: readonly string[]): Partial<Resources> => {
+const resourcesAsked = (options: readonly string[]): Partial<Resources> => {
   const gpus = gpusAsked(options);
   return { ...slurmResourcesOf(options), ...(gpus && { gpus }) };
 };
@@ -113,10 +122,10 @@ const roomAsked = (options: readonly string[]): Partial<Resources> => {
  * the largest item needs.
  */
 const refuseShortage = (options: readonly string[], least: Resources): void => {
-  const shortage = describeResourceShortage(roomAsked(options), least);
+  const shortage = describeResourceShortage(resourcesAsked(options), least);
   if (shortage !== null) refuseOption(shortage);
   for (const [variable, option] of optionsOfVariables(options)) {
-    const text = describeResourceShortage(roomAsked([option, ...options]), least);
+    const text = describeResourceShortage(resourcesAsked([option, ...options]), least);
     if (text !== null) refuseUsage(`${variable}: ${text}`);
   }
 };
@@ -125,7 +134,7 @@ const refuseShortage = (options: readonly string[], least: Resources): void => {
  * Returns a --mincpus option if the options request too few CPUs for the largest item (`least`).
  * With --mem-per-cpu, the item's memory may require additional CPUs.
  */
-const forCpus = (options: readonly string[], least: Resources): string[] => {
+const cpuOptionsFor = (options: readonly string[], least: Resources): string[] => {
   const perCpu = bytesIn(options, 'mem-per-cpu') ?? Infinity;
   const count = Math.max(least.cpus, Math.ceil(least.memoryBytes / perCpu));
   return count > cpusAsked(options) ? [`--mincpus=${count}`] : [];
@@ -136,11 +145,11 @@ const forCpus = (options: readonly string[], least: Resources): string[] => {
  * It includes the user's own --gres value, because sbatch uses only the last one. With --gres=none,
  * which suits sites that do not manage GPUs, nothing is added.
  */
-const forGpus = (options: readonly string[], count: number): string[] => {
+const gpuOptionsFor = (options: readonly string[], count: number): string[] => {
   const gres = sbatchOptionValue(options, 'gres');
   const isStated =
     gpusAsked(options) !== undefined ||
-    has(options, ['gpus-per-socket']) ||
+    hasAnyOption(options, ['gpus-per-socket']) ||
     sbatchOptionValue(options, 'tres-per-task')?.includes('gpu') === true;
   if (count === 0 || isStated || gres === 'none') return [];
   return [`--gres=${gres === undefined ? '' : `${gres},`}gpu:${count}`];
@@ -149,16 +158,20 @@ const forGpus = (options: readonly string[], count: number): string[] => {
 /**
  * Adds the options that the items require. Throws E_USAGE if the given options provide too little.
  */
-export const withNeeds = async (
+export const addRequiredOptions = async (
   options: readonly string[],
   request: AllocationRequest,
   cluster: string | undefined,
 ): Promise<Pick<AllocationPlan, 'options' | 'fallbacks' | 'notice'>> => {
   const { least, gpus = least.gpus } = request;
-  const withGpus = [...options, ...forGpus(options, request.gpus ?? 0)];
+  const withGpus = [...options, ...gpuOptionsFor(options, request.gpus ?? 0)];
   refuseShortage(withGpus, least);
   const all = [...optionsOfVariables(withGpus).values(), ...withGpus];
-  const added = [...withGpus.slice(options.length), ...forCpus(all, least), ...forGpus(all, gpus)];
+  const added = [
+    ...withGpus.slice(options.length),
+    ...cpuOptionsFor(all, least),
+    ...gpuOptionsFor(all, gpus),
+  ];
   const withMemory = (memory: readonly string[]): string[] => {
     const more = [...added, ...memory];
     return [
@@ -166,14 +179,14 @@ export const withNeeds = async (
       ...more,
     ];
   };
-  const [first = [], ...others] = has(all, MEMORY_OPTIONS)
+  const [first = [], ...others] = hasAnyOption(all, MEMORY_OPTIONS)
     ? []
     : await memoryRequests(all, request, cluster);
-  const isCapped = isWholeNode(all) && others.length > 0 && first[0] !== '--mem=0';
+  const isPartialMemory = isWholeNode(all) && others.length > 0 && first[0] !== '--mem=0';
   const notice = `each batch job requests ${first[0]}, which fits on every node (override with --batch-option)`;
   return {
     options: withMemory(first),
     ...(others.length > 0 && { fallbacks: others.map(withMemory) }),
-    ...(isCapped && { notice }),
+    ...(isPartialMemory && { notice }),
   };
 };

@@ -8,7 +8,7 @@ import { refuseOption, wordsIn } from '../native-options.ts';
  * The relevant options from slurm_opt.c, each with its shortest unambiguous abbreviation and its
  * short form.
  */
-const KNOWN: Readonly<Record<string, readonly [shortest: string, letter?: string]>> = {
+const KNOWN_OPTIONS: Readonly<Record<string, readonly [shortest: string, letter?: string]>> = {
   array: ['ar', 'a'],
   autocomplete: ['au'],
   begin: ['be', 'b'],
@@ -65,9 +65,9 @@ export interface SbatchOption {
 export const parseSbatchOption = (word: string): SbatchOption => {
   const [, long, letter, value = ''] = /^(?:--([^=]+)=?|-(.))(.*)$/s.exec(word) ?? [];
   const [name = ''] =
-    Object.entries(KNOWN).find(([full, [shortest, own]]) =>
+    Object.entries(KNOWN_OPTIONS).find(([full, [shortest, shortForm]]) =>
       long === undefined
-        ? own !== undefined && own === letter
+        ? shortForm !== undefined && shortForm === letter
         : full.startsWith(long) && long.startsWith(shortest),
     ) ?? [];
   return { name, value };

@@ -28,10 +28,16 @@ const OWN_JOB_TIMEOUT_MS = 8_000;
 const TERM_TO_CONT_MS = 250;
 const MEGABYTE = 2 ** 20;
 
-const ownNumber = (): string => process.env['SLURM_JOB_ID'] ?? '';
+const ownJobNumber = (): string => process.env['SLURM_JOB_ID'] ?? '';
 
-const ownFields = async (): Promise<(name: string) => string> => {
-  const [line = ''] = await runSlurmCommand(['scontrol', '--oneliner', 'show', 'job', ownNumber()]);
+const readOwnJobFields = async (): Promise<(name: string) => string> => {
+  const [line = ''] = await runSlurmCommand([
+    'scontrol',
+    '--oneliner',
+    'show',
+    'job',
+    ownJobNumber(),
+  ]);
   return (name) => new RegExp(` ${name}=(\\S*)`).exec(line)?.[1] ?? '';
 };
 
@@ -42,14 +48,15 @@ const hasPreemptTime = (field: (name: string) => string): boolean =>
  * Whether Slurm has chosen this job for preemption. The job may still run for the site's grace
  * time. False if the query fails.
  */
-const isPreempted = (): Promise<boolean> => ownFields().then(hasPreemptTime, onFailure(false));
+const isPreempted = (): Promise<boolean> =>
+  readOwnJobFields().then(hasPreemptTime, onFailure(false));
 
 /**
  * Whether a person has cancelled this batch job. Slurm shows every terminating job as COMPLETING,
  * so preemption, requeueing and the time limit must be ruled out using other fields.
  */
 export const isSlurmJobCancelled = async (): Promise<boolean> => {
-  const field = await ownFields();
+  const field = await readOwnJobFields();
   const isRequeued = Number(field('Restarts')) > Number(process.env['SLURM_RESTART_COUNT'] ?? 0);
   const isCompleting = /^(COMPLETING|CANCELLED)$/.test(field('JobState'));
   return isCompleting && !hasPreemptTime(field) && !isRequeued && field('Reason') !== 'TimeLimit';
@@ -57,20 +64,20 @@ export const isSlurmJobCancelled = async (): Promise<boolean> => {
 
 export const requeueSlurmJob = async (): Promise<Requeue> => {
   try {
-    await runSlurmCommand(['scontrol', 'requeue', ownNumber()], REQUEST_TIMEOUT_MS);
+    await runSlurmCommand(['scontrol', 'requeue', ownJobNumber()], REQUEST_TIMEOUT_MS);
     return 'requeued';
   } catch (error) {
     ignoreFailure(error);
     // A requeue signals all of the job's processes, and may kill scontrol itself before it gets a
     // response.
-    const isEnded = (error as FlockstepError).details.signal === 'SIGTERM';
-    if (isEnded || /Job is pending/i.test(messageOf(error))) return 'requeued';
+    const wasTerminated = (error as FlockstepError).details.signal === 'SIGTERM';
+    if (wasTerminated || /Job is pending/i.test(messageOf(error))) return 'requeued';
     if (/disabled|denied/i.test(messageOf(error))) return 'forbidden';
     throw error;
   }
 };
 
-const queryOf = (environment: Environment): string[] => [
+const squeueCommandOf = (environment: Environment): string[] => [
   'squeue',
   '--noheader',
   '--states=all',
@@ -96,10 +103,10 @@ const ownJobIn = (
  */
 const askTimeLeftMs = (environment: Environment): number | null => {
   // A real job also has one of these variables, so ignore a job id that was set by hand.
-  const isOfSlurm =
+  const isRealJob =
     (environment['SLURMD_NODENAME'] ?? environment['SLURM_CLUSTER_NAME']) !== undefined;
-  if (!isOfSlurm || !/^[0-9]+$/.test(environment['SLURM_JOB_ID'] ?? '')) return null;
-  const answer = runProgramSync(queryOf(environment), slurmEnvironment(environment));
+  if (!isRealJob || !/^[0-9]+$/.test(environment['SLURM_JOB_ID'] ?? '')) return null;
+  const answer = runProgramSync(squeueCommandOf(environment), slurmEnvironment(environment));
   const { state, left = '' } = ownJobIn(answer, environment);
   const parts = /^(?:(\d+)-)?(?:(\d+):)?(\d+):(\d+)$/.exec(left);
   if (state !== 'RUNNING' || parts === null) return null;
@@ -122,14 +129,14 @@ export const slurmTimeLeftMs = (
     : askTimeLeftMs(environment);
 };
 
-const megabytes = (text = ''): number | null =>
+const parseMegabytesAsBytes = (text = ''): number | null =>
   /^[1-9][0-9]{0,9}$/.test(text) ? Number(text) * MEGABYTE : null;
 
 /** The memory granted to the enclosing Slurm job on this node, or null if unknown. */
 export const memoryBytes = (environment: Environment): number | null => {
   if (environment['SLURM_JOB_ID'] === undefined) return null;
-  const ofNode = megabytes(environment['SLURM_MEM_PER_NODE']);
-  const perCpu = megabytes(environment['SLURM_MEM_PER_CPU']);
+  const ofNode = parseMegabytesAsBytes(environment['SLURM_MEM_PER_NODE']);
+  const perCpu = parseMegabytesAsBytes(environment['SLURM_MEM_PER_CPU']);
   const cpus = Number(environment['SLURM_CPUS_ON_NODE'] ?? 1);
   return ofNode ?? (perCpu && perCpu * cpus);
 };
@@ -144,7 +151,7 @@ const RUNNING_STATES = new Set(['RUNNING', 'SIGNALING']);
  * confirm that, a TERM is assumed to be such a warning when the job's remaining time is in this
  * range.
  */
-const WARNING_MS = { min: 30_000, max: 15 * 60_000 };
+const WARNING_TIME_LEFT_MS = { min: 30_000, max: 15 * 60_000 };
 
 /**
  * Whether this process runs under slurmstepd, which sets SLURMD_NODENAME (task.c). slurmstepd
@@ -164,11 +171,13 @@ const isStillRunning = async (environment: Environment, signal: AbortSignal): Pr
   const leftMs = 1000 * Number(environment['SLURM_JOB_END_TIME']) - Date.now();
   const options = { environment: slurmEnvironment(environment), timeoutMs: OWN_JOB_TIMEOUT_MS };
   const answer = isInSlurmStep(environment)
-    ? await runProgram(queryOf(environment), { ...options, stop: signal }).catch(onFailure([]))
+    ? await runProgram(squeueCommandOf(environment), { ...options, stop: signal }).catch(
+        onFailure([]),
+      )
     : [];
   const { state } = ownJobIn(answer, environment);
   if (state !== undefined) return RUNNING_STATES.has(state);
-  return leftMs > WARNING_MS.min && leftMs <= WARNING_MS.max;
+  return leftMs > WARNING_TIME_LEFT_MS.min && leftMs <= WARNING_TIME_LEFT_MS.max;
 };
 
 /**

@@ -7,7 +7,7 @@
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { AllocationPlan, AllocationRequest } from '../batch-system.ts';
 import { refuseOption } from '../native-options.ts';
-import { withNeeds } from './slurm-needs.ts';
+import { addRequiredOptions } from './slurm-needs.ts';
 import {
   parseSbatchOption,
   splitSbatchOptions,
@@ -30,26 +30,31 @@ const CPU_OPTIONS = /^(cpus-per-|ntasks|mincpus|exclusive|oversubscribe)/;
  * --clusters overrides SLURM_CLUSTERS, which overrides SBATCH_CLUSTERS.
  */
 export const chosenCluster = (options: readonly string[]): string | undefined => {
-  const { SLURM_CLUSTERS: general, SBATCH_CLUSTERS: own } = process.env;
+  const { SLURM_CLUSTERS: slurmClusters, SBATCH_CLUSTERS: sbatchClusters } = process.env;
   // Slurm keeps the names of clusters in lower case.
-  return (sbatchOptionValue(options, 'clusters') || general || own || undefined)?.toLowerCase();
+  return (
+    sbatchOptionValue(options, 'clusters') ||
+    slurmClusters ||
+    sbatchClusters ||
+    undefined
+  )?.toLowerCase();
 };
 
 export const planSlurmAllocation = async (request: AllocationRequest): Promise<AllocationPlan> => {
   const { timeMs, partition, account, gpus, least, logs } = request;
   const { cpus = gpus && Math.max(gpus, least.cpus) } = request;
-  const more = request.more.flatMap(splitSbatchOptions);
-  for (const word of more) {
+  const userOptions = request.more.flatMap(splitSbatchOptions);
+  for (const word of userOptions) {
     const [, why] = REFUSED.find(([names]) => names.test(parseSbatchOption(word).name)) ?? [];
     if (why !== undefined) refuseOption(`${word} is not supported: ${why}`);
   }
-  const cluster = chosenCluster(more);
+  const cluster = chosenCluster(userOptions);
   if (cluster !== undefined && !/^(?=.{1,256}$)[\w.-]{1,40}(,[\w.-]{1,40})*$/.test(cluster))
     refuseUsage(`${JSON.stringify(cluster)} is not a valid comma-separated list of cluster names`);
   // In an sbatch file name pattern, a backslash cannot be escaped and disables %j. For such a path,
   // the script opens the log itself.
   const scriptOpensLog = logs.includes('\\');
-  const valued = {
+  const optionValues = {
     time: timeMs === undefined ? undefined : Math.ceil(timeMs / 60_000),
     partition,
     account,
@@ -59,20 +64,21 @@ export const planSlurmAllocation = async (request: AllocationRequest): Promise<A
     'open-mode': 'append',
   };
   const isWholeNode =
-    cpus === undefined && !more.some((word) => CPU_OPTIONS.test(parseSbatchOption(word).name));
+    cpus === undefined &&
+    !userOptions.some((word) => CPU_OPTIONS.test(parseSbatchOption(word).name));
   const options = [
     '--nodes=1',
     '--requeue',
     ...(isWholeNode ? ['--exclusive'] : []),
-    ...Object.entries(valued).flatMap(([name, value]) =>
+    ...Object.entries(optionValues).flatMap(([name, value]) =>
       value === undefined ? [] : [`--${name}=${value}`],
     ),
     // With --quiet, sbatch would not print the id.
-    ...withoutOptions(more, 'job-name', 'clusters', 'quiet'),
+    ...withoutOptions(userOptions, 'job-name', 'clusters', 'quiet'),
   ];
   return {
-    ...(await withNeeds(options, request, cluster)),
-    name: sbatchOptionValue(more, 'job-name') ?? null,
+    ...(await addRequiredOptions(options, request, cluster)),
+    name: sbatchOptionValue(userOptions, 'job-name') ?? null,
     ...(cluster === undefined ? {} : { cluster }),
     scriptOpensLog,
   };

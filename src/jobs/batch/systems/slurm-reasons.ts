@@ -21,14 +21,14 @@ import { onFailure } from '../../../base/errors/expected-failures.ts';
  * - `partition`: it can never start in the partition that the controller tried last.
  * - `person`: it will start once someone intervenes, so it should stay in the queue.
  */
-type Kind = 'job' | 'partition' | 'person';
+type ReasonKind = 'job' | 'partition' | 'person';
 
 const OTHER_PARTITION = 'or with another --partition; `sinfo --long` shows the limits.';
 const ASK_FOR_LESS =
   'Submit again with fewer resources per batch job (--cpus, --gpus, memory), or with another QOS or --account.';
 const RELEASE = '`scontrol release JOB_ID`';
 
-const REASONS: readonly (readonly [reason: RegExp, kind: Kind, remedy: string])[] = [
+const REASONS: readonly (readonly [reason: RegExp, kind: ReasonKind, remedy: string])[] = [
   [/^PartitionTimeLimit$/, 'partition', `Submit again with a shorter --time, ${OTHER_PARTITION}`],
   [
     /^Partition(Config|NodeLimit)$/,
@@ -122,7 +122,7 @@ export interface PendingSlurmJob {
  */
 const fitsNoPartition = async (
   { partitions, cluster, number }: PendingSlurmJob,
-  kind: Kind,
+  kind: ReasonKind,
 ): Promise<boolean> => {
   const [line = ''] = await scontrolShow(cluster, 'job', number);
   const field = (name: string): string => fieldIn(line, name) ?? '';
@@ -140,7 +140,7 @@ const fitsNoPartition = async (
  * Whether the site requires jobs to have a valid account. If it does not, the reason InvalidAccount
  * is harmless: some Slurm releases show it while the job waits, and then start the job anyway.
  */
-const checksAccounts = async ({ cluster }: PendingSlurmJob): Promise<boolean> => {
+const enforcesAccounts = async ({ cluster }: PendingSlurmJob): Promise<boolean> => {
   const enforced = await settingOf('AccountingStorageEnforce', cluster).catch(
     onFailure<string[]>([]),
   );
@@ -151,7 +151,7 @@ const checksAccounts = async ({ cluster }: PendingSlurmJob): Promise<boolean> =>
 const SHARED_LIMIT =
   /^(QOSMax|Max|QOSGrp|AssocGrp)(Cpu|Mem|Memory|Node|GRES|Billing)(PerUser|PerAccount)?(Limit)?$/;
 
-const underSharedLimit = async ({
+const diagnoseSharedLimit = async ({
   number,
   cluster,
 }: PendingSlurmJob): Promise<PendingDiagnosis> => {
@@ -165,13 +165,13 @@ const underSharedLimit = async ({
 
 export const diagnosePendingJob = async (waiting: PendingSlurmJob): Promise<PendingDiagnosis> => {
   const { reason, partitions } = waiting;
-  if (SHARED_LIMIT.test(reason)) return underSharedLimit(waiting);
+  if (SHARED_LIMIT.test(reason)) return diagnoseSharedLimit(waiting);
   const [, kind, remedy = ''] = REASONS.find(([pattern]) => pattern.test(reason)) ?? [];
   if (kind === undefined) return { isStuck: false };
-  const isOfPartition = kind === 'partition' || reason.startsWith('Partition');
+  const isPartitionSpecific = kind === 'partition' || reason.startsWith('Partition');
   const mayStart =
     reason === 'InvalidAccount'
-      ? !(await checksAccounts(waiting))
-      : isOfPartition && partitions.includes(',') && !(await fitsNoPartition(waiting, kind));
+      ? !(await enforcesAccounts(waiting))
+      : isPartitionSpecific && partitions.includes(',') && !(await fitsNoPartition(waiting, kind));
   return mayStart ? { isStuck: false } : { isStuck: kind !== 'person', remedy };
 };

@@ -11,12 +11,12 @@ import { onFailure } from '../../../base/errors/expected-failures.ts';
 import {
   SUSPENDED,
   type BatchJob,
-  type BatchJobs,
+  type BatchJobSelector,
   type BatchSystem,
   type BatchSubmitOptions,
 } from '../batch-system.ts';
 import { batchError, REQUEST_TIMEOUT_MS, runSubmit, sanitizeQueueReason } from '../program.ts';
-import { locateHere } from '../../../host/process/locate-program.ts';
+import { locateInOwnPath } from '../../../host/process/locate-program.ts';
 import {
   runSlurmCommand,
   isMultiCluster,
@@ -31,7 +31,7 @@ import { isSlurmJobCancelled, requeueSlurmJob, slurmJob } from './slurm-own-job.
 import { chosenCluster, planSlurmAllocation } from './slurm-plan.ts';
 import { diagnosePendingJob, type PendingDiagnosis } from './slurm-reasons.ts';
 
-const OUTPUT = '--output=';
+const OUTPUT_OPTION = '--output=';
 /**
  * Only the end of the log is searched, because Slurm's messages come last and earlier parts may
  * predate a requeue.
@@ -54,19 +54,19 @@ interface JobAddress {
  * Returns the clusters to which the batch jobs were submitted. The oldest stored format (version 1)
  * has no field for this, so it is derived from the sbatch options or the user's variables.
  */
-const clusterOf = ({ schema, cluster, options }: BatchJobs): string | undefined =>
+const clusterOf = ({ schema, cluster, options }: BatchJobSelector): string | undefined =>
   schema === 'flockstep-submission-v1' ? chosenCluster(options) : cluster;
 
-const idOf = (jobs: BatchJobs, { number, cluster }: JobAddress): string =>
+const idOf = (jobs: BatchJobSelector, { number, cluster }: JobAddress): string =>
   isMultiCluster(clusterOf(jobs)) && cluster !== undefined ? `${number}.${cluster}` : number;
 
-const addressOf = (jobs: BatchJobs, id: string): JobAddress => {
+const addressOf = (jobs: BatchJobSelector, id: string): JobAddress => {
   const [, number = id, cluster = clusterOf(jobs)] = /^(\d+)\.(.+)$/.exec(id) ?? [];
   return { number, cluster };
 };
 
 const numbersByCluster = (
-  jobs: BatchJobs,
+  jobs: BatchJobSelector,
   ids: readonly string[],
 ): [cluster: string | undefined, numbers: string[]][] => {
   const addresses = ids.map((id) => addressOf(jobs, id));
@@ -77,20 +77,20 @@ const numbersByCluster = (
 };
 
 const submitCommand = (
-  jobs: BatchJobs,
+  jobs: BatchJobSelector,
   script: string,
   { ticket, isReplacement = false, after = [] }: BatchSubmitOptions,
 ): string[] => {
   const firstStartOnly = isReplacement ? ['dependency', 'begin', 'hold'] : [];
   const kept = withoutOptions(jobs.options, 'clusters', ...firstStartOnly);
-  const typed = sbatchOptionValue(kept, 'dependency');
+  const userDependency = sbatchOptionValue(kept, 'dependency');
   // sbatch accepts only one --dependency option, so the jobs in `after` must be appended to the
   // user's value. That is impossible if the value uses `?` (any of) or is a bare job id, and
   // `after` is then ignored.
-  const mayAdd = typed === undefined || /^[a-z][^?]*$/i.test(typed);
+  const mayAdd = userDependency === undefined || /^[a-z][^?]*$/i.test(userDependency);
   // A batch job can depend only on batch jobs in the same cluster.
   const [awaited] = mayAdd ? numbersByCluster(jobs, after) : [];
-  const conditions = awaited && [typed ?? [], `afterany:${awaited[1].join(':')}`].flat();
+  const conditions = awaited && [userDependency ?? [], `afterany:${awaited[1].join(':')}`].flat();
   return [
     'sbatch',
     '--parsable',
@@ -132,7 +132,7 @@ const UNANSWERED = new RegExp(
  * Without such a name, the message means that a submit plugin has rejected the job with
  * slurm.ERROR.
  */
-const UNREADABLE = /\bslurm_(receive|unpack|send|msg)_[^]*Unspecified error/;
+const UNSPECIFIED_CONNECTION_ERROR = /\bslurm_(receive|unpack|send|msg)_[^]*Unspecified error/;
 
 /**
  * Whether it is certain that nothing was queued. This requires the error to come from sbatch
@@ -143,10 +143,10 @@ const UNREADABLE = /\bslurm_(receive|unpack|send|msg)_[^]*Unspecified error/;
 const isRefusal = ({ details }: FlockstepError): boolean => {
   const { status, stderr = '', lines = [] } = details;
   const last = stderr.trim().split('\n').at(-1) ?? '';
-  const isOfSbatch = /^(\S*sbatch: (error|fatal): |Try "sbatch --help")/.test(last);
-  const hasEnded = status === 1 || status === 255;
-  const isAnswered = !UNANSWERED.test(stderr) && !UNREADABLE.test(stderr);
-  return hasEnded && isOfSbatch && isAnswered && addressIn(lines) === undefined;
+  const isFromSbatch = /^(\S*sbatch: (error|fatal): |Try "sbatch --help")/.test(last);
+  const hasSbatchFailureStatus = status === 1 || status === 255;
+  const isAnswered = !UNANSWERED.test(stderr) && !UNSPECIFIED_CONNECTION_ERROR.test(stderr);
+  return hasSbatchFailureStatus && isFromSbatch && isAnswered && addressIn(lines) === undefined;
 };
 
 const refusalKind: BatchSystem['refusalKind'] = (message) => {
@@ -155,7 +155,7 @@ const refusalKind: BatchSystem['refusalKind'] = (message) => {
 };
 
 const cancelOn = async (
-  { name }: BatchJobs,
+  { name }: BatchJobSelector,
   cluster: string | undefined,
   numbers: readonly string[],
 ): Promise<void> => {
@@ -172,7 +172,7 @@ const cancelOn = async (
 
 /** Runs squeue for the user's batch jobs, and returns each output line with its cluster. */
 const runSqueue = async (
-  jobs: BatchJobs,
+  jobs: BatchJobSelector,
   words: readonly string[],
 ): Promise<{ line: string; cluster: string | undefined }[]> => {
   const chosen = clusterOf(jobs);
@@ -200,7 +200,10 @@ const runSqueue = async (
  * Cancels the batch job and throws if a site's wrapper or plugin redirected it to a cluster that
  * flockstep would not query.
  */
-const checkCluster = async (jobs: BatchJobs, { number, cluster }: JobAddress): Promise<void> => {
+const checkCluster = async (
+  jobs: BatchJobSelector,
+  { number, cluster }: JobAddress,
+): Promise<void> => {
   const chosen = clusterOf(jobs);
   if (cluster === undefined || chosen === 'all' || chosen?.split(',').includes(cluster)) return;
   if (chosen === undefined) {
@@ -243,7 +246,7 @@ const STATES: Readonly<Record<string, BatchJob['state']>> = {
  * squeue silently omits other users' jobs, unless it runs as the root user.
  */
 const checkVisible = async (
-  { user }: BatchJobs,
+  { user }: BatchJobSelector,
   clusters: readonly (string | undefined)[],
 ): Promise<void> => {
   if ([user, 0].includes(process.getuid?.() ?? 0)) return;
@@ -255,16 +258,16 @@ const checkVisible = async (
       );
 };
 
-const queue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
+const queue = async (jobs: BatchJobSelector): Promise<BatchJob[]> => {
   const rows = await runSqueue(jobs, [`--name=${jobs.name}`, '--format=%A|%T|%P|%S|%r']);
   const diagnoses = new Map<string, PendingDiagnosis>();
   const found: BatchJob[] = [];
   for (const { line, cluster } of rows) {
-    const [number = '', word = '', partitions = '', start = '', ...rest] = line.split('|');
+    const [number = '', slurmState = '', partitions = '', start = '', ...rest] = line.split('|');
     if (!/^[0-9]{1,20}$/.test(number)) continue;
-    const state = STATES[word] ?? 'running';
-    const whileRunning = word === 'SUSPENDED' || word === 'STOPPED' ? SUSPENDED : '';
-    const reason = state === 'waiting' ? sanitizeQueueReason(rest.join('|')) : whileRunning;
+    const state = STATES[slurmState] ?? 'running';
+    const reasonIfRunning = slurmState === 'SUSPENDED' || slurmState === 'STOPPED' ? SUSPENDED : '';
+    const reason = state === 'waiting' ? sanitizeQueueReason(rest.join('|')) : reasonIfRunning;
     const startsAt = state === 'waiting' && /^[0-9T:-]{19}$/.test(start) ? start : '';
     const key = [cluster, partitions, reason].join('|');
     const diagnosis =
@@ -284,7 +287,7 @@ const queueOfUser: BatchSystem['queueOfUser'] = async (jobs) =>
     return number === undefined ? [] : [{ id: idOf(jobs, { number, cluster }), name }];
   });
 
-const ownId = (jobs: BatchJobs): string | undefined => {
+const ownId = (jobs: BatchJobSelector): string | undefined => {
   const { SLURM_JOB_ID: number, SLURM_CLUSTER_NAME: cluster } = process.env;
   return number && idOf(jobs, { number, cluster: cluster?.toLowerCase() });
 };
@@ -304,8 +307,12 @@ const readTail = async (path: string): Promise<string> => {
  * Searches a batch job's log for Slurm's out-of-memory messages. Unlike sacct, this works without
  * accounting.
  */
-const logsOutOfMemory = async (options: readonly string[], number: string): Promise<boolean> => {
-  const pattern = options.findLast((word) => word.startsWith(OUTPUT))?.slice(OUTPUT.length) ?? '';
+const logShowsOutOfMemory = async (
+  options: readonly string[],
+  number: string,
+): Promise<boolean> => {
+  const pattern =
+    options.findLast((word) => word.startsWith(OUTPUT_OPTION))?.slice(OUTPUT_OPTION.length) ?? '';
   const path = pattern.replaceAll(/%[%j]/g, (found) => (found === '%j' ? number : '%'));
   return pattern.includes('%j') && OUT_OF_MEMORY.test(await readTail(path).catch(onFailure('')));
 };
@@ -320,7 +327,7 @@ export const slurm: BatchSystem<'Slurm'> = {
   },
   excludeHostAdvice: '--batch-option=--exclude=HOST',
   loginVariables: ['SLURM_JWT'],
-  isInstalled: () => locateHere('sbatch').file !== null,
+  isInstalled: () => locateInOwnPath('sbatch').file !== null,
   plan: planSlurmAllocation,
   roomOf: slurmResourcesOf,
   submitCommand,
@@ -330,7 +337,7 @@ export const slurm: BatchSystem<'Slurm'> = {
     const { number, cluster } = addressOf(jobs, id);
     return (await exceededResources(number, cluster)).includes('mem');
   },
-  ranOutOfMemory: (jobs, id) => logsOutOfMemory(jobs.options, addressOf(jobs, id).number),
+  ranOutOfMemory: (jobs, id) => logShowsOutOfMemory(jobs.options, addressOf(jobs, id).number),
   queue,
   queueOfUser,
   ownId,

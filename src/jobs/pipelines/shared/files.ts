@@ -71,8 +71,9 @@ export const listFiles = async (root: string): Promise<SharedFile[]> => {
       read: async ({ name, above }) => {
         const path = join(root, name);
         const status = await statusAt(path, renewedStatAsync);
-        const enters = status?.isDirectory() === true && !above.includes(identityKey(status));
-        const entries = enters
+        const shouldDescend =
+          status?.isDirectory() === true && !above.includes(identityKey(status));
+        const entries = shouldDescend
           ? await listEntryNames(path).catch(nullUnlessOutage('read', path))
           : null;
         return { status, entries };
@@ -176,7 +177,7 @@ export const firstAdded = async (
 };
 
 /** Lists the files named `PATH.*`, which is where many programs expect a file's index. */
-export const companionsOf = (path: string): string[] => {
+export const listCompanionFiles = (path: string): string[] => {
   // The directory may have search permission but not read permission.
   const names = unlessFailing(() => (statSync(path).isFile() ? readdirSync(dirname(path)) : []));
   return (names ?? [])

@@ -9,8 +9,8 @@
  */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { withText } from '../../../base/records/shared-names.ts';
-import type { LaidOut } from '../../../base/ports/inputs.ts';
+import { describeWithOption } from '../../../base/records/shared-names.ts';
+import type { LayoutOutcome } from '../../../base/ports/inputs.ts';
 import { removeGradually } from '../../../host/fs/remove-gradually.ts';
 import { realRandom } from '../../../host/process/random.ts';
 import { StageLayout } from '../../../base/records/output-layout.ts';
@@ -26,7 +26,7 @@ import { withoutNotRun, NOT_RUN } from '../../../base/records/items/failure-reas
 
 const CHECK_INTERVAL_MS_MIN = 100;
 /** The pause after a check, as a multiple of the time that the check took. */
-const PAUSE_PER_CHECK = 9;
+const PAUSE_TO_CHECK_RATIO = 9;
 
 /** One `--with` input, ready for commands to use. */
 interface Prepared {
@@ -38,7 +38,7 @@ interface Prepared {
   readonly check: () => Promise<string | null>;
 }
 
-interface Run extends StepStorage {
+interface RunContext extends StepStorage {
   readonly selection: number;
   readonly output: string;
   readonly warn: (text: string) => void;
@@ -46,7 +46,7 @@ interface Run extends StepStorage {
 
 export class PreparedShared {
   private readonly shared: readonly Shared[];
-  private readonly run: Run;
+  private readonly run: RunContext;
   private readonly root: string;
   private prepared: Promise<readonly Prepared[]> | null = null;
   /** The digest of the `--with` versions, with which the key of each item must end. */
@@ -59,14 +59,14 @@ export class PreparedShared {
   private checkDueAtMs = 0;
   private isClosed = false;
 
-  constructor(shared: readonly Shared[], run: Run) {
+  constructor(shared: readonly Shared[], run: RunContext) {
     this.shared = shared;
     this.run = run;
     this.root = join(run.output, new StageLayout(run.epoch).shared(realRandom.hex(8)));
   }
 
   /** Returns the `--with` paths for an attempt of this item, and prepares them on first use. */
-  async layOut(item: string): Promise<LaidOut> {
+  async layOut(item: string): Promise<LayoutOutcome> {
     try {
       const all = await (this.prepared ??= this.prepare());
       if (this.damage !== null) throw new Refusal(this.damage);
@@ -105,7 +105,7 @@ export class PreparedShared {
     for (const each of all) this.damage ??= await each.check();
     const nowMs = performance.now();
     this.checkDueAtMs =
-      nowMs + Math.max(CHECK_INTERVAL_MS_MIN, PAUSE_PER_CHECK * (nowMs - startedMs));
+      nowMs + Math.max(CHECK_INTERVAL_MS_MIN, PAUSE_TO_CHECK_RATIO * (nowMs - startedMs));
     return this.damage;
   }
 
@@ -118,18 +118,22 @@ export class PreparedShared {
     const all: Prepared[] = [];
     for (const shared of this.shared) {
       const { name, job } = shared;
-      const list = versions.with?.find((each) => each.name === name)?.version?.list;
-      if (list === undefined) throw new Refusal(`this run has no {${name}}`);
-      all.push(await (job === null ? this.ofPath(shared, list) : this.ofJob(name, job, list)));
+      const listDigest = versions.with?.find((each) => each.name === name)?.version?.list;
+      if (listDigest === undefined) throw new Refusal(`this run has no {${name}}`);
+      all.push(
+        await (job === null
+          ? this.preparePath(shared, listDigest)
+          : this.prepareJobResults(name, job, listDigest)),
+      );
     }
     await this.check(all);
     return all;
   }
 
-  private async ofPath({ name, given, path }: Shared, list: string): Promise<Prepared> {
+  private async preparePath({ name, given, path }: Shared, listDigest: string): Promise<Prepared> {
     const files = [
       ...(await awaitVisible(`the list of ${given}`, () =>
-        readStepList<SharedFile>(this.run, list),
+        readStepList<SharedFile>(this.run, listDigest),
       )),
     ];
     let checks = 0;
@@ -139,35 +143,40 @@ export class PreparedShared {
       const added = (checks += 1) === 2 ? await firstAdded(path, files) : null;
       if (added !== null)
         this.run.warn(
-          `${escapeRawBytes(join(given, added))} (${withText(name)}) was added during the run, ` +
+          `${escapeRawBytes(join(given, added))} (${describeWithOption(name)}) was added during the run, ` +
             'so the next run repeats every item; to avoid this, create such files before starting the run',
         );
       const changed = await firstChanged(path, files);
       if (changed === null) return null;
       const file = escapeRawBytes(join(given, changed));
-      return `${file} (${withText(name)}) has changed since the run began; run the line again with --rerun changed`;
+      return `${file} (${describeWithOption(name)}) has changed since the run began; run the line again with --rerun changed`;
     };
-    return { name, path, check: check };
+    return { name, path, check };
   }
 
-  private async ofJob(name: string, job: EarlierJob, list: string): Promise<Prepared> {
+  private async prepareJobResults(
+    name: string,
+    job: EarlierJob,
+    listDigest: string,
+  ): Promise<Prepared> {
     const path = join(this.root, name);
     const directories = new InputDirectories({ from: [job] }, this.run, this.run.warn);
-    const made = await directories.create(
+    const created = await directories.create(
       path,
-      [{ epoch: this.run.epoch, list }],
+      [{ epoch: this.run.epoch, list: listDigest }],
       () => this.isClosed,
     );
-    if ('refusal' in made) throw new Refusal(withoutNotRun(made.refusal));
+    if ('refusal' in created) throw new Refusal(withoutNotRun(created.refusal));
     const files = await listFiles(path);
     const check = async (): Promise<string | null> => {
       const changed = await firstChanged(path, files);
-      if (changed === null) return made.findCutRead();
+      if (changed === null) return created.findCutRead();
       const file = `{${name}}/${escapeRawBytes(changed)}`;
       return (
-        (await made.findDamage()) ?? `${file} was changed, but all items share it; work on a copy`
+        (await created.findDamage()) ??
+        `${file} was changed, but all items share it; work on a copy`
       );
     };
-    return { name, path, check: check, edited: made.edited };
+    return { name, path, check, edited: created.edited };
   }
 }

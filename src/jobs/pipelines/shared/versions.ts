@@ -47,7 +47,7 @@ export interface SharedVersions extends Pick<StepRecord, 'end'> {
  * A dummy version that matches no item. A dry run uses it for a job that is still running, whose
  * results are going to change.
  */
-const FUTURE: Version = { digest: '0'.repeat(64) };
+const PENDING_VERSION: Version = { digest: '0'.repeat(64) };
 
 /**
  * The tag for these versions, which is the suffix of each item's key. Null if any `--with` input
@@ -83,14 +83,14 @@ export const withTag = (input: FoundInput, tag: string, job: EnteredJob | null):
  * identifies them again. The exception is a lookup without an inode number, which the scan uses to
  * find the original of a copied file.
  */
-export const jobWithTag = (job: EnteredJob, tagNow: () => string | null): EnteredJob => ({
+export const jobWithTag = (job: EnteredJob, currentTag: () => string | null): EnteredJob => ({
   ...job,
   files: {
     ...job.files,
     versionsOf: (identity, now) => {
-      const tag = tagNow();
-      const isOfCopy = now.inode === undefined;
-      if (tag === null || (now.bytes > HASHED_BYTES_MAX && !isOfCopy)) return [];
+      const tag = currentTag();
+      const isCopyLookup = now.inode === undefined;
+      if (tag === null || (now.bytes > HASHED_BYTES_MAX && !isCopyLookup)) return [];
       const versions = job.files?.versionsOf(identity, now) ?? [];
       return versions.filter(({ id, isFinished }) => !isFinished || id.endsWith(tag));
     },
@@ -101,7 +101,7 @@ export const jobWithTag = (job: EnteredJob, tagNow: () => string | null): Entere
  * Finds the most recently stored version of the `--with` path with this name, and its list of
  * files. Null if there is none.
  */
-const earlierVersion = async (
+const findPreviousVersion = async (
   { name }: Shared,
   { directory: root }: ScanContext,
 ): Promise<{ digest: string; files: () => Promise<SharedFile[]> } | null> => {
@@ -133,7 +133,7 @@ const earlierVersion = async (
 const versionOfPath = async (shared: Shared, context: ScanContext): Promise<Version> => {
   const { files, digest } = await readShared(shared.path);
   const list = await storeList(context.storage, files);
-  const earlier = files[0]?.name === '.' ? null : await earlierVersion(shared, context);
+  const earlier = files[0]?.name === '.' ? null : await findPreviousVersion(shared, context);
   if (earlier === null || earlier.digest === digest) return { digest, list };
   const isSame = digestOfShared(shared.path, await earlier.files()) === digest;
   return { digest: isSame ? earlier.digest : digest, list };
@@ -148,7 +148,7 @@ const versionOfJob = async (
   { problems, missing }: Conclusion,
   storage: StepStorage | null,
 ): Promise<Version | null> => {
-  if (results.activity !== null && isJobActive(results.activity)) return FUTURE;
+  if (results.activity !== null && isJobActive(results.activity)) return PENDING_VERSION;
   if (missing.length > 0 || isUnfinished(problems)) return null;
   const matches = [...results.keys].flatMap((key) =>
     results.rowsOf(key).map((row): MatchedResults => [row]),

@@ -59,7 +59,7 @@ export interface Bugs {
   readonly build: CoverageBuild | null;
 }
 
-interface Collected {
+interface CollectedBug {
   readonly foundAt: number;
   readonly inputs: Set<FindingInput>;
   /**
@@ -71,14 +71,14 @@ interface Collected {
 
 const bugOf = (
   id: string,
-  { foundAt, inputs: all, bySignal }: Collected,
+  { foundAt, inputs: all, bySignal }: CollectedBug,
   states: ReadonlyMap<string, BugState>,
 ): Bug[] => {
   const state = states.get(id);
   const inputs = [...all].filter(({ bug }) => state !== undefined || bug === id);
   if (inputs.length === 0) return [];
-  const showing = inputs.filter(({ bug, fixedAt }) => bug === id && fixedAt === null);
-  const isGone = state === undefined ? showing.length === 0 : state.kept === 0;
+  const stillTriggering = inputs.filter(({ bug, fixedAt }) => bug === id && fixedAt === null);
+  const isGone = state === undefined ? stillTriggering.length === 0 : state.kept === 0;
   const wasFixed = isGone && (state === undefined || isFixed(state, states));
   const { kind, type, frames, isCheck } = state ?? bySignal;
   const bug = {
@@ -93,14 +93,16 @@ const bugOf = (
     movedTo: isGone && !wasFixed ? (state?.movedTo ?? []) : [],
     lines: state?.lines ?? [],
     inputs,
-    smallest: (showing.length > 0 ? showing : inputs).reduce((a, b) => (b.bytes < a.bytes ? b : a)),
+    smallest: (stillTriggering.length > 0 ? stillTriggering : inputs).reduce((a, b) =>
+      b.bytes < a.bytes ? b : a,
+    ),
   };
   return [bug];
 };
 
 export const bugsOf = async ({ ports, view }: Pick<JobReader, 'ports' | 'view'>): Promise<Bugs> => {
   const found = new FindingInputs();
-  const collected = new Map<string, Collected>();
+  const collected = new Map<string, CollectedBug>();
   const states = new Map<string, BugState>();
   let build: CoverageBuild | null = null;
   for await (const entry of entriesOf(ports, view.epoch)) {

@@ -7,7 +7,7 @@ import { idOf, signalGroupOf } from '../../../runner/explore/rules/bug-table.ts'
 import {
   keptInputDirectory,
   NO_TOTALS,
-  reportKeyOf,
+  reportLocationOf,
   type KeptInput,
 } from '../../../base/records/exploration/entry.ts';
 import type { JobReader } from '../open.ts';
@@ -58,7 +58,7 @@ export class FindingInputs {
     if (finding?.signature === undefined) return null;
     const { kind, signal = null, signature } = finding;
     const path = `${keptInputDirectory(input)}/${item}`;
-    const report = reportKeyOf(input);
+    const report = reportLocationOf(input);
     const latest = {
       reportPath: report && `${report.folder}/${report.name}`,
       isOfSanitizerBuild: finding.isOfSanitizerBuild === true,
@@ -80,7 +80,7 @@ export const findingsOf = async ({ ports, view }: JobReader): Promise<FindingInp
   return [...found.all.values()];
 };
 
-type Columns = Record<'at' | 'edges' | 'findings', number[]>;
+type TimeSeries = Record<'at' | 'edges' | 'findings', number[]>;
 
 /**
  * Returns a time series of the edge and finding counts, with a point for each change, and the final
@@ -89,8 +89,8 @@ type Columns = Record<'at' | 'edges' | 'findings', number[]>;
 export const coverageHistory = async ({
   ports,
   view,
-}: JobReader): Promise<Columns & Record<'kept' | 'discarded' | 'imported', number>> => {
-  const columns: Columns = { at: [], edges: [], findings: [] };
+}: JobReader): Promise<TimeSeries & Record<'kept' | 'discarded' | 'imported', number>> => {
+  const columns: TimeSeries = { at: [], edges: [], findings: [] };
   let last = NO_TOTALS;
   for await (const { at, totals } of entriesOf(ports, view.epoch)) {
     const findings = totals.crashes + totals.hangs;

@@ -24,10 +24,10 @@ export const missingPathsOf = ({ argv, sanitizerArgv, directory }: CoverageBuild
  * exists there.
  */
 export const relocateBuild = (build: CoverageBuild, output: string): CoverageBuild => {
-  const { argv, sanitizerArgv, directory, variables, output: former } = build;
-  if (former === undefined) return build;
+  const { argv, sanitizerArgv, directory, variables, output: formerOutput } = build;
+  if (formerOutput === undefined) return build;
   const moved = (path: string): string => {
-    const now = resolve(output, relative(former, path)) + (/.\/$/.test(path) ? '/' : '');
+    const now = resolve(output, relative(formerOutput, path)) + (/.\/$/.test(path) ? '/' : '');
     return exists(now) ? now : path;
   };
   if (missingPathsOf(build).every((path) => moved(path) === path)) return build;

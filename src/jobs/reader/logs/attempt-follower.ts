@@ -22,7 +22,7 @@ const WRITE_BACK_MS = 45_000;
  * The minimum time to wait for an attempt's log records. A master buffers them for up to 1.25 s
  * before writing them.
  */
-const WRITE_MS = 3_000;
+const LOG_WAIT_MS_MIN = 3_000;
 
 /**
  * `isContinued` marks an execution header that is repeated because more of its output has arrived
@@ -46,7 +46,7 @@ interface Attempt {
   /** The ledger has a result for this attempt, so the log should have one too. */
   hasRun: boolean;
   /** Its master was already gone when following started, so its log is complete. */
-  isPast: boolean;
+  isLogComplete: boolean;
   /** The attempt's start record, once found, and a reader that continues from there. */
   started?: { readonly record: Extract<LogRecord, { kind: 'start' }>; readonly tail: LogTail };
   /** When the ledger first showed that the attempt was over. */
@@ -68,7 +68,7 @@ export class AttemptFollower {
   private readonly searches = new Map<string, LogTail>();
   /** The item's highest lease token as of the previous read. Null before the first read. */
   private grants: number | null = null;
-  private files: readonly string[] = [];
+  private logFiles: readonly string[] = [];
   /** The attempt whose output is currently being shown, if any. */
   private current: Attempt | null = null;
 
@@ -94,26 +94,26 @@ export class AttemptFollower {
   }
 
   /**
-   * Yields the new log entries. `moment` is the item's state in the ledger, which the caller must
-   * have read before this call.
+   * Yields the new log entries. `observation` is the item's state in the ledger, which the caller
+   * must have read before this call.
    */
-  *read(moment: ItemObservation): Iterable<FollowedEntry> {
-    this.search(moment);
+  *read(observation: ItemObservation): Iterable<FollowedEntry> {
+    this.search(observation);
     const attempts = [...this.attempts.values()].sort((a, b) => a.token - b.token);
     for (const attempt of attempts) {
       if (attempt.stage === 'ended') continue;
       const isLast = !attempts.some(({ token, started }) => token > attempt.token && started);
-      const isOverdue = this.isOverdue(attempt, moment);
+      const isOverdue = this.isOverdue(attempt, observation);
       for (const entry of this.entriesOf(attempt, !isOverdue)) {
         // Extend the wait while output keeps arriving, because a cancelled command may write
         // throughout its grace period.
-        if (isLast && attempt.overAtMs !== undefined) attempt.overAtMs = moment.nowMs;
+        if (isLast && attempt.overAtMs !== undefined) attempt.overAtMs = observation.nowMs;
         yield entry;
       }
       if (attempt.stage !== 'open') continue;
-      if (!this.isOverdue(attempt, moment)) return;
+      if (!this.isOverdue(attempt, observation)) return;
       attempt.stage = 'overdue';
-      if (attempt === this.current) yield* this.turnTo(null);
+      if (attempt === this.current) yield* this.switchTo(null);
     }
   }
 
@@ -122,7 +122,7 @@ export class AttemptFollower {
       token,
       file,
       hasRun: false,
-      isPast: false,
+      isLogComplete: false,
       stage: 'open',
     };
     this.attempts.set(token, attempt);
@@ -138,20 +138,21 @@ export class AttemptFollower {
     const isFirst = this.grants === null;
     if (['leased', 'committing', 'done'].includes(state.phase))
       this.attemptOf(state.grants, `${state.owner}.ndjson`).hasRun ||= state.phase !== 'leased';
-    let isHidden = false;
+    let hasUnknownAttempt = false;
     for (let token = (this.grants ?? 0) + 1; token <= state.grants; token += 1)
-      isHidden ||= !this.attempts.has(token);
+      hasUnknownAttempt ||= !this.attempts.has(token);
     this.grants = state.grants;
     const awaited = [...this.attempts.values()]
       .filter(({ started, stage }) => started === undefined && stage === 'open')
       .map(({ file }) => file);
-    if (isHidden || awaited.some((file) => !this.files.includes(file)))
-      this.files = listLogs(this.logs);
-    for (const file of this.files)
-      if (isHidden || awaited.includes(file)) this.searchIn(file, alive.has(incarnationOf(file)));
+    if (hasUnknownAttempt || awaited.some((file) => !this.logFiles.includes(file)))
+      this.logFiles = listLogs(this.logs);
+    for (const file of this.logFiles)
+      if (hasUnknownAttempt || awaited.includes(file))
+        this.searchIn(file, alive.has(incarnationOf(file)));
     if (!isFirst) return;
     for (const attempt of this.attempts.values())
-      attempt.isPast = !alive.has(incarnationOf(attempt.file));
+      attempt.isLogComplete = !alive.has(incarnationOf(attempt.file));
   }
 
   private searchIn(file: string, isAlive: boolean): void {
@@ -181,11 +182,16 @@ export class AttemptFollower {
     attempt.overAtMs ??= nowMs;
     const { hasRun, started, file } = attempt;
     const isAlive = alive.has(incarnationOf(file));
-    if (attempt.isPast && !isAlive) return true;
+    if (attempt.isLogComplete && !isAlive) return true;
     // Wait longer if an end record is likely to arrive: the ledger has a result, or a live master
     // has logged the start.
-    const isExpected = this.files.includes(file) && (hasRun || (isAlive && started !== undefined));
-    const timeoutMs = isExpected ? (isAlive ? WRITE_BACK_MS : VISIBILITY_TIMEOUT_MS) : WRITE_MS;
+    const isExpected =
+      this.logFiles.includes(file) && (hasRun || (isAlive && started !== undefined));
+    const timeoutMs = isExpected
+      ? isAlive
+        ? WRITE_BACK_MS
+        : VISIBILITY_TIMEOUT_MS
+      : LOG_WAIT_MS_MIN;
     return nowMs - attempt.overAtMs >= timeoutMs;
   }
 
@@ -193,7 +199,7 @@ export class AttemptFollower {
   private *entriesOf(attempt: Attempt, awaitsPages: boolean): Iterable<FollowedEntry> {
     for (const { record } of attempt.started?.tail.read(awaitsPages) ?? []) {
       if (record.token !== attempt.token) continue;
-      yield* this.turnTo(attempt);
+      yield* this.switchTo(attempt);
       if (record.kind === 'start') continue;
       yield entryOf(record);
       if (record.kind !== 'end') continue;
@@ -207,7 +213,7 @@ export class AttemptFollower {
    * Makes `attempt` the one being shown, and yields its header. Null abandons the current attempt,
    * which is reported as unfinished.
    */
-  private *turnTo(attempt: Attempt | null): Iterable<FollowedEntry> {
+  private *switchTo(attempt: Attempt | null): Iterable<FollowedEntry> {
     if (attempt === this.current) return;
     if (attempt === null) yield { kind: 'unfinished' };
     this.current = attempt;

@@ -35,14 +35,14 @@ const TAIL_BYTES = TAIL_BYTES_MAX + MARKER_BYTES_MAX;
 /** The maximum length of a last line that is parsed for JSON fields. */
 const OBJECT_BYTES_MAX = 1024 * 1024;
 
-interface End {
+interface StreamEnd {
   readonly bytes: Uint8Array;
   /** True if `bytes` is the whole stream rather than just its tail. */
   readonly isAll: boolean;
 }
 
 /** Reads only the end of the file. Null if it cannot be opened. */
-const readFileEnd = (path: string, bytesMax: number): End | null => {
+const readFileEnd = (path: string, bytesMax: number): StreamEnd | null => {
   const descriptor = unlessFailing(() => openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW));
   if (descriptor === null) return null;
   try {
@@ -56,22 +56,22 @@ const readFileEnd = (path: string, bytesMax: number): End | null => {
 };
 
 /** Reads the last `bytesMax` bytes of the stored file with this digest. */
-type ReadEnd = (sha256: string, bytesMax: number) => End;
+type ReadEnd = (sha256: string, bytesMax: number) => StreamEnd;
 
-/** `isWhole` is false if the command's output was truncated before it was stored. */
-const lastLineIn = ({ bytes, isAll }: End, isWhole: boolean): string => {
-  if (!isWhole) return lastLineOfCut(bytes);
+/** `isFileIntact` is false if the command's output was truncated before it was stored. */
+const lastLineIn = ({ bytes, isAll }: StreamEnd, isUntruncated: boolean): string => {
+  if (!isUntruncated) return lastLineOfCut(bytes);
   return isAll ? lastLine(Buffer.from(bytes).toString('utf8')) : lastLineOfTail(bytes);
 };
 
 /** The complete last line; null if it may have started before `bytes`. */
-const wholeLineOf = ({ bytes, isAll }: End): string | null => {
+const wholeLineOf = ({ bytes, isAll }: StreamEnd): string | null => {
   const text = Buffer.from(bytes).toString('utf8').trimEnd();
   return isAll || /[\r\n]/.test(text) ? lastLine(text, Infinity) : null;
 };
 
 /** Like `wholeLineOf`, for the stored bytes of a truncated stream. */
-const wholeLineOfCut = (kept: Uint8Array): string | null =>
+const wholeLineOfTruncated = (kept: Uint8Array): string | null =>
   wholeLineOf({ bytes: tailOf(kept) ?? new Uint8Array(), isAll: false });
 
 /** The complete last line of standard output; null if it was truncated or is too long. */
@@ -79,11 +79,11 @@ const wholeLastLine = (readEnd: ReadEnd, { stdout }: Result): string | null => {
   const { file, sha256, truncated } = stdout;
   if (file === undefined) {
     const bytes = inlineBytesOf(stdout);
-    return truncated ? wholeLineOfCut(bytes) : wholeLineOf({ bytes, isAll: true });
+    return truncated ? wholeLineOfTruncated(bytes) : wholeLineOf({ bytes, isAll: true });
   }
   const end = readEnd(file.sha256, TAIL_BYTES);
   // If the file's digest differs from the stream's, the file holds a truncated copy.
-  if (file.sha256 !== sha256) return wholeLineOfCut(end.bytes);
+  if (file.sha256 !== sha256) return wholeLineOfTruncated(end.bytes);
   return wholeLineOf(end) ?? wholeLineOf(readEnd(file.sha256, OBJECT_BYTES_MAX));
 };
 
@@ -102,7 +102,7 @@ export class LastLines {
   /**
    * The last lines that `gc` preserved when it freed their files, by attempt. Loaded on first use.
    */
-  private kept: Map<string, RetainedLine> | undefined;
+  private retainedLines: Map<string, RetainedLine> | undefined;
 
   private readonly readEnd: ReadEnd = (sha256, bytesMax) => {
     const end = readFileEnd(join(this.root, outputLayout.file(sha256)), bytesMax);
@@ -127,7 +127,7 @@ export class LastLines {
   of(result: Result): string {
     const { file, sha256 } = summaryStreamOf(result);
     if (!this.readsFiles || file === undefined) return lastLineOfResult(result);
-    if (!this.isWhole(result, file)) return this.retainedLineOf(result)[0];
+    if (!this.isFileIntact(result, file)) return this.retainedLineOf(result)[0];
     return lastLineIn(this.readEnd(file.sha256, TAIL_BYTES), file.sha256 === sha256);
   }
 
@@ -138,15 +138,15 @@ export class LastLines {
   messageOf(result: Result): string {
     const stream = summaryStreamOf(result);
     const { file, sha256, truncated = false } = stream;
-    const isInFile = file !== undefined && this.isWhole(result, file);
+    const isInFile = file !== undefined && this.isFileIntact(result, file);
     const kept = isInFile ? this.readEnd(file.sha256, TAIL_BYTES).bytes : inlineBytesOf(stream);
-    const isCut = isInFile ? file.sha256 !== sha256 : truncated;
-    const end = (isCut ? tailOf(kept) : kept) ?? new Uint8Array();
+    const isTruncated = isInFile ? file.sha256 !== sha256 : truncated;
+    const end = (isTruncated ? tailOf(kept) : kept) ?? new Uint8Array();
     return messageBeforeBacktrace(Buffer.from(end).toString('utf8')) ?? this.of(result);
   }
 
   fieldsOf(result: Result): readonly ResultField[] {
-    return this.readsFields ? fieldsOf(this.uncutOf(result) ?? '') : [];
+    return this.readsFields ? fieldsOf(this.fullLastLineOf(result) ?? '') : [];
   }
 
   /**
@@ -155,26 +155,26 @@ export class LastLines {
    */
   lineToRetain(result: Result): RetainedLine | undefined {
     const { file } = result.stdout;
-    if (file === undefined || !this.isWhole(result, file)) return undefined;
-    const uncut = this.uncutOf(result);
+    if (file === undefined || !this.isFileIntact(result, file)) return undefined;
+    const uncut = this.fullLastLineOf(result);
     return [this.of(result), uncut !== null && fieldsOf(uncut).length > 0 ? uncut : null];
   }
 
   /** The complete last line of standard output; null if it is not available. */
-  private uncutOf(result: Result): string | null {
+  private fullLastLineOf(result: Result): string | null {
     const { file } = result.stdout;
-    const isGone = file !== undefined && !this.isWhole(result, file);
+    const isGone = file !== undefined && !this.isFileIntact(result, file);
     return isGone ? this.retainedLineOf(result)[1] : wholeLastLine(this.readEnd, result);
   }
 
-  private isWhole(result: Result, file: ContentName): boolean {
+  private isFileIntact(result: Result, file: ContentName): boolean {
     if (file !== this.checked && !isStreamIntact(this.root, result, file)) return false;
     this.checked = file;
     return true;
   }
 
   private retainedLineOf(result: Result): RetainedLine {
-    const kept = (this.kept ??= readRetainedLines(openForReading(this.root))).get(
+    const kept = (this.retainedLines ??= readRetainedLines(openForReading(this.root))).get(
       attemptKey(result),
     );
     this.hasMissedFile ||= kept === undefined;

@@ -89,19 +89,19 @@ interface Execution {
 }
 
 /** The byte ranges to search, by log file name. */
-type Parts = ReadonlyMap<string, readonly ByteRange[]>;
+type RangesByLog = ReadonlyMap<string, readonly ByteRange[]>;
 
-const WHOLE: readonly ByteRange[] = [{ from: 0, to: Infinity }];
+const WHOLE_FILE: readonly ByteRange[] = [{ from: 0, to: Infinity }];
 
 /** Yields the damaged lines of all logs, then the matching executions that `arrange` returns. */
 function* extractFrom(
   logs: string,
   matches: (start: StartRecord) => boolean,
   arrange: (found: Execution[]) => Execution[],
-  parts: Parts = new Map(listLogs(logs).map((file) => [file, WHOLE])),
+  rangesByLog: RangesByLog = new Map(listLogs(logs).map((file) => [file, WHOLE_FILE])),
 ): Iterable<LogEntry> {
   const found: Execution[] = [];
-  for (const [file, ranges] of parts) {
+  for (const [file, ranges] of rangesByLog) {
     for (const { number, offset, text } of readLines(`${logs}/${file}`, ranges)) {
       const record = parseRecord(text);
       if (typeof record === 'string') yield { kind: 'damaged', file, line: number, reason: record };
@@ -145,17 +145,17 @@ export function* extractLog(
 
 /**
  * Like `extractLog`, but for the executions in `tokens` (a lease token for each item). Yields only
- * the latest `most`, in order of start time.
+ * the latest `countMax`, in order of start time.
  */
 export function* extractLatest(
   { directory, epoch }: { readonly directory: string; readonly epoch: string },
   tokens: ReadonlyMap<string, number>,
-  most: number,
+  countMax: number,
 ): Iterable<LogEntry> {
   const logs = `${directory}/${layout.logs(epoch)}`;
   const matches = ({ item, token }: StartRecord): boolean => tokens.get(item) === token;
   yield* extractFrom(logs, matches, (found) =>
-    found.sort((a, b) => a.start.startedAt - b.start.startedAt).slice(-most),
+    found.sort((a, b) => a.start.startedAt - b.start.startedAt).slice(-countMax),
   );
 }
 
@@ -167,7 +167,7 @@ export function* extractLatest(
 export const readIndex = (
   logPath: string,
   query: IndexQuery,
-  lines = readLines(indexPathOf(logPath), WHOLE),
+  lines = readLines(indexPathOf(logPath), WHOLE_FILE),
 ): ParsedIndex => unlessExpectedFailure(() => parseIndex(lines, query)) ?? parseIndex([], query);
 
 const sizeOf = (path: string): number => withStoreError('read', path, () => statSync(path).size);
@@ -202,7 +202,7 @@ export class IndexedLogs {
 
   private *linesOfIndex(logPath: string): Iterable<Line> {
     const kept: Line[] = [];
-    for (const line of readLines(indexPathOf(logPath), WHOLE)) {
+    for (const line of readLines(indexPathOf(logPath), WHOLE_FILE)) {
       this.readBytes += line.bytes;
       if (this.readBytes <= CACHED_INDEX_BYTES_MAX) kept.push(line);
       yield line;
@@ -220,10 +220,10 @@ export class IndexedLogs {
    * one are small.
    */
   private areIndexed(indexes: ReadonlyMap<string, ParsedIndex>): boolean {
-    const without = [...indexes].filter(([, { gaps }]) => gaps.at(-1)?.from === 0);
+    const unindexed = [...indexes].filter(([, { gaps }]) => gaps.at(-1)?.from === 0);
     return (
-      without.length < indexes.size &&
-      without.every(([file]) => sizeOf(`${this.logs}/${file}`) <= UNINDEXED_BYTES)
+      unindexed.length < indexes.size &&
+      unindexed.every(([file]) => sizeOf(`${this.logs}/${file}`) <= UNINDEXED_BYTES)
     );
   }
 
@@ -261,28 +261,28 @@ export class IndexedLogs {
 
   /** Like `extractLog`, for the item with this key. */
   *entriesOf(item: string): Iterable<LogEntry> {
-    const parts = new Map<string, readonly ByteRange[]>();
+    const rangesByLog = new Map<string, readonly ByteRange[]>();
     for (const [file, { items, gaps }] of this.indexesOf(item)) {
       const own = items.get(item)?.ranges ?? [];
       const ranges = [...own, ...gaps].toSorted((a, b) => a.from - b.from);
-      parts.set(file, this.holds(file, own, item) ? ranges : WHOLE);
+      rangesByLog.set(file, this.areRangesValid(file, own, item) ? ranges : WHOLE_FILE);
     }
-    yield* extractFrom(this.logs, (start) => start.item === item, byItemAndToken, parts);
+    yield* extractFrom(this.logs, (start) => start.item === item, byItemAndToken, rangesByLog);
   }
 
   /**
    * Checks that the indexed ranges consist entirely of complete lines for this item. They may not
    * if the log was modified after it was indexed.
    */
-  private holds(file: string, ranges: readonly ByteRange[], item: string): boolean {
-    let left = ranges.reduce((sum, { from, to }) => sum + to - from, 0);
-    if (left === 0) return true;
+  private areRangesValid(file: string, ranges: readonly ByteRange[], item: string): boolean {
+    let remainingBytes = ranges.reduce((sum, { from, to }) => sum + to - from, 0);
+    if (remainingBytes === 0) return true;
     for (const { text } of readLines(`${this.logs}/${file}`, ranges)) {
       const record = parseRecord(text);
       if (typeof record === 'string' || record.item !== item) return false;
-      left -= Buffer.byteLength(text ?? '') + 1;
+      remainingBytes -= Buffer.byteLength(text ?? '') + 1;
     }
-    return left === 0;
+    return remainingBytes === 0;
   }
 }
 

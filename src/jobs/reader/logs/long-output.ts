@@ -31,7 +31,7 @@ interface LoggedJob {
 /** Reads one attempt's stdout or stderr sequentially, from wherever its file currently is. */
 class LongStream {
   private readonly job: LoggedJob;
-  private last: Reference;
+  private latestReference: Reference;
   /** The offset of the next byte to read. */
   private position: number;
   /** The file that the last bytes came from. */
@@ -45,7 +45,7 @@ class LongStream {
 
   constructor(job: LoggedJob, first: Reference) {
     this.job = job;
-    this.last = first;
+    this.latestReference = first;
     this.position = first.offset;
   }
 
@@ -53,8 +53,8 @@ class LongStream {
    * Yields the output up to the end of `reference`. The file may lag behind the log, so this
    * includes any bytes that earlier calls could not read yet.
    */
-  async *readUpTo(reference = this.last): AsyncIterable<Output> {
-    this.last = reference;
+  async *readUpTo(reference = this.latestReference): AsyncIterable<Output> {
+    this.latestReference = reference;
     const { stream, at, offset, length } = reference;
     while (this.position < offset + length) {
       const bytes = await this.read(Math.min(READ_BYTES, offset + length - this.position));
@@ -65,7 +65,7 @@ class LongStream {
   }
 
   private async read(length: number): Promise<Buffer | null> {
-    for await (const path of this.places()) {
+    for await (const path of this.candidatePaths()) {
       const bytes = path === null ? null : readFilePart(path, this.position, length);
       if (bytes === null || bytes.length === 0) continue;
       this.path = path;
@@ -78,22 +78,22 @@ class LongStream {
    * Yields the stream's possible locations in the order in which it moves through them, so that a
    * concurrent move cannot hide it.
    */
-  private async *places(): AsyncIterable<string | null> {
+  private async *candidatePaths(): AsyncIterable<string | null> {
     const { directory, epoch, output } = this.job;
-    const { item, token, stream } = this.last;
+    const { item, token, stream } = this.latestReference;
     yield this.path;
     if (output !== null)
       for (const stages of stageLayouts(epoch))
         yield join(output, stages.stream(item, token, stream));
     yield join(directory, layout.logs(epoch), failedStreamName(item, token, stream));
     // The output directory may be gone if the logs are in a separate coordination directory.
-    if (output !== null && existsNow(output)) yield await this.storedIn(output);
+    if (output !== null && existsNow(output)) yield await this.findStoredFile(output);
   }
 
   /** Null if the file is missing or damaged. */
-  private async storedIn(output: string): Promise<string | null> {
+  private async findStoredFile(output: string): Promise<string | null> {
     if (this.stored !== undefined) return this.stored;
-    const { item, token, stream } = this.last;
+    const { item, token, stream } = this.latestReference;
     const attempt = { epoch: this.job.epoch, item, token };
     const records = (this.records ??= new ResultRecords(output));
     const record = records.ofAttempt(attempt) ?? records.ofAttempt(attempt, 'failed');

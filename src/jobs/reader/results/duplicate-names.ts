@@ -28,7 +28,7 @@ export interface RowMarks {
  * A result for an old version of an input, and the item for the new version, which has not started
  * yet.
  */
-export interface Awaiting {
+export interface AwaitingResult {
   readonly item: string;
   readonly successor: string;
 }
@@ -97,11 +97,11 @@ const supersededAmong = (versions: readonly NamedFile[], roots: Sources['roots']
         older.file.startsWith(`${origin}/`) &&
         moves.some((move) => older.selection < move && move <= newer.selection),
     );
-  const begun = ({ startedAt }: NamedFile): number => startedAt ?? Number.MAX_SAFE_INTEGER;
+  const startTimeOf = ({ startedAt }: NamedFile): number => startedAt ?? Number.MAX_SAFE_INTEGER;
   const latest = new Map<string, NamedFile>();
   const superseded: NamedFile[] = [];
   for (const version of versions.toSorted(
-    (a, b) => a.selection - b.selection || begun(a) - begun(b),
+    (a, b) => a.selection - b.selection || startTimeOf(a) - startTimeOf(b),
   )) {
     const older = latest.get(version.file);
     if (older !== undefined && !isMovedBetween(older, version)) superseded.push(older);
@@ -121,8 +121,10 @@ const rewrittenAmong = (files: readonly NamedFile[], republished: Publications):
     if (current && watchedNs > (latest.get(file) ?? 0n)) latest.set(file, watchedNs);
   const isRewritten = ({ item, file, origin, watchedNs }: NamedFile): boolean => {
     const lastNs = latest.get(file) ?? 0n;
-    const again = origin === null ? republished.get(keyOfName(file)) : undefined;
-    return again !== undefined && again.atNs > lastNs ? item !== again.item : watchedNs < lastNs;
+    const republication = origin === null ? republished.get(keyOfName(file)) : undefined;
+    return republication !== undefined && republication.atNs > lastNs
+      ? item !== republication.item
+      : watchedNs < lastNs;
   };
   return files.filter(isRewritten).map(({ item }) => item);
 };
@@ -136,7 +138,7 @@ const awaitingAmong = (
   versions: readonly NamedFile[],
   superseded: ReadonlySet<NamedFile>,
   begun: ReadonlySet<string>,
-): Awaiting[] => {
+): AwaitingResult[] => {
   const hasBegun = ({ item, status }: NamedFile): boolean =>
     status !== 'waiting' || begun.has(item);
   const waiting = versions.filter(
@@ -187,7 +189,7 @@ export class DuplicateNames {
     entries: Iterable<RowEntry>,
     roots: Sources['roots'],
     republished: Publications,
-  ): RowMarks & { readonly awaiting: readonly Awaiting[] } {
+  ): RowMarks & { readonly awaiting: readonly AwaitingResult[] } {
     const sorted = Float64Array.from(this.#digests).sort();
     const repeated = new Set(sorted.filter((digest, at) => digest === sorted[at - 1]));
     const files: NamedFile[] = [];

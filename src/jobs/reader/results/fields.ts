@@ -25,7 +25,7 @@ interface TaggedObject {
   readonly [key: string]: Tagged;
 }
 
-const tagged = (token: string): string =>
+const tagScalar = (token: string): string =>
   token.startsWith('"') ? `"s${token.slice(1)}` : `"n${token}"`;
 
 const entriesOf = (object: TaggedObject): [string, Tagged][] =>
@@ -93,7 +93,7 @@ export const fieldsOf = (line: string): ResultField[] => {
   if (!line.trimStart().startsWith('{')) return [];
   const found = new Map<string, ResultField>();
   try {
-    collect(JSON.parse(line.replaceAll(SCALAR, tagged)) as TaggedObject, '', found);
+    collect(JSON.parse(line.replaceAll(SCALAR, tagScalar)) as TaggedObject, '', found);
   } catch (error) {
     if (error instanceof SyntaxError) return [];
     throw error;

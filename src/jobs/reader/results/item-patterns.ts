@@ -42,8 +42,10 @@ export const itemsMatching = <T extends Searchable & InputFacts>(
     items
       .map(([, each]) => each)
       .filter(({ name }) => typeof name === 'string' && glob.test(partOf(name)));
-  const whole = matching((name) => name);
-  return whole.length > 0 ? whole : matching((name) => baseName(name.replace(/\/+$/, '')));
+  const fullNameMatches = matching((name) => name);
+  return fullNameMatches.length > 0
+    ? fullNameMatches
+    : matching((name) => baseName(name.replace(/\/+$/, '')));
 };
 
 export const refuseUnmatched = (items: Candidates<Searchable>, query: string): never => {

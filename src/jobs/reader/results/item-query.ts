@@ -44,7 +44,7 @@ export type Searchable = Partial<
   Pick<ItemState, 'name' | 'content' | 'parameters'> & Pick<ItemResult, 'origin'>
 >;
 
-type Matcher = (query: string, item: string, known: Searchable) => boolean;
+type Matcher = (query: string, item: string, itemFields: Searchable) => boolean;
 
 /**
  * Trailing slashes are ignored when matching, because a directory item's name may have one and
@@ -75,14 +75,14 @@ const MATCHERS: readonly Matcher[] = [
 ];
 
 /** Whether the query matches this item in any way, regardless of precedence. */
-export const matchesQuery = (query: string, item: string, known: Searchable): boolean =>
-  MATCHERS.some((matches) => matches(query, item, known));
+export const matchesQuery = (query: string, item: string, itemFields: Searchable): boolean =>
+  MATCHERS.some((matches) => matches(query, item, itemFields));
 
 /**
  * Returns a substring that every matching item must contain in its key, name or values, for use as
  * a prefilter.
  */
-export const mentionOf = (query: string): string =>
+export const requiredSubstringOf = (query: string): string =>
   withoutSlash(query)
     .split(/[\s=#]/)
     .reduce((longest, word) => (word.length < longest.length ? longest : word));
@@ -109,19 +109,19 @@ export const findAmong = <T extends Searchable>(
  * can match only by id.
  */
 function* candidatesIn({ items }: ShardState, query: string): Generator<[string, ItemState]> {
-  yield* maybeMentioning(items, [mentionOf(query)]);
+  yield* maybeMentioning(items, [requiredSubstringOf(query)]);
   const firstByte = Number.parseInt(query.slice(0, 2), 16);
   if (isIdPrefix(query))
     yield* items.doneWhere((entry) => items.done.keyStart(entry) >>> 24 === firstByte);
 }
 
 export const findItems = (states: readonly ShardState[], query: string): readonly FoundItem[] => {
-  const fitting: [string, ItemState][] = [];
+  const candidates: [string, ItemState][] = [];
   for (const shard of states)
     for (const [item, state] of candidatesIn(shard, query))
       if (state.phase !== 'withdrawn' && matchesQuery(query, item, state))
-        fitting.push([item, state]);
-  return findAmong(fitting, query);
+        candidates.push([item, state]);
+  return findAmong(candidates, query);
 };
 
 /**
@@ -131,10 +131,10 @@ export const findResults = (
   results: Iterable<ItemResult>,
   query: string,
 ): readonly FoundItem<ItemResult>[] => {
-  const fitting: [string, ItemResult][] = [];
+  const candidates: [string, ItemResult][] = [];
   for (const result of results)
-    if (matchesQuery(query, result.item, result)) fitting.push([result.item, result]);
-  const found = findAmong(fitting, query);
+    if (matchesQuery(query, result.item, result)) candidates.push([result.item, result]);
+  const found = findAmong(candidates, query);
   const preferred = [
     found.filter(({ state }) => state.current),
     found.filter(({ state }) => !state.superseded),

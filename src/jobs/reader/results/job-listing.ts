@@ -6,7 +6,7 @@
 import { basename } from 'node:path';
 import { LedgerFollower } from '../../../runner/ledger/follower.ts';
 import { replayLedger } from '../../../runner/ledger/reader.ts';
-import { maybeMentioning, maybeWithLastPart } from '../../../runner/ledger/rules/item-search.ts';
+import { maybeMentioning, maybeWithBasename } from '../../../runner/ledger/rules/item-search.ts';
 import type { ItemTable } from '../../../runner/ledger/rules/item-table.ts';
 import type { ShardState } from '../../../runner/ledger/rules/ledger.ts';
 import {
@@ -43,7 +43,7 @@ import { pacer } from '../../../base/async/pacer.ts';
 import { prefetchTransactions, trimCache } from '../../../runner/ledger/shard/prefetch.ts';
 
 /** Picks items from one shard's item table. */
-type Choice = (items: ItemTable) => Iterable<readonly [string, ItemState]>;
+type ItemChooser = (items: ItemTable) => Iterable<readonly [string, ItemState]>;
 
 /**
  * The options of `readResults`, for a job whose directories are already resolved. A listing may
@@ -62,7 +62,7 @@ export interface ListOptions extends ResultsDirs, Omit<ResultsOptions, keyof Res
    */
   readonly mentioning?: readonly string[];
   /** Given the finished rows, selects open items to include even though `unfinished` is not set. */
-  readonly alsoOpen?: (ended: Iterable<ItemResult>) => Choice;
+  readonly alsoOpen?: (ended: Iterable<ItemResult>) => ItemChooser;
   /** Called for each transaction after the newest snapshots. */
   readonly onTransaction?: (transaction: Transaction) => void;
   /**
@@ -118,19 +118,19 @@ const fileNamesOf = (rows: Iterable<ItemResult>): Set<string> => {
   return names;
 };
 
-interface ReadingOptions extends ListOptions {
+interface CollectorOptions extends ListOptions {
   /** The column values that a step has updated since their items ran (corrected-values.ts). */
   readonly corrected: CorrectedValues;
 }
 
 /** Collects the rows of a listing in one pass over the ledger. */
-class Reading {
+class RowCollector {
   readonly builder = new ListingBuilder();
   readonly rows: ResultRows;
   /** The shards that may have open items. */
   states: ShardState[] = [];
   /** How far each shard was read. */
-  readonly ends: StoredListing['shards'] = [];
+  readonly shardPositions: StoredListing['shards'] = [];
   /**
    * A digest of each shard's state, for validating the cached listing. Empty unless every finished
    * item was read.
@@ -141,9 +141,9 @@ class Reading {
   hasRetained = false;
   #total: number | undefined;
   readonly #job: JobReader;
-  readonly #options: ReadingOptions;
+  readonly #options: CollectorOptions;
 
-  constructor(job: JobReader, options: ReadingOptions) {
+  constructor(job: JobReader, options: CollectorOptions) {
     this.#job = job;
     this.#options = options;
     this.rows = new ResultRows(options);
@@ -153,7 +153,7 @@ class Reading {
    * Reads every shard, and adds its finished items and retained results. If `mentioning` is given,
    * done items that contain none of those strings may be skipped.
    */
-  async addEnded(mentioning: readonly string[] | undefined): Promise<this> {
+  async addFinishedItems(mentioning: readonly string[] | undefined): Promise<this> {
     const { onTransaction: applied } = this.#options;
     const options = { mentioning, applied, replays: applied !== undefined };
     const read: ShardState[] = [];
@@ -161,7 +161,7 @@ class Reading {
     await new LedgerFollower(this.#job.ports, options).visitShards(async (shard, changes) => {
       await this.addChanges(shard, changes, mentioning === undefined);
       await this.#addRetained(shard);
-      this.ends.push({ segment: shard.segment, number: shard.number, last: shard.last });
+      this.shardPositions.push({ segment: shard.segment, number: shard.number, last: shard.last });
       if (mentioning === undefined) this.digests.push(shardDigests(shard));
       this.isCommitting ||= shard.committing.size > 0;
       if (mayHaveOpen(shard)) this.states.push(shard);
@@ -174,7 +174,7 @@ class Reading {
   private async addChanges(
     shard: ShardState,
     changes: Iterable<ItemChange>,
-    areAll: boolean,
+    isFullScan: boolean,
   ): Promise<void> {
     const yieldPeriodically = pacer(this.#job.ports.clock);
     this.rows.records.expireTables();
@@ -183,7 +183,7 @@ class Reading {
         .filter((change) => change.kind === 'ended')
         .filter(({ item, state }) => !this.#isListedAsRetained(item, state));
       if (this.#options.mentioning === undefined) await this.rows.prefetch(ended);
-      for (const each of ended) this.#addFinished(shard, each, areAll);
+      for (const each of ended) this.#addFinished(shard, each, isFullScan);
       await yieldPeriodically();
     }
   }
@@ -192,8 +192,8 @@ class Reading {
     return listsRetained(this.#options) || this.#options.alsoRetained?.has(item) === true;
   }
 
-  #isListedAsRetained(item: string, { retains, phase }: ItemState): boolean {
-    return retains === true && phase !== 'leased' && this.#listsRetained(item);
+  #isListedAsRetained(item: string, { retains: hasRetainedRows, phase }: ItemState): boolean {
+    return hasRetainedRows === true && phase !== 'leased' && this.#listsRetained(item);
   }
 
   async #addRetained(shard: ShardState): Promise<void> {
@@ -218,17 +218,18 @@ class Reading {
   #addFinished(
     shard: ShardState,
     ended: EndedItem,
-    isOneOfAll: boolean,
+    isPartOfFullScan: boolean,
     state?: RetainedState,
   ): void {
-    const isBare = this.#options.mentioning !== undefined;
-    const recorded = isBare ? endedResult(ended) : this.rows.ofIndexed(ended);
+    const usesLedgerOnly = this.#options.mentioning !== undefined;
+    const recorded = usesLedgerOnly ? endedResult(ended) : this.rows.ofIndexed(ended);
     const parameters = this.#options.corrected.get(ended.item);
     const row = parameters === undefined ? recorded : { ...recorded, parameters };
     this.#add(shard, Object.assign(row, state), ended.state, ended.ending?.result.watchedNs);
     // Estimate the total for the progress display from one shard. Items are assigned to shards by
     // hash, so all shards are about the same size.
-    if (isOneOfAll) this.#total ??= shard.shards * (shard.items.done.items + shard.failed.size);
+    if (isPartOfFullScan)
+      this.#total ??= shard.shards * (shard.items.done.items + shard.failed.size);
     noteItem('reading the job', this.builder.count, this.#total);
   }
 
@@ -237,10 +238,10 @@ class Reading {
     const { builder, states } = this;
     const { unfinished = false, mentioning, alsoOpen } = this.#options;
     if (states.length === 0) return;
-    const isHeld = unfinished && states.some(({ leased }) => leased.size > 0);
-    const hosts = isHeld ? await liveHosts(this.#job) : null;
+    const mayListRunning = unfinished && states.some(({ leased }) => leased.size > 0);
+    const hosts = mayListRunning ? await liveHosts(this.#job) : null;
     const added = new Set<string>();
-    const add = (choose: Choice): void => {
+    const add = (choose: ItemChooser): void => {
       for (const shard of states)
         for (const [item, state] of choose(shard.items)) {
           if (isFinishedState(state) || state.phase === 'withdrawn' || added.has(item)) continue;
@@ -265,17 +266,17 @@ class Reading {
     if (alsoOpen !== undefined) add(alsoOpen(builder.rows()));
     if (!builder.mayShareName) return;
     const names = fileNamesOf(builder.rows());
-    add((items) => maybeWithLastPart(items, names));
+    add((items) => maybeWithBasename(items, names));
   }
 
   #add({ shard, items }: ShardState, row: ItemResult, state: ItemState, watchedNs?: string): void {
     // `rank` orders rows that have the same input position and name. It follows the ledger's order:
     // by shard, and within a shard with the done items last.
-    const within =
+    const rankInShard =
       state.phase === 'done' ? 2 ** 32 + items.done.find(row.item) : this.builder.count;
     this.builder.add({
       row,
-      rank: shard * 2 ** 33 + within,
+      rank: shard * 2 ** 33 + rankInShard,
       selection: state.selection ?? 0,
       watchedNs: state.watchedNs ?? watchedNs ?? null,
     });
@@ -286,13 +287,15 @@ class Reading {
  * Reads the failed items. Also reads any done items that may share a name with them, because a
  * newer version of the same input supersedes a failure.
  */
-const readFailed = async (job: JobReader, options: ReadingOptions): Promise<Reading> => {
-  const failed = await new Reading(job, options).addEnded([]);
+const readFailed = async (job: JobReader, options: CollectorOptions): Promise<RowCollector> => {
+  const failed = await new RowCollector(job, options).addFinishedItems([]);
   if (!failed.builder.mayShareName) return failed;
   // Release the shard states before the ledger is read a second time.
   failed.states = [];
   const names = [...fileNamesOf(failed.builder.rows())];
-  return new Reading(job, options).addEnded(names.length > MENTIONS_MAX ? undefined : names);
+  return new RowCollector(job, options).addFinishedItems(
+    names.length > MENTIONS_MAX ? undefined : names,
+  );
 };
 
 export const listingOfJob = async (
@@ -321,32 +324,39 @@ export const listingOfJob = async (
   // With `fields`, done items cannot be skipped, because every item contributes to the set of
   // columns.
   const skipsDone = options.failedOnly === true && !fields && !needsOpen;
-  const reading = skipsDone
+  const collector = skipsDone
     ? await readFailed(job, { ...options, corrected })
-    : await new Reading(job, { ...options, corrected }).addEnded(mentioning);
-  await reading.addOpen();
-  const { builder, rows, states } = reading;
-  const digests = reading.digests.length === 0 ? null : ledgerDigests(reading.digests);
+    : await new RowCollector(job, { ...options, corrected }).addFinishedItems(mentioning);
+  await collector.addOpen();
+  const { builder, rows, states } = collector;
+  const digests = collector.digests.length === 0 ? null : ledgerDigests(collector.digests);
   const { parts } = builder.finish(fields, roots, republished, listsRetained(options));
   const listing = new ResultListing({
     ...parts,
     ...(digests && { digests }),
     lacksOpen: !unfinished && states.length > 0,
   });
-  const isWhole = !skipsDone && digests !== null && !rows.omitted.has('lastLines');
+  const hasAllRows = !skipsDone && digests !== null && !rows.omitted.has('lastLines');
   // Do not cache rows that can change without a new transaction: a record may still be published,
   // or a running item's master may die.
   const isFinal =
     !rows.omitted.has('record') &&
-    !reading.isCommitting &&
+    !collector.isCommitting &&
     !(unfinished && states.some(({ leased }) => leased.size > 0));
   const isLarge = builder.count >= (options.storedRowsMin ?? STORED_ROWS_MIN);
   // Do not cache a listing with retained results, because their rows depend on the options.
-  const retains = reading.hasRetained || builder.hasAwaiting;
-  if (isStorable && isWhole && isFinal && isLarge && !retains && outline === outlineOf(output))
+  const hasRetainedRows = collector.hasRetained || builder.hasAwaiting;
+  if (
+    isStorable &&
+    hasAllRows &&
+    isFinal &&
+    isLarge &&
+    !hasRetainedRows &&
+    outline === outlineOf(output)
+  )
     await storeListing(job, listing, {
       ...needed,
-      shards: reading.ends,
+      shards: collector.shardPositions,
       digests,
       fields: !rows.omitted.has('fields'),
       unfinished: unfinished || states.length === 0,

@@ -9,7 +9,7 @@ import type { ItemResult } from './item-result.ts';
 import { DuplicateNames, type RowMarks } from './duplicate-names.ts';
 import { Sampler, samplesOf } from './samples.ts';
 import {
-  keyed,
+  withSortKey,
   mergeRuns,
   RowSorter,
   type RowEntry,
@@ -21,14 +21,14 @@ import type { Publications } from '../../../runner/ledger/selection/published-na
 import type { Loss } from '../../../base/ports/store.ts';
 import { AWAITS_NEW_CONTENT, retainedStateOf, type RetainedState } from './retained.ts';
 
-const ENDED: readonly ItemRowStatus[] = ['done', 'failed'];
-const EVERY_STATUS: readonly ItemRowStatus[] = [...ENDED, 'running', 'waiting'];
+const FINISHED_STATUSES: readonly ItemRowStatus[] = ['done', 'failed'];
+const EVERY_STATUS: readonly ItemRowStatus[] = [...FINISHED_STATUSES, 'running', 'waiting'];
 
 export const statusesOf = ({
   unfinished,
 }: {
   readonly unfinished?: boolean;
-}): readonly ItemRowStatus[] => (unfinished === true ? EVERY_STATUS : ENDED);
+}): readonly ItemRowStatus[] => (unfinished === true ? EVERY_STATUS : FINISHED_STATUSES);
 
 export interface ListingParts {
   /** The rows, in sorted batches that are merged on reading (sorted-rows.ts). */
@@ -124,7 +124,7 @@ export class ListingBuilder {
   add(entry: RowEntry): void {
     this.count += 1;
     this.#sorter.add(entry);
-    if (!entry.row.superseded) this.#sampler.add(keyed(entry, entry.row));
+    if (!entry.row.superseded) this.#sampler.add(withSortKey(entry, entry.row));
     this.#duplicateNames.note(entry.row);
     const state = retainedStateOf(entry.row);
     if (state !== undefined) this.#retained.set(entry.row.item, state);

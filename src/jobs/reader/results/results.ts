@@ -30,7 +30,7 @@ import type { ShortKeys } from '../../store/short-keys.ts';
  * Lists each item's latest attempt without a ledger, from `results/`, `failures/` and the summary
  * that `gc --retire` leaves.
  */
-const readOutput = async (options: ListOptions): Promise<ResultListing> => {
+const readListingFromOutput = async (options: ListOptions): Promise<ResultListing> => {
   const output = openForReading(options.output);
   const lastLines = new LastLines(options.output, options.lastLines, options.fields);
   const listed = new Map<string, ShortKeys>();
@@ -61,10 +61,10 @@ const readOutput = async (options: ListOptions): Promise<ResultListing> => {
   const latest = latestOf(attempts, (attempt) => attempt);
   const builder = new ListingBuilder();
   const lost = new Map<string, Loss>();
-  let missing = retired?.current ?? 0;
+  let missingCount = retired?.current ?? 0;
   for (const { row, epoch, loss } of latest.values()) {
     const wasCurrent = epoch === retired?.epoch && row.current;
-    if (wasCurrent && row.status === 'done') missing -= 1;
+    if (wasCurrent && row.status === 'done') missingCount -= 1;
     if (loss !== null) lost.set(row.item, loss);
     builder.add({ row, rank: builder.count, selection: wasCurrent ? 1 : 0, watchedNs: null });
   }
@@ -72,21 +72,23 @@ const readOutput = async (options: ListOptions): Promise<ResultListing> => {
   // `builder.finish` guesses that a result is superseded (its input has a newer version) if a later
   // result has the same name, although the two may come from different sets of inputs. Discard
   // these guesses for the retired job, whose summary lists the superseded results exactly.
-  const isUnnoted = (item: string): boolean => latest.get(item)?.epoch !== retired?.epoch;
-  const marks = { ...parts.marks, superseded: parts.marks.superseded.filter(isUnnoted) };
-  const gap =
-    missing > 0
-      ? `the job has lost the record of ${plural(missing, 'result')}`
+  const isOutsideRetiredJob = (item: string): boolean => latest.get(item)?.epoch !== retired?.epoch;
+  const marks = { ...parts.marks, superseded: parts.marks.superseded.filter(isOutsideRetiredJob) };
+  const missingReason =
+    missingCount > 0
+      ? `the job has lost the record of ${plural(missingCount, 'result')}`
       : detectPurgeOnce(options.dir ?? coordinationOf(options.output));
   return new ResultListing({
     ...parts,
     marks,
     samples: lost.size === 0 ? parts.samples : undefined,
-    unrecorded: { lost, gap, knowsCurrent: retired !== null },
+    unrecorded: { lost, gap: missingReason, knowsCurrent: retired !== null },
   });
 };
 
-/** Null if only the results are left: the records were removed or purged, or the job was retired. */
+/**
+ * Null if only the results are left: the records were removed or purged, or the job was retired.
+ */
 export const jobOfResults = async ({ output, dir }: ResultsDirs): Promise<JobReader | null> => {
   if (dir === null || ((await findPurge(dir)) !== null && hasResults(output))) return null;
   const job = await findJob(dir);
@@ -99,5 +101,5 @@ export const readListing = async (
   opened?: JobReader | null,
 ): Promise<ResultListing> => {
   const job = opened === undefined ? await jobOfResults(options) : opened;
-  return job === null ? readOutput(options) : listingOfJob(job, options);
+  return job === null ? readListingFromOutput(options) : listingOfJob(job, options);
 };

@@ -44,8 +44,8 @@ export function* readRetainedItems(
   directory: SharedDirectory,
   shard: ShardState,
 ): Generator<EndedItem> {
-  const left = new Map(shard.items.retained());
-  if (left.size === 0) return;
+  const remaining = new Map(shard.items.retained());
+  if (remaining.size === 0) return;
   const ended = (item: string, state: ItemState, ending?: CompletionRecord): EndedItem => ({
     kind: 'ended',
     epoch: shard.epoch,
@@ -57,10 +57,10 @@ export function* readRetainedItems(
     ending,
   });
   for (const ending of readCompletions(directory, shard, { after: 0, until: shard.number })) {
-    const state = left.get(ending.item);
+    const state = remaining.get(ending.item);
     if (state?.grants !== ending.token) continue;
-    left.delete(ending.item);
+    remaining.delete(ending.item);
     yield ended(ending.item, state, ending);
   }
-  for (const [item, state] of left) yield ended(item, state);
+  for (const [item, state] of remaining) yield ended(item, state);
 }

@@ -63,8 +63,8 @@ export const buildResultRow = (
   { status, path, state, ending, host, selection = 0, fields = [] }: ItemFacts,
 ): ItemResult => {
   const attempt = ending?.result;
-  const ran = attempt?.cause === ADOPTED ? undefined : attempt;
-  const why = status === 'done' && attempt !== undefined ? limitTextOf(attempt) : '';
+  const executedAttempt = attempt?.cause === ADOPTED ? undefined : attempt;
+  const limitReason = status === 'done' && attempt !== undefined ? limitTextOf(attempt) : '';
   return {
     item,
     content: state?.content ?? attempt?.content ?? item,
@@ -74,7 +74,7 @@ export const buildResultRow = (
     superseded: false,
     parameters: state?.parameters ?? attempt?.parameters ?? [],
     status,
-    reason: status === 'failed' ? (ending?.reason ?? state?.reason ?? '') : why,
+    reason: status === 'failed' ? (ending?.reason ?? state?.reason ?? '') : limitReason,
     exitStatus: attempt?.exitStatus ?? null,
     signal: attempt?.signal ?? null,
     timedOut: attempt?.timedOut ?? false,
@@ -82,15 +82,15 @@ export const buildResultRow = (
     memoryPerItemBytes: attempt?.resources?.memoryBytes ?? null,
     timeoutMs: attempt?.resources?.timeoutMs ?? null,
     finding: attempt?.finding ?? null,
-    startedAt: ran?.startedAt ?? null,
-    durationMs: ran?.durationMs ?? null,
+    startedAt: executedAttempt?.startedAt ?? null,
+    durationMs: executedAttempt?.durationMs ?? null,
     ...NOT_MEASURED,
     ...attempt?.usage,
     attempts: attempt?.attempts ?? null,
     host: attempt?.host ?? host ?? null,
     worker: attempt?.worker ?? null,
-    stdoutBytes: ran?.stdout.bytes ?? null,
-    stderrBytes: ran?.stderr.bytes ?? null,
+    stdoutBytes: executedAttempt?.stdout.bytes ?? null,
+    stderrBytes: executedAttempt?.stderr.bytes ?? null,
     lastLine: ending?.last ?? '',
     ...(fields.length === 0 ? {} : { fields }),
     path,
@@ -135,7 +135,7 @@ const mayHaveFields = ({ status, ending }: EndedItem): boolean => {
  * Provides access to an attempt's result record. `table` is set if the record is in a table file.
  * `read` loads the record at most once.
  */
-interface Source {
+interface RecordSource {
   readonly table: string | undefined;
   readonly read: () => Result | null;
 }
@@ -188,7 +188,7 @@ export class ResultRows {
    */
   #rowOf(ended: EndedItem, isThorough: boolean): ItemResult {
     let record: ReturnType<ResultRecords['ofEnded']> | undefined;
-    const source: Source = {
+    const source: RecordSource = {
       table: this.records.linesOf(ended, ended.status)[0]?.path,
       read: () => {
         if (record === undefined) record = this.records.ofEnded(ended, isThorough);
@@ -206,7 +206,10 @@ export class ResultRows {
     return this.#options.fields === true ? { fields, ...row } : row;
   }
 
-  #pathOf({ item, status, state, ending }: EndedItem, { table, read }: Source): string | null {
+  #pathOf(
+    { item, status, state, ending }: EndedItem,
+    { table, read }: RecordSource,
+  ): string | null {
     const { stdout, stderr } = ending?.result ?? {};
     if (status === 'done') {
       if (state.record === '') return null;
@@ -230,18 +233,18 @@ export class ResultRows {
    * message may be the line before a backtrace or, in storage formats 1 and 2, come from the start
    * of truncated output.
    */
-  #lastLineOf(ended: EndedItem, { table, read }: Source): string {
-    const noted = ended.ending?.last;
+  #lastLineOf(ended: EndedItem, { table, read }: RecordSource): string {
+    const ledgerLine = ended.ending?.last;
     const isKnown = !lacksLastLine(ended);
     if (!isKnown && this.#options.lastLines === false) this.omitted.add('lastLines');
     const mayRead = this.#options.lastLines !== false || table !== undefined;
     const record = !isKnown && mayRead ? read() : null;
-    if (record === null) return noted ?? '';
+    if (record === null) return ledgerLine ?? '';
     const isTruncated = summaryStreamOf(record).truncated === true;
-    return this.#lastLines.of(record) || (isTruncated ? '' : (noted ?? ''));
+    return this.#lastLines.of(record) || (isTruncated ? '' : (ledgerLine ?? ''));
   }
 
-  #fieldsOf(ended: EndedItem, { read }: Source): readonly ResultField[] {
+  #fieldsOf(ended: EndedItem, { read }: RecordSource): readonly ResultField[] {
     if (!mayHaveFields(ended)) return [];
     if (this.#options.fields !== true) this.omitted.add('fields');
     const record = this.#options.fields === true ? read() : null;

@@ -118,7 +118,7 @@ export interface Keyed<T> {
   readonly value: T;
 }
 
-export const keyed = <T>({ row, rank }: RowEntry, value: T): Keyed<T> => ({
+export const withSortKey = <T>({ row, rank }: RowEntry, value: T): Keyed<T> => ({
   place: numberIn(row.parameters),
   name: row.name ?? '',
   rank,
@@ -157,7 +157,7 @@ export class RowSorter {
     if (run === undefined)
       this.#unsorted.set(status, (run = { template: templateOf(entry.row), rows: [] }));
     const text = encode(entry, run.template);
-    run.rows.push(keyed(entry, text));
+    run.rows.push(withSortKey(entry, text));
     this.#characters += text.length;
     if (this.#characters >= RUN_CHARACTERS) this.#endRuns();
   }
@@ -181,7 +181,7 @@ function* entriesOf(run: SortedRun, hasFields: boolean): Generator<Keyed<RowEntr
   for (const block of run.blocks)
     for (const encoded of JSON.parse(inflateRawSync(block).toString()) as Encoded[]) {
       const entry = decode(encoded, template);
-      yield keyed(entry, entry);
+      yield withSortKey(entry, entry);
     }
 }
 

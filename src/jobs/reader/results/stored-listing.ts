@@ -48,7 +48,7 @@ import { ResultListing, type ListingParts } from './listing.ts';
 import { ENCODING, type SortedRun } from './sorted-rows.ts';
 import { listNamesSync } from '../../../host/fs/read.ts';
 
-interface Contents extends Pick<ListingParts, 'marks'> {
+interface ListingMetadata extends Pick<ListingParts, 'marks'> {
   readonly samples: ReturnType<ResultListing['samples']>;
   readonly runs: readonly {
     readonly template: SortedRun['template'];
@@ -202,10 +202,15 @@ export const readStoredListing = async (
   if (!isInLog(job, shards)) return null;
   const digests = await readDigests(job);
   if (basis !== basisOf(needed, digests)) return null;
-  const take = readBody(job, path, { offset: line.length, sha256 });
-  if (take === null) return null;
-  const contents = JSON.parse(inflateRawSync(take(contentsBytes)).toString()) as Contents;
-  const runs = contents.runs.map(({ template, sizes }) => ({ template, blocks: sizes.map(take) }));
+  const readNext = readBody(job, path, { offset: line.length, sha256 });
+  if (readNext === null) return null;
+  const contents = JSON.parse(
+    inflateRawSync(readNext(contentsBytes)).toString(),
+  ) as ListingMetadata;
+  const runs = contents.runs.map(({ template, sizes }) => ({
+    template,
+    blocks: sizes.map(readNext),
+  }));
   const samples = contents.samples.map((row) => (needed.fields ? row : { ...row, fields: [] }));
   return new ResultListing({
     marks: contents.marks,
@@ -217,7 +222,7 @@ export const readStoredListing = async (
   });
 };
 
-type Basis = CachedListingScope &
+type ListingProvenance = CachedListingScope &
   Pick<StoredListing, 'shards'> & { readonly digests: LedgerDigests };
 
 /**
@@ -240,21 +245,23 @@ const replaceWith = async (
 };
 
 /**
- * `listing` must include every item that had finished as of the ledger positions in `about.shards`.
+ * `listing` must include every item that had finished as of the ledger positions in
+ * `provenance.shards`.
  */
 export const storeListing = async (
   job: JobReader,
   listing: ResultListing,
-  about: Basis,
+  provenance: ListingProvenance,
 ): Promise<void> => {
   const { directory, view } = job;
-  const { shards } = about;
+  const { shards } = provenance;
   // Only the job's owner writes the cache, because the owner might be unable to remove another
   // user's files.
-  const isOwn = statSync(directory.root, { throwIfNoEntry: false })?.uid === process.geteuid?.();
-  if (!isOwn || !isLatest(job, shards)) return;
+  const isJobOwner =
+    statSync(directory.root, { throwIfNoEntry: false })?.uid === process.geteuid?.();
+  if (!isJobOwner || !isLatest(job, shards)) return;
   const { runs, marks } = listing.parts;
-  const contents: Contents = {
+  const contents: ListingMetadata = {
     marks,
     samples: listing.samples(),
     runs: runs.map(({ template, blocks }) => ({
@@ -268,9 +275,9 @@ export const storeListing = async (
   for (const part of groups.flat()) sum.update(part);
   const header = sealRecord({
     schema: STORED_LISTING.schema,
-    basis: basisOf(about, about.digests),
-    fields: about.fields,
-    unfinished: about.unfinished,
+    basis: basisOf(provenance, provenance.digests),
+    fields: provenance.fields,
+    unfinished: provenance.unfinished,
     shards,
     contentsBytes: packed.length,
     sha256: sum.digest('hex'),

@@ -17,7 +17,7 @@ import {
   type ShardState,
 } from '../../../runner/ledger/rules/ledger.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
-import { difference } from '../../../runner/ledger/rules/snapshot.ts';
+import { describeDifference } from '../../../runner/ledger/rules/snapshot.ts';
 import { validateViewTransition } from '../../../coordinator/members/rules/view-change.ts';
 import { isRetirement, validateView } from '../../../coordinator/members/rules/view.ts';
 import type { InspectionFinding } from '../../../base/records/inspection.ts';
@@ -153,8 +153,8 @@ export class ShardAudit {
       const restored = this.files.restore(number);
       if (typeof restored === 'string') this.report(path, restored);
       else {
-        const isCoveredTwice = this.files.snapshots.some((other) => other > number);
-        if (problem !== null && !isCoveredTwice) this.report(path, problem);
+        const hasLaterSnapshot = this.files.snapshots.some((other) => other > number);
+        if (problem !== null && !hasLaterSnapshot) this.report(path, problem);
         this.state = restored;
         return true;
       }
@@ -163,7 +163,7 @@ export class ShardAudit {
   }
 
   /** Applies the next transaction; returns false if the log cannot be followed any further. */
-  private step(): boolean {
+  private applyNextTransaction(): boolean {
     const path = layout.transaction(this.state.epoch, this.state, this.state.number + 1);
     const transaction = this.files.read(path);
     if (transaction === null || typeof transaction === 'string') {
@@ -177,23 +177,26 @@ export class ShardAudit {
     }
     const refusal = checkTransactionView(transaction, this.views);
     if (refusal !== null) this.report(path, refusal);
-    this.compare();
+    this.compareWithSnapshot();
     return true;
   }
 
   /** A snapshot must equal the state that the transactions before it produce. */
-  private compare(): void {
+  private compareWithSnapshot(): void {
     const { epoch, shard, number } = this.state;
     if (!this.files.snapshots.includes(number)) return;
     const restored = this.files.restore(number);
-    const problem = typeof restored === 'string' ? restored : difference(this.state, restored);
+    const problem =
+      typeof restored === 'string' ? restored : describeDifference(this.state, restored);
     if (problem !== null) this.report(layout.snapshot(epoch, shard, number), problem);
   }
 
   walk(): void {
     // Compaction may have removed the log's first segment.
     if (this.files.highest(this.state.segment) === 0) this.skipToSnapshot(null);
-    do while (this.state.number < this.files.highest(this.state.segment)) if (!this.step()) return;
+    do
+      while (this.state.number < this.files.highest(this.state.segment))
+        if (!this.applyNextTransaction()) return;
     while (
       this.skipToSnapshot(
         'is a ledger snapshot whose transactions are missing, and no later snapshot replaces them',

@@ -117,7 +117,7 @@ const membersOf = (observed: readonly ObservedMember[], nowMs: number): GroupMem
   });
 };
 
-const hasClaim = ({ waits }: GroupMemberStatus): boolean =>
+const isWaitingToClaim = ({ waits }: GroupMemberStatus): boolean =>
   waits.some(({ type }) => type === 'claim');
 
 /**
@@ -131,7 +131,7 @@ const partnersOf = (
 ): number[] => {
   if (wait.ranks.length > 0 || isRound(wait) || wait.type === 'lock') return wait.ranks;
   return members
-    .filter((other) => other !== member && !(wait.type === 'claim' && hasClaim(other)))
+    .filter((other) => other !== member && !(wait.type === 'claim' && isWaitingToClaim(other)))
     .map(({ rank }) => rank);
 };
 
@@ -150,8 +150,8 @@ const stuckAmong = (members: readonly GroupMemberStatus[]): Map<number, GroupMem
   };
   // Start with all waiting members, and remove those whose wait may end until none is left to
   // remove.
-  for (let before = 0; before !== stuck.size;) {
-    before = stuck.size;
+  for (let previousSize = 0; previousSize !== stuck.size;) {
+    previousSize = stuck.size;
     for (const member of stuck.values())
       if (member.waits.some((wait) => mayEnd(member, wait))) stuck.delete(member.rank);
   }

@@ -32,13 +32,13 @@ export interface SlowClients {
  * time out, which happens at a delay of about eleven intervals: by default, a renewal must complete
  * nine message exchanges within 100 intervals.
  */
-const SLOW_SLEEPS = 4;
+const SLOW_POLL_INTERVALS = 4;
 const SLOW_MS_MIN = 250;
 
 /** `proofs` are those of one view, newest first. Null if no client is slow. */
 export const slowClientsOf = (proofs: readonly MeasuredDelays[]): SlowClients | null => {
   const { renewalDeadlineMs: deadlineMs = 0, pollMs = 0 } = proofs[0] ?? {};
-  const slowMs = Math.max(SLOW_MS_MIN, SLOW_SLEEPS * pollMs);
+  const slowMs = Math.max(SLOW_MS_MIN, SLOW_POLL_INTERVALS * pollMs);
   const byReader = new Map<number, number[]>();
   for (const { reader, ms } of proofs.flatMap(({ delays }) => delays))
     byReader.set(reader, [...(byReader.get(reader) ?? []), ms]);

@@ -295,7 +295,7 @@ const HARMLESS: ReadonlySet<WhyCause['kind']> = new Set([
 export const needsAction = (kind: WhyCause['kind']): boolean => !HARMLESS.has(kind);
 
 /** A disk with less free space than this cannot hold a few results and a transaction. */
-const BYTES_MIN = 64 * 1024;
+const FREE_BYTES_MIN = 64 * 1024;
 /** A job younger than this may not have a completion rate yet. */
 const RECENT_MS = 60_000;
 /**
@@ -317,7 +317,7 @@ const SLOW_READ_MS = 50;
 const LONG_MS = 10_000;
 const LONG_TIMES = 5;
 /** The threshold for a long command if none has finished yet, so that there is no median. */
-const LONG_ALONE_MS = 600_000;
+const LONG_WITHOUT_MEDIAN_MS = 600_000;
 /** A proof normally takes from a fraction of a second to a few seconds. */
 const SLOW_PROOF_MS = 5_000;
 
@@ -330,14 +330,15 @@ const fullDisks = ({ spaces, job }: WhyFacts): WhyCause[] => {
     job?.notes.find(({ code }) => code === 'E_NO_SPACE')?.text ??
     '';
   const full = spaces.find(
-    ({ freeBytes, freeFiles }) => freeBytes < BYTES_MIN || (freeFiles !== null && freeFiles < 1),
+    ({ freeBytes, freeFiles }) =>
+      freeBytes < FREE_BYTES_MIN || (freeFiles !== null && freeFiles < 1),
   );
   if (full !== undefined) return [{ kind: 'disk-full', path: full.path, said }];
   const isOver = job !== null && !job.masters.some(({ isAlive }) => isAlive);
   return isOver && said !== '' ? [{ kind: 'disk-full', path: '', said }] : [];
 };
 
-const arrivals = ({ arrived, job }: WhyFacts): WhyCause[] => {
+const startupWaits = ({ arrived, job }: WhyFacts): WhyCause[] => {
   const [first] = arrived;
   const isRunning = job?.masters.some(({ isAlive }) => isAlive) ?? false;
   if (first === undefined || isRunning) return [];
@@ -346,7 +347,7 @@ const arrivals = ({ arrived, job }: WhyFacts): WhyCause[] => {
     : [{ kind: 'earlier-run', arrived: arrived.length }];
 };
 
-const KINDS = {
+const CAUSE_BY_PROCESS_STATE = {
   absent: 'dead-master',
   stopped: 'sleeping-master',
   'in-call': 'hanging-master',
@@ -360,7 +361,7 @@ const silentMasters = ({ masters, memberTtlMs }: JobDiagnosis): WhyCause[] =>
     .filter((master) => !master.isAlive && !hasMasterExited(master))
     .toSorted((a, b) => b.held - a.held || Number(b.locks !== null) - Number(a.locks !== null))
     .map((master) => ({
-      kind: KINDS[master.process],
+      kind: CAUSE_BY_PROCESS_STATE[master.process],
       master,
       backMs: memberTtlMs === null ? null : Math.max(0, memberTtlMs - master.silentMs),
     }));
@@ -400,17 +401,17 @@ const noLiveMaster = (job: JobDiagnosis, left: number): WhyCause => {
   const { isCutShort, failedProof, group, storedRound, exception } = job;
   if (group?.interrupted === true && left === 0 && exception === undefined)
     return { kind: 'interrupted-group', group, gone };
-  const isOfProof = failedProof !== undefined && PROOF_CODES.has(code);
+  const isCausedByProof = failedProof !== undefined && PROOF_CODES.has(code);
   const known = { left, code, said: text, gone, isCutShort, hasNoItems: job.items?.items === 0 };
   const cause = { kind: 'nobody-works', ...known, storedRound, exception } as const;
-  return isOfProof ? { ...cause, failedProof } : cause;
+  return isCausedByProof ? { ...cause, failedProof } : cause;
 };
 
 const lateCalls = (notes: readonly NoteFacts[]): WhyCause[] => {
-  const present = (wanted: keyof typeof NOTE_VALID_MS): NoteFacts | undefined =>
+  const findValidNote = (wanted: keyof typeof NOTE_VALID_MS): NoteFacts | undefined =>
     notes.find(({ kind, agoMs }) => kind === wanted && agoMs < NOTE_VALID_MS[wanted]);
-  const note = present('late-call');
-  const held = present('lock-held');
+  const note = findValidNote('late-call');
+  const held = findValidNote('lock-held');
   return [
     ...(note === undefined ? [] : [{ kind: 'hanging-call' as const, note }]),
     ...(held === undefined ? [] : [{ kind: 'lock-held' as const, note: held }]),
@@ -421,7 +422,7 @@ const lateCalls = (notes: readonly NoteFacts[]): WhyCause[] => {
  * Reports a job whose live masters are all waiting for a lock proof, during which no result is
  * published.
  */
-const firstProof = ({ masters, notes }: JobDiagnosis): WhyCause[] => {
+const blockingProofs = ({ masters, notes }: JobDiagnosis): WhyCause[] => {
   const alive = masters.filter(({ isAlive }) => isAlive);
   const isProving = ({ lifecycle }: MasterFacts): boolean =>
     lifecycle === 'qualifying' || lifecycle === 'suspended';
@@ -454,7 +455,7 @@ const longItems = ({ running, usualMs, items }: JobDiagnosis): WhyCause[] => {
   if (item === undefined || items === null || items.pending > 0) return [];
   const isLong =
     usualMs === null
-      ? item.runsMs >= LONG_ALONE_MS
+      ? item.runsMs >= LONG_WITHOUT_MEDIAN_MS
       : item.runsMs >= Math.max(LONG_MS, LONG_TIMES * usualMs);
   return isLong ? [{ kind: 'long-item', item, others: items.leased - 1, usualMs }] : [];
 };
@@ -489,7 +490,7 @@ const goesWell = ({ items, recent, running }: JobDiagnosis): WhyCause => {
 };
 
 /** Describes what a running job is doing when nothing is holding it up. */
-const untroubled = (job: JobDiagnosis): WhyCause => {
+const normalActivity = (job: JobDiagnosis): WhyCause => {
   const { items, isImporting, isWatching } = job;
   if (items === null) return { kind: 'waits-for-inputs', items: 0 };
   if (openCount(items) > 0) return goesWell(job);
@@ -538,17 +539,17 @@ const workingGroups = (job: JobDiagnosis): WhyCause[] => {
 
 const causesWhileRunning = ({ readMs }: WhyFacts, job: JobDiagnosis): WhyCause[] => {
   const silent = silentMasters(job);
-  const isSure = ({ kind }: WhyCause): boolean => kind !== 'silent-master';
-  const proof = firstProof(job);
+  const hasKnownReason = ({ kind }: WhyCause): boolean => kind !== 'silent-master';
+  const proof = blockingProofs(job);
   const slow = proof.length === 0 ? slowProofs(job) : [];
   const troubles: WhyCause[] = [
     ...stuckGroups(job),
-    ...silent.filter(isSure),
+    ...silent.filter(hasKnownReason),
     ...proof,
     ...lateCalls(job.notes),
     // Masters that are silent for no known reason come after the slow file operations, which may
     // explain the silence.
-    ...silent.filter((cause) => !isSure(cause)),
+    ...silent.filter((cause) => !hasKnownReason(cause)),
     // If the proof is slow, list slow clients before it, as the likely cause. Otherwise they do not
     // hold up the job, and are listed after the main causes.
     ...(slow.length > 0 ? [...slowClients(job), ...slow] : []),
@@ -561,34 +562,37 @@ const causesWhileRunning = ({ readMs }: WhyFacts, job: JobDiagnosis): WhyCause[]
   ];
   const working = workingGroups(job);
   const isExplained = troubles.length > 0 || (working.length > 0 && !hasOpenItems(job));
-  const main = [...troubles, ...(isExplained ? [] : [untroubled(job)]), ...working];
+  const main = [...troubles, ...(isExplained ? [] : [normalActivity(job)]), ...working];
   return [...main, ...(slow.length > 0 ? [] : slowClients(job)), ...absences(job)];
 };
 
 const currentCauses = (facts: WhyFacts): readonly WhyCause[] => {
   const { job, isRetired = false } = facts;
-  const first = [...fullDisks(facts), ...arrivals(facts)];
+  const leadingCauses = [...fullDisks(facts), ...startupWaits(facts)];
   if (job === null)
-    return first.length > 0 ? first : [{ kind: 'nobody-works', ...NEVER_STARTED, isRetired }];
+    return leadingCauses.length > 0
+      ? leadingCauses
+      : [{ kind: 'nobody-works', ...NEVER_STARTED, isRetired }];
   const { items, masters, rounds, lacksLogs = false } = job;
-  if (masters.some(({ isAlive }) => isAlive)) return [...first, ...causesWhileRunning(facts, job)];
+  if (masters.some(({ isAlive }) => isAlive))
+    return [...leadingCauses, ...causesWhileRunning(facts, job)];
   const isAborted = hasRunFailed(job.abort, items);
   const isOver = items !== null && openCount(items) === 0 && !job.isCutShort && !isAborted;
   const isInterrupted =
     job.group?.interrupted === true || (job.storedRound ?? job.exception) !== undefined;
-  if (isOver && !isInterrupted && arrivals(facts).length === 0) {
+  if (isOver && !isInterrupted && startupWaits(facts).length === 0) {
     const { done, earlier = 0, failed } = items;
     return [{ kind: 'finished', done: done - earlier, failed, rounds, lacksLogs }];
   }
-  const asleep = silentMasters(job).filter(({ kind }) => kind !== 'dead-master');
-  if (first.length > 0) return [...first, ...asleep];
+  const unresponsive = silentMasters(job).filter(({ kind }) => kind !== 'dead-master');
+  if (leadingCauses.length > 0) return [...leadingCauses, ...unresponsive];
   // A master whose process still exists may resume, so do not advise a new run.
-  const mayGoOn = masters.some(
+  const mayResume = masters.some(
     (it) => !hasMasterExited(it) && !['absent', 'unknown'].includes(it.process),
   );
   return [
-    ...asleep,
-    ...(mayGoOn ? [] : [noLiveMaster(job, items === null ? 0 : items.pending + items.leased)]),
+    ...unresponsive,
+    ...(mayResume ? [] : [noLiveMaster(job, items === null ? 0 : items.pending + items.leased)]),
     ...(isAborted ? slowClients(job) : []),
     ...pauses(job),
     ...absences(job),

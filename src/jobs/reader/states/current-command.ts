@@ -29,8 +29,8 @@ export type PathOf = (name: string) => string;
 /** Returns `program` with its current digest, or unchanged if that cannot be determined. */
 const programNow = async (program: Program, path: string, shell: Environment): Promise<Program> => {
   const { name } = program;
-  const ofFunction = functionDigest(name, shell);
-  if (ofFunction !== null) return { name, sha256: ofFunction };
+  const functionSha256 = functionDigest(name, shell);
+  if (functionSha256 !== null) return { name, sha256: functionSha256 };
   const sha256 = program.sha256 === ABSENT_PROGRAM ? null : await sha256OfFile(path);
   if (sha256 === null || sha256 === program.sha256) return program;
   // The local file differs from the recorded digest. However, a word such as `test` may name both a

@@ -22,7 +22,7 @@ export interface StoredItem {
 }
 
 /** The number of concurrent visits. Each may wait for the file server. */
-const BATCH = 128;
+const VISITS_PER_BATCH = 128;
 
 /**
  * Visits the selection's finished items, and the unfinished ones that `includesOpen` accepts. An
@@ -44,14 +44,14 @@ export const visitCurrent = async (
       until,
       async ({ ending: { item, result }, state }) => {
         if (state === null || !isSelected(state, shard.selection)) return;
-        if (batch.push({ item, input: result, state, shard }) === BATCH) await flush();
+        if (batch.push({ item, input: result, state, shard }) === VISITS_PER_BATCH) await flush();
       },
     );
     for (const item of includesOpen
       ? [...shard.pending, ...shard.leased].filter(includesOpen)
       : []) {
       const state = shard.items.get(item) as ItemState;
-      if (batch.push({ item, input: state, state, shard }) === BATCH) await flush();
+      if (batch.push({ item, input: state, state, shard }) === VISITS_PER_BATCH) await flush();
     }
   }
   await flush();

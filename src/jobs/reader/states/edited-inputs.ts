@@ -58,7 +58,7 @@ const originsOf = async ({ ports, view, directory }: JobReader): Promise<Origins
 };
 
 /** The origin of the item's input file; undefined if it has none. */
-const fileOf = ({ origin, parameters }: InputFacts): string | undefined =>
+const inputOriginOf = ({ origin, parameters }: InputFacts): string | undefined =>
   valuesOf(parameters).length === 0 ? origin : inputFileOf(parameters)?.origin;
 
 const contentOf = ({ item, input }: Pick<StoredItem, 'item' | 'input'>): string =>
@@ -106,13 +106,13 @@ export class EditedInputs {
     // origin.
     const versionOf = (origin: string, content: string): string =>
       isNamed ? `${content} ${origin}` : content;
-    const here = `${workingDirectoryOfJob(job) ?? process.cwd()}/`;
-    const shown = (path: string): string =>
-      path.startsWith(here) ? path.slice(here.length) : path;
+    const workingDirectoryPrefix = `${workingDirectoryOfJob(job) ?? process.cwd()}/`;
+    const displayPathOf = (path: string): string =>
+      path.startsWith(workingDirectoryPrefix) ? path.slice(workingDirectoryPrefix.length) : path;
     const edits = new Map<string, { name: string; version: string; hasValues: boolean }>();
     const compare = async (current: StoredItem): Promise<void> => {
       const { item, input } = current;
-      const origin = fileOf(input);
+      const origin = inputOriginOf(input);
       const root = origin === undefined || isOncePerContent(origin) ? null : origins.locate(origin);
       if (origin === undefined || root === null) return;
       const now = await this.contentNow(current, origin, root.path);
@@ -120,22 +120,26 @@ export class EditedInputs {
         changes.set(item, { reasons: [], isDropped: true });
       if (now === null || now === contentOf(current)) return;
       const hasValues = valuesOf(input.parameters).length > 0;
-      edits.set(item, { name: shown(root.path), version: versionOf(origin, now), hasValues });
+      edits.set(item, {
+        name: displayPathOf(root.path),
+        version: versionOf(origin, now),
+        hasValues,
+      });
     };
     await visitCurrent(job, compare, open.size === 0 ? undefined : (item) => open.has(item));
     if (edits.size === 0) return changes;
     const storedVersion = (stored: Pick<StoredItem, 'item' | 'input'>): string =>
-      versionOf(fileOf(stored.input) ?? '', contentOf(stored));
+      versionOf(inputOriginOf(stored.input) ?? '', contentOf(stored));
     // With `--watch` or `add`, the selection may already have a result for the present content.
-    const missing = new Set(Array.from(edits.values(), ({ version }) => version));
-    await visitCurrent(job, (current) => void missing.delete(storedVersion(current)));
-    const reusable = await findReusable(job, missing, storedVersion);
+    const versionsWithoutResult = new Set(Array.from(edits.values(), ({ version }) => version));
+    await visitCurrent(job, (current) => void versionsWithoutResult.delete(storedVersion(current)));
+    const reusable = await findReusable(job, versionsWithoutResult, storedVersion);
     for (const [item, { name, version, hasValues }] of edits) {
       // `returnsTo` is the old item whose result the next run will reuse because the file has
       // reverted to that item's content. It is left unset if the files are combined with `:::`
       // values, because one version of a file then has several results.
       const returnsTo = hasValues || !isNamed ? undefined : reusable.get(version);
-      if (missing.has(version))
+      if (versionsWithoutResult.has(version))
         changes.set(item, {
           reasons: [{ ...changedFiles('input', [name]), changesId: true }],
           returnsTo,

@@ -11,7 +11,7 @@ import { valuesOf } from '../../../base/records/items/values.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { ItemNames } from '../../../base/template/item-names.ts';
 import { sha256OfFile } from '../../../host/fs/content.ts';
-import type { Lists, ValuesReading } from '../../../host/inputs/stored-lists.ts';
+import type { Lists, LoadValuesArguments } from '../../../host/inputs/stored-lists.ts';
 import { lastSelection } from '../../../runner/ledger/selection/selections.ts';
 import { changesOfRow, type InputChange } from '../../../runner/plan/plan.ts';
 import { changedFiles, columnsText } from '../../../runner/plan/reasons.ts';
@@ -48,12 +48,12 @@ const compareLists = async (job: JobReader): Promise<EditedLists> => {
   return { ...lists, names };
 };
 
-const compared = new WeakMap<JobReader, Promise<EditedLists>>();
+const cachedComparisons = new WeakMap<JobReader, Promise<EditedLists>>();
 
 /** The result is cached per `JobReader`, like the ledger, so the lists are hashed only once. */
 export const editedLists = (job: JobReader): Promise<EditedLists> => {
-  const lists = compared.get(job) ?? compareLists(job);
-  compared.set(job, lists);
+  const lists = cachedComparisons.get(job) ?? compareLists(job);
+  cachedComparisons.set(job, lists);
   return lists;
 };
 
@@ -69,7 +69,7 @@ interface Rows {
    */
   readonly isCombined: boolean;
   /** Whether any row is invalid or a duplicate, and is therefore missing from `byKey`. */
-  readonly hasOtherRows: boolean;
+  readonly hasSkippedRows: boolean;
   /** The key of the row from which an item with these values was made. */
   readonly keyOfItem: (cells: Parameters) => string;
 }
@@ -80,7 +80,7 @@ interface Rows {
 const readRows = async (job: JobReader, { files, values }: Lists): Promise<Rows | null> => {
   if (values === undefined) return null;
   const { filesOf, loadValues, withFiles } = await import('../../../host/inputs/values/load.ts');
-  const { spec, placeholders } = JSON.parse(values) as ValuesReading;
+  const { spec, placeholders } = JSON.parse(values) as LoadValuesArguments;
   const paths = new Map(files.map(({ given, relative }) => [given, pathOf(job, relative)]));
   // Give up if a source was not a recorded file: a pipe cannot be read again.
   if (!filesOf(spec).every((given) => paths.has(given))) return null;
@@ -106,7 +106,7 @@ const readRows = async (job: JobReader, { files, values }: Lists): Promise<Rows 
   }
   const keyOfItem = (cells: Parameters): string =>
     keyOf(isCombined ? cells.filter(({ name }) => columns.includes(name)) : cells);
-  return { byKey, isCombined, hasOtherRows: count > byKey.size, keyOfItem };
+  return { byKey, isCombined, hasSkippedRows: count > byKey.size, keyOfItem };
 };
 
 export interface EditedRows {
@@ -134,7 +134,7 @@ export const editedRows = async (job: JobReader, lists: EditedLists): Promise<Ed
     rows?.byKey ?? new Map<string, InputFacts>(),
     ({ item, input }) => rows?.keyOfItem(valuesOf(input.parameters)) ?? item,
   );
-  const ofLists = changedFiles('renamed', lists.names);
+  const listChangeReason = changedFiles('renamed', lists.names);
   let hasOtherEdits = added.length > 0;
   for (const { item, input, successor, returnsTo } of mismatches) {
     if (valuesOf(input.parameters).length === 0) continue;
@@ -142,15 +142,16 @@ export const editedRows = async (job: JobReader, lists: EditedLists): Promise<Ed
     // deleted, if some rows could not be read or were skipped, or if a new row could be the edited
     // one.
     const mayBeEdited =
-      rows?.hasOtherRows !== false ||
+      rows?.hasSkippedRows !== false ||
       (added.length > 0 && (rows.isCombined || input.origin === undefined));
     if (successor !== undefined && rows?.isCombined === false) {
       const reasons = changesOfRow(input, successor).map((reason) => ({
         ...reason,
-        text: `${ofLists.text} in ${columnsText(reason.names ?? [])}`,
+        text: `${listChangeReason.text} in ${columnsText(reason.names ?? [])}`,
       }));
       changes.set(item, { reasons, returnsTo });
-    } else if (successor !== undefined || mayBeEdited) changes.set(item, { reasons: [ofLists] });
+    } else if (successor !== undefined || mayBeEdited)
+      changes.set(item, { reasons: [listChangeReason] });
     else {
       changes.set(item, { reasons: [], isDropped: true });
       hasOtherEdits = true;

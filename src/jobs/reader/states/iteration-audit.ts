@@ -46,12 +46,12 @@ const readRecords = (directory: RealDirectory, epoch: string) => {
 const checkStateFile = async (
   path: string,
   file: StateFile,
-  isRead: boolean,
+  checksContents: boolean,
 ): Promise<string | null> => {
   const size = statSync(path, { throwIfNoEntry: false })?.size;
   if (size === undefined) return MISSING.text;
   if (size !== file.bytes) return `has ${size} bytes instead of ${file.bytes}`;
-  if (!isRead) return null;
+  if (!checksContents) return null;
   const found = await hashFile(path, { maxBytes: size, follow: true });
   if (found.kind === 'absent') return MISSING.text;
   if (found.kind !== 'content') return found.text;
@@ -59,18 +59,18 @@ const checkStateFile = async (
 };
 
 /**
- * Checks the records and state files. With `isRead`, the files are hashed; otherwise only their
- * sizes are checked.
+ * Checks the records and state files. With `checksContents`, the files are hashed; otherwise only
+ * their sizes are checked.
  */
 export const auditIterations = async (
   directory: RealDirectory,
   epoch: string,
-  isRead: boolean,
+  checksContents: boolean,
 ): Promise<{ readonly files: number; readonly findings: InspectionFinding[] }> => {
   const { files, findings } = readRecords(directory, epoch);
   for (const file of files) {
     const { path, round } = file;
-    const problem = await checkStateFile(directory.hostPath(path), file, isRead);
+    const problem = await checkStateFile(directory.hostPath(path), file, checksContents);
     // Recheck that the state is still needed, because a running computation removes old states as
     // it stores new ones.
     if (problem !== null && readRecords(directory, epoch).files.some((kept) => kept.path === path))

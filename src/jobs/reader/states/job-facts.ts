@@ -3,7 +3,7 @@
  * runner/plan), without joining the job. A "retained" result is the previous result of an item
  * whose rerun has not started.
  */
-import { faultOfMade } from '../../../host/inputs/paths/made-paths.ts';
+import { checkDeclaredPath } from '../../../host/inputs/paths/made-paths.ts';
 import { PathComparison } from '../../../host/inputs/paths/path-states.ts';
 import { readAllRevisions } from '../../../runner/ledger/selection/revisions.ts';
 import {
@@ -61,7 +61,7 @@ const lossSearchOf = (
 ): LossSearch => {
   // Check `--makes` paths only if the job's working directory is known. With a wrong guess, they
   // would all appear to be missing.
-  const seesDeclared =
+  const checksDeclaredOutputs =
     revisions.at(-1)?.declared !== undefined && workingDirectoryOfJob(job) !== null;
   return {
     epoch: job.view.epoch,
@@ -70,8 +70,8 @@ const lossSearchOf = (
     // be visible to the masters.
     files: { ...new PathComparison(pathOf).port, isGone: undefined },
     store: output === null ? undefined : realStore(job.ports, output, { extendsIndex }),
-    faultOfMade: seesDeclared
-      ? (made, since) => faultOfMade({ ...made, name: pathOf(made.name) }, since)
+    faultOfMade: checksDeclaredOutputs
+      ? (made, since) => checkDeclaredPath({ ...made, name: pathOf(made.name) }, since)
       : undefined,
   };
 };
@@ -112,7 +112,7 @@ export const isAnyMasterAlive = async (job: JobReader): Promise<boolean> =>
  * - With --setup, because only a run can detect changes to it.
  * - While a master is alive, because it will replace the results anyway.
  */
-const mayBeUndone = async (job: JobReader): Promise<boolean> => {
+const mayRerunsBeUnneeded = async (job: JobReader): Promise<boolean> => {
   const revisions = await readAllRevisions(job.ports, job.view.epoch);
   const last = revisions.findLast(({ rerun }) => rerun !== null);
   if (last?.rerun !== 'changed' || hasSetup(last.programs ?? [])) return false;
@@ -125,7 +125,7 @@ export const readJobFacts = async (
   output: string | null,
   { workingDirectory = '.', extendsIndex = false, inputBytesMax, shell }: FactOptions = {},
 ): Promise<ComparedJob> => {
-  const job = (await reader.ledger()).states.some(hasRetained) ? reader.afresh() : reader;
+  const job = (await reader.ledger()).states.some(hasRetained) ? reader.withoutCache() : reader;
   const { states } = await job.ledger();
   const restored = restoreRetained(states);
   const pathOf = jobPathResolver(job, workingDirectory);
@@ -143,7 +143,7 @@ export const readJobFacts = async (
   return {
     job,
     facts: { ...compared, states, predecessors, inputs },
-    undone: restored.size > 0 && (await mayBeUndone(reader)) ? restored : new Set(),
+    undone: restored.size > 0 && (await mayRerunsBeUnneeded(reader)) ? restored : new Set(),
     lists: lists.names,
     otherLists: rows.hasOtherEdits ? lists.names : [],
     unlisted: rows.added,

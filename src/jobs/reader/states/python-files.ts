@@ -65,7 +65,7 @@ const OUTPUTS = ['written', 'filled'] as const;
 type Kind = (typeof INPUTS)[number] | (typeof OUTPUTS)[number];
 type Comparison = 'same' | 'changed' | 'absent';
 
-interface DoneCall {
+interface FinishedCall {
   readonly item: string;
   readonly token: number;
   readonly selection: number;
@@ -195,7 +195,7 @@ const outputsIn = (fields: OutcomeFields): UsedFile[] =>
  * For an entry of `filled` (the directories that a call wrote into): whether the directory was
  * absent or empty beforehand, and so contains none of the call's inputs.
  */
-const isMade = ([, stamp]: UsedFile): boolean => stamp === 'absent';
+const wasCreatedByCall = ([, stamp]: UsedFile): boolean => stamp === 'absent';
 
 type EndedPhase = 'committing' | 'done' | 'failed';
 
@@ -233,7 +233,7 @@ export class PythonFiles {
    */
   private writers: Map<string, Set<string>> | undefined;
   /** The finished calls that have written files. */
-  private writingCalls: Map<string, DoneCall> | undefined;
+  private writingCalls: Map<string, FinishedCall> | undefined;
   /** The paths written by the current run's calls so far. */
   private readonly writtenInRun = new Set<string>();
 
@@ -288,9 +288,9 @@ export class PythonFiles {
    * Returns the finished calls that have written files. The first invocation reads all outcomes,
    * and later ones reread only those of the calls in `started`.
    */
-  private async readWriters(started: readonly string[]): Promise<Iterable<DoneCall>> {
+  private async readWriters(started: readonly string[]): Promise<Iterable<FinishedCall>> {
     const only = this.writingCalls && started;
-    const calls = this.writingCalls ?? new Map<string, DoneCall>();
+    const calls = this.writingCalls ?? new Map<string, FinishedCall>();
     // A script receives a result as soon as it is committed, before the ledger lists it as done.
     for (const status of ['committing', 'done', 'failed'] as const)
       for (const call of this.endedCalls(status, only)) {
@@ -338,7 +338,7 @@ export class PythonFiles {
    * Yields the calls in phase `status` with their recorded files. `only` limits them to these
    * items.
    */
-  *endedCalls(status: EndedPhase = 'done', only?: readonly string[]): Generator<DoneCall> {
+  *endedCalls(status: EndedPhase = 'done', only?: readonly string[]): Generator<FinishedCall> {
     const records = new ResultRecords(this.output);
     for (const { epoch, items } of this.states())
       for (const [item, { phase, grants: token, selection = 0, sealed }] of entriesOf(
@@ -367,19 +367,19 @@ export class PythonFiles {
     file: UsedFile,
     fields: OutcomeFields,
   ): Promise<Difference | null> {
-    if (kind === 'filled' && isMade(file)) return null;
+    if (kind === 'filled' && wasCreatedByCall(file)) return null;
     const [recordedPath, , relative] = file;
     const path = this.pathNow(file, fields);
-    const here = await this.compare(kind, path, file);
-    const isGone = kind === 'written' && here === 'absent';
+    const comparisonHere = await this.compare(kind, path, file);
+    const isGone = kind === 'written' && comparisonHere === 'absent';
     const difference = { name: relative ?? recordedPath, path, isGone };
-    if (here === 'changed' || isGone) return difference;
+    if (comparisonHere === 'changed' || isGone) return difference;
     const isInput = kind !== 'written' && kind !== 'filled';
     if (!isInput || path === recordedPath) return null;
     // The project was copied or moved. If the call used a relative path and the file exists in the
     // new location, only that copy matters. Otherwise the call may still read the original, so
     // check that too.
-    if (relative && here === 'same') return null;
+    if (relative && comparisonHere === 'same') return null;
     return (await this.compare(kind, recordedPath, file)) === 'changed' ? difference : null;
   }
 
@@ -426,7 +426,7 @@ export class PythonFiles {
     const writers = new Map<string, Set<string>>();
     for (const { item, selection, fields } of this.endedCalls())
       for (const file of outputsIn(fields))
-        for (const group of isMade(file) ? [selection, 'made'] : [selection]) {
+        for (const group of wasCreatedByCall(file) ? [selection, 'made'] : [selection]) {
           const key = `${group} ${this.pathNow(file, fields)}`;
           writers.set(key, (writers.get(key) ?? new Set<string>()).add(identityIn(item)));
         }
@@ -448,12 +448,12 @@ export const findOutdatedCalls = async (
   const decisions = new Map<string, RerunDecision>();
   if (output === null || !hasCalls(output)) return decisions;
   const files = new PythonFiles(output, () => states);
-  const evaluate = async ({ item, token, fields }: DoneCall): Promise<void> => {
+  const evaluate = async ({ item, token, fields }: FinishedCall): Promise<void> => {
     const differences = await files.differences(fields, true);
     const edited = [...differences.inputs, ...files.changedOutputs(item, differences)];
     if (edited.length > 0) decisions.set(item, { token, edited });
   };
-  const batch: DoneCall[] = [];
+  const batch: FinishedCall[] = [];
   for (const call of files.endedCalls())
     if (batch.push(call) === CALLS_AT_ONCE) {
       await forEachConcurrently(batch.splice(0), CALLS_AT_ONCE, evaluate);

@@ -36,8 +36,8 @@ const QUOTED_WORD = /(?:\$'(?:\\.|[^'\\])*'|'[^']*'|\\.|[^\s'\\])+/g;
 
 export class SuggestedCommands {
   private readonly name: string | null;
-  private readonly isOfCalls: boolean;
-  private readonly explores: boolean;
+  private readonly isPythonJob: boolean;
+  private readonly isExploration: boolean;
   /** The flockstep subcommand that started the job, such as `run` or `submit`. */
   private readonly command: string;
   /** The quoted arguments before `--`. `operands` holds the rest. */
@@ -57,8 +57,8 @@ export class SuggestedCommands {
     const [, command = 'run', ...words] = (repeatable ?? line?.text)?.match(QUOTED_WORD) ?? [];
     const end = words.indexOf('--');
     this.name = name;
-    this.isOfCalls = output !== null && hasCalls(output);
-    this.explores = job.explores();
+    this.isPythonJob = output !== null && hasCalls(output);
+    this.isExploration = job.isExploration();
     this.command = command;
     this.options = words.slice(0, end).filter((word) => word !== '--retry-failed');
     this.operands = words.slice(end);
@@ -68,21 +68,21 @@ export class SuggestedCommands {
   }
 
   /** Whether the job supports `--only` and `--touch`. */
-  get mayName(): boolean {
+  get supportsItemOptions(): boolean {
     const isOpenEnded = this.options.some((word) => word === '--watch' || word === '--feedback');
-    return !this.isOfCalls && !this.explores && !isOpenEnded;
+    return !this.isPythonJob && !this.isExploration && !isOpenEnded;
   }
 
   /** Returns a shell command or, if none can be given, a description of what to run. */
   commandFor(advice: Advice): string {
-    if (this.isOfCalls) return this.scriptText('changed');
+    if (this.isPythonJob) return this.scriptText('changed');
     const typed = { isSubmitted: this.command === 'submit', hasRerun: false };
     return this.buildShellCommand(advice, COMMAND_CHARACTERS_MAX) ?? repeatText(advice, typed);
   }
 
   /** Returns the text that follows "to remake it, " in a message. */
   remakeText(rerun: 'all' | 'changed'): string {
-    if (this.isOfCalls) return this.scriptText(rerun);
+    if (this.isPythonJob) return this.scriptText(rerun);
     const line = this.buildShellCommand(
       { purpose: 'rerun', options: ['--rerun', rerun] },
       REMAKE_CHARACTERS_MAX,

@@ -26,9 +26,9 @@ import type {
   FailedProof,
 } from '../rules/why.ts';
 import type { LeaseSurvey } from '../../../runner/ledger/leases.ts';
-import { findJobOver, portsOf, type JobReader, type OnStep } from '../open.ts';
+import { findJobWithPorts, portsOf, type JobReader, type OnStep } from '../open.ts';
 import type { JobDirs } from '../locate.ts';
-import { commandsOf, notesOf, type RecentCommands, readOutages } from './logs.ts';
+import { readRecentCommands, readMasterNotes, type RecentCommands, readOutages } from './logs.ts';
 import { arrivedMasters, isGoneHere, masterFacts, watchMembers } from './masters.ts';
 import { readRecentDelays } from '../../../coordinator/proof/delays.ts';
 import { evidenceName } from '../../../coordinator/proof/rules/evidence.ts';
@@ -37,7 +37,7 @@ import { readState, type JobState } from '../state.ts';
 import { latestViewNumber } from '../../../coordinator/members/rules/view.ts';
 import { groupIn } from '../status-record.ts';
 
-const READS = 9;
+const LATENCY_SAMPLES = 9;
 /** The logs of at most this many masters are read, starting with those that hold the most items. */
 const LOGS_MAX = 64;
 const NOTES_KEPT = 200;
@@ -60,7 +60,7 @@ const medianOf = (values: readonly number[]): number | null =>
   values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? null;
 
 const measureReadMs = (directory: RealDirectory): number => {
-  const times = Array.from({ length: READS }, () => {
+  const times = Array.from({ length: LATENCY_SAMPLES }, () => {
     const startedMs = performance.now();
     directory.readFresh(layout.marker, RECORD_BYTES_MAX);
     return performance.now() - startedMs;
@@ -68,7 +68,7 @@ const measureReadMs = (directory: RealDirectory): number => {
   return medianOf(times) ?? 0;
 };
 
-const spacesOf = ({ dir, output }: JobDirs): FreeSpace[] =>
+const measureFreeSpace = ({ dir, output }: JobDirs): FreeSpace[] =>
   [dir, output].flatMap((path) => {
     if (path === null) return [];
     const { bytesFree, inodesFree } = spaceOf(path);
@@ -83,13 +83,13 @@ interface Logs {
 
 const readLogs = (root: string, { view, masters }: JobState): Logs => {
   const job = { root, epoch: view.epoch };
-  const first = masters
+  const busiest = masters
     .toSorted((a, b) => b.held - a.held)
     .slice(0, LOGS_MAX)
     .map(({ incarnation }) => incarnation);
   return {
-    notes: new Map(first.map((each) => [each, notesOf(job, each)])),
-    commands: new Map(first.map((each) => [each, commandsOf(job, each)])),
+    notes: new Map(busiest.map((each) => [each, readMasterNotes(job, each)])),
+    commands: new Map(busiest.map((each) => [each, readRecentCommands(job, each)])),
   };
 };
 
@@ -163,9 +163,9 @@ const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> =
   const { proof, abort, iteration, absent } = state;
   onStep(`reading the logs in ${directory.hostPath(layout.logs(view.epoch))}`);
   const logs = readLogs(directory.root, state);
-  const begun = [...logs.notes.values()].flat().filter(({ kind }) => kind === 'begins');
-  const root = watched.registers[0]?.frame ?? null;
-  const work = root?.work;
+  const startNotes = [...logs.notes.values()].flat().filter(({ kind }) => kind === 'begins');
+  const rootFrame = watched.registers[0]?.frame ?? null;
+  const work = rootFrame?.work;
   const durations = [...logs.commands.values()].flatMap((commands) => commands.durations);
   const lastFailure = (each: string): string | null => logs.commands.get(each)?.lastFailure ?? null;
   const masters = masterFacts(directory, state, watched, lastFailure);
@@ -187,10 +187,10 @@ const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> =
     items: ledger === null ? null : state.items,
     lacksLogs: state.items.failed > 0 && !hasFailedCommand(ledger?.states ?? []),
     isImporting: !(work?.all?.imported ?? work?.imported ?? false),
-    isWatching: begun.some(({ isWatching }) => isWatching === true),
+    isWatching: startNotes.some(({ isWatching }) => isWatching === true),
     isPaused: state.isPaused === true,
-    isCutShort: state.isIncomplete || diedWhileListing(root),
-    memberTtlMs: begun.at(-1)?.memberTtlMs ?? null,
+    isCutShort: state.isIncomplete || diedWhileListing(rootFrame),
+    memberTtlMs: startNotes.at(-1)?.memberTtlMs ?? null,
     recent: state.recent,
     running: runningItems(view, logs, ledger),
     delayed: delayedItem(ledger),
@@ -220,9 +220,9 @@ export const gatherFacts = async (
   onStep(`reading ${dirs.dir}`);
   const directory = openCoordinationForReading(dirs.dir);
   const readMs = measureReadMs(directory);
-  const spaces = spacesOf(dirs);
+  const spaces = measureFreeSpace(dirs);
   const hasViews = latestViewNumber(directory.listFresh(layout.views) ?? []) > 0;
-  const reader = await findJobOver({ ...portsOf(directory), isMissing: isGoneHere }, onStep);
+  const reader = await findJobWithPorts({ ...portsOf(directory), isMissing: isGoneHere }, onStep);
   if (reader !== null) onJob?.(reader);
   const view = reader?.view ?? null;
   const [arrived, job] = await Promise.all([

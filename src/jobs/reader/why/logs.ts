@@ -12,11 +12,11 @@ import { parseJson } from '../../../base/strings/json.ts';
 import { mergeOutages, type JobOutage } from '../rules/outages.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
 
-const NOTES_BYTES = 64 * 1024;
-const LOG_BYTES = 1024 * 1024;
-const ENDS_MAX = 200;
+const NOTES_TAIL_BYTES = 64 * 1024;
+const LOG_TAIL_BYTES = 1024 * 1024;
+const DURATIONS_MAX = 200;
 
-type End = Extract<LogRecord, { kind: 'end' }>;
+type EndRecord = Extract<LogRecord, { kind: 'end' }>;
 
 export interface RunningCommand {
   readonly item: string;
@@ -47,9 +47,9 @@ interface Job {
   readonly epoch: string;
 }
 
-const readNotes = (path: string): Note[] => recordsIn(lastLinesOf(path, NOTES_BYTES), isNote);
+const readNotes = (path: string): Note[] => recordsIn(lastLinesOf(path, NOTES_TAIL_BYTES), isNote);
 
-export const notesOf = ({ root, epoch }: Job, incarnation: string): Note[] =>
+export const readMasterNotes = ({ root, epoch }: Job, incarnation: string): Note[] =>
   readNotes(`${root}/${layout.notes(epoch, incarnation)}`);
 
 /** The outages of all runs of a job, oldest first. */
@@ -60,7 +60,7 @@ export const readOutages = (directory: SharedDirectory, epoch: string): JobOutag
       .map((name) => readNotes(directory.hostPath(`${layout.logs(epoch)}/${name}`))),
   );
 
-const failureOf = (end: End | undefined, lastError: string): string | null => {
+const describeFailure = (end: EndRecord | undefined, lastError: string): string | null => {
   if (end === undefined) return null;
   if (end.startError !== null) return printable(end.startError);
   if (end.exitStatus === 0) return null;
@@ -72,12 +72,12 @@ const failureOf = (end: End | undefined, lastError: string): string | null => {
  * Reads the command log of the master whose ID is `incarnation`. In a log record, `at` is the time
  * in milliseconds since the command started.
  */
-export const commandsOf = ({ root, epoch }: Job, incarnation: string): RecentCommands => {
+export const readRecentCommands = ({ root, epoch }: Job, incarnation: string): RecentCommands => {
   const path = `${root}/${layout.log(epoch, incarnation)}`;
   const running = new Map<string, RunningCommand>();
-  const ends: End[] = [];
+  const ends: EndRecord[] = [];
   const lastErrors = new Map<string, string>();
-  for (const record of recordsIn(lastLinesOf(path, LOG_BYTES), isLogRecord)) {
+  for (const record of recordsIn(lastLinesOf(path, LOG_TAIL_BYTES), isLogRecord)) {
     const { item, token } = record;
     const key = `${item}-${token}`;
     if (record.kind === 'start')
@@ -96,7 +96,7 @@ export const commandsOf = ({ root, epoch }: Job, incarnation: string): RecentCom
   const last = ends.at(-1);
   return {
     running: [...running.values()],
-    durations: ends.slice(-ENDS_MAX).map(({ at }) => at),
-    lastFailure: failureOf(last, lastErrors.get(`${last?.item}-${last?.token}`) ?? ''),
+    durations: ends.slice(-DURATIONS_MAX).map(({ at }) => at),
+    lastFailure: describeFailure(last, lastErrors.get(`${last?.item}-${last?.token}`) ?? ''),
   };
 };

@@ -5,7 +5,11 @@
  */
 import { readdirSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { lockedBy, processFacts, type ProcessFacts } from '../../../host/process/process-facts.ts';
+import {
+  findLockedFile,
+  processFacts,
+  type ProcessFacts,
+} from '../../../host/process/process-facts.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { layout } from '../../../base/records/layout.ts';
 import {
@@ -26,13 +30,13 @@ import { hasMasterExited } from '../../../coordinator/members/rules/register.ts'
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 /** How long to wait for a heartbeat from a master that is trying to join. */
-const SILENT_MS = 1_500;
+const JOINER_HEARTBEAT_WAIT_MS = 1_500;
 /** How long to wait for a heartbeat from a member, in heartbeat intervals. */
 const BEATS_WATCHED = 1.5;
 /** The maximum number of registers to read when looking for masters that are waiting to join. */
 const ARRIVED_MAX = 256;
 
-export interface Watched {
+export interface MemberObservations {
   readonly registers: readonly PeerRegister[];
   /** Null unless root is alive. */
   readonly overview: Overview | null;
@@ -40,7 +44,7 @@ export interface Watched {
   readonly processes: ReadonlyMap<number, ProcessFacts>;
 }
 
-const isGone = (process: ProcessFacts | undefined): boolean =>
+const isDeadOrStopped = (process: ProcessFacts | undefined): boolean =>
   process?.state === 'absent' || process?.state === 'stopped';
 
 const isHere = ({ host }: View['members'][number]): boolean => host === hostname();
@@ -50,7 +54,7 @@ const isHere = ({ host }: View['members'][number]): boolean => host === hostname
  * `JobReader` covers only dead processes.
  */
 export const isGoneHere = (member: View['members'][number]): boolean =>
-  isHere(member) && isGone(processFacts(member.pid));
+  isHere(member) && isDeadOrStopped(processFacts(member.pid));
 
 /**
  * Collects the overview, the registers and the state of the masters' processes on this host. The
@@ -58,7 +62,7 @@ export const isGoneHere = (member: View['members'][number]): boolean =>
  * another container with the same host name would also seem to have no process. If no local master
  * appears to be running, this therefore waits for heartbeats, which override the process table.
  */
-export const watchMembers = async (job: JobReader): Promise<Watched> => {
+export const watchMembers = async (job: JobReader): Promise<MemberObservations> => {
   const { directory, clock } = job.ports;
   const { view } = job;
   const { overview } = await job.members();
@@ -68,7 +72,7 @@ export const watchMembers = async (job: JobReader): Promise<Watched> => {
   for (const register of registers) pollQuietly(register);
   const here = view.members.filter(isHere);
   const processes = new Map(here.map(({ rank, pid }) => [rank, processFacts(pid)]));
-  if (overview !== null && ![...processes.values()].some((each) => !isGone(each))) {
+  if (overview !== null && ![...processes.values()].some((each) => !isDeadOrStopped(each))) {
     const unconfirmed = registers.filter((_, rank) => processes.get(rank)?.state === 'absent');
     await watchForHeartbeats(unconfirmed, clock, BEATS_WATCHED * overview.beatMs);
   }
@@ -76,7 +80,7 @@ export const watchMembers = async (job: JobReader): Promise<Watched> => {
 };
 
 /** Time since the file was last modified, by this host's clock. */
-const silenceOfFile = (path: string): number => {
+const fileAgeMs = (path: string): number => {
   const status = statSync(path, { throwIfNoEntry: false });
   return status === undefined ? 0 : Math.max(0, Date.now() - status.mtimeMs);
 };
@@ -94,7 +98,7 @@ const isFailing = (frames: readonly (Frame | null)[], rank: number): boolean =>
 export const masterFacts = (
   directory: RealDirectory,
   { view, masters }: JobState,
-  watched: Watched,
+  watched: MemberObservations,
   lastFailure: (incarnation: string) => string | null,
 ): MasterFacts[] => {
   const { registers, overview, processes } = watched;
@@ -104,15 +108,17 @@ export const masterFacts = (
     const frame = frames[rank] ?? null;
     const row = overview?.members[rank];
     const hasLeft = hasMasterExited(frame);
-    const hasMoved = register !== undefined && isAlive(register);
+    const hasNewHeartbeat = register !== undefined && isAlive(register);
     const isSeenAlive =
-      overview === null ? alive : isRecentlySeen(overview, rank) && !isGone(processes.get(rank));
-    const isLive = !hasLeft && (hasMoved || isSeenAlive);
+      overview === null
+        ? alive
+        : isRecentlySeen(overview, rank) && !isDeadOrStopped(processes.get(rank));
+    const isLive = !hasLeft && (hasNewHeartbeat || isSeenAlive);
     const path = directory.hostPath(layout.register(incarnation));
     const facts = isLive || hasLeft ? undefined : processes.get(rank);
     const { state, waitsIn } = facts ?? { state: 'unknown' as const, waitsIn: '' };
-    const isHolding = facts !== undefined && state !== 'absent';
-    const locked = isHolding ? lockedBy(pid, lockFiles(directory, view.epoch)) : null;
+    const mayHoldLocks = facts !== undefined && state !== 'absent';
+    const locked = mayHoldLocks ? findLockedFile(pid, lockFiles(directory, view.epoch)) : null;
     const failure = frame?.failure ?? null;
     const fails = isFailing(frames, rank);
     return {
@@ -121,7 +127,7 @@ export const masterFacts = (
       pid,
       isAlive: isLive,
       lifecycle: frame?.lifecycle ?? null,
-      silentMs: isLive ? 0 : Math.max(row?.silentMs ?? 0, silenceOfFile(path)),
+      silentMs: isLive ? 0 : Math.max(row?.silentMs ?? 0, fileAgeMs(path)),
       held,
       process: state,
       waitsIn,
@@ -143,12 +149,12 @@ export const arrivedMasters = async (
   const members = new Set((view?.members ?? []).map(({ incarnation }) => incarnation));
   const registers = listIncarnationFiles(directory, layout.registers)
     .filter((incarnation) => !members.has(incarnation))
-    .filter((each) => silenceOfFile(directory.hostPath(layout.register(each))) <= ageMsMax)
+    .filter((each) => fileAgeMs(directory.hostPath(layout.register(each))) <= ageMsMax)
     .slice(0, ARRIVED_MAX)
     .map((incarnation) => new PeerRegister(directory, clock, incarnation));
   for (const register of registers) pollQuietly(register);
   const joining = registers.filter(({ frame }) => (frame?.lifecycle ?? 'joining') === 'joining');
-  await watchForHeartbeats(joining, clock, SILENT_MS);
+  await watchForHeartbeats(joining, clock, JOINER_HEARTBEAT_WAIT_MS);
   return joining.flatMap((register) => {
     const { frame, incarnation } = register;
     if (!isAlive(register) || frame?.lifecycle !== 'joining') return [];

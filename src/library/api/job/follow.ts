@@ -24,7 +24,7 @@ type Dirs = Readonly<Record<'dir' | 'output', string>>;
 const POLL_MS = 250;
 const QUEUED_POLL_MS = 2_000;
 /** After the last poll of the ledger, a result may take this long to appear on this host. */
-const UNSEEN_MS_MAX = 10_000;
+const VISIBILITY_WAIT_MS = 10_000;
 
 /**
  * Converts ledger changes into results. A result is held back while its item is not selected or its
@@ -53,9 +53,9 @@ class ResultBuffer {
     const heldBack = this.unseen.get(item) ?? this.#unselected.get(item);
     this.unseen.delete(item);
     this.#unselected.delete(item);
-    if (change.kind === 'ended') yield* this.#offer(change, false);
+    if (change.kind === 'ended') yield* this.#yieldOrHoldBack(change, false);
     else if (change.kind === 'selection' && heldBack !== undefined)
-      yield* this.#offer({ ...heldBack, isCurrent: change.isCurrent }, false);
+      yield* this.#yieldOrHoldBack({ ...heldBack, isCurrent: change.isCurrent }, false);
   }
 
   /**
@@ -64,10 +64,10 @@ class ResultBuffer {
    * dies between committing a result and publishing it, the files stay there until the next run.
    */
   *retry(acceptsStaged: boolean): Generator<EndedResult> {
-    for (const ended of this.unseen.values()) yield* this.#offer(ended, acceptsStaged);
+    for (const ended of this.unseen.values()) yield* this.#yieldOrHoldBack(ended, acceptsStaged);
   }
 
-  *#offer(ended: EndedItem, acceptsStaged: boolean): Generator<EndedResult> {
+  *#yieldOrHoldBack(ended: EndedItem, acceptsStaged: boolean): Generator<EndedResult> {
     const { item, token, isCurrent } = ended;
     // A lower token means that the item has reverted to an earlier result. A later attempt may then
     // reuse the token that was last yielded, so forget that token, or the new result would be
@@ -128,7 +128,11 @@ async function* lateResults(
   clock: Clock,
   signal?: AbortSignal,
 ): AsyncGenerator<EndedResult> {
-  for (let waitedMs = 0; waitedMs < UNSEEN_MS_MAX && buffer.unseen.size > 0; waitedMs += POLL_MS) {
+  for (
+    let waitedMs = 0;
+    waitedMs < VISIBILITY_WAIT_MS && buffer.unseen.size > 0;
+    waitedMs += POLL_MS
+  ) {
     await clock.sleep(POLL_MS, signal);
     signal?.throwIfAborted();
     yield* buffer.retry(false);
@@ -144,8 +148,8 @@ async function* lateResults(
 }
 
 /**
- * Returns a generator function that yields results until `over` is aborted, and then polls one last
- * time.
+ * Returns a generator function that yields results until `stopPolling` is aborted, and then polls
+ * one last time.
  */
 const resultsReader = ({ dir, output }: Dirs, { fields = false, signal }: FollowOptions) => {
   const directory = openCoordinationForReading(dir);
@@ -153,23 +157,23 @@ const resultsReader = ({ dir, output }: Dirs, { fields = false, signal }: Follow
   const { clock } = ports;
   const follower = new LedgerFollower(ports);
   const buffer = new ResultBuffer(new ResultRows({ output, fields }));
-  return async function* (over: AbortSignal): AsyncGenerator<EndedResult> {
+  return async function* (stopPolling: AbortSignal): AsyncGenerator<EndedResult> {
     // Wait while the job is queued. Until a master of the new submission lists its inputs, the
     // ledger still has the previous run's selection.
-    while (!over.aborted && (await QueuedJob.open(directory)) !== null)
-      await clock.sleep(QUEUED_POLL_MS, over);
-    for (let isLast = false; !isLast; await clock.sleep(POLL_MS, over)) {
-      isLast = over.aborted;
-      let readAt: number | undefined;
+    while (!stopPolling.aborted && (await QueuedJob.open(directory)) !== null)
+      await clock.sleep(QUEUED_POLL_MS, stopPolling);
+    for (let isLast = false; !isLast; await clock.sleep(POLL_MS, stopPolling)) {
+      isLast = stopPolling.aborted;
+      let reloadedAtPosition: number | undefined;
       for await (const change of follower.changes()) {
         // A pipeline step reuses a result if only unused columns have changed, and stores the new
         // ("corrected") column values outside the ledger. Reload them whenever more of the ledger
         // has been read. They are written before their items are selected, so this finds all that
         // apply to the changes just read.
         const position = follower.states().reduce((sum, { number }) => sum + number, 0);
-        if (position !== readAt)
+        if (position !== reloadedAtPosition)
           buffer.corrected = await readCorrectedValues({ directory, epoch: follower.epoch ?? '' });
-        readAt = position;
+        reloadedAtPosition = position;
         yield* buffer.apply(change);
       }
       yield* buffer.retry(false);
@@ -181,27 +185,29 @@ const resultsReader = ({ dir, output }: Dirs, { fields = false, signal }: Follow
 /**
  * Yields results until the job ends or, if `options.wait` is false, only those that exist now.
  *
- * `requests` returns how many requests, such as `add`, the program has made so far. A request that
- * the program makes while iterating over the results may restart a finished job, so following
+ * `countRequests` returns how many requests, such as `add`, the program has made so far. A request
+ * that the program makes while iterating over the results may restart a finished job, so following
  * continues if that number has changed.
  */
 export async function* followResults(
   dirs: Dirs,
   options: FollowOptions,
-  requests: () => number,
+  countRequests: () => number,
 ): AsyncGenerator<EndedResult, void, void> {
   const { signal, wait = true } = options;
   const resultsUntil = resultsReader(dirs, options);
   for (;;) {
     signal?.throwIfAborted();
-    const before = requests();
-    const over = new AbortController();
-    const end = (): void => over.abort();
-    const outcome = wait ? waitForJob(dirs.dir, { signal: over.signal }) : Promise.resolve(null);
+    const requestsBefore = countRequests();
+    const stopPolling = new AbortController();
+    const end = (): void => stopPolling.abort();
+    const outcome = wait
+      ? waitForJob(dirs.dir, { signal: stopPolling.signal })
+      : Promise.resolve(null);
     const settled = outcome.then(end, end);
     signal?.addEventListener('abort', end);
     try {
-      for await (const result of resultsUntil(over.signal)) {
+      for await (const result of resultsUntil(stopPolling.signal)) {
         signal?.throwIfAborted();
         yield result;
       }
@@ -212,7 +218,7 @@ export async function* followResults(
     }
     signal?.throwIfAborted();
     const error = (await outcome)?.error;
-    if (wait && requests() !== before) continue;
+    if (wait && countRequests() !== requestsBefore) continue;
     if (error) throw error;
     return;
   }

@@ -38,7 +38,7 @@ const ANSWER_TIMEOUT_MS = 120_000;
  * does. The abort reason is a phrase such as "before the wait was aborted", which completes a
  * message saying that the masters did not answer.
  */
-const waitingFor =
+const limitAnswerWait =
   (timeoutMs: number, signal?: AbortSignal): SteeringClient['withinAnswerTimeout'] =>
   async (wait) => {
     const controller = new AbortController();
@@ -74,7 +74,10 @@ const checkOwner = ({ dir }: JobDirs): void => {
  * Converts the inputs of `add` into host options. Returns null if only `retryFailed` is given,
  * without any inputs.
  */
-const hostOf = (inputs: JobInputs, dirs: { dir: string; output: string }): HostOptions | null => {
+const hostOptionsOf = (
+  inputs: JobInputs,
+  dirs: { dir: string; output: string },
+): HostOptions | null => {
   checkOptionNames(inputs, INPUT_OPTIONS);
   const { paths, values, list } = parseJobInputs(inputs);
   const { retryFailed = false } = inputs;
@@ -92,8 +95,8 @@ const hostOf = (inputs: JobInputs, dirs: { dir: string; output: string }): HostO
 };
 
 /**
- * Opens the job that has `directory` as its output or coordination directory. The job may be queued,
- * running or finished.
+ * Opens the job that has `directory` as its output or coordination directory. The job may be
+ * queued, running or finished.
  *
  * @throws `E_DIRECTORY` if there is no job.
  * @throws `E_USAGE` if an option is unknown.
@@ -118,18 +121,18 @@ export const openJob = async (directory: string, options: OpenJobOptions = {}): 
       `${dir} does not record its output directory: pass the output directory to openJob`,
     );
   const key = clusterKey === undefined ? null : readClusterKey(resolve(clusterKey));
-  let requests = 0;
-  const steer = async (
+  let requestCount = 0;
+  const sendRequest = async (
     request: (job: Steerable) => Promise<SteeringAnswer>,
     { signal }: Abortable = {},
   ): Promise<Steering> => {
     signal?.throwIfAborted();
     checkOwner(dirs);
-    const withinAnswerTimeout = waitingFor(answerTimeoutMs, signal);
+    const withinAnswerTimeout = limitAnswerWait(answerTimeoutMs, signal);
     const { record, lines } = await request(
-      await openSteerable(dirs, { key, withinAnswerTimeout, notify: notify }),
+      await openSteerable(dirs, { key, withinAnswerTimeout, notify }),
     );
-    requests += 1;
+    requestCount += 1;
     for (const line of lines) notify(line);
     return record;
   };
@@ -137,7 +140,7 @@ export const openJob = async (directory: string, options: OpenJobOptions = {}): 
     output,
     dir,
     status: () => readStatus(dirs),
-    follow: (given = {}) => followResults({ dir, output }, given, () => requests),
+    follow: (given = {}) => followResults({ dir, output }, given, () => requestCount),
     wait: async (given = {}) => {
       const { exitCode, error, status } = await waitForJob(dir, given);
       return { exitCode, error, status };
@@ -148,17 +151,17 @@ export const openJob = async (directory: string, options: OpenJobOptions = {}): 
           `cannot add items: ${dir} is a copy of a job, but the output directory ${output} ` +
             'belongs to the original; run the copied job first',
         );
-      const host = hostOf(inputs, { dir, output });
-      return steer((job) => addItems(job, host, inputs.retryFailed === true), given);
+      const host = hostOptionsOf(inputs, { dir, output });
+      return sendRequest((job) => addItems(job, host, inputs.retryFailed === true), given);
     },
     cancel: async (items, given) => {
       const queries = [items].flat();
       if (queries.length === 0 || queries.some((query) => typeof query !== 'string'))
         refuseUsage('cancel requires item names as strings; use stop() to stop the whole job');
-      return steer((job) => cancelItems(job, queries), given);
+      return sendRequest((job) => cancelItems(job, queries), given);
     },
-    pause: (given) => steer((job) => setPaused(job, true), given),
-    resume: (given) => steer((job) => setPaused(job, false), given),
-    stop: (given) => steer((job) => stopJob(job, given?.now === true), given),
+    pause: (given) => sendRequest((job) => setPaused(job, true), given),
+    resume: (given) => sendRequest((job) => setPaused(job, false), given),
+    stop: (given) => sendRequest((job) => stopJob(job, given?.now === true), given),
   };
 };

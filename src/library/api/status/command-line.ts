@@ -47,7 +47,7 @@ const forAllItems = (parsed: Parsed): Parsed => {
   };
 };
 
-const textOf = ({ command, flags, typed, operands }: Parsed): string => {
+const formatCommandLine = ({ command, flags, typed, operands }: Parsed): string => {
   const options = flagNamesOf(flags)
     // Omit a --notify that came from the environment. It may contain a secret URL, and is not
     // needed to resume the job.
@@ -79,15 +79,15 @@ export const storeCommandLine = (
     const submission = lastSubmissionNumber(directory);
     // A run without input options continues with the previous selection. Remember the command line
     // that specified those inputs, because this one does not show them.
-    const before =
+    const previousLine =
       master.continuesSelection === true
         ? (readStoredLine(directory, epoch, submission)?.line ?? null)
         : null;
     const line: Line = {
-      text: textOf(parsed),
+      text: formatCommandLine(parsed),
       directory: escapeRawBytes(workingDirectory()),
       job: directory.root,
-      ...(before && { inputsFrom: before.inputsFrom ?? before.text }),
+      ...(previousLine && { inputsFrom: previousLine.inputsFrom ?? previousLine.text }),
     };
     // If the line is enough to run the job again, also store it in a form that can be repeated.
     // That form omits --rerun, which would run finished items again.
@@ -95,7 +95,10 @@ export const storeCommandLine = (
       ['run', 'submit'].includes(parsed.command.name) &&
       master.continuesSelection !== true &&
       !readsPipe(line.text);
-    const repeatable = textOf({ ...parsed, flags: { ...parsed.flags, rerun: undefined } });
+    const repeatable = formatCommandLine({
+      ...parsed,
+      flags: { ...parsed.flags, rerun: undefined },
+    });
     const record = sealRecord({
       schema: COMMAND_LINE.schema,
       line,

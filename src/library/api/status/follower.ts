@@ -43,9 +43,9 @@ export class StatusFollower {
    * and the latest request.
    */
   private queued: { readonly of: string; readonly counts: Status['items'] } | null = null;
-  private readonly isStep: boolean;
-  private steps: UpstreamStatus | null = null;
-  private stepsAtMs = Number.NEGATIVE_INFINITY;
+  private readonly mayBePipelineStep: boolean;
+  private upstreamStatus: UpstreamStatus | null = null;
+  private upstreamReadAtMs = Number.NEGATIVE_INFINITY;
   private checkedAtMs = Number.NEGATIVE_INFINITY;
   private nextQueryAtMs = 0;
   private queryIntervalMs = QUERY_INTERVAL_MS_MIN;
@@ -53,17 +53,17 @@ export class StatusFollower {
    * Encodes the submission number, and whether the job was running, at the last query to the batch
    * system. If either changes, the backoff is reset.
    */
-  private situation = '';
+  private backoffKey = '';
 
   constructor(dir: string) {
     this.directory = openCoordinationForReading(dir);
-    this.isStep = mayBeStep(this.directory);
+    this.mayBePipelineStep = mayBeStep(this.directory);
   }
 
   get status(): Status {
     const status = this.job === null ? statusBeforeJob(this.isPaused) : statusOf(this.job.state);
     const counted = statusWithQueued(status, this.queued?.counts ?? null);
-    return statusWithSteps(statusWithAllocations(counted, this.allocations), this.steps);
+    return statusWithSteps(statusWithAllocations(counted, this.allocations), this.upstreamStatus);
   }
 
   get isSuspended(): boolean {
@@ -82,15 +82,15 @@ export class StatusFollower {
       await this.countQueuedItems();
       await this.queryBatchSystem(now);
     }
-    if (this.isStep && now - this.stepsAtMs >= STEPS_POLL_MS) {
-      this.steps = await readEarlierSteps(this.directory);
-      this.stepsAtMs = performance.now();
+    if (this.mayBePipelineStep && now - this.upstreamReadAtMs >= STEPS_POLL_MS) {
+      this.upstreamStatus = await readEarlierSteps(this.directory);
+      this.upstreamReadAtMs = performance.now();
     }
   }
 
   /** Resets the backoff, so that the batch system is queried again at the next check. */
   resetQueryBackoff(): void {
-    this.situation = '';
+    this.backoffKey = '';
   }
 
   private async refreshJob(): Promise<void> {
@@ -118,9 +118,9 @@ export class StatusFollower {
       this.queryIntervalMs = QUERY_INTERVAL_MS_MAX;
       return;
     }
-    const situation = `${submission.record.number} ${isRunning}`;
-    if (situation !== this.situation) {
-      this.situation = situation;
+    const backoffKey = `${submission.record.number} ${isRunning}`;
+    if (backoffKey !== this.backoffKey) {
+      this.backoffKey = backoffKey;
       this.queryIntervalMs = QUERY_INTERVAL_MS_MIN;
     } else if (now < this.nextQueryAtMs) return;
     this.allocations = await allocationsOf(submission, this.queryIntervalMs / 2);

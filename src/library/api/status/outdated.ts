@@ -14,7 +14,7 @@ import type { Why } from '../../../base/records/generated/why.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
 import { ADOPTED } from '../../../base/records/items/item.ts';
 import { compareNames } from '../../../base/strings/name-order.ts';
-import { fewNames, plural, printable } from '../../../base/strings/words.ts';
+import { listFirstNames, plural, printable } from '../../../base/strings/words.ts';
 import { readStoredLine } from '../../../jobs/reader/stored-line.ts';
 import { fetchFinishedItems } from '../../../runner/ledger/finished-items.ts';
 import { hasResult, isSelected } from '../../../runner/ledger/rules/selection.ts';
@@ -34,7 +34,7 @@ const problemsIn = async (plan: JobPlan): Promise<PlanMessage[]> =>
  * Returns a `why` entry that names the current items that `--touch` marked as done because their
  * output already existed, or no entry if there are none.
  */
-const readAdopted = async (job: JobReader): Promise<Why['causes']> => {
+const readAdoptionCauses = async (job: JobReader): Promise<Why['causes']> => {
   if (!job.hasLedger() || !job.directory.existsNow(capabilityMark('declared-paths'))) return [];
   const names = new Map<string, string>();
   const query = { mentioning: [ADOPTED], onDamage: (): void => undefined };
@@ -48,7 +48,7 @@ const readAdopted = async (job: JobReader): Promise<Why['causes']> => {
       )
         names.set(ending.item, ending.result.name ?? ending.item);
   if (names.size === 0) return [];
-  const shown = fewNames([...names.values()].toSorted(compareNames));
+  const shown = listFirstNames([...names.values()].toSorted(compareNames));
   const text = `--touch adopted ${plural(names.size, 'item')} without running the command: ${shown}.`;
   return [jobCause('adopted-results', text)];
 };
@@ -78,7 +78,7 @@ const remarksOn = (plan: JobPlan): string[] => {
  * Extends the causes that `why` reports with entries for outdated and lost results, and for items
  * that `--touch` adopted (marked as done because their output already existed).
  */
-export const whyWithPlan = async (
+export const addPlanCauses = async (
   why: Why,
   job: JobReader,
   output: string | null,
@@ -98,7 +98,7 @@ export const whyWithPlan = async (
   const causes = why.causes.map((each) =>
     each.cause === 'finished' ? { ...each, text: [each.text, ...remarksOn(plan)].join(' ') } : each,
   );
-  return { ...why, causes: [...causes, ...problems, ...(await readAdopted(job))] };
+  return { ...why, causes: [...causes, ...problems, ...(await readAdoptionCauses(job))] };
 };
 
 /**

@@ -16,8 +16,8 @@ import { jobCause, NO_MASTER_CAUSES } from '../../../display/text/allocations.ts
  */
 export const statusWithQueued = (status: Status, counts: LedgerCounts | null): Status => {
   if (counts === null || status.state === 'running') return status;
-  const isOpen = status.state === 'done' && counts.pending > 0;
-  return { ...status, items: counts, ...(isOpen && { state: 'resumable', exitCode: 1 }) };
+  const hasNewWork = status.state === 'done' && counts.pending > 0;
+  return { ...status, items: counts, ...(hasNewWork && { state: 'resumable', exitCode: 1 }) };
 };
 
 export interface QueuedFacts {
@@ -43,15 +43,18 @@ export const readQueuedFacts = async (directory: RealDirectory): Promise<QueuedF
   const { submission } = queued;
   const counts = await queued.counts();
   if (submission.isClosed) return { counts, missing: null, failure: null };
-  const end = await submission.lastEndOfStart();
+  const startFailure = await submission.lastAllocationFailure();
   // Two error codes do not count as a failure to start. E_NOT_QUALIFIED means that the node failed
   // the lock proof, which `why` reports separately. After E_INTERRUPTED, the batch job is replaced
   // by a new one.
-  const isOwn = end !== null && !['E_NOT_QUALIFIED', 'E_INTERRUPTED'].includes(end.code);
+  const isStartFailure =
+    startFailure !== null && !['E_NOT_QUALIFIED', 'E_INTERRUPTED'].includes(startFailure.code);
   return {
     counts,
     missing: submission.record.checked?.directories.find(isMissing) ?? null,
-    failure: isOwn ? `Batch job ${end.batchJob} could not start: ${end.text}` : null,
+    failure: isStartFailure
+      ? `Batch job ${startFailure.batchJob} could not start: ${startFailure.text}`
+      : null,
   };
 };
 

@@ -15,7 +15,7 @@ import type { Status } from '../../../base/records/generated/status.ts';
 import { statusBeforeJob, statusWithAllocations } from '../../../display/text/allocations.ts';
 import { isPausedInQueue } from '../steering/queued.ts';
 import { statusWithQueued } from './queued-status.ts';
-import { readEarlierSteps, QUICK_PLAN } from '../../../jobs/pipelines/overview.ts';
+import { readEarlierSteps, QUICK_PLAN_LIMITS } from '../../../jobs/pipelines/overview.ts';
 import { statusWithSteps } from '../../../display/text/steps.ts';
 import { readJobCommand } from './command-line.ts';
 import { arrivedMasters } from '../../../jobs/reader/why/masters.ts';
@@ -30,7 +30,7 @@ import { FlockstepError } from '../../../base/errors/errors.ts';
 const REGISTER_AGE_MS_MAX = 60_000;
 
 /** Describes the masters that are waiting to start a new run, or returns null if there are none. */
-const joiningText = async (
+const describeWaitingMasters = async (
   directory: RealDirectory,
   job: JobReader | null,
 ): Promise<string | null> => {
@@ -50,7 +50,7 @@ export const openUnlessQueued = async (directory: RealDirectory): Promise<JobRea
   const job = await findJob(directory);
   const isQueued = job?.hasLedger() !== true && lastSubmissionNumber(directory) > 0;
   if (isQueued) return null;
-  const joining = job?.hasLedger() === true ? null : await joiningText(directory, job);
+  const joining = job?.hasLedger() === true ? null : await describeWaitingMasters(directory, job);
   if (joining !== null)
     throw new FlockstepError('E_DIRECTORY', `${directory.root}: ${joining}`, {
       details: { remedy: 'Try again after the run has started.' },
@@ -63,24 +63,24 @@ export const openUnlessQueued = async (directory: RealDirectory): Promise<JobRea
  * stay fast, it checks a larger job only if it may be a pipeline step, or if a quick test shows
  * that results may be outdated.
  */
-const ALWAYS_PLANNED_ITEMS_MAX = 100;
+const ALWAYS_CHECKED_ITEMS_MAX = 100;
 
-const outdatedIn = async (
+const describeOutdatedResults = async (
   job: JobReader,
   { state, items }: Status,
   output: string | null,
 ): Promise<string[]> => {
   if (state === 'running' || items.items === 0) return [];
-  const isSmall = items.items <= ALWAYS_PLANNED_ITEMS_MAX;
+  const isSmall = items.items <= ALWAYS_CHECKED_ITEMS_MAX;
   if (!isSmall && items.done + items.failed === 0) return [];
   if (!isSmall && !mayBeStep(job.directory) && !(await mayBeOutdated(job))) return [];
-  if (items.items > QUICK_PLAN.itemsMax)
+  if (items.items > QUICK_PLAN_LIMITS.itemsMax)
     return [
       'not compared: The job is too large to check quickly for outdated results. ' +
         'Run `flockstep why` for a full check.',
     ];
   const { readOutdatedTexts } = await import('./outdated.ts');
-  return readOutdatedTexts(job, output, QUICK_PLAN);
+  return readOutdatedTexts(job, output, QUICK_PLAN_LIMITS);
 };
 
 export const readStatus = async ({ dir, output }: JobDirs): Promise<Status> => {
@@ -95,9 +95,9 @@ export const readStatus = async ({ dir, output }: JobDirs): Promise<Status> => {
   const allocations = submission === 0 ? null : await readAllocations(directory);
   const status = statusWithAllocations(withFuzzers, allocations);
   const command = await readJobCommand(directory, status.epoch, submission);
-  const outdated = job === null ? [] : await outdatedIn(job, status, output);
+  const outdated = job === null ? [] : await describeOutdatedResults(job, status, output);
   const isIdle = status.state !== 'running' && status.state !== 'queued';
-  const joining = isIdle ? await joiningText(directory, job) : null;
+  const joining = isIdle ? await describeWaitingMasters(directory, job) : null;
   return statusWithSteps(
     {
       ...status,

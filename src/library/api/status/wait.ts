@@ -25,10 +25,10 @@ import { statusOf } from '../../../jobs/reader/status-record.ts';
 import { StatusFollower } from './follower.ts';
 import { readEarlierSteps, problemsOfResults } from '../../../jobs/pipelines/overview.ts';
 import { statusWithSteps } from '../../../display/text/steps.ts';
-import { upstreamErrorOf, refusalIn } from '../../../jobs/pipelines/problems.ts';
+import { upstreamErrorOf, describeRefusedInput } from '../../../jobs/pipelines/problems.ts';
 import { isJobActive, readActivity } from '../../../jobs/pipelines/activity.ts';
 import { decodeFinalMessage } from '../../../base/records/items/item.ts';
-import { notesOf } from '../../../jobs/reader/why/logs.ts';
+import { readMasterNotes } from '../../../jobs/reader/why/logs.ts';
 import { resumeText } from '../../../display/text/why.ts';
 
 const POLL_MS = 500;
@@ -62,18 +62,18 @@ interface WaitOutcome {
   readonly refusal?: string;
 }
 
-const failure = (code: string, text: string, isFinal = false): WaitOutcome => {
+const failedOutcome = (code: string, text: string, isFinal = false): WaitOutcome => {
   const error = new FlockstepError(knownCode(code), text);
   return { exitCode: error.exitCode, error, isFinal };
 };
 
 const outcomeOfJob = ({ state, items, abort, epoch, group }: Status): WaitOutcome => {
   if (state === 'done') return { exitCode: items.failed > 0 ? 1 : 0, error: null, isFinal: true };
-  if (epoch === null) return failure('E_DIRECTORY', 'no job has started in this directory');
-  if (abort !== null) return failure(abort.code, abort.text);
+  if (epoch === null) return failedOutcome('E_DIRECTORY', 'no job has started in this directory');
+  if (abort !== null) return failedOutcome(abort.code, abort.text);
   if (group?.interrupted === true)
-    return failure('E_INTERRUPTED', 'all members stopped before their programs finished');
-  return failure('E_INTERRUPTED', 'work is left, but no master is alive');
+    return failedOutcome('E_INTERRUPTED', 'all members stopped before their programs finished');
+  return failedOutcome('E_INTERRUPTED', 'work is left, but no master is alive');
 };
 
 /**
@@ -86,7 +86,10 @@ const withResumeAdvice = (
 ): FlockstepError | null => {
   const root = job?.view.members[0];
   if (error?.code !== 'E_INTERRUPTED' || job === null || root === undefined) return error;
-  const notes = notesOf({ root: job.directory.root, epoch: job.view.epoch }, root.incarnation);
+  const notes = readMasterNotes(
+    { root: job.directory.root, epoch: job.view.epoch },
+    root.incarnation,
+  );
   const { restriction } = decodeFinalMessage(
     notes.findLast(({ kind }) => kind === 'ended')?.text ?? '',
   );
@@ -97,7 +100,7 @@ const withResumeAdvice = (
 };
 
 /** Whether new work was added after the submission had finished. */
-const hasWorkAfter = async (
+const wasWorkAddedAfterEnd = async (
   { record, directory }: StoredSubmission,
   { batchJob }: AllocationEnd,
   { state, epoch }: Status,
@@ -111,7 +114,7 @@ const hasWorkAfter = async (
   return lastOnItems > (record.request ?? Infinity);
 };
 
-const hasOnly = (submission: StoredSubmission): boolean => {
+const usesOnlyOption = (submission: StoredSubmission): boolean => {
   const words = unlessFailing(() => readStoredArguments(submission)) ?? [];
   return words.slice(0, words.indexOf('--')).some((word) => word.startsWith('--only='));
 };
@@ -127,7 +130,10 @@ const stuckStepOf = ({ from }: Status): string | undefined =>
 const outcomeOfExport = async (submission: StoredSubmission): Promise<WaitOutcome | null> => {
   const { running, trouble } = await allocationsOf(submission);
   if (running > 0 || trouble !== undefined) return null;
-  return failure('E_EXPORT', 'all items have finished, but the batch job ended during the export');
+  return failedOutcome(
+    'E_EXPORT',
+    'all items have finished, but the batch job ended during the export',
+  );
 };
 
 /**
@@ -149,11 +155,11 @@ const outcomeOfSubmission = async (
     const wasStoppedTooLate =
       isDone && end.code === 'E_INTERRUPTED' && status.campaign === undefined;
     if (hasRunSince || wasStoppedTooLate) return outcomeOfJob(status);
-    if (end.code !== '') return failure(end.code, end.text, true);
-    if (hasOnly(submission))
+    if (end.code !== '') return failedOutcome(end.code, end.text, true);
+    if (usesOnlyOption(submission))
       return { exitCode: end.exitCode, error: null, isFinal: true, isRestricted: true };
-    if (await hasWorkAfter(submission, end, status))
-      return failure(
+    if (await wasWorkAddedAfterEnd(submission, end, status))
+      return failedOutcome(
         'E_INTERRUPTED',
         `work was added after the last allocation ended; ${RESUME_HINT}`,
       );
@@ -167,10 +173,10 @@ const outcomeOfSubmission = async (
     return outcomeOfExport(submission);
   if (!isDone && !submission.isClosed && (await submission.isPaused())) return null;
   const allocations = await allocationsOf(submission, 0);
-  if (areAllStuck(allocations)) return failure('E_BATCH', stuckText(allocations) ?? '');
+  if (areAllStuck(allocations)) return failedOutcome('E_BATCH', stuckText(allocations) ?? '');
   const stuck = stuckStepOf(status);
   if (stuck !== undefined)
-    return failure('E_BATCH', `the batch jobs of the earlier step ${stuck} cannot start`);
+    return failedOutcome('E_BATCH', `the batch jobs of the earlier step ${stuck} cannot start`);
   // `lastEnd` describes why no batch job is left. It is absent while any is queued or running.
   const { lastEnd } = allocations;
   // All items are done, but the submission has no end record. The root master may be about to write
@@ -178,25 +184,25 @@ const outcomeOfSubmission = async (
   if (isDone && (lastEnd !== undefined || submission.isClosed))
     return { ...outcomeOfJob(status), isFinal: false };
   if (lastEnd === undefined || submission.tickets.isSubmitting) return null;
-  const last = await submission.lastEndOfStart();
+  const startFailure = await submission.lastAllocationFailure();
   // This step's batch jobs are to be submitted by an upstream step, so keep waiting while one is
   // active.
   if (allocations.isDeferred === true) {
     if (status.from?.steps.some(({ state }) => isJobActive({ kind: state })) === true) return null;
     return {
-      ...failure(
+      ...failedOutcome(
         'E_EARLIER_UNFINISHED',
         `no batch job is queued or running for this step: ${lastEnd}`,
       ),
       confirmMs: MISSING_MS,
     };
   }
-  const code = last?.code ?? (view > submission.record.view ? 'E_INTERRUPTED' : 'E_BATCH');
-  const outcome = failure(code, `no allocation is left: ${lastEnd}`);
+  const code = startFailure?.code ?? (view > submission.record.view ? 'E_INTERRUPTED' : 'E_BATCH');
+  const outcome = failedOutcome(code, `no allocation is left: ${lastEnd}`);
   // An open ticket is the record of a batch job that is not yet known to have ended. The batch
   // system may have omitted it from one listing, so allow time for it to reappear.
-  const isUnexplained = (await submission.tickets.read()).open.length > 0;
-  return isUnexplained ? { ...outcome, confirmMs: MISSING_MS } : outcome;
+  const mayHaveUnlistedBatchJobs = (await submission.tickets.read()).open.length > 0;
+  return mayHaveUnlistedBatchJobs ? { ...outcome, confirmMs: MISSING_MS } : outcome;
 };
 
 /**
@@ -211,23 +217,23 @@ const determineOutcome = async (
   const job = await findJob(directory);
   const state = job === null ? null : await readState(job);
   if (state?.phase === 'running') return null;
-  const own =
+  const jobStatus =
     state !== null && job?.hasLedger() === true ? statusOf(state) : statusBeforeJob(false);
   const from = await readEarlierSteps(directory);
-  const status = from === null ? own : { ...own, from };
+  const status = from === null ? jobStatus : { ...jobStatus, from };
   const outcome =
     submission === null ? outcomeOfJob(status) : await outcomeOfSubmission(submission, status);
   if (outcome === null) return null;
   // If the only evidence that the job has ended is that its masters are silent, wait until they
   // count as dead, because they may resume within the member TTL. This is unnecessary for an open
   // submission, where the batch system has already reported that no batch job is running.
-  const restsOnSilence =
+  const isInferredFromSilence =
     !outcome.isFinal && state?.phase === 'resumable' && (submission?.isClosed ?? true);
-  if (restsOnSilence && job !== null && !areMastersOver(job)) return null;
-  const hasSubmittedEnd = submission !== null && outcome.isFinal;
-  const hasArrivals =
-    !hasSubmittedEnd && (await arrivedMasters(directory, job?.view ?? null)).length > 0;
-  if (hasArrivals) return null;
+  if (isInferredFromSilence && job !== null && !areMastersOver(job)) return null;
+  const isFinalForSubmission = submission !== null && outcome.isFinal;
+  const hasMastersWaitingToStart =
+    !isFinalForSubmission && (await arrivedMasters(directory, job?.view ?? null)).length > 0;
+  if (hasMastersWaitingToStart) return null;
   const error =
     withResumeAdvice(outcome.error, job) ??
     (from && !outcome.isRestricted ? upstreamErrorOf(await problemsOfResults(directory)) : null);
@@ -235,13 +241,13 @@ const determineOutcome = async (
     job !== null &&
     !outcome.isRestricted &&
     (await readRefusal(directory, job.view.epoch)) !== null;
-  const refusal = hasRefused ? await refusalIn(await readActivity(directory)) : null;
+  const refusal = hasRefused ? await describeRefusedInput(await readActivity(directory)) : null;
   return {
     ...outcome,
     ...(refusal !== null && { refusal }),
     error,
     exitCode: error?.exitCode ?? Math.max(outcome.exitCode, refusal === null ? 0 : 1),
-    status: statusWithSteps(own, from),
+    status: statusWithSteps(jobStatus, from),
   };
 };
 
@@ -252,7 +258,7 @@ const mayHaveEnded = ({ state, allocations, paused }: Status): boolean => {
   return state !== 'queued' || (allocations !== undefined && areAllStuck(allocations));
 };
 
-interface Waiter {
+interface WaitForJobOptions {
   /** Called about twice a second while the job is in progress. */
   readonly onStatus?: ((status: Status) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -264,7 +270,7 @@ interface Waiter {
  */
 export const waitForJob = async (
   dir: string,
-  { onStatus, signal }: Waiter,
+  { onStatus, signal }: WaitForJobOptions,
 ): Promise<WaitOutcome & { status: Status }> => {
   const follower = new StatusFollower(dir);
   const clock = new RealClock();
@@ -285,9 +291,9 @@ export const waitForJob = async (
     const nowMs = performance.now();
     const { submission } = follower;
     if (outcome === null || unconfirmed?.submission !== submission) unconfirmed = null;
-    const hasHeld =
+    const isConfirmed =
       unconfirmed !== null && nowMs - unconfirmed.sinceMs >= (outcome?.confirmMs ?? 0);
-    if (outcome !== null && (outcome.isFinal || hasHeld)) return outcome;
+    if (outcome !== null && (outcome.isFinal || isConfirmed)) return outcome;
     if (outcome !== null) unconfirmed ??= { sinceMs: nowMs, submission };
     if (!needsCheck) onStatus?.(status);
     else follower.resetQueryBackoff();

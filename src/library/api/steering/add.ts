@@ -13,16 +13,16 @@ import { StoredLogs, openStoredSelector } from '../../../runner/steering/target.
 import type { JobReader } from '../../../jobs/reader/open.ts';
 import { readState } from '../../../jobs/reader/state.ts';
 import { findInputs, type InputsToAdd, type TargetJob } from './added-inputs.ts';
-import { requestNodesForWork, whyTooLarge } from './nodes.ts';
+import { requestNodesForWork, describeOversizedItem } from './nodes.ts';
 import {
   prepareCountCorrection,
   NO_MASTER_STARTED,
-  openSubmission,
+  openActiveSubmission,
   findQueuedJob,
   specOf,
 } from './queued.ts';
 import {
-  checkRelease,
+  rejectLegacyMasters,
   confirm,
   NO_MASTER,
   buildSteeringAnswer,
@@ -46,8 +46,8 @@ import { readSpec } from '../../options/parse.ts';
  * inputs. Added items are numbered after the inputs known so far, so their numbers would collide
  * with those of inputs that are listed later.
  */
-const checkPositions = (command: string, isListed: boolean): void => {
-  if (!isListed && command.includes('{#}'))
+const checkCanNumberItems = (command: string, areInputsListed: boolean): void => {
+  if (!areInputsListed && command.includes('{#}'))
     throw new FlockstepError(
       'E_UNANSWERED',
       'nothing was added: the command uses {#}, so items cannot be added until the job ' +
@@ -59,11 +59,11 @@ const targetInJob = async (job: JobReader, stored: StoredLogs): Promise<TargetJo
   const { ports, view } = job;
   const { epoch, run, members } = view;
   const command = await lastCommand(ports, epoch);
-  if (command.includes('{#}')) checkPositions(command, !(await readState(job)).isIncomplete);
+  if (command.includes('{#}')) checkCanNumberItems(command, !(await readState(job)).isIncomplete);
   const isLocal =
     run.startsWith('local-') &&
     members.every(({ host }) => host === hostname()) &&
-    (await openSubmission(job.directory)) === null;
+    (await openActiveSubmission(job.directory)) === null;
   return {
     ports,
     epoch,
@@ -78,7 +78,7 @@ const targetOf = async (steerable: Steerable, stored: StoredLogs): Promise<Targe
   if (job?.hasLedger() === true) return targetInJob(job, stored);
   const queued = await findQueuedJob(directory);
   if (queued === null) throw jobNotStartedError(steerable);
-  checkPositions(queued.command, false);
+  checkCanNumberItems(queued.command, false);
   return { ports, ...queued, isLocal: false, selector: null };
 };
 
@@ -91,14 +91,18 @@ const checkFilesWithValues = async (
   { directory }: Steerable,
   { items }: InputsToAdd,
 ): Promise<void> => {
-  const submission = await openSubmission(directory);
-  const line = submission && readSpec('master', specOf(submission), {});
-  const queued = line && (await resolveValueGroups(line, directory.root)).parsed;
-  const isMultiplied =
+  const submission = await openActiveSubmission(directory);
+  const submittedCommand = submission && readSpec('master', specOf(submission), {});
+  const queued =
+    submittedCommand && (await resolveValueGroups(submittedCommand, directory.root)).parsed;
+  const combinesFilesWithValues =
     queued === null
       ? existsNow(directory.hostPath(capabilityMark('file-values')))
       : queued.values.input !== undefined && splitOperands(queued).combinations.length > 0;
-  if (isMultiplied && items.some(({ parameters }) => inputFileOf(parameters) === undefined))
+  if (
+    combinesFilesWithValues &&
+    items.some(({ parameters }) => inputFileOf(parameters) === undefined)
+  )
     refuseUsage('this job combines each input file with values: pass both --input and :::');
 };
 
@@ -113,16 +117,18 @@ const storeInputs = async (
   { items }: InputsToAdd,
   retryFailed: boolean,
 ): Promise<Appended> => {
-  const submission = await openSubmission(directory);
+  const submission = await openActiveSubmission(directory);
   const columns =
     submission === null
       ? (await readLogEnd(ports, epoch)).state.needs
       : needColumnsOf(readSpec('master', specOf(submission), {}).values);
   const needs = needsOfColumns(columns);
-  const why = validateItemNeeds(needs, items) ?? (await whyTooLarge(directory, needs, items));
-  if (why !== null) refuseUsage(`nothing was added: ${why}`);
-  const doubted = items.find(({ parameters = [] }) => needs.noticeOf?.(parameters));
-  if (doubted !== undefined) notify(`warning: ${needs.noticeOf?.(doubted.parameters ?? [])}`);
+  const refusal =
+    validateItemNeeds(needs, items) ?? (await describeOversizedItem(directory, needs, items));
+  if (refusal !== null) refuseUsage(`nothing was added: ${refusal}`);
+  const itemWithWarning = items.find(({ parameters = [] }) => needs.noticeOf?.(parameters));
+  if (itemWithWarning !== undefined)
+    notify(`warning: ${needs.noticeOf?.(itemWithWarning.parameters ?? [])}`);
   // Queued batch jobs will start a new selection, numbered after the next view. The items must be
   // added to that selection too, or they would be set aside.
   const nextSelection = submission === null ? undefined : (job?.view.view ?? 0) + 1;
@@ -138,7 +144,7 @@ const countsLine = ({ added, open, done, failed }: ControlAdded, refused: number
     ...(refused === 0 ? [] : [`${refused} refused`]),
   ].join(', ');
 
-const whoRuns = ({ selector }: TargetJob, { added, open }: ControlAdded): string => {
+const describeWhoWillRun = ({ selector }: TargetJob, { added, open }: ControlAdded): string => {
   if (selector === null) return `${NO_MASTER_STARTED}: the queued allocations will run the items`;
   if (added + open === 0) return NO_MASTER;
   return (
@@ -148,16 +154,16 @@ const whoRuns = ({ selector }: TargetJob, { added, open }: ControlAdded): string
 };
 
 /**
- * Adds the inputs that `host` specifies. If `host` is null, all failed items are retried instead.
- * With `retryFailed`, a given input whose item has already failed runs again.
+ * Adds the inputs that `inputOptions` specifies. If `inputOptions` is null, all failed items are
+ * retried instead. With `retryFailed`, a given input whose item has already failed runs again.
  */
 export const addItems = async (
   steerable: Steerable,
-  host: HostOptions | null,
+  inputOptions: HostOptions | null,
   retryFailed: boolean,
 ): Promise<SteeringAnswer> => {
-  await checkRelease(steerable);
-  const step = host && (await readCurrentStep(steerable.directory));
+  await rejectLegacyMasters(steerable);
+  const step = inputOptions && (await readCurrentStep(steerable.directory));
   if (itemSourcesOf(step).length > 0)
     refuseUsage(
       'this job takes its items from an earlier step (--from); ' +
@@ -170,14 +176,15 @@ export const addItems = async (
     );
   const stored = new StoredLogs();
   const target = await targetOf(steerable, stored);
-  if (host !== null && target.command.includes(RESIDENT_MARK))
+  if (inputOptions !== null && target.command.includes(RESIDENT_MARK))
     refuseUsage(
       'the items of this job are Python calls: add them in the Python script that runs the job',
     );
-  const inputs = host === null ? null : await findInputs(target, host, steerable.notify);
+  const inputs =
+    inputOptions === null ? null : await findInputs(target, inputOptions, steerable.notify);
   if (inputs !== null) await checkFilesWithValues(steerable, inputs);
   const predicted = predictAdd(target.selector, inputs?.items ?? null, retryFailed);
-  const recount = await prepareCountCorrection(
+  const correctCounts = await prepareCountCorrection(
     steerable.directory,
     inputs?.items ?? null,
     retryFailed,
@@ -188,7 +195,7 @@ export const addItems = async (
       : await storeInputs(steerable, target, inputs, retryFailed);
   const confirmation = await confirm(steerable, record, stored);
   const { isLive, trouble } = confirmation;
-  const counts = recount(confirmation.counts ?? predicted);
+  const counts = correctCounts(confirmation.counts ?? predicted);
   const refused = inputs?.refused ?? 0;
   const line =
     inputs === null
@@ -197,10 +204,11 @@ export const addItems = async (
   const hasWork = counts.added + counts.open > 0;
   const nodes = hasWork ? await requestNodesForWork(steerable.directory, isLive) : null;
   const { lines = [], isPartial = false, fields = {} } = nodes ?? {};
-  const isRunnerKnown = isLive || trouble !== null || (nodes !== null && target.selector !== null);
+  const omitsWhoWillRun =
+    isLive || trouble !== null || (nodes !== null && target.selector !== null);
   return buildSteeringAnswer(
     'add',
     { record, confirmation, isPartial: isPartial || refused > 0, ...counts, refused, ...fields },
-    [line, ...(isRunnerKnown ? [] : [whoRuns(target, counts)]), ...lines],
+    [line, ...(omitsWhoWillRun ? [] : [describeWhoWillRun(target, counts)]), ...lines],
   );
 };

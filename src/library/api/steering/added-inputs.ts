@@ -68,7 +68,7 @@ const checkColumns = (
   const given = new Set(items[0]?.parameters?.map(({ name }) => name));
   rejectAmbiguousColumns(namesUsedBy({ command: [command] }), [...given]);
   const isUsed = (name: string): boolean =>
-    ['', '/', '//', '.', '/.'].some((part) => command.includes(`{${name}${part}}`));
+    ['', '/', '//', '.', '/.'].some((modifier) => command.includes(`{${name}${modifier}}`));
   const missing = columns.find((name) => !given.has(name) && isUsed(name));
   if (missing !== undefined && items.length > 0)
     refuseUsage(

@@ -20,7 +20,7 @@ import { listingOf } from '../../../jobs/reader/results/listing.ts';
 import { rowsForQueries } from '../../../jobs/reader/named-items.ts';
 import { NO_MASTER_STARTED, findQueuedJob } from './queued.ts';
 import {
-  checkRelease,
+  rejectLegacyMasters,
   confirm,
   NO_MASTER,
   buildSteeringAnswer,
@@ -35,7 +35,7 @@ import { decodeAttemptFailure } from '../../../base/records/items/failure-reason
 const MASTER_STARTED_MEANWHILE =
   'a master started at the same moment and may have missed it. To be sure, cancel the items again';
 
-const TEXTS: Readonly<Record<CancelOutcome | 'requested', string>> = {
+const OUTCOME_TEXTS: Readonly<Record<CancelOutcome | 'requested', string>> = {
   requested: 'will be cancelled, unless it finishes first',
   'cancelled-running': 'was cancelled, and its command is being terminated',
   'cancelled-waiting': 'was cancelled while waiting to run',
@@ -45,27 +45,27 @@ const TEXTS: Readonly<Record<CancelOutcome | 'requested', string>> = {
   withdrawn: 'was not cancelled: its input changed, so it is now a different item',
 };
 
-const OF_DEAD_HOLDER = 'was cancelled; its master had died or stopped responding';
+const DEAD_MASTER_TEXT = 'was cancelled; its master had died or stopped responding';
 
 /**
  * Loads the result rows that may match the queries (the item names, numbers or IDs that the user
  * gave). It may also return rows that do not match.
  */
-type RowsFor = (queries: readonly string[]) => Promise<readonly ItemResult[]>;
+type RowLoader = (queries: readonly string[]) => Promise<readonly ItemResult[]>;
 
 /** Returns the rows that match any query, in input order. */
 const matchingRows = (rows: Iterable<ItemResult>, queries: readonly string[]): ItemResult[] => {
-  const fitting: ItemResult[] = [];
+  const matches: ItemResult[] = [];
   for (const row of rows)
-    if (queries.some((query) => matchesQuery(query, row.item, row))) fitting.push(row);
-  return [...listingOf(fitting, { areMarked: true }).rows()];
+    if (queries.some((query) => matchesQuery(query, row.item, row))) matches.push(row);
+  return [...listingOf(matches, { areMarked: true }).rows()];
 };
 
 const requireSingleMatch = (
-  fitting: readonly FoundItem<ItemResult>[],
+  matches: readonly FoundItem<ItemResult>[],
   query: string,
 ): ItemResult => {
-  const found = fitting.map(({ state }) => state);
+  const found = matches.map(({ state }) => state);
   const quoted = JSON.stringify(printable(query));
   const [item] = found;
   if (item === undefined)
@@ -74,8 +74,8 @@ const requireSingleMatch = (
         `the path of its input or at least ${ID_CHARACTERS_MIN} characters of its id`,
     );
   if (found.length === 1) return item;
-  const isShared = found.every(({ name }) => name === item.name);
-  const names = found.map((each) => each.origin ?? (isShared ? null : each.name) ?? each.item);
+  const haveSameName = found.every(({ name }) => name === item.name);
+  const names = found.map((each) => each.origin ?? (haveSameName ? null : each.name) ?? each.item);
   return rejectAmbiguousQuery(quoted, names);
 };
 
@@ -84,19 +84,20 @@ const requireSingleMatch = (
  * file.
  */
 const resolveQueries = async (
-  rowsFor: RowsFor,
+  loadRows: RowLoader,
   queries: readonly string[],
 ): Promise<ItemResult[]> => {
-  const rows = await rowsFor(queries);
-  const fitting = new Map(queries.map((query) => [query, findResults(rows, query)]));
-  const contents = new Map<string, string>();
-  for (const [query, found] of fitting) {
+  const rows = await loadRows(queries);
+  const matches = new Map(queries.map((query) => [query, findResults(rows, query)]));
+  const digestsByQuery = new Map<string, string>();
+  for (const [query, found] of matches) {
     const content = found.length > 0 ? null : await sha256OfFile(query);
-    if (content !== null) contents.set(query, content);
+    if (content !== null) digestsByQuery.set(query, content);
   }
-  const rowsOfFiles = contents.size === 0 ? [] : await rowsFor([...contents.values()]);
-  for (const [query, content] of contents) fitting.set(query, findResults(rowsOfFiles, content));
-  const items = Array.from(fitting, ([query, found]) => requireSingleMatch(found, query));
+  const rowsOfFiles = digestsByQuery.size === 0 ? [] : await loadRows([...digestsByQuery.values()]);
+  for (const [query, content] of digestsByQuery)
+    matches.set(query, findResults(rowsOfFiles, content));
+  const items = Array.from(matches, ([query, found]) => requireSingleMatch(found, query));
   // Remove duplicates. The items of a queued job have no key yet, so compare their rows instead.
   return [...new Map(items.map((row) => [row.item === '' ? row : row.item, row])).values()];
 };
@@ -112,7 +113,7 @@ const outcomeOf = ({ status, reason }: ItemResult): CancelOutcome => {
  * For a queued job, the request identifies items by name, so each name must be unique among the
  * waiting items.
  */
-const checkUnique = (names: ReadonlySet<string>, results: Iterable<ItemResult>): void => {
+const checkNamesAreUnique = (names: ReadonlySet<string>, results: Iterable<ItemResult>): void => {
   const seen = new Map<string, ItemResult>();
   for (const result of results) {
     const { name, status, current } = result;
@@ -144,10 +145,14 @@ const cancelInQueue = async (
     (some) => Promise.resolve(matchingRows(results, some)),
     queries,
   );
-  const open = found.filter(({ status }) => status === 'waiting' || status === 'running');
-  const names = new Set(open.flatMap(({ name, current }) => (current ? (name ?? []) : [])));
-  checkUnique(names, results);
-  const items = open.map(({ item }) => item).filter((item) => item !== '');
+  const unfinishedItems = found.filter(
+    ({ status }) => status === 'waiting' || status === 'running',
+  );
+  const names = new Set(
+    unfinishedItems.flatMap(({ name, current }) => (current ? (name ?? []) : [])),
+  );
+  checkNamesAreUnique(names, results);
+  const items = unfinishedItems.map(({ item }) => item).filter((item) => item !== '');
   const { record } = await storeHeldCancel(
     steerable.ports,
     queued.end.state.epoch,
@@ -186,13 +191,13 @@ export const cancelItems = async (
   queries: readonly string[],
 ): Promise<SteeringAnswer> => {
   const { job, directory } = steerable;
-  const maySteer = job?.hasLedger() === true || (await findQueuedJob(directory)) !== null;
-  const queued = maySteer ? await QueuedJob.open(directory) : null;
-  await checkRelease(steerable);
+  const acceptsRequests = job?.hasLedger() === true || (await findQueuedJob(directory)) !== null;
+  const queued = acceptsRequests ? await QueuedJob.open(directory) : null;
+  await rejectLegacyMasters(steerable);
   const { record, confirmation, found } = await (queued === null
     ? cancelInJob(steerable, queries)
     : cancelInQueue(steerable, queued, queries));
-  const nobody =
+  const noMasterLine =
     `${queued === null ? NO_MASTER : NO_MASTER_STARTED}, ` +
     "so the request was applied directly to the job's files";
   const { isLive, outcomes, trouble } = confirmation;
@@ -200,14 +205,14 @@ export const cancelItems = async (
     const reported = outcomes?.[at] ?? ('requested' as const);
     // If no master is alive, the lease belongs to a dead master, so there is no command to
     // terminate.
-    const isStale = reported === 'cancelled-running' && !isLive;
-    const outcome = isStale ? ('cancelled-waiting' as const) : reported;
-    const line = `${printable(name ?? item.slice(0, 12))} ${isStale ? OF_DEAD_HOLDER : TEXTS[reported]}`;
+    const isHeldByDeadMaster = reported === 'cancelled-running' && !isLive;
+    const outcome = isHeldByDeadMaster ? ('cancelled-waiting' as const) : reported;
+    const line = `${printable(name ?? item.slice(0, 12))} ${isHeldByDeadMaster ? DEAD_MASTER_TEXT : OUTCOME_TEXTS[reported]}`;
     return { fields: { item, name, outcome }, line };
   });
   return buildSteeringAnswer(
     'cancel',
     { record, confirmation, items: rows.map(({ fields }) => fields) },
-    [...(isLive || trouble !== null ? [] : [nobody]), ...rows.map(({ line }) => line)],
+    [...(isLive || trouble !== null ? [] : [noMasterLine]), ...rows.map(({ line }) => line)],
   );
 };

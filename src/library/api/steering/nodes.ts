@@ -52,17 +52,19 @@ const updateBatchJobs = async (
   // exist.
   if (!(await submission.isPaused()))
     accessSync(submission.environment?.['PWD'] ?? '.', constants.X_OK);
-  const held = (await submission.isPaused()) ? await holdLaterSteps(submission.directory) : null;
+  const heldStepLines = (await submission.isPaused())
+    ? await holdLaterSteps(submission.directory)
+    : null;
   const { submitted, cancelled, trouble } = await reconcile(submission, options);
   await invalidateQueueCache(submission);
-  const failed = (await submission.isPaused())
+  const troubleText = (await submission.isPaused())
     ? `some queued batch jobs may not have been cancelled (they will exit as soon as they start): ${trouble?.message}`
     : `not all nodes could be requested: ${trouble?.message}; ${RETRY_HINT}`;
   const lines = [
     ...(cancelled === 0 ? [] : [`${plural(cancelled, 'waiting batch job')} cancelled`]),
     ...(submitted.length === 0 ? [] : [`${plural(submitted.length, 'batch job')} submitted`]),
-    ...(trouble === null ? [] : [printable(failed)]),
-    ...(held ?? (await startLaterSteps(submission.directory))),
+    ...(trouble === null ? [] : [printable(troubleText)]),
+    ...(heldStepLines ?? (await startLaterSteps(submission.directory))),
   ];
   const fields = { batchJobsSubmitted: submitted.length, batchJobsCancelled: cancelled };
   return { lines, isPartial: trouble !== null, fields };
@@ -72,7 +74,9 @@ const updateBatchJobs = async (
  * Returns the job's submission, or null if there is none, it was stopped, or it records no node
  * count.
  */
-const steeredSubmission = async (directory: RealDirectory): Promise<StoredSubmission | null> => {
+const openSteerableSubmission = async (
+  directory: RealDirectory,
+): Promise<StoredSubmission | null> => {
   const submission = await StoredSubmission.open(directory);
   if (submission?.record.nodes === undefined) return null;
   return (await isStopped(submission)) ? null : submission;
@@ -82,20 +86,24 @@ const steeredSubmission = async (directory: RealDirectory): Promise<StoredSubmis
  * Returns an error message if an item needs more resources than the job's batch jobs provide, and
  * null otherwise.
  */
-export const whyTooLarge = async (
+export const describeOversizedItem = async (
   directory: RealDirectory,
   needs: ItemNeeds,
   items: readonly { readonly name: string | null; readonly parameters?: Parameters }[],
 ): Promise<string | null> => {
-  const last = await StoredSubmission.open(directory);
-  if (last === null || (await isStopped(last))) return null;
-  const wanted = await last.wanted();
-  if (last.isClosed && (wanted === null || !(await mayBeContinued(last)))) return null;
-  const room = last.system.roomOf?.((wanted ?? last.record).options) ?? {};
+  const latestSubmission = await StoredSubmission.open(directory);
+  if (latestSubmission === null || (await isStopped(latestSubmission))) return null;
+  const wanted = await latestSubmission.wanted();
+  if (latestSubmission.isClosed && (wanted === null || !(await mayBeContinued(latestSubmission))))
+    return null;
+  const batchJobResources =
+    latestSubmission.system.roomOf?.((wanted ?? latestSubmission.record).options) ?? {};
   for (const { name, parameters = [] } of items) {
     const found = needs.of(parameters);
     const shortage =
-      'refusal' in found ? null : describeResourceShortage(room, raisedNeeds(found, Infinity));
+      'refusal' in found
+        ? null
+        : describeResourceShortage(batchJobResources, raisedNeeds(found, Infinity));
     if (shortage !== null)
       return (
         `${shortage} (item ${JSON.stringify(name)}); ` +
@@ -106,7 +114,7 @@ export const whyTooLarge = async (
 };
 
 /** Counts the unfinished items. Returns Infinity if the number is unknown. */
-const countOpenItems = async (directory: RealDirectory): Promise<number> => {
+const countUnfinishedItems = async (directory: RealDirectory): Promise<number> => {
   const job = await findJob(directory);
   if (job?.hasLedger() !== true) return Infinity;
   const { phase, items } = await readState(job);
@@ -115,8 +123,8 @@ const countOpenItems = async (directory: RealDirectory): Promise<number> => {
   return open === 0 ? Infinity : open;
 };
 
-const onlyIfChanged = (made: NodeChange): NodeChange | null =>
-  made.lines.length > 0 ? made : null;
+const onlyIfChanged = (change: NodeChange): NodeChange | null =>
+  change.lines.length > 0 ? change : null;
 
 /**
  * Implements `requestNodesForWork`. `isLive` is true if a master is alive. A submission is closed
@@ -126,26 +134,29 @@ const requestNodesOrThrow = async (
   directory: RealDirectory,
   isLive: boolean,
 ): Promise<NodeChange | null> => {
-  const last = await steeredSubmission(directory);
-  if (last === null) return null;
-  if (last.hasMoved) return null;
+  const latestSubmission = await openSteerableSubmission(directory);
+  if (latestSubmission === null) return null;
+  if (latestSubmission.hasMoved) return null;
   // Set no minimum number of nodes while masters are running, because the root master itself
   // requests more nodes when items are waiting.
-  if (!last.isClosed && isLive) return updateBatchJobs(last, {});
-  if (last.isClosed && !(await mayBeContinued(last))) return null;
+  if (!latestSubmission.isClosed && isLive) return updateBatchJobs(latestSubmission, {});
+  if (latestSubmission.isClosed && !(await mayBeContinued(latestSubmission))) return null;
   // Another run, possibly with a different command, has worked on the job since this submission.
   // Restore the nodes that a pause released, but request no others, because they would run the
   // submission's old command.
-  if (!last.isClosed && (await last.isOvertaken()))
-    return onlyIfChanged(await updateBatchJobs(last, {}));
+  if (!latestSubmission.isClosed && (await latestSubmission.isOvertaken()))
+    return onlyIfChanged(await updateBatchJobs(latestSubmission, {}));
   // The number of nodes to request depends on the number of unfinished items. Until this
   // submission's first master starts, the ledger holds only an earlier run's items, so treat that
   // number as unknown (Infinity).
-  const isUnlisted =
-    !last.isClosed && last.record.continues === undefined && last.foundedViews.length === 0;
-  const atLeast = isUnlisted ? Infinity : await countOpenItems(directory);
-  if (!last.isClosed) return updateBatchJobs(last, { atLeast: Math.max(1, atLeast) });
-  const next = atLeast === 0 ? null : await createFollowUp(last);
+  const awaitsFirstMaster =
+    !latestSubmission.isClosed &&
+    latestSubmission.record.continues === undefined &&
+    latestSubmission.foundedViews.length === 0;
+  const atLeast = awaitsFirstMaster ? Infinity : await countUnfinishedItems(directory);
+  if (!latestSubmission.isClosed)
+    return updateBatchJobs(latestSubmission, { atLeast: Math.max(1, atLeast) });
+  const next = atLeast === 0 ? null : await createFollowUp(latestSubmission);
   return next && updateBatchJobs(next, { atLeast });
 };
 
@@ -170,6 +181,6 @@ export const requestNodesForWork = (
 
 /** Releases nodes after `pause`. Returns null if there is no active submission. */
 export const releaseNodesForPause = (directory: RealDirectory): Promise<NodeChange | null> =>
-  steeredSubmission(directory)
+  openSteerableSubmission(directory)
     .then((submission) => (submission?.isClosed === false ? updateBatchJobs(submission, {}) : null))
     .catch(toPartialFailure);

@@ -3,7 +3,7 @@ import { storePause } from '../../../runner/steering/store.ts';
 import { requestNodesForWork, releaseNodesForPause } from './nodes.ts';
 import { NO_MASTER_STARTED, findQueuedJob } from './queued.ts';
 import {
-  checkRelease,
+  rejectLegacyMasters,
   confirm,
   NO_MASTER,
   buildSteeringAnswer,
@@ -27,14 +27,15 @@ interface Situation {
   readonly hasNodes: boolean;
 }
 
-const lineOf = ({ paused, changed, isLive, isQueued, hasNodes }: Situation): string => {
+const describeOutcome = ({ paused, changed, isLive, isQueued, hasNodes }: Situation): string => {
   if (!isLive && hasNodes && paused && changed)
     return 'the job is paused: no nodes will be requested until you run `flockstep resume`';
-  if (!isLive && hasNodes) return lineOf({ paused, changed, isLive: true, isQueued, hasNodes });
-  const queued = paused
+  if (!isLive && hasNodes)
+    return describeOutcome({ paused, changed, isLive: true, isQueued, hasNodes });
+  const allocationsText = paused
     ? 'will not start commands until you run `flockstep resume`'
     : 'will run commands as soon as they start';
-  if (!isLive && isQueued) return `${NO_MASTER_STARTED}; the queued allocations ${queued}`;
+  if (!isLive && isQueued) return `${NO_MASTER_STARTED}; the queued allocations ${allocationsText}`;
   if (!isLive && paused)
     return `${NO_MASTER}; the next run will not start commands until you run \`flockstep resume\``;
   if (!isLive)
@@ -49,7 +50,7 @@ export const setPaused = async (steerable: Steerable, paused: boolean): Promise<
   const queued = await findQueuedJob(steerable.directory);
   const epoch = steerable.job?.view.epoch ?? queued?.epoch;
   if (epoch === undefined) throw jobNotStartedError(steerable);
-  await checkRelease(steerable);
+  await rejectLegacyMasters(steerable);
   const { record, before } = await storePause(steerable.ports, epoch, paused);
   const confirmation = await confirm(steerable, record);
   const { isLive, unconfirmed, trouble } = confirmation;
@@ -58,7 +59,7 @@ export const setPaused = async (steerable: Steerable, paused: boolean): Promise<
   const nodes = await (paused
     ? releaseNodesForPause(directory)
     : requestNodesForWork(directory, isLive));
-  const line = lineOf({
+  const line = describeOutcome({
     paused,
     changed,
     isLive,

@@ -23,7 +23,7 @@ interface QueuedCommand {
 }
 
 /** Returns the latest submission, or null if there is none, or it has ended or been stopped. */
-export const openSubmission = async (
+export const openActiveSubmission = async (
   directory: RealDirectory,
 ): Promise<StoredSubmission | null> => {
   const submission = await StoredSubmission.open(directory);
@@ -39,7 +39,7 @@ export const specOf = (submission: StoredSubmission): JobSpec =>
  */
 export const findQueuedJob = async (directory: RealDirectory): Promise<QueuedCommand | null> => {
   const job = await findJob(directory);
-  const submission = job?.hasLedger() === true ? null : await openSubmission(directory);
+  const submission = job?.hasLedger() === true ? null : await openActiveSubmission(directory);
   if (submission === null) return null;
   const { flags, operands } = specOf(submission);
   if (flags.epoch !== undefined || flags['cluster-key'] !== undefined) return null;
@@ -56,11 +56,11 @@ export const prepareCountCorrection = async (
   items: readonly NewItem[] | null,
   retryFailed: boolean,
 ): Promise<(counts: ControlAdded) => ControlAdded> => {
-  const named = items && new Set(items.map(queuedItemIdentity));
+  const addedIdentities = items && new Set(items.map(queuedItemIdentity));
   const all = (await (await QueuedJob.open(directory))?.items()) ?? [];
   let [waiting, cancelled] = [0, 0];
   for (const item of all) {
-    if (named?.has(queuedItemIdentity(item)) === false) continue;
+    if (addedIdentities?.has(queuedItemIdentity(item)) === false) continue;
     if (item.isCancelled) cancelled += 1;
     else waiting += 1;
   }
@@ -75,6 +75,6 @@ export const prepareCountCorrection = async (
 
 export const isPausedInQueue = async (directory: RealDirectory): Promise<boolean> => {
   const epoch =
-    (await findJob(directory))?.view.epoch ?? (await openSubmission(directory))?.firstEpoch;
+    (await findJob(directory))?.view.epoch ?? (await openActiveSubmission(directory))?.firstEpoch;
   return epoch !== undefined && (await readLogEnd(portsOf(directory), epoch)).state.paused;
 };

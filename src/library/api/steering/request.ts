@@ -79,7 +79,10 @@ export const jobNotStartedError = ({ dirs, directory }: Steerable): FlockstepErr
  * Throws E_IN_USE if the job may have live masters from an older release, which do not read stored
  * requests.
  */
-export const checkRelease = async ({ job, withinAnswerTimeout }: Steerable): Promise<void> => {
+export const rejectLegacyMasters = async ({
+  job,
+  withinAnswerTimeout,
+}: Steerable): Promise<void> => {
   if (job === null) return;
   if (await withinAnswerTimeout((signal) => hasLegacyMasters(job.ports, job.view, signal)))
     throw new FlockstepError(
@@ -99,10 +102,15 @@ export const confirm = (
   stored?: StoredLogs,
 ): Promise<Confirmation> => {
   const { dir, output } = dirs;
-  const about = { epoch: record.state.epoch, directory: dir, output: output ?? dir, input: [] };
+  const corpusOptions = {
+    epoch: record.state.epoch,
+    directory: dir,
+    output: output ?? dir,
+    input: [],
+  };
   let corpus: RealCorpus | undefined;
   const supersede = (item: string, token: number): Promise<void> =>
-    (corpus ??= new RealCorpus(about)).supersede(item, token);
+    (corpus ??= new RealCorpus(corpusOptions)).supersede(item, token);
   return withinAnswerTimeout((signal) =>
     confirmRequest(ports, record, { key, signal, results: { supersede }, stored }),
   );

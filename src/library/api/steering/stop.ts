@@ -20,19 +20,22 @@ import {
 } from './request.ts';
 import { stopLaterSteps } from '../../../jobs/batch/later-steps.ts';
 
-const SILENT =
+const SILENT_MASTER_TEXT =
   'a master has written no heartbeat within --member-ttl; ' +
   'if it is hung rather than dead, its commands may keep running until it recovers';
-const RESUMES = 'repeat the original command to resume';
+const RESUME_HINT = 'repeat the original command to resume';
 
-const linesOf = ({ isLive, isSilent, hasEnded, trouble }: Confirmation, now: boolean): string[] => {
+const describeStop = (
+  { isLive, isSilent, hasEnded, trouble }: Confirmation,
+  now: boolean,
+): string[] => {
   if (trouble !== null) return [];
-  if (isSilent === true && (now || !isLive)) return [SILENT];
+  if (isSilent === true && (now || !isLive)) return [SILENT_MASTER_TEXT];
   if (!isLive) return [`${NO_MASTER}, so nothing is running`];
   if (!now)
     return ['the job will stop once its running commands have finished; --now terminates them'];
   return hasEnded === true
-    ? [`the job has stopped; ${RESUMES}`]
+    ? [`the job has stopped; ${RESUME_HINT}`]
     : ['the job is stopping: its masters are still terminating their commands'];
 };
 
@@ -79,7 +82,7 @@ const endBatchJobs = async (
  * After `stop --now`, cancels the batch jobs that are still running. `before` is the result of
  * cancelling the queued ones.
  */
-const endRunning = async (
+const endRunningBatchJobs = async (
   submission: StoredSubmission | null,
   before: StoppedAllocations,
 ): Promise<StoppedAllocations> => {
@@ -93,13 +96,20 @@ export const stopJob = async (steerable: Steerable, now: boolean): Promise<Steer
   // Read the record of the current `submit` only once. If the job is submitted again while this
   // command waits, the new batch jobs must not be stopped.
   const submission = await StoredSubmission.open(directory);
-  const named = submission?.isClosed === false ? submission.record.digest : undefined;
-  const { record } = await storeStop(ports, job?.view.epoch ?? null, { now, submission: named });
-  const later = named === undefined ? [] : await stopLaterSteps(directory).catch(onFailure([]));
-  const waiting = await endBatchJobs(submission, false);
+  const submissionDigest = submission?.isClosed === false ? submission.record.digest : undefined;
+  const { record } = await storeStop(ports, job?.view.epoch ?? null, {
+    now,
+    submission: submissionDigest,
+  });
+  const laterStepLines =
+    submissionDigest === undefined ? [] : await stopLaterSteps(directory).catch(onFailure([]));
+  const queueCancellation = await endBatchJobs(submission, false);
   const confirmation =
     (await stopLegacyMasters(steerable, now)) ?? (await confirm(steerable, record));
-  const allocations = waiting !== null && now ? await endRunning(submission, waiting) : waiting;
+  const allocations =
+    queueCancellation !== null && now
+      ? await endRunningBatchJobs(submission, queueCancellation)
+      : queueCancellation;
   const { unconfirmed } = confirmation;
   const isPartial = allocations !== null && allocations.trouble !== null;
   const batchJobs = allocations === null ? {} : { batchJobsCancelled: allocations.cancelled };
@@ -107,9 +117,9 @@ export const stopJob = async (steerable: Steerable, now: boolean): Promise<Steer
     'stop',
     { record, confirmation, isPartial, unconfirmed, ...batchJobs },
     [
-      ...linesOf(confirmation, now),
+      ...describeStop(confirmation, now),
       ...(allocations === null ? [] : [printable(stoppedText(allocations))]),
-      ...later,
+      ...laterStepLines,
     ],
   );
 };

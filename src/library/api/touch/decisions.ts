@@ -58,7 +58,7 @@ interface LeaveDecision {
   readonly reason: string;
 }
 
-const NO_PATH = 'it has not run, and has no --makes path to adopt';
+const NO_MAKES_PATH_TEXT = 'it has not run, and has no --makes path to adopt';
 
 const leave = (reason: string): LeaveDecision => ({ action: 'leave', reason });
 
@@ -72,9 +72,9 @@ export class TouchDecisions {
    */
   private readonly areNamed: boolean;
   /** Expands the words of an item's command that may name files. */
-  private readonly wordsOf: FileWords;
+  private readonly expandFileWords: FileWords;
   /** Expands an item's `--makes` paths. */
-  private readonly pathsOf: DeclaredPaths;
+  private readonly expandDeclaredPaths: DeclaredPaths;
   /** The job's records of `--makes` paths, which show that an earlier attempt wrote to a path. */
   private readonly records: OutputRecords | null;
   private readonly output: string;
@@ -91,12 +91,12 @@ export class TouchDecisions {
   ) {
     this.job = job;
     this.areNamed = options.scope !== undefined;
-    this.wordsOf = fileWordsOf(
+    this.expandFileWords = fileWordsOf(
       options,
       { environment: exactEnvironment(), here: process.cwd() },
       namesFile,
     );
-    this.pathsOf = declaredPathsOf(options, process.cwd());
+    this.expandDeclaredPaths = declaredPathsOf(options, process.cwd());
     this.output = output;
     this.losses = new Losses(output);
     this.records = job && new OutputRecords(directory, job.epoch);
@@ -113,19 +113,20 @@ export class TouchDecisions {
   ): Promise<TouchAction | LeaveDecision | null> {
     const { job, areNamed } = this;
     if (job === null) return this.adopt(item, values, false);
-    const { state: found, reasons, remedies } = planItem(item, state, job.facts);
-    if (found === 'up-to-date' || found === 'freed') return null;
+    const { state: plannedState, reasons, remedies } = planItem(item, state, job.facts);
+    if (plannedState === 'up-to-date' || plannedState === 'freed') return null;
     // A remedy is an action that the plan permits. One that ends in `-only` is permitted only for
     // an item that was named with `--only`.
     const allows = (remedy: 'touch' | 'adopt'): boolean =>
       remedies.includes(remedy) || (areNamed && remedies.includes(`${remedy}-only`));
     if (allows('touch')) return this.accept({ item, state, values }, reasons, job);
-    if (allows('adopt')) return this.adopt(item, values, found === 'failed');
+    if (allows('adopt')) return this.adopt(item, values, plannedState === 'failed');
     const hint = remedies.includes('touch-only')
       ? '; to accept its result anyway, select this item with --only'
       : '';
-    if (found === 'failed') return leave((state.cancelled ? CANCELLED_BY_USER : FAILED).text);
-    return leave(hasReason(reasons, 'new') ? NO_PATH : reasonsText(reasons) + hint);
+    if (plannedState === 'failed')
+      return leave((state.cancelled ? CANCELLED_BY_USER : FAILED).text);
+    return leave(hasReason(reasons, 'new') ? NO_MAKES_PATH_TEXT : reasonsText(reasons) + hint);
   }
 
   /**
@@ -140,7 +141,7 @@ export class TouchDecisions {
   ): Promise<TouchAction | LeaveDecision> {
     const made = await this.readDeclaredOutputs(values, true);
     if ('reason' in made) return made;
-    if (made.length === 0) return leave(hasFailed ? FAILED.text : NO_PATH);
+    if (made.length === 0) return leave(hasFailed ? FAILED.text : NO_MAKES_PATH_TEXT);
     const conflictOf = this.job?.owners.conflictsOf({ ...values, item });
     for (const { template, name: path } of made) {
       const conflict = await conflictOf?.({ template, path });
@@ -181,17 +182,17 @@ export class TouchDecisions {
     if (loss !== null) return leave(`its stored result is ${loss.state}: ${loss.reason}`);
     const { content = own.item, parameters } = predecessor ? own.state : result;
     const values = { ...own.values, id: content, ...(parameters && { parameters }) };
-    const obstacle = predecessor && this.whyNotInherited(own.state, values, result);
+    const obstacle = predecessor && this.findObstacleToInheriting(own.state, values, result);
     if (obstacle) return obstacle;
     const earlier = { result, record, isOfPredecessor: predecessor !== undefined };
-    const taken = { reason: reasonsText(reasons), values, earlier };
+    const commonFields = { reason: reasonsText(reasons), values, earlier };
     // Unless the files at the `--makes` paths were modified, reuse the metadata that the earlier
     // attempt recorded for them instead of reading it again. A downstream step would interpret any
     // difference in that metadata as changed output.
     if (!hasReason(reasons, 'edited', 'other-version'))
-      return { ...taken, action: 'accept', made: result.made };
+      return { ...commonFields, action: 'accept', made: result.made };
     const made = await this.readDeclaredOutputs(values, false);
-    return 'reason' in made ? made : { ...taken, action: 'accept-edit', made };
+    return 'reason' in made ? made : { ...commonFields, action: 'accept-edit', made };
   }
 
   /**
@@ -200,17 +201,17 @@ export class TouchDecisions {
    * checks that need the command's expanded placeholders are made here; the rest are in
    * runner/plan/plan.ts.
    */
-  private whyNotInherited(
+  private findObstacleToInheriting(
     state: ItemState,
     values: ListedValues,
     { made = [] }: AttemptResult,
   ): LeaveDecision | null {
-    for (const { template, path } of this.pathsOf({ ...values, out: '{out}' }))
+    for (const { template, path } of this.expandDeclaredPaths({ ...values, out: '{out}' }))
       if (made.some((each) => each.template === template && resolve(each.name) !== resolve(path)))
         return leave(
           `its --makes path is now ${escapeRawBytes(path)}, which is not part of its stored result`,
         );
-    const targets = wasStarted(state) ? targetsOfAll([values], this.wordsOf) : [];
+    const targets = wasStarted(state) ? targetsOfAll([values], this.expandFileWords) : [];
     const replaced = targets.find(({ isDeclared, isReplaced }) => isReplaced && !isDeclared);
     return replaced
       ? leave(`its interrupted command may have overwritten ${escapeRawBytes(replaced.name)}`)
@@ -221,18 +222,18 @@ export class TouchDecisions {
    * Reads the current state of the item's own `--makes` paths, skipping the `common` ones, which
    * all items share. Returns a decision to leave the item alone if a path is missing.
    *
-   * A path inside `{out}` exists only while a command runs. It counts as missing if `needsAll` is
-   * set, as it is for adopting output, and is skipped otherwise.
+   * A path inside `{out}` exists only while a command runs. It counts as missing if
+   * `requiresOutPaths` is set, as it is for adopting output, and is skipped otherwise.
    */
   private async readDeclaredOutputs(
     values: ListedValues,
-    needsAll: boolean,
+    requiresOutPaths: boolean,
   ): Promise<MadePath[] | LeaveDecision> {
     const all: MadePath[] = [];
-    for (const declared of this.pathsOf({ ...values, out: '{out}' })) {
+    for (const declared of this.expandDeclaredPaths({ ...values, out: '{out}' })) {
       const { kind, path, refusal } = declared;
       if (refusal !== undefined) return leave(refusal);
-      if (kind === 'common' || (kind === 'out' && !needsAll)) continue;
+      if (kind === 'common' || (kind === 'out' && !requiresOutPaths)) continue;
       const made = kind === 'own' ? await readMadePath(declared) : null;
       if (made === null) return leave(`${escapeRawBytes(path)} is missing`);
       all.push(made);

@@ -21,9 +21,13 @@ import type { TouchAction } from './decisions.ts';
 import type { EvaluatedJob } from '../preview.ts';
 
 /** Stores one item. Resolves to null on success, and otherwise to the reason for the failure. */
-export type Store = (item: NewItem, state: ItemState, taken: TouchAction) => Promise<string | null>;
+export type TouchStore = (
+  item: NewItem,
+  state: ItemState,
+  touchAction: TouchAction,
+) => Promise<string | null>;
 
-const NO_STREAM = { bytes: 0, sha256: contentDigest(new Uint8Array()) };
+const EMPTY_STREAM = { bytes: 0, sha256: contentDigest(new Uint8Array()) };
 
 const inputOfAttempt = ({
   name,
@@ -46,8 +50,8 @@ const adoptedAttempt = (lease: Lease): AttemptResult => ({
   exitStatus: null,
   signal: null,
   durationMs: 0,
-  stdout: NO_STREAM,
-  stderr: NO_STREAM,
+  stdout: EMPTY_STREAM,
+  stderr: EMPTY_STREAM,
   cause: ADOPTED,
   startedAt: Date.now(),
   ...inputOfAttempt(lease),
@@ -71,7 +75,7 @@ export const createTouchStore = (
   job: EvaluatedJob,
   ports: MasterPorts,
   { accept }: ListedJob,
-): Store => {
+): TouchStore => {
   const { epoch, judgement } = job;
   const recorder =
     ports.versions &&
@@ -99,11 +103,11 @@ export const createTouchStore = (
       token: state.grants + 1,
       attempts: 1,
     };
-    const edited = earlier?.result.paths
+    const editedUpstreamOutputs = earlier?.result.paths
       ?.filter(({ place }) => place === EDITED_OUTPUT)
       .map(({ name }) => name);
-    const atEnd = await recorder?.begin(lease, values, edited);
-    const paths = (await atEnd?.(true))?.paths?.map(classifyPath);
+    const collectDependencies = await recorder?.begin(lease, values, editedUpstreamOutputs);
+    const paths = (await collectDependencies?.(true))?.paths?.map(classifyPath);
     const attempt = earlier ? acceptedAttempt(earlier, lease) : adoptedAttempt(lease);
     return accept(
       lease,

@@ -17,7 +17,7 @@ import { directoriesOf } from '../host.ts';
 import { listInCopy } from '../listed-copy.ts';
 import { evaluateJob, planFactsOf, type EvaluatedJob } from '../preview.ts';
 import { TouchDecisions } from './decisions.ts';
-import { createTouchStore, type Store } from './store.ts';
+import { createTouchStore, type TouchStore } from './store.ts';
 import { forEachConcurrently } from '../../../base/async/concurrency.ts';
 
 /** Items are stored concurrently, so that they can share ledger transactions. */
@@ -66,7 +66,7 @@ export class Touch {
    * Wraps a master's interfaces to the host (`ports`) and its callbacks (`control`), so that it
    * starts no commands and keeps running until all items are stored.
    */
-  takeOver(ports: MasterPorts, control: MasterControl): [MasterPorts, MasterControl] {
+  wrapMaster(ports: MasterPorts, control: MasterControl): [MasterPorts, MasterControl] {
     const workers: WorkerPool = { ...NO_WORKERS, expectsInputs: () => !this.isComplete };
     const touch: MasterControl['touch'] = {
       note: (entry) => {
@@ -112,7 +112,7 @@ export class Touch {
     job: EvaluatedJob | null,
     selector: Selector,
     corpus: InputPort,
-    store: Store,
+    store: TouchStore,
     signal?: AbortSignal,
   ): Promise<void> {
     const decisions = new TouchDecisions(
@@ -136,13 +136,13 @@ export class Touch {
       seen.add(item.item);
       const decision = await decisions.decide(item.item, state, values);
       if (decision === null) return;
-      const why =
+      const reasonForLeaving =
         decision.action === 'leave' ? decision.reason : await store(item, state, decision);
       const name = input.name ?? item.item;
       decided[at] =
-        why === null
+        reasonForLeaving === null
           ? { name, action: decision.action, reason: decision.reason }
-          : { name, action: 'leave', reason: why };
+          : { name, action: 'leave', reason: reasonForLeaving };
     });
     for (const item of decided) if (item !== undefined) this.items.push(item);
     this.isComplete = signal?.aborted !== true;

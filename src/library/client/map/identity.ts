@@ -30,19 +30,22 @@ export class MapHistory {
    * The XOR of the digests of all finished maps. XOR is used because concurrent maps can finish in
    * any order.
    */
-  private ended = 0n;
+  private finishedDigestsXor = 0n;
 
   /** A digest of all maps and iterations that have finished. */
   get digest(): string {
-    return this.ended.toString(16).padStart(64, '0');
+    return this.finishedDigestsXor.toString(16).padStart(64, '0');
   }
 
   /** Registers the start of a map, and returns its identity. */
   begin(source: string, version: string | number | undefined): string {
-    const code = hash('sha256', JSON.stringify([source, String(version ?? '')]));
-    const earlier = this.startCounts.get(code) ?? 0;
-    this.startCounts.set(code, earlier + 1);
-    return hash('sha256', `flockstep-map-v1 ${code} ${earlier} ${this.ended.toString(16)}`);
+    const codeDigest = hash('sha256', JSON.stringify([source, String(version ?? '')]));
+    const earlierStartCount = this.startCounts.get(codeDigest) ?? 0;
+    this.startCounts.set(codeDigest, earlierStartCount + 1);
+    return hash(
+      'sha256',
+      `flockstep-map-v1 ${codeDigest} ${earlierStartCount} ${this.finishedDigestsXor.toString(16)}`,
+    );
   }
 
   /**
@@ -54,7 +57,7 @@ export class MapHistory {
       results === null ? `${identity} rejected` : identity,
     );
     for (const result of results ?? []) digest.update(result);
-    this.ended ^= BigInt(`0x${digest.digest('hex')}`);
+    this.finishedDigestsXor ^= BigInt(`0x${digest.digest('hex')}`);
   }
 }
 

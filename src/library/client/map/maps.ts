@@ -9,7 +9,7 @@ import { FlockstepError, knownCode, refuseUsage, hasCode } from '../../../base/e
 import { isMapCall } from '../../../base/records/items/map-call.ts';
 import type { ItemFiles } from '../../../coordinator/wire/channel.ts';
 import type { Item } from '../item.ts';
-import type { Lines } from '../lines.ts';
+import type { AgentConnection } from '../lines.ts';
 import type { AgentMessageOf } from '../../../coordinator/wire/messages.ts';
 import { ignoreRequestFailure } from '../../../coordinator/wire/wait.ts';
 import { unlessAborted } from '../../../base/async/waiting.ts';
@@ -32,7 +32,7 @@ export interface MapOptions {
 }
 
 /** A map that is in progress on this member. */
-interface OpenMap {
+interface ActiveMap {
   /** Identifies the map in requests to the agent. This member's maps are numbered from 1. */
   readonly number: number;
   /** Maps each call's item key to its index. */
@@ -51,12 +51,12 @@ interface Collected {
 
 const CONCURRENCY_MAX = 1024;
 /** Calls are sent to the agent in batches, because the length of a request is limited. */
-const CALLS_PER_LINE = 1000;
+const CALLS_PER_REQUEST = 1000;
 
 /**
  * Inside a mapped function, holds the `Maps` instance that called it. Used to detect nested maps.
  */
-const caller = new AsyncLocalStorage<Maps>();
+const callingMaps = new AsyncLocalStorage<Maps>();
 
 const checkArguments = (fn: unknown, { concurrency = 1, version = '' }: MapOptions): void => {
   if (typeof fn !== 'function') refuseUsage('map: the second argument must be a function');
@@ -68,14 +68,14 @@ const checkArguments = (fn: unknown, { concurrency = 1, version = '' }: MapOptio
 
 export class Maps {
   readonly history = new MapHistory();
-  private readonly lines: Lines;
+  private readonly lines: AgentConnection;
   private readonly files: ItemFiles;
   /** Settles when this member has ended or has received a stop signal. */
   private readonly ended: Promise<MemberEnd>;
-  private readonly open = new Set<OpenMap>();
-  private count = 0;
+  private readonly activeMaps = new Set<ActiveMap>();
+  private startedMapCount = 0;
 
-  constructor(lines: Lines, files: ItemFiles, ended: Promise<MemberEnd>) {
+  constructor(lines: AgentConnection, files: ItemFiles, ended: Promise<MemberEnd>) {
     this.ended = ended;
     this.lines = lines;
     this.files = files;
@@ -89,14 +89,15 @@ export class Maps {
     checkArguments(fn, options);
     // All members must start the same maps, but a nested map would be started only by the member
     // that runs the outer call.
-    if (caller.getStore() === this) refuseUsage('map: a mapped function cannot start another map');
+    if (callingMaps.getStore() === this)
+      refuseUsage('map: a mapped function cannot start another map');
     const { concurrency = 1, version, signal } = options;
     const values = [...given];
     const identity = this.history.begin(Function.prototype.toString.call(fn), version);
-    const map: OpenMap = {
-      number: (this.count += 1),
+    const map: ActiveMap = {
+      number: (this.startedMapCount += 1),
       indexes: new Map(),
-      call: (index) => caller.run(this, fn, values[index] as T, index),
+      call: (index) => callingMaps.run(this, fn, values[index] as T, index),
       signal,
       running: new Set(),
     };
@@ -113,9 +114,9 @@ export class Maps {
   }
 
   /** Runs the item if it is a call of a map. Returns false for any other item. */
-  take(item: Item): boolean {
+  runIfMapCall(item: Item): boolean {
     if (!isMapCall(item.id)) return false;
-    for (const map of this.open) {
+    for (const map of this.activeMaps) {
       const index = map.indexes.get(item.id);
       if (index === undefined) continue;
       // Errors from the agent can be ignored here. If it refuses the outcome, the call is retried,
@@ -124,7 +125,8 @@ export class Maps {
         .catch(ignoreRequestFailure)
         .finally(() => {
           map.running.delete(running);
-          if (this.open.has(map)) this.lines.send({ type: 'map-claim', map: map.number, count: 1 });
+          if (this.activeMaps.has(map))
+            this.lines.send({ type: 'map-claim', map: map.number, count: 1 });
         });
       map.running.add(running);
       return true;
@@ -133,17 +135,17 @@ export class Maps {
     return true;
   }
 
-  private begin(map: OpenMap, identity: string, values: unknown[], concurrency: number): void {
+  private begin(map: ActiveMap, identity: string, values: unknown[], concurrency: number): void {
     const { number } = map;
     const calls = values.map((value, index) => createMapCall({ identity, number }, value, index));
     if (calls.length === 0) return;
     for (const [index, { item }] of calls.entries()) map.indexes.set(item, index);
-    this.open.add(map);
-    for (let at = 0; at < calls.length; at += CALLS_PER_LINE)
+    this.activeMaps.add(map);
+    for (let at = 0; at < calls.length; at += CALLS_PER_REQUEST)
       this.lines.send({
         type: 'map-add',
         map: number,
-        calls: calls.slice(at, at + CALLS_PER_LINE),
+        calls: calls.slice(at, at + CALLS_PER_REQUEST),
       });
     this.lines.send({ type: 'map-claim', map: number, count: concurrency });
   }
@@ -152,11 +154,11 @@ export class Maps {
    * Collects the results, cancels the map's remaining claims and, unless the map was aborted, waits
    * for its running calls.
    */
-  private async finish(map: OpenMap): Promise<Collected> {
+  private async finish(map: ActiveMap): Promise<Collected> {
     try {
       return await unlessAborted(this.collect(map), map.signal);
     } finally {
-      if (this.open.delete(map)) this.lines.send({ type: 'map-end', map: map.number });
+      if (this.activeMaps.delete(map)) this.lines.send({ type: 'map-end', map: map.number });
       await unlessAborted(Promise.all(map.running), map.signal);
     }
   }
@@ -165,17 +167,17 @@ export class Maps {
    * Collects the outcomes of the calls in index order rather than as they arrive. If several calls
    * fail, every member therefore reports the same failure: the one with the lowest index.
    */
-  private async collect(map: OpenMap): Promise<Collected> {
+  private async collect(map: ActiveMap): Promise<Collected> {
     const results: unknown[] = [];
     const digests: string[] = [];
-    const early = new Map<number, MapOutcome>();
-    while (results.length < map.indexes.size && this.open.has(map)) {
-      const outcome = early.get(results.length);
+    const unreadOutcomes = new Map<number, MapOutcome>();
+    while (results.length < map.indexes.size && this.activeMaps.has(map)) {
+      const outcome = unreadOutcomes.get(results.length);
       if (outcome === undefined) {
-        for (const each of await this.nextOutcomes(map)) early.set(each.index, each);
+        for (const each of await this.nextOutcomes(map)) unreadOutcomes.set(each.index, each);
         continue;
       }
-      early.delete(outcome.index);
+      unreadOutcomes.delete(outcome.index);
       if (outcome.failure !== undefined) throw mapErrorOf(outcome);
       results.push(await readMapResult(outcome, this.files));
       digests.push(outcomeDigestOf(outcome));
@@ -187,20 +189,20 @@ export class Maps {
    * Waits for more calls of the map to finish. If the member ends first, rejects with the error
    * that ended it.
    */
-  private async nextOutcomes(map: OpenMap): Promise<MapOutcome[]> {
+  private async nextOutcomes(map: ActiveMap): Promise<MapOutcome[]> {
     try {
       const answer = await this.lines.ask({ type: 'map-wait', map: map.number });
       return (answer as AgentMessageOf<'mapped'>).outcomes;
     } catch (refusal) {
       const isEnd = hasCode(refusal, 'E_INTERRUPTED');
-      if (!isEnd || !this.open.has(map)) throw refusal;
+      if (!isEnd || !this.activeMaps.has(map)) throw refusal;
       const { error } = await this.ended;
       const { code, message } = error ?? { code: 'E_INTERRUPTED', message: 'the job has ended' };
       throw new FlockstepError(knownCode(code), `map ${map.number} is unfinished: ${message}`);
     }
   }
 
-  private async attempt({ call, signal }: OpenMap, index: number, item: Item): Promise<unknown> {
+  private async attempt({ call, signal }: ActiveMap, index: number, item: Item): Promise<unknown> {
     let stdout: string;
     try {
       const result = await call(index);

@@ -27,8 +27,8 @@ interface FinishedAttempt {
   readonly failure?: StoredFailure | undefined;
 }
 
-const TEXT_OF = { timeout: formatCompactDuration, memory: sizeText };
-const NOUN_OF = { timeout: 'time limit', memory: 'memory limit' };
+const LIMIT_FORMATTERS = { timeout: formatCompactDuration, memory: sizeText };
+const LIMIT_NOUNS = { timeout: 'time limit', memory: 'memory limit' };
 
 const limitOf = ({ resources = {} }: AttemptResult, name: LimitName): number | undefined =>
   name === 'timeout' ? resources.timeoutMs : resources.memoryBytes;
@@ -39,8 +39,8 @@ const limitOf = ({ resources = {} }: AttemptResult, name: LimitName): number | u
  */
 const limitReachedBy = ({ result, failure }: FinishedAttempt): LimitName | null => {
   if (result.timedOut === true) return 'timeout';
-  const isOwn = failure === undefined || failure === 'memory';
-  return result.cause === 'memory' && isOwn ? 'memory' : null;
+  const isKilledByFlockstep = failure === undefined || failure === 'memory';
+  return result.cause === 'memory' && isKilledByFlockstep ? 'memory' : null;
 };
 
 /** Like `findLimitMismatch`, for an attempt that was killed at the limit `name`. */
@@ -52,10 +52,10 @@ const mismatchAtLimit = (
   const isDone = failure === undefined;
   // Job formats 1 to 4 did not record the timeout. The command was killed when it expired, so its
   // duration is a close upper bound.
-  const before = limitOf(result, name) ?? result.durationMs;
-  const now = current[name] ?? before;
-  if (now === 0 || now > before || (isDone && now < before))
-    return `it was killed in an earlier run, when its ${NOUN_OF[name]} was ${TEXT_OF[name](before)}`;
+  const earlierLimit = limitOf(result, name) ?? result.durationMs;
+  const currentLimit = current[name] ?? earlierLimit;
+  if (currentLimit === 0 || currentLimit > earlierLimit || (isDone && currentLimit < earlierLimit))
+    return `it was killed in an earlier run, when its ${LIMIT_NOUNS[name]} was ${LIMIT_FORMATTERS[name](earlierLimit)}`;
   // The remaining question is whether `--accept-exit` now treats a kill at this limit differently.
   // That is irrelevant if the item failed for another reason, such as a missing `--makes` path.
   if (accepts(current.acceptExit, name) === isDone || (!isDone && failure !== name)) return null;

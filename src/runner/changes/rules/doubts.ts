@@ -1,33 +1,38 @@
-/** Builds the warnings about paths whose changes may have gone unnoticed in the results of a job. */
+/**
+ * Builds the warnings about paths whose changes may have gone unnoticed in the results of a job.
+ */
 import { DIRECTORY_NAMES_MAX } from '../../../base/records/limits.ts';
 import { compareNames } from '../../../base/strings/name-order.ts';
-import { fewNames } from '../../../base/strings/words.ts';
+import { listFirstNames } from '../../../base/strings/words.ts';
 import { shardOf, type ShardState } from '../../ledger/rules/ledger.ts';
 import type { Doubts, RerunDecisions } from '../../ledger/rules/rerun-decision.ts';
 import { hasResult, isSelected } from '../../ledger/rules/selection.ts';
 
 /**
- * Returns one warning for each kind of path that could not be checked. `line` is the phrase by
- * which the warnings refer to the job's command line, such as "the run" in "repeat the run with
- * --rerun all".
+ * Returns one warning for each kind of path that could not be checked. `commandPhrase` is the
+ * phrase by which the warnings refer to the job's command line, such as "the run" in "repeat the
+ * run with --rerun all".
  */
-export const doubtsTexts = ({ doubted, unlisted, gone }: Doubts, line = 'the run'): string[] =>
+export const describeDoubts = (
+  { doubted, unlisted, gone }: Doubts,
+  commandPhrase = 'the run',
+): string[] =>
   [
     doubted.length > 0 &&
-      `in doubt: ${fewNames(doubted)} changed while a command ran, so results may be outdated. ` +
+      `in doubt: ${listFirstNames(doubted)} changed while a command ran, so results may be outdated. ` +
         `Use --makes to declare the paths that the command writes. ` +
-        `If you made the change yourself, repeat ${line} with --rerun all`,
+        `If you made the change yourself, repeat ${commandPhrase} with --rerun all`,
     unlisted.length > 0 &&
-      `not compared: ${fewNames(unlisted)}: the directory has more than ` +
+      `not compared: ${listFirstNames(unlisted)}: the directory has more than ` +
         `${DIRECTORY_NAMES_MAX} entries, or too many changes to track. ` +
         `Pass it to --with if the command reads it, or to --makes if the command writes it`,
     gone.length > 0 &&
-      `cannot find ${fewNames(gone)} (missing or a dangling link); ` +
+      `cannot find ${listFirstNames(gone)} (missing or a dangling link); ` +
         `existing results that depend on a missing path are still reused`,
   ].filter((text) => text !== false);
 
 /** Collects the paths to warn about for the results in the current selection. */
-export const doubtsIn = (
+export const collectDoubts = (
   states: readonly ShardState[],
   ...all: readonly RerunDecisions[]
 ): Doubts => {

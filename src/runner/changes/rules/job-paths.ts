@@ -45,7 +45,7 @@ const COMMAND_LINE_KINDS: ReadonlySet<PathKind | null> = new Set([
 ] as const);
 
 /** Prepares a name for display, showing each shell expansion in it as `$…`. */
-const classified = (name: string, reason: PathReason): ClassifiedPath => ({
+const toClassifiedPath = (name: string, reason: PathReason): ClassifiedPath => ({
   name: escapeRawBytes(name.replaceAll(EXPANDED, '$…')),
   reason,
 });
@@ -56,7 +56,7 @@ export class JobPaths {
    * Paths that an attempt recorded as possible inputs, but that the rule classified as output or as
    * in doubt.
    */
-  private readonly exceptions = new Map<string, PathReason>();
+  private readonly reclassified = new Map<string, PathReason>();
   private readonly undeclared = new Set<string>();
 
   /** If `rule` is omitted, paths are classified as for a job that has no attempts yet. */
@@ -90,7 +90,7 @@ export class JobPaths {
       if (reason === 'doubted') doubted.add(name);
       if (reason === 'large-directory') unlisted.add(name);
       if (isSelected && (reason === 'doubted' || reason === 'created'))
-        this.exceptions.set(path.name, reason);
+        this.reclassified.set(path.name, reason);
     }
     const gone = isDone ? this.rule.inputsAmong(missing).map((name) => escapeRawBytes(name)) : [];
     return { token, edited: [...edited], doubted: [...doubted], unlisted: [...unlisted], gone };
@@ -101,7 +101,7 @@ export class JobPaths {
    * attempt.
    */
   isOutput(name: string): boolean {
-    return this.rule.isCreated(name) || this.exceptions.get(name) === 'created';
+    return this.rule.isCreated(name) || this.reclassified.get(name) === 'created';
   }
 
   /**
@@ -115,26 +115,26 @@ export class JobPaths {
    */
   classify(paths: readonly FoundPath[], keepsResults = false): ClassifiedPath[] {
     return paths.flatMap(({ name, place, kind, similar = [] }) => {
-      if (kind !== null && COMMAND_LINE_KINDS.has(kind)) return classified(name, kind);
-      if (this.isOutput(name)) return classified(name, 'created');
+      if (kind !== null && COMMAND_LINE_KINDS.has(kind)) return toClassifiedPath(name, kind);
+      if (this.isOutput(name)) return toClassifiedPath(name, 'created');
       // `similar` lists related files that the command line does not name: those that start with a
       // nonexistent name, or those in a directory that look like output.
-      const unknown = similar.filter((each) => !this.isOutput(each));
-      if ((kind ?? 'absent') === 'absent' && unknown.length > 0)
-        return classified(`${name}.*`, 'prefix');
+      const similarNonOutputs = similar.filter((each) => !this.isOutput(each));
+      if ((kind ?? 'absent') === 'absent' && similarNonOutputs.length > 0)
+        return toClassifiedPath(`${name}.*`, 'prefix');
       if (kind === null) return [];
       const shown = kind.endsWith('directory') ? `${name}/` : name;
-      if (kind !== 'file' && kind !== 'directory') return classified(shown, kind);
-      const exception = this.exceptions.get(name);
-      if (exception !== undefined) return classified(shown, exception);
+      if (kind !== 'file' && kind !== 'directory') return toClassifiedPath(shown, kind);
+      const newReason = this.reclassified.get(name);
+      if (newReason !== undefined) return toClassifiedPath(shown, newReason);
       // A path without a `place` is the same for all items, so any attempt can have recorded it. An
       // item's own path was recorded unless `--makes` declared it at the time.
       const lacksRecord =
         keepsResults &&
         (place === undefined ? !this.rule.isRecorded(name) : isWithinAny(this.undeclared, name));
       return [
-        classified(shown, lacksRecord ? 'unrecorded' : kind),
-        ...unknown.map((each) => classified(each, 'like-output')),
+        toClassifiedPath(shown, lacksRecord ? 'unrecorded' : kind),
+        ...similarNonOutputs.map((each) => toClassifiedPath(each, 'like-output')),
       ];
     });
   }

@@ -2,7 +2,7 @@
  * Classifies the paths in a command line as compared, output, in doubt or not compared
  * (docs/reference/identity.md), and describes the reason for each.
  */
-import { fewNames } from '../../../base/strings/words.ts';
+import { listFirstNames } from '../../../base/strings/words.ts';
 
 const NOT_COMPARED = {
   'working-directory':
@@ -96,7 +96,7 @@ interface Wording {
 /** Returns the notices about paths that are not checked for changes, one line per reason. */
 export const notComparedTexts = (
   all: readonly ClassifiedPath[],
-  { shown = fewNames, skipsSetup = false }: Wording = {},
+  { shown = listFirstNames, skipsSetup = false }: Wording = {},
 ): string[] => [
   ...Object.entries(NOT_COMPARED).flatMap(([reason, text]) => {
     const names = namesWith(all, (each) => each === reason);

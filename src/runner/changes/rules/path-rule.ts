@@ -47,7 +47,7 @@ export const withDeclared = (
  * changes to those, so they are still compared, and only the other recorded paths there are
  * skipped.
  */
-export const exemptBy = (
+export const pathsExemptedBy = (
   declared: string,
   paths: readonly ComparedPath[],
   absolute: (name: string) => string,
@@ -98,7 +98,7 @@ export class PathRule {
    * The subset of `createdPlaces` whose paths are inside a directory that the same attempt
    * recorded. Everything below such a path is also output.
    */
-  private readonly createdMembers = new Set<string>();
+  private readonly createdPlacesInDirectories = new Set<string>();
   /**
    * Maps each path written during an item's last attempt to the items that name it, or to null
    * until `noteReads` has run. At most two items are stored, which is enough to show that the path
@@ -139,7 +139,7 @@ export class PathRule {
       if (during === 'created' && place !== undefined) {
         this.createdPlaces.add(place);
         if (paths.some((each) => each.directory && name.startsWith(`${each.name}/`)))
-          this.createdMembers.add(place);
+          this.createdPlacesInDirectories.add(place);
       }
       // Whether the file is still as the commands left it. For a file common to all items, assume
       // so if any command is still running or was killed, because that command may account for the
@@ -176,19 +176,21 @@ export class PathRule {
    */
   evaluate(path: ComparedPath, differs: boolean, revision = 0): PathReason {
     const { name, during, place, directory } = path;
-    const namers = this.written.get(name);
-    const isWritten = namers !== undefined;
-    const isOwn = place !== undefined && (namers?.size ?? 1) === 1;
+    const namingItems = this.written.get(name);
+    const isWritten = namingItems !== undefined;
+    const isOwn = place !== undefined && (namingItems?.size ?? 1) === 1;
     if (during === 'created') return 'created';
     if (directory !== undefined) {
       if (isWritten && !isOwn && this.isCreated(name)) return 'created';
       if (directory.unlisted === true) return this.isCreated(name) ? 'created' : 'large-directory';
       // Ignore writes from older revisions. The writer may be an item that is no longer selected,
       // which even `--rerun all` skips, so its record would keep the directory in doubt forever.
-      const isWrittenSince = revision <= (this.writtenInRevision.get(name) ?? -1);
+      const isWrittenSinceRevision = revision <= (this.writtenInRevision.get(name) ?? -1);
       // An item's own directory is never in doubt, because the files that changed in it are
       // recorded separately.
-      return isWrittenSince && !isOwn && (differs || place === undefined) ? 'doubted' : 'directory';
+      return isWrittenSinceRevision && !isOwn && (differs || place === undefined)
+        ? 'doubted'
+        : 'directory';
     }
     const isNew = path.file === undefined && during === undefined;
     if ((isWritten || isNew) && this.isCreated(name)) return 'created';
@@ -197,7 +199,10 @@ export class PathRule {
     if (isOwn && this.placesLeftAlone.has(place)) return 'edited';
     // Rule 4: another item's command created its corresponding file. This item's file already
     // existed, but may have been created by an attempt that was killed and left no record.
-    if (isOwn && (this.createdPlaces.has(place) || isWithinAny(this.createdMembers, place)))
+    if (
+      isOwn &&
+      (this.createdPlaces.has(place) || isWithinAny(this.createdPlacesInDirectories, place))
+    )
       return 'created';
     if (!this.unchangedSinceWrite.has(name)) return 'edited';
     // Rule 5. A path converted from the record of an earlier release is treated as output instead

@@ -12,10 +12,10 @@
  */
 import {
   FAILED_CHECK,
-  familyOf,
-  OVERFLOW,
+  groupingKeyOf,
+  STACK_OVERFLOW,
   shortHash,
-  siteOf,
+  failedCheckLineOf,
   bugTitleOf,
   type BugState,
   type CrashCause,
@@ -29,8 +29,8 @@ import type { Finding } from '../../../base/records/exploration/features.ts';
  * share a function, because different inputs can recurse through it along different call paths.
  */
 const isSameRecursion = (a: CrashCause, b: CrashCause): boolean =>
-  a.type === OVERFLOW &&
-  b.type === OVERFLOW &&
+  a.type === STACK_OVERFLOW &&
+  b.type === STACK_OVERFLOW &&
   a.frames.some((frame) => b.frames.some((other) => other.function === frame.function));
 
 /**
@@ -38,7 +38,8 @@ const isSameRecursion = (a: CrashCause, b: CrashCause): boolean =>
  * may be compared.
  */
 export const isSameBug = (a: CrashCause, b: CrashCause): boolean =>
-  (familyOf(a) === familyOf(b) && siteOf(a) === siteOf(b)) || isSameRecursion(a, b);
+  (groupingKeyOf(a) === groupingKeyOf(b) && failedCheckLineOf(a) === failedCheckLineOf(b)) ||
+  isSameRecursion(a, b);
 
 /** The properties by which findings are grouped into bugs: their kind and their cause. */
 export type FindingGroup = CrashCause & Pick<BugState, 'kind'>;
@@ -66,7 +67,7 @@ export const signalGroupOf = ({ kind, signal }: Finding): FindingGroup => ({
 });
 
 export const idOf = (group: FindingGroup): string =>
-  shortHash(`${group.kind} ${familyOf(group)} ${siteOf(group)}`);
+  shortHash(`${group.kind} ${groupingKeyOf(group)} ${failedCheckLineOf(group)}`);
 
 /** The properties, other than coverage, that distinguish the inputs of one bug. */
 export interface BugSample {
@@ -98,15 +99,15 @@ export const isFixed = (bug: BugState, all: BugStates): boolean => {
 export class BugTable {
   readonly changed = new Map<string, BugState>();
   readonly #stored: BugStates;
-  readonly #program: string;
+  readonly #buildDigest: string;
   /** The bugs triggered by an input in this batch. */
-  readonly #shown = new Set<string>();
+  readonly #triggered = new Set<string>();
   /** The ID of the last crash bug that this batch discovered or showed to be no longer fixed. */
-  #opened: string | undefined;
+  #lastOpened: string | undefined;
 
-  constructor(stored: BugStates, program: string) {
+  constructor(stored: BugStates, buildDigest: string) {
     this.#stored = stored;
-    this.#program = program;
+    this.#buildDigest = buildDigest;
   }
 
   get(id: string): BugState | undefined {
@@ -117,20 +118,24 @@ export class BugTable {
     return new Map([...this.#stored, ...this.changed]);
   }
 
-  /** Finds or creates the bug of a finding. `former` is the bug to which the same input belonged before. */
+  /**
+   * Finds or creates the bug of a finding. `former` is the bug to which the same input belonged
+   * before.
+   */
   find(group: FindingGroup, bytes: number, former?: string): BugState {
     const known = this.#matchRecursion(group, former) ?? this.#match(group, former);
-    if (known?.program === this.#program) return known;
-    const seen = { ...group, program: this.#program, smallestBytes: bytes, lines: [] };
-    if (known !== undefined) return { ...known, ...seen };
-    const coarse = former === undefined || this.#shown.has(former) ? undefined : this.get(former);
-    if (coarse?.kind === 'crash' && isRefinedBy(coarse, group)) return { ...coarse, ...seen };
+    if (known?.program === this.#buildDigest) return known;
+    const observed = { ...group, program: this.#buildDigest, smallestBytes: bytes, lines: [] };
+    if (known !== undefined) return { ...known, ...observed };
+    const coarse =
+      former === undefined || this.#triggered.has(former) ? undefined : this.get(former);
+    if (coarse?.kind === 'crash' && isRefinedBy(coarse, group)) return { ...coarse, ...observed };
     const bySignal = this.#matchSignal(group);
     if (bySignal !== undefined) return bySignal;
     let bug = idOf(group);
     // The ID may be taken by a bug that was on this line before the source was edited.
     while (this.get(bug) !== undefined) bug = shortHash(bug);
-    return { bug, ...seen, kept: 0, discarded: 0 };
+    return { bug, ...observed, kept: 0, discarded: 0 };
   }
 
   /**
@@ -141,7 +146,7 @@ export class BugTable {
     if (group.type !== FAILED_CHECK) return undefined;
     return [...this.#all().values()].find(
       (bug) =>
-        bug.program === this.#program &&
+        bug.program === this.#buildDigest &&
         isRefinedBy(bug, group) &&
         isSameBug(bug, { ...group, type: bug.type }),
     );
@@ -152,11 +157,11 @@ export class BugTable {
    * of the same family.
    */
   #matchRecursion(group: FindingGroup, former: string | undefined): BugState | undefined {
-    if (group.type !== OVERFLOW) return undefined;
+    if (group.type !== STACK_OVERFLOW) return undefined;
     const related = [...this.#all().values()].filter((bug) => isSameRecursion(bug, group));
     return (
       related.find(({ bug }) => bug === former) ??
-      related.find((bug) => familyOf(bug) === familyOf(group)) ??
+      related.find((bug) => groupingKeyOf(bug) === groupingKeyOf(group)) ??
       related[0]
     );
   }
@@ -169,13 +174,15 @@ export class BugTable {
    *   with no inputs left matches only at the same site
    */
   #match(group: FindingGroup, former: string | undefined): BugState | undefined {
-    const distanceOf = (bug: BugState): number => Math.abs(siteOf(bug) - siteOf(group));
-    const isCurrent = (bug: BugState): boolean => bug.program === this.#program;
-    const usual = this.get(idOf(group));
-    if (usual !== undefined && isCurrent(usual) && distanceOf(usual) === 0) return usual;
-    const name = familyOf(group);
+    const distanceOf = (bug: BugState): number =>
+      Math.abs(failedCheckLineOf(bug) - failedCheckLineOf(group));
+    const isCurrent = (bug: BugState): boolean => bug.program === this.#buildDigest;
+    const withDefaultId = this.get(idOf(group));
+    if (withDefaultId !== undefined && isCurrent(withDefaultId) && distanceOf(withDefaultId) === 0)
+      return withDefaultId;
+    const name = groupingKeyOf(group);
     const family = [...this.#all().values()].filter(
-      (bug) => bug.kind === group.kind && familyOf(bug) === name,
+      (bug) => bug.kind === group.kind && groupingKeyOf(bug) === name,
     );
     const earlier = family.filter((bug) => !isCurrent(bug));
     return (
@@ -189,8 +196,8 @@ export class BugTable {
 
   /** Stores a bug returned by `find`, and increases its input count by `added`. */
   keep(bug: BugState, { bytes, line }: BugSample, added: 0 | 1): void {
-    if (bug.kind === 'crash' && bug.kept === 0) this.#opened = bug.bug;
-    this.#shown.add(bug.bug);
+    if (bug.kind === 'crash' && bug.kept === 0) this.#lastOpened = bug.bug;
+    this.#triggered.add(bug.bug);
     const smallestBytes = Math.min(bug.smallestBytes, bytes);
     const lines = [...new Set([...(bug.lines ?? []), line ?? []].flat())].toSorted((a, b) => a - b);
     this.changed.set(bug.bug, { ...bug, smallestBytes, lines, kept: bug.kept + added });
@@ -209,10 +216,11 @@ export class BugTable {
     const all = this.#all();
     const ofKind = (kind: BugState['kind']): BugState[] =>
       [...all.values()].filter((bug) => bug.kind === kind);
-    const open = ofKind('crash').filter(({ kept }) => kept > 0);
-    const newest = open.find(({ bug }) => bug === (this.#opened ?? formerNewest)) ?? open.at(-1);
+    const unfixed = ofKind('crash').filter(({ kept }) => kept > 0);
+    const newest =
+      unfixed.find(({ bug }) => bug === (this.#lastOpened ?? formerNewest)) ?? unfixed.at(-1);
     return {
-      bugs: open.length,
+      bugs: unfixed.length,
       fixedBugs: ofKind('crash').filter((bug) => isFixed(bug, all)).length,
       unreproduced: ofKind('unreproduced').reduce((sum, { kept }) => sum + kept, 0),
       ...(newest === undefined ? {} : { newestBug: { id: newest.bug, title: bugTitleOf(newest) } }),

@@ -16,7 +16,7 @@ import {
 import { MAP_BYTES } from '../../../base/records/exploration/features.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
-type Before = NonNullable<CoverageEntry['before']>;
+type Snapshot = NonNullable<CoverageEntry['before']>;
 
 /** To save space, a file is identified by this many hex digits of its content digest. */
 const PREFIX_DIGITS = 16;
@@ -108,7 +108,7 @@ export class CoverageMap {
   }
 
   /** Takes a snapshot of the state, to be stored as `before` in the next entry. */
-  capture(): Before {
+  capture(): Snapshot {
     const { program, isStale, end } = this;
     return {
       map: deflateRawSync(this.#bits).toString('base64'),
@@ -131,13 +131,13 @@ export class CoverageMap {
    * different zlib versions may compress the same data differently. `before` is therefore restored
    * and captured again on this host for the comparison.
    */
-  isCapturedBy(before: Before): boolean {
+  isCapturedBy(before: Snapshot): boolean {
     const restored = new CoverageMap();
     if (unlessFailing(() => restored.#restore(before)) === null) return false;
     return isDeepStrictEqual(restored.capture(), this.capture());
   }
 
-  #restore(before: Before): void {
+  #restore(before: Snapshot): void {
     this.#bits = new Uint8Array(MAP_BYTES);
     this.#bits.set(
       inflateRawSync(Buffer.from(before.map, 'base64'), { maxOutputLength: MAP_BYTES }),

@@ -24,7 +24,7 @@ import {
   edgeOf,
   findingSignature,
   signatureFeature,
-  SIGNATURES_FROM,
+  FIRST_SIGNATURE_FEATURE,
   type Finding,
   type Measurement,
 } from '../../../base/records/exploration/features.ts';
@@ -174,9 +174,11 @@ const reportOf = ({ examination }: CorpusCandidate): Partial<KeptInput['finding'
  * signal in place of the bug.
  */
 const signatureOf = (finding: Finding, candidate: CorpusCandidate, bug: string): string => {
-  const path = findingSignature(finding, candidate);
-  if (candidate.examination !== undefined) return shortHash(`${bug} ${path}`);
-  return (candidate.features === null ? candidate.ungrouped?.signature : undefined) ?? path;
+  const pathSignature = findingSignature(finding, candidate);
+  if (candidate.examination !== undefined) return shortHash(`${bug} ${pathSignature}`);
+  return (
+    (candidate.features === null ? candidate.ungrouped?.signature : undefined) ?? pathSignature
+  );
 };
 
 /** The coverage map, overlaid with the changes from one batch. */
@@ -210,14 +212,14 @@ class Draft {
   take(candidate: CorpusCandidate): void {
     const { source, content, features, finding } = candidate;
     if (source === 'former-finding') return this.#takeFormerFinding(candidate);
-    if (source === 'again' && finding === undefined) return this.#cover(features);
+    if (source === 'again' && finding === undefined) return this.#addCoverage(features);
     const isKnown = this.#contents.has(content) || this.#map.hasContent(content);
     if (finding !== undefined) return this.#takeFinding(candidate, finding, isKnown);
     if (isKnown) return this.#discard(candidate);
     if (source === 'seed') return this.#takeSeed(candidate);
     const rank = this.#rankOf(features);
     if (rank === null) return this.#discard(candidate);
-    this.#cover(features);
+    this.#addCoverage(features);
     this.#keep(candidate, { rank });
   }
 
@@ -232,7 +234,7 @@ class Draft {
     const last = this.inputs.findLast((input) => input.content === content);
     if ((last === undefined ? this.#map.bugOf(content) : last.finding) !== undefined) return;
     const crashed = { ...candidate, ...sanitizerCrash };
-    const bug = this.#admit(crashed, crashed.finding);
+    const bug = this.#addToBug(crashed, crashed.finding);
     if (bug !== null) this.#keepFinding(crashed, crashed.finding, bug, {});
   }
 
@@ -251,7 +253,7 @@ class Draft {
     }
     // Do not add an empty seed's coverage to the map. Fuzzers ignore empty files, so they still
     // need a non-empty seed with that coverage, which would otherwise be dropped as redundant.
-    if (!isMeasured || bytes > 0) this.#cover(features);
+    if (!isMeasured || bytes > 0) this.#addCoverage(features);
     this.#keep(candidate, {});
   }
 
@@ -290,7 +292,7 @@ class Draft {
   #takeFixed(candidate: CorpusCandidate, bug: string | undefined): void {
     if (bug !== undefined) this.bugs.release(bug);
     const rank = this.#rankOf(candidate.features) ?? RANKS.nothing;
-    this.#cover(candidate.features);
+    this.#addCoverage(candidate.features);
     this.#keep(candidate, { rank });
   }
 
@@ -317,14 +319,15 @@ class Draft {
     const { content, source, examination } = candidate;
     if (this.#decided.has(content) || this.#map.bugOf(content) !== undefined)
       return this.#discard(candidate);
-    const isItem = this.#keepsAll && !isKnown && source !== 'seed';
-    const ranked = isItem ? { rank: RANKS.nothing } : {};
-    const bug = examination === 'unexamined' ? null : this.#admit(candidate, finding);
+    const becomesItem = this.#keepsAll && !isKnown && source !== 'seed';
+    const ranked = becomesItem ? { rank: RANKS.nothing } : {};
+    const bug = examination === 'unexamined' ? null : this.#addToBug(candidate, finding);
     if (bug !== null) return this.#keepFinding(candidate, finding, bug, ranked);
     if (examination === 'unexamined') this.discards.unexamined += 1;
     // Always add a new seed to the coverage log, so that it is rerun with later builds. Otherwise a
     // bug could count as fixed while a seed still crashes.
-    if (isItem || (source === 'seed' && !isKnown)) this.#keep(candidate, { ...ranked, finding });
+    if (becomesItem || (source === 'seed' && !isKnown))
+      this.#keep(candidate, { ...ranked, finding });
     else this.#discard(candidate);
   }
 
@@ -332,7 +335,7 @@ class Draft {
    * Adds a finding to its bug, and returns the bug's id. Returns null if the bug does not need this
    * input, in which case the finding is counted but its file is not kept as an example of the bug.
    */
-  #admit(candidate: CorpusCandidate, finding: Finding): string | null {
+  #addToBug(candidate: CorpusCandidate, finding: Finding): string | null {
     const { bytes } = candidate;
     const bug = this.bugs.find(groupOf(finding, candidate), bytes);
     const signature = signatureOf(finding, candidate, bug.bug);
@@ -372,12 +375,12 @@ class Draft {
    * Adds a file's features to the draft, along with the extra bit that stands for its signature.
    * Signature bits (those from SIGNATURES_FROM upwards) do not count as coverage in the totals.
    */
-  #cover(features: CorpusCandidate['features']): void {
+  #addCoverage(features: CorpusCandidate['features']): void {
     if (features === null) return;
     for (const feature of [...features, signatureFeature(features)]) {
       if (this.#has(feature)) continue;
       this.features.add(feature);
-      if (feature >= SIGNATURES_FROM) continue;
+      if (feature >= FIRST_SIGNATURE_FEATURE) continue;
       this.totals.features += 1;
       if (!this.#hasEdge(edgeOf(feature))) this.totals.edges += 1;
       this.#edges.add(edgeOf(feature));
@@ -386,14 +389,14 @@ class Draft {
 
   #keep(
     candidate: CorpusCandidate,
-    about: Pick<KeptInput, 'rank' | 'finding' | 'isRedundant'>,
+    details: Pick<KeptInput, 'rank' | 'finding' | 'isRedundant'>,
   ): void {
     const { content, bytes, parent } = candidate;
     const source = STORED_SOURCES[candidate.source];
     const name = Array.from(candidate.name).slice(-INPUT_NAME_CHARACTERS_MAX).join('') || content;
-    this.inputs.push({ content, name, bytes, parent, source, ...about });
+    this.inputs.push({ content, name, bytes, parent, source, ...details });
     this.#contents.add(content);
-    if (about.rank !== undefined) this.totals[source === 'import' ? 'imported' : 'kept'] += 1;
+    if (details.rank !== undefined) this.totals[source === 'import' ? 'imported' : 'kept'] += 1;
   }
 
   #discard({ source }: CorpusCandidate): void {
@@ -419,9 +422,9 @@ export const evaluateCandidates = (
   const entry = { inputs, features: [...draft.features], totals };
   if (bugs.changed.size === 0) return { entry, discards, hasNewFinding };
   const { newestBug, ...counts } = totals;
-  const ofBugs = {
+  const bugFields = {
     totals: { ...counts, ...bugs.totals(newestBug?.id) },
     bugs: [...bugs.changed.values()],
   };
-  return { entry: { ...entry, ...ofBugs }, discards, hasNewFinding };
+  return { entry: { ...entry, ...bugFields }, discards, hasNewFinding };
 };

@@ -28,16 +28,20 @@ export const withStartError = (result: CommandResult): CommandResult => {
 };
 
 /**
- * Whether an execution that produced no children failed to start. `listed` contains the exit
- * statuses that the user accepts. A dynamic loader error counts regardless of the status, which a
- * wrapper script may hide.
+ * Whether an execution that produced no children failed to start. `acceptedStatuses` contains the
+ * exit statuses that the user accepts. A dynamic loader error counts regardless of the status,
+ * which a wrapper script may hide.
  */
-export const isUnstarted = (result: CommandResult, listed: readonly number[]): boolean => {
+export const isUnstarted = (
+  result: CommandResult,
+  acceptedStatuses: readonly number[],
+): boolean => {
   const { exitStatus, timedOut } = result;
   const stderr = stderrOf(result);
   if (exitStatus === null || timedOut || stderr.includes(RUNTIME_BANNER)) return false;
   return (
-    LOADER_ERROR.test(stderr) || (isStartFailureStatus(exitStatus) && !listed.includes(exitStatus))
+    LOADER_ERROR.test(stderr) ||
+    (isStartFailureStatus(exitStatus) && !acceptedStatuses.includes(exitStatus))
   );
 };
 
@@ -47,8 +51,11 @@ const STATUS_OF_SIGILL = 132;
 /**
  * Whether an execution that produced no children hit an instruction that this CPU lacks. Assumes
  * that the coverage build runs the same input successfully. SymCC's banner is ignored here, because
- * it is printed before the target's code runs. `listed` is as for `isUnstarted`.
+ * it is printed before the target's code runs. `acceptedStatuses` is as for `isUnstarted`.
  */
-export const lacksInstruction = (result: CommandResult, listed: readonly number[]): boolean =>
+export const lacksInstruction = (
+  result: CommandResult,
+  acceptedStatuses: readonly number[],
+): boolean =>
   result.signal === 'SIGILL' ||
-  (result.exitStatus === STATUS_OF_SIGILL && !listed.includes(STATUS_OF_SIGILL));
+  (result.exitStatus === STATUS_OF_SIGILL && !acceptedStatuses.includes(STATUS_OF_SIGILL));

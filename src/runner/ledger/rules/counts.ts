@@ -49,11 +49,11 @@ export const countsOf = (states: readonly ShardState[]): LedgerCounts => {
 };
 
 /** The lowest input position among the unfinished items, or Infinity. */
-export const firstOpenIn = (states: readonly ShardState[]): number => {
+export const firstUnfinishedPosition = (states: readonly ShardState[]): number => {
   let first = Math.min(...states.map(({ items }) => items.packed.firstPendingPosition()));
   for (const { leased, committing, items } of states)
-    for (const open of [leased, committing])
-      for (const item of open) {
+    for (const keys of [leased, committing])
+      for (const item of keys) {
         const index = positionOf(items.get(item) ?? {});
         if (index < first) first = index;
       }

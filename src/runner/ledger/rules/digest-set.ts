@@ -4,7 +4,7 @@ import { HashIndex } from './hash-index.ts';
  * A `DigestSet` answers this many lookups by linear scan before it builds a hash index. Building
  * the index costs about as much as these scans, so it is not worthwhile for fewer lookups.
  */
-const PASSES_MAX = 32;
+const LINEAR_SCANS_MAX = 32;
 
 /**
  * A set of digests of input identities (paths or names), compared by their first eight bytes. All
@@ -15,7 +15,7 @@ export class DigestSet {
   private readonly starts: Int32Array;
   private readonly rests: Int32Array;
   private count = 0;
-  private passes = 0;
+  private lookups = 0;
   private index: HashIndex | null = null;
 
   constructor(capacity: number) {
@@ -31,7 +31,8 @@ export class DigestSet {
 
   has(digest: Buffer): boolean {
     const [start, rest] = [digest.readInt32BE(0), digest.readInt32BE(4)];
-    if (++this.passes > PASSES_MAX) return this.isIn((this.index ??= this.indexed()), start, rest);
+    if (++this.lookups > LINEAR_SCANS_MAX)
+      return this.isIn((this.index ??= this.buildIndex()), start, rest);
     const starts = this.starts.subarray(0, this.count);
     for (let row = starts.indexOf(start); row >= 0; row = starts.indexOf(start, row + 1))
       if (this.rests[row] === rest) return true;
@@ -46,7 +47,7 @@ export class DigestSet {
    * Builds the index. Duplicates are skipped, because all unnamed items share one digest and would
    * slow down every lookup.
    */
-  private indexed(): HashIndex {
+  private buildIndex(): HashIndex {
     const index = new HashIndex();
     index.reserve(this.count);
     for (let row = 0; row < this.count; row++) {

@@ -133,7 +133,7 @@ export class DoneTable {
   private readonly marks = new Pages(MARK_BYTES);
   private readonly index = new HashIndex();
   /** The number of rows that another row of the same item supersedes. */
-  private stale = 0;
+  private supersededRows = 0;
 
   /** The number of rows, including superseded ones. */
   get count(): number {
@@ -141,7 +141,7 @@ export class DoneTable {
   }
 
   get items(): number {
-    return this.rows.count - this.stale;
+    return this.rows.count - this.supersededRows;
   }
 
   /** The row number of an item, or -1. */
@@ -172,14 +172,14 @@ export class DoneTable {
     newRow.set(name, NAME_AT);
     if (record !== null) newRow.set(record, STORED_ROW_BYTES);
     const { count } = this;
-    return this.entryFor(newRowView, 0, record !== null) === count;
+    return this.findOrAddRow(newRowView, 0, record !== null) === count;
   }
 
   /**
    * Loads a stored row. If the item already has a row with this token, only its mark is updated.
    */
   restore(source: DataView, at: number, hasRecord: boolean): void {
-    this.marks.write(this.entryFor(source, at, hasRecord), source, at + NAME_END);
+    this.marks.write(this.findOrAddRow(source, at, hasRecord), source, at + NAME_END);
   }
 
   /** A writable view of a row's mark (row-mark.ts). */
@@ -193,7 +193,7 @@ export class DoneTable {
    */
   completionAt(entry: number): { token: number; revision: number; record: string } {
     const [page, at] = [this.rows.pageOf(entry), this.rows.offsetOf(entry)];
-    const record = this.recordOf(entry);
+    const record = this.recordIndexOf(entry);
     return {
       token: page.getUint32(at + KEY_BYTES),
       revision: page.getUint32(at + REVISION_AT),
@@ -226,8 +226,8 @@ export class DoneTable {
 
   /** Whether no other row of its item has a higher token. */
   isNewest(entry: number): boolean {
-    const { rows, stale } = this;
-    return stale === 0 || this.findKey(rows.pageOf(entry), rows.offsetOf(entry)) === entry;
+    const { rows, supersededRows } = this;
+    return supersededRows === 0 || this.findKey(rows.pageOf(entry), rows.offsetOf(entry)) === entry;
   }
 
   /** The first four bytes of a row's key. */
@@ -251,9 +251,9 @@ export class DoneTable {
   capture(): CapturedRows {
     const marks = this.marks.copy();
     return {
-      hasRecord: (entry) => this.recordOf(entry) >= 0,
+      hasRecord: (entry) => this.recordIndexOf(entry) >= 0,
       store: (entry, target, at) => {
-        const record = this.recordOf(entry);
+        const record = this.recordIndexOf(entry);
         this.rows.read(entry, target, at, NAME_END);
         marks.read(entry, target, at + NAME_END);
         if (record >= 0) this.records.read(record, target, at + STORED_ROW_BYTES);
@@ -262,13 +262,15 @@ export class DoneTable {
   }
 
   /** The number of the row with this key and token, which is added if it is new. */
-  private entryFor(source: DataView, at: number, hasRecord: boolean): number {
+  private findOrAddRow(source: DataView, at: number, hasRecord: boolean): number {
     const { rows, records, index } = this;
     const token = source.getUint32(at + KEY_BYTES);
-    const before = this.findKey(source, at);
-    const earlier =
-      before < 0 ? -1 : rows.pageOf(before).getUint32(rows.offsetOf(before) + KEY_BYTES);
-    if (earlier === token) return before;
+    const existingRow = this.findKey(source, at);
+    const existingToken =
+      existingRow < 0
+        ? -1
+        : rows.pageOf(existingRow).getUint32(rows.offsetOf(existingRow) + KEY_BYTES);
+    if (existingToken === token) return existingRow;
     const entry = rows.add();
     this.marks.add();
     rows.write(entry, source, at, NAME_END);
@@ -276,16 +278,16 @@ export class DoneTable {
       records.write(records.add(), source, at + STORED_ROW_BYTES);
       rows.pageOf(entry).setUint32(rows.offsetOf(entry) + NAME_END, records.count);
     }
-    if (before >= 0) this.stale += 1;
-    if (earlier > token) return entry;
+    if (existingRow >= 0) this.supersededRows += 1;
+    if (existingToken > token) return entry;
     const hash = hashOfKey(source, at);
-    if (before >= 0) index.delete(hash, before);
+    if (existingRow >= 0) index.delete(hash, existingRow);
     index.add(hash, entry);
     return entry;
   }
 
   /** The index of the row's digest in `records`, or -1 if it has no result record. */
-  private recordOf(entry: number): number {
+  private recordIndexOf(entry: number): number {
     return this.rows.pageOf(entry).getUint32(this.rows.offsetOf(entry) + NAME_END) - 1;
   }
 }

@@ -20,20 +20,22 @@ export const keyText = (key: DataView, at: number): string =>
   Buffer.from(key.buffer, key.byteOffset + at, KEY_BYTES).toString('hex');
 
 /** The key that `keyView` converted last, cached because the same item is often looked up again. */
-const wanted = Buffer.alloc(KEY_BYTES);
-const wantedView = dataViewOf(wanted);
-let wantedItem = '';
+const lastKey = Buffer.alloc(KEY_BYTES);
+const lastKeyView = dataViewOf(lastKey);
+let lastItem = '';
 
 /** The bytes of an item's key. The next call overwrites them. */
 export const keyView = (item: string): DataView => {
-  if (item === wantedItem) return wantedView;
-  const written = wanted.write(item, 'hex');
-  if (written < KEY_BYTES) wanted.fill(0, written);
-  wantedItem = item;
-  return wantedView;
+  if (item === lastItem) return lastKeyView;
+  const written = lastKey.write(item, 'hex');
+  if (written < KEY_BYTES) lastKey.fill(0, written);
+  lastItem = item;
+  return lastKeyView;
 };
 
-/** Hashes all 32 bytes, because the first four select the shard and so are not uniform within it. */
+/**
+ * Hashes all 32 bytes, because the first four select the shard and so are not uniform within it.
+ */
 export const hashOfKey = (view: DataView, at: number): number => {
   let hash = 0;
   for (let offset = 0; offset < KEY_BYTES; offset += 4) {

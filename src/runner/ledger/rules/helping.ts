@@ -44,8 +44,8 @@ const TURNS_MAX = 32;
  * largest first, and the shards near the front are chosen by the most ranks.
  */
 export const shardToHelp = <T>(shards: readonly T[], rank: number): T | undefined => {
-  const place = (rank % CHOICES) / CHOICES;
-  return shards[Math.floor(place ** 2 * shards.length * FULLEST_SHARE)];
+  const fraction = (rank % CHOICES) / CHOICES;
+  return shards[Math.floor(fraction ** 2 * shards.length * FULLEST_SHARE)];
 };
 
 export interface HelperDemand {
@@ -67,8 +67,8 @@ export interface HelperDemand {
  */
 export const helperWaitMs = (rank: number, demand: HelperDemand): number => {
   const { masters, leased, pending, shards, unread, misses } = demand;
-  const places = Math.min(Math.max(pending - leased, shards), HELPERS_PER_SHARD * shards);
-  const turn = Math.floor(spreadOf(rank) * Math.min(TURNS_MAX, masters / places));
+  const helpersPerTurn = Math.min(Math.max(pending - leased, shards), HELPERS_PER_SHARD * shards);
+  const turn = Math.floor(spreadOf(rank) * Math.min(TURNS_MAX, masters / helpersPerTurn));
   const polls = POLLS_PER_TURN + Math.min(READ_POLLS_MAX, unread / READS_PER_POLL);
   return Math.min(TURNS_MAX, turn + misses) * polls * pollMsForViewSize(masters, null);
 };

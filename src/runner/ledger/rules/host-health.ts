@@ -13,12 +13,12 @@ import type { Transaction } from '../../../base/records/record-kinds.ts';
 import type { Items } from './lease.ts';
 
 /** How long an item that failed on this member is left to the others, which may be busy. */
-const ELSEWHERE_MS = 10_000;
+const LEAVE_TO_OTHERS_MS = 10_000;
 /** A command that fails faster than this has probably not processed its input. */
 export const QUICK_MS = 1_000;
 /** This many consecutive quick failures point to the host rather than the items. */
 export const FAILURES_MIN = 5;
-const EXAMPLES_MAX = 3;
+const RECENT_FAILURES_MAX = 3;
 
 export interface ObservedFailure {
   readonly name: string;
@@ -54,7 +54,7 @@ export class HostHealth {
   private readonly failed = new Map<string, Map<string, { atMs: number; durationMs: number }>>();
   private readonly members = new Map<string, MemberHealth>();
   /** The most recent permanent failures. */
-  readonly examples: ObservedFailure[] = [];
+  readonly recentFailures: ObservedFailure[] = [];
 
   /**
    * Records the claims, successes and failures in a transaction. `items` is the state before the
@@ -87,8 +87,8 @@ export class HostHealth {
         this.recordFailure(incarnation, failure, result.durationMs);
       if (final) {
         this.failed.delete(item);
-        this.examples.push(failure);
-        if (this.examples.length > EXAMPLES_MAX) this.examples.shift();
+        this.recentFailures.push(failure);
+        if (this.recentFailures.length > RECENT_FAILURES_MAX) this.recentFailures.shift();
       } else {
         const attempt = { atMs, durationMs: result?.durationMs ?? 0 };
         this.failed.set(item, (this.failed.get(item) ?? new Map()).set(incarnation, attempt));
@@ -155,8 +155,8 @@ export class HostHealth {
   }
 
   /**
-   * Whether all recent commands of the member have failed quickly, or one has failed because something
-   * is missing on its host.
+   * Whether all recent commands of the member have failed quickly, or one has failed because
+   * something is missing on its host.
    */
   isFailing(incarnation: string): boolean {
     const { failures, longest, hasHostFailure, reportedFailing } = this.healthOf(incarnation);
@@ -165,18 +165,18 @@ export class HostHealth {
 
   /**
    * Whether the item recently failed on this member, and a healthy member has not tried it yet.
-   * `durations` extends the wait by that many times the duration of the failed attempt.
+   * `extraDurations` extends the wait by that many times the duration of the failed attempt.
    */
   isForOthers(
     item: string,
     { incarnation, members }: { readonly incarnation: string; readonly members: Iterable<string> },
     nowMs: number,
-    durations = 0,
+    extraDurations = 0,
   ): boolean {
     const failed = this.failed.get(item);
     const own = failed?.get(incarnation);
     if (failed === undefined || own === undefined) return false;
-    if (nowMs - own.atMs >= ELSEWHERE_MS + durations * own.durationMs) return false;
+    if (nowMs - own.atMs >= LEAVE_TO_OTHERS_MS + extraDurations * own.durationMs) return false;
     for (const member of members) if (!failed.has(member) && !this.isFailing(member)) return true;
     return false;
   }

@@ -77,7 +77,7 @@ export class IdentityIndex {
    * Chain 0 is reserved for the many rows without an identity, so that they do not slow down
    * lookups.
    */
-  private chainOf(number: number): number {
-    return number === 0 ? 0 : 1 + (number % (this.last.length - 1));
+  private chainOf(hash: number): number {
+    return hash === 0 ? 0 : 1 + (hash % (this.last.length - 1));
   }
 }

@@ -31,23 +31,23 @@ const INDEXES = ['pending', 'leased', 'committing', 'failed', 'withdrawn', 'setA
 
 export const checkState = (state: ShardState): string | null => {
   const counted = new Map<ItemIndex | null, number>();
-  let earlier = 0;
+  let resultsOutsideSelection = 0;
   for (const [id, item] of state.items) {
-    const broken = checkItem(state, id, item);
-    if (broken !== null) return broken;
+    const violation = checkItem(state, id, item);
+    if (violation !== null) return violation;
     const index = phaseIndexOf(state, item);
     counted.set(index, (counted.get(index) ?? 0) + 1);
     if (index?.has(id) === false)
       return `item ${id} is missing from the index of '${item.phase}' items`;
-    if (isEarlierResult(item, state.selection)) earlier++;
+    if (isEarlierResult(item, state.selection)) resultsOutsideSelection++;
   }
   for (const name of INDEXES) {
     const count = counted.get(state[name]) ?? 0;
     if (state[name].size !== count)
       return `the index of '${name}' items has ${state[name].size} entries instead of ${count}`;
   }
-  if (earlier !== state.earlier)
-    return `the count of results outside the selection is ${state.earlier} instead of ${earlier}`;
+  if (resultsOutsideSelection !== state.earlier)
+    return `the count of results outside the selection is ${state.earlier} instead of ${resultsOutsideSelection}`;
   if ((state.number === 0) !== (state.last === ''))
     return 'the transaction count is inconsistent with the checksum of the last transaction';
   if ((state.number === 0) !== (state.view === 0))

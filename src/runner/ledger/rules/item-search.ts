@@ -5,7 +5,7 @@
  */
 import type { ItemState } from '../../../base/records/items/item.ts';
 import type { ItemTable } from './item-table.ts';
-import { ANY_LAST_PART, ANY_PHASE, hashOfLastPart, hashOfName, type Pack } from './pack.ts';
+import { ANY_BASENAME, ANY_PHASE, hashOfBasename, hashOfName, type Pack } from './pack.ts';
 import type { RowTest } from './packed-table.ts';
 
 type Entries = Generator<[string, ItemState]>;
@@ -14,7 +14,7 @@ type Entries = Generator<[string, ItemState]>;
  * Yields every leased or committing item, because those are few and not compressed, and then the
  * compressed items whose rows pass `test`.
  */
-function* heldAnd(items: ItemTable, test: RowTest): Entries {
+function* heldAndMatching(items: ItemTable, test: RowTest): Entries {
   for (const item of [...items.leased, ...items.committing])
     yield [item, items.get(item) as ItemState];
   yield* items.packedWhere(ANY_PHASE, test);
@@ -23,13 +23,13 @@ function* heldAnd(items: ItemTable, test: RowTest): Entries {
 /** The items with one of these names. */
 export const maybeNamed = (items: ItemTable, names: Iterable<string>): Entries => {
   const hashes = new Set(Array.from(names, hashOfName));
-  return heldAnd(items, (pack, row) => hashes.has(pack.nameHash(row)));
+  return heldAndMatching(items, (pack, row) => hashes.has(pack.nameHash(row)));
 };
 
 /** The items whose name or path (`origin`) has the same basename as one of `paths`. */
-export const maybeWithLastPart = (items: ItemTable, paths: Iterable<string>): Entries => {
-  const hashes = new Set([ANY_LAST_PART, ...Array.from(paths, hashOfLastPart)]);
-  return heldAnd(items, (pack, row) => hashes.has(pack.lastPartHash(row)));
+export const maybeWithBasename = (items: ItemTable, paths: Iterable<string>): Entries => {
+  const hashes = new Set([ANY_BASENAME, ...Array.from(paths, hashOfBasename)]);
+  return heldAndMatching(items, (pack, row) => hashes.has(pack.lastPartHash(row)));
 };
 
 /** The items whose key starts with one of `texts`, or whose name or values contain one. */
@@ -39,11 +39,11 @@ export const maybeMentioning = (items: ItemTable, texts: readonly string[]): Ent
     .filter((text) => /^[0-9a-f]+$/.test(text))
     .map((text) => text.slice(0, 8))
     .map((digits) => ({ bits: 32 - 4 * digits.length, value: Number.parseInt(digits, 16) }));
-  let searched: Pack | undefined;
+  let searchedPack: Pack | undefined;
   let isMentioned = false;
-  return heldAnd(items, (pack, row) => {
-    if (pack !== searched) {
-      const lines = (searched = pack).inflated();
+  return heldAndMatching(items, (pack, row) => {
+    if (pack !== searchedPack) {
+      const lines = (searchedPack = pack).inflated();
       isMentioned = escaped.some((text) => lines.includes(text));
     }
     return (

@@ -28,7 +28,7 @@ import { IdentityIndex } from './identity-index.ts';
 import { ANY_PHASE, FLAG, type Pack, type PackedState } from './pack.ts';
 import { PackedTable, type PackedCategory, type RowTest } from './packed-table.ts';
 import { writeMark } from './row-mark.ts';
-import { inSelection, isSelected } from './selection.ts';
+import { withSelection, isSelected } from './selection.ts';
 
 /**
  * A sentinel identity digest for done items that a program added. No real input has this digest,
@@ -87,7 +87,7 @@ export class ItemTable {
    */
   private readonly heldHashes = new HashIndex();
   /** The number of held and packed items that also have a done row, because they are run again. */
-  private again = 0;
+  private reopenedCount = 0;
   /** The index for `keysOf`. Built on first use, because only a scan of input files needs it. */
   private identities: IdentityIndex | null = null;
   private changes: TableChanges | null = null;
@@ -101,7 +101,7 @@ export class ItemTable {
   }
 
   get size(): number {
-    return this.notDone + this.done.items - this.again;
+    return this.notDone + this.done.items - this.reopenedCount;
   }
 
   get notDone(): number {
@@ -110,18 +110,18 @@ export class ItemTable {
 
   /** Whether any previously done item has been reopened for a rerun. */
   get hasReopened(): boolean {
-    return this.again > 0;
+    return this.reopenedCount > 0;
   }
 
   /** A live view of the keys of the packed items in one category. */
-  index(group: PackedCategory): ItemIndex {
+  index(category: PackedCategory): ItemIndex {
     const { packed } = this;
     return {
       get size() {
-        return packed.counts[group];
+        return packed.counts[category];
       },
-      has: (item) => packed.isIn(group, item),
-      [Symbol.iterator]: () => packed.keysIn(group),
+      has: (item) => packed.isIn(category, item),
+      [Symbol.iterator]: () => packed.keysIn(category),
     };
   }
 
@@ -130,7 +130,7 @@ export class ItemTable {
   }
 
   get(item: string): ItemState | undefined {
-    const state = this.unlessDone(item);
+    const state = this.getUnlessDone(item);
     if (state !== undefined) return state;
     const entry = this.done.find(item);
     return entry < 0 ? undefined : this.doneAt(entry);
@@ -142,7 +142,7 @@ export class ItemTable {
    * without a named input.
    */
   mayBeAdopted(item: string): boolean {
-    const state = this.unlessDone(item);
+    const state = this.getUnlessDone(item);
     if (state !== undefined) return state.adopted;
     const entry = this.done.find(item);
     const digests = [NO_IDENTITY, ADDED_BY_PROGRAM];
@@ -155,7 +155,7 @@ export class ItemTable {
    * always match.
    */
   isNamed(item: string, identity: string | null): boolean {
-    const state = this.unlessDone(item);
+    const state = this.getUnlessDone(item);
     if (state !== undefined) return state.adopted || inputIdentityOf(state) === identity;
     const entry = this.done.find(item);
     if (entry < 0) return false;
@@ -253,7 +253,7 @@ export class ItemTable {
     const entry = this.done.find(item);
     if (entry < 0) return undefined;
     const { token, record, revision } = this.done.completionAt(entry);
-    return inSelection(doneState(token, record, revision), this.selectionOf(item));
+    return withSelection(doneState(token, record, revision), this.selectionOf(item));
   }
 
   /**
@@ -304,13 +304,13 @@ export class ItemTable {
 
   /** Whether this done row represents its item's current state. */
   isCurrentRow(entry: number): boolean {
-    const { done, again } = this;
-    return done.isNewest(entry) && (again === 0 || !this.isNotDone(done.key(entry)));
+    const { done, reopenedCount } = this;
+    return done.isNewest(entry) && (reopenedCount === 0 || !this.isNotDone(done.key(entry)));
   }
 
   /** The row of an item that is done, or -1. */
   doneRow(item: string): number {
-    return this.again > 0 && this.isNotDone(item) ? -1 : this.done.find(item);
+    return this.reopenedCount > 0 && this.isNotDone(item) ? -1 : this.done.find(item);
   }
 
   /** Returns the item's selection number without decoding its pack. */
@@ -355,14 +355,14 @@ export class ItemTable {
 
   /**
    * Removes the held or packed state of an item that is about to get a new one, and updates
-   * `again`. The item's key is at offset `at` in `key`.
+   * `reopenedCount`. The item's key is at offset `at` in `key`.
    */
   private removePrevious(key: DataView, at: number, becomesDone: boolean): void {
     const entry = this.packed.findKey(key, at);
     if (entry >= 0) this.packed.delete(entry);
     const wasNotDone = entry >= 0 || this.deleteHeld(key, at);
     if (wasNotDone === becomesDone && this.done.findKey(key, at) >= 0)
-      this.again += becomesDone ? -1 : 1;
+      this.reopenedCount += becomesDone ? -1 : 1;
   }
 
   private deleteHeld(key: DataView, at: number): boolean {
@@ -392,7 +392,7 @@ export class ItemTable {
     return this.held.has(item) || this.packed.find(item) >= 0;
   }
 
-  private unlessDone(item: string): ItemState | undefined {
+  private getUnlessDone(item: string): ItemState | undefined {
     const held = this.held.get(item);
     if (held !== undefined) return held;
     const entry = this.packed.find(item);

@@ -111,12 +111,12 @@ export class NamedItems {
   add(items: ItemTable, item: string): void {
     const entry = items.doneRow(item);
     if (entry < 0) this.keys.add(item);
-    else this.rowsIn(items)[entry] = 1;
+    else this.flagsFor(items)[entry] = 1;
   }
 
   /** The keys of the named items that are outside this selection. */
   *unselected(items: ItemTable, selection: number): Generator<string> {
-    const rows = this.rowsIn(items);
+    const rows = this.flagsFor(items);
     for (let entry = 0; entry < rows.length; entry++)
       if (rows[entry] === 1 && items.done.selection(entry) < selection) yield items.done.key(entry);
     yield* [...this.keys].filter((item) => items.selectionOf(item) < selection);
@@ -129,16 +129,16 @@ export class NamedItems {
    */
   keeps(items: ItemTable, selection: number, share?: KeptShare): Keep[] {
     const keeps: Keep[] = [];
-    let room = EXCEPTIONS_MAX;
+    let exceptionsLeft = EXCEPTIONS_MAX;
     for (const from of this.selections(items)) {
       if (from >= selection || keeps.length === KEEPS_MAX) continue;
       const [best] = [{ from }, ...(share === undefined ? [] : [{ from, share }])]
-        .map((covered) => ({ covered, ...this.split(items, finishedRows(items, covered)) }))
-        .filter(({ saved, others }) => saved > 0 && sizeOf(others) <= room)
+        .map((covered) => ({ covered, ...this.evaluateKeep(items, finishedRows(items, covered)) }))
+        .filter(({ saved, others }) => saved > 0 && sizeOf(others) <= exceptionsLeft)
         .toSorted((a, b) => b.saved - a.saved);
       if (best === undefined) continue;
       keeps.push({ kind: 'keep', ...best.covered, except: keysOf(items, best.others) });
-      room -= sizeOf(best.others);
+      exceptionsLeft -= sizeOf(best.others);
     }
     return keeps;
   }
@@ -146,7 +146,7 @@ export class NamedItems {
   /** The selections in which the named items were last selected. */
   private selections(items: ItemTable): Set<number> {
     const selections = new Set([...this.keys].map((item) => items.selectionOf(item)));
-    const rows = this.rowsIn(items);
+    const rows = this.flagsFor(items);
     for (let entry = 0; entry < rows.length; entry++)
       if (rows[entry] === 1) selections.add(items.done.selection(entry));
     return selections;
@@ -157,8 +157,8 @@ export class NamedItems {
    * named, which must be listed as exceptions. `saved` is the number of keys saved compared with
    * `select`: the named rows, minus the exceptions, minus one for the operation itself.
    */
-  private split(items: ItemTable, covered: Rows): { others: Rows; saved: number } {
-    const rows = this.rowsIn(items);
+  private evaluateKeep(items: ItemTable, covered: Rows): { others: Rows; saved: number } {
+    const rows = this.flagsFor(items);
     const others = {
       done: covered.done.filter((entry) => rows[entry] !== 1),
       failed: covered.failed.filter((entry) => !this.keys.has(items.packed.key(entry))),
@@ -170,7 +170,7 @@ export class NamedItems {
    * Returns the per-row flags, remapping them if the table was replaced. Loading a snapshot creates
    * a new table with a different row order.
    */
-  private rowsIn({ done }: ItemTable): Uint8Array {
+  private flagsFor({ done }: ItemTable): Uint8Array {
     const { table, rows } = this;
     if (table === done && rows.length >= done.count) return rows;
     this.table = done;

@@ -87,7 +87,7 @@ export const reopenItem = (item: ItemState, operation: OperationOf<'again'>): It
 /** The holder may withdraw a leased item, and any member may withdraw a failed one. */
 export const withdrawItem = (item: ItemState, token: number, actor: Actor): ItemTransition => {
   const isFailed = item.phase === 'failed' && token === item.grants;
-  const refusal = isFailed ? null : refuseHolder(item, token, actor);
+  const refusal = isFailed ? null : refusalUnlessHolder(item, token, actor);
   return refusal ?? { ...item, phase: 'withdrawn' };
 };
 
@@ -104,19 +104,20 @@ export const missItem = (
   { token, reason, setAside }: Pick<OperationOf<'miss'>, 'token' | 'reason' | 'setAside'>,
   actor: Actor,
 ): ItemTransition => {
-  const refusal = refuseHolder(item, token, actor);
+  const refusal = refusalUnlessHolder(item, token, actor);
   if (refusal !== null) return refusal;
   const unseenBy = [...new Set([...(item.unseenBy ?? []), actor.incarnation])];
-  const isSeen = [...actor.members].some((member) => !unseenBy.includes(member));
-  const why = decodeAttemptFailure(item.reason) === 'input-replaced' ? item.reason : reason;
-  const isReplaced = decodeAttemptFailure(why) === 'input-replaced';
+  const hasUntriedMember = [...actor.members].some((member) => !unseenBy.includes(member));
+  const finalReason = decodeAttemptFailure(item.reason) === 'input-replaced' ? item.reason : reason;
+  const isReplaced = decodeAttemptFailure(finalReason) === 'input-replaced';
   const attempts = item.attempts - 1;
-  if (!isSeen && setAside === true && item.selection !== undefined) {
+  if (!hasUntriedMember && setAside === true && item.selection !== undefined) {
     const { selection: _selection, unseenBy: _unseenBy, ...unselected } = item;
     return { ...unselected, phase: 'pending', owner: '', attempts };
   }
-  if (!isSeen) return { ...item, phase: isReplaced ? 'withdrawn' : 'failed', reason: why };
-  return { ...item, phase: 'pending', owner: '', attempts, reason: why, unseenBy };
+  if (!hasUntriedMember)
+    return { ...item, phase: isReplaced ? 'withdrawn' : 'failed', reason: finalReason };
+  return { ...item, phase: 'pending', owner: '', attempts, reason: finalReason, unseenBy };
 };
 
 /** Whether this member could not find the item's input, while another member has not tried yet. */
@@ -155,7 +156,7 @@ export const claimItem = (
 };
 
 /** Returns null if `actor` holds the lease under `token`, and otherwise the refusal. */
-const refuseHolder = (
+const refusalUnlessHolder = (
   item: ItemState,
   token: number,
   actor: Pick<Actor, 'incarnation'>,
@@ -176,7 +177,7 @@ const refuseHolder = (
 };
 
 export const completeItem = (item: ItemState, token: number, actor: Actor): ItemTransition =>
-  refuseHolder(item, token, actor) ?? { ...item, phase: 'done', reason: '' };
+  refusalUnlessHolder(item, token, actor) ?? { ...item, phase: 'done', reason: '' };
 
 /**
  * Accepts the holder's result. `record` is the digest of the result record, and `sealed` is the
@@ -187,7 +188,7 @@ export const commitItem = (
   { token, record, sealed }: Pick<OperationOf<'commit'>, 'token' | 'record' | 'sealed'>,
   actor: Actor,
 ): ItemTransition =>
-  refuseHolder(item, token, actor) ??
+  refusalUnlessHolder(item, token, actor) ??
   merged(item, {
     phase: 'committing',
     record,
@@ -213,7 +214,7 @@ export const failItem = (
   operation: OperationOf<'fail'>,
   actor: Actor,
 ): ItemTransition => {
-  const refusal = refuseHolder(item, operation.token, actor);
+  const refusal = refusalUnlessHolder(item, operation.token, actor);
   if (refusal !== null) return refusal;
   const isLastAttempt = item.attempts >= operation.limit;
   if (operation.final !== isLastAttempt) return 'wrong-limit';
@@ -243,14 +244,14 @@ export const releaseItem = (
   token: number,
   actor: Actor,
   interrupted?: Interruption,
-): ItemTransition => refuseHolder(item, token, actor) ?? unleaseItem(item, interrupted);
+): ItemTransition => refusalUnlessHolder(item, token, actor) ?? unleaseItem(item, interrupted);
 
 /**
  * Takes a lease away from its holder, which any process may do. The attempt does not count against
  * the limit, and the former holder's result will be refused as stale.
  */
 export const revokeItem = (item: ItemState, token: number): ItemTransition =>
-  refuseHolder(item, token, { incarnation: item.owner }) ?? unleaseItem(item);
+  refusalUnlessHolder(item, token, { incarnation: item.owner }) ?? unleaseItem(item);
 
 /**
  * Marks a pending or leased item as failed and cancelled. This increments the token, so that a
@@ -265,8 +266,16 @@ export const cancelItem = (
   if (item.phase !== 'pending' && item.phase !== 'leased') return 'conflict';
   const owner = actor.incarnation;
   const lease = item.phase === 'leased' ? ({ wasLeased: true } as const) : {};
-  const mark = request === undefined ? {} : { request, ...lease };
-  return { ...item, phase: 'failed', grants: token + 1, owner, reason, cancelled: true, ...mark };
+  const requestFields = request === undefined ? {} : { request, ...lease };
+  return {
+    ...item,
+    phase: 'failed',
+    grants: token + 1,
+    owner,
+    reason,
+    cancelled: true,
+    ...requestFields,
+  };
 };
 
 export type Items = Pick<ReadonlyMap<string, ItemState>, 'get'>;

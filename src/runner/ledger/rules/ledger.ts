@@ -43,7 +43,7 @@ import {
 } from '../../../base/records/items/item.ts';
 import { PACK_ROWS } from './pack.ts';
 import { segmentName, segmentStart } from '../../../base/records/segment.ts';
-import { inSelection, isEarlierResult, isSelected, isSetAside, selectItem } from './selection.ts';
+import { withSelection, isEarlierResult, isSelected, isSetAside, selectItem } from './selection.ts';
 import { withoutRetained, withRetention } from './retained.ts';
 
 export interface ShardState {
@@ -246,12 +246,12 @@ export class Draft {
     const item = this.get(operation.item);
     if (operation.kind === 'add') {
       if (item !== undefined) return null;
-      this.changes.set(operation.item, inSelection(addItem(operation), this.selection));
+      this.changes.set(operation.item, withSelection(addItem(operation), this.selection));
       if (operation.features !== undefined) this.features.push(operation.features);
       return null;
     }
     if (item === undefined) return 'unknown';
-    const step = stepItem(item, operation, this);
+    const step = transitionItem(item, operation, this);
     if (isRefusal(step)) return step;
     if (operation.kind === 'select' && item.phase === 'failed' && !isSelected(item, this.selection))
       this.failedBefore += 1;
@@ -277,22 +277,22 @@ export class Draft {
 
   /** The pending items that the actor may claim and wants, in start order (order.ts). */
   *pending(isWanted: ClaimPredicate): Generator<readonly [string, ItemState]> {
-    const isOpen = (item: string, state: ItemState): boolean =>
+    const isClaimable = (item: string, state: ItemState): boolean =>
       state.phase === 'pending' &&
       isSelected(state, this.selection) &&
       !isForOthers(state, this.actor) &&
       isWanted(item, state);
-    let passed = 0;
+    let skippedCount = 0;
     for (const item of isWanted.among?.(this.base) ?? this.base.pending) {
       const state = this.get(item);
-      if (state !== undefined && isOpen(item, state)) yield [item, state];
+      if (state !== undefined && isClaimable(item, state)) yield [item, state];
       // Pending items are stored compressed (pack.ts). Items that this master skips stay at the
       // front of the queue, so every claim examines them again. If there are many, leave them
       // decompressed.
-      else if (++passed > PACK_ROWS) this.base.items.packed.keepDecoded(item);
+      else if (++skippedCount > PACK_ROWS) this.base.items.packed.keepDecoded(item);
     }
     for (const [item, state] of this.changes)
-      if (!this.base.pending.has(item) && isOpen(item, state)) yield [item, state];
+      if (!this.base.pending.has(item) && isClaimable(item, state)) yield [item, state];
   }
 
   /** Applies the draft's changes to the shard state `base`. */
@@ -316,7 +316,7 @@ export class Draft {
   }
 }
 
-const stepItem = (
+const transitionItem = (
   item: ItemState,
   operation: Exclude<ItemOperation, { kind: 'add' }>,
   { actor, selection }: Pick<Draft, 'actor' | 'selection'>,
@@ -340,7 +340,10 @@ const stepItem = (
     case 'again': {
       const step = reopenItem(item, operation);
       if (isRefusal(step)) return step;
-      return inSelection(step, operation.request === undefined ? selection : (item.selection ?? 0));
+      return withSelection(
+        step,
+        operation.request === undefined ? selection : (item.selection ?? 0),
+      );
     }
     case 'select':
       return selectItem(item, operation, selection);

@@ -42,8 +42,8 @@ const SELECTION_AT = IDENTITY_AT + 8;
 const TURN_AT = SELECTION_AT + 4;
 const NUMBER_AT = TURN_AT + 4;
 const NAME_AT = NUMBER_AT + 4;
-const LAST_PART_AT = NAME_AT + 2;
-const RANK_AT = LAST_PART_AT + 2;
+const BASENAME_AT = NAME_AT + 2;
+const RANK_AT = BASENAME_AT + 2;
 const FLAGS_AT = RANK_AT + 1;
 const LINE_AT = FLAGS_AT + 1;
 export const ROW_BYTES = LINE_AT + 1;
@@ -86,24 +86,24 @@ export const hashOfName = (name: string): number => {
   return (hash ^ (hash >>> 16)) & 0xffff;
 };
 
-export const hashOfLastPart = (path: string): number => hashOfName(basename(path));
+export const hashOfBasename = (path: string): number => hashOfName(basename(path));
 
 /**
  * The basename hash of an item whose name and path (`origin`) have different basenames. A row has
  * room for only one hash, so searches treat this value as matching every basename.
  */
-export const ANY_LAST_PART = 0;
+export const ANY_BASENAME = 0;
 
-const lastPartHashOf = ({ name, origin }: ItemState): number => {
-  const hash = hashOfLastPart(name ?? '');
-  return origin === undefined || hashOfLastPart(origin) === hash ? hash : ANY_LAST_PART;
+const basenameHashOf = ({ name, origin }: ItemState): number => {
+  const hash = hashOfBasename(name ?? '');
+  return origin === undefined || hashOfBasename(origin) === hash ? hash : ANY_BASENAME;
 };
 
 /**
  * Builds the error for an item that cannot be decoded. The snapshot file that held it has already
  * passed its checksum, so this indicates a bug in the writer rather than corruption.
  */
-const malformed = (reason: string): FlockstepError =>
+const malformedItemError = (reason: string): FlockstepError =>
   new FlockstepError('E_RECORD', `a snapshot of the job holds a malformed item: ${reason}`, {
     details: { reason },
   });
@@ -194,7 +194,7 @@ export class Pack {
     view.setUint32(at + TURN_AT, position);
     view.setUint32(at + NUMBER_AT, number < NO_NUMBER ? number : NO_NUMBER);
     view.setUint16(at + NAME_AT, hashOfName(state.name ?? ''));
-    view.setUint16(at + LAST_PART_AT, lastPartHashOf(state));
+    view.setUint16(at + BASENAME_AT, basenameHashOf(state));
     view.setUint8(at + RANK_AT, rank);
     view.setUint8(at + FLAGS_AT, flags);
     view.setUint8(at + LINE_AT, this.count);
@@ -244,7 +244,7 @@ export class Pack {
   }
 
   lastPartHash(row: number): number {
-    return this.view.getUint16(row * ROW_BYTES + LAST_PART_AT);
+    return this.view.getUint16(row * ROW_BYTES + BASENAME_AT);
   }
 
   /** The first four bytes of the item's key. */
@@ -272,7 +272,7 @@ export class Pack {
       return inflateRawSync(this.deflated(), { maxOutputLength: TEXT_BYTES_MAX });
     } catch (error) {
       ignoreFailure(error);
-      throw malformed(messageOf(error));
+      throw malformedItemError(messageOf(error));
     }
   }
 
@@ -286,7 +286,7 @@ export class Pack {
   private parse(item: string, line: number): ItemState {
     this.lines ??= this.inflated().toString().split('\n');
     const state = parseJson(this.lines[line] ?? '') as ItemState | undefined;
-    if (!SNAPSHOT_ITEM.is({ item, ...state })) throw malformed(SNAPSHOT_ITEM.why());
+    if (!SNAPSHOT_ITEM.is({ item, ...state })) throw malformedItemError(SNAPSHOT_ITEM.why());
     return state as ItemState;
   }
 

@@ -29,14 +29,14 @@ const DECODED_PACKS_OF_SHARD_MIN = 4;
  * The row flags that an item in each category may have. A pending or failed item outside the
  * current selection counts as `setAside` instead.
  */
-const GROUP_FLAGS = {
+const CATEGORY_FLAGS = {
   pending: FLAG.pending,
   failed: FLAG.failed,
   withdrawn: FLAG.withdrawn,
   setAside: FLAG.pending | FLAG.failed,
 } as const;
 
-export type PackedCategory = keyof typeof GROUP_FLAGS;
+export type PackedCategory = keyof typeof CATEGORY_FLAGS;
 
 export type RowTest = (pack: Pack, row: number) => boolean;
 
@@ -116,7 +116,7 @@ export class PackedTable {
    */
   select(phase: 'pending' | 'failed', test: RowTest, except: ReadonlySet<number>): number {
     let count = 0;
-    this.each(FLAG[phase], (pack, row, entry) => {
+    this.forEachRow(FLAG[phase], (pack, row, entry) => {
       if (!test(pack, row) || except.has(entry)) return;
       pack.select(row, this.selection);
       count += 1;
@@ -131,7 +131,7 @@ export class PackedTable {
 
   /** Visits the pending and failed items whose last selection is this one. */
   visitSelection(selection: number, visit: KeyVisitor): void {
-    this.each(FLAG.pending | FLAG.failed, (pack, row) => {
+    this.forEachRow(FLAG.pending | FLAG.failed, (pack, row) => {
       if (pack.selection(row) === selection) visit(pack.view, row * ROW_BYTES);
     });
   }
@@ -141,15 +141,15 @@ export class PackedTable {
     this.pinned.add(this.packOf(this.find(item)));
   }
 
-  isIn(group: PackedCategory, item: string): boolean {
+  isIn(category: PackedCategory, item: string): boolean {
     const entry = this.find(item);
-    return entry >= 0 && this.groupOf(this.packOf(entry), entry % PACK_ROWS) === group;
+    return entry >= 0 && this.categoryOf(this.packOf(entry), entry % PACK_ROWS) === category;
   }
 
   /** Pending items come in start order, and the others in the order of arrival. */
-  *keysIn(group: PackedCategory): Generator<string> {
-    if (this.counts[group] === 0) return;
-    const entries = group === 'pending' ? this.pendingQueue() : this.entriesIn(group);
+  *keysIn(category: PackedCategory): Generator<string> {
+    if (this.counts[category] === 0) return;
+    const entries = category === 'pending' ? this.pendingQueue() : this.entriesIn(category);
     for (const entry of entries) yield this.key(entry);
   }
 
@@ -171,7 +171,7 @@ export class PackedTable {
     if (this.byIdentity === null) {
       const index = (this.byIdentity = new HashIndex());
       index.reserve(this.size);
-      this.each(FLAG.input, (pack, row, entry) => index.add(pack.identityHash(row), entry));
+      this.forEachRow(FLAG.input, (pack, row, entry) => index.add(pack.identityHash(row), entry));
     }
     const entries: number[] = [];
     this.byIdentity.find(digest.readInt32BE(0), (entry) => {
@@ -183,7 +183,7 @@ export class PackedTable {
 
   /** Adds to `into` the identity digests of the items last selected in `selection` or later. */
   collectIdentities(into: DigestSet, selection: number): void {
-    this.each(ANY_PHASE, (pack, row) => {
+    this.forEachRow(ANY_PHASE, (pack, row) => {
       if (pack.selection(row) >= selection) into.add(pack.view, row * ROW_BYTES + IDENTITY_AT);
     });
   }
@@ -191,7 +191,7 @@ export class PackedTable {
   /** The lowest input position of the selection's pending items, or Infinity. */
   firstPendingPosition(): number {
     let first = Infinity;
-    this.each(FLAG.pending, (pack, row, entry) => {
+    this.forEachRow(FLAG.pending, (pack, row, entry) => {
       if (pack.selection(row) >= this.selection)
         first = Math.min(first, pack.position(row) ?? positionOf(this.state(entry)));
     });
@@ -220,7 +220,7 @@ export class PackedTable {
     const pack = this.growing;
     const row = pack.add(item, state);
     this.byKey.add(hashOfKey(pack.view, row * ROW_BYTES), this.end - 1);
-    this.enter(pack, this.end - 1);
+    this.indexRow(pack, this.end - 1);
     if (pack.isFull) this.endGrowing();
   }
 
@@ -243,12 +243,12 @@ export class PackedTable {
     this.packs.push((this.growing = pack));
     const hasStarted = (pack.allFlags & FLAG.started) !== 0;
     for (let row = 0; row < count; row++) {
-      const known = hasStarted ? row : byKey.addWhileNew(hashes, first, row, count);
-      for (; row < known; row++) this.enter(pack, first + row);
+      const firstRowToCheck = hasStarted ? row : byKey.addWhileNew(hashes, first, row, count);
+      for (; row < firstRowToCheck; row++) this.indexRow(pack, first + row);
       if (row === count) break;
       removePrevious(view, row * ROW_BYTES);
       byKey.add(hashes[row] as number, first + row);
-      this.enter(pack, first + row);
+      this.indexRow(pack, first + row);
     }
     this.growing = null;
   }
@@ -257,11 +257,11 @@ export class PackedTable {
     const pack = this.packOf(entry);
     const row = entry % PACK_ROWS;
     const flags = pack.flags(row);
-    const group = this.groupOf(pack, row);
-    this.counts[group] -= 1;
+    const category = this.categoryOf(pack, row);
+    this.counts[category] -= 1;
     this.byKey.delete(hashOfKey(pack.view, row * ROW_BYTES), entry);
     if ((flags & FLAG.input) !== 0) this.byIdentity?.delete(pack.identityHash(row), entry);
-    if (group === 'pending') this.queue?.delete(entry);
+    if (category === 'pending') this.queue?.delete(entry);
     if ((flags & FLAG.delayed) !== 0) this.delayed.delete(pack.key(row));
     pack.clear(row);
     pack.used -= 1;
@@ -280,17 +280,17 @@ export class PackedTable {
   }
 
   /** Counts a new row, and adds it to the indexes other than `byKey`. */
-  private enter(pack: Pack, entry: number): void {
+  private indexRow(pack: Pack, entry: number): void {
     const row = entry % PACK_ROWS;
     const flags = pack.flags(row);
-    const group = this.groupOf(pack, row);
+    const category = this.categoryOf(pack, row);
     pack.used += 1;
     // Special-case 'pending', which applies to nearly all rows, because `counts.pending` is faster
     // than `counts[group]`.
-    if (group === 'pending') this.counts.pending += 1;
-    else this.counts[group] += 1;
+    if (category === 'pending') this.counts.pending += 1;
+    else this.counts[category] += 1;
     if ((flags & FLAG.input) !== 0) this.byIdentity?.add(pack.identityHash(row), entry);
-    if (group !== 'pending') return;
+    if (category !== 'pending') return;
     this.queue?.add(entry);
     if ((flags & FLAG.delayed) !== 0) this.delayed.add(pack.key(row));
   }
@@ -313,11 +313,14 @@ export class PackedTable {
     return (this.queue ??= new PendingQueue(priorityOf, this.entriesIn('pending')));
   }
 
-  private entriesIn(group: PackedCategory): Generator<number> {
-    return this.where(GROUP_FLAGS[group], (pack, row) => this.groupOf(pack, row) === group);
+  private entriesIn(category: PackedCategory): Generator<number> {
+    return this.where(
+      CATEGORY_FLAGS[category],
+      (pack, row) => this.categoryOf(pack, row) === category,
+    );
   }
 
-  private each(flags: number, visit: (pack: Pack, row: number, entry: number) => void): void {
+  private forEachRow(flags: number, visit: (pack: Pack, row: number, entry: number) => void): void {
     this.packs.forEach((pack, index) => {
       if (pack === undefined || (pack.allFlags & flags) === 0) return;
       for (let row = 0; row < pack.count; row++)
@@ -325,7 +328,7 @@ export class PackedTable {
     });
   }
 
-  private groupOf(pack: Pack, row: number): PackedCategory {
+  private categoryOf(pack: Pack, row: number): PackedCategory {
     const flags = pack.flags(row);
     if ((flags & FLAG.withdrawn) !== 0) return 'withdrawn';
     if (pack.selection(row) < this.selection) return 'setAside';

@@ -14,18 +14,21 @@ export const dependsOnSetup = (programs: readonly Program[]): boolean =>
   programs.some((each) => isFromSetup(each) || each.sha256 === ABSENT_PROGRAM);
 
 /**
- * The names of the programs whose digest differs between `run`, the list recorded for an earlier
- * command or attempt, and `present`, the current list. If `run` lists a name twice, the later entry
- * wins.
+ * The names of the programs whose digest differs between `recorded`, the list recorded for an
+ * earlier command or attempt, and `present`, the current list. If `recorded` lists a name twice,
+ * the later entry wins.
  *
  * A program listed on only one side does not count: the command may have created it, or an older
  * release may not have detected it. Nor does a program that is now missing. However, removing
  * `--setup` does count as an edit.
  */
-export const editedPrograms = (run: readonly Program[], present: readonly Program[]): string[] => {
-  const digests = new Map(run.map(({ name, sha256 }) => [name, sha256]));
+export const editedPrograms = (
+  recorded: readonly Program[],
+  present: readonly Program[],
+): string[] => {
+  const digests = new Map(recorded.map(({ name, sha256 }) => [name, sha256]));
   return present
     .filter(({ name, sha256 }) => ![digests.get(name) ?? sha256, ABSENT_PROGRAM].includes(sha256))
     .map(({ name }) => name)
-    .concat(hasSetup(run) && !hasSetup(present) ? [SETUP_PROGRAM] : []);
+    .concat(hasSetup(recorded) && !hasSetup(present) ? [SETUP_PROGRAM] : []);
 };

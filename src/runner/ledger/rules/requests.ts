@@ -7,7 +7,7 @@
  * appends a transaction first, the requests are prepared again against the new state, and may then
  * be refused.
  */
-import type { OpenedItem } from '../../../base/ports/inputs.ts';
+import type { ItemToOpen } from '../../../base/ports/inputs.ts';
 import { check } from '../../../base/errors/assert.ts';
 import {
   assignInput,
@@ -36,7 +36,7 @@ import {
   withNumberOf,
   isSelected,
   isSetAside,
-  operationFor,
+  selectionKindFor,
   retainsResult,
   type RerunRule,
 } from './selection.ts';
@@ -76,7 +76,7 @@ export const itemContentOf = ({ item, content }: Pick<Lease, 'item' | 'content'>
   content ?? item;
 
 /** Converts an input to the form that is used to open its content. */
-export const openedItemOf = (input: Omit<NewItem, 'parent'>): OpenedItem => {
+export const openedItemOf = (input: Omit<NewItem, 'parent'>): ItemToOpen => {
   const { name, adopted, stored, origin, bytes, modifiedNs, inode, unhashed } = input;
   return {
     id: itemContentOf(input),
@@ -97,7 +97,7 @@ export const openedItemOf = (input: Omit<NewItem, 'parent'>): OpenedItem => {
  * log. A shard that has already applied that position ignores the ledger request. Otherwise a
  * stalled writer could, for example, cancel an item again after the user has re-added it.
  */
-interface Steered {
+interface UserRequestPosition {
   readonly position?: number;
 }
 
@@ -126,13 +126,15 @@ export type LedgerRequest =
    * the shard has already entered the view.
    */
   | { readonly kind: 'fence' }
-  /** Selects the items, and adds those that are new. With `cancel`, none of them becomes pending. */
+  /**
+   * Selects the items, and adds those that are new. With `cancel`, none of them becomes pending.
+   */
   | ({
       readonly kind: 'add';
       readonly items: readonly NewItem[];
       readonly cancel?: HeldCancel;
     } & RerunRule &
-      Steered)
+      UserRequestPosition)
   /**
    * Reselects the finished items in `named` in bulk (kept.ts), where that writes fewer keys than
    * selecting each one. `share` identifies the part of the inputs that the writer scanned.
@@ -170,9 +172,13 @@ export type LedgerRequest =
    */
   | Omit<OperationOf<'fail'>, 'final'>
   /** Fails a pending or leased item, whichever token it has. */
-  | ({ readonly kind: 'cancel'; readonly item: string; readonly reason: string } & Steered)
+  | ({
+      readonly kind: 'cancel';
+      readonly item: string;
+      readonly reason: string;
+    } & UserRequestPosition)
   /** Makes a failed item pending again, at most once for each stored request. */
-  | ({ readonly kind: 'retry'; readonly item: string } & Steered)
+  | ({ readonly kind: 'retry'; readonly item: string } & UserRequestPosition)
   /**
    * Records how much of the request log has been applied. This always writes a transaction, whose
    * success proves that the writer has read the whole shard.
@@ -235,7 +241,7 @@ export interface Writer {
 export const writerViewOf = (state: Pick<ShardState, 'view'>, writer: Writer): number =>
   writer.outside === true && state.view > 0 ? state.view : writer.view;
 
-export type Prepared =
+export type PreparedTransaction =
   /**
    * The shard is in a view that this writer has not entered. The writer must wait until it enters
    * that view, or stop for good if the view excludes it (`evicted`).
@@ -264,8 +270,11 @@ const costOf = (request: LedgerRequest): { operations: number; bytes: number } =
     return { operations: request.count, bytes: request.count * OPERATION_BYTES };
   if (request.kind === 'add' || request.kind === 'rank') {
     const bytes = request.items.reduce((sum, item) => sum + addedBytes(item), 0);
-    const times = request.kind === 'add' && request.cancel !== undefined ? 2 : 1;
-    return { operations: times * request.items.length, bytes: times * bytes };
+    const operationsPerItem = request.kind === 'add' && request.cancel !== undefined ? 2 : 1;
+    return {
+      operations: operationsPerItem * request.items.length,
+      bytes: operationsPerItem * bytes,
+    };
   }
   if (request.kind === 'keep') {
     const bytes = KEEPS_MAX * OPERATION_BYTES + EXCEPTIONS_MAX * LISTED_KEY_BYTES;
@@ -294,7 +303,7 @@ const resultBytes = (request: LedgerRequest): number =>
     : 0;
 
 /** The JSON size of one program or file entry, excluding its name. */
-const VERSION_BYTES = 96;
+const DEPENDENCY_BYTES = 96;
 
 /** An upper bound of the JSON size of the programs, files and paths recorded with a result. */
 const dependencyBytes = ({
@@ -303,11 +312,13 @@ const dependencyBytes = ({
   paths,
   made,
 }: AttemptDependencies): number =>
-  [...programs, ...namedFiles].reduce((sum, { name }) => sum + VERSION_BYTES + 6 * name.length, 0) +
-  ((paths ?? made) === undefined ? 0 : Buffer.byteLength(JSON.stringify({ paths, made })));
+  [...programs, ...namedFiles].reduce(
+    (sum, { name }) => sum + DEPENDENCY_BYTES + 6 * name.length,
+    0,
+  ) + ((paths ?? made) === undefined ? 0 : Buffer.byteLength(JSON.stringify({ paths, made })));
 
 /** The JSON size of one reference to an upstream result. */
-const FROM_BYTES = 200;
+const UPSTREAM_REFERENCE_BYTES = 200;
 
 /** An upper bound of the bytes of an input's texts. A character takes at most six bytes in JSON. */
 const inputBytes = ({
@@ -320,7 +331,10 @@ const inputBytes = ({
     (sum, each) => sum + each.name.length + each.value.length + (each.origin?.length ?? 0) + 8,
     0,
   );
-  return 6 * ((name?.length ?? 0) + (origin?.length ?? 0) + values) + FROM_BYTES * from.length;
+  return (
+    6 * ((name?.length ?? 0) + (origin?.length ?? 0) + values) +
+    UPSTREAM_REFERENCE_BYTES * from.length
+  );
 };
 
 /** An upper bound of the bytes of one add operation. */
@@ -336,11 +350,11 @@ export const REQUEST_BYTES_MAX = TRANSACTION_BYTES_MAX / 2;
  * Turns as many requests as fit into the operations of one transaction. Each request sees the
  * effects of the earlier ones. `state` is not changed.
  */
-export const prepare = (
+export const prepareTransaction = (
   state: ShardState,
   writer: Writer,
   requests: readonly LedgerRequest[],
-): Prepared => {
+): PreparedTransaction => {
   const isOutside = writer.outside === true;
   check(
     !isOutside || writer.view > 0 || requests.every(({ kind }) => kind === 'revoke'),
@@ -350,16 +364,16 @@ export const prepare = (
   if ((!isOutside || writer.view > 0) && state.view > writer.view)
     return { ok: false, view: state.view, evicted };
   const draft = new Draft(state, writer.incarnation);
-  const entering = state.view < writerViewOf(state, writer);
+  const isEnteringView = state.view < writerViewOf(state, writer);
   const { selection = 0, stopped = [] } = writer;
-  const entry: OperationOf<'view'> = {
+  const viewOperation: OperationOf<'view'> = {
     kind: 'view',
     members: [...writer.members],
     lone: true,
     ...(selection === 0 ? {} : { selection }),
     ...(stopped.length === 0 ? {} : { stopped: [...stopped] }),
   };
-  if (entering) draft.enterView(entry);
+  if (isEnteringView) draft.enterView(viewOperation);
   if (!isOutside && !draft.actor.members.has(writer.incarnation))
     return { ok: false, view: writer.view, evicted: true };
   const { operations } = draft;
@@ -367,18 +381,18 @@ export const prepare = (
   // If the writer's view starts a new selection, write the `view` operation even if the requests
   // produce no operations. Otherwise the shard would stay in the old selection, and the writer
   // would keep trying to claim its pending items.
-  let fenced = draft.selection > state.selection;
-  let room = REQUEST_OPERATIONS_MAX;
-  let roomBytes = REQUEST_BYTES_MAX;
+  let mustWriteView = draft.selection > state.selection;
+  let operationsLeft = REQUEST_OPERATIONS_MAX;
+  let bytesLeft = REQUEST_BYTES_MAX;
   for (const request of requests) {
     const cost = costOf(request);
-    room -= cost.operations;
-    roomBytes -= cost.bytes;
-    if ((room < 0 || roomBytes < 0) && outcomes.length > 0) break;
-    if (request.kind === 'fence') fenced = true;
+    operationsLeft -= cost.operations;
+    bytesLeft -= cost.bytes;
+    if ((operationsLeft < 0 || bytesLeft < 0) && outcomes.length > 0) break;
+    if (request.kind === 'fence') mustWriteView = true;
     outcomes.push(prepareOne(draft, request));
   }
-  if (entering && (fenced || operations.length > 0)) operations.unshift(entry);
+  if (isEnteringView && (mustWriteView || operations.length > 0)) operations.unshift(viewOperation);
   check(operations.length < TRANSACTION_OPERATIONS_MAX, 'a transaction has a bounded length');
   return { ok: true, operations, outcomes, draft };
 };
@@ -481,7 +495,7 @@ const selectionOperationFor = (
 ): Operation | null => {
   const { item } = found;
   if (known === undefined) return assignInput({ kind: 'add', item } as const, found);
-  const kind = operationFor(item, known, draft.selection, rule);
+  const kind = selectionKindFor(item, known, draft.selection, rule);
   if (kind === null) return null;
   // With `isFinished`, the input scan did not read the file because the item was done at the time,
   // so `found` has incomplete input fields. Even if the item is no longer done, they must not
@@ -519,16 +533,17 @@ export const selectedInput = (
   if (known.phase !== 'done' || modifiedNs === undefined) return changedInput(known, found);
   // Update a done item's stored size and mtime from its file, so that the next run need not read
   // the file.
-  const entry = items.doneRow(item);
-  const isKnown = entry < 0 || isMarkedWith(items.done.mark(entry), { bytes, modifiedNs, inode });
-  return !isKnown && items.isDoneAs(item, inputIdentityOf(found)) ? inputOf(found) : null;
+  const doneRow = items.doneRow(item);
+  const isUpToDate =
+    doneRow < 0 || isMarkedWith(items.done.mark(doneRow), { bytes, modifiedNs, inode });
+  return !isUpToDate && items.isDoneAs(item, inputIdentityOf(found)) ? inputOf(found) : null;
 };
 
 const prepareRank = (draft: Draft, items: readonly NewItem[]): LedgerOutcome => {
   for (const { item, rank = 0 } of items) {
     const known = draft.get(item);
-    const isOpen = known?.phase === 'pending' || known?.phase === 'leased';
-    if (!isOpen || known.rank !== undefined || !isSelected(known, draft.selection)) continue;
+    const isUnfinished = known?.phase === 'pending' || known?.phase === 'leased';
+    if (!isUnfinished || known.rank !== undefined || !isSelected(known, draft.selection)) continue;
     const operation: Operation = { kind: 'select', item, input: inputOf({ ...known, rank }) };
     check(draft.append(operation) === null, 'a known item can be selected');
   }
@@ -541,8 +556,14 @@ const prepareCancel = (
 ): LedgerOutcome => {
   const state = draft.get(item);
   if (state === undefined) return { kind: 'refused', refusal: 'unknown' };
-  const mark = position === undefined ? {} : { request: position };
-  const operation: Operation = { kind: 'cancel', item, token: state.grants, reason, ...mark };
+  const requestField = position === undefined ? {} : { request: position };
+  const operation: Operation = {
+    kind: 'cancel',
+    item,
+    token: state.grants,
+    reason,
+    ...requestField,
+  };
   if (draft.append(operation) !== null) return { kind: 'refused', refusal: 'conflict' };
   return { kind: 'cancel', wasLeased: state.phase === 'leased' };
 };
@@ -555,9 +576,9 @@ const prepareRetry = (
   if (state === undefined) return { kind: 'refused', refusal: 'unknown' };
   // A user request may be applied before the next run has selected the item, so it also covers
   // set-aside items.
-  const isDue =
+  const mayRetry =
     position === undefined ? !isSetAside(state, draft.selection) : (state.request ?? 0) < position;
-  if (state.phase !== 'failed' || !isDue) return { kind: 'refused', refusal: 'conflict' };
+  if (state.phase !== 'failed' || !mayRetry) return { kind: 'refused', refusal: 'conflict' };
   const operation: Operation = {
     kind: 'again',
     item,
@@ -570,8 +591,8 @@ const prepareRetry = (
 };
 
 const appendClaim = (draft: Draft, item: string, token: number, revision?: number): void => {
-  const about = revision === undefined ? {} : { round: revision };
-  const refusal = draft.append({ kind: 'claim', item, token, ...about });
+  const revisionField = revision === undefined ? {} : { round: revision };
+  const refusal = draft.append({ kind: 'claim', item, token, ...revisionField });
   check(refusal === null, 'a pending item can be claimed');
 };
 
@@ -620,8 +641,8 @@ const prepareAccept = (
 ): LedgerOutcome => {
   const state = draft.get(item);
   const isFinished = state?.phase === 'done' || state?.phase === 'failed';
-  const isOpen = state?.phase === 'pending' && isSelected(state, draft.selection);
-  if (!(isFinished || isOpen) || nextToken(state) !== token)
+  const isClaimable = state?.phase === 'pending' && isSelected(state, draft.selection);
+  if (!(isFinished || isClaimable) || nextToken(state) !== token)
     return { kind: 'refused', refusal: 'stale' };
   if (isFinished) {
     const refusal = draft.append({ kind: 'again', item, ...inputOf(input), token: state.grants });

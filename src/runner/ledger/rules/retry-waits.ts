@@ -49,7 +49,7 @@ export class RetryWaits {
       if (operation.kind === 'claim' || operation.kind === 'cancel')
         this.waits.delete(operation.item);
       if (operation.kind === 'fail' && operation.delay !== undefined)
-        this.sinceMs(operation.item, operation.token, operation.delay);
+        this.ensureWaitStartMs(operation.item, operation.token, operation.delay);
     }
   }
 
@@ -57,7 +57,7 @@ export class RetryWaits {
   noteSnapshot({ pending, items }: ShardState): void {
     for (const item of pending.delayed) {
       const { grants = 0, delay } = items.get(item) ?? {};
-      if (delay !== undefined) this.sinceMs(item, grants, delay);
+      if (delay !== undefined) this.ensureWaitStartMs(item, grants, delay);
     }
   }
 
@@ -73,7 +73,7 @@ export class RetryWaits {
   leftMs(item: string, { grants, attempts, delay }: ItemState, nowMs: number): number {
     if (delay === undefined) return 0;
     const ms = Math.min(delay.ms, Math.ceil(limitAtStep(this.delaysMs, attempts - 1)));
-    return ms === 0 ? 0 : Math.max(0, this.sinceMs(item, grants, delay) + ms - nowMs);
+    return ms === 0 ? 0 : Math.max(0, this.ensureWaitStartMs(item, grants, delay) + ms - nowMs);
   }
 
   /** Cancels, on this master, the delay of each item that passes `test`. */
@@ -90,7 +90,7 @@ export class RetryWaits {
    * Returns the monotonic time at which the wait after the attempt `token` began. The first call
    * for an attempt computes and records that time.
    */
-  private sinceMs(item: string, token: number, delay: Delay): number {
+  private ensureWaitStartMs(item: string, token: number, delay: Delay): number {
     const known = this.waits.get(item);
     if (known?.token === token) return known.sinceMs;
     const sinceMs = this.clock.now() + delayLeftMs(delay, this.host, this.clock.wall()) - delay.ms;

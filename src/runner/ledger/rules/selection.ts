@@ -34,14 +34,14 @@ export const isEarlierResult = (item: ItemState, selection: number): boolean =>
   hasResult(item) && !isSelected(item, selection);
 
 /** Returns the item, marked as belonging to `selection`. */
-export const inSelection = (item: ItemState, selection: number): ItemState =>
+export const withSelection = (item: ItemState, selection: number): ItemState =>
   selection === 0 ? item : merged(item, { selection });
 
 export const selectItem = (
   item: ItemState,
   { input }: OperationOf<'select'>,
   selection: number,
-): ItemState => inSelection(input === undefined ? item : withInput(item, input), selection);
+): ItemState => withSelection(input === undefined ? item : withInput(item, input), selection);
 
 /** Which finished items a run repeats. */
 export interface RerunRule {
@@ -80,7 +80,7 @@ export const isOutdated = (key: string, item: ItemState, rule: RerunRule): boole
  * The operation needed to bring an existing item into the run, or null if none is needed. 'again'
  * makes the item pending again, whereas 'select' leaves its phase unchanged.
  */
-export const operationFor = (
+export const selectionKindFor = (
   key: string,
   item: ItemState,
   selection: number,
@@ -116,8 +116,8 @@ export const withNumberOf = (known: ItemState, found: ItemInput): ItemInput => {
  */
 export const changedInput = (known: ItemState, found: ItemInput): ItemInput | null => {
   if (hasResult(known)) return null;
-  const placed = withNumberOf(known, found);
-  const input = inputOf(known.rank === undefined ? placed : { rank: known.rank, ...placed });
+  const numbered = withNumberOf(known, found);
+  const input = inputOf(known.rank === undefined ? numbered : { rank: known.rank, ...numbered });
   return JSON.stringify(input) === JSON.stringify(inputOf(known)) ? null : input;
 };
 

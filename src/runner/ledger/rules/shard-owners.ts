@@ -51,7 +51,7 @@ export const spreadOf = (number: number): number => (number * GOLDEN_RATIO) % 1;
  * the calculation because masters that replace each other all join with the same rank, and would
  * otherwise all pick the same shard.
  */
-export const sharedShard = ({ rank, view }: ViewRank, shards: number): number =>
+export const fallbackShard = ({ rank, view }: ViewRank, shards: number): number =>
   (rank + Math.floor(spreadOf(Math.max(0, view - 1)) * shards)) % shards;
 
 interface Sized {
@@ -111,7 +111,7 @@ export const withUnreadPending = (
 };
 
 /** Adds up the item counts of several groups of shards. */
-export const sumOf = (parts: readonly LedgerCounts[]): LedgerCounts => {
+export const sumCounts = (parts: readonly LedgerCounts[]): LedgerCounts => {
   const sum = (key: keyof LedgerCounts): number =>
     parts.reduce((total, part) => total + (part[key] ?? 0), 0);
   return {
@@ -126,7 +126,7 @@ export const sumOf = (parts: readonly LedgerCounts[]): LedgerCounts => {
   };
 };
 
-const inOrder = (numbers: Iterable<number>): number[] =>
+const sortedUnique = (numbers: Iterable<number>): number[] =>
   [...new Set(numbers)].sort((a, b) => a - b);
 
 /**
@@ -136,8 +136,8 @@ const inOrder = (numbers: Iterable<number>): number[] =>
 const backlogOf = ({ pending, leased }: OwnShardsReport): number => pending / (leased + 1);
 
 /** The shards with pending items, sorted by their owner's backlog, largest first. */
-const byBacklog = (homes: readonly OwnShardsReport[]): number[] => {
-  const sorted = homes.toSorted((a, b) => backlogOf(b) - backlogOf(a));
+const pendingShardsByBacklog = (ownerReports: readonly OwnShardsReport[]): number[] => {
+  const sorted = ownerReports.toSorted((a, b) => backlogOf(b) - backlogOf(a));
   return [...new Set(sorted.flatMap(({ pendingIn }) => pendingIn))];
 };
 
@@ -158,14 +158,14 @@ export const combineReports = (
 ): ViewReport => {
   const sum = (of: (report: WorkReport) => number): number =>
     reports.reduce((total, report) => total + (report === null ? 0 : of(report)), 0);
-  const homes = reports.flatMap((report) => report?.home ?? []);
+  const ownerReports = reports.flatMap((report) => report?.home ?? []);
   const capacities = reports.flatMap((report) => report?.capacity ?? []);
   return {
     imported: reports.every((report) => report?.imported === true),
     hungry: sum(({ hungry = 0 }) => hungry),
     taken: sum(({ taken = 0, failing }) => (failing === true ? 0 : taken)),
-    pendingIn: byBacklog(homes),
-    failedIn: inOrder(homes.flatMap(({ failedIn }) => failedIn)),
+    pendingIn: pendingShardsByBacklog(ownerReports),
+    failedIn: sortedUnique(ownerReports.flatMap(({ failedIn }) => failedIn)),
     failing: reports
       .flatMap((report, rank) => (report?.failing === true ? [rank] : []))
       .slice(0, RANKS_NAMED_MAX),

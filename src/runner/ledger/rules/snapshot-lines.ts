@@ -55,12 +55,12 @@ function* doneLines(
   hasRecords: boolean,
 ): Generator<SnapshotLine> {
   const rowBytes = rowBytesOf(hasRecords);
-  const ofKind = entries.filter((entry) => rows.hasRecord(entry) === hasRecords);
-  for (let first = 0; first < ofKind.length; first += ROWS_PER_LINE) {
-    const ofLine = ofKind.subarray(first, first + ROWS_PER_LINE);
-    const bytes = Buffer.alloc(ofLine.length * rowBytes);
+  const matchingEntries = entries.filter((entry) => rows.hasRecord(entry) === hasRecords);
+  for (let first = 0; first < matchingEntries.length; first += ROWS_PER_LINE) {
+    const lineEntries = matchingEntries.subarray(first, first + ROWS_PER_LINE);
+    const bytes = Buffer.alloc(lineEntries.length * rowBytes);
     const view = dataViewOf(bytes);
-    ofLine.forEach((entry, index) => rows.store(entry, view, index * rowBytes));
+    lineEntries.forEach((entry, index) => rows.store(entry, view, index * rowBytes));
     yield { tag: hasRecords ? 't' : 'f', bytes };
   }
 }

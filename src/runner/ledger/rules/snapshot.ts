@@ -130,12 +130,12 @@ export const captureChanges = (
 export function* encodeSnapshot(
   captured: CapturedShard,
   incarnation: string,
-  form: SnapshotEncoding = TEXT,
+  encoding: SnapshotEncoding = TEXT,
 ): Generator<void, Uint8Array> {
   const chunks: Buffer[] = [];
-  const sum = createHash('sha256');
+  const bodyHash = createHash('sha256');
   for (const line of encodeLines(captured)) {
-    chunks.push(...form.write(line, sum));
+    chunks.push(...encoding.write(line, bodyHash));
     yield;
   }
   const header = sealRecord({
@@ -143,7 +143,7 @@ export function* encodeSnapshot(
     ...captured.header,
     incarnation,
     bytes: chunks.reduce((bytes, { length }) => bytes + length, 0),
-    sha256: sum.digest('hex'),
+    sha256: bodyHash.digest('hex'),
   });
   return Buffer.concat([header, ...chunks]);
 }
@@ -158,7 +158,7 @@ export interface ParsedSnapshot extends ParsedLines {
 export function* parseSnapshot(
   bytes: Uint8Array,
   { epoch, shard, shards }: ShardId,
-  form: SnapshotEncoding = TEXT,
+  encoding: SnapshotEncoding = TEXT,
 ): Generator<void, ParsedSnapshot | string> {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const end = buffer.indexOf(NEWLINE);
@@ -171,17 +171,18 @@ export function* parseSnapshot(
   const body = buffer.subarray(end + 1);
   if (body.length !== header.bytes)
     return `truncated: ${body.length} bytes follow the header, expected ${header.bytes}`;
-  const sum = createHash('sha256');
+  const bodyHash = createHash('sha256');
   const lines: ParsedLines = { items: new Map(), packs: [], done: [], doneRows: 0 };
   let reason: string | null = null;
   for (let start = 0; start < body.length;) {
-    const line = form.read(body, start, sum);
-    if (line === null) return form === TEXT ? 'its last line is incomplete' : 'a line is damaged';
+    const line = encoding.read(body, start, bodyHash);
+    if (line === null)
+      return encoding === TEXT ? 'its last line is incomplete' : 'a line is damaged';
     reason ??= parseLine(lines, line);
     start = line.end;
     yield;
   }
-  if (sum.digest('hex') !== header.sha256) return 'its checksum does not match';
+  if (bodyHash.digest('hex') !== header.sha256) return 'its checksum does not match';
   return reason ?? { ...lines, header };
 }
 
@@ -211,14 +212,14 @@ const refuse = (reason: string): Restored => ({ ok: false, reason });
 export function* decodeSnapshot(
   bytes: Uint8Array,
   shardId: ShardId,
-  form: SnapshotEncoding = TEXT,
+  encoding: SnapshotEncoding = TEXT,
 ): Generator<void, Restored> {
-  const parsed = yield* parseSnapshot(bytes, shardId, form);
+  const parsed = yield* parseSnapshot(bytes, shardId, encoding);
   if (typeof parsed === 'string') return refuse(parsed);
   const { header, items, packs, doneRows } = parsed;
   if (header.since !== undefined)
     return refuse('it is incremental, but a full snapshot is required');
-  if (form === TEXT && segmentStart(header.segment) !== header.number + 1)
+  if (encoding === TEXT && segmentStart(header.segment) !== header.number + 1)
     return refuse('it refers to a segment that is out of sequence');
   const state = emptyShard(shardId.epoch, shardId.shard, shardId.shards);
   yield* applySnapshot(state, parsed);
@@ -231,20 +232,23 @@ export function* decodeSnapshot(
 }
 
 /**
- * Describes the first way in which the shard state `other` differs from `one`. Returns null if they
- * are equal.
+ * Describes the first way in which the shard state `actualState` differs from `expectedState`.
+ * Returns null if they are equal.
  */
-export const difference = (one: ShardState, other: ShardState): string | null => {
+export const describeDifference = (
+  expectedState: ShardState,
+  actualState: ShardState,
+): string | null => {
   for (const key of ['epoch', 'shard', 'shards', 'number', 'last', 'segment', 'rolled'] as const)
-    if (one[key] !== other[key])
-      return `its field '${key}' is ${other[key]}, but the ledger has ${one[key]}`;
+    if (expectedState[key] !== actualState[key])
+      return `its field '${key}' is ${actualState[key]}, but the ledger has ${expectedState[key]}`;
   for (const key of ['view', 'selection', 'earlier', 'failedBefore', 'applied'] as const)
-    if (one[key] !== other[key])
-      return `its field '${key}' is ${other[key]}, but the ledger has ${one[key]}`;
-  if ([...one.members].toSorted().join() !== [...other.members].toSorted().join())
+    if (expectedState[key] !== actualState[key])
+      return `its field '${key}' is ${actualState[key]}, but the ledger has ${expectedState[key]}`;
+  if ([...expectedState.members].toSorted().join() !== [...actualState.members].toSorted().join())
     return 'its members differ from those in the ledger';
-  for (const [item, state] of one.items) {
-    const found = other.items.get(item);
+  for (const [item, state] of expectedState.items) {
+    const found = actualState.items.get(item);
     if (found === undefined) return `item ${item} is missing from this snapshot`;
     for (const key of ITEM_KEYS) {
       if (found[key] === state[key]) continue;
@@ -253,10 +257,12 @@ export const difference = (one: ShardState, other: ShardState): string | null =>
         return `field '${key}' of item ${item} is ${actual}, but the ledger has ${expected}`;
     }
   }
-  return one.items.size === other.items.size ? null : 'it holds items that were never added';
+  return expectedState.items.size === actualState.items.size
+    ? null
+    : 'it holds items that were never added';
 };
 
-/** The fields of an item's state that `difference` compares. */
+/** The fields of an item's state that `describeDifference` compares. */
 const ITEM_KEYS = [
   'phase',
   'name',

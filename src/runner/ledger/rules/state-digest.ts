@@ -25,12 +25,12 @@ export interface ShardDigests extends LedgerDigests, Pick<ShardState, 'selection
  * The offset of a row's mark: the selection number and file metadata that later runs update
  * (row-mark.ts).
  */
-const MARK_AT = STORED_ROW_BYTES - MARK_BYTES;
+const MARK_OFFSET = STORED_ROW_BYTES - MARK_BYTES;
 /**
  * Hashed in place of an item's selection number if the item is in the current selection. The real
  * number increases with each run, and would change the digest every time.
  */
-const PRESENT = -1;
+const CURRENT_SELECTION = -1;
 
 /** Mixes a 32-bit word into one half of a 64-bit hash. Each half has its own `factor`. */
 const mix = (state: number, word: number, factor: number): number => {
@@ -60,29 +60,31 @@ const sumsOfDone = ({ items, selection }: ShardState): Record<keyof LedgerDigest
     // an incremental snapshot may not have them.
     if (!done.isNewest(entry)) continue;
     rows.store(entry, row, 0);
-    const end = rows.hasRecord(entry) ? row.byteLength : MARK_AT;
+    const end = rows.hasRecord(entry) ? row.byteLength : MARK_OFFSET;
     let low = 0;
     let high = 0;
     // Hash the row four bytes at a time, skipping the mark, which changes on reselection.
-    for (let at = 0; at < end; at += at + 4 === MARK_AT ? 4 + MARK_BYTES : 4) {
+    for (let at = 0; at < end; at += at + 4 === MARK_OFFSET ? 4 + MARK_BYTES : 4) {
       low = mix(low, row.getInt32(at), LOW_FACTOR);
       high = mix(high, row.getInt32(at), HIGH_FACTOR);
     }
     sums.attempts.add(low, high);
-    const marked = done.selection(entry);
-    const word = marked >= selection ? PRESENT : marked;
+    const rowSelection = done.selection(entry);
+    const word = rowSelection >= selection ? CURRENT_SELECTION : rowSelection;
     sums.items.add(mix(low, word, LOW_FACTOR), mix(high, word, HIGH_FACTOR));
   }
   return sums;
 };
 
 /** Sums the items that are not done. The shard must have no pending, leased or committing items. */
-const sumOfOthers = ({ items, failed, withdrawn, setAside, selection }: ShardState): Sum => {
+const sumOfNotDone = ({ items, failed, withdrawn, setAside, selection }: ShardState): Sum => {
   const sum = new Sum();
   for (const index of [failed, withdrawn, setAside])
     for (const item of index) {
-      const { selection: named = 0, ...state } = items.get(item) ?? {};
-      const word = isSelected({ selection: named }, selection) ? PRESENT : named;
+      const { selection: lastSelection = 0, ...state } = items.get(item) ?? {};
+      const word = isSelected({ selection: lastSelection }, selection)
+        ? CURRENT_SELECTION
+        : lastSelection;
       const digest = hash('sha256', JSON.stringify([item, word, state]), 'buffer');
       sum.add(digest.readInt32BE(0), digest.readInt32BE(4));
     }
@@ -103,11 +105,11 @@ const attemptsText = ({ items }: ShardState, sum: Sum): string =>
 export const shardDigests = (state: ShardState): ShardDigests => {
   const { pending, leased, committing, selection, last } = state;
   const sums = sumsOfDone(state);
-  const isOpen = pending.size + leased.size + committing.size > 0;
+  const hasUnfinishedItems = pending.size + leased.size + committing.size > 0;
   return {
     selection,
     attempts: attemptsText(state, sums.attempts),
-    items: isOpen ? last : JSON.stringify([sums.items, sumOfOthers(state)]),
+    items: hasUnfinishedItems ? last : JSON.stringify([sums.items, sumOfNotDone(state)]),
   };
 };
 

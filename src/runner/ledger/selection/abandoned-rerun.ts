@@ -40,10 +40,10 @@ export const findAbandonedRevision = async (
     ) + 1;
   if (revision === 0 || revision === revisions.length) return null;
   if (names.includes(`${revision}.ended`)) return null;
-  const mark = new RegExp(`^${revision}\\.kept\\.([0-9]+)$`);
+  const markerPattern = new RegExp(`^${revision}\\.kept\\.([0-9]+)$`);
   return {
     revision,
-    reported: Math.max(0, ...names.map((name) => Number(mark.exec(name)?.[1] ?? 0))),
+    reported: Math.max(0, ...names.map((name) => Number(markerPattern.exec(name)?.[1] ?? 0))),
   };
 };
 
@@ -51,7 +51,7 @@ interface UnreplacedResults {
   /** The number of selected items whose result predates the abandoned revision. */
   readonly count: number;
   /** Whether the job has such results outside the selection. */
-  readonly hasOthers: boolean;
+  readonly hasUnselected: boolean;
   /** The warning, or null if there is nothing new to report. */
   readonly text: string | null;
 }
@@ -61,18 +61,18 @@ export const countUnreplacedResults = (
   { revision, reported }: AbandonedRevision,
 ): UnreplacedResults => {
   let count = 0;
-  let hasOthers = false;
+  let hasUnselected = false;
   for (const { items, selection } of states)
     for (const [, state] of items.doneWhere()) {
       if ((state.round ?? 0) >= revision) continue;
       if (isSelected(state, selection)) count += 1;
-      else hasOthers = true;
+      else hasUnselected = true;
     }
   const text =
     `the last --rerun all did not finish, so this run keeps ` +
     `${plural(count, 'result')} from before that rerun; ` +
     'to run every item again, pass --rerun all';
-  return { count, hasOthers, text: count > reported ? text : null };
+  return { count, hasUnselected, text: count > reported ? text : null };
 };
 
 /**
@@ -84,9 +84,9 @@ export const markReported = async (
   ports: ReadPorts,
   epoch: string,
   { revision }: AbandonedRevision,
-  { count, hasOthers, text }: UnreplacedResults,
+  { count, hasUnselected, text }: UnreplacedResults,
 ): Promise<void> => {
-  if (!hasOthers) await endRevision(ports, epoch, revision);
+  if (!hasUnselected) await endRevision(ports, epoch, revision);
   else if (text !== null)
     await ports.directory.makeDirectory(layout.revisionKept(epoch, revision, count));
 };

@@ -12,7 +12,7 @@ import type { Selector } from './selector.ts';
  * to the user's files, and to values with an `origin`: a stable name assigned by a pipeline step or
  * by `--name`. It does not apply to `adopted` items, which are output files of other items.
  */
-const isFile = ({
+const isEditableInput = ({
   adopted,
   parameters,
   origin,
@@ -34,10 +34,10 @@ export class CorrectedInputs {
    */
   async withdrawFailed(found: readonly NewItem[]): Promise<TakenLease[]> {
     const { selector } = this;
-    if (!found.some(isFile)) return [];
+    if (!found.some(isEditableInput)) return [];
     const failed = (this.failed ??= this.failedByIdentity());
     const older = found.flatMap((item) => {
-      if (failed.size === 0 || !isFile(item)) return [];
+      if (failed.size === 0 || !isEditableInput(item)) return [];
       const leases = failed.get(selector.identityOf(item.name ?? '', item.origin)) ?? [];
       return leases.filter((lease) => lease.item !== selector.keyOf(item));
     });
@@ -52,7 +52,7 @@ export class CorrectedInputs {
     const found = new Map<string, TakenLease[]>();
     for (const { items } of selector.states)
       for (const [item, state] of items.failures()) {
-        if (state.name === null || !isFile(state)) continue;
+        if (state.name === null || !isEditableInput(state)) continue;
         const identity = selector.identityOf(state.name, state.origin);
         found.set(identity, [...(found.get(identity) ?? []), { item, token: state.grants }]);
       }

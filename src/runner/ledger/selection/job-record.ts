@@ -65,7 +65,7 @@ export const readJob = (ports: ReadPorts, epoch: string): Promise<Job> =>
  * Warns if `--once-per-content` is ignored. The way in which items are identified is fixed when the
  * job is created.
  */
-export const warnOfUnusedIdentity = (
+export const warnIfOncePerContentIgnored = (
   job: Job,
   oncePerContent: boolean | undefined,
   log: Log,
@@ -89,10 +89,10 @@ export const ensureJobRecord = async (
   const { epoch, shards, shardsOfNew, configuration, incarnation, items = 'named' } = options;
   const path = layout.job(epoch);
   await directory.makeDirectory(layout.state(epoch));
-  const isThere = (await listWithRetry(directory, layout.state(epoch))).includes('job.json');
+  const jobExists = (await listWithRetry(directory, layout.state(epoch))).includes('job.json');
   const isDeferred = options.defersLedger === true;
-  if (!isThere && isDeferred) await directory.makeDirectory(capabilityMark('deferred-ledger'));
-  else if (!isThere)
+  if (!jobExists && isDeferred) await directory.makeDirectory(capabilityMark('deferred-ledger'));
+  else if (!jobExists)
     await createLedger(directory, { epoch, shards: shards ?? shardsOfNew, origin: incarnation });
   const bytes = sealRecord({
     schema: JOB.schema,

@@ -25,7 +25,7 @@ const SELECTED_AT_ONCE = 1024;
 export class KeptItems {
   private readonly ledger: KeptLedger;
   /** The items collected since the last `write`, by shard. */
-  private named = new Map<number, NamedItems>();
+  private collected = new Map<number, NamedItems>();
 
   constructor(ledger: KeptLedger) {
     this.ledger = ledger;
@@ -34,8 +34,8 @@ export class KeptItems {
   /** Collects an item for the next `write`. The item must already be in the ledger. */
   note(item: string): void {
     const shard = shardOf(item, this.ledger.shards);
-    let named = this.named.get(shard);
-    if (named === undefined) this.named.set(shard, (named = new NamedItems()));
+    let named = this.collected.get(shard);
+    if (named === undefined) this.collected.set(shard, (named = new NamedItems()));
     named.add(this.ledger.stateOf(shard).items, item);
   }
 
@@ -45,8 +45,8 @@ export class KeptItems {
    * this master scanned.
    */
   async write(share?: KeptShare): Promise<void> {
-    const all = [...this.named];
-    this.named = new Map();
+    const all = [...this.collected];
+    this.collected = new Map();
     // With several masters, write the shards sequentially, so that the masters spread over
     // different shards and each holds only one lock at a time.
     if (share !== undefined)

@@ -34,7 +34,7 @@ const MARK = /^([0-9a-f]{32})\.([0-9]{1,20})\.([0-9a-f]{64})$/;
 export const keyOfName = (name: string): string => nameDigest(name).toString('hex');
 
 /** Stores a publication in `latest`, unless a later one is known for the same name. */
-const note = (latest: Publications, key: string, { item, atNs }: Publication): void => {
+const keepLatest = (latest: Publications, key: string, { item, atNs }: Publication): void => {
   const known = latest.get(key);
   if (known === undefined || known.atNs < atNs) latest.set(key, { item, atNs });
   else if (known.atNs === atNs && known.item !== item) latest.set(key, { item: '', atNs });
@@ -48,7 +48,7 @@ export const readRepublished = async (
   const latest: Publications = new Map();
   for (const mark of await listWithRetry(directory, layout.republished(epoch))) {
     const [, key, time = '', item = ''] = MARK.exec(mark) ?? [];
-    if (key !== undefined) note(latest, key, { item, atNs: BigInt(time) });
+    if (key !== undefined) keepLatest(latest, key, { item, atNs: BigInt(time) });
   }
   return latest;
 };
@@ -76,7 +76,8 @@ export class PublishedNames {
     this.#latest = await readRepublished(directory, epoch);
     const add = (item: string, input: { name?: string | null; watchedNs?: string }): void => {
       const { name = null, watchedNs = 0 } = input;
-      if (name !== null) note(this.#latest, keyOfName(name), { item, atNs: BigInt(watchedNs) });
+      if (name !== null)
+        keepLatest(this.#latest, keyOfName(name), { item, atNs: BigInt(watchedNs) });
     };
     for (const shard of states) {
       const done = new Set<string>();
@@ -112,7 +113,7 @@ export class PublishedNames {
     const { item, atNs } = publication;
     const key = keyOfName(name);
     const before = this.#latest.get(key);
-    note(this.#latest, key, publication);
+    keepLatest(this.#latest, key, publication);
     if (before === undefined || before.item === item) return null;
     if (!isStored) {
       const mark = `${layout.republished(this.#epoch)}/${key}.${atNs}.${item}`;

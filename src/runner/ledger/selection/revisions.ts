@@ -110,15 +110,15 @@ export const previewRevision = async (
 export const endRevision = (ports: ReadPorts, epoch: string, revision: number): Promise<void> =>
   ports.directory.makeDirectory(layout.revisionEnd(epoch, revision));
 
-const lastNumber = ({ directory }: ReadPorts, epoch: string): number =>
+const lastRevisionNumber = ({ directory }: ReadPorts, epoch: string): number =>
   highestNumber(directory.listFresh(layout.revisions(epoch)) ?? [], /^[1-9][0-9]{0,9}\.json$/);
 
 export const readAllRevisions = (ports: ReadPorts, epoch: string): Promise<Revision[]> =>
-  readRevisions(ports, epoch, lastNumber(ports, epoch));
+  readRevisions(ports, epoch, lastRevisionNumber(ports, epoch));
 
 /** The latest revision's command, for display. */
 export const lastCommand = async (ports: ReadPorts, epoch: string): Promise<string> => {
-  const last = lastNumber(ports, epoch);
+  const last = lastRevisionNumber(ports, epoch);
   return last === 0
     ? ''
     : (await readRecord(ports, layout.revision(epoch, last), REVISION)).command;

@@ -44,7 +44,7 @@ export const lastListedSelection = async (
   );
 
 /** Throws E_USAGE if a command line without input options has no complete selection to continue. */
-export const checkContinued = ({ selection, isIncomplete }: JobSelection): void => {
+export const checkCanContinue = ({ selection, isIncomplete }: JobSelection): void => {
   if (selection > 0 && !isIncomplete) return;
   const why = isIncomplete
     ? 'the last run ended before it had listed all its inputs'

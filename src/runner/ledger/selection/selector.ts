@@ -30,7 +30,7 @@ import {
   type LedgerOutcome,
   type LedgerRequest,
 } from '../rules/requests.ts';
-import { chunksOf, isNewItem } from '../rules/new-items.ts';
+import { chunksOf, isValidNewItem } from '../rules/new-items.ts';
 import { positionOf } from '../rules/order.ts';
 import { isMarkedWith } from '../rules/row-mark.ts';
 import { parseInlineResult } from '../../../base/records/result.ts';
@@ -40,7 +40,7 @@ import {
   hasResult,
   isOutdated,
   isSelected,
-  operationFor,
+  selectionKindFor,
   type RerunRule,
 } from '../rules/selection.ts';
 import type { IdentityRule } from '../../../base/records/legacy/identity-rule.ts';
@@ -49,7 +49,7 @@ import { KeptItems } from './kept-items.ts';
 import { isIntact, keepAll, type Shards } from './whole-list.ts';
 
 /** Counts what happened to the items that were brought into the selection. */
-export interface Added {
+export interface SelectionCounts {
   readonly added: number;
   /** Finished items that run again. */
   readonly again: number;
@@ -57,9 +57,9 @@ export interface Added {
   readonly known: number;
 }
 
-type Tally = { -readonly [K in keyof Added]: number };
+type Tally = { -readonly [K in keyof SelectionCounts]: number };
 
-const noTally = (): Tally => ({ added: 0, again: 0, known: 0 });
+const emptyTally = (): Tally => ({ added: 0, again: 0, known: 0 });
 
 export interface SelectorLedger extends Shards {
   readonly log: Log;
@@ -89,9 +89,9 @@ export class Selector {
    * If a result is missing, its descendants cannot be identified, and `selectAllProduced` runs as a
    * fallback. This caches its promise, so that it runs only once.
    */
-  private unfollowed: Promise<void> | null = null;
+  private fallbackSelection: Promise<void> | null = null;
   /** For each batch of items being written, its lowest position in the input list. */
-  private readonly arriving = new Set<{ readonly position: number }>();
+  private readonly batchesInFlight = new Set<{ readonly position: number }>();
 
   constructor(options: SelectorOptions, ledger: SelectorLedger) {
     this.options = options;
@@ -116,8 +116,8 @@ export class Selector {
    * its parent is selected. After `signal` aborts, items whose descendants were not all found stay
    * unselected.
    */
-  async add(items: readonly NewItem[], signal?: AbortSignal): Promise<Added> {
-    const bad = items.find((item) => !isNewItem(item)) ?? null;
+  async add(items: readonly NewItem[], signal?: AbortSignal): Promise<SelectionCounts> {
+    const bad = items.find((item) => !isValidNewItem(item)) ?? null;
     invariant(bad === null, `an item can be written: ${JSON.stringify(bad).slice(0, 256)}`);
     const wanted = items.filter(({ parent }) => {
       const state = parent === null ? undefined : this.stateOf(parent);
@@ -128,13 +128,13 @@ export class Selector {
     const rule = { outdated, verdicts, retriesFailed, numbers };
     // With `--only`, items outside the scope are selected under an empty rule, so none is rerun.
     if (scope === undefined) return this.addWithDescendants(inputs, rule, signal);
-    const tally = noTally();
-    await this.name(
+    const tally = emptyTally();
+    await this.selectItems(
       inputs.filter((item) => !isInScope(scope, item)),
       {},
       tally,
     );
-    return this.name(
+    return this.selectItems(
       inputs.filter((item) => isInScope(scope, item)),
       rule,
       tally,
@@ -163,7 +163,7 @@ export class Selector {
     const known = items.get(item.item);
     if (known?.phase !== 'done' && known?.phase !== 'failed') return false;
     const rule = isInScope(this.options.scope, item) ? this.options : {};
-    if (operationFor(item.item, known, this.selection, rule) !== 'select') return false;
+    if (selectionKindFor(item.item, known, this.selection, rule) !== 'select') return false;
     const input = item.isFinished === true ? null : selectedInput(known, item, items);
     return input === null || (known.phase === 'failed' && hasOnlyMoved(known, input));
   }
@@ -185,16 +185,18 @@ export class Selector {
     return true;
   }
 
-  /** Adds or selects files that an exploration has kept, whether or not their parent is selected. */
-  async adopt(items: readonly NewItem[]): Promise<Added> {
+  /**
+   * Adds or selects files that an exploration has kept, whether or not their parent is selected.
+   */
+  async adopt(items: readonly NewItem[]): Promise<SelectionCounts> {
     const { outdated, verdicts, retriesFailed } = this.options;
-    return this.name(items, { outdated, verdicts, retriesFailed });
+    return this.selectItems(items, { outdated, verdicts, retriesFailed });
   }
 
   /** Selects an item and, if it is finished, discards its result and runs it again. */
-  async repeat(item: NewItem): Promise<Added> {
+  async repeat(item: NewItem): Promise<SelectionCounts> {
     const outdated = new Set([this.stateOf(this.keyOf(item))?.round ?? 0]);
-    return this.name([this.withIdentityRule(item)], { outdated, discardsResults: true });
+    return this.selectItems([this.withIdentityRule(item)], { outdated, discardsResults: true });
   }
 
   /** Stores the priority (`rank`) of items that have none yet. */
@@ -236,9 +238,9 @@ export class Selector {
    */
   forRequest(position: number): Selector {
     const submit: SelectorLedger['submit'] = (shard, request) => {
-      const isSteered =
+      const takesPosition =
         request.kind === 'add' || request.kind === 'cancel' || request.kind === 'retry';
-      return this.ledger.submit(shard, isSteered ? { ...request, position } : request);
+      return this.ledger.submit(shard, takesPosition ? { ...request, position } : request);
     };
     const options = { ...this.options, selection: this.selection };
     const selector = new Selector(options, { ...this.ledger, submit });
@@ -350,26 +352,27 @@ export class Selector {
     items: readonly NewItem[],
     rule: RerunRule,
     signal?: AbortSignal,
-  ): Promise<Added> {
+  ): Promise<SelectionCounts> {
     // There are no descendants to reselect without `--feedback`, or in the job's first selection.
-    if (this.options.filesOf === undefined || this.selection <= 1) return this.name(items, rule);
+    if (this.options.filesOf === undefined || this.selection <= 1)
+      return this.selectItems(items, rule);
     await this.ledger.readAll();
-    const tally = noTally();
+    const tally = emptyTally();
     const visited = new Set<string>();
     const parents: NewItem[][] = [];
-    const tallyAt = (depth: number): Tally => (depth === 0 ? tally : noTally());
+    const tallyAt = (depth: number): Tally => (depth === 0 ? tally : emptyTally());
     for (let level = items; level.length > 0;) {
       if (signal?.aborted === true) return tally;
-      const followed = new Set(level.filter((item) => this.isFollowed(item, rule)));
-      const others = level.filter((item) => !followed.has(item));
-      await this.name(others, rule, tallyAt(parents.length));
-      parents.push([...followed]);
+      const reused = new Set(level.filter((item) => this.needsDescendants(item, rule)));
+      const others = level.filter((item) => !reused.has(item));
+      await this.selectItems(others, rule, tallyAt(parents.length));
+      parents.push([...reused]);
       for (const item of level) visited.add(this.keyOf(item));
-      level = await this.childrenOf([...followed], visited, signal);
+      level = await this.childrenOf([...reused], visited, signal);
     }
     if (signal?.aborted === true) return tally;
     for (const [depth, level] of [...parents.entries()].toReversed())
-      await this.name(level, rule, tallyAt(depth));
+      await this.selectItems(level, rule, tallyAt(depth));
     return tally;
   }
 
@@ -377,7 +380,7 @@ export class Selector {
    * Whether the item's result from an earlier selection is reused, so that its output files must be
    * selected too.
    */
-  private isFollowed(item: NewItem, rule: RerunRule): boolean {
+  private needsDescendants(item: NewItem, rule: RerunRule): boolean {
     const key = this.keyOf(item);
     const state = this.stateOf(key);
     return (
@@ -385,7 +388,7 @@ export class Selector {
       hasResult(state) &&
       state.record !== '' &&
       !isSelected(state, this.selection) &&
-      operationFor(key, state, this.selection, rule) === 'select'
+      selectionKindFor(key, state, this.selection, rule) === 'select'
     );
   }
 
@@ -418,10 +421,11 @@ export class Selector {
    */
   private async filesOf(item: string): Promise<readonly OutputFile[]> {
     const { grants = 0, record = '', sealed } = this.stateOf(item) ?? {};
-    const held = sealed === undefined ? null : parseInlineResult(sealed);
-    const files = held?.files ?? (await this.options.filesOf?.(item, grants, record)) ?? null;
+    const inlineResult = sealed === undefined ? null : parseInlineResult(sealed);
+    const files =
+      inlineResult?.files ?? (await this.options.filesOf?.(item, grants, record)) ?? null;
     if (files !== null) return files;
-    await (this.unfollowed ??= this.selectAllProduced(item));
+    await (this.fallbackSelection ??= this.selectAllProduced(item));
     return [];
   }
 
@@ -442,27 +446,27 @@ export class Selector {
         return state === undefined || state.parent === null ? [] : [{ item, ...inputOf(state) }];
       }),
     );
-    await this.name(items, { retriesFailed: this.options.retriesFailed });
+    await this.selectItems(items, { retriesFailed: this.options.retriesFailed });
   }
 
   /**
    * Adds or selects the items, without their descendants, and adds the counts to `tally`. Items
    * that turn out to be twins are submitted a second time, under their twin keys.
    */
-  private async name(
+  private async selectItems(
     items: readonly NewItem[],
     rule: RerunRule,
-    tally = noTally(),
-  ): Promise<Added> {
+    tally = emptyTally(),
+  ): Promise<SelectionCounts> {
     const position = items.reduce((first, item) => Math.min(first, positionOf(item)), Infinity);
     const batch = { position };
-    if (position < Infinity) this.arriving.add(batch);
+    if (position < Infinity) this.batchesInFlight.add(batch);
     try {
       const twins = await this.selectByKey(items, rule, tally);
       await this.selectByKey(twins.map(twinOf), rule, tally);
       return tally;
     } finally {
-      this.arriving.delete(batch);
+      this.batchesInFlight.delete(batch);
     }
   }
 
@@ -471,7 +475,7 @@ export class Selector {
    * Claiming this item now could then start the two out of order.
    */
   isAheadOfList(item: ItemState): boolean {
-    for (const { position } of this.arriving) if (position < positionOf(item)) return true;
+    for (const { position } of this.batchesInFlight) if (position < positionOf(item)) return true;
     return false;
   }
 
@@ -487,14 +491,17 @@ export class Selector {
     const byShard = new Map<number, NewItem[]>();
     const twins: NewItem[] = [];
     const reading = this.options.heldCancels?.() ?? null;
-    const held = reading === null ? null : await reading;
+    const cancelsByName = reading === null ? null : await reading;
     const cancelled: Promise<LedgerOutcome>[] = [];
     for (const item of items) {
-      const cancel = item.adopted ? undefined : held?.get(item.name ?? '');
+      const cancel = item.adopted ? undefined : cancelsByName?.get(item.name ?? '');
       const { shard, items: table } = this.shardOf(item.item);
       const known = table.get(item.item);
       if (known !== undefined && this.isTwin(item)) twins.push(item);
-      else if (known !== undefined && operationFor(item.item, known, this.selection, rule) === null)
+      else if (
+        known !== undefined &&
+        selectionKindFor(item.item, known, this.selection, rule) === null
+      )
         tally.known++;
       else if (cancel !== undefined && !this.wasCancelled(item, cancel))
         cancelled.push(this.selectAndCancel(item, rule, cancel));

@@ -10,7 +10,7 @@ import { SOURCES, type Sources } from '../../../base/records/record-kinds.ts';
 import { readRecord, type ReadPorts } from '../../../base/async/record-reader.ts';
 import { highestNumber } from '../../../base/records/segment.ts';
 
-const BOUND = { maxBytes: SOURCES_BYTES_MAX };
+const SIZE_LIMIT = { maxBytes: SOURCES_BYTES_MAX };
 
 /**
  * Reads the latest catalog, which is empty and has the number 0 if none was stored. `atLeast` is a
@@ -24,7 +24,7 @@ export const readSources = async (
   const names = ports.directory.listFresh(layout.sources(epoch)) ?? [];
   const number = Math.max(atLeast, highestNumber(names, /^[1-9][0-9]{0,14}\.json$/));
   if (number === 0) return { number, roots: [], tables: [] };
-  return readRecord(ports, layout.sourcesRecord(epoch, number), SOURCES, BOUND);
+  return readRecord(ports, layout.sourcesRecord(epoch, number), SOURCES, SIZE_LIMIT);
 };
 
 /**
@@ -60,7 +60,7 @@ export const sourceCatalog = (
         const { outcome } = await directory.createOnce(
           layout.sourcesRecord(epoch, number),
           bytes,
-          BOUND,
+          SIZE_LIMIT,
         );
         latest = number;
         if (outcome === 'created') return;

@@ -39,7 +39,7 @@ const PACKED_ITEMS_MIN = 16_384;
  * image, amount to at least this fraction of the image's estimated size. This avoids rewriting a
  * large image after a few inputs are added.
  */
-const IMPORT_FRACTION_MIN = 0.1;
+const GROWTH_FRACTION_MIN = 0.1;
 /**
  * A new image is written after this many `keep` operations, each of which brings many existing
  * items into a new run's selection. Replaying one scans all items, so replaying this many takes
@@ -57,7 +57,7 @@ export class Compaction {
   readonly #context: LedgerContext;
   readonly #snapshots: Snapshots;
   /** The bytes of the transactions since the last roll. */
-  #bytes = 0;
+  #bytesSinceRoll = 0;
   /**
    * Tracks when the next image is due:
    * - `number`: the transaction of this master's last image, or the end of the log at startup.
@@ -76,7 +76,7 @@ export class Compaction {
    * The segments up to this transaction number are covered by two snapshots, and can be retired. 0
    * if there is nothing to retire.
    */
-  #covered = 0;
+  #coveredUntil = 0;
   /** The background task in progress, if any. */
   #working: Promise<void> | null = null;
 
@@ -96,8 +96,8 @@ export class Compaction {
     for (const operation of operations)
       if (operation.kind === 'keep') this.#image.keeps += 1 / (operation.share?.size ?? 1);
     this.#image.bytes += bytes;
-    if (state.rolled === state.number) this.#bytes = 0;
-    else this.#bytes += bytes;
+    if (state.rolled === state.number) this.#bytesSinceRoll = 0;
+    else this.#bytesSinceRoll += bytes;
   }
 
   /**
@@ -123,8 +123,9 @@ export class Compaction {
     const { notDone, done } = state.items;
     const bytesPerItem = this.#isPacked(state) ? PACKED_BYTES : UNPACKED_BYTES;
     const cost = notDone * bytesPerItem + done.count * DONE_BYTES;
-    const isWorth = this.#bytes >= cost || count >= SNAPSHOT_EVERY_FACTOR_MAX * snapshotEvery;
-    if (!isWorth) return false;
+    const isWorthwhile =
+      this.#bytesSinceRoll >= cost || count >= SNAPSHOT_EVERY_FACTOR_MAX * snapshotEvery;
+    if (!isWorthwhile) return false;
     this.#wantsRoll = true;
     this.#misses = 0;
     return true;
@@ -142,13 +143,13 @@ export class Compaction {
     const isLarge = items.size * shards >= (this.#context.packedItemsMin ?? PACKED_ITEMS_MIN);
     last.hasImported ||= isImporting;
     const size = items.size * PACKED_BYTES;
-    const hasChanged = last.bytes - last.inherited >= IMPORT_FRACTION_MIN * size;
+    const hasChanged = last.bytes - last.inherited >= GROWTH_FRACTION_MIN * size;
     const hasGrown = hasChanged && (last.hasImported || last.bytes >= size);
     const isDue =
       rolled > last.number || last.keeps >= KEEPS_PER_IMAGE || (hasGrown && !isImporting);
     if (!isLarge || !isDue || number === last.number || this.isBusy) return;
     this.#image = { number, bytes: 0, inherited: 0, keeps: 0, hasImported: isImporting };
-    this.#work('cannot write a cached copy of a ledger shard', () =>
+    this.#runInBackground('cannot write a cached copy of a ledger shard', () =>
       writeImage(this.#context, state, this.#snapshots),
     );
   }
@@ -163,7 +164,7 @@ export class Compaction {
   }
 
   /** Call this when a roll loses its transaction number to another writer. */
-  missed(): void {
+  noteLostRoll(): void {
     this.#misses++;
     if (this.#misses >= MISSES_MAX) this.postpone();
   }
@@ -180,20 +181,22 @@ export class Compaction {
   writeSnapshot(state: ShardState): void {
     const captured = captureShard(state, this.#isPacked(state));
     this.#wantsRoll = false;
-    this.#work('cannot write a ledger snapshot; retrying later', async () => {
+    this.#runInBackground('cannot write a ledger snapshot; retrying later', async () => {
       await this.#snapshots.write(captured, this.#context.incarnation);
       this.#context.counters.snapshots++;
-      this.#covered = await this.#snapshots.coveredTwice();
+      this.#coveredUntil = await this.#snapshots.coveredTwice();
       await removeDeltas(this.#context, captured.header);
     });
   }
 
   /** Starts removing the segments that two snapshots cover, unless another task is running. */
   retire(): void {
-    const number = this.#covered;
+    const number = this.#coveredUntil;
     if (number === 0 || this.#working !== null) return;
-    this.#covered = 0;
-    this.#work('cannot remove old ledger records yet', () => this.#snapshots.retire(number));
+    this.#coveredUntil = 0;
+    this.#runInBackground('cannot remove old ledger records yet', () =>
+      this.#snapshots.retire(number),
+    );
   }
 
   async settled(): Promise<void> {
@@ -204,13 +207,13 @@ export class Compaction {
    * Runs one task in the background. A failure is only logged, because the next snapshot makes up
    * for it. A programming error, however, is fatal and stops the ledger.
    */
-  #work(what: string, part: () => Promise<void>): void {
+  #runInBackground(failureText: string, task: () => Promise<void>): void {
     if (this.#working !== null) return;
     const { log } = this.#context.ports;
-    this.#working = part()
+    this.#working = task()
       .catch((error: unknown) => {
         if (isProgrammingError(error)) this.#context.fail(error);
-        else if (this.#context.ended() === null) log.warn({ error: messageOf(error) }, what);
+        else if (this.#context.ended() === null) log.warn({ error: messageOf(error) }, failureText);
       })
       .finally(() => {
         this.#working = null;

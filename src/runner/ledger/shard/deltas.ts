@@ -142,18 +142,24 @@ export class DeltaWriter {
 
   /**
    * Call this after each transaction is applied. `bytes` is the size of its file. If the
-   * transaction completes a range and `writes` is set, the delta is written in the background.
+   * transaction completes a range and `mayWriteDelta` is set, the delta is written in the
+   * background.
    */
-  after({ operations }: Transaction, state: ShardState, bytes: number, writes: boolean): void {
+  after(
+    { operations }: Transaction,
+    state: ShardState,
+    bytes: number,
+    mayWriteDelta: boolean,
+  ): void {
     const open = this.#open;
     if (open === null) return;
     open.number = state.number;
     open.bytes += FILE_BYTES + bytes;
-    const isDropped =
+    const endsWithoutDelta =
       state.rolled === state.number || operations.some(({ kind }) => kind === 'keep');
-    if (!isDropped && open.bytes < this.#rangeBytes) return;
+    if (!endsWithoutDelta && open.bytes < this.#rangeBytes) return;
     this.#open = null;
-    if (isDropped || !writes) return;
+    if (endsWithoutDelta || !mayWriteDelta) return;
     const { epoch, shard } = state;
     const pathOf = (range: TransactionRange): string => layout.delta(epoch, shard, range);
     this.#existing ??= new Set(listDeltas(this.#context, shard).map(pathOf));

@@ -75,7 +75,12 @@ interface Options extends Pick<CompletionsQuery, 'mentioning'> {
   readonly position?: ShardPosition | undefined;
 }
 
-export const START: ShardPosition = { number: 0, last: '', selection: 0, isAllCurrent: true };
+export const START_POSITION: ShardPosition = {
+  number: 0,
+  last: '',
+  selection: 0,
+  isAllCurrent: true,
+};
 
 const LISTING_PAUSE_MS = 100;
 
@@ -98,7 +103,7 @@ export const isFinishedState = (state: ItemState | undefined): boolean =>
  * The items already reported with a new completion record. Done items are stored by row number,
  * which takes less memory than a key.
  */
-class Reported {
+class ReportedItems {
   readonly #done: DoneTable;
   readonly #rows = new Set<number>();
   readonly #keys = new Set<string>();
@@ -148,7 +153,7 @@ export class ShardFollower {
   constructor(
     context: ReaderContext,
     shard: number,
-    { position = START, mentioning }: Options = {},
+    { position = START_POSITION, mentioning }: Options = {},
   ) {
     this.#context = context;
     this.#position = position;
@@ -194,7 +199,7 @@ export class ShardFollower {
     const { ports, visibilityTimeoutMs } = this.#context;
     const deadline = ports.clock.now() + visibilityTimeoutMs;
     while (this.#reader.listedUntil < this.#position.number) {
-      if (ports.clock.now() >= deadline) throw this.#lostPosition();
+      if (ports.clock.now() >= deadline) throw this.#lostPositionError();
       await ports.clock.sleep(LISTING_PAUSE_MS);
       await this.#reader.readListed();
     }
@@ -218,10 +223,10 @@ export class ShardFollower {
   #checkPosition(number: number, digest: string): void {
     const position = this.#position;
     if (number > 0 && number === position.number && digest !== position.last)
-      throw this.#lostPosition();
+      throw this.#lostPositionError();
   }
 
-  #lostPosition(): FlockstepError {
+  #lostPositionError(): FlockstepError {
     const path = layout.shard(this.state.epoch, this.state.shard);
     return new FlockstepError(
       'E_RECORD',
@@ -236,22 +241,25 @@ export class ShardFollower {
    */
   *changes(): Generator<ItemChange, void> {
     if (this.state.number <= this.#position.number) return this.skip();
-    const reported = new Reported(this.state.items.done);
+    const reported = new ReportedItems(this.state.items.done);
     for (const ending of this.#newEndings()) {
-      const state = this.#endedBy(ending);
+      const state = this.#stateIfEndedBy(ending);
       if (state === undefined || !reported.add(ending.item, state)) continue;
-      yield this.#ended(ending.item, state, ending);
+      yield this.#endedItem(ending.item, state, ending);
     }
     const others =
-      this.#skipped?.before === null ? this.#restated(reported) : this.#compared(reported);
-    let isChecked = false;
+      this.#skipped?.before === null
+        ? this.#changesWithoutPriors(reported)
+        : this.#changesByComparison(reported);
+    let hasVerifiedDigests = false;
     for (const change of this.#mayHaveRestored ? this.#withEarlierEndings(others) : others) {
       const lacksEnding =
         change.kind === 'ended' && change.ending === undefined && change.state.cancelled !== true;
       // Skipped transactions are searched as raw bytes, so corruption could hide a completion
       // record. Reread them with digest checks, which throw if one is corrupt.
-      if (lacksEnding && !isChecked) for (const _ of this.#skippedEndings({ checks: 'digest' }));
-      isChecked ||= lacksEnding;
+      if (lacksEnding && !hasVerifiedDigests)
+        for (const _ of this.#skippedEndings({ checks: 'digest' }));
+      hasVerifiedDigests ||= lacksEnding;
       yield change;
     }
     this.skip();
@@ -273,7 +281,7 @@ export class ShardFollower {
       if (change.kind === 'ended' && change.status === 'done') restored.set(change.item, change);
       else yield change;
     if (restored.size === 0) return;
-    for (const ending of this.#stored({ after: 0, until: this.#position.number })) {
+    for (const ending of this.#readStoredEndings({ after: 0, until: this.#position.number })) {
       const change = restored.get(ending.item);
       if (change?.token !== ending.token) continue;
       restored.delete(ending.item);
@@ -345,20 +353,26 @@ export class ShardFollower {
     let until = this.state.number;
     while (isKnown(until)) until -= 1;
     if (until === after) return [];
-    return this.#stored({ ...query, after, until, isKnown, mentioning: this.#mentioning });
+    return this.#readStoredEndings({
+      ...query,
+      after,
+      until,
+      isKnown,
+      mentioning: this.#mentioning,
+    });
   }
 
-  #stored(query: CompletionsQuery): Iterable<CompletionRecord> {
+  #readStoredEndings(query: CompletionsQuery): Iterable<CompletionRecord> {
     return readCompletions(this.#context.ports.directory, this.state, query);
   }
 
   /** The item's state, or undefined if this completion record has been superseded. */
-  #endedBy({ item, token }: CompletionRecord): ItemState | undefined {
+  #stateIfEndedBy({ item, token }: CompletionRecord): ItemState | undefined {
     const state = this.state.items.get(item);
     return state?.grants === token && isFinishedState(state) ? state : undefined;
   }
 
-  #ended(item: string, state: ItemState, ending?: CompletionRecord): EndedItem {
+  #endedItem(item: string, state: ItemState, ending?: CompletionRecord): EndedItem {
     const { epoch, selection } = this.state;
     const status = state.phase === 'failed' ? 'failed' : 'done';
     const isCurrent = isSelected(state, selection);
@@ -369,7 +383,7 @@ export class ShardFollower {
    * The items that may have changed without a new completion record: all those that have ever
    * started, or only the failed ones if `#mentioning` is set.
    */
-  *#started(reported: Reported): Generator<readonly [string, ItemState]> {
+  *#startedItems(reported: ReportedItems): Generator<readonly [string, ItemState]> {
     const { items } = this.state;
     if (this.#mentioning !== undefined) return yield* items.failures();
     for (const entry of items.started()) {
@@ -381,12 +395,12 @@ export class ShardFollower {
   }
 
   /** Yields the changes found by comparing items with their states at the saved position. */
-  *#compared(reported: Reported): Generator<ItemChange> {
+  *#changesByComparison(reported: ReportedItems): Generator<ItemChange> {
     const { items, selection } = this.state;
     const earlier = (this.#skipped?.before ?? this.state).items;
     const candidates =
       this.#skipped !== null || selection !== this.#position.selection
-        ? this.#started(reported)
+        ? this.#startedItems(reported)
         : [...this.#priors.keys()].map((item) => [item, items.get(item)] as const);
     for (const [item, state] of candidates) {
       if (state === undefined || reported.has(item, state)) continue;
@@ -409,7 +423,7 @@ export class ShardFollower {
       !isFinishedState(prior) ||
       hasResult(prior) !== hasResult(state)
     )
-      return this.#ended(item, state);
+      return this.#endedItem(item, state);
     const isCurrent = isSelected(state, this.state.selection);
     const wasCurrent = isSelected(prior, this.#position.selection);
     return isCurrent === wasCurrent ? null : { kind: 'selection', item, isCurrent };
@@ -419,15 +433,15 @@ export class ShardFollower {
    * The fallback when the states at the saved position are unknown: reports every item that may
    * have changed without a new completion record.
    */
-  *#restated(reported: Reported): Generator<ItemChange> {
+  *#changesWithoutPriors(reported: ReportedItems): Generator<ItemChange> {
     const failed = new Map<string, ItemState>();
-    for (const [item, state] of this.#started(reported)) {
+    for (const [item, state] of this.#startedItems(reported)) {
       if (reported.has(item, state)) continue;
       const isCurrent = isSelected(state, this.state.selection);
       if (state.phase === 'withdrawn') yield { kind: 'withdrawn', item };
       else if (!isFinishedState(state)) yield { kind: 'open', item };
-      else if (state.cancelled === true) yield this.#ended(item, state);
-      else if (state.phase === 'done' && this.#mayHaveRestored) yield this.#ended(item, state);
+      else if (state.cancelled === true) yield this.#endedItem(item, state);
+      else if (state.phase === 'done' && this.#mayHaveRestored) yield this.#endedItem(item, state);
       else {
         if (state.phase === 'failed') failed.set(item, state);
         if (!isCurrent || !this.#position.isAllCurrent)
@@ -437,10 +451,14 @@ export class ShardFollower {
     if (failed.size === 0) return;
     // An item can fail without a completion record, so a failure is treated as new unless an older
     // record matches it.
-    for (const ending of this.#stored({ after: 0, until: this.#position.number, mentioning: [] })) {
+    for (const ending of this.#readStoredEndings({
+      after: 0,
+      until: this.#position.number,
+      mentioning: [],
+    })) {
       if (failed.get(ending.item)?.grants === ending.token) failed.delete(ending.item);
       if (failed.size === 0) return;
     }
-    for (const [item, state] of failed) yield this.#ended(item, state);
+    for (const [item, state] of failed) yield this.#endedItem(item, state);
   }
 }

@@ -54,9 +54,9 @@ export const loadImage = async (
   // transaction. If a regular snapshot was taken after the same transaction, the log continues in a
   // new directory, `state.segment`. Finding that directory is then enough, because its name has a
   // random part.
-  const isOfLog =
+  const belongsToLog =
     number === snapshot ? names.includes(state.segment) : isInLog(context, state, state);
-  return isOfLog ? state : null;
+  return belongsToLog ? state : null;
 };
 
 /** Replaces the shard's image with one of the current `state`. A failure is only logged. */

@@ -59,13 +59,13 @@ export const acquireShardLock = async (
   }
   const nextPauseMs = doublingPauses(1, PAUSE_MS_MAX);
   for (;;) {
-    const askedMs = ports.clock.now();
+    const attemptStartMs = ports.clock.now();
     // With `--lock names`, locking creates a file, and throws if that fails.
     const outcome = await descriptor.tryExclusive().catch((error: unknown) => {
       if (!mayContinueAfter(error)) throw error;
       return null;
     });
-    const roundTripMs = ports.clock.now() - askedMs;
+    const roundTripMs = ports.clock.now() - attemptStartMs;
     if (outcome?.kind === 'acquired') return descriptor;
     if (outcome === null || (outcome.kind === 'failed' && mayBeTransient(outcome.errno))) {
       counters.lockTimeouts++;
@@ -90,8 +90,8 @@ export const acquireShardLock = async (
       break;
     }
     const jitter = Number.parseInt(ports.random.hex(1), 16) / 256;
-    const longerMs = Math.max(nextPauseMs(), ROUND_TRIPS * roundTripMs);
-    await ports.clock.sleep(longerMs * (0.5 + jitter));
+    const pauseMs = Math.max(nextPauseMs(), ROUND_TRIPS * roundTripMs);
+    await ports.clock.sleep(pauseMs * (0.5 + jitter));
   }
   await releaseShardLock(context, shard, descriptor);
   return null;

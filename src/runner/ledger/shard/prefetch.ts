@@ -42,10 +42,11 @@ const CACHE_BYTES_MAX = 16 * 1024 * 1024;
  */
 const SHORT_LOG = { transactions: 128, bytes: 256 * 1024 };
 
-const NONE: TransactionFiles = new Map();
+const NO_FILES: TransactionFiles = new Map();
 const cache = new WeakMap<ShardState, TransactionFiles>();
 
-export const cachedTransactions = (state: ShardState): TransactionFiles => cache.get(state) ?? NONE;
+export const cachedTransactions = (state: ShardState): TransactionFiles =>
+  cache.get(state) ?? NO_FILES;
 
 export const cacheTransactions = (state: ShardState, files: TransactionFiles): void =>
   void cache.set(state, files);
@@ -62,7 +63,7 @@ const fetchFiles = async (
   { lanes, read }: Prefetcher,
   paths: readonly string[],
   bytesMax: number,
-  known = NONE,
+  known = NO_FILES,
 ): Promise<TransactionFiles> => {
   let totalBytes = 0;
   const readIntact = async (path: string): Promise<Uint8Array | null> => {
@@ -92,13 +93,13 @@ export const fetchShortLogs = async (
   const prefetcher = directory.prefetcher?.() ?? null;
   if (prefetcher === null) return states.map(() => null);
   const known = knownStates?.() ?? [];
-  const first = segmentName(1, origin);
+  const firstSegment = segmentName(1, origin);
   return mapConcurrently(states, prefetcher.lanes, async ({ epoch, shard, shards, number }) => {
     // A shard that this process has already read is copied from memory instead.
     if ((known[shard]?.number ?? 0) > 0) return null;
     const segments = number === 0 ? await prefetcher.list(layout.shard(epoch, shard)) : null;
-    if (segments?.length !== 1 || segments[0] !== first) return null;
-    const segment = layout.segment(epoch, shard, first);
+    if (segments?.length !== 1 || segments[0] !== firstSegment) return null;
+    const segment = layout.segment(epoch, shard, firstSegment);
     const until = highestNumber((await prefetcher.list(segment)) ?? [], TRANSACTION_NAME);
     if (until === 0 || until > SHORT_LOG.transactions) return null;
     const bytesMax = Math.min(SHORT_LOG.bytes, CACHE_BYTES_MAX / shards);

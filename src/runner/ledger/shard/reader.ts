@@ -42,10 +42,10 @@ const PARALLEL_READS_MAX = 32;
  * A reader that is more than this many transactions behind checks for a snapshot first, because
  * loading one is cheaper than replaying them.
  */
-const FAR_TRANSACTIONS = 128;
+const REPLAYED_TRANSACTIONS_MAX = 128;
 
 /** The path and size of a transaction's file. */
-interface Source {
+interface TransactionFile {
   readonly path: string;
   readonly bytes: number;
 }
@@ -102,7 +102,7 @@ export class ShardReader {
       if (ports.clock.now() >= deadline)
         throw new FlockstepError(
           'E_DIRECTORY',
-          `${ports.directory.hostPath(path)}: this ledger directory cannot be listed${this.#alsoDamaged()}`,
+          `${ports.directory.hostPath(path)}: this ledger directory cannot be listed${this.#snapshotDamageSuffix()}`,
         );
       await ports.clock.sleep(nextPauseMs());
     }
@@ -178,13 +178,14 @@ export class ShardReader {
   }
 
   /**
-   * Replaces the state with `beyond` if that is further along in the log. Returns whether it did.
+   * Replaces the state with `laterState` if that is further along in the log. Returns whether it
+   * did.
    */
-  #skipTo(beyond: ShardState | null): boolean {
-    if (beyond === null || beyond.number <= this.#state.number) return false;
+  #skipTo(laterState: ShardState | null): boolean {
+    if (laterState === null || laterState.number <= this.#state.number) return false;
     const before = this.#state;
-    this.#state = beyond;
-    this.#context.onSnapshotLoaded?.(before, beyond);
+    this.#state = laterState;
+    this.#context.onSnapshotLoaded?.(before, laterState);
     return true;
   }
 
@@ -208,13 +209,13 @@ export class ShardReader {
 
   /**
    * Reads up to a transaction that is known to exist, waiting a bounded time for files that are not
-   * visible yet. Stops early if `isNeedless` returns true.
+   * visible yet. Stops early if `shouldStop` returns true.
    */
-  async readUntil(target: number, isNeedless?: () => boolean): Promise<void> {
+  async readUntil(target: number, shouldStop?: () => boolean): Promise<void> {
     const { clock } = this.#context.ports;
     const yieldIfDue = pacer(clock);
-    if (target - this.state.number > FAR_TRANSACTIONS) await this.loadNewerSnapshot();
-    while (this.state.number < target && isNeedless?.() !== true) {
+    if (target - this.state.number > REPLAYED_TRANSACTIONS_MAX) await this.loadNewerSnapshot();
+    while (this.state.number < target && shouldStop?.() !== true) {
       await this.#readNext();
       const count = Math.min(PARALLEL_READS_MAX, target - this.state.number);
       if (isSequentialTooSlow(count, this.#readMs))
@@ -294,7 +295,7 @@ export class ShardReader {
    * Applies the next transaction. Ignores one that is already applied. For its own transaction, a
    * writer passes the effects that it has already computed as `prepared`.
    */
-  apply(transaction: Transaction, source: Source, prepared?: Draft): void {
+  apply(transaction: Transaction, source: TransactionFile, prepared?: Draft): void {
     const { state } = this;
     if (transaction.number <= state.number) return;
     this.#context.beforeApply?.(transaction, state);
@@ -304,14 +305,14 @@ export class ShardReader {
   }
 
   /** A suffix for error messages that names the damaged snapshots, or '' if there are none. */
-  #alsoDamaged(): string {
+  #snapshotDamageSuffix(): string {
     const { damage } = this.snapshots;
     return damage === null ? '' : `; ${damage}`;
   }
 
   damaged(path: string, reason: string, remedy = RESTORE_REMEDY): FlockstepError {
     const place = this.#context.ports.directory.hostPath(path);
-    const text = withRemedy(boundedText(reason) + this.#alsoDamaged(), remedy);
+    const text = withRemedy(boundedText(reason) + this.#snapshotDamageSuffix(), remedy);
     return new FlockstepError('E_RECORD', `ledger transaction ${place}: ${text}`, {
       details: { path, reason },
     });

@@ -21,7 +21,7 @@ import { openRecord, sealRecord, sealedDigest } from '../../../base/records/enve
 import { layout } from '../../../base/records/layout.ts';
 import type { Draft, ShardState } from '../rules/ledger.ts';
 import {
-  prepare,
+  prepareTransaction,
   writerViewOf,
   type LedgerOutcome,
   type LedgerRequest,
@@ -58,7 +58,7 @@ const UNLOCKED_MAX = 8;
 const LOST_RACES_MAX = 3;
 
 /** The requests that decide the outcome of an attempt or item. */
-const OUTCOMES: ReadonlySet<LedgerRequest['kind']> = new Set([
+const DECIDING_REQUESTS: ReadonlySet<LedgerRequest['kind']> = new Set([
   'cancel',
   'commit',
   'complete',
@@ -94,7 +94,7 @@ export class ShardLog {
   #writer: Writer;
   #running: Promise<void> | null = null;
   /** When a transaction of another writer was last applied. */
-  #othersAtMs = Number.NEGATIVE_INFINITY;
+  #otherWriterSeenAtMs = Number.NEGATIVE_INFINITY;
   /**
    * The view in which the last attempt to take the lock failed, which suggests that its holder has
    * stalled.
@@ -103,7 +103,7 @@ export class ShardLog {
   /** How many times in a row another writer has taken the number that this one tried to write. */
   #lostRaces = 0;
   /** The time, transaction number and view at which this writer last decided to take the lock. */
-  #locked = { atMs: Number.NEGATIVE_INFINITY, number: 0, view: 0 };
+  #lastLock = { atMs: Number.NEGATIVE_INFINITY, number: 0, view: 0 };
   /**
    * The transaction number that this master is trying to write. `digest` is '' until a transaction
    * with that number is applied. It then holds that transaction's digest, which shows whether this
@@ -147,9 +147,9 @@ export class ShardLog {
     const { pending, leased, committing } = this.state;
     // Start a snapshot only while there is still work, so that it does not delay the end of the
     // job. An input scan counts as work, because it writes to the log even when all items are done.
-    const isOpen = isImporting || pending.size + leased.size + committing.size > 0;
-    if (isOpen && this.#compaction.requestRollIfDue(this.state)) this.wake();
-    if (isOpen) this.#compaction.writeImageIfDue(this.state, isImporting);
+    const hasOpenWork = isImporting || pending.size + leased.size + committing.size > 0;
+    if (hasOpenWork && this.#compaction.requestRollIfDue(this.state)) this.wake();
+    if (hasOpenWork) this.#compaction.writeImageIfDue(this.state, isImporting);
     this.#compaction.retire();
   }
 
@@ -171,7 +171,7 @@ export class ShardLog {
    * A peer has entered the next view before this master. Requests wait until this master enters it
    * too.
    */
-  get #behind(): boolean {
+  get #isBehindView(): boolean {
     return this.state.view > this.#writer.view && this.state.members.has(this.#writer.incarnation);
   }
 
@@ -200,12 +200,12 @@ export class ShardLog {
    */
   get #writable(): readonly Submission[] {
     if (this.#queue.length === 0 || this.#context.mayPublish?.() !== false) return this.#queue;
-    return this.#queue.filter(({ request }) => !OUTCOMES.has(request.kind));
+    return this.#queue.filter(({ request }) => !DECIDING_REQUESTS.has(request.kind));
   }
 
   get #mayWrite(): boolean {
     const hasWork = this.#writable.length > 0 || this.#compaction.wantsRoll;
-    return hasWork && !this.#behind && !this.#context.halted();
+    return hasWork && !this.#isBehindView && !this.#context.halted();
   }
 
   /** Resolves when the writer loop has stopped. */
@@ -232,7 +232,7 @@ export class ShardLog {
   }
 
   get #isContended(): boolean {
-    const sinceMs = this.#context.ports.clock.now() - this.#othersAtMs;
+    const sinceMs = this.#context.ports.clock.now() - this.#otherWriterSeenAtMs;
     return this.#writer.members.length > 1 && sinceMs < CONTENDED_MS;
   }
 
@@ -246,12 +246,12 @@ export class ShardLog {
     const now = this.#context.ports.clock.now();
     const { members, view } = this.#writer;
     const { number } = this.state;
-    const last = this.#locked;
+    const last = this.#lastLock;
     const isDue =
       view !== last.view ||
       (now - last.atMs >= CONTENDED_MS && number - last.number >= UNLOCKED_MAX);
     if (members.length <= 1 || (!isDue && !this.#isContended)) return false;
-    this.#locked = { atMs: now, number, view };
+    this.#lastLock = { atMs: now, number, view };
     return true;
   }
 
@@ -272,7 +272,7 @@ export class ShardLog {
    * Returns the writer. If its next transaction enters a new view, `stopped` is set to the dropped
    * lease holders that had been asked to stop, so that their attempts do not count as crashes.
    */
-  #withStopped(): Writer {
+  #writerWithStoppedHolders(): Writer {
     const writer = this.#writer;
     if (writer.outside === true || this.state.view >= writer.view) return writer;
     return { ...writer, stopped: stoppedHolders(this.#context.ports, this.state, writer.members) };
@@ -294,21 +294,21 @@ export class ShardLog {
       while (!this.#context.halted()) {
         const segment = await this.#openSegment();
         const submissions = this.#writable;
-        const prepared = prepare(
+        const prepared = prepareTransaction(
           this.state,
-          this.#withStopped(),
+          this.#writerWithStoppedHolders(),
           submissions.map((submission) => submission.request),
         );
         if (!prepared.ok) {
-          await this.#afterRoll(segment);
+          await this.#cleanUpFailedRoll(segment);
           if (!prepared.evicted) return;
           const details = { shard, view: prepared.view, ownView: this.#writer.view };
           throw new FlockstepError('E_EVICTED', EVICTED_TEXT, { details });
         }
         const operations = this.#withRoll(prepared.operations, segment);
         const isLinked =
-          operations.length === 0 || (await this.#publish(operations, prepared.draft));
-        await this.#afterRoll(segment);
+          operations.length === 0 || (await this.#appendTransaction(operations, prepared.draft));
+        await this.#cleanUpFailedRoll(segment);
         this.#lostRaces = isLinked ? 0 : this.#lostRaces + 1;
         if (!isLinked) {
           await this.#reader.readListed();
@@ -366,12 +366,12 @@ export class ShardLog {
   /**
    * Removes the new segment if the roll failed. That is safe, because no transaction refers to it.
    */
-  async #afterRoll(segment: string | null): Promise<void> {
+  async #cleanUpFailedRoll(segment: string | null): Promise<void> {
     if (segment === null) return;
     const { epoch, shard, segment: current } = this.state;
     if (current === segment) return;
     if (segmentStart(current) > segmentStart(segment)) this.#compaction.postpone();
-    else this.#compaction.missed();
+    else this.#compaction.noteLostRoll();
     await this.#context.ports.directory.removeDirectory(layout.segment(epoch, shard, segment));
   }
 
@@ -379,7 +379,7 @@ export class ShardLog {
    * Links these operations under the next number. Returns false if another transaction has that
    * number.
    */
-  async #publish(operations: Operation[], draft: Draft): Promise<boolean> {
+  async #appendTransaction(operations: Operation[], draft: Draft): Promise<boolean> {
     const { epoch, shard, number, last } = this.state;
     const { incarnation } = this.#writer;
     const view = writerViewOf(this.state, this.#writer);
@@ -419,15 +419,16 @@ export class ShardLog {
     this.#context.counters.transactions++;
     // Loading a snapshot can take the state past the contested number without applying that
     // transaction, in which case its digest stays unknown.
-    const isPassed = (): boolean => contested.digest === '' && this.state.number > number;
+    const wasSkippedBySnapshot = (): boolean =>
+      contested.digest === '' && this.state.number > number;
     if (outcome === null)
-      return isPassed()
+      return wasSkippedBySnapshot()
         ? wasApplied(own, this.state.items, incarnation)
         : contested.digest === own.digest;
     if (outcome.outcome === 'created') {
       this.#reader.apply(own, { path, bytes: bytes.length }, draft);
       // A snapshot that covers the transaction may have been loaded meanwhile.
-      if (contested.digest !== own.digest && !isPassed())
+      if (contested.digest !== own.digest && !wasSkippedBySnapshot())
         throw this.#reader.damaged(
           path,
           'the transaction read back differs from the one that this master wrote',
@@ -435,7 +436,7 @@ export class ShardLog {
       return true;
     }
     const winner = openRecord(outcome.bytes, TRANSACTION);
-    if (isPassed()) return winner.ok && winner.digest === own.digest;
+    if (wasSkippedBySnapshot()) return winner.ok && winner.digest === own.digest;
     if (winner.ok) this.#reader.apply(winner.value, { path, bytes: outcome.bytes.length });
     else await this.#reader.readUntil(number + 1);
     // If the file holds this writer's bytes, the link succeeded, even though the file system
@@ -450,7 +451,7 @@ export class ShardLog {
     const isOwn = transaction.incarnation === this.#writer.incarnation;
     const now = this.#context.ports.clock.now();
     if (isOwn) this.writtenAtMs = now;
-    else this.#othersAtMs = now;
+    else this.#otherWriterSeenAtMs = now;
     // Capture the state now, because the next transaction may be applied in the same tick.
     if (isOwn && state.rolled === state.number) this.#compaction.writeSnapshot(state);
     this.#deltas.after(transaction, state, bytes, isOwn || this.#isBackfillingDeltas);
@@ -470,15 +471,15 @@ export class ShardLog {
   }
 
   refresh(): Promise<void> {
-    return this.#orFail(() => this.#reader.readListed());
+    return this.#readOrFail(() => this.#reader.readListed());
   }
 
-  readUntil(number: number, isNeedless?: () => boolean): Promise<void> {
-    return this.#orFail(() => this.#reader.readUntil(number, isNeedless));
+  readUntil(number: number, shouldStop?: () => boolean): Promise<void> {
+    return this.#readOrFail(() => this.#reader.readUntil(number, shouldStop));
   }
 
   /** Runs `read`. If it throws, stops the ledger and rethrows. */
-  async #orFail(read: () => Promise<void>): Promise<void> {
+  async #readOrFail(read: () => Promise<void>): Promise<void> {
     try {
       await read();
     } catch (error) {

@@ -146,14 +146,14 @@ export class Snapshots {
       else await directory.removeDirectory(path);
     }
     for (const name of (await this.list()) ?? []) {
-      const covers = snapshotNumber(name);
-      if (covers > 0 && covers < number)
-        await directory.remove(layout.snapshot(epoch, shard, covers));
+      const snapshotAt = snapshotNumber(name);
+      if (snapshotAt > 0 && snapshotAt < number)
+        await directory.remove(layout.snapshot(epoch, shard, snapshotAt));
       const segment = name.startsWith(RETIRED) ? name.slice(RETIRED.length) : '';
       if (segmentStart(segment) === 0) continue;
       const path = layout.retiredSegment(epoch, shard, segment);
-      for (const leaf of directory.listFresh(path) ?? []) {
-        await directory.remove(`${path}/${leaf}`);
+      for (const fileName of directory.listFresh(path) ?? []) {
+        await directory.remove(`${path}/${fileName}`);
         await yieldIfDue();
         if (this.#context.ended() !== null) return;
       }

@@ -30,7 +30,7 @@ const PAUSE_MS_MAX = 100;
 
 export const createTransaction = async (
   { ports, ended, visibilityTimeoutMs }: LedgerContext,
-  about: {
+  transaction: {
     readonly path: string;
     readonly bytes: Uint8Array;
     /**
@@ -48,7 +48,7 @@ export const createTransaction = async (
   },
 ): Promise<CreateOnceOutcome | null> => {
   const { directory, clock } = ports;
-  const { path, bytes, segmentPath, isDecided, loadNewerSnapshot } = about;
+  const { path, bytes, segmentPath, isDecided, loadNewerSnapshot } = transaction;
   const untilMs = clock.now() + visibilityTimeoutMs;
   for (let attempt = 1; ; attempt++) {
     try {
@@ -62,14 +62,14 @@ export const createTransaction = async (
       if (isDecided()) return null;
       // The directory has already retried this error for as long as its policy allows.
       if (wasRetried(directory, error)) throw error;
-      const isStore = isFlockstepError(error) && error.code === 'E_STORE';
-      const isAwaited = clock.now() < untilMs && ended() === null;
-      const isUnseen = isStore && error.details.errno === 'ENOENT' && isAwaited;
+      const isStoreError = isFlockstepError(error) && error.code === 'E_STORE';
+      const mayKeepWaiting = clock.now() < untilMs && ended() === null;
+      const isSegmentInvisible = isStoreError && error.details.errno === 'ENOENT' && mayKeepWaiting;
       await loadNewerSnapshot();
       if (isDecided()) return null;
-      if (!isUnseen && !(isStore && attempt < ATTEMPTS_MAX)) throw error;
+      if (!isSegmentInvisible && !(isStoreError && attempt < ATTEMPTS_MAX)) throw error;
       await clock.sleep(Math.min(PAUSE_MS * attempt, PAUSE_MS_MAX));
-      if (isUnseen) await withRetry(directory, () => directory.listFresh(segmentPath));
+      if (isSegmentInvisible) await withRetry(directory, () => directory.listFresh(segmentPath));
     }
   }
 };

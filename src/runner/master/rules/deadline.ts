@@ -57,7 +57,7 @@ export const measuringMs = (
 /** Number of recent durations on which the estimate is based. */
 const RECENT_MAX = 64;
 /** The estimate is 1.5 times the 90th percentile. */
-const SLOWEST_PART = 0.1;
+const SLOWEST_FRACTION = 0.1;
 const SAFETY_FACTOR = 1.5;
 
 /** Estimates how long the next item may take, in milliseconds. */
@@ -81,7 +81,8 @@ export class DurationEstimate {
   get ms(): number {
     if (this.#recent.length === 0) return this.#limitMs;
     const slowestFirst = this.#recent.toSorted((a, b) => b - a);
-    const ms = SAFETY_FACTOR * (slowestFirst[Math.floor(SLOWEST_PART * slowestFirst.length)] ?? 0);
+    const ms =
+      SAFETY_FACTOR * (slowestFirst[Math.floor(SLOWEST_FRACTION * slowestFirst.length)] ?? 0);
     return this.#limitMs > 0 ? Math.min(ms, this.#limitMs) : ms;
   }
 }

@@ -31,8 +31,8 @@ interface Sample {
  * counted.
  */
 export const endedBetween = (before: Counters, after: Counters): number => {
-  const selected = Math.max(0, (before.setAside ?? 0) - (after.setAside ?? 0));
-  const failed = after.failed - before.failed - selected;
+  const reselected = Math.max(0, (before.setAside ?? 0) - (after.setAside ?? 0));
+  const failed = after.failed - before.failed - reselected;
   return Math.max(0, after.done - before.done) + Math.max(0, failed);
 };
 
@@ -53,9 +53,9 @@ export class TimeLeft {
       (this.#samples.at(-1)?.ended ?? 0) + endedBetween(this.#latest ?? counters, counters);
     if (this.#samples.at(-1)?.ended !== ended) this.#samples.push({ atMs: nowMs, ended });
     const [, next] = this.#samples;
-    const isEnough =
+    const mayDropOldest =
       next !== undefined && ended - next.ended >= RECENT_ITEMS && nowMs - next.atMs >= RECENT_MS;
-    if (isEnough) this.#samples.shift();
+    if (mayDropOldest) this.#samples.shift();
     if (counters.pending > 0 || this.#latest === null)
       this.#concurrency = Math.max(1, counters.leased);
     this.#emptyAtMs = counters.pending > 0 ? null : (this.#emptyAtMs ?? nowMs);
@@ -80,8 +80,8 @@ export class TimeLeft {
     if (ended < Math.max(ITEMS_MIN, this.#concurrency) || nowMs - first.atMs < ELAPSED_MS_MIN)
       return null;
     const msPerItem = (last.atMs - first.atMs) / ended;
-    const lastTakenMs = this.#emptyAtMs ?? last.atMs + this.#latest.pending * msPerItem;
-    const leftMs = lastTakenMs + this.#concurrency * msPerItem - nowMs;
+    const lastClaimAtMs = this.#emptyAtMs ?? last.atMs + this.#latest.pending * msPerItem;
+    const leftMs = lastClaimAtMs + this.#concurrency * msPerItem - nowMs;
     return leftMs > 0 ? leftMs : null;
   }
 }
@@ -89,7 +89,7 @@ export class TimeLeft {
 const rounded = (value: number, step: number): number => step * Math.round(value / step);
 
 /** Formats the remaining time for display. Longer times are rounded more coarsely. */
-export const leftText = (ms: number): string => {
+export const formatTimeLeft = (ms: number): string => {
   const minutes = ms / 60_000;
   if (minutes < 1) return 'less than 1 min left';
   if (minutes < 20) return `about ${Math.round(minutes)} min left`;

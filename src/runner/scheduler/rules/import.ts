@@ -6,8 +6,8 @@
  * inherit a dropped master's share at any point, so these steps can overlap, and the state tracks
  * each in a separate field.
  *
- * Guarantee: from the start of the first scan to the end of the second, `isOpen` is true, which
- * prevents the job from ending. The exceptions are an import that was stopped and a watched
+ * Guarantee: from the start of the first scan to the end of the second, `mayAddInputs` is true,
+ * which prevents the job from ending. The exceptions are an import that was stopped and a watched
  * directory that is idle. A stopped import never waits for other masters.
  */
 import { check } from '../../../base/errors/assert.ts';
@@ -63,7 +63,7 @@ export const awaitsOthers = ({ phase, scans, scannedShare }: ImportState): boole
   phase === 'importing' && scans === 0 && scannedShare !== null;
 
 /** True while more inputs may be added. */
-export const isOpen = (state: ImportState): boolean =>
+export const mayAddInputs = (state: ImportState): boolean =>
   (state.scans > 0 && state.watch === 'active') || awaitsOthers(state);
 
 /**

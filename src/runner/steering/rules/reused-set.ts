@@ -28,36 +28,36 @@ const append = (lists: Map<number, string[]>, selection: number, item: string): 
 
 /**
  * Encodes `keys` with as few listed keys as possible, using a `since` part if that is shorter.
- * `named` holds items that are selected anyway, so it is harmless if `since` covers them too. Any
- * other unwanted item must be listed as an exception, even an unfinished one, because it may be
- * done by the time the request is applied.
+ * `selectedAnyway` holds items that are selected anyway, so it is harmless if `since` covers them
+ * too. Any other unwanted item must be listed as an exception, even an unfinished one, because it
+ * may be done by the time the request is applied.
  */
 export const encodeReusedSet = (
   states: readonly ShardState[],
   keys: ReadonlySet<string>,
-  named: ReadonlySet<string>,
+  selectedAnyway: ReadonlySet<string>,
 ): ReusedSet => {
-  const [wanted, others] = [new Map<number, string[]>(), new Map<number, string[]>()];
+  const [wanted, unwanted] = [new Map<number, string[]>(), new Map<number, string[]>()];
   for (const { items } of states)
     for (const [item, { selection = 0 }] of items)
       if (keys.has(item)) append(wanted, selection, item);
-      else if (!named.has(item)) append(others, selection, item);
-  const within = (lists: Map<number, string[]>, isIn: (each: number) => boolean): string[][] =>
+      else if (!selectedAnyway.has(item)) append(unwanted, selection, item);
+  const listsWhere = (lists: Map<number, string[]>, isIn: (each: number) => boolean): string[][] =>
     [...lists].filter(([selection]) => isIn(selection)).map(([, list]) => list);
   // The keys to list if `since` begins at selection `first`: the wanted items that it misses, and
   // the unwanted items that it covers.
-  const partsFrom = (first: number): string[][][] => [
-    within(wanted, (each) => each < first),
-    within(others, (each) => each >= first),
+  const keysToListSince = (first: number): string[][][] => [
+    listsWhere(wanted, (each) => each < first),
+    listsWhere(unwanted, (each) => each >= first),
   ];
   let best = { selection: Infinity, length: keys.size };
   for (const selection of wanted.keys()) {
-    const lists = partsFrom(selection).flat();
+    const lists = keysToListSince(selection).flat();
     const length = lists.reduce((sum, list) => sum + list.length, 0);
     if (length < best.length) best = { selection, length };
   }
   const { selection } = best;
-  const [older = [], except = []] = partsFrom(selection).map((lists) => lists.flat());
+  const [older = [], except = []] = keysToListSince(selection).map((lists) => lists.flat());
   return selection === Infinity ? { keys: older } : { keys: older, since: { selection, except } };
 };
 

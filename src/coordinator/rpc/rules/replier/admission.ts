@@ -30,13 +30,13 @@ import {
 } from '../envelope.ts';
 import { check } from '../../../../base/errors/assert.ts';
 import {
-  acceptedWith,
-  bodyRefused,
+  refuseWithAcceptStatus,
+  refuseInBody,
   bodyWith,
-  denied,
-  headerRefused,
-  inDoubt,
-  replied,
+  denyCall,
+  refuseInHeader,
+  refuseAsInDoubt,
+  buildReply,
 } from './answers.ts';
 import { CONTROL_STEPS } from './control-steps.ts';
 import { beginRun, finish, nextStep } from './execution.ts';
@@ -68,7 +68,7 @@ import { renewLease } from './leases.ts';
 export const STRAY_REFUSALS_MAX = 8;
 
 /** A call that has passed the RPC and authentication checks. `bytes` is its encoded size. */
-interface Admitted {
+interface AuthenticatedCall {
   readonly call: Call;
   readonly addressee: Addressee;
   readonly bytes: number;
@@ -78,7 +78,7 @@ interface Admitted {
 const answerWith = (answer: ReplierAnswer): AdmissionDecision => ({ kind: 'answer', answer });
 
 /** Decides not to answer a message that is not a call to this replier, and counts it. */
-const noise = (state: ReplierState, reason: string): AdmissionDecision => {
+const discardAsNoise = (state: ReplierState, reason: string): AdmissionDecision => {
   state.counters.noise += 1;
   return { kind: 'noise', reason };
 };
@@ -112,21 +112,21 @@ export const refusalWithdrawn = (state: ReplierState, to: string, name: string):
 const refuseUnread = (state: ReplierState, arrival: Arrival, mailName: MailName): ReplierAnswer => {
   const addressee = { from: arrival.from, name: arrival.name, xid: 0, workDigest: '' };
   if (mailName.kind === 'opening')
-    return bodyRefused(state, addressee, bodyWith([], STATUS.REQ_TOO_BIG));
+    return refuseInBody(state, addressee, bodyWith([], STATUS.REQ_TOO_BIG));
   const record = state.table.sessions.get(mailName.session)?.record;
   const status = record?.requester === arrival.from ? STATUS.REQ_TOO_BIG : STATUS.BADSESSION;
-  return headerRefused(state, addressee, mailName, status);
+  return refuseInHeader(state, addressee, mailName, status);
 };
 
 /**
  * Extracts the fields for a refusal from text that is not a valid call. Returns null if it must not
  * be answered.
  */
-const salvage = (text: string): { xid: number; workDigest: string } | null => {
-  const nothing = { xid: 0, workDigest: '' };
-  if (whyUnparsable(text) !== null) return nothing;
+const salvageCallIds = (text: string): { xid: number; workDigest: string } | null => {
+  const unknownIds = { xid: 0, workDigest: '' };
+  if (whyUnparsable(text) !== null) return unknownIds;
   const value = parseJson(text);
-  if (typeof value !== 'object' || value === null) return nothing;
+  if (typeof value !== 'object' || value === null) return unknownIds;
   const { schema, xid, workDigest } = value as Record<string, unknown>;
   // Never answer a misplaced record of another kind, such as a reply: two repliers could answer
   // each other forever.
@@ -144,11 +144,13 @@ const rpcRefusal = (
   call: Call,
   addressee: Addressee,
 ): ReplierAnswer | null => {
-  if (call.rpcVersion !== RPC_VERSION) return denied(state, addressee, null);
-  if (call.program !== PROGRAM) return acceptedWith(state, addressee, ACCEPT.PROG_UNAVAIL);
-  if (call.version !== PROGRAM_VERSION) return acceptedWith(state, addressee, ACCEPT.PROG_MISMATCH);
+  if (call.rpcVersion !== RPC_VERSION) return denyCall(state, addressee, null);
+  if (call.program !== PROGRAM)
+    return refuseWithAcceptStatus(state, addressee, ACCEPT.PROG_UNAVAIL);
+  if (call.version !== PROGRAM_VERSION)
+    return refuseWithAcceptStatus(state, addressee, ACCEPT.PROG_MISMATCH);
   if (call.procedure !== PROCEDURE_NULL && call.procedure !== PROCEDURE_STEPS)
-    return acceptedWith(state, addressee, ACCEPT.PROC_UNAVAIL);
+    return refuseWithAcceptStatus(state, addressee, ACCEPT.PROC_UNAVAIL);
   return null;
 };
 
@@ -167,13 +169,17 @@ const headerPositionError = (call: Call): RpcStatus | null => {
  * Answers a call that has no session header. Only a ping, an empty call or a single step that
  * manages clients and sessions is valid without one. Any other call is refused.
  */
-const answerOpening = (state: ReplierState, admitted: Admitted, nowMs: number): ReplierAnswer => {
-  const { call, addressee } = admitted;
-  if (call.procedure === PROCEDURE_NULL) return replied(state, addressee, null, null);
-  if (call.steps.length === 0) return replied(state, addressee, null, bodyWith([], STATUS.OK));
+const answerOpening = (
+  state: ReplierState,
+  authenticated: AuthenticatedCall,
+  nowMs: number,
+): ReplierAnswer => {
+  const { call, addressee } = authenticated;
+  if (call.procedure === PROCEDURE_NULL) return buildReply(state, addressee, null, null);
+  if (call.steps.length === 0) return buildReply(state, addressee, null, bodyWith([], STATUS.OK));
   const problem = call.from === addressee.from ? headerPositionError(call) : STATUS.CONN_NOT_BOUND;
-  if (problem !== null) return bodyRefused(state, addressee, bodyWith(call.steps, problem));
-  const run = beginRun(state, addressee, admitted.principal, call.steps, null);
+  if (problem !== null) return refuseInBody(state, addressee, bodyWith(call.steps, problem));
+  const run = beginRun(state, addressee, authenticated.principal, call.steps, null);
   const step = nextStep(state, run, nowMs);
   check(step === null, 'a request to open or close a call session must complete synchronously');
   const answer = finish(state, run, nowMs);
@@ -182,13 +188,13 @@ const answerOpening = (state: ReplierState, admitted: Admitted, nowMs: number): 
 };
 
 /** Evaluates a call against its slot: is it new, a retry or invalid? */
-const decisionOf = (
+const evaluateAgainstSlot = (
   state: ReplierState,
-  admitted: Admitted,
+  authenticated: AuthenticatedCall,
   header: StepSequence,
   entry: SessionEntry,
 ): SlotDecision => {
-  const { call, addressee, bytes } = admitted;
+  const { call, addressee, bytes } = authenticated;
   const { limits, enforcedHighest } = entry.record;
   const run = state.live.get(header.session)?.runs.get(header.slot);
   // The table does not usually record that a slot is running, so an executing request takes
@@ -221,14 +227,14 @@ const decisionOf = (
 /** Handles a retry of a request that has already been executed, without running it again. */
 const replay = (
   state: ReplierState,
-  admitted: Admitted,
+  authenticated: AuthenticatedCall,
   address: SlotAddress,
   decision: Extract<SlotDecision, { kind: 'replay' | 'uncached' }>,
 ): AdmissionDecision => {
-  if (isApplyingFor(state, admitted.addressee.name))
+  if (isApplyingFor(state, authenticated.addressee.name))
     return { kind: 'silent', reason: 'the effect of the call is still being applied' };
   state.counters.replayed += 1;
-  const steps = admitted.call.steps.slice(1);
+  const steps = authenticated.call.steps.slice(1);
   const body =
     decision.kind === 'replay'
       ? parseReplyBody(decision.body)
@@ -238,46 +244,46 @@ const replay = (
           'the call has already run, but its reply was not saved',
         );
   check(body !== null, 'a cached reply must have a valid body');
-  const answer = replied(state, admitted.addressee, address, body);
+  const answer = buildReply(state, authenticated.addressee, address, body);
   return { kind: 'answer', answer, isCached: decision.kind === 'replay' };
 };
 
 const admitInSession = (
   state: ReplierState,
-  admitted: Admitted,
+  authenticated: AuthenticatedCall,
   header: StepSequence,
   nowMs: number,
 ): AdmissionDecision => {
-  const { call, addressee } = admitted;
+  const { call, addressee } = authenticated;
   const { session, slot } = header;
   const refused = (status: RpcStatus): AdmissionDecision =>
-    answerWith(headerRefused(state, addressee, header, status));
+    answerWith(refuseInHeader(state, addressee, header, status));
   if (call.from !== addressee.from) return refused(STATUS.CONN_NOT_BOUND);
   const entry = state.table.sessions.get(session);
   // Do not reveal that another requester's session exists.
   if (entry?.record.requester !== addressee.from) return refused(STATUS.BADSESSION);
-  const decision = decisionOf(state, admitted, header, entry);
+  const decision = evaluateAgainstSlot(state, authenticated, header, entry);
   switch (decision.kind) {
     case 'refused':
       return refused(decision.status);
     case 'running':
       return { kind: 'silent', reason: 'the call is still running' };
     case 'in-doubt':
-      return answerWith(inDoubt(state, addressee, header));
+      return answerWith(refuseAsInDoubt(state, addressee, header));
     case 'replay':
     case 'uncached':
       renewLease(state, entry.record, nowMs);
-      return replay(state, admitted, header, decision);
+      return replay(state, authenticated, header, decision);
     case 'retired': {
       const changes = applyAndCollect(state, [
         { kind: 'slot', session, slot, record: decision.next },
       ]);
-      return answerWith(headerRefused(state, addressee, header, STATUS.BADSLOT, changes));
+      return answerWith(refuseInHeader(state, addressee, header, STATUS.BADSLOT, changes));
     }
     case 'new': {
       if (entry.record.dead) return refused(STATUS.DEADSESSION);
       renewLease(state, entry.record, nowMs);
-      const run = beginRun(state, addressee, admitted.principal, call.steps.slice(1), header);
+      const run = beginRun(state, addressee, authenticated.principal, call.steps.slice(1), header);
       // A procedure of effect class `outside` has external effects and must never run twice. Mark
       // the slot as running before it starts, so that crash recovery can detect that it may have
       // run.
@@ -301,24 +307,24 @@ const admitCall = (
 ): AdmissionDecision => {
   const { from, name, mail } = arrival;
   const addressee = { from, name, xid: call.xid, workDigest: call.workDigest };
-  const wrong = rpcRefusal(state, call, addressee);
-  if (wrong !== null) return answerWith(wrong);
+  const refusal = rpcRefusal(state, call, addressee);
+  if (refusal !== null) return answerWith(refusal);
   const authentication = state.rules.authenticate(call, from);
   if (!authentication.ok) {
-    return answerWith(denied(state, addressee, authentication.status));
+    return answerWith(denyCall(state, addressee, authentication.status));
   }
   const { principal } = authentication;
   const refuseAsGarbage = (): AdmissionDecision =>
-    answerWith(acceptedWith(state, addressee, ACCEPT.GARBAGE_ARGS));
+    answerWith(refuseWithAcceptStatus(state, addressee, ACCEPT.GARBAGE_ARGS));
   if (workDigestOf(call, principal) !== call.workDigest) return refuseAsGarbage();
-  const admitted = { call, addressee, bytes: mail.bytes, principal };
+  const authenticated = { call, addressee, bytes: mail.bytes, principal };
   const first = call.steps[0];
   if (call.procedure === PROCEDURE_NULL || first?.step !== 'sequence')
-    return answerWith(answerOpening(state, admitted, nowMs));
+    return answerWith(answerOpening(state, authenticated, nowMs));
   const header: unknown = first.arguments;
   if (!isStepSequence(header)) return refuseAsGarbage();
   if (mailName.kind !== 'slot' || !isSameAddress(mailName, header)) return refuseAsGarbage();
-  return admitInSession(state, admitted, header, nowMs);
+  return admitInSession(state, authenticated, header, nowMs);
 };
 
 /** Parses a call, or returns null if the text is not one. */
@@ -337,22 +343,26 @@ const admitMail = (
     return answerWith(refuseUnread(state, arrival, mailName));
   const call = parseIncomingCall(arrival.mail);
   if (call === null) {
-    const saved = salvage(arrival.mail.text);
-    if (saved === null) return noise(state, 'the file does not contain a call');
-    const addressee = { from: arrival.from, name: arrival.name, ...saved };
+    const callIds = salvageCallIds(arrival.mail.text);
+    if (callIds === null) return discardAsNoise(state, 'the file does not contain a call');
+    const addressee = { from: arrival.from, name: arrival.name, ...callIds };
     // The file may still be being written, so `mayGrow` asks the replier to wait before it refuses.
-    return answerWith({ ...acceptedWith(state, addressee, ACCEPT.GARBAGE_ARGS), mayGrow: true });
+    return answerWith({
+      ...refuseWithAcceptStatus(state, addressee, ACCEPT.GARBAGE_ARGS),
+      mayGrow: true,
+    });
   }
-  if (call.epoch !== state.rules.epoch) return noise(state, 'the call belongs to a different job');
+  if (call.epoch !== state.rules.epoch)
+    return discardAsNoise(state, 'the call belongs to a different job');
   if (call.to !== state.rules.endpoint)
-    return noise(state, 'the call is addressed to a different process');
+    return discardAsNoise(state, 'the call is addressed to a different process');
   return admitCall(state, arrival, mailName, call, nowMs);
 };
 
 /** Decides what to do with one incoming message that claims to be a call to this replier. */
 export const admit = (state: ReplierState, arrival: Arrival, nowMs: number): AdmissionDecision => {
   const mailName = parseMailName(arrival.name);
-  if (mailName === null) return noise(state, 'the name is not a valid call file name');
+  if (mailName === null) return discardAsNoise(state, 'the name is not a valid call file name');
   const admission = admitMail(state, arrival, mailName, nowMs);
   if (admission.kind !== 'answer' || admission.answer.as === 'reply') return admission;
   if (allowRefusal(state, mailName, admission.answer)) return admission;

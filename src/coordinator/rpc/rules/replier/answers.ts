@@ -30,7 +30,7 @@ type ReplyContent = Partial<Pick<ReplyFields, 'denied' | 'accepted' | 'header' |
  * Builds an answer to `call`. `changes` must be committed before the answer is published, and
  * `gone` lists the sessions that they end.
  */
-const answer = (
+const buildAnswer = (
   state: ReplierState,
   as: ReplierAnswer['as'],
   call: Addressee,
@@ -79,13 +79,13 @@ const SUCCESS = { status: ACCEPT.SUCCESS, low: 0, high: 0 } as const;
  * Refuses a call because its authentication failed with the given status or, if `authentication` is
  * null, because its RPC version is not supported.
  */
-export const denied = (
+export const denyCall = (
   state: ReplierState,
   call: Addressee,
   authentication: AuthStatus | null,
 ): ReplierAnswer => {
   const version = authentication === null ? RPC_VERSION : 0;
-  return answer(state, 'refusal', call, {
+  return buildAnswer(state, 'refusal', call, {
     denied: {
       status: authentication === null ? REJECT.RPC_MISMATCH : REJECT.AUTH_ERROR,
       low: version,
@@ -99,17 +99,17 @@ export const denied = (
  * Refuses a call with an ONC RPC error such as PROG_UNAVAIL or GARBAGE_ARGS. RFC 5531 classes these
  * answers as "accepted", although the call does not run.
  */
-export const acceptedWith = (
+export const refuseWithAcceptStatus = (
   state: ReplierState,
   call: Addressee,
   status: AcceptStatus,
 ): ReplierAnswer => {
   const version = status === ACCEPT.PROG_MISMATCH ? PROGRAM_VERSION : 0;
-  return answer(state, 'refusal', call, { accepted: { status, low: version, high: version } });
+  return buildAnswer(state, 'refusal', call, { accepted: { status, low: version, high: version } });
 };
 
 /** Refuses a request because of its header. The slot's sequence id does not advance. */
-export const headerRefused = (
+export const refuseInHeader = (
   state: ReplierState,
   call: Addressee,
   address: SlotAddress,
@@ -117,11 +117,11 @@ export const headerRefused = (
   changes: readonly CallTableChange[] = [],
 ): ReplierAnswer => {
   const header = headerOf(state, address, status);
-  return answer(state, 'refusal', call, { accepted: SUCCESS, header }, changes);
+  return buildAnswer(state, 'refusal', call, { accepted: SUCCESS, header }, changes);
 };
 
 /** Builds the result of a step that has a status but returns no value. */
-export const result = (step: string, status: RpcStatus, text = ''): StepResult => ({
+export const statusResult = (step: string, status: RpcStatus, text = ''): StepResult => ({
   step,
   status,
   result: null,
@@ -131,27 +131,30 @@ export const result = (step: string, status: RpcStatus, text = ''): StepResult =
 /** Builds a reply body in which the call's first step (operation) has the given `status`. */
 export const bodyWith = (steps: readonly CallStep[], status: RpcStatus, text = ''): ReplyBody => ({
   status,
-  results: steps[0] === undefined ? [] : [result(steps[0].step, status, text)],
+  results: steps[0] === undefined ? [] : [statusResult(steps[0].step, status, text)],
 });
 
 /** Refuses a request that has no valid header. */
-export const bodyRefused = (state: ReplierState, call: Addressee, body: ReplyBody): ReplierAnswer =>
-  answer(state, 'refusal', call, { accepted: SUCCESS, body });
+export const refuseInBody = (
+  state: ReplierState,
+  call: Addressee,
+  body: ReplyBody,
+): ReplierAnswer => buildAnswer(state, 'refusal', call, { accepted: SUCCESS, body });
 
 /**
  * Refuses a request that may or may not have been executed. The status is BADSESSION, which the
  * caller reports as the outcome `unknown`. DEADSESSION would be wrong here, because it tells the
  * caller that the request was not executed.
  */
-export const inDoubt = (
+export const refuseAsInDoubt = (
   state: ReplierState,
   call: Addressee,
   address: SlotAddress,
   changes: readonly CallTableChange[] = [],
-): ReplierAnswer => headerRefused(state, call, address, STATUS.BADSESSION, changes);
+): ReplierAnswer => refuseInHeader(state, call, address, STATUS.BADSESSION, changes);
 
 /** Builds the reply to a request that was executed, either just now or on an earlier attempt. */
-export const replied = (
+export const buildReply = (
   state: ReplierState,
   call: Addressee,
   address: SlotAddress | null,
@@ -160,10 +163,10 @@ export const replied = (
   gone: readonly GoneSession[] = [],
 ): ReplierAnswer => {
   const header = address === null ? null : headerOf(state, address, STATUS.OK);
-  return answer(state, 'reply', call, { accepted: SUCCESS, header, body }, changes, gone);
+  return buildAnswer(state, 'reply', call, { accepted: SUCCESS, header, body }, changes, gone);
 };
 
-export const succeeded = ({ step }: CallStep, value: object): StepResult => ({
-  ...result(step, STATUS.OK),
+export const successResult = ({ step }: CallStep, value: object): StepResult => ({
+  ...statusResult(step, STATUS.OK),
   result: value,
 });

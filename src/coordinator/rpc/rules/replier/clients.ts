@@ -8,7 +8,7 @@
 import { sortedText, type Principal, type StepResult, type CallStep } from '../envelope.ts';
 import { sessionsOf, type GoneSession, type ReplierState } from './state.ts';
 import type { CallTableChange, ClientRecord } from './table.ts';
-import { result } from './answers.ts';
+import { statusResult } from './answers.ts';
 import type { RpcStatus } from '../status.ts';
 
 /** The result of a control step, and the changes that it makes. */
@@ -26,17 +26,17 @@ export const withoutChanges = (stepResult: StepResult): ControlStepOutcome => ({
 });
 
 export const statusOnly = (step: CallStep, status: RpcStatus, text = ''): ControlStepOutcome =>
-  withoutChanges(result(step.step, status, text.slice(0, 512)));
+  withoutChanges(statusResult(step.step, status, text.slice(0, 512)));
 
 export const samePrincipal = (a: Principal, b: Principal): boolean =>
   a.flavor === b.flavor && a.id === b.id && sortedText(a.groups) === sortedText(b.groups);
 
 export const hex8 = (value: number): string => value.toString(16).padStart(8, '0');
 
-export type Ended = Omit<ControlStepOutcome, 'result'>;
+export type RemovalChanges = Omit<ControlStepOutcome, 'result'>;
 
 /** Ends sessions. Returns the changes to apply, and the sessions whose messages must be removed. */
-export const endSessions = (state: ReplierState, sessions: readonly string[]): Ended => {
+export const endSessions = (state: ReplierState, sessions: readonly string[]): RemovalChanges => {
   for (const session of sessions) state.live.delete(session);
   const gone = sessions.map((session) => ({
     session,
@@ -46,7 +46,10 @@ export const endSessions = (state: ReplierState, sessions: readonly string[]): E
 };
 
 /** Removes clients with their leases and all their sessions. */
-export const endClients = (state: ReplierState, clients: readonly ClientRecord[]): Ended => {
+export const endClients = (
+  state: ReplierState,
+  clients: readonly ClientRecord[],
+): RemovalChanges => {
   const changes: CallTableChange[] = [];
   const gone: GoneSession[] = [];
   for (const { clientId } of clients) {

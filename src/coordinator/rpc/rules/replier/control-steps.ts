@@ -7,7 +7,7 @@
  * and session ids are never reused, because they combine a counter with `table.life`, a number that
  * increases whenever the callee restarts.
  */
-import { succeeded } from './answers.ts';
+import { successResult } from './answers.ts';
 import { createSession } from './create-session.ts';
 import type { CallStep, StepResult } from '../envelope.ts';
 import {
@@ -26,7 +26,7 @@ import {
   type StepExchangeId,
 } from '../../../../base/records/generated/step-exchange-id.ts';
 import { FREE_SLOT } from './slot-decision.ts';
-import { leastRecentlyUsed, idleMs, isClientBusy } from './leases.ts';
+import { chooseClientToEvict, idleMs, isClientBusy } from './leases.ts';
 import { isApplyingFor, sessionsOf, type ReplierState, type RequestRun } from './state.ts';
 import { STATUS } from '../status.ts';
 import type { ClientRecord } from './table.ts';
@@ -38,8 +38,8 @@ import { successor } from '../sequence.ts';
  */
 const UPDATE_CONFIRMED = 1;
 
-const identified = (step: CallStep, client: ClientRecord): StepResult =>
-  succeeded(step, {
+const exchangeIdResult = (step: CallStep, client: ClientRecord): StepResult =>
+  successResult(step, {
     clientId: client.clientId,
     sequence: successor(client.creation.sequence),
     confirmed: client.confirmed,
@@ -60,7 +60,7 @@ const newClient = (
   const { table } = state;
   const leaving = [...replaced];
   if (table.clients.size - leaving.length >= state.rules.clientsMax) {
-    const evicted = leastRecentlyUsed(state, nowMs);
+    const evicted = chooseClientToEvict(state, nowMs);
     if (evicted === null) return statusOnly(step, STATUS.NOSPC, 'too many callers are registered');
     leaving.push(evicted);
   }
@@ -75,14 +75,18 @@ const newClient = (
   };
   state.leases.set(client.clientId, nowMs);
   return {
-    result: identified(step, client),
+    result: exchangeIdResult(step, client),
     changes: [...changes, { kind: 'client', client }],
     gone,
   };
 };
 
 /** Whether the client has sessions, and either its lease is valid or a request is running. */
-const holdsState = (state: ReplierState, { clientId }: ClientRecord, nowMs: number): boolean =>
+const hasActiveSessions = (
+  state: ReplierState,
+  { clientId }: ClientRecord,
+  nowMs: number,
+): boolean =>
   sessionsOf(state, clientId).length > 0 &&
   (idleMs(state, clientId, nowMs) <= state.rules.leaseMs || isClientBusy(state, clientId));
 
@@ -101,9 +105,11 @@ const exchangeId = (
   if (!STEP_EXCHANGE_ID.is(args)) return statusOnly(step, STATUS.BADXDR, STEP_EXCHANGE_ID.why());
   if ((args.flags & ~UPDATE_CONFIRMED) !== 0)
     return statusOnly(step, STATUS.INVAL, 'undefined flag');
-  const ofOwner = [...state.table.clients.values()].filter(({ owner }) => owner === args.owner);
-  const confirmed = ofOwner.find((client) => client.confirmed);
-  const unconfirmed = ofOwner.filter((client) => !client.confirmed);
+  const clientsOfOwner = [...state.table.clients.values()].filter(
+    ({ owner }) => owner === args.owner,
+  );
+  const confirmed = clientsOfOwner.find((client) => client.confirmed);
+  const unconfirmed = clientsOfOwner.filter((client) => !client.confirmed);
   const isSamePrincipal =
     confirmed !== undefined && samePrincipal(confirmed.principal, run.principal);
   if ((args.flags & UPDATE_CONFIRMED) !== 0) {
@@ -111,14 +117,14 @@ const exchangeId = (
     if (confirmed.verifier !== args.verifier)
       return statusOnly(step, STATUS.NOT_SAME, 'another life');
     if (!isSamePrincipal) return statusOnly(step, STATUS.PERM, 'another principal');
-    return withoutChanges(identified(step, confirmed));
+    return withoutChanges(exchangeIdResult(step, confirmed));
   }
   // The caller is new or has restarted. Its new client replaces any unconfirmed clients with the
   // same owner.
   if (confirmed === undefined || (isSamePrincipal && confirmed.verifier !== args.verifier))
     return newClient(state, run, step, args, unconfirmed, nowMs);
-  if (isSamePrincipal) return withoutChanges(identified(step, confirmed));
-  if (holdsState(state, confirmed, nowMs))
+  if (isSamePrincipal) return withoutChanges(exchangeIdResult(step, confirmed));
+  if (hasActiveSessions(state, confirmed, nowMs))
     return statusOnly(step, STATUS.CLID_INUSE, 'the caller name is in use with other credentials');
   return newClient(state, run, step, args, [confirmed, ...unconfirmed], nowMs);
 };
@@ -132,8 +138,8 @@ const destroySession = (
   if (!STEP_DESTROY_SESSION.is(args))
     return statusOnly(step, STATUS.BADXDR, STEP_DESTROY_SESSION.why());
   const { session, force } = args;
-  const isOwn = run.address?.session === session;
-  if (isOwn && run.results.length + 1 < run.steps.length)
+  const isOwnSession = run.address?.session === session;
+  if (isOwnSession && run.results.length + 1 < run.steps.length)
     return statusOnly(
       step,
       STATUS.NOT_ONLY_OP,
@@ -145,7 +151,7 @@ const destroySession = (
   const isBusy = runs.some((other) => other !== run) || isApplyingFor(state, session);
   if (!force && isBusy)
     return statusOnly(step, STATUS.DELAY, 'a call in this session is still running');
-  return { result: succeeded(step, {}), ...endSessions(state, [session]) };
+  return { result: successResult(step, {}), ...endSessions(state, [session]) };
 };
 
 const destroyClient = (
@@ -161,7 +167,7 @@ const destroyClient = (
     return statusOnly(step, STATUS.STALE_CLIENTID);
   if (sessionsOf(state, client.clientId).length > 0)
     return statusOnly(step, STATUS.CLIENTID_BUSY, 'the caller still has open sessions');
-  return { result: succeeded(step, {}), ...endClients(state, [client]) };
+  return { result: successResult(step, {}), ...endClients(state, [client]) };
 };
 
 type ControlStep = (

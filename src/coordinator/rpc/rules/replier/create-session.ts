@@ -18,7 +18,7 @@ import {
   endClients,
   endSessions,
   type ControlStepOutcome,
-  type Ended,
+  type RemovalChanges,
 } from './clients.ts';
 import {
   bodyText,
@@ -33,12 +33,12 @@ import {
   type StepCreateSession,
 } from '../../../../base/records/generated/step-create-session.ts';
 import { evaluateSlotRequest } from './slot-decision.ts';
-import { evictable, renewLease } from './leases.ts';
+import { chooseSessionToEvict, renewLease } from './leases.ts';
 import { sessionsOf, type ReplierRules, type ReplierState, type RequestRun } from './state.ts';
 import { grantSlots } from './resize.ts';
 import { STATUS, type RpcStatus } from '../status.ts';
 import type { ClientRecord, SessionLimits, SessionRecord } from './table.ts';
-import { succeeded } from './answers.ts';
+import { successResult } from './answers.ts';
 
 /** The flag that asks for a session that survives a restart of the callee. */
 const PERSIST = 1;
@@ -86,7 +86,7 @@ const limitsFor = (args: StepCreateSession, rules: ReplierRules): SessionLimits 
   };
 };
 
-interface Created extends Ended {
+interface CreatedSession extends RemovalChanges {
   readonly record: SessionRecord;
 }
 
@@ -95,17 +95,17 @@ interface Created extends Ended {
  * session, or returns null if all are busy. `leaving` lists the sessions that the same commit will
  * end, whose slots therefore count as free.
  */
-const create = (
+const allocateSession = (
   state: ReplierState,
   run: RequestRun,
   client: ClientRecord,
   args: StepCreateSession,
   leaving: readonly string[],
-): Created | null => {
-  const own = sessionsOf(state, client.clientId);
+): CreatedSession | null => {
+  const clientSessions = sessionsOf(state, client.clientId);
   const evicted: string[] = [];
-  if (own.length >= state.rules.sessionsPerClientMax) {
-    const session = evictable(state, own);
+  if (clientSessions.length >= state.rules.sessionsPerClientMax) {
+    const session = chooseSessionToEvict(state, clientSessions);
     if (session === null) return null;
     evicted.push(session);
   }
@@ -133,7 +133,7 @@ const createdResult = (
   args: StepCreateSession,
   record: SessionRecord,
 ): StepResult =>
-  succeeded(step, {
+  successResult(step, {
     session: record.session,
     sequence: args.sequence,
     flags: record.persistent ? PERSIST : 0,
@@ -158,16 +158,16 @@ const confirmAndCreate = (
     return statusOnly(step, STATUS.CLID_INUSE, 'the caller was registered with other credentials');
   // Confirming a client removes any previous client with the same owner (the caller's stable name),
   // in the same commit.
-  const earlier = client.confirmed
+  const replacedClients = client.confirmed
     ? []
     : [...state.table.clients.values()].filter(
         (other) => other.confirmed && other.owner === client.owner,
       );
-  const leaving = earlier.flatMap(({ clientId }) => sessionsOf(state, clientId));
-  const created = create(state, run, client, args, leaving);
+  const leaving = replacedClients.flatMap(({ clientId }) => sessionsOf(state, clientId));
+  const created = allocateSession(state, run, client, args, leaving);
   if (created === null)
     return statusOnly(step, STATUS.NOSPC, 'too many sessions are open, and none is idle');
-  const ended = endClients(state, earlier);
+  const ended = endClients(state, replacedClients);
   renewLease(state, created.record, nowMs);
   return {
     result: createdResult(step, args, created.record),
@@ -214,10 +214,10 @@ export const createSession = (
   if (state.isDelaying) return statusOnly(step, STATUS.DELAY);
   const outcome = confirmAndCreate(state, run, step, client, args, nowMs);
   const body = bodyText({ status: outcome.result.status, results: [outcome.result] });
-  const moved: ClientRecord = {
+  const updatedClient: ClientRecord = {
     ...client,
     confirmed: client.confirmed || outcome.result.status === STATUS.OK,
     creation: { ...decision.next, state: 'done', body },
   };
-  return { ...outcome, changes: [...outcome.changes, { kind: 'client', client: moved }] };
+  return { ...outcome, changes: [...outcome.changes, { kind: 'client', client: updatedClient }] };
 };

@@ -28,7 +28,7 @@ import {
   type StepResult,
 } from '../envelope.ts';
 import { check } from '../../../../base/errors/assert.ts';
-import { bodyRefused, inDoubt, result, replied } from './answers.ts';
+import { refuseInBody, refuseAsInDoubt, statusResult, buildReply } from './answers.ts';
 import { CONTROL_STEPS } from './control-steps.ts';
 import type { StepSequence } from '../../../../base/records/generated/step-sequence.ts';
 import { markOf, type ProcedureOutcome } from '../procedure.ts';
@@ -41,7 +41,7 @@ import {
   type StepToRun,
   type Addressee,
 } from './state.ts';
-import { afterUse } from './resize.ts';
+import { resizeAfterRequest } from './resize.ts';
 import { STATUS, type RpcStatus } from '../status.ts';
 import type { CallTableChange } from './table.ts';
 import type { ControlStepOutcome } from './clients.ts';
@@ -93,8 +93,8 @@ export const beginRun = (
     gone: [],
     bytes: EMPTY_BODY_BYTES,
     hasEnded: false,
-    isDeciding: false,
-    isOutside: false,
+    mustFinishSynchronously: false,
+    hasStartedOutsideStep: false,
     before: null,
     // Keep the spread last: V8 builds a large object literal much more slowly if it begins with
     // one.
@@ -108,7 +108,7 @@ export const beginRun = (
  * Whether the session ended during the run, because it was forcibly destroyed or its caller
  * restarted.
  */
-const isGone = (state: ReplierState, run: RequestRun): boolean =>
+const hasSessionEnded = (state: ReplierState, run: RequestRun): boolean =>
   run.address !== null && state.live.get(run.address.session)?.runs.get(run.address.slot) !== run;
 
 /**
@@ -141,7 +141,7 @@ const addResult = (state: ReplierState, run: RequestRun, added: StepResult): boo
   // time.
   const bytes = run.bytes + separator + bytesOf(added) + String(added.status).length - 1;
   const fits = bytes <= room.bytes;
-  const stepResult = fits ? added : result(added.step, room.status);
+  const stepResult = fits ? added : statusResult(added.step, room.status);
   run.results.push(stepResult);
   run.bytes = bytes - String(added.status).length + 1;
   if (!fits || added.status !== STATUS.OK || run.results.length === run.steps.length)
@@ -152,40 +152,48 @@ const addResult = (state: ReplierState, run: RequestRun, added: StepResult): boo
 /**
  * Sanitizes a procedure's message for a reply: truncates it, and replaces NULs and lone surrogates.
  */
-const plainText = (text: string): string =>
+const sanitizeText = (text: string): string =>
   Buffer.from(text.replaceAll('\0', ' ').slice(0, TEXT_MAX)).toString();
 
 /** Fails the next step. The text is dropped if it does not fit, because the status matters more. */
 const refuseStep = (state: ReplierState, run: RequestRun, status: RpcStatus, text = ''): void => {
   const step = run.steps[run.results.length]?.step ?? '';
-  const stepResult = result(step, status, plainText(text));
+  const stepResult = statusResult(step, status, sanitizeText(text));
   const bytes = run.bytes + bytesOf(stepResult) + SPARE_BYTES;
-  addResult(state, run, bytes <= roomFor(state, run).bytes ? stepResult : result(step, status));
+  addResult(
+    state,
+    run,
+    bytes <= roomFor(state, run).bytes ? stepResult : statusResult(step, status),
+  );
 };
 
 /** Applies a control step's changes to the table, and appends its result. */
-const addDecided = (state: ReplierState, run: RequestRun, decided: ControlStepOutcome): void => {
-  run.isDeciding = true;
-  run.changes.push(...applyAndCollect(state, decided.changes));
-  run.gone.push(...decided.gone);
-  addResult(state, run, decided.result);
+const applyControlOutcome = (
+  state: ReplierState,
+  run: RequestRun,
+  controlOutcome: ControlStepOutcome,
+): void => {
+  run.mustFinishSynchronously = true;
+  run.changes.push(...applyAndCollect(state, controlOutcome.changes));
+  run.gone.push(...controlOutcome.gone);
+  addResult(state, run, controlOutcome.result);
 };
 
 /** Returns the next step for the driver to run, or null when the run is ready for `finish`. */
 export const nextStep = (state: ReplierState, run: RequestRun, nowMs: number): StepToRun | null => {
-  while (!run.hasEnded && !isGone(state, run)) {
+  while (!run.hasEnded && !hasSessionEnded(state, run)) {
     const step = run.steps[run.results.length];
     if (step === undefined) break;
     const shape = state.rules.shape(step.step);
     const control = CONTROL_STEPS.get(step.step);
-    if (control !== undefined) addDecided(state, run, control(state, run, step, nowMs));
+    if (control !== undefined) applyControlOutcome(state, run, control(state, run, step, nowMs));
     else if (step.step === 'sequence') refuseStep(state, run, STATUS.SEQUENCE_POS);
     else if (shape === null || run.address === null)
       refuseStep(state, run, STATUS.OP_ILLEGAL, `no such procedure: ${step.step}`);
     else {
       const reason = shape.checkArguments(step.arguments);
       if (reason !== '') refuseStep(state, run, STATUS.BADXDR, reason);
-      else if (run.isDeciding && shape.effect !== 'journal')
+      else if (run.mustFinishSynchronously && shape.effect !== 'journal')
         refuseStep(
           state,
           run,
@@ -194,8 +202,8 @@ export const nextStep = (state: ReplierState, run: RequestRun, nowMs: number): S
             'with a different effect',
         );
       else {
-        if (shape.effect === 'outside') run.isOutside = true;
-        if (shape.effect === 'journal') run.isDeciding = true;
+        if (shape.effect === 'outside') run.hasStartedOutsideStep = true;
+        if (shape.effect === 'journal') run.mustFinishSynchronously = true;
         return {
           procedure: step.step,
           effect: shape.effect,
@@ -215,14 +223,14 @@ export const feed = (
   step: StepToRun,
   fed: FedStepOutcome,
 ): void => {
-  if (isGone(state, run)) return;
+  if (hasSessionEnded(state, run)) return;
   if (fed.kind === 'fault') return refuseStep(state, run, STATUS.SERVERFAULT, fed.text);
   const { outcome, effect } = fed;
   const fits = addResult(state, run, {
     step: step.procedure,
     status: outcome.ok ? STATUS.OK : STATUS.REFUSED_BY_PROCEDURE,
     result: outcome.result ?? null,
-    text: outcome.ok ? '' : plainText(outcome.text),
+    text: outcome.ok ? '' : sanitizeText(outcome.text),
   });
   // If the result does not fit into the reply, the step is reported as failed, so its effect must
   // not be committed. This cannot undo the effect of an `outside` procedure, which has already
@@ -234,7 +242,7 @@ export const feed = (
   else run.prepared.push({ kind: 'pending', pending: { mark, procedure, effect } });
 };
 
-const release = (state: ReplierState, run: RequestRun): void => {
+const unregisterRun = (state: ReplierState, run: RequestRun): void => {
   if (run.address !== null) state.live.get(run.address.session)?.runs.delete(run.address.slot);
 };
 
@@ -250,17 +258,17 @@ export const finish = (
   const status = run.results.at(-1)?.status ?? STATUS.OK;
   const body: ReplyBody = { status, results: run.results };
   if (run.address === null) {
-    if (status === STATUS.OK) return replied(state, run, null, body, run.changes, run.gone);
-    return { ...bodyRefused(state, run, body), changes: run.changes, gone: run.gone };
+    if (status === STATUS.OK) return buildReply(state, run, null, body, run.changes, run.gone);
+    return { ...refuseInBody(state, run, body), changes: run.changes, gone: run.gone };
   }
   const { session, slot, sequence } = run.address;
-  const endsItself = run.gone.some((gone) => gone.session === session);
+  const endsOwnSession = run.gone.some((gone) => gone.session === session);
   // The request has destroyed its own session, so there is no slot in which to cache the reply.
-  if (endsItself) {
+  if (endsOwnSession) {
     const changes = [...run.changes, ...applyAndCollect(state, run.prepared)];
-    return replied(state, run, run.address, body, changes, run.gone);
+    return buildReply(state, run, run.address, body, changes, run.gone);
   }
-  const entry = isGone(state, run) ? undefined : state.table.sessions.get(session);
+  const entry = hasSessionEnded(state, run) ? undefined : state.table.sessions.get(session);
   if (entry === undefined) return null;
   const text = bodyText(body);
   const isCached = Buffer.byteLength(text) <= entry.record.limits.cachedReplyBytesMax;
@@ -270,15 +278,15 @@ export const finish = (
     workDigest: run.workDigest,
     body: isCached ? text : '',
   };
-  release(state, run);
+  unregisterRun(state, run);
   const changes = applyAndCollect(state, [
     ...run.prepared,
-    ...afterUse(state, entry, run),
+    ...resizeAfterRequest(state, entry, run),
     { kind: 'slot', session, slot, record },
   ]);
   renewLease(state, entry.record, nowMs);
   const all = run.changes.length === 0 ? changes : [...run.changes, ...changes];
-  return replied(state, run, run.address, body, all, run.gone);
+  return buildReply(state, run, run.address, body, all, run.gone);
 };
 
 /**
@@ -286,10 +294,16 @@ export const finish = (
  * If the slot was durably marked as running, returns the changes that undo that.
  */
 export const abandon = (state: ReplierState, run: RequestRun): readonly CallTableChange[] => {
-  check(!run.isOutside, 'a call must not be restarted once it may have had external side effects');
-  check(!run.isDeciding, 'a call must not be restarted once it has changed journaled state');
-  if (run.address === null || isGone(state, run)) return [];
-  release(state, run);
+  check(
+    !run.hasStartedOutsideStep,
+    'a call must not be restarted once it may have had external side effects',
+  );
+  check(
+    !run.mustFinishSynchronously,
+    'a call must not be restarted once it has changed journaled state',
+  );
+  if (run.address === null || hasSessionEnded(state, run)) return [];
+  unregisterRun(state, run);
   if (run.before === null) return [];
   const { session, slot } = run.address;
   return applyAndCollect(state, [{ kind: 'slot', session, slot, record: run.before }]);
@@ -300,17 +314,17 @@ export const abandon = (state: ReplierState, run: RequestRun): readonly CallTabl
  * that the request never reruns, and the session as dead, so that it accepts no new requests.
  */
 export const markInDoubt = (state: ReplierState, run: RequestRun): ReplierAnswer | null => {
-  if (run.address === null || isGone(state, run)) return null;
+  if (run.address === null || hasSessionEnded(state, run)) return null;
   const { session, slot, sequence } = run.address;
   const entry = state.table.sessions.get(session);
   if (entry === undefined) return null;
-  release(state, run);
+  unregisterRun(state, run);
   const record = { sequence, state: 'in-doubt' as const, workDigest: run.workDigest, body: '' };
   const changes = applyAndCollect(state, [
     { kind: 'slot', session, slot, record },
     { kind: 'session', record: { ...entry.record, dead: true } },
   ]);
-  return inDoubt(state, run, run.address, changes);
+  return refuseAsInDoubt(state, run, run.address, changes);
 };
 
 /**

@@ -5,15 +5,21 @@
  * Leases use only the callee's monotonic clock, never wall time or file times, and a restart gives
  * every client a full lease. A client is never removed while one of its requests is executing.
  */
-import { endClients, type Ended } from './clients.ts';
-import { hasRuns, applyAndCollect, sessionsOf, liveSession, type ReplierState } from './state.ts';
+import { endClients, type RemovalChanges } from './clients.ts';
+import {
+  isSessionBusy,
+  applyAndCollect,
+  sessionsOf,
+  liveSession,
+  type ReplierState,
+} from './state.ts';
 import type { ClientRecord, SessionRecord } from './table.ts';
 
 export const idleMs = (state: ReplierState, clientId: string, nowMs: number): number =>
   nowMs - (state.leases.get(clientId) ?? nowMs);
 
 export const isClientBusy = (state: ReplierState, clientId: string): boolean =>
-  sessionsOf(state, clientId).some((session) => hasRuns(state, session));
+  sessionsOf(state, clientId).some((session) => isSessionBusy(state, session));
 
 /** Records a use of the session, which renews the lease of its client. */
 export const renewLease = (state: ReplierState, record: SessionRecord, nowMs: number): void => {
@@ -25,10 +31,10 @@ export const renewLease = (state: ReplierState, record: SessionRecord, nowMs: nu
  * Removes the clients whose leases have expired. `Replier` commits the returned `changes`, and then
  * removes the messages of the sessions in `gone`.
  */
-export const expire = (state: ReplierState, nowMs: number): Ended => {
-  const boundMs = state.rules.leaseMs + state.rules.graceMs;
+export const expire = (state: ReplierState, nowMs: number): RemovalChanges => {
+  const idleMsMax = state.rules.leaseMs + state.rules.graceMs;
   const overdue = [...state.table.clients.values()].filter(
-    ({ clientId }) => idleMs(state, clientId, nowMs) > boundMs && !isClientBusy(state, clientId),
+    ({ clientId }) => idleMs(state, clientId, nowMs) > idleMsMax && !isClientBusy(state, clientId),
   );
   const { changes, gone } = endClients(state, overdue);
   return { changes: applyAndCollect(state, changes), gone };
@@ -39,21 +45,24 @@ export const expire = (state: ReplierState, nowMs: number): Ended => {
  * then clients whose leases have expired, and in each case the one that has been idle longest.
  * Returns null if no client qualifies.
  */
-export const leastRecentlyUsed = (state: ReplierState, nowMs: number): ClientRecord | null => {
+export const chooseClientToEvict = (state: ReplierState, nowMs: number): ClientRecord | null => {
   const candidates = [...state.table.clients.values()].filter(
     (client) =>
       !isClientBusy(state, client.clientId) &&
       (!client.confirmed || idleMs(state, client.clientId, nowMs) > state.rules.leaseMs),
   );
-  const longest = (a: ClientRecord, b: ClientRecord): number =>
+  const byEvictionOrder = (a: ClientRecord, b: ClientRecord): number =>
     Number(a.confirmed) - Number(b.confirmed) ||
     idleMs(state, b.clientId, nowMs) - idleMs(state, a.clientId, nowMs);
-  return candidates.toSorted(longest)[0] ?? null;
+  return candidates.toSorted(byEvictionOrder)[0] ?? null;
 };
 
 /** Chooses the least recently used of these sessions that has no running request. */
-export const evictable = (state: ReplierState, sessions: readonly string[]): string | null => {
+export const chooseSessionToEvict = (
+  state: ReplierState,
+  sessions: readonly string[],
+): string | null => {
   const usedAtMs = (session: string): number => state.live.get(session)?.usedAtMs ?? 0;
-  const idle = sessions.filter((session) => !hasRuns(state, session));
+  const idle = sessions.filter((session) => !isSessionBusy(state, session));
   return idle.toSorted((a, b) => usedAtMs(a) - usedAtMs(b))[0] ?? null;
 };

@@ -76,17 +76,19 @@ export interface RecoveryOptions {
 }
 
 /** A record parsed from the journal. `line` is its line number. */
-type Item =
+type ParsedRecord =
   | { readonly kind: 'snapshot'; readonly line: number; readonly value: CallSnapshot }
   | { readonly kind: 'commit'; readonly line: number; readonly value: CallCommit }
   | ({ readonly kind: 'damaged' } & DamagedLine);
 
-const SNAPSHOT_HEAD = `{"schema":"${CALL_SNAPSHOT.schema}"`;
+const SNAPSHOT_PREFIX = `{"schema":"${CALL_SNAPSHOT.schema}"`;
 /** Matches the position at which a commit or snapshot record starts. */
-const HEADS = new RegExp(`(?=\\{"schema":"(?:${CALL_COMMIT.schema}|${CALL_SNAPSHOT.schema})")`);
+const RECORD_START = new RegExp(
+  `(?=\\{"schema":"(?:${CALL_COMMIT.schema}|${CALL_SNAPSHOT.schema})")`,
+);
 
-const parseLine = (text: string, line: number): Item => {
-  if (text.startsWith(SNAPSHOT_HEAD)) {
+const parseLine = (text: string, line: number): ParsedRecord => {
+  if (text.startsWith(SNAPSHOT_PREFIX)) {
     const opened = parseSealedRecord(text, CALL_SNAPSHOT);
     if (opened.ok) return { kind: 'snapshot', line, value: opened.value };
     return { kind: 'damaged', line, reason: opened.reason, text };
@@ -100,16 +102,16 @@ const parseLine = (text: string, line: number): Item => {
  * Parses a line. If it is invalid, it may be two records joined by a corrupted newline, so try
  * splitting it. Each part is verified by its own digest.
  */
-const parseItems = (text: string, line: number): Item[] => {
-  const item = parseLine(text, line);
-  if (item.kind !== 'damaged') return [item];
-  const pieces = text.split(HEADS).filter((piece) => piece !== '');
-  if (pieces.length < 2) return [item];
+const parseRecords = (text: string, line: number): ParsedRecord[] => {
+  const parsed = parseLine(text, line);
+  if (parsed.kind !== 'damaged') return [parsed];
+  const pieces = text.split(RECORD_START).filter((piece) => piece !== '');
+  if (pieces.length < 2) return [parsed];
   return pieces.map((piece, index) => {
     // Every piece but the last may end with the corrupted newline, so try it without that byte.
-    const shorter = parseLine(piece.slice(0, -1), line);
-    return index < pieces.length - 1 && shorter.kind !== 'damaged'
-      ? shorter
+    const withoutLastCharacter = parseLine(piece.slice(0, -1), line);
+    return index < pieces.length - 1 && withoutLastCharacter.kind !== 'damaged'
+      ? withoutLastCharacter
       : parseLine(piece, line);
   });
 };
@@ -125,7 +127,7 @@ const CHANGE_KINDS: ReadonlySet<unknown> = new Set([
   'applied',
 ] satisfies CallTableChange['kind'][]);
 
-const isTexts = (value: unknown): value is string[] =>
+const isStringArray = (value: unknown): value is string[] =>
   Array.isArray(value) && value.every((entry) => typeof entry === 'string');
 
 const sameScope = (a: LineScope, b: LineScope): boolean => JSON.stringify(a) === JSON.stringify(b);
@@ -143,7 +145,11 @@ const readLeniently = (text: string): JournalPosition | null => {
   };
   const { number, scope } = line;
   if (typeof number !== 'number' || !Array.isArray(line.changes) || !scope) return null;
-  if (!isTexts(scope.clients) || !isTexts(scope.sessions) || !isTexts(scope.procedures))
+  if (
+    !isStringArray(scope.clients) ||
+    !isStringArray(scope.sessions) ||
+    !isStringArray(scope.procedures)
+  )
     return null;
   const changes = line.changes as CallTableChange[];
   if (!changes.every((change: CallTableChange | null) => CHANGE_KINDS.has(change?.kind)))
@@ -177,12 +183,12 @@ class JournalReplay {
 
   recover(input: JournalContents): JournalRecovery {
     const texts = input.isCut ? input.lines.slice(0, -1) : input.lines;
-    const items = itemsSinceSnapshot(texts);
-    for (const item of items) {
-      const refusal = this.take(item);
+    const records = recordsSinceSnapshot(texts);
+    for (const parsed of records) {
+      const refusal = this.replayRecord(parsed);
       if (refusal !== null) return this.refused(refusal);
     }
-    const refusal = this.end();
+    const refusal = this.closeFinalGap();
     if (refusal !== null) return this.refused(refusal);
     this.dropLost();
     return {
@@ -199,27 +205,27 @@ class JournalReplay {
   }
 
   /** Processes one line. Returns the reason if recovery must fail, otherwise null. */
-  private take(item: Item): string | null {
-    switch (item.kind) {
+  private replayRecord(parsed: ParsedRecord): string | null {
+    switch (parsed.kind) {
       case 'damaged': {
-        const { line, reason, text } = item;
+        const { line, reason, text } = parsed;
         this.gap.push({ line, reason, text });
         return null;
       }
       case 'snapshot': {
         // A snapshot supersedes all earlier lines, including damaged ones.
-        const { life } = item.value;
+        const { life } = parsed.value;
         if (life >= this.options.life)
           return (
-            `line ${item.line} was written by another process, which opened the journal ` +
+            `line ${parsed.line} was written by another process, which opened the journal ` +
             `after this one did (generation ${life})`
           );
-        this.table = tableOf(item.value, this.options.life);
-        this.position = { number: item.value.number, scope: EMPTY_SCOPE };
+        this.table = tableOf(parsed.value, this.options.life);
+        this.position = { number: parsed.value.number, scope: EMPTY_SCOPE };
         return null;
       }
       case 'commit':
-        return this.closeGap(item.value, item.line) ?? this.apply(item.value);
+        return this.closeGap(parsed.value, parsed.line) ?? this.apply(parsed.value);
     }
   }
 
@@ -231,8 +237,8 @@ class JournalReplay {
     const { gap } = this;
     this.gap = [];
     this.damaged.push(...gap);
-    const first = this.position.number + 1;
-    if (commit.number < first)
+    const expectedNumber = this.position.number + 1;
+    if (commit.number < expectedNumber)
       return (
         `line ${line} has commit ${commit.number} after commit ${this.position.number}: ` +
         `two programs wrote to this journal`
@@ -240,21 +246,21 @@ class JournalReplay {
     if (commit.previous.number !== commit.number - 1)
       return `line ${line} has inconsistent commit numbers`;
     const where = gap[0] === undefined ? `before line ${line}` : `line ${gap[0].line}`;
-    if (commit.number === first)
+    if (commit.number === expectedNumber)
       return sameScope(commit.previous.scope, this.position.scope)
         ? null
         : `line ${line} does not follow the one before it: two programs wrote to this journal`;
-    const known = new Map<number, LineScope>();
+    const scopesByNumber = new Map<number, LineScope>();
     for (const { text } of gap) {
       const read = readLeniently(text);
-      if (read !== null) known.set(read.number, read.scope);
+      if (read !== null) scopesByNumber.set(read.number, read.scope);
     }
-    known.set(commit.previous.number, commit.previous.scope);
-    for (let number = first; number < commit.number; number += 1) {
-      const scope = known.get(number);
+    scopesByNumber.set(commit.previous.number, commit.previous.scope);
+    for (let number = expectedNumber; number < commit.number; number += 1) {
+      const scope = scopesByNumber.get(number);
       if (scope === undefined)
         return `${where}: commit ${number} is missing, and its changes are unknown`;
-      const refusal = this.lose(scope, `${where} (commit ${number})`);
+      const refusal = this.markLost(scope, `${where} (commit ${number})`);
       if (refusal !== null) return refusal;
     }
     return null;
@@ -265,7 +271,7 @@ class JournalReplay {
    * state, returns the reason why recovery must fail instead. `where` locates the line in that
    * text.
    */
-  private lose(scope: LineScope, where: string): string | null {
+  private markLost(scope: LineScope, where: string): string | null {
     if (scope.procedures.length > 0)
       return (
         `${where}: a damaged or missing entry changed the saved state of ` +
@@ -297,10 +303,10 @@ class JournalReplay {
    * Accounts for damaged lines at the end, which have no successor to give their scope. Returns the
    * reason if recovery must fail, otherwise null.
    */
-  private end(): string | null {
+  private closeFinalGap(): string | null {
     this.damaged.push(...this.gap);
     for (const [index, { line, text }] of this.gap.entries()) {
-      if (text.startsWith(SNAPSHOT_HEAD)) {
+      if (text.startsWith(SNAPSHOT_PREFIX)) {
         // If the damaged snapshot directly follows the lines already replayed, it only summarized
         // them, so nothing is lost.
         if (this.position.number > 0 && numberOf(text) === this.position.number + index + 1)
@@ -308,9 +314,9 @@ class JournalReplay {
         return `line ${line} is a damaged snapshot, and the entries that it replaced no longer exist`;
       }
       const read = readLeniently(text);
-      if (read === null) this.loseAll();
+      if (read === null) this.markAllLost();
       else {
-        const refusal = this.lose(read.scope, `line ${line} (commit ${read.number})`);
+        const refusal = this.markLost(read.scope, `line ${line} (commit ${read.number})`);
         if (refusal !== null) return refusal;
       }
     }
@@ -319,7 +325,7 @@ class JournalReplay {
     return null;
   }
 
-  private loseAll(): void {
+  private markAllLost(): void {
     for (const session of this.table.sessions.keys()) this.lostSessions.add(session);
     for (const client of this.table.clients.keys()) this.lostClients.add(client);
   }
@@ -340,15 +346,15 @@ class JournalReplay {
 }
 
 /** The lines from the newest valid snapshot on, or all lines if there is none. */
-const itemsSinceSnapshot = (texts: readonly string[]): Item[] => {
-  const items: Item[][] = [];
+const recordsSinceSnapshot = (texts: readonly string[]): ParsedRecord[] => {
+  const records: ParsedRecord[][] = [];
   for (let index = texts.length - 1; index >= 0; index -= 1) {
-    const opened = parseItems(texts[index] as string, index + 1);
+    const opened = parseRecords(texts[index] as string, index + 1);
     const start = opened.findLastIndex(({ kind }) => kind === 'snapshot');
-    items.push(start < 0 ? opened : opened.slice(start));
+    records.push(start < 0 ? opened : opened.slice(start));
     if (start >= 0) break;
   }
-  return items.toReversed().flat();
+  return records.toReversed().flat();
 };
 
 const tableOf = (snapshot: CallSnapshot, life: number): CallTable => ({
@@ -374,7 +380,7 @@ export const recover = (input: JournalContents, options: RecoveryOptions): Journ
  * that it accepts no new requests. The returned `changes` must be made durable before any call is
  * read.
  */
-export const restarted = (
+export const stateAfterRestart = (
   table: CallTable,
   rules: ReplierRules,
   nowMs: number,

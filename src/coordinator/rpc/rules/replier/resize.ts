@@ -17,7 +17,7 @@ import { applyAndCollect, liveSession, type ReplierState, type RequestRun } from
 import type { CallTableChange, SessionEntry, SessionRecord } from './table.ts';
 
 /** A session grows by a fifth, and at least by one slot. */
-const GROWTH_SHARE = 5;
+const GROWTH_DIVISOR = 5;
 
 const slotsInUse = (state: ReplierState, except: readonly string[] = []): number => {
   let sum = 0;
@@ -32,7 +32,10 @@ const slotsInUse = (state: ReplierState, except: readonly string[] = []): number
  * `running` or `in-doubt` are left alone: their requests may have had external effects, and the
  * slot must keep recording that.
  */
-const retire = ({ record: { session }, slots }: SessionEntry, above: number): CallTableChange[] =>
+const retireSlotsAbove = (
+  { record: { session }, slots }: SessionEntry,
+  above: number,
+): CallTableChange[] =>
   slots.flatMap((record, slot): CallTableChange[] =>
     slot > above && (record.state === 'done' || record.state === 'uncached')
       ? [{ kind: 'slot', session, slot, record: { ...record, state: 'free', body: '' } }]
@@ -52,27 +55,27 @@ const withTarget = (record: SessionRecord, target: number): SessionRecord => ({
  * acknowledges a new target, that target becomes the enforced limit. Otherwise, if the request used
  * the highest allowed slot, the session grows.
  */
-export const afterUse = (
+export const resizeAfterRequest = (
   state: ReplierState,
   entry: SessionEntry,
   run: RequestRun,
 ): CallTableChange[] => {
   const { record } = entry;
-  const isCurrent = run.acknowledgedGeneration === record.resizeGeneration;
-  const isUnseen = record.acknowledgedGeneration !== record.resizeGeneration;
-  if (isCurrent && isUnseen && run.highest <= record.targetHighest) {
+  const acknowledgesLatestResize = run.acknowledgedGeneration === record.resizeGeneration;
+  const awaitsAcknowledgement = record.acknowledgedGeneration !== record.resizeGeneration;
+  if (acknowledgesLatestResize && awaitsAcknowledgement && run.highest <= record.targetHighest) {
     const { targetHighest: enforcedHighest, resizeGeneration: acknowledgedGeneration } = record;
     const acknowledged = { ...record, enforcedHighest, acknowledgedGeneration };
-    return [{ kind: 'session', record: acknowledged }, ...retire(entry, enforcedHighest)];
+    return [{ kind: 'session', record: acknowledged }, ...retireSlotsAbove(entry, enforcedHighest)];
   }
-  const isFull =
+  const usedHighestSlot =
     run.address?.slot === record.targetHighest && record.enforcedHighest === record.targetHighest;
   const ceiling = liveSession(state, record.session).growthCeiling;
   const wanted = Math.min(record.limits.slots - 1, ceiling) - record.targetHighest;
-  if (!isFull || wanted <= 0) return [];
+  if (!usedHighestSlot || wanted <= 0) return [];
   const room = state.rules.slotBudget - slotsInUse(state);
-  const step = Math.max(1, Math.floor((record.targetHighest + 1) / GROWTH_SHARE));
-  const added = Math.min(wanted, room, step);
+  const increment = Math.max(1, Math.floor((record.targetHighest + 1) / GROWTH_DIVISOR));
+  const added = Math.min(wanted, room, increment);
   if (added <= 0) return [];
   return [{ kind: 'session', record: withTarget(record, record.targetHighest + added) }];
 };

@@ -164,9 +164,9 @@ export interface RequestRun extends Addressee {
    * immediately, so the request must then finish synchronously, before other requests can see its
    * uncommitted changes.
    */
-  isDeciding: boolean;
+  mustFinishSynchronously: boolean;
   /** An `outside` step has begun. */
-  isOutside: boolean;
+  hasStartedOutsideStep: boolean;
   /**
    * The slot's previous record, if the slot was durably marked as running for an `outside` step.
    */
@@ -301,5 +301,5 @@ export const isApplyingFor = ({ table: { pending } }: ReplierState, name: string
  * Whether one of the session's requests is executing, or has an effect that is still being applied.
  * Such a session must not expire or be evicted.
  */
-export const hasRuns = (state: ReplierState, session: string): boolean =>
+export const isSessionBusy = (state: ReplierState, session: string): boolean =>
   (state.live.get(session)?.runs.size ?? 0) > 0 || isApplyingFor(state, session);

@@ -26,82 +26,98 @@ import {
   release,
   backOff,
   backOffWithNewHeader,
-  returnToCall,
+  resendOriginalCall,
   settleUnknown,
 } from './slots.ts';
-import { settleUnexecuted, headerText, rpcRefusal, type Transition } from './transition.ts';
+import { settleUnexecuted, describePeerStatus, rpcRefusal, type Transition } from './transition.ts';
 import type { UnsealedReply, ReplyBody, ReplyHeader } from '../envelope.ts';
 import { outstandingNamed, type Outstanding, type PendingCall } from './state.ts';
-import { takeOpening } from './handshake.ts';
+import { handleOpeningAnswer } from './handshake.ts';
 import { drain, loseSession } from './end.ts';
 import { STATUS, statusName } from '../status.ts';
 
 /** Settles the call as not executed, unless the request is header-only or already settled. */
-const refuse = (work: Transition, out: Outstanding, status: string): void => {
+const refuse = (transition: Transition, out: Outstanding, status: string): void => {
   if (out.call === null || out.abandoned) return;
-  settleUnexecuted(work, out.call, status, `the called process returned error ${status}`);
+  settleUnexecuted(transition, out.call, status, `the called process returned error ${status}`);
 };
 
 /**
  * Handles DELAY on a step: keeps the earlier results, and sends the remaining steps later under a
  * new sequence id.
  */
-const delayRemainingSteps = (work: Transition, call: PendingCall, body: ReplyBody): void => {
+const delayRemainingSteps = (transition: Transition, call: PendingCall, body: ReplyBody): void => {
   const done = body.results.slice(0, -1);
   const delayed: PendingCall = {
     ...call,
     steps: call.steps.slice(done.length),
     results: [...call.results, ...done],
-    notBefore: work.backOff(0),
+    notBefore: transition.nextRetryAt(0),
   };
-  work.set({ delayed: [...work.state.delayed, delayed] });
+  transition.set({ delayed: [...transition.state.delayed, delayed] });
 };
 
 /** Settles the call with the results in a reply, or postpones the rest of it on DELAY. */
-const takeBody = (work: Transition, out: Outstanding, body: ReplyBody): void => {
+const handleBody = (transition: Transition, out: Outstanding, body: ReplyBody): void => {
   const { call } = out;
   if (call === null || out.abandoned) return;
   const last = body.results.at(-1);
-  if (last?.status === STATUS.DELAY) return delayRemainingSteps(work, call, body);
+  if (last?.status === STATUS.DELAY) return delayRemainingSteps(transition, call, body);
   if (last?.status === STATUS.RETRY_UNCACHED_REP)
-    return settleUnknown(work, out, 'the call was executed, but its reply was not saved', true);
+    return settleUnknown(
+      transition,
+      out,
+      'the call was executed, but its reply was not saved',
+      true,
+    );
   const results = [...call.results, ...body.results];
-  work.settle(call, { kind: 'replied', body: { status: body.status, results } });
+  transition.settle(call, { kind: 'replied', body: { status: body.status, results } });
 };
 
 /** Handles an accepted header: the sequence id is used up, and the body has the outcome. */
-const takeOk = (work: Transition, out: Outstanding, reply: UnsealedReply): void => {
-  const isOfHeader = out.original !== null && reply.xid === out.sent.xid;
-  const steps = isOfHeader ? [] : (out.call?.steps ?? []);
+const handleAcceptedHeader = (
+  transition: Transition,
+  out: Outstanding,
+  reply: UnsealedReply,
+): void => {
+  const answersProbe = out.original !== null && reply.xid === out.sent.xid;
+  const steps = answersProbe ? [] : (out.call?.steps ?? []);
   const body = bodyFor(reply, steps);
-  if (body === null) return work.count('ignored');
-  work.state.session = { ...work.session, lastReplyAt: work.now };
-  work.state.attempts = 0;
-  release(work, out, true);
+  if (body === null) return transition.count('ignored');
+  transition.state.session = { ...transition.session, lastReplyAt: transition.now };
+  transition.state.attempts = 0;
+  release(transition, out, true);
   // If this reply answers a probe, then the probe has used up the original call's sequence id, so
   // that call can never be executed.
-  if (isOfHeader) refuse(work, out, 'SEQ_MISORDERED');
-  else takeBody(work, out, body);
+  if (answersProbe) refuse(transition, out, 'SEQ_MISORDERED');
+  else handleBody(transition, out, body);
   if (reply.header?.dead === true)
-    drain(work, 'the called process accepts no new calls in this session');
+    drain(transition, 'the called process accepts no new calls in this session');
 };
 
 /** Handles SEQ_MISORDERED by sending one probe. Never guesses another sequence id [P-225]. */
-const takeMisordered = (work: Transition, out: Outstanding): void => {
-  if (out.call !== null && !out.wasProbed) return probeSequence(work, out);
-  settleUnknown(work, out, 'the called process expected a different sequence number for this call');
-  release(work, out, true);
-  drain(work, 'the caller and the called process disagree on call sequence numbers');
+const handleMisordered = (transition: Transition, out: Outstanding): void => {
+  if (out.call !== null && !out.wasProbed) return probeSequence(transition, out);
+  settleUnknown(
+    transition,
+    out,
+    'the called process expected a different sequence number for this call',
+  );
+  release(transition, out, true);
+  drain(transition, 'the caller and the called process disagree on call sequence numbers');
 };
 
 /** Handles SEQ_FALSE_RETRY: a request with different content has used this sequence id. */
-const takeFalseRetry = (work: Transition, out: Outstanding): void => {
+const handleFalseRetry = (transition: Transition, out: Outstanding): void => {
   // The probe found that another request has used this sequence id, most likely the original call.
-  if (out.original !== null) return returnToCall(work, out);
-  release(work, out, true);
-  work.count('flagged');
-  refuse(work, out, 'SEQ_FALSE_RETRY');
-  drain(work, 'the called process already received a different call with the same sequence number');
+  if (out.original !== null) return resendOriginalCall(transition, out);
+  release(transition, out, true);
+  transition.count('flagged');
+  refuse(transition, out, 'SEQ_FALSE_RETRY');
+  drain(
+    transition,
+    'the called process already received a different call with the same sequence number',
+  );
 };
 
 /**
@@ -109,41 +125,45 @@ const takeFalseRetry = (work: Transition, out: Outstanding): void => {
  * delayed copy could still be executed, so the call keeps its sequence id until it is answered, or
  * becomes `unknown` when the session ends.
  */
-const retryWhileDraining = (work: Transition, out: Outstanding, status: number): void => {
-  backOff(work, out);
-  drain(work, headerText(status));
+const retryWhileDraining = (transition: Transition, out: Outstanding, status: number): void => {
+  backOff(transition, out);
+  drain(transition, describePeerStatus(status));
 };
 
-const takeHeaderRefusal = (work: Transition, out: Outstanding, header: ReplyHeader): void => {
+const handleHeaderRefusal = (
+  transition: Transition,
+  out: Outstanding,
+  header: ReplyHeader,
+): void => {
   switch (header.status) {
     case STATUS.BADSESSION:
     case STATUS.STALE_CLIENTID:
     case STATUS.CONN_NOT_BOUND:
-      return loseSession(work, statusName(header.status), headerText(header.status));
+      return loseSession(transition, statusName(header.status), describePeerStatus(header.status));
     case STATUS.DELAY:
-      return backOff(work, out);
+      return backOff(transition, out);
     case STATUS.DEADSESSION:
-      release(work, out, false);
-      refuse(work, out, 'DEADSESSION');
-      return drain(work, 'the called process has closed the session to new calls');
+      release(transition, out, false);
+      refuse(transition, out, 'DEADSESSION');
+      return drain(transition, 'the called process has closed the session to new calls');
     case STATUS.SEQ_MISORDERED:
-      return takeMisordered(work, out);
+      return handleMisordered(transition, out);
     case STATUS.SEQ_FALSE_RETRY:
-      return takeFalseRetry(work, out);
+      return handleFalseRetry(transition, out);
     case STATUS.BAD_HIGH_SLOT:
-      adoptLimits(work, header);
+      adoptLimits(transition, header);
       return out.original === null
-        ? backOffWithNewHeader(work, out)
-        : retryWhileDraining(work, out, header.status);
+        ? backOffWithNewHeader(transition, out)
+        : retryWhileDraining(transition, out, header.status);
     case STATUS.REQ_TOO_BIG:
     case STATUS.TOO_MANY_OPS:
     case STATUS.REP_TOO_BIG:
     case STATUS.REP_TOO_BIG_TO_CACHE:
-      release(work, out, false);
-      return refuse(work, out, statusName(header.status));
+      release(transition, out, false);
+      return refuse(transition, out, statusName(header.status));
     default:
-      if (header.status === STATUS.BADSLOT) adoptLimits(work, header);
-      return retryWhileDraining(work, out, header.status);
+      if (header.status === STATUS.BADSLOT) adoptLimits(transition, header);
+      return retryWhileDraining(transition, out, header.status);
   }
 };
 
@@ -151,19 +171,28 @@ const takeHeaderRefusal = (work: Transition, out: Outstanding, header: ReplyHead
  * Handles a refusal at the ONC RPC level, such as a version mismatch or failed authentication. The
  * callee makes these checks before it examines the session.
  */
-const takeRpcRefusal = (work: Transition, out: Outstanding, life: number, name: string): void => {
-  if (name.startsWith('PROG_'))
-    return loseSession(work, 'PROG_UNAVAIL', `the called process returned error ${name}`);
-  if (name === 'SYSTEM_ERR') return backOff(work, out);
+const handleRpcRefusal = (
+  transition: Transition,
+  out: Outstanding,
+  life: number,
+  errorName: string,
+): void => {
+  if (errorName.startsWith('PROG_'))
+    return loseSession(
+      transition,
+      'PROG_UNAVAIL',
+      `the called process returned error ${errorName}`,
+    );
+  if (errorName === 'SYSTEM_ERR') return backOff(transition, out);
   // `life` changes whenever the callee restarts. If it is unchanged, the callee has refused every
   // copy of this call in the same way, so the call has not run. Otherwise, an earlier copy may have
   // been executed before the restart.
-  if (life === out.life) refuse(work, out, name);
-  else settleUnknown(work, out, `the called process returned error ${name}`);
-  release(work, out, false);
+  if (life === out.life) refuse(transition, out, errorName);
+  else settleUnknown(transition, out, `the called process returned error ${errorName}`);
+  release(transition, out, false);
   // Do not reuse the sequence id, because the callee might still execute the old request after a
   // restart.
-  drain(work, `the called process returned error ${name}`);
+  drain(transition, `the called process returned error ${errorName}`);
 };
 
 /** Matches an answer to the slot's request or, during a probe, to the call that it replaced. */
@@ -171,44 +200,48 @@ const matchSlot = (out: Outstanding, reply: UnsealedReply): AnswerMatch => {
   const match = matchAnswer(reply, out, out.sent);
   if (match === 'fits' || out.original === null) return match;
   // During a probe, the answer to the original call may still arrive.
-  const former = matchAnswer(reply, out, out.original.sent);
-  if (former !== 'fits') return match;
+  const originalMatch = matchAnswer(reply, out, out.original.sent);
+  if (originalMatch !== 'fits') return match;
   // Accept an answer to the original call only if it is a success. A refusal is just a repeat of
   // the one that triggered the probe.
-  return reply.header?.status === STATUS.OK ? former : 'ignored';
+  return reply.header?.status === STATUS.OK ? originalMatch : 'ignored';
 };
 
 /** Handles an answer that is named after the outstanding request `out`. */
-const takeSlot = (work: Transition, out: Outstanding, reply: UnsealedReply): void => {
+const handleSlotAnswer = (transition: Transition, out: Outstanding, reply: UnsealedReply): void => {
   const match = matchSlot(out, reply);
-  if (match === 'ignored') return work.count('ignored');
+  if (match === 'ignored') return transition.count('ignored');
   if (match === 'other-call') {
-    work.count('ignored');
-    work.count('flagged');
-    return drain(work, 'received a reply to a different call with the same sequence number');
+    transition.count('ignored');
+    transition.count('flagged');
+    return drain(transition, 'received a reply to a different call with the same sequence number');
   }
-  if (reply.life > work.state.life) work.set({ life: reply.life });
+  if (reply.life > transition.state.life) transition.set({ life: reply.life });
   const refusal = rpcRefusal(reply);
   const { header } = reply;
-  if (refusal !== null) return takeRpcRefusal(work, out, reply.life, refusal);
-  if (header === null) return work.count('ignored');
-  if (header.status !== STATUS.OK) return takeHeaderRefusal(work, out, header);
-  adoptLimits(work, header);
-  takeOk(work, out, reply);
+  if (refusal !== null) return handleRpcRefusal(transition, out, reply.life, refusal);
+  if (header === null) return transition.count('ignored');
+  if (header.status !== STATUS.OK) return handleHeaderRefusal(transition, out, header);
+  adoptLimits(transition, header);
+  handleAcceptedHeader(transition, out, reply);
 };
 
 /**
  * Handles a reply or refusal that is named after an outstanding call. It is ignored unless its
  * content also matches the call.
  */
-export const takeMail = (work: Transition, name: string, envelope: EnvelopeText): void => {
-  const { opening } = work.state;
-  const out = outstandingNamed(work.state, name);
-  if (out === null && opening?.name !== name) return work.count('ignored');
-  const reply = parseAnswer(work.config, envelope);
-  if (reply === null) return work.count('ignored');
-  if (out !== null) return takeSlot(work, out, reply);
+export const handleAnswer = (
+  transition: Transition,
+  name: string,
+  envelope: EnvelopeText,
+): void => {
+  const { opening } = transition.state;
+  const out = outstandingNamed(transition.state, name);
+  if (out === null && opening?.name !== name) return transition.count('ignored');
+  const reply = parseAnswer(transition.config, envelope);
+  if (reply === null) return transition.count('ignored');
+  if (out !== null) return handleSlotAnswer(transition, out, reply);
   if (opening === null) return;
-  if (reply.life > work.state.life) work.set({ life: reply.life });
-  takeOpening(work, opening, reply);
+  if (reply.life > transition.state.life) transition.set({ life: reply.life });
+  handleOpeningAnswer(transition, opening, reply);
 };

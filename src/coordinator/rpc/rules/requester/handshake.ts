@@ -23,7 +23,7 @@ import {
 } from '../../../../base/records/generated/result-create-session.ts';
 import { isResultExchangeId } from '../../../../base/records/generated/result-exchange-id.ts';
 import { sessionLine } from './outbox.ts';
-import { settleUnexecuted, headerText, rpcRefusal, type Transition } from './transition.ts';
+import { settleUnexecuted, describePeerStatus, rpcRefusal, type Transition } from './transition.ts';
 import type { Opening, RequesterSession } from './state.ts';
 import { SEQUENCE_BEFORE_FIRST, successor } from '../sequence.ts';
 import { STATUS, statusName } from '../status.ts';
@@ -36,7 +36,7 @@ const FLAG_PERSIST = 1;
 const DESTROY_RETRIES_MAX = 3;
 
 /** Statuses that a retry cannot fix. */
-const FINAL: ReadonlySet<number> = new Set([
+const PERMANENT_ERRORS: ReadonlySet<number> = new Set([
   STATUS.INVAL,
   STATUS.TOOSMALL,
   STATUS.PERM,
@@ -45,29 +45,40 @@ const FINAL: ReadonlySet<number> = new Set([
 ]);
 
 /** Sends a handshake request, and makes it the outstanding opening. */
-const open = (work: Transition, step: Opening['step'], args: object): void => {
-  const number = work.state.openings;
-  const name = mailNameText({ kind: 'opening', tag: work.state.tag, number });
-  const sealed = work.seal([{ step, arguments: args }]);
-  work.set({
+const sendOpening = (transition: Transition, step: Opening['step'], args: object): void => {
+  const number = transition.state.openings;
+  const name = mailNameText({ kind: 'opening', tag: transition.state.tag, number });
+  const sealed = transition.seal([{ step, arguments: args }]);
+  transition.set({
     openings: number + 1,
-    opening: { step, name, ...sealed, isBackingOff: false, retryAt: work.backOff(0), retries: 0 },
+    opening: {
+      step,
+      name,
+      ...sealed,
+      isBackingOff: false,
+      retryAt: transition.nextRetryAt(0),
+      retries: 0,
+    },
   });
-  work.post(name, sealed.text);
+  transition.post(name, sealed.text);
 };
 
 /**
  * Sends the next request of the handshake. Call this only when no opening is outstanding and the
  * backoff after a failed attempt, which ends at `openAt`, is over.
  */
-export const openSession = (work: Transition): void => {
-  const { client, verifier } = work.state;
+export const openSession = (transition: Transition): void => {
+  const { client, verifier } = transition.state;
   if (client === null) {
-    open(work, 'exchange-id', { owner: work.config.endpoint, verifier, flags: 0 });
+    sendOpening(transition, 'exchange-id', {
+      owner: transition.config.endpoint,
+      verifier,
+      flags: 0,
+    });
     return;
   }
-  const { asked, persistent } = work.config;
-  open(work, 'create-session', {
+  const { asked, persistent } = transition.config;
+  sendOpening(transition, 'create-session', {
     clientId: client.clientId,
     sequence: client.sequence,
     flags: persistent ? FLAG_PERSIST : 0,
@@ -79,68 +90,78 @@ export const openSession = (work: Transition): void => {
   });
 };
 
-export const destroySession = (work: Transition, session: string): void =>
-  open(work, 'destroy-session', { session, force: true });
+export const destroySession = (transition: Transition, session: string): void =>
+  sendOpening(transition, 'destroy-session', { session, force: true });
 
 /** Withdraws the outstanding opening, whether or not it was answered. */
-export const endOpening = (work: Transition): void => {
-  if (work.state.opening !== null) work.withdraw(work.state.opening.name);
-  work.set({ opening: null });
+export const endOpening = (transition: Transition): void => {
+  if (transition.state.opening !== null) transition.withdraw(transition.state.opening.name);
+  transition.set({ opening: null });
 };
 
 /** Ends all queued and delayed calls with the reason why there is no session. */
-export const failWaiters = (work: Transition, status: string, text: string): void => {
-  const { queue, delayed } = work.state;
-  work.set({ queue: [], delayed: [], queueDeadlineAt: Infinity, attempts: 0 });
-  for (const call of [...delayed, ...queue]) settleUnexecuted(work, call, status, text);
+export const failWaiters = (transition: Transition, status: string, text: string): void => {
+  const { queue, delayed } = transition.state;
+  transition.set({ queue: [], delayed: [], queueDeadlineAt: Infinity, attempts: 0 });
+  for (const call of [...delayed, ...queue]) settleUnexecuted(transition, call, status, text);
 };
 
-const failHandshake = (work: Transition, status: string, text: string): void => {
-  failWaiters(work, status, text);
-  work.set({ openAt: work.backOff(0) });
+const failHandshake = (transition: Transition, status: string, text: string): void => {
+  failWaiters(transition, status, text);
+  transition.set({ openAt: transition.nextRetryAt(0) });
 };
 
 /** Counts a failed attempt and schedules the next. */
-export const noteAttempt = (work: Transition, status: string, text: string): void => {
-  const attempts = work.state.attempts + 1;
-  if (attempts > work.config.timing.attemptsMax)
+export const recordFailedAttempt = (transition: Transition, status: string, text: string): void => {
+  const attempts = transition.state.attempts + 1;
+  if (attempts > transition.config.timing.attemptsMax)
     return failHandshake(
-      work,
+      transition,
       status,
       `could not open a call session after ${attempts - 1} attempts: ${text}`,
     );
   // The first two failures need no backoff, because they are normal after the peer has lost its
   // state: it first fails to recognize the session, and then the client id.
-  work.set({ attempts, openAt: attempts <= 2 ? work.now : work.backOff(attempts - 3) });
+  transition.set({
+    attempts,
+    openAt: attempts <= 2 ? transition.now : transition.nextRetryAt(attempts - 3),
+  });
 };
 
-const backOffOpening = (work: Transition, opening: Opening): void => {
+const backOffOpening = (transition: Transition, opening: Opening): void => {
   // A retry is already scheduled. An answer stays visible until the peer removes it, so the same
   // one can be read more than once.
   if (opening.isBackingOff) return;
-  work.withdraw(opening.name);
-  const retryAt = work.backOff(opening.retries);
-  work.set({ opening: { ...opening, isBackingOff: true, retryAt, retries: opening.retries + 1 } });
+  transition.withdraw(opening.name);
+  const retryAt = transition.nextRetryAt(opening.retries);
+  transition.set({
+    opening: { ...opening, isBackingOff: true, retryAt, retries: opening.retries + 1 },
+  });
 };
 
-const takeExchanged = (work: Transition, status: number, result: unknown): void => {
-  if (status !== STATUS.OK || !isResultExchangeId(result)) return fail(work, status);
+const handleExchangeIdResult = (transition: Transition, status: number, result: unknown): void => {
+  if (status !== STATUS.OK || !isResultExchangeId(result))
+    return handleErrorStatus(transition, status);
   const { clientId, sequence, confirmed } = result;
-  if (!confirmed) return work.set({ client: { clientId, sequence } });
+  if (!confirmed) return transition.set({ client: { clientId, sequence } });
   // The peer has already created a session for this client id, but the next CREATE_SESSION sequence
   // id is unknown here. Register as a new client instead.
-  work.freshVerifier();
-  noteAttempt(work, 'CLID_INUSE', 'this caller is already registered with the called process');
+  transition.renewVerifier();
+  recordFailedAttempt(
+    transition,
+    'CLID_INUSE',
+    'this caller is already registered with the called process',
+  );
 };
 
 /** Handles an error status: gives up if a retry cannot fix it, and otherwise tries again. */
-const fail = (work: Transition, status: number): void => {
+const handleErrorStatus = (transition: Transition, status: number): void => {
   const name = statusName(status);
-  if (FINAL.has(status)) failHandshake(work, name, headerText(status));
-  else noteAttempt(work, name, headerText(status));
+  if (PERMANENT_ERRORS.has(status)) failHandshake(transition, name, describePeerStatus(status));
+  else recordFailedAttempt(transition, name, describePeerStatus(status));
 };
 
-const startSession = (work: Transition, result: ResultCreateSession): void => {
+const startSession = (transition: Transition, result: ResultCreateSession): void => {
   const session: RequesterSession = {
     id: result.session,
     limits: {
@@ -159,64 +180,74 @@ const startSession = (work: Transition, result: ResultCreateSession): void => {
     targetHighest: result.highest,
     resizeGeneration: 0,
     reportedGeneration: 0,
-    lastReplyAt: work.now,
+    lastReplyAt: transition.now,
     draining: null,
     drainUntil: Infinity,
   };
-  work.set({ session });
-  work.record(() => sessionLine(work.config, work.state, false));
+  transition.set({ session });
+  transition.record(() => sessionLine(transition.config, transition.state, false));
 };
 
-const takeCreated = (work: Transition, status: number, result: unknown): void => {
-  const { client } = work.state;
+const handleCreateSessionResult = (
+  transition: Transition,
+  status: number,
+  result: unknown,
+): void => {
+  const { client } = transition.state;
   check(client !== null, 'a caller must be registered before it requests a session');
   if (status === STATUS.STALE_CLIENTID) {
-    work.set({ client: null });
-    return noteAttempt(work, statusName(status), headerText(status));
+    transition.set({ client: null });
+    return recordFailedAttempt(transition, statusName(status), describePeerStatus(status));
   }
-  work.set({ client: { ...client, sequence: successor(client.sequence) } });
+  transition.set({ client: { ...client, sequence: successor(client.sequence) } });
   if (status === STATUS.OK && isResultCreateSession(result) && result.sequence === client.sequence)
-    return startSession(work, result);
+    return startSession(transition, result);
   // The session was not created, and it is unknown which CREATE_SESSION sequence id the peer now
   // expects. Pick a new verifier, to register again as a new client.
-  work.freshVerifier();
-  fail(work, status === STATUS.OK ? STATUS.SEQ_MISORDERED : status);
+  transition.renewVerifier();
+  handleErrorStatus(transition, status === STATUS.OK ? STATUS.SEQ_MISORDERED : status);
 };
 
-const takeRefused = (work: Transition, opening: Opening, name: string): void => {
-  if (name === 'SYSTEM_ERR') return backOffOpening(work, opening);
-  endOpening(work);
+const handleRpcRefusal = (transition: Transition, opening: Opening, name: string): void => {
+  if (name === 'SYSTEM_ERR') return backOffOpening(transition, opening);
+  endOpening(transition);
   if (opening.step === 'destroy-session') return;
   const text = `the called process returned error ${name}`;
   // The peer's program may still be starting. Other RPC errors are permanent.
-  if (name.startsWith('PROG_')) return noteAttempt(work, name, text);
-  failHandshake(work, name, text);
+  if (name.startsWith('PROG_')) return recordFailedAttempt(transition, name, text);
+  failHandshake(transition, name, text);
 };
 
 /** Handles an answer that has the name of the outstanding opening. */
-export const takeOpening = (work: Transition, opening: Opening, reply: UnsealedReply): void => {
-  if (matchAnswer(reply, null, opening.sent) !== 'fits') return work.count('ignored');
+export const handleOpeningAnswer = (
+  transition: Transition,
+  opening: Opening,
+  reply: UnsealedReply,
+): void => {
+  if (matchAnswer(reply, null, opening.sent) !== 'fits') return transition.count('ignored');
   const refusal = rpcRefusal(reply);
-  if (refusal !== null) return takeRefused(work, opening, refusal);
+  if (refusal !== null) return handleRpcRefusal(transition, opening, refusal);
   const body = bodyFor(reply, [{ step: opening.step, arguments: {} }]);
   const result = body?.results[0];
-  if (body === null || result === undefined) return work.count('ignored');
-  if (result.status === STATUS.DELAY) return backOffOpening(work, opening);
-  endOpening(work);
+  if (body === null || result === undefined) return transition.count('ignored');
+  if (result.status === STATUS.DELAY) return backOffOpening(transition, opening);
+  endOpening(transition);
   // The status of destroy-session is ignored, because the session is never used again.
-  if (opening.step === 'exchange-id') takeExchanged(work, result.status, result.result);
-  else if (opening.step === 'create-session') takeCreated(work, result.status, result.result);
+  if (opening.step === 'exchange-id')
+    handleExchangeIdResult(transition, result.status, result.result);
+  else if (opening.step === 'create-session')
+    handleCreateSessionResult(transition, result.status, result.result);
 };
 
 /** Retries the outstanding opening. */
-export const retryOpening = (work: Transition, opening: Opening): void => {
+export const retryOpening = (transition: Transition, opening: Opening): void => {
   if (opening.step === 'destroy-session' && opening.retries >= DESTROY_RETRIES_MAX) {
-    return endOpening(work);
+    return endOpening(transition);
   }
   const retries = opening.retries + 1;
-  work.count('repeats');
-  work.set({
-    opening: { ...opening, isBackingOff: false, retries, retryAt: work.backOff(retries) },
+  transition.count('repeats');
+  transition.set({
+    opening: { ...opening, isBackingOff: false, retries, retryAt: transition.nextRetryAt(retries) },
   });
-  work.post(opening.name, opening.text);
+  transition.post(opening.name, opening.text);
 };

@@ -15,7 +15,7 @@ import {
   type SlotAddress,
 } from '../envelope.ts';
 import { isReplyBody } from '../../../../base/records/generated/reply-body.ts';
-import type { RequesterConfig, Sent } from './state.ts';
+import type { RequesterConfig, RequestIds } from './state.ts';
 
 /**
  * How an answer relates to a call. `fits` means that it answers the call. `other-call` means that
@@ -38,7 +38,7 @@ export const parseAnswer = (
   return isOurs && config.isAuthentic(opened.value) ? opened.value : null;
 };
 
-const isOf = (reply: UnsealedReply, sent: Sent): boolean =>
+const hasSameCallIds = (reply: UnsealedReply, sent: RequestIds): boolean =>
   reply.xid === sent.xid && reply.workDigest === sent.workDigest;
 
 /**
@@ -56,16 +56,16 @@ const isUnread = (reply: UnsealedReply): boolean =>
 export const matchAnswer = (
   reply: UnsealedReply,
   address: SlotAddress | null,
-  sent: Sent,
+  sent: RequestIds,
 ): AnswerMatch => {
   if (isRpcRefusal(reply)) {
     const fits = reply.xid === sent.xid && ['', sent.workDigest].includes(reply.workDigest);
     return fits ? 'fits' : 'ignored';
   }
   const { header } = reply;
-  if (address === null) return header === null && isOf(reply, sent) ? 'fits' : 'ignored';
+  if (address === null) return header === null && hasSameCallIds(reply, sent) ? 'fits' : 'ignored';
   if (header === null || !isSameAddress(header, address)) return 'ignored';
-  return isOf(reply, sent) || isUnread(reply) ? 'fits' : 'other-call';
+  return hasSameCallIds(reply, sent) || isUnread(reply) ? 'fits' : 'other-call';
 };
 
 /** Returns the reply's body if it is a valid outcome of these steps, otherwise null. */

@@ -102,7 +102,7 @@ export type RecoveredOutbox =
 const fresh = (reason: string): RecoveredOutbox => ({ kind: 'fresh', reason });
 
 /** The state that is rebuilt while the outbox is replayed, line by line. */
-interface Fold {
+interface ReplayState {
   /** The latest `session` line. */
   record: CallOutboxSession | null;
   /** The last used sequence id of each slot. */
@@ -112,44 +112,44 @@ interface Fold {
 }
 
 /** Replays a `posted` line. Returns the reason if it is invalid, otherwise null. */
-const foldPosted = (fold: Fold, line: CallOutboxPosted): string | null => {
-  if (line.session !== fold.record?.session) return null;
+const replayPosted = (replay: ReplayState, line: CallOutboxPosted): string | null => {
+  if (line.session !== replay.record?.session) return null;
   const text = JSON.stringify(line.call);
   const opened = parseSealedCall(text);
   if (!opened.ok) return `invalid record of a sent call: ${opened.reason}`;
-  const used = fold.sequences[line.slot];
+  const used = replay.sequences[line.slot];
   if (used === undefined) return 'the slot number of the call exceeds the limit of its session';
-  const before = fold.out.get(line.slot)?.sequence;
+  const outstandingSequence = replay.out.get(line.slot)?.sequence;
   // If this call has the sequence id after that of the slot's outstanding call, the earlier call
   // must have finished, even though its `settled` line is missing.
-  if (before !== undefined && line.sequence === successor(before))
-    fold.sequences[line.slot] = before;
+  if (outstandingSequence !== undefined && line.sequence === successor(outstandingSequence))
+    replay.sequences[line.slot] = outstandingSequence;
   else if (line.sequence !== successor(used))
     return 'the sequence number of the call is out of order';
   const { slot, sequence } = line;
-  fold.out.set(slot, { slot, sequence, text, call: opened.value });
+  replay.out.set(slot, { slot, sequence, text, call: opened.value });
   return null;
 };
 
-const foldSettled = (fold: Fold, line: CallOutboxSettled): void => {
-  if (line.session !== fold.record?.session) return;
+const replaySettled = (replay: ReplayState, line: CallOutboxSettled): void => {
+  if (line.session !== replay.record?.session) return;
   // A `settled` line that was written late may refer to an earlier sequence id.
-  if (fold.out.get(line.slot)?.sequence !== line.sequence) return;
-  fold.out.delete(line.slot);
-  if (line.used) fold.sequences[line.slot] = line.sequence;
+  if (replay.out.get(line.slot)?.sequence !== line.sequence) return;
+  replay.out.delete(line.slot);
+  if (line.used) replay.sequences[line.slot] = line.sequence;
 };
 
 /** Replays a line of any kind. Returns the reason if it is invalid, otherwise null. */
-const foldLine = (fold: Fold, text: string): string | null => {
+const replayLine = (replay: ReplayState, text: string): string | null => {
   const session = parseSealedRecord(text, CALL_OUTBOX_SESSION);
   if (session.ok) {
-    fold.record = session.value;
-    fold.sequences = [...session.value.sequences];
-    fold.out = new Map();
+    replay.record = session.value;
+    replay.sequences = [...session.value.sequences];
+    replay.out = new Map();
     return null;
   }
   const posted = parseSealedRecord(text, CALL_OUTBOX_POSTED);
-  if (posted.ok) return foldPosted(fold, posted.value);
+  if (posted.ok) return replayPosted(replay, posted.value);
   const settled = parseSealedRecord(text, CALL_OUTBOX_SETTLED);
   if (!settled.ok) {
     // The line failed to parse as all three kinds. Report the error for the kind that its `schema`
@@ -157,7 +157,7 @@ const foldLine = (fold: Fold, text: string): string | null => {
     const reasons = [session.reason, posted.reason, settled.reason];
     return reasons.find((reason) => !isUnknownFormat(reason)) ?? settled.reason;
   }
-  foldSettled(fold, settled.value);
+  replaySettled(replay, settled.value);
   return null;
 };
 
@@ -170,13 +170,13 @@ export const recoverOutbox = (
   lines: readonly string[],
   isCut: boolean,
 ): RecoveredOutbox => {
-  const fold: Fold = { record: null, sequences: [], out: new Map() };
+  const replay: ReplayState = { record: null, sequences: [], out: new Map() };
   for (const [index, line] of lines.entries()) {
     if (isCut && index === lines.length - 1) break;
-    const reason = foldLine(fold, line);
+    const reason = replayLine(replay, line);
     if (reason !== null) return fresh(`line ${index + 1}: ${reason}`);
   }
-  const { record } = fold;
+  const { record } = replay;
   if (record === null || record.ended) return fresh('');
   if (
     record.epoch !== config.epoch ||
@@ -185,5 +185,5 @@ export const recoverOutbox = (
     record.sequences.length !== record.limits.slots
   )
     return fresh('the journal of outgoing calls belongs to a different caller or recipient');
-  return { kind: 'session', record, sequences: fold.sequences, out: [...fold.out.values()] };
+  return { kind: 'session', record, sequences: replay.sequences, out: [...replay.out.values()] };
 };

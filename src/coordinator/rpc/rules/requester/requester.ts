@@ -10,15 +10,21 @@
  * An answer is not guaranteed: if the peer stays silent, a call without a deadline waits until the
  * event `peer-gone`.
  */
-import { takeMail } from './answers.ts';
-import { endOpening, failWaiters, noteAttempt, openSession, retryOpening } from './handshake.ts';
+import { handleAnswer } from './answers.ts';
+import {
+  endOpening,
+  failWaiters,
+  recordFailedAttempt,
+  openSession,
+  retryOpening,
+} from './handshake.ts';
 import { drain, endDrained, dropSession } from './end.ts';
 import { settleUnexecuted, Transition } from './transition.ts';
 import {
   abandon,
-  isAbandonedByHalf,
-  lowestFree,
-  reportLimits,
+  areHalfOfSlotsAbandoned,
+  lowestFreeSlot,
+  acknowledgeLimits,
   sendAgain,
   sendNew,
 } from './slots.ts';
@@ -40,137 +46,147 @@ export interface RequesterStep {
   readonly wakeAt: number;
 }
 
-const enqueue = (work: Transition, calls: readonly PendingCall[], isFirst: boolean): void => {
-  const { queue } = work.state;
-  let { queueDeadlineAt } = work.state;
+const enqueue = (transition: Transition, calls: readonly PendingCall[], atFront: boolean): void => {
+  const { queue } = transition.state;
+  let { queueDeadlineAt } = transition.state;
   for (const call of calls) queueDeadlineAt = Math.min(queueDeadlineAt, call.deadlineAt);
-  work.state.queue = isFirst ? [...calls, ...queue] : [...queue, ...calls];
-  work.state.queueDeadlineAt = queueDeadlineAt;
+  transition.state.queue = atFront ? [...calls, ...queue] : [...queue, ...calls];
+  transition.state.queueDeadlineAt = queueDeadlineAt;
 };
 
-const enqueueCall = (work: Transition, event: Extract<RequesterEvent, { kind: 'call' }>): void => {
-  if (work.state.closed)
-    return work.settle(event, {
+const enqueueCall = (
+  transition: Transition,
+  event: Extract<RequesterEvent, { kind: 'call' }>,
+): void => {
+  if (transition.state.closed)
+    return transition.settle(event, {
       kind: 'refused',
       status: 'CLOSED',
       text: 'the call was not sent because the caller has shut down',
     });
   const { id, steps, guarded, cacheThis, deadlineAt } = event;
   const call = { id, steps, guarded, cacheThis, deadlineAt };
-  enqueue(work, [{ ...call, results: [], notBefore: 0, mayHaveRun: false }], false);
+  enqueue(transition, [{ ...call, results: [], notBefore: 0, mayHaveRun: false }], false);
 };
 
 /** Settles a call that was cancelled or has reached its deadline. */
-const giveUp = (work: Transition, id: number, status: string, text: string): void => {
-  const { queue, delayed } = work.state;
+const giveUp = (transition: Transition, id: number, status: string, text: string): void => {
+  const { queue, delayed } = transition.state;
   const hasId = (call: PendingCall | null): boolean => call?.id === id;
-  const out = outstandingIn(work.state).find(({ call }) => hasId(call));
-  if (out) return abandon(work, out, text);
+  const out = outstandingIn(transition.state).find(({ call }) => hasId(call));
+  if (out) return abandon(transition, out, text);
   const unsent = queue.find(hasId) ?? delayed.find(hasId);
   // The call is already settled.
   if (unsent === undefined) return;
-  work.set({
+  transition.set({
     queue: queue.filter((call) => !hasId(call)),
     delayed: delayed.filter((call) => !hasId(call)),
   });
-  settleUnexecuted(work, unsent, status, text);
+  settleUnexecuted(transition, unsent, status, text);
 };
 
-const passDeadlines = (work: Transition): void => {
-  const { queue, delayed, queueDeadlineAt } = work.state;
-  const sent = outstandingIn(work.state).map((out) => (out.abandoned ? null : out.call));
-  for (const call of [...sent, ...delayed, ...(queueDeadlineAt <= work.now ? queue : [])])
-    if (call !== null && call.deadlineAt <= work.now)
-      giveUp(work, call.id, 'DEADLINE', 'the deadline passed before a reply arrived');
-  if (queueDeadlineAt <= work.now)
-    work.set({
-      queueDeadlineAt: Math.min(Infinity, ...work.state.queue.map((call) => call.deadlineAt)),
+const expireDeadlines = (transition: Transition): void => {
+  const { queue, delayed, queueDeadlineAt } = transition.state;
+  const sent = outstandingIn(transition.state).map((out) => (out.abandoned ? null : out.call));
+  for (const call of [...sent, ...delayed, ...(queueDeadlineAt <= transition.now ? queue : [])])
+    if (call !== null && call.deadlineAt <= transition.now)
+      giveUp(transition, call.id, 'DEADLINE', 'the deadline passed before a reply arrived');
+  if (queueDeadlineAt <= transition.now)
+    transition.set({
+      queueDeadlineAt: Math.min(Infinity, ...transition.state.queue.map((call) => call.deadlineAt)),
     });
 };
 
 /** Handles a timer event: expires deadlines, retries requests and requeues postponed calls. */
-const passTime = (work: Transition): void => {
-  passDeadlines(work);
-  const { opening } = work.state;
-  if (opening !== null && opening.retryAt <= work.now) retryOpening(work, opening);
-  for (const out of outstandingIn(work.state)) if (out.retryAt <= work.now) sendAgain(work, out);
-  const due = work.state.delayed.filter((call) => call.notBefore <= work.now);
+const handleTimer = (transition: Transition): void => {
+  expireDeadlines(transition);
+  const { opening } = transition.state;
+  if (opening !== null && opening.retryAt <= transition.now) retryOpening(transition, opening);
+  for (const out of outstandingIn(transition.state))
+    if (out.retryAt <= transition.now) sendAgain(transition, out);
+  const due = transition.state.delayed.filter((call) => call.notBefore <= transition.now);
   if (due.length === 0) return;
-  work.set({ delayed: work.state.delayed.filter((call) => call.notBefore > work.now) });
-  enqueue(work, due, true);
+  transition.set({
+    delayed: transition.state.delayed.filter((call) => call.notBefore > transition.now),
+  });
+  enqueue(transition, due, true);
 };
 
 /** Handles a request that could not be posted, because its name already holds other content. */
-const takeConflict = (work: Transition, name: string): void => {
-  if (work.state.opening?.name === name) {
+const handleConflict = (transition: Transition, name: string): void => {
+  if (transition.state.opening?.name === name) {
     // Different content already exists under this request's name. Handshake requests have random
     // names, so this is no accident: another process is sending messages under this caller's
     // identity.
-    endOpening(work);
-    return noteAttempt(work, 'CONFLICT', `a different call file already has the name ${name}`);
+    endOpening(transition);
+    return recordFailedAttempt(
+      transition,
+      'CONFLICT',
+      `a different call file already has the name ${name}`,
+    );
   }
-  if (outstandingNamed(work.state, name) === null) return;
-  work.count('flagged');
-  drain(work, `a different call file already has the name ${name}`);
+  if (outstandingNamed(transition.state, name) === null) return;
+  transition.count('flagged');
+  drain(transition, `a different call file already has the name ${name}`);
 };
 
-const close = (work: Transition): void => {
-  work.set({ closed: true });
-  failWaiters(work, 'CLOSED', 'the caller shut down before a reply arrived');
-  for (const out of outstandingIn(work.state)) {
-    abandon(work, out, 'the caller shut down before a reply arrived');
+const close = (transition: Transition): void => {
+  transition.set({ closed: true });
+  failWaiters(transition, 'CLOSED', 'the caller shut down before a reply arrived');
+  for (const out of outstandingIn(transition.state)) {
+    abandon(transition, out, 'the caller shut down before a reply arrived');
     // If calls are journaled in an outbox, leave this one posted for the next process to resume.
-    if (!work.config.durable) work.withdraw(out.name);
+    if (!transition.config.durable) transition.withdraw(out.name);
   }
-  endOpening(work);
+  endOpening(transition);
 };
 
-const isTrusted = (work: Transition, session: RequesterSession): boolean =>
-  work.now - session.lastReplyAt <= work.config.timing.trustMs;
+const hasRecentReply = (transition: Transition, session: RequesterSession): boolean =>
+  transition.now - session.lastReplyAt <= transition.config.timing.trustMs;
 
 /** Assigns free slots to the queued calls, in order. */
-const dispatch = (work: Transition): void => {
+const sendQueuedCalls = (transition: Transition): void => {
   for (;;) {
-    const { session, queue } = work.state;
+    const { session, queue } = transition.state;
     const call = queue[0];
     if (session === null || call === undefined) return;
-    const free = lowestFree(session);
-    if (free < 0) return;
-    if (!isTrusted(work, session)) {
+    const freeSlot = lowestFreeSlot(session);
+    if (freeSlot < 0) return;
+    if (!hasRecentReply(transition, session)) {
       // The session has been idle for so long that the peer may have dropped it. Test it with an
       // empty request first, unless one is already outstanding, because a real call sent in a
       // dropped session would get the outcome `unknown`.
-      if (session.slots.every(({ out }) => out?.call !== null)) sendNew(work, free, null);
+      if (session.slots.every(({ out }) => out?.call !== null)) sendNew(transition, freeSlot, null);
       return;
     }
-    work.state.queue = queue.slice(1);
-    const tooBig = sendNew(work, free, call);
-    if (tooBig !== null)
+    transition.state.queue = queue.slice(1);
+    const sizeError = sendNew(transition, freeSlot, call);
+    if (sizeError !== null)
       settleUnexecuted(
-        work,
+        transition,
         call,
-        tooBig,
-        `the call was not sent, because it is larger than the called process accepts (${tooBig})`,
+        sizeError,
+        `the call was not sent, because it is larger than the called process accepts (${sizeError})`,
       );
   }
 };
 
 /** Sends queued calls, and opens or ends the session as needed. Runs after every event. */
-const proceed = (work: Transition): void => {
-  if (work.state.closed) return;
-  const { session } = work.state;
+const proceed = (transition: Transition): void => {
+  if (transition.state.closed) return;
+  const { session } = transition.state;
   if (session !== null && session.draining === null) {
-    if (isAbandonedByHalf(session))
-      drain(work, 'too many cancelled or timed-out calls are still unanswered');
+    if (areHalfOfSlotsAbandoned(session))
+      drain(transition, 'too many cancelled or timed-out calls are still unanswered');
     else {
-      dispatch(work);
-      return reportLimits(work);
+      sendQueuedCalls(transition);
+      return acknowledgeLimits(transition);
     }
   }
-  endDrained(work);
-  const { opening, queue, openAt } = work.state;
-  if (work.state.session !== null || opening !== null || queue.length === 0) return;
-  if (openAt <= work.now) openSession(work);
+  endDrained(transition);
+  const { opening, queue, openAt } = transition.state;
+  if (transition.state.session !== null || opening !== null || queue.length === 0) return;
+  if (openAt <= transition.now) openSession(transition);
 };
 
 const wakeAtOf = (state: RequesterState): number => {
@@ -192,24 +208,24 @@ const wakeAtOf = (state: RequesterState): number => {
   return wakeAt;
 };
 
-const take = (work: Transition, event: RequesterEvent): void => {
+const handleEvent = (transition: Transition, event: RequesterEvent): void => {
   switch (event.kind) {
     case 'call':
-      return enqueueCall(work, event);
+      return enqueueCall(transition, event);
     case 'cancel':
-      return giveUp(work, event.id, 'CANCELLED', event.text);
+      return giveUp(transition, event.id, 'CANCELLED', event.text);
     case 'mail':
-      return takeMail(work, event.name, event);
+      return handleAnswer(transition, event.name, event);
     case 'conflict':
-      return takeConflict(work, event.name);
+      return handleConflict(transition, event.name);
     case 'timer':
-      return passTime(work);
+      return handleTimer(transition);
     case 'peer-gone':
-      endOpening(work);
-      if (work.state.session !== null) dropSession(work, event.text);
-      return failWaiters(work, 'PEER_GONE', event.text);
+      endOpening(transition);
+      if (transition.state.session !== null) dropSession(transition, event.text);
+      return failWaiters(transition, 'PEER_GONE', event.text);
     case 'close':
-      return close(work);
+      return close(transition);
   }
 };
 
@@ -219,10 +235,14 @@ export const stepRequester = (
   event: RequesterEvent,
   now: number,
 ): RequesterStep => {
-  const work = new Transition(config, state, now);
-  if (!state.closed || event.kind === 'call') take(work, event);
-  proceed(work);
-  return { state: work.state, effects: work.effects, wakeAt: wakeAtOf(work.state) };
+  const transition = new Transition(config, state, now);
+  if (!state.closed || event.kind === 'call') handleEvent(transition, event);
+  proceed(transition);
+  return {
+    state: transition.state,
+    effects: transition.effects,
+    wakeAt: wakeAtOf(transition.state),
+  };
 };
 
 /** Whether the requester is waiting for an answer with this name. */

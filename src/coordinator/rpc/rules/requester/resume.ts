@@ -13,7 +13,7 @@ import {
   type RequesterState,
   type RequesterSession,
   type PendingCall,
-  type RequesterDraw,
+  type RequesterRandomValues,
 } from './state.ts';
 import { mailNameText, type CallStep } from '../envelope.ts';
 import { successor } from '../sequence.ts';
@@ -72,18 +72,23 @@ const outstandingOf = (
 });
 
 export const resumeRequester = (
-  draw: RequesterDraw,
+  draw: RequesterRandomValues,
   recovered: RecoveredOutbox,
 ): { readonly state: RequesterState; readonly resumed: readonly ResumedCall[] } => {
   const initial = initialRequester(draw);
   if (recovered.kind === 'fresh') return { state: initial, resumed: [] };
   const { record, sequences, out } = recovered;
-  const outs = new Map(out.map((entry) => [entry.slot, outstandingOf(record.session, entry)]));
+  const outstandingBySlot = new Map(
+    out.map((entry) => [entry.slot, outstandingOf(record.session, entry)]),
+  );
   const session: RequesterSession = {
     id: record.session,
     limits: record.limits,
     persistent: record.persistent,
-    slots: sequences.map((sequence, index) => ({ sequence, out: outs.get(index) ?? null })),
+    slots: sequences.map((sequence, index) => ({
+      sequence,
+      out: outstandingBySlot.get(index) ?? null,
+    })),
     enforcedHighest: record.limits.slots - 1,
     targetHighest: record.limits.slots - 1,
     resizeGeneration: 0,
@@ -92,7 +97,7 @@ export const resumeRequester = (
     draining: null,
     drainUntil: Infinity,
   };
-  const resumed = [...outs.entries()].flatMap(([slot, { call, sequence }]) =>
+  const resumed = [...outstandingBySlot.entries()].flatMap(([slot, { call, sequence }]) =>
     call === null ? [] : [{ id: call.id, slot, sequence, steps: call.steps }],
   );
   const client = { clientId: record.clientId, sequence: record.clientSequence };

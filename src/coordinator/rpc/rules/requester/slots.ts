@@ -19,13 +19,18 @@ import { successor } from '../sequence.ts';
  * Frees a slot or replaces its request. If `used` is given, it becomes the slot's last used
  * sequence id.
  */
-const putSlot = (work: Transition, index: number, out: Outstanding | null, used?: number): void => {
-  const { session } = work;
+const putSlot = (
+  transition: Transition,
+  index: number,
+  out: Outstanding | null,
+  used?: number,
+): void => {
+  const { session } = transition;
   const sequence = used ?? session.slots[index]?.sequence ?? 0;
-  work.state.session = { ...session, slots: session.slots.with(index, { sequence, out }) };
+  transition.state.session = { ...session, slots: session.slots.with(index, { sequence, out }) };
 };
 
-export const highestOut = (session: RequesterSession): number =>
+export const highestBusySlot = (session: RequesterSession): number =>
   session.slots.findLastIndex(({ out }) => out !== null);
 
 /**
@@ -35,7 +40,7 @@ export const highestOut = (session: RequesterSession): number =>
 const isUnconfirmed = (session: RequesterSession): boolean => session.lastReplyAt === -Infinity;
 
 /** The highest slot that a new call may use. Slot 0 is always usable. */
-export const usableHighest = (session: RequesterSession): number =>
+export const highestUsableSlot = (session: RequesterSession): number =>
   isUnconfirmed(session)
     ? 0
     : Math.max(
@@ -44,8 +49,8 @@ export const usableHighest = (session: RequesterSession): number =>
       );
 
 /** The lowest usable slot that is free, or -1. */
-export const lowestFree = (session: RequesterSession): number => {
-  const usable = usableHighest(session);
+export const lowestFreeSlot = (session: RequesterSession): number => {
+  const usable = highestUsableSlot(session);
   for (let index = 0; index <= usable; index++)
     if (session.slots[index]?.out === null) return index;
   return -1;
@@ -55,20 +60,20 @@ export const lowestFree = (session: RequesterSession): number => {
  * Whether at least half of the usable slots are held by abandoned calls: calls that were cancelled
  * or timed out, but are still unanswered.
  */
-export const isAbandonedByHalf = (session: RequesterSession): boolean => {
+export const areHalfOfSlotsAbandoned = (session: RequesterSession): boolean => {
   let abandoned = 0;
   for (const { out } of session.slots) if (out?.abandoned === true) abandoned += 1;
-  return abandoned > 0 && abandoned * 2 >= usableHighest(session) + 1;
+  return abandoned > 0 && abandoned * 2 >= highestUsableSlot(session) + 1;
 };
 
 /** Adopts the limits in a reply header, unless they are older than the known ones. */
-export const adoptLimits = (work: Transition, header: ReplyHeader): void => {
-  const { session } = work;
+export const adoptLimits = (transition: Transition, header: ReplyHeader): void => {
+  const { session } = transition;
   // `resizeGeneration` wraps at 32 bits, so a difference of 2 ** 31 or more means "older".
   const ahead = (header.resizeGeneration - session.resizeGeneration) >>> 0;
   if (!isUnconfirmed(session) && (ahead === 0 || ahead >= 2 ** 31)) return;
   const { highest: enforcedHighest, target: targetHighest, resizeGeneration } = header;
-  work.set({ session: { ...session, enforcedHighest, targetHighest, resizeGeneration } });
+  transition.set({ session: { ...session, enforcedHighest, targetHighest, resizeGeneration } });
 };
 
 const headerStep = (
@@ -81,7 +86,7 @@ const headerStep = (
     session: address.session,
     slot: address.slot,
     sequence: address.sequence,
-    highest: Math.max(address.slot, highestOut(session)),
+    highest: Math.max(address.slot, highestBusySlot(session)),
     cacheThis,
     acknowledgedGeneration: session.resizeGeneration,
   },
@@ -91,15 +96,15 @@ const headerStep = (
  * Whether the peer has announced new limits that the next request can acknowledge. They can be
  * acknowledged only once no slot above the target is in use.
  */
-const isReportDue = (session: RequesterSession): boolean =>
+const canAcknowledgeLimits = (session: RequesterSession): boolean =>
   session.reportedGeneration !== session.resizeGeneration &&
-  highestOut(session) <= session.targetHighest;
+  highestBusySlot(session) <= session.targetHighest;
 
 /** Puts a request into its slot and posts it. With an outbox, it is made durable first. */
-const send = (work: Transition, out: Outstanding): void => {
-  putSlot(work, out.slot, out);
-  work.record(() => postedLine(out.session, out.slot, out.sequence, out.text));
-  work.post(out.name, out.text);
+const send = (transition: Transition, out: Outstanding): void => {
+  putSlot(transition, out.slot, out);
+  transition.record(() => postedLine(out.session, out.slot, out.sequence, out.text));
+  transition.post(out.name, out.text);
 };
 
 /**
@@ -107,101 +112,103 @@ const send = (work: Transition, out: Outstanding): void => {
  * or the error status if the call is too large.
  */
 export const sendNew = (
-  work: Transition,
+  transition: Transition,
   index: number,
   call: PendingCall | null,
 ): string | null => {
-  const { session } = work;
+  const { session } = transition;
   const slot = session.slots[index];
   check(slot?.out === null, 'a new call must use a free slot');
   const address = { session: session.id, slot: index, sequence: successor(slot.sequence) };
   const steps = call?.steps ?? [];
-  const sealed = work.seal([headerStep(session, address, call?.cacheThis), ...steps]);
+  const sealed = transition.seal([headerStep(session, address, call?.cacheThis), ...steps]);
   if (steps.length > session.limits.operationsMax) return 'TOO_MANY_OPS';
   if (Buffer.byteLength(sealed.text) > session.limits.requestBytesMax) return 'REQ_TOO_BIG';
-  send(work, {
+  send(transition, {
     name: mailNameText({ kind: 'slot', ...address }),
     ...sealed,
     ...address,
     call,
     abandoned: false,
     isBackingOff: false,
-    retryAt: work.backOff(0),
+    retryAt: transition.nextRetryAt(0),
     retries: 0,
-    life: work.state.life,
+    life: transition.state.life,
     original: null,
     wasProbed: false,
   });
-  if (isReportDue(work.session))
-    work.set({ session: { ...work.session, reportedGeneration: session.resizeGeneration } });
+  if (canAcknowledgeLimits(transition.session))
+    transition.set({
+      session: { ...transition.session, reportedGeneration: session.resizeGeneration },
+    });
   return null;
 };
 
 /** Withdraws a request, to post the same bytes again after a backoff. */
-export const backOff = (work: Transition, out: Outstanding): void => {
+export const backOff = (transition: Transition, out: Outstanding): void => {
   // A retry is already scheduled. A refusal stays visible until the peer removes it, so the same
   // one can be read more than once.
   if (out.isBackingOff) return;
-  work.withdraw(out.name);
-  const retryAt = work.backOff(out.retries);
-  putSlot(work, out.slot, { ...out, isBackingOff: true, retryAt, retries: out.retries + 1 });
+  transition.withdraw(out.name);
+  const retryAt = transition.nextRetryAt(out.retries);
+  putSlot(transition, out.slot, { ...out, isBackingOff: true, retryAt, retries: out.retries + 1 });
 };
 
 /**
- * Like `backOff`, but rebuilds the header first, so that it reports the highest slot now in use.
- * The call and its sequence id are unchanged.
+ * Like `nextRetryAt`, but rebuilds the header first, so that it reports the highest slot now in
+ * use. The call and its sequence id are unchanged.
  */
-export const backOffWithNewHeader = (work: Transition, out: Outstanding): void => {
-  const step = headerStep(work.session, out, out.call?.cacheThis);
-  const sealed = sealSteps(work.config, out.sent.xid, [step, ...(out.call?.steps ?? [])]);
-  backOff(work, { ...out, ...sealed });
+export const backOffWithNewHeader = (transition: Transition, out: Outstanding): void => {
+  const step = headerStep(transition.session, out, out.call?.cacheThis);
+  const sealed = sealSteps(transition.config, out.sent.xid, [step, ...(out.call?.steps ?? [])]);
+  backOff(transition, { ...out, ...sealed });
 };
 
 /**
  * Replaces the call with a header-only probe that has the same sequence id, to find out whether the
  * peer expects that id.
  */
-export const probeSequence = (work: Transition, out: Outstanding): void => {
-  work.withdraw(out.name);
-  send(work, {
+export const probeSequence = (transition: Transition, out: Outstanding): void => {
+  transition.withdraw(out.name);
+  send(transition, {
     ...out,
-    ...work.seal([headerStep(work.session, out)]),
+    ...transition.seal([headerStep(transition.session, out)]),
     original: { text: out.text, sent: out.sent },
     wasProbed: true,
-    retryAt: work.backOff(0),
+    retryAt: transition.nextRetryAt(0),
     retries: 0,
   });
 };
 
 /** Resends the original call after a probe has found its sequence id already used. */
-export const returnToCall = (work: Transition, out: Outstanding): void => {
+export const resendOriginalCall = (transition: Transition, out: Outstanding): void => {
   check(
     out.original !== null,
     'the original call must be retained while its sequence number is checked',
   );
-  work.withdraw(out.name);
-  send(work, { ...out, ...out.original, original: null, retryAt: work.backOff(0) });
+  transition.withdraw(out.name);
+  send(transition, { ...out, ...out.original, original: null, retryAt: transition.nextRetryAt(0) });
 };
 
 /** Retries with the same bytes and name, in case the request or its answer was lost. */
-export const sendAgain = (work: Transition, out: Outstanding): void => {
-  work.count('repeats');
+export const sendAgain = (transition: Transition, out: Outstanding): void => {
+  transition.count('repeats');
   const next: Outstanding = {
     ...out,
     isBackingOff: false,
-    retryAt: work.backOff(out.retries + 1),
+    retryAt: transition.nextRetryAt(out.retries + 1),
     retries: out.retries + 1,
   };
-  if (out.isBackingOff) return send(work, next);
-  putSlot(work, out.slot, next);
-  work.post(out.name, out.text);
+  if (out.isBackingOff) return send(transition, next);
+  putSlot(transition, out.slot, next);
+  transition.post(out.name, out.text);
 };
 
 /** Frees a slot. `used` is true if the request has used up its sequence id. */
-export const release = (work: Transition, out: Outstanding, used: boolean): void => {
-  work.withdraw(out.name);
-  putSlot(work, out.slot, null, used ? out.sequence : undefined);
-  work.record(() => settledLine(out.session, out.slot, out.sequence, used));
+export const release = (transition: Transition, out: Outstanding, used: boolean): void => {
+  transition.withdraw(out.name);
+  putSlot(transition, out.slot, null, used ? out.sequence : undefined);
+  transition.record(() => settledLine(out.session, out.slot, out.sequence, used));
 };
 
 /**
@@ -209,7 +216,7 @@ export const release = (work: Transition, out: Outstanding, used: boolean): void
  * `executed` if the call certainly ran, and only its results are unknown.
  */
 export const settleUnknown = (
-  work: Transition,
+  transition: Transition,
   out: Outstanding,
   text: string,
   executed = false,
@@ -217,21 +224,21 @@ export const settleUnknown = (
   const { session, slot, sequence, call } = out;
   if (call === null || out.abandoned) return;
   const known = { session, slot, sequence, executed, results: call.results };
-  work.settle(call, { kind: 'unknown', text, known });
+  transition.settle(call, { kind: 'unknown', text, known });
 };
 
 /** Settles the call as `unknown`. Its slot stays in use until an answer arrives. */
-export const abandon = (work: Transition, out: Outstanding, text: string): void => {
-  settleUnknown(work, out, text);
-  if (out.call !== null) putSlot(work, out.slot, { ...out, abandoned: true });
+export const abandon = (transition: Transition, out: Outstanding, text: string): void => {
+  settleUnknown(transition, out, text);
+  if (out.call !== null) putSlot(transition, out.slot, { ...out, abandoned: true });
 };
 
 /**
  * Acknowledges new limits with a header-only request, once no slot above the target is in use. This
  * is needed only if no call has carried the acknowledgement.
  */
-export const reportLimits = (work: Transition): void => {
-  if (!isReportDue(work.session)) return;
-  const free = lowestFree(work.session);
-  if (free >= 0) sendNew(work, free, null);
+export const acknowledgeLimits = (transition: Transition): void => {
+  if (!canAcknowledgeLimits(transition.session)) return;
+  const free = lowestFreeSlot(transition.session);
+  if (free >= 0) sendNew(transition, free, null);
 };

@@ -122,7 +122,7 @@ export interface PendingCall {
 }
 
 /** The fields that match an answer to the request that was sent. */
-export interface Sent {
+export interface RequestIds {
   /** The ONC RPC transaction id. */
   readonly xid: number;
   /** The digest of the request's content. */
@@ -130,13 +130,13 @@ export interface Sent {
 }
 
 /** An encoded call, including its digest. */
-export interface Sealed {
+export interface SealedRequest {
   readonly text: string;
-  readonly sent: Sent;
+  readonly sent: RequestIds;
 }
 
 /** A request that is retried until it is answered. */
-interface Unanswered extends Sealed {
+interface Unanswered extends SealedRequest {
   readonly name: string;
   /** True while the request is withdrawn and waiting to be posted again at `retryAt`. */
   readonly isBackingOff: boolean;
@@ -156,7 +156,7 @@ export interface Outstanding extends Unanswered, SlotAddress {
    */
   readonly life: number;
   /** The original request, while a probe has taken its place. */
-  readonly original: Sealed | null;
+  readonly original: SealedRequest | null;
   /** Whether a probe has already tested this sequence id. A call is probed at most once. */
   readonly wasProbed: boolean;
 }
@@ -274,9 +274,12 @@ export type RequesterEffect =
   | { readonly kind: 'settle'; readonly id: number; readonly outcome: CallOutcome };
 
 /** The random values that a new requester needs. */
-export type RequesterDraw = Pick<RequesterState, 'seed' | 'tag' | 'verifier' | 'xid' | 'jitter'>;
+export type RequesterRandomValues = Pick<
+  RequesterState,
+  'seed' | 'tag' | 'verifier' | 'xid' | 'jitter'
+>;
 
-export const initialRequester = (random: RequesterDraw): RequesterState => ({
+export const initialRequester = (random: RequesterRandomValues): RequesterState => ({
   ...random,
   draws: 0,
   jitter: random.jitter === 0 ? 1 : random.jitter,

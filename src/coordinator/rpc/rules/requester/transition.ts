@@ -23,7 +23,7 @@ import type {
   RequesterCounters,
   RequesterEffect,
   RequesterState,
-  Sealed,
+  SealedRequest,
   PendingCall,
   RequesterSession,
 } from './state.ts';
@@ -82,7 +82,7 @@ export class Transition {
    * The time of the next retry after `repetitions` earlier ones. The delay doubles up to the
    * maximum, with ±25% jitter.
    */
-  backOff(repetitions: number): number {
+  nextRetryAt(repetitions: number): number {
     const { retryMs, retryMsMax } = this.config.timing;
     // Advance the xorshift32 generator. Its state is part of ours, which keeps transitions pure.
     let jitter = this.state.jitter;
@@ -99,14 +99,14 @@ export class Transition {
    * Picks a new verifier (a random instance id) and forgets the client id, so that the next
    * handshake registers this caller as a new client.
    */
-  freshVerifier(): void {
+  renewVerifier(): void {
     const draws = this.state.draws + 1;
     const text = `flockstep-requester-verifier-v1\0${this.state.seed}.${draws}`;
     this.set({ draws, verifier: hash('sha256', text, 'hex').slice(0, 32), client: null });
   }
 
   /** Encodes and signs a request with the next transaction id (xid). */
-  seal(steps: readonly CallStep[]): Sealed {
+  seal(steps: readonly CallStep[]): SealedRequest {
     const { xid } = this.state;
     this.state.xid = successor(xid);
     return sealSteps(this.config, xid, steps);
@@ -121,7 +121,7 @@ export const sealSteps = (
   config: RequesterConfig,
   xid: number,
   steps: readonly CallStep[],
-): Sealed => {
+): SealedRequest => {
   const { epoch, endpoint: from, peer: to, credential, principal } = config;
   const target = { program: PROGRAM, version: PROGRAM_VERSION, procedure: PROCEDURE_STEPS };
   const workDigest = workDigestOf({ steps: [...steps], ...target }, principal);
@@ -162,14 +162,14 @@ export const rpcRefusal = (reply: UnsealedReply): string | null => {
  * outcome is `refused`, unless an earlier request may have executed all or part of the call.
  */
 export const settleUnexecuted = (
-  work: Transition,
+  transition: Transition,
   call: PendingCall,
   status: string,
   text: string,
 ): void => {
   // The call may still have been executed in an earlier session.
-  if (call.mayHaveRun) return work.settle(call, { kind: 'unknown', text, known: null });
-  if (call.results.length === 0) return work.settle(call, { kind: 'refused', status, text });
+  if (call.mayHaveRun) return transition.settle(call, { kind: 'unknown', text, known: null });
+  if (call.results.length === 0) return transition.settle(call, { kind: 'refused', status, text });
   // The first steps of the call completed before the peer answered DELAY ("try again later").
   // Report their results, followed by DELAY for the next step.
   const next = call.steps[0];
@@ -177,11 +177,11 @@ export const settleUnexecuted = (
     next === undefined
       ? []
       : [{ step: next.step, status: STATUS.DELAY, result: null, text: text.slice(0, 512) }];
-  work.settle(call, {
+  transition.settle(call, {
     kind: 'replied',
     body: { status: STATUS.DELAY, results: [...call.results, ...rest] },
   });
 };
 
-export const headerText = (status: number): string =>
+export const describePeerStatus = (status: number): string =>
   `the called process returned error ${statusName(status)}`;
