@@ -135,17 +135,21 @@ test('qualify on a single client exits with 1 on every master and performs no re
 });
 
 const FAULTS: readonly (readonly [string, LockMode, RegExp])[] = [
-  ['client-local', 'client-local', GRANTED_TWICE],
-  ['always granted', 'always-grant', GRANTED_TWICE],
-  ['one for each client', 'one-per-client', ONE_LOCK_PER_CLIENT],
-  ['never after release', 'never-after-release', /lock state was contended|is locked by/],
-  ['EIO', { errno: 'EIO' }, /EIO/],
-  ['hang', 'hang', LOCK_HANGS],
+  ['locks are local to each client', 'client-local', GRANTED_TWICE],
+  ['every lock request is granted', 'always-grant', GRANTED_TWICE],
+  ['each client can hold only one lock', 'one-per-client', ONE_LOCK_PER_CLIENT],
+  [
+    'a released lock is never granted again',
+    'never-after-release',
+    /lock state was contended|is locked by/,
+  ],
+  ['lock calls fail with EIO', { errno: 'EIO' }, /EIO/],
+  ['lock calls hang', 'hang', LOCK_HANGS],
 ];
 
 for (const [name, mode, text] of FAULTS)
   for (const fromMs of [0, 1_500])
-    test(`qualify exits with 65 on every master if the lock is ${name} after ${fromMs} ms`, async () => {
+    test(`qualify exits with 65 on every master if a lock fault starts at ${fromMs} ms: ${name}`, async () => {
       const locks: LockRule[] = [{ mode, path: 'epochs/', fromMs }];
       await simulate({ seed: 13, clients: 3, faults: { locks } }, async (world) => {
         const outcomes = await ended(start(world, 3, { options: { renewals: 100_000 } }));

@@ -74,7 +74,7 @@ const CASES: readonly {
   readonly act: (scene: Scene) => Promise<() => boolean>;
 }[] = [
   {
-    what: 'a stop asked of one master reaches all',
+    what: 'a stop request to one master promptly reaches all masters',
     mostMs: 4_000,
     act: async ({ masters }) => {
       masters[2]?.drain.abort();
@@ -82,7 +82,7 @@ const CASES: readonly {
     },
   },
   {
-    what: 'a master that leaves is dropped',
+    what: 'a master that leaves is promptly dropped from the view',
     mostMs: 4_000,
     act: async ({ world, masters }) => {
       const idle = masters.slice(1).find(({ events }) => !isRunning(events));
@@ -91,7 +91,7 @@ const CASES: readonly {
     },
   },
   {
-    what: 'who joins is taken in',
+    what: 'a joiner is promptly admitted',
     mostMs: 4_000,
     act: async ({ world, start }) => {
       start({ rank: null, size: 1, join: { anyRun: true } });
@@ -99,7 +99,7 @@ const CASES: readonly {
     },
   },
   {
-    what: 'the end of the last item ends all',
+    what: 'all masters promptly notice that the last item has finished',
     mostMs: 6_000,
     commandMs: QUIET_MS + 5_000,
     act: async ({ world, masters }) => {
@@ -110,7 +110,7 @@ const CASES: readonly {
     },
   },
   {
-    what: 'a peer that was killed is dropped',
+    what: 'a killed non-root master is dropped soon after its TTL expires',
     mostMs: TTL_MS + 4_000,
     act: async ({ world, masters }) => {
       masters[2]?.master.kill();
@@ -118,7 +118,7 @@ const CASES: readonly {
     },
   },
   {
-    what: 'a root that was killed is dropped',
+    what: 'a killed root master is dropped soon after its TTL expires',
     mostMs: TTL_MS + 4_000,
     act: async ({ world, masters }) => {
       masters[0]?.master.kill();

@@ -59,7 +59,7 @@ const viewsIn = (world: SimulatedWorld): number =>
 const JOINING = { join: { anyRun: true }, size: 1, rank: null };
 
 for (const [who, plan] of [
-  ['a ranked master', {}],
+  ['a master started with a rank', {}],
   ['root', { sleeper: 0 }],
   ['a master started with join', { options: JOINING }],
 ] as const)

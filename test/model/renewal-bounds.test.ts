@@ -34,10 +34,22 @@ const locks =
 
 const FAULTS: readonly (readonly [name: string, strike: Strike, text: RegExp, graceMs?: number])[] =
   [
-    ['one client is granted every try', locks('always-grant', { client: 1 }), GRANTED_TWICE],
-    ['one lock for each client', locks('one-per-client'), ONE_LOCK_PER_CLIENT],
-    ['never granted after a release', locks('never-after-release'), /lock state was contended/],
-    ['ENOLCK on the root', locks({ errno: 'ENOLCK' }, { client: 0 }), /ENOLCK/],
+    [
+      'every lock request from one client is granted',
+      locks('always-grant', { client: 1 }),
+      GRANTED_TWICE,
+    ],
+    ['each client can hold only one lock', locks('one-per-client'), ONE_LOCK_PER_CLIENT],
+    [
+      'a released lock is never granted again',
+      locks('never-after-release'),
+      /lock state was contended/,
+    ],
+    [
+      'lock calls fail with ENOLCK on the root master',
+      locks({ errno: 'ENOLCK' }, { client: 0 }),
+      /ENOLCK/,
+    ],
     ['the lock hangs on one master', locks('hang', { client: 1 }), LOCK_HANGS, CLOSE_GRACE_MS],
     [
       'the lock file is replaced',
@@ -46,7 +58,7 @@ const FAULTS: readonly (readonly [name: string, strike: Strike, text: RegExp, gr
       /cluster lock path identity changed/,
     ],
     [
-      'the state root is replaced',
+      'the epoch subdirectory of the coordination directory is replaced',
       (world, root) => world.files.replaceDirectory(`${SHARED_ROOT}/${root}`),
       /cluster lock root/,
     ],

@@ -198,7 +198,7 @@ for (const [name, mode, text] of FAULTS) {
   });
 }
 
-test('a renewal that fails to start in time still records evidence', async () => {
+test('if root dies and the next lock renewal never starts, the survivor still writes an evidence record of the failure', async () => {
   await simulate({ seed: 8, clients: 2 }, async (world) => {
     putInputs(world, 40);
     // Use fail-fast, because otherwise the survivor would suspend the view and prove the lock in a

@@ -15,7 +15,7 @@ const textOf = (input: Uint8Array): string => Buffer.from(input).toString('utf8'
 // Test both sizes: a short result record is stored in the ledger, while a long one is read from the
 // attempt's staging directory.
 for (const children of [2, 200])
-  test(`a surviving master adds the ${children} output files of a killed master's committed result as new items`, () =>
+  test(`with feedback, if a master dies between committing and publishing a result, a survivor adds its ${children} output files as new items`, () =>
     simulate({ seed: children, clients: 2 }, async (world) => {
       putInputs(world, 1);
       const names = Array.from({ length: children }, (_, index) => `child ${index}`);

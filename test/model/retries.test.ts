@@ -328,7 +328,7 @@ test('a host that fails every item leaves them to a healthy host, even if comman
     assert.deepEqual(await endsOf(...masters), [0, 0]);
   }));
 
-test('a failing host finishes the items that fit no other host once the other masters are idle', () =>
+test('a host that is backing off after repeated failures still runs the items that only it has memory for, once the other masters are idle', () =>
   inWorld('only there', async (world) => {
     const job = jobIn(world, 8, (input, _number, host) => {
       if (input > 0) return { memoryBytes: 35, exitStatus: 1 };

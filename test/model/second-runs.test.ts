@@ -23,7 +23,7 @@ test(`${SEEDS} random sequences of edits and reruns behave as the manual describ
   context.diagnostic(stdout.trim());
 });
 
-test('the reference model for reruns has at most 150 lines and imports no product code', () => {
+test('the model that predicts rerun behaviour for the random tests has at most 150 lines and imports no product code', () => {
   const text = readFileSync(MODEL, 'utf8');
   assert.ok(text.split('\n').length - 1 <= 150);
   assert.deepEqual(text.match(/(?<= from ')[^']+/g), ['./directories.ts', './terms.ts']);

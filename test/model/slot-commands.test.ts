@@ -198,7 +198,7 @@ const SABOTAGES: readonly Sabotage[] = [
 ];
 
 for (const sabotage of SABOTAGES)
-  test(`the RPC model test detects an injected bug: ${sabotage}`, () => {
+  test(`random operations and crashes expose a deliberately broken RPC server (injected bug: ${sabotage})`, () => {
     const { failed } = fc.check(property(sabotage), {
       numRuns: 600,
       seed: SEED,

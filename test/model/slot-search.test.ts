@@ -104,8 +104,11 @@ const judgeRow = (row: Expectation, findings: Findings): void => {
 };
 
 const register = (row: Expectation, run: () => Findings): void => {
-  const verdict = row.expected.length === 0 ? 'nothing' : row.expected.join(', ');
-  void test(`exhaustive search of RPC slot states, ${row.name}: ${verdict}`, (context) => {
+  const verdict =
+    row.expected.length === 0
+      ? 'no invariant violation'
+      : `the expected violations (${row.expected.join(', ')})`;
+  void test(`an exhaustive search of RPC slot states finds ${verdict} in the protocol variant "${row.name}"`, (context) => {
     const findings = run();
     tell(context, row, findings);
     judgeRow(row, findings);
@@ -116,7 +119,7 @@ for (const row of RESTART_ROWS)
   register(row, () => search(restartModel(row.variant), row.expected));
 for (const row of RESIZE_ROWS) register(row, () => search(resizeModel(row.variant), row.expected));
 
-void test('the state search exercises every action and can detect a violation of every invariant', (context) => {
+void test('the exhaustive searches of RPC slot states together exercise every protocol action and detect a violation of every invariant', (context) => {
   if (rowsRun < RESTART_ROWS.length + RESIZE_ROWS.length)
     return context.skip('only when all rows have run');
   const invariants = new Set(Object.values(INVARIANTS));
@@ -124,7 +127,7 @@ void test('the state search exercises every action and can detect a violation of
   assert.deepEqual([...taken].toSorted(), [...ACTIONS].toSorted());
 });
 
-void test('the state search reports states from which no good state is reachable without a fault', () => {
+void test('the exhaustive search of RPC slot states reports a state as stuck if only a fault can lead from it to a goal state', () => {
   // The graph is 0 -> 1 -> 2 -> 1, plus state 3, which can be entered (from 0) and left only
   // through a fault.
   const ways: readonly (readonly [number, number, boolean])[] = [

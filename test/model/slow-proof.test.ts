@@ -10,9 +10,9 @@ import { startMasters } from './cluster.ts';
 import { outcomesOf } from '../support/simulated.ts';
 
 const SLOW: readonly (readonly [string, Partial<FaultPlan>])[] = [
-  ['each file call takes 0.3 s', { latencyMs: { min: 250, max: 350 } }],
+  ['each file operation takes 0.3 s', { latencyMs: { min: 250, max: 350 } }],
   [
-    'what others write shows a second late',
+    'writes take a second to become visible on other hosts',
     {
       visibility: {
         names: { probability: 1, minMs: 800, maxMs: 1_200 },
@@ -35,7 +35,7 @@ const run = (faults: Partial<FaultPlan>, clusterTimeoutMs: number): Promise<Mast
   });
 
 for (const [name, faults] of SLOW)
-  test(`${name}: a lock proof that times out exits with 75 and suggests --cluster-timeout`, async () => {
+  test(`masters exit with 75 and suggest --cluster-timeout if the lock proof times out because ${name}`, async () => {
     for (const { exitCode, error } of await run(faults, 2_000)) {
       assert.deepEqual([exitCode, error?.code], [75, 'E_SLOW'], error?.message);
       assert.match(

@@ -177,7 +177,7 @@ for (const request of ['add', 'cancel'] as const) {
     assert.equal(await requestIn({ request, seed: 1, lostReplies: 2 }), 'replied');
   });
 
-  test(`P-244: if root dies before its reply to ${request}, the next root gives that reply`, async () => {
+  test(`P-244: if root dies after executing a request to ${request} an item but before replying, the next root reports the original outcome`, async () => {
     assert.equal(await requestIn({ request, seed: 2, diesBefore: SLOT_REPLY }), 'replied');
   });
 
@@ -192,7 +192,7 @@ for (const request of ['add', 'cancel'] as const) {
     assert.ok(kinds.has('replied'));
   });
 
-  test(`the test detects an injected bug that executes a resent ${request} twice`, async () => {
+  test(`with an injected bug that executes a resent ${request} request twice, checking the reply after root dies exposes the duplicate`, async () => {
     const mutant = requestIn({ request, seed: 2, diesBefore: SLOT_REPLY, isRepeatable: true });
     await assert.rejects(mutant, /the answer is that of the only execution/);
   });

@@ -73,7 +73,7 @@ const CASES: readonly Case[] = [
 const SEEDS = ['--count', '12', '--until-failure'];
 
 for (const { faults, command, seed, noticed } of CASES)
-  test(`${command.join(' ')} detects the injected bug ${faults.join(' with ')}`, (context) => {
+  test(`a simulation of masters under random faults (${command.join(' ')}) detects the deliberately injected bug ${faults.join(' with ')}`, (context) => {
     const [name, ...args] = command;
     const program = fileURLToPath(new URL(`../support/${name}`, import.meta.url));
     const { status, stdout, stderr } = spawnSync(

@@ -73,7 +73,7 @@ const someRule = (history: History, view: number) => {
   };
 };
 
-test('reselecting an unchanged input list in one operation gives the same ledger as scanning it', async () => {
+test('when the input list is unchanged, reusing the previous selection gives the same ledger as selecting each item again', async () => {
   const seen = { reselected: 0, refused: 0 };
   for (let seed = 1; seed <= SEEDS; seed++) {
     const history = new History(seed);
@@ -114,7 +114,7 @@ test('reselecting an unchanged input list in one operation gives the same ledger
   assert.ok(seen.reselected > 2 * SEEDS && seen.refused > 2 * SEEDS, JSON.stringify(seen));
 });
 
-test("an item added late by the previous run's master is not mistaken for part of an unchanged input list", async () => {
+test('a run does not reuse the previous selection if a master of the previous run added an item after the input list was scanned', async () => {
   const history = new History(1);
   const { world } = history;
   const earlier = world.ledger({ incarnation: incarnationOf(1), shards: SHARDS, selection: 1 });

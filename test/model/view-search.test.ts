@@ -212,6 +212,6 @@ for (const [variant, says] of [
   ['ledger admits anybody', /acts, and view \d goes on without it/],
   ['proposes blindly', /does not follow its predecessor/],
 ] as const)
-  test(`the view change search detects the bug in which a master ${variant}`, () => {
+  test(`an exhaustive search of view changes finds a violation in the deliberately flawed protocol variant "${variant}"`, () => {
     assert.match(search(variant).fault, says);
   });

@@ -151,7 +151,7 @@ const run = async (seed: number, spare: 'first' | 'last'): Promise<MasterOutcome
 };
 
 for (const spare of ['first', 'last'] as const)
-  test(`${SEEDS} seeds: masters come and go, ${spare === 'first' ? 'root stays' : 'root goes too'}; every item is published once`, async () => {
+  test(`${SEEDS} seeds: every item is published once while masters join, stall, leave and die, ${spare === 'first' ? 'except for root' : 'including root'}`, async () => {
     let done = 0;
     for (let seed = FIRST; seed < FIRST + SEEDS; seed++)
       if ((await run(seed, spare))[0]?.exitCode === 0) done++;

@@ -116,7 +116,7 @@ describe('on this host', { concurrency: 3 }, () => {
     await assertFinish(fixture, [master]);
   });
 
-  test('flockstep why does not blame a lock that has been released', async (t) => {
+  test('flockstep why reports no problem once another process has released the shard lock that it was holding', async (t) => {
     const fixture = makeFixture(t, 4);
     const more = ['--shards', '1'];
     const root = startJoining(t, fixture, { more });

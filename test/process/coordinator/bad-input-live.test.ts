@@ -93,7 +93,7 @@ const IN_PLACE: Readonly<Record<string, Mutation>> = {
   garbage: (path) => writeFileSync(path, Buffer.alloc(9000, 'x')),
 };
 
-test(`a running master repairs its register after it is overwritten in place: ${Object.keys(IN_PLACE).join(', ')}`, async (t) => {
+test(`a running master repairs its register after each kind of in-place damage: ${Object.keys(IN_PLACE).join(', ')}`, async (t) => {
   const fixture = makeFixture(t, 4);
   makePaths(fixture);
   const running = await startPatient(t, fixture);

@@ -151,8 +151,8 @@ const resumes = async (t: TestContext, fixture: Fixture, items: number, size: nu
 };
 
 for (const [name, more, asked] of [
-  ['TERM to all masters', [], [0, 1]],
-  ['--fail-fast: TERM to root alone', ['--fail-fast'], [0]],
+  ['sending SIGTERM to every master', [], [0, 1]],
+  ['with --fail-fast, sending SIGTERM only to root', ['--fail-fast'], [0]],
 ] as const)
   test(`${name} drains all masters: running items finish, and the next run does the rest`, async (t) => {
     const fixture = makeFixture(t, 7);

@@ -184,7 +184,7 @@ describe('crashes during RPC calls', { skip: shimMissing, concurrency: AT_ONCE }
     for (const each of POINTS)
       for (const phase of each.phases)
         it(
-          `an RPC session survives a crash at ${each.step}: ${nameOf(each, phase)}`,
+          `an RPC session survives a crash in the step "${each.step}": ${nameOf(each, phase)}`,
           LIMIT,
           async () => {
             let times = 0;
@@ -194,7 +194,7 @@ describe('crashes during RPC calls', { skip: shimMissing, concurrency: AT_ONCE }
         );
   else
     for (const group of GROUPS)
-      it(group.map(([{ step }, phase]) => `${step} (${phase})`).join(', '), async () => {
+      it(`an RPC session survives successive crashes after or halfway through a file operation in these steps: ${group.map(([{ step }, phase]) => `${step} (${phase})`).join(', ')}`, async () => {
         for (let left = group; left.length > 0;) {
           const rest = await strikeInTurn(left);
           for (const role of ['requester', 'replier'] as const) {
@@ -301,7 +301,7 @@ describe('crashes during RPC calls', { skip: shimMissing, concurrency: AT_ONCE }
     assert(acts >= 5, `${acts} acts`);
   });
 
-  it('the crash tests detect an RPC server that replies before the result is durable', async () => {
+  it('crashing an RPC server exposes an injected bug that replies before the result is durable', async () => {
     const mutant = CallJob.run(shim, {
       mutant: 'told-early',
       rules: (who, life) =>
@@ -310,7 +310,7 @@ describe('crashes during RPC calls', { skip: shimMissing, concurrency: AT_ONCE }
     await assert.rejects(mutant, /replied, \d+ effects|two bodies|wrong sequence/);
   });
 
-  it('the crash tests detect an RPC server that performs a side effect before durably recording its intent', async () => {
+  it('crashing an RPC server exposes an injected bug that performs a side effect before durably recording its intent', async () => {
     const mutant = CallJob.run(shim, {
       mutant: 'no-intent',
       rules: (who, life) => (who === 'replier' && life === 1 ? ['write kill after 1 /acts'] : []),

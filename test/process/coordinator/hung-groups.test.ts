@@ -45,7 +45,7 @@ const hang = (context: TestContext, program: string, size: number) => {
 };
 
 describe('hung groups', { skip: missingCloudpickle, concurrency: 3 }, () => {
-  test('why, status and top report a deadlock caused by a skipped barrier, and an interruption after a kill @gate', async (context) => {
+  test('flockstep why, status and top report a deadlock when a member skips a barrier, and an interruption after a kill @gate', async (context) => {
     const { members, run, whyBecomes, signal } = hang(context, 'forgotten_barrier', 3);
     const why = await whyBecomes(
       'deadlock',

@@ -170,7 +170,7 @@ describe('--metrics and --notify', { concurrency: 3 }, () => {
     await waitUntil(() => processesWith(path).length === 0, 'the end of all that it started');
   });
 
-  test('a --notify command can run flockstep results without its environment being read as options', async (t) => {
+  test('flockstep results works inside a --notify command, and does not mistake the FLOCKSTEP_* variables set for that command for options', async (t) => {
     const fixture = makeFixture(t, 2);
     const list = join(fixture.path, 'list');
     const ask = `'${process.execPath}' '${CLI}' results "$FLOCKSTEP_JOB" >'${list}'`;

@@ -84,7 +84,7 @@ test('every example in the manual compiles and exits on its own', async (context
         if (SUBMITTING.test(text) || LEADING.test(text)) continue;
         const skip = text.includes('buildLyingFileSystem') && lyingFileSystemMissing();
         await context.test(
-          `the manual's example ${title} exits successfully, run ${round}`,
+          `the manual's example ${title} exits successfully (repetition ${round})`,
           { skip },
           async (each) => {
             await startProgram(each, [join(scratch, file.replace(/\.ts$/, '.js'))], path).ended;

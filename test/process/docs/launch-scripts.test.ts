@@ -157,7 +157,7 @@ const onHosts = (context: TestContext, site: Site) => {
   );
 };
 
-test('the launch scripts pass options to all masters as variables and enable feedback only on request', async (context) => {
+test('the example launch scripts pass FLOCKSTEP_* environment variables to all masters and enable --feedback only on request', async (context) => {
   const { root, bin, environment } = setUp(context);
   program(join(bin, 'flockstep'), [
     `echo "$FLOCKSTEP_FEEDBACK,$FLOCKSTEP_TIMEOUT: $*" >>"${root}/told"`,

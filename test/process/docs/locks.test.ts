@@ -98,7 +98,7 @@ test("a lock's fencing token rejects a late write from a holder whose host was p
   assert.match(stderr, /lock 'setting' was lost: .*\[E_EVICTED\]/);
 });
 
-test("Python's locks handle threads, misuse, interrupts, forks and loss", async (context) => {
+test("flockstep's Python locks behave correctly with threads, invalid calls, interrupts and forks, and when a held lock is lost", async (context) => {
   const program = join(repository, 'test/process/python/locks.py');
   const { status, stderr } = await project(context).start(['python3', '-B', program]).ended;
   assert.equal(status, 0, stderr);

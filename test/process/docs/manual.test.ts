@@ -43,7 +43,7 @@ const pages = ['docs', 'docs/how-to', 'docs/reference']
   .filter((page) => page.endsWith('.md') && !IN_TUTORIAL_TEST.has(page))
   .filter((page) => stepsOf(readFileSync(join(repository, page), 'utf8')).length > 0);
 
-test('the manual test finds at least 12 pages that contain commands', () => {
+test('at least 12 pages of the manual contain example commands whose output can be checked', () => {
   assert.ok(pages.length >= 12, pages.join());
 });
 

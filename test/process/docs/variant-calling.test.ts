@@ -131,7 +131,7 @@ const followChanges = async (shell: Shell, steps: string): Promise<void> => {
 const skip = missingPrograms({ bwa: 'bwa', samtools: 'samtools', bcftools: 'bcftools' });
 
 test(
-  'the variant-calling pipeline matches a plain script after each change, on one host',
+  'on one host, the variant-calling example gives the same results as a plain script after each change to its samples or genome',
   { skip },
   async (context) => {
     const cwd = mkdtempSync(join(tmpdir(), 'flockstep-variants-'));
@@ -147,7 +147,7 @@ test(
 );
 
 test(
-  'the variant-calling pipeline matches a plain script after each change, on Slurm',
+  'on Slurm, the variant-calling example gives the same results as a plain script after each change to its samples or genome',
   { skip: skipUnlessLong || skip || missingSlurm() },
   async (context) => {
     const slurm = await SlurmCluster.start(context, 2, { isOrdinary: true });

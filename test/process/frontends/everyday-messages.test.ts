@@ -9,7 +9,7 @@ import { command } from '../../support/command.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { startPool } from '../workers-helpers.ts';
 
-test('the pipe check flags only real shell pipelines that run without pipefail', () => {
+test('a command qualifies for the pipefail warning only if it contains a real shell pipeline and does not set pipefail', () => {
   assert.ok(hasUncheckedPipe(['timeout', '9', 'sh', '-c', 'a | b']));
   for (const script of [
     'a || b',

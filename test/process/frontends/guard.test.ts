@@ -53,8 +53,8 @@ describe('a hung call', { concurrency: true, timeout: 120_000 }, () => {
   const calls = {
     'on the event loop': `fs.openSync('job/fifo', 'r')`,
     'in the thread pool': `fs.open('job/fifo', 'r', () => {})`,
-    'behind a promise': `await fs.promises.open('job/fifo', 'r')`,
-    'at a successful exit': `fs.open('job/fifo', 'r', () => {}); await guard.exitWith(0)`,
+    'in a promise-based fs call': `await fs.promises.open('job/fifo', 'r')`,
+    'during an otherwise successful exit': `fs.open('job/fifo', 'r', () => {}); await guard.exitWith(0)`,
   };
   for (const [where, script] of Object.entries(calls))
     it(`a file operation that hangs ${where} kills the process with a message naming the call and path`, async (t) => {

@@ -70,7 +70,7 @@ const flagsRead = async (t: TestContext, cwd: string, lines: string[]) => {
   return JSON.parse(readFileSync(file, 'utf8')) as Record<string, string[]>;
 };
 
-test('each command reads every flag that it accepts', async (t) => {
+test('no flockstep command accepts a flag whose value it never reads, apart from known exceptions', async (t) => {
   const { path: cwd } = makeFixture(t, 1);
   // `agent` takes over the standard streams of its process, so it runs separately.
   const others = COMMANDS.flatMap(({ name }) => (name === 'agent' ? [] : linesOf(name)));

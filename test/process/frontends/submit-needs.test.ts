@@ -36,7 +36,7 @@ const needsIn = (script: string): string =>
     ' ',
   );
 
-test('submit queues and creates nothing if the requested batch jobs are too small for an item', async (context) => {
+test('submit fails without queuing a batch job or creating the output directory if an item needs more resources than were requested', async (context) => {
   const { root, call } = setUp(context);
   for (const wrong of [
     '--cpus 2 --cpus-per-item 4',

@@ -64,7 +64,7 @@ test('editing an input list after submit does not change what the nodes run, and
 
 for (const [kind, files, inputs, expected] of [
   [
-    'a list of paths beside them',
+    'a list of paths relative to the list file',
     'printf "a\\nb\\n" >in/list',
     '--input in/list -- NOTE {/}',
     'a,b',
@@ -80,7 +80,7 @@ for (const [kind, files, inputs, expected] of [
     ['a table', 'printf "n;m\\n1;2\\n" >list', '--table list -- NOTE {m} {n}', '2 1'],
   ),
 ] as const)
-  test(`${kind}: nodes run from the copy that submit stored, and a later run finds the items done`, async (context) => {
+  test(`when submit is given ${kind}, nodes use its stored copy after the original is deleted, and a later run finds the items done`, async (context) => {
     const { run, call, ran } = setUp(context);
     const line = inputs.replace('NOTE', NOTE);
     run(files);

@@ -268,7 +268,7 @@ test('submitting the next batch job is retried after a failed connection to the 
   assert.deepEqual(queued(fixture), ['2']);
 });
 
-test('an active submission requests no new nodes after a run has changed the command', async (context) => {
+test("add requests no nodes for an active submission after flockstep run has changed the job's command", async (context) => {
   const fixture = setUp(context);
   const { run, call } = fixture;
   await call(lineOf(''));
@@ -298,7 +298,7 @@ test('submitting a different command line for an unstarted job warns that earlie
   assert.match(stderr, /earlier `add` and `cancel` requests no longer apply/);
 });
 
-test('a paused job rejects a submit with a different command, and resume requests no nodes after a rename', async (context) => {
+test('a paused job rejects a submit with a different command, and resume requests no nodes after the output directory is renamed', async (context) => {
   const fixture = setUp(context);
   const { run, call } = fixture;
   await call(lineOf(''));
@@ -328,7 +328,7 @@ test('a submission restarted by add grows to --nodes as items accumulate, and gc
   assert.equal(lines('submitted').length, 4);
 });
 
-test('a cancelled master that is waiting for Slurm does not invalidate the batch jobs of a new submission', async (context) => {
+test('if a job is deleted and resubmitted while the master of a cancelled batch job waits for scontrol, the new batch job still runs', async (context) => {
   const fixture = setUp(context);
   const { run, call, lines } = fixture;
   const again = `rm -r flockstep-out; ${lineOf('')} 2>/dev/null`;

@@ -333,7 +333,7 @@ test('a stop that is in progress does not cancel a newer submission', async (con
   assert.deepEqual(lines('ran'), ['a']);
 });
 
-test('submit keeps old results visible while a rerun is queued, and requests one node to end an interrupted rerun', (context) => {
+test('submit keeps old results visible while a rerun is queued, and requests one node to clean up after an interrupted rerun', (context) => {
   const { run, lines } = setUp(context);
   const line = '--workers 1 --delay 1 -- sh tool {} ::: a b';
   const states = (): string => run('flockstep results --columns state').stdout;

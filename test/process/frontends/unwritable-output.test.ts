@@ -205,7 +205,7 @@ const withoutVerdict = (words: readonly string[], ended: Ended): Ended =>
     ? { ...ended, stderr: ended.stderr.slice(ended.stderr.search(/^flockstep: write/m)) }
     : ended;
 
-test('the unwritable-output tests cover every command', () => {
+test('every flockstep command has a test case for unwritable standard output', () => {
   assert.deepEqual(Object.keys(PRINTING).toSorted(), COMMANDS.map(({ name }) => name).toSorted());
 });
 
@@ -261,7 +261,7 @@ test('neither a closed output pipe nor an unwritable notice on stderr makes a co
   assert.equal((await flockstep(t, ['report', 'out'], options).ended).status, 0);
 });
 
-test('a run whose --print fails keeps its results, and the next run reports the gap', async (t) => {
+test('a run that cannot write its --print output keeps its results, and the next run warns that --print may have skipped items', async (t) => {
   for (const redirection of [TO_FULL_DEVICE, 'exec 2>/dev/full']) {
     const fixture = makeFixture(t, 3);
     const words = ['run', '--input', 'in', '--output', 'out', '--print', fixture.quick];

@@ -109,7 +109,7 @@ const COMMAND = '-- ./executor {} {out}';
 const HYBRID = `${JOB} --coverage ./magic --hang-timeout 60`;
 
 test(
-  'afl-fuzz and explore exchange inputs, and their queues survive every stop @gate',
+  'afl-fuzz and explore exchange inputs, and the fuzzer queue is preserved when the run is stopped or killed @gate',
   { skip },
   async (t) => {
     const job = prepare(t, `exec "${example}/solve.sh" "$@"`);
@@ -271,7 +271,7 @@ echo "$2" >"began-$6"
 while sleep 0.2 9>&-; do :; done`;
 
 test(
-  'P-255: fuzzers are restarted and paused as needed, and a surviving master takes over the main fuzzer',
+  'P-255: a killed fuzzer is restarted, pause stops all fuzzers, and another master takes over the main fuzzer when its master stalls',
   { skip },
   async (t) => {
     const job = prepare(t, 'true');

@@ -68,10 +68,10 @@ const LEFT: readonly (readonly [name: string, script: string, cause: RegExp])[] 
     `cd "$2" && { "${process.execPath}" -e 'require("net").createServer().listen("s",()=>process.kill(process.pid,9))' || true; }`,
     /"s"/,
   ],
-  ['a link as {out}', 'rmdir "$2" && ln -s /etc "$2"', /\{out\} directory/],
+  ['a symlink in place of {out}', 'rmdir "$2" && ln -s /etc "$2"', /\{out\} directory/],
   ['too many files', 'cd "$2" && seq 11 | xargs touch', /--max-out-files/],
-  ['too large a file', 'truncate -s 2500 "$2/large"', /--max-item-bytes/],
-  ['too much in all', 'truncate -s 2000 "$2/a" "$2/b"', /--max-out-bytes/],
+  ['an oversized file', 'truncate -s 2500 "$2/large"', /--max-item-bytes/],
+  ['too many bytes in total', 'truncate -s 2000 "$2/a" "$2/b"', /--max-out-bytes/],
 ];
 
 test(`an item fails if its {out} has disallowed content: ${LEFT.map(([name]) => name).join(', ')}`, async (t) => {

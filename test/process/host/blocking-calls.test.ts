@@ -78,7 +78,7 @@ test('a run waits for a file that every command uses to be recalled from tiered 
   assert.equal((await run.ended).status, 0);
 });
 
-test('no read of an input blocks the master, even if the mount has a local type @gate', async (context) => {
+test('a slow read of an input does not block the master, even on a file system that appears to be local @gate', async (context) => {
   const shell = distantShell(context);
   shell.before = `export LOCAL_MOUNTS=1; ${shell.before}`;
   shell.write('in/offline', 'small');

@@ -57,7 +57,7 @@ test('each row, line or file is combined with every combination of ::: values', 
   }
 });
 
-test('run explains what happens to values without a placeholder and placeholders without a value', async (t) => {
+test('run prints a notice if the command has no placeholder for a ::: value, or has a placeholder that no value replaces', async (t) => {
   const dryRun = fixture(t);
   const expected: [line: string, first: string, said: RegExp][] = [
     ['--input in -- echo ::: x', "echo 'in/a b.txt' x", /no \{1\}.* after the path.* sh -c /],

@@ -63,7 +63,7 @@ test('a value that names a file is quoted in a script, so a redirection cannot t
   }
 });
 
-test('bytes that are not UTF-8 reach commands through several masters', async (t) => {
+test('non-UTF-8 bytes in arguments and environment variables reach commands unchanged in a run with several masters', async (t) => {
   const { path: cwd, output } = makeFixture(t, 0);
   const before = `${WITH_BYTES}; mkdir -p d$e; cd d$e; export V=v$e; set -- env N$e=n "$@"`;
   const script =
@@ -125,7 +125,7 @@ test('an input or output path that is not valid UTF-8 is rejected before anythin
   ]);
 });
 
-test('both process spawners pass arbitrary bytes in arguments and environment variables', async (t) => {
+test('commands receive arbitrary bytes in arguments and environment variables, whether they are spawned from Node threads or from Python', async (t) => {
   for (const starter of ['threads', 'python'] as const) {
     const bench = await startPool(t, { starter });
     const program = join(bench.directory, 'a=b');

@@ -318,7 +318,7 @@ test('a broken sanitizer build neither loses a crash nor marks one as fixed', as
   }
 });
 
-test('a kept input does not count as checked if the sanitizer build cannot start', async () => {
+test('checking a corpus input with --sanitizer-build reports a failure, not a clean result, if that build cannot start', async () => {
   for (const text of [
     'echo "==1==Shadow memory range is taken" >&2; exit 1',
     `echo "app: libc.so.6: version \\\`GLIBC_2.99' not found (required by app)" >&2; exit 1`,
@@ -478,30 +478,38 @@ test("a build run through a wrapper such as timeout uses the wrapped program's a
   assert.notEqual((await withSanitizerBuild(coverage, wrapped)).digest, digest);
 });
 
-test('explore stores the report of --sanitizer-build', { skip }, async (t) => {
-  const { path } = makeFixture(t, 0);
-  mkdirSync(join(path, 'in'), { recursive: true });
-  writeFileSync(join(path, 'in/seed'), 'z');
-  symlinkSync(asan(), join(path, 'app asan'));
-  const run = (...more: string[]) => {
-    const words = ['explore', '--input', 'in', '--output', 'out', '--workers', '1', ...more];
-    const executor = ['sh', '-c', ': {}; printf d >{out}/child'];
-    return flockstep(t, [...words, '--', ...executor], { cwd: path }).ended;
-  };
-  const given = ['--sanitizer-build', "'./app asan' {}"];
-  assert.match((await run(...given)).stderr, /--sanitizer-build needs --coverage/);
-  const { status, stderr } = await run('--coverage', plain(), '--hang-timeout', '20', ...given);
-  assert.equal(status, 0, stderr);
-  const bugs = join(path, 'out/bugs');
-  const names = readdirSync(bugs, { recursive: true, encoding: 'utf8' });
-  const [report = ''] = names.filter((name) => name.endsWith('.txt'));
-  assert.match(readFileSync(join(bugs, report), 'utf8'), /attempting double-free/);
-});
+test(
+  'explore stores the sanitizer report from the --sanitizer-build program with the bug that it describes',
+  { skip },
+  async (t) => {
+    const { path } = makeFixture(t, 0);
+    mkdirSync(join(path, 'in'), { recursive: true });
+    writeFileSync(join(path, 'in/seed'), 'z');
+    symlinkSync(asan(), join(path, 'app asan'));
+    const run = (...more: string[]) => {
+      const words = ['explore', '--input', 'in', '--output', 'out', '--workers', '1', ...more];
+      const executor = ['sh', '-c', ': {}; printf d >{out}/child'];
+      return flockstep(t, [...words, '--', ...executor], { cwd: path }).ended;
+    };
+    const given = ['--sanitizer-build', "'./app asan' {}"];
+    assert.match((await run(...given)).stderr, /--sanitizer-build needs --coverage/);
+    const { status, stderr } = await run('--coverage', plain(), '--hang-timeout', '20', ...given);
+    assert.equal(status, 0, stderr);
+    const bugs = join(path, 'out/bugs');
+    const names = readdirSync(bugs, { recursive: true, encoding: 'utf8' });
+    const [report = ''] = names.filter((name) => name.endsWith('.txt'));
+    assert.match(readFileSync(join(bugs, report), 'utf8'), /attempting double-free/);
+  },
+);
 
-test('gdb finds the origin of a rethrown exception', { skip }, async () => {
-  const build = buildOf([compiled('g++', 'rethrow.cc'), '@@']);
-  assert.equal(await title(build), 'uncaught-exception int in parse (rethrow.cc:2)');
-});
+test(
+  'a crash from a rethrown C++ exception is attributed to the line that first threw it',
+  { skip },
+  async () => {
+    const build = buildOf([compiled('g++', 'rethrow.cc'), '@@']);
+    assert.equal(await title(build), 'uncaught-exception int in parse (rethrow.cc:2)');
+  },
+);
 
 test(
   "a Rust panic's source location is found even if a very long message follows it",

@@ -49,7 +49,7 @@ const prepare = (t: TestContext) => {
 };
 
 for (const starter of ['python', 'threads'] as const)
-  test(`${starter}: cancelling a command kills all its descendants and no other processes${tagIf(starter === 'threads', '@gate')}`, async (t) => {
+  test(`cancelling a command spawned from ${starter} kills all its descendants and no other processes${tagIf(starter === 'threads', '@gate')}`, async (t) => {
     const { stay, pidsIn, escaping } = prepare(t);
     const bench = await startPool(t, { starter, size: 2, commands: { killGraceMs: 50 } });
     const daemon = `setsid bash ${stay} daemon >/dev/null 2>&1 &`;

@@ -88,7 +88,7 @@ for (const [name, words] of [
   ['loop', []],
 ] as const)
   test(
-    `no target state leaks from one input to the next: ${[name, ...words].join(' ')}`,
+    `no target state leaks from one input to the next in a persistent-mode harness run as "${[name, ...words].join(' ')}"`,
     { skip },
     async (t) => {
       // The target (targets/harness.c) acts on an input's first letter, and crashes on A, M and S.
@@ -185,7 +185,7 @@ test(
 );
 
 test(
-  'a coverage build stores absolute paths, but its digest uses the arguments as typed',
+  'relative paths in the --coverage command are made absolute, but the digest that identifies the build uses the arguments as typed',
   { skip },
   async (t) => {
     const program = built('file');
@@ -377,29 +377,33 @@ for (const [name, mode] of [
   ['asanDriver', /persistent .*shmem_testcase .*deferred/],
   ['file', /default/],
 ] as const)
-  test(`afl-fuzz runs the target in the mode it was built for: ${name}`, { skip }, async (t) => {
-    const job = prepare(t, '', { ASAN_OPTIONS: 'detect_leaks=1' });
-    fs.writeFileSync(job.path('my words'), '"word"\n');
-    const options = ['--fuzzers', '1', '--fuzzer-options', '-x "my words"', '--extension', 'img'];
-    const target = ['--coverage', built(name), '--hang-timeout', '60'];
-    const master = job.start(...options, ...target, '--', './executor', '{}');
-    let stats = '';
-    let hasEnded = false;
-    void master.ended.then(() => (hasEnded = true));
-    await waitUntil(() => {
-      const afl = job.path('out/afl');
-      const instance =
-        fs.existsSync(afl) && fs.readdirSync(afl).find((it) => it.startsWith('fuzzer'));
-      const file = `${afl}/${instance}/fuzzer_stats`;
-      stats = fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : '';
-      return hasEnded || stats.includes('command_line');
-    }, 'the fuzzer starts');
-    master.child.kill('SIGTERM');
-    const { stderr } = await master.ended;
-    assert.match(/^target_mode.*/m.exec(stats)?.[0] ?? stderr, mode);
-    assert.match(stats, / -e img -x my words -- /);
-    assert.ok(!fs.existsSync(job.path('written-by-target')));
-  });
+  test(
+    `afl-fuzz runs the target in the mode it was built for (persistent or default), given the "${name}" build`,
+    { skip },
+    async (t) => {
+      const job = prepare(t, '', { ASAN_OPTIONS: 'detect_leaks=1' });
+      fs.writeFileSync(job.path('my words'), '"word"\n');
+      const options = ['--fuzzers', '1', '--fuzzer-options', '-x "my words"', '--extension', 'img'];
+      const target = ['--coverage', built(name), '--hang-timeout', '60'];
+      const master = job.start(...options, ...target, '--', './executor', '{}');
+      let stats = '';
+      let hasEnded = false;
+      void master.ended.then(() => (hasEnded = true));
+      await waitUntil(() => {
+        const afl = job.path('out/afl');
+        const instance =
+          fs.existsSync(afl) && fs.readdirSync(afl).find((it) => it.startsWith('fuzzer'));
+        const file = `${afl}/${instance}/fuzzer_stats`;
+        stats = fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : '';
+        return hasEnded || stats.includes('command_line');
+      }, 'the fuzzer starts');
+      master.child.kill('SIGTERM');
+      const { stderr } = await master.ended;
+      assert.match(/^target_mode.*/m.exec(stats)?.[0] ?? stderr, mode);
+      assert.match(stats, / -e img -x my words -- /);
+      assert.ok(!fs.existsSync(job.path('written-by-target')));
+    },
+  );
 
 test('an unterminated quote or an invalid --extension is a usage error', async (t) => {
   const job = prepare(t, '');

@@ -149,7 +149,7 @@ test('the scratch directory is in the TMPDIR that --setup exports, and a missing
   assert.match(site.notices.join(), /TMPDIR .*missing.* is not a directory/);
 });
 
-test('a command that does not ask for scratch gets none', async (context) => {
+test('no scratch directory is provided unless the command asks for one', async (context) => {
   const { pool } = await start(new Site(context));
   assert.equal(pool.scratch(), null);
 });

@@ -43,12 +43,12 @@ const EXPLORE =
   'explore --input in --output out --workers 1 --hang-timeout 60 --coverage ./afl --sanitizer-build ./asan';
 
 for (const { name, macros, words } of [
-  { name: 'by a path', macros: '-DPATH=1 -DSTDIN=0', words: '-- ./symcc {}' },
+  { name: 'as a file path', macros: '-DPATH=1 -DSTDIN=0', words: '-- ./symcc {}' },
   { name: 'on standard input', macros: '-DPATH=0 -DSTDIN=1', words: '--stdin -- ./symcc' },
   { name: 'in both ways', macros: '-DPATH=1 -DSTDIN=1', words: '--stdin -- ./symcc {}' },
 ])
   test(
-    `all target builds and the crash reproduction commands receive the input ${name}${tagIf(name === 'in both ways', '@gate')}`,
+    `all target builds and the crash reproduction commands receive the input (by path, standard input or both) as configured: ${name}${tagIf(name === 'in both ways', '@gate')}`,
     { skip },
     async (t) => {
       const job = makeCampaign(t);

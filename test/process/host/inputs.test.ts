@@ -114,7 +114,7 @@ test('a run that is waiting on an input FIFO without a writer still stops on SIG
   assert.equal(ended.status, 75, ended.stderr);
 });
 
-test('gzip unpacks a listed file next to the original, as it would without flockstep', async (t) => {
+test('a command receives the original path of a listed input, so gzip -dk writes its output next to that file', async (t) => {
   const fixture = makeFixture(t, 2);
   assert.equal(spawnSync('gzip', ['-r', fixture.input]).status, 0);
   const line = `ls in/* | "$1" "$2" run --input - --output out --masters 2 --quiet -- gzip -dk {}`;

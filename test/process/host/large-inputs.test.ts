@@ -66,22 +66,26 @@ const CASES = [
 ];
 
 for (const { masters, input } of CASES)
-  test(`--masters ${masters} --input ${input}: each input is read once`, { skip }, async (t) => {
-    const fixture = makeFixture(t, 0);
-    writeFileSync(join(fixture.path, 'list'), putInputs(fixture, INPUTS, 100 * MB).join('\n'));
-    const words = ['--masters', `${masters}`, '--input', input, '--', 'true'];
-    const first = await measured(t, fixture, ['--json', ...words]);
-    const second = await measured(t, fixture, ['--json', ...words]);
-    const dry = await measured(t, fixture, ['--dry-run', ...words]);
-    t.diagnostic(
-      `${INPUTS} inputs of 100 MB, MB read: ` +
-        `${first.mb} in the whole run, ${second.mb} in a second run, ${dry.mb} in a dry run`,
-    );
-    assert.deepEqual([reportIn(first).attempts, reportIn(second).attempts], [INPUTS, 0]);
-    assert.match(first.stderr, new RegExp(`${INPUTS} inputs found, ${INPUTS} new`));
-    assert.ok(first.mb >= INPUTS * 100 && first.mb < INPUTS * 100 + OWN_MB + POLLED_MB);
-    assert.ok(Math.max(second.mb, dry.mb) < OWN_MB);
-  });
+  test(
+    `with --masters ${masters} --input "${input}", a run reads each large input once, and a second run or dry run does not reread it`,
+    { skip },
+    async (t) => {
+      const fixture = makeFixture(t, 0);
+      writeFileSync(join(fixture.path, 'list'), putInputs(fixture, INPUTS, 100 * MB).join('\n'));
+      const words = ['--masters', `${masters}`, '--input', input, '--', 'true'];
+      const first = await measured(t, fixture, ['--json', ...words]);
+      const second = await measured(t, fixture, ['--json', ...words]);
+      const dry = await measured(t, fixture, ['--dry-run', ...words]);
+      t.diagnostic(
+        `${INPUTS} inputs of 100 MB, MB read: ` +
+          `${first.mb} in the whole run, ${second.mb} in a second run, ${dry.mb} in a dry run`,
+      );
+      assert.deepEqual([reportIn(first).attempts, reportIn(second).attempts], [INPUTS, 0]);
+      assert.match(first.stderr, new RegExp(`${INPUTS} inputs found, ${INPUTS} new`));
+      assert.ok(first.mb >= INPUTS * 100 && first.mb < INPUTS * 100 + OWN_MB + POLLED_MB);
+      assert.ok(Math.max(second.mb, dry.mb) < OWN_MB);
+    },
+  );
 
 test('a command starts while a later input is being hashed', async (t) => {
   const fixture = makeFixture(t, 1);
