@@ -151,7 +151,7 @@ test("the root master combines the members' reports into one summary", () => {
   );
 });
 
-test('hasReadOwnShards considers only the shards that the member owns', () => {
+test('a member counts as caught up with the ledger once it has read its own shards, even if it is behind on the others', () => {
   const place = { rank: 1, size: 2 };
   assert.equal(hasReadOwnShards([0, 5, 0, 7], [9, 5, 9, 7], place), true);
   assert.equal(hasReadOwnShards([9, 4, 9, 7], [9, 5, 9, 7], place), false);

@@ -52,7 +52,7 @@ const honest =
     return step.act === 'see' ? { delayMs } : {};
   };
 
-test('in the visibility test, clients take turns performing each kind of write before it is observed', () => {
+test('to measure how soon writes become visible, clients take turns as the writer, and each write is followed by a read phase', () => {
   const steps = visibilitySteps([0, 2]);
   assert.deepEqual(
     steps.map(({ phase }) => phase),
@@ -88,7 +88,7 @@ test('visibility delay is measured for each client pair and write kind, using on
   assert.deepEqual(verifyVisibility(seen, [0, 2]), []);
 });
 
-test('the visibility test distinguishes late writes from failed measurements', () => {
+test('a write that another client does not see in time is reported as late, and a write error as a failed measurement', () => {
   const late = visibilityOf(
     run([0, 1], 2, (rank, step) => honest(step.act === 'see' && rank === 1 ? null : 3)(rank, step)),
   );
@@ -117,7 +117,7 @@ test('the visibility test distinguishes late writes from failed measurements', (
   assert.deepEqual(verifyVisibility(failed, [0, 1]), []);
 });
 
-test('the visibility test rejects messages that are malformed or from the wrong rank', () => {
+test('while measuring how soon writes become visible, masters reject messages that are malformed or from the wrong rank', () => {
   const [step] = visibilitySteps([0, 1]);
   assert.ok(step);
   const good = [visibilityMessage(0, { name: NONCE }), visibilityMessage(1)];

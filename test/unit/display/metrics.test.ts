@@ -135,7 +135,7 @@ const RENEWALS = {
 };
 const CALLS = { resent: 7, replayed: 6, cachedBytes: 100, cachedBytesMax: 1_000 };
 
-test('metrics count renewals once per host but sum the calls of its masters', () => {
+test("a host's metrics count each proof renewal once, but add up the remote call counters of its masters", () => {
   const behind = { ...RENEWALS, attempts: 4, failures: 0, lastFailure: '' };
   const figures = mergeFigures(
     [behind, RENEWALS].map((renewals) => ({ ...FIGURES, renewals, calls: CALLS })),

@@ -106,16 +106,22 @@ const KEPT = { item: FIRST, kept: FIRST };
 const CHANGES: Record<string, Change> = {
   'its input file was edited': { isInputEdited: true, doubt: 'file' },
   'a module was edited before it ran': { fields: { edited: true }, doubt: 'code' },
-  'its arguments share other containers': { call: { shared: 'abc' }, doubt: 'sharing' },
-  'its record is not visible': { isUnseen: true, doubt: 'loss' },
-  'its value is lost': { fields: { pickle: `@${'0'.repeat(32)}` }, doubt: 'loss' },
-  'it has read other options': { fields: { argv: 'then' }, doubt: 'argv' },
+  'its arguments are equal but differ in which parts are the same object': {
+    call: { shared: 'abc' },
+    doubt: 'sharing',
+  },
+  'its result file is not visible on this host': { isUnseen: true, doubt: 'loss' },
+  'its stored return value is lost': { fields: { pickle: `@${'0'.repeat(32)}` }, doubt: 'loss' },
+  'it read command-line arguments that have since changed': {
+    fields: { argv: 'then' },
+    doubt: 'argv',
+  },
 };
 
 const REASONS_TO_RETRY: Record<string, Change> = {
   ...CHANGES,
   'it was cancelled': { isCancelled: true },
-  'its host was to blame': { exitStatus: HOST_FAILED },
+  'its failure was caused by the host': { exitStatus: HOST_FAILED },
   '--retry-failed is given': { flags: { 'retry-failed': true } },
   '--rerun failed is given': { flags: { rerun: 'failed' } },
   '--rerun all is given': { flags: { rerun: 'all' } },
@@ -124,7 +130,7 @@ const REASONS_TO_RETRY: Record<string, Change> = {
 const REASONS_TO_RERUN: Record<string, Change> = {
   '--rerun all is given': { flags: { rerun: 'all' } },
   'its rerun was interrupted': { unfinished: SECOND },
-  'its value is lost and failures are retried': {
+  'its stored return value is lost and --rerun failed is given': {
     fields: { pickle: `@${'0'.repeat(32)}` },
     flags: { rerun: 'failed' },
   },

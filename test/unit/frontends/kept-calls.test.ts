@@ -32,7 +32,7 @@ const shardWith = (selections: readonly number[]): ShardState => {
 const repeated = (count: number, selection: number): number[] =>
   Array<number>(count).fill(selection);
 
-test('the list of Python calls with reused results survives encoding, even if they come from different runs', () => {
+test('a request to add already finished Python calls to the selection selects exactly those calls, even if they come from different runs', () => {
   const selections = [1, 1, 2, 2, 2, 5, 5, PRESENT];
   const states = [shardWith(selections)];
   const all = keysOf(0, selections.length);
@@ -47,7 +47,7 @@ test('the list of Python calls with reused results survives encoding, even if th
   }
 });
 
-test('reused Python results are encoded as one run plus exceptions instead of being listed individually', () => {
+test('when a Python script repeats most calls of an earlier run, the request that selects them names that run and lists only the differences', () => {
   const states = [shardWith([...repeated(500, 1), ...repeated(500, 2)])];
   const keys = new Set(keysOf(499, 999));
   assert.deepEqual(encodeReusedSet(states, keys, keys), {
@@ -56,7 +56,7 @@ test('reused Python results are encoded as one run plus exceptions instead of be
   });
 });
 
-test('an encoded list of reused Python results does not include an unrelated call that finishes later', () => {
+test('a request that selects the finished Python calls of an earlier run does not also select a call that finishes after the request is made', () => {
   const state = shardWith(repeated(10, 1));
   state.items.set(keyOf(10), { ...doneState(1, ''), phase: 'committing', selection: 1 });
   const keys = new Set(keysOf(0, 10));
@@ -65,7 +65,7 @@ test('an encoded list of reused Python results does not include an unrelated cal
   assert.deepEqual([...unselectedIn([state], set)], [...keys]);
 });
 
-test('the Python executor records reused results promptly if the encoded list is short, and waits if it is long', (t) => {
+test("Python's Executor adds already finished calls to the selection within seconds if the request is short, but delays a long request", (t) => {
   t.mock.timers.enable({ apis: ['setInterval'] });
   const states = [shardWith(repeated(3_000, 1))];
   const lengths: number[] = [];
@@ -90,7 +90,7 @@ test('the Python executor records reused results promptly if the encoded list is
   assert.deepEqual(lengths, [1_500, 1]);
 });
 
-test('in a small job, the Python executor lists reused results individually instead of encoding them compactly', () => {
+test("in a job with only 99 items, Python's Executor does not batch already finished calls into one selection request", () => {
   const states = [shardWith(repeated(99, 1))];
   assert.equal(new ReusedCalls(() => states, assert.fail).keep(keyOf(0)), false);
 });

@@ -40,7 +40,7 @@ const ended = (
 });
 const { rank: _rank, ...killed } = endOf(1, { status: null, signal: 'SIGKILL' }, null);
 
-test("run uses the root master's report", () => {
+test("when several local masters all succeed, flockstep run uses the root master's report", () => {
   const run = runOf(ended(0, null), ended(0, null));
   assert.deepEqual(combinedReport(run), run.ends[0]?.report);
   assert.deepEqual(remarks(run, combinedReport(run)), []);
@@ -64,7 +64,7 @@ test('a master killed at the very end is reported, and the run exits with status
   assert.deepEqual(remarks(run, combined), ['[master 1] was killed by SIGKILL']);
 });
 
-test('a cause that all masters share is reported once', () => {
+test('if all local masters fail with the same error, it is reported only once', () => {
   const run = runOf(ended(65, 'E_NOT_QUALIFIED', 'x'), ended(65, 'E_NOT_QUALIFIED', 'x'));
   assert.deepEqual(remarks(run, combinedReport(run)), []);
   const other = runOf(ended(65, 'E_NOT_QUALIFIED', 'x'), ended(69, 'E_STORE', 'y\u0007'));

@@ -120,7 +120,7 @@ const importing = (
   };
 };
 
-test('the importer warns once if no fuzzer appears', async (t) => {
+test('explore warns once if no fuzzer appears in the AFL++ sync directory', async (t) => {
   for (const [name, expected] of Object.entries({ 'notes/a': 1, 'one/queue/id:000000': 0 })) {
     const sync = directory(t);
     const warnings: string[] = [];
@@ -163,7 +163,7 @@ test('the AFL importer imports only complete files, takes crashes first and skip
   assert.deepEqual((await rounds(3)).toSorted(), ['filled', 'later']);
 });
 
-test('an imported SIGKILL crash counts as a finding only if it reproduces', async (t) => {
+test('a crash imported from afl-fuzz is not assumed to be a real crash if its signal was SIGKILL', async (t) => {
   const sync = directory(t);
   sync.write('one/crashes/id:000000,sig:09', 'killed');
   sync.write('one/crashes/id:000001,sig:11', 'crashed');

@@ -30,7 +30,7 @@ test("the suggested --makes pattern derives a new file's name from its input", (
   assert.equal(listing.appearedIn(INPUTS.slice(1)), null);
 });
 
-test('with -I, the new-file warning suggests no brace placeholders', () => {
+test('with -I, the warning about files that appeared among the inputs suggests --makes without a brace placeholder', () => {
   const appeared = { first: 'a.log', count: 1, declaration: '{.}.log' };
   assert.match(appearedText(appeared, { placeholder: '%' }), /add --makes to the command line$/);
 });

@@ -36,13 +36,13 @@ test('columns with duplicate or empty headings get unique generated names', asyn
   assert.deepEqual((await fixture(t).table('a,,a\n x, y, z\n')).rows, [' x| y| z']);
 });
 
-test('a command that refers to a duplicated column heading is rejected for stored items', async (t) => {
+test('a placeholder that names a duplicated column heading is rejected when the command is expanded for an item', async (t) => {
   const parameters = (await fixture(t).table(SHEET)).items[0]?.parameters ?? [];
   const expand = commandExpander({ command: ['echo', '{id}'] });
   assert.ok('refusal' in expand({ path: '', id: '', out: null, parameters }));
 });
 
-test("a note in an unnamed column changes only its own row's item", async (t) => {
+test('filling in a table cell under an empty heading changes the item ID of that row only', async (t) => {
   const { table } = fixture(t);
   const plain = await table('a,b\n1,2\n3,4\n');
   for (const content of asTextAndWorkbook('a,b,\n1,2,\n3,4,check\n')) {
@@ -65,7 +65,7 @@ test('a title row or a decimal comma is not mistaken for an unnamed column', asy
   assert.deepEqual(linesNamedIn((await table('a,b,\n1,x,\n0,5,x,\n')).refused), [3]);
 });
 
-test('table notices are repeated only if there is a new row or a problem with the command', async (t) => {
+test('when a table is read again, its warnings are repeated only if it has a new row or the command uses a missing column or value', async (t) => {
   const file = join(fixture(t).root, 'f');
   const catalog = catalogInMemory();
   const names = new Set<string | null>();

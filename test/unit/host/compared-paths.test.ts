@@ -27,7 +27,7 @@ import { verdictOn } from '../support/line.ts';
 const isRecorded = ({ exemption }: NamedPath): boolean => exemption === undefined;
 const itemOf = (value: string) => ({ id: '', path: value, parameters: [{ name: 's', value }] });
 
-test('values, arguments and script words are tracked as possible input paths, but --makes paths are not', () => {
+test("paths in a command's arguments, item values and shell script are checked for changes, but --makes paths are not", () => {
   const namesOf = (source: CommandSource, more = {}): string[] | undefined =>
     fileWordsOf(
       source,
@@ -123,7 +123,7 @@ test('changing a shared file during a command makes results possibly outdated, a
   assert.equal(await verdicts(), 'a edited all.log, b edited all.log, c edited all.log');
 });
 
-test('if a command names more than 1024 paths, the directory of the remaining paths is reported as not compared', async (t) => {
+test('if a command names more than 1024 files, only 1024 are checked for changes, and their directory is reported as not fully checked', async (t) => {
   const names = Array.from({ length: 1100 }, (_, index) => `data/${index}`);
   const { verdicts, last } = jobOf(t, 'x');
   edit(...names);
@@ -154,7 +154,7 @@ test('a file created by a superseded attempt is still treated as output', async 
   assert.equal(await verdicts(), '');
 });
 
-test('a file changed during its command counts as a user edit once another item runs without changing its own file', async (t) => {
+test('an input that changed while its command ran is attributed to the user once another item shows that the command leaves its input alone', async (t) => {
   const { run, verdicts } = jobOf(t, 'x', '{}');
   edit('a', 'b', 'c');
   for (const name of ['a', 'b']) await run(name, () => edit(name));
@@ -233,7 +233,7 @@ test('items that share a directory do not make each other outdated', async (t) =
   );
 });
 
-test('a directory with too many entries is reported as not compared', async (t) => {
+test('a directory argument with too many entries is reported as not checked for changes', async (t) => {
   const { run, verdicts } = jobOf(t, 'x', 'db');
   fs.mkdirSync('db');
   for (let at = 0; at <= DIRECTORY_NAMES_MAX; at += 1) fs.writeFileSync(`db/${at}`, '');

@@ -107,7 +107,7 @@ test("two jobs in one output directory do not touch each other's staging directo
 });
 
 for (const [release, ending] of [
-  ['format 4', ''],
+  ['a release that used format 4', ''],
   ['version 0.3.0', `.${EPOCH.slice(0, 12)}`],
 ]) {
   const moveBack = ({ output, at }: ReturnType<typeof setUp>): string => {
@@ -140,7 +140,7 @@ for (const [release, ending] of [
   });
 }
 
-test("an attempt's staged files are sealed and published as a result", async (t) => {
+test("an attempt's output files are stored first, and its result record becomes visible only when it is published", async (t) => {
   const { master, at } = setUp(t);
   const corpus = master();
   const { record, digest, files, out } = await sealed(corpus, 7, { b: 'two', 'a/x': 'one' });
@@ -206,7 +206,7 @@ test('another master completes publication after a crash at any step', async (t)
   }
 });
 
-test('another master can publish a sealed result from either {out} or the stored copy', async (t) => {
+test('another master can publish a staged result as long as either {out} or the stored copy of its file survives', async (t) => {
   for (const lost of ['{out}', 'stored file']) {
     const { master, at } = setUp(t);
     const { digest, out } = await sealed(master(), 1, { x: 'one' });
@@ -234,7 +234,7 @@ test('another master waits for a stored file that it does not see yet', async (t
   assert.equal(await master().publish(ITEM, 1, digest), 'published');
 });
 
-test('a crash before the seal leaves nothing to publish', async (t) => {
+test('a crash before the result record is written to the staging directory leaves nothing to publish', async (t) => {
   const { master, at } = setUp(t);
   const corpus = master();
   const { digest } = await sealed(corpus, 1, { x: 'one' });
@@ -245,7 +245,7 @@ test('a crash before the seal leaves nothing to publish', async (t) => {
   assert.ok(!existsSync(at.result));
 });
 
-test('a torn sealed record is not published', async (t) => {
+test('a truncated result record in the staging directory is not published', async (t) => {
   const { master, at } = setUp(t);
   const { digest } = await sealed(master(), 1, { x: 'one' });
   truncateSync(join(at.attempt(1), 'result.json'), 100);
@@ -273,7 +273,7 @@ const FOREIGN: Readonly<Record<string, (path: string) => void>> = {
 for (const where of ['sealed', 'published'] as const)
   for (const how of Object.keys({ ...BROKEN, ...FOREIGN })) {
     const isReplaced = where === 'published' && how in BROKEN;
-    test(`when publishing a result, a damaged ${where} record is ${isReplaced ? 'replaced' : 'named'}: ${how} @mutants`, async (t) => {
+    test(`publishing a result ${isReplaced ? 'replaces' : 'fails with an error that names'} an unusable record in ${where === 'sealed' ? 'the staging directory' : 'results/'} (${how}) @mutants`, async (t) => {
       const { master, at } = setUp(t);
       const { record, digest } = await sealed(master(), 1, {});
       const good = Buffer.from(record);
@@ -344,7 +344,7 @@ test('an output file that cannot be published is rejected with an error that nam
   assert.equal('files' in accepted && accepted.files.length, 4);
 });
 
-test('sealing a result fails if an output file changed after it was listed @mutants', async (t) => {
+test('storing a result fails if an output file changed after it was listed @mutants', async (t) => {
   const { master } = setUp(t);
   const corpus = master();
   const out = await corpus.stage(ITEM, 1);
@@ -358,7 +358,7 @@ test('sealing a result fails if an output file changed after it was listed @muta
   await assert.rejects(sealing, { code: 'E_STORE', message: /changed/ });
 });
 
-test('sealing a result fails if one output file changes while another is being stored', async (t) => {
+test('storing a result fails if one output file changes while another is being stored', async (t) => {
   const { master, at } = setUp(t);
   const { link } = RealOutputFiles.prototype;
   t.mock.method(
@@ -473,7 +473,7 @@ test('a small output file is hashed during its sync, without being reopened', as
   assert.deepEqual([files[0]?.sha256, mock.callCount()], [sha256('one'), 0]);
 });
 
-test('no master publishes a staged file that has changed after the seal', async (t) => {
+test('no master publishes a staged file that changed after its result record was written', async (t) => {
   const { master, at } = setUp(t);
   const corpus = master();
   const { digest } = await onlyStaged(corpus, 1, { x: 'one' });
@@ -547,7 +547,7 @@ test('a partly deleted staging directory is detected even while its command keep
   assert.deepEqual(await Promise.all(intact), [false, false, true]);
 });
 
-test('a symlink into {out} is stored with a target that readers can derive from the result record', async (t) => {
+test("an absolute symlink into {out} is stored as pointing into the attempt's standard staging path, and other symlinks keep their targets", async (t) => {
   const { master, at } = setUp(t);
   const corpus = master();
   const out = await corpus.stage(ITEM, 1);

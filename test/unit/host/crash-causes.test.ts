@@ -67,7 +67,7 @@ const EXPECTED: Record<string, Record<string, string>> = {
 
 for (const [input, byBuilds] of Object.entries(EXPECTED))
   for (const [builds, expected] of Object.entries(byBuilds))
-    test(`${builds} on ${input}: ${expected}`, () => {
+    test(`the crash report for input "${input}" (builds: ${builds}) is classified with the type and stack "${expected}"`, () => {
       for (const build of builds.split(' '))
         assert.equal(brief(classifyCrash(recorded(`${build} ${input}`))), expected, build);
     });

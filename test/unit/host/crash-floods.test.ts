@@ -41,7 +41,7 @@ test('duplicate crashes are skipped only after 30 s and 100 examined crashes of 
   assert.equal(files.filter(({ examination }) => examination === 'unexamined').length, 1);
 });
 
-test('during a flood of duplicates, suspected crashes and those with different edges or signals are still examined', async () => {
+test('while duplicates of a frequent crash are being skipped, unconfirmed crashes and those with different edges or signals are still examined', async () => {
   const late = { finding: ABORT, bytes: 99 };
   const others = [
     fileOf('lacks a common edge', [1, 3], late),

@@ -118,7 +118,7 @@ describe('lock files', () => {
 });
 
 describe('lock directory handles (anchors)', () => {
-  it('prepareLock writes the record once and reports whether later content matches', async (test) => {
+  it("prepareLock writes a lock file's content once, and later calls only report whether their content matches", async (test) => {
     const root = temporaryDirectory(test);
     mkdirSync(`${root}/state`);
     const anchor = await new FileLocks(root).anchor('state');

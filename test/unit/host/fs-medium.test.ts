@@ -42,7 +42,7 @@ describe('storage speed classification', () => {
     [SLOW_MS, APART, 'before'],
   ];
   for (const [rereadMs, reach, mode] of MODES)
-    it(`a reread time of ${rereadMs} ms with readers ${JSON.stringify(reach)} selects sync mode ${mode}`, () => {
+    it(`a register is ${{ none: 'never synced', behind: 'synced in the background', before: 'synced before the write returns' }[mode]} if read latency is ${rereadMs === null ? 'unknown' : `${rereadMs} ms`} and its readers are ${reach === null ? 'unknown' : reach === HERE ? 'all local' : 'partly remote'}`, () => {
       assert.equal(mediumOf(rereadMs, reach).syncMode, mode);
     });
 
@@ -81,7 +81,7 @@ describe('storage speed classification', () => {
 describe('reachOf', () => {
   const member = (rank: number, client: string, synthetic = false) => ({ rank, client, synthetic });
 
-  it('reachOf counts local and remote members, treating synthetic clients as one client', () => {
+  it('reachOf counts local and remote members, treating clients simulated for testing as one client', () => {
     const members = [member(0, 'a'), member(1, 'b'), member(2, 'a')];
     assert.deepEqual(reachOf(members, 0), { here: 2, elsewhere: 1 });
     assert.deepEqual(reachOf(members, 1), { here: 1, elsewhere: 2 });

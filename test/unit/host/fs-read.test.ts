@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { readRegularFile } from '../../../src/host/fs/read.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
-test('the cached value is returned only while the file is unchanged', (context) => {
+test("readRegularFile returns the buffer from the previous read only if the file's content is unchanged", (context) => {
   const path = join(temporaryDirectory(context), 'file');
   writeFileSync(path, 'first');
   const known = readRegularFile(path, 100);

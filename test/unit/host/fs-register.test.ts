@@ -72,7 +72,7 @@ const writeBurst = (context: TestContext, writeRequestBytes: number, failingSync
   }
 };
 
-test('in a burst, a single write call both stores a frame and changes the file length @mutants', (context) => {
+test('when a register is rewritten in quick succession, one write call usually both stores the frame and changes the file length @mutants', (context) => {
   assert.deepEqual(writeBurst(context, 65_536), { writes: 64, truncations: 3, syncs: 64 });
 });
 
@@ -80,7 +80,7 @@ test('a register larger than one NFS write request is truncated after every fram
   assert.deepEqual(writeBurst(context, 2 * CAPACITY), { writes: 64, truncations: 64, syncs: 64 });
 });
 
-test('burst writes fall back to truncation if the disk is too full to extend the file', (context) => {
+test('rapid register writes fall back to truncating the file if the disk is too full to extend it', (context) => {
   assert.deepEqual(writeBurst(context, 65_536, 1), { writes: 65, truncations: 64, syncs: 65 });
 });
 

@@ -65,7 +65,7 @@ test('excluded files do not wake the watcher, but a timeout or abort does', asyn
   await aborted;
 });
 
-test('the file watcher shuts down above 4096 names and falls back to timed waits', async (context) => {
+test('--watch switches from file events to polling when there are more than 4096 directory entries', async (context) => {
   const { hints } = await open(context);
   await hints.note(4_096);
   assert.equal(hints.isOpen, true);

@@ -208,7 +208,7 @@ test('an unhashed item is hashed when a command needs its digest', async (t) => 
   assert.equal('changed' in opened && opened.changed.id, hashed?.id);
 });
 
-test('masters split the hashing of large listed files and register each one immediately', async (t) => {
+test('masters share the hashing of large files in an input list, and add each file to the ledger as soon as it is hashed', async (t) => {
   const { root, inputs, corpus } = fixture(t);
   const names = ['a', 'b', 'c', 'd', 'e', 'small'];
   for (const name of names) sparse(join(inputs, name), name === 'small' ? 9 : 16 * MIB);

@@ -43,7 +43,7 @@ test("a file missing from one master's listing does not cause other inputs to be
   );
 });
 
-test('a rescan checks each name once and reads only the requested files', async (t) => {
+test('a filtered rescan of the inputs passes each name to the filter once, and returns only the files that it accepts', async (t) => {
   const { inputs, corpus } = fixture(t);
   put(inputs, { ...numbered(20), 'deep/er': 'x', large: 'x'.repeat(101), '.hidden': 'x' });
   const master = corpus(undefined, { itemBytesMax: 100 });

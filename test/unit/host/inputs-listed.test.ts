@@ -30,28 +30,34 @@ const utf16 = (text: string, { mark = '\ufeff', isSwapped = false } = {}): Buffe
 const lines = (end: string): string => NAMES.map((name) => name + end).join('');
 
 const SAVED: Readonly<Record<string, Uint8Array | string>> = {
-  'a list without a line end at its end': NAMES.join('\n'),
-  'a list saved by Notepad, with a mark and CR LF': `\ufeff${lines('\r\n')}`,
-  'a list that PowerShell has written, in UTF-16': utf16(lines('\r\n')),
-  'UTF-16 with its bytes in the other order': utf16(lines('\n'), { isSwapped: true }),
-  'UTF-16 without a mark': utf16(lines('\n'), { mark: '' }),
-  'UTF-16 without a mark in the other order': utf16(lines('\n'), { mark: '', isSwapped: true }),
-  'old Mac line ends': lines('\r'),
-  'two kinds of line end': 'in/a\r\nin/two words\nin/é\r\n',
-  'a list of find -print0': lines('\0'),
-  'blanks at the ends, and lines of nothing else': `\n  \t\n${lines(' \t\n')}\n\r\n`,
-  'a Windows code page, and names that are UTF-8': Buffer.from(lines('\n'), 'latin1'),
+  'without a final newline': NAMES.join('\n'),
+  'saved by Notepad, with a byte order mark and CRLF': `\ufeff${lines('\r\n')}`,
+  'written by PowerShell in UTF-16': utf16(lines('\r\n')),
+  'in big-endian UTF-16': utf16(lines('\n'), { isSwapped: true }),
+  'in little-endian UTF-16 without a byte order mark': utf16(lines('\n'), { mark: '' }),
+  'in big-endian UTF-16 without a byte order mark': utf16(lines('\n'), {
+    mark: '',
+    isSwapped: true,
+  }),
+  'with classic Mac (CR) line endings': lines('\r'),
+  'with mixed line endings': 'in/a\r\nin/two words\nin/é\r\n',
+  'written by find -print0': lines('\0'),
+  'with trailing whitespace and blank lines': `\n  \t\n${lines(' \t\n')}\n\r\n`,
+  'in a Windows code page, although the file names on disk are UTF-8': Buffer.from(
+    lines('\n'),
+    'latin1',
+  ),
 };
 
 for (const [title, bytes] of Object.entries(SAVED))
-  test(`${title}`, async (t) => {
+  test(`every path is read correctly from an input list ${title}`, async (t) => {
     const { corpus, list } = withList(t, bytes);
     const entries = await scan(corpus(list));
     assert.deepEqual(refusedIn(entries), []);
     assert.deepEqual(namesOf(entries), NAMES);
   });
 
-test('a line does not include its terminator', () => {
+test('splitting an input list into lines strips each LF, CRLF or NUL terminator', () => {
   const reported = (text: string): string[] =>
     [...splitListLines(Buffer.from(text))].map(
       ({ bytes, number }) => `${number} ${bytes.toString()}`,

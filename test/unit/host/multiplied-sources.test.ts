@@ -56,7 +56,7 @@ test('an unchanged file combined with ::: values is reread only while one of its
   );
 });
 
-test('only the root master scans file and value combinations, and a rescan returns only those requested', async (t) => {
+test('only the root master lists the combinations of input files and ::: values, and a filtered rescan returns only the matching ones', async (t) => {
   const { scan } = filesWithValues(t, () => []);
   const names = async (share: Partial<ScanShare>) => (await scan(share)).map(({ name }) => name);
   assert.deepEqual(await names({ rank: 0, size: 2 }), ['f x', 'f y']);

@@ -57,7 +57,7 @@ test('a last line that starts before the retained tail is prefixed with an ellip
   assert.match(lastLineOfCut(keep(stream, 10)), /^…x+$/);
 });
 
-test('truncated output without its tail has an empty last line', () => {
+test('no last line is reported for output cut by --max-output if its stored tail is missing or incomplete', () => {
   const kept = keep(NUMBERS, 1000);
   assert.equal(lastLineOfCut(NUMBERS.subarray(0, 1000)), '');
   assert.equal(lastLineOfCut(kept.subarray(0, -1)), '');

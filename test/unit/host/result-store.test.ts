@@ -114,7 +114,7 @@ test("storing a failed attempt's long output syncs the file, links it into files
     assert.ok(calls.slice(linked).includes(`sync ${path}`), path);
 });
 
-test("sealing syncs a file, links it into the store, then syncs only the store's directories", async (t) => {
+test("storing a result's output syncs the file, links it into files/, then syncs only the directories that lead to that link", async (t) => {
   const { store, calls, spool } = scene(t);
   const staged = spool(1);
   await store.seal(ITEM, 1, [], recordOf(1, { isLong: true }), true);
@@ -134,7 +134,7 @@ test('a file already in the store is synced, and hashed only once', async (t) =>
   assert.deepEqual([hashes.callCount(), synced.content], [1, undefined]);
 });
 
-test('sealing syncs every parent directory of a result record stored outside the ledger', async (t) => {
+test('if a staged result record is not kept in the ledger, all of its parent directories are synced', async (t) => {
   const { store, calls, spool } = scene(t);
   const attempt = dirname(spool(1));
   await store.seal(ITEM, 1, [], recordOf(1), false);
@@ -213,7 +213,7 @@ test('a failed fsync of a staged file is reported as lost output and is not retr
 });
 
 for (const state of ['whole', 'unwritable', 'cut short', 'empty'] as const)
-  test(`a stored file that an older release left unsynced and ${state} is made durable`, async (t) => {
+  test(`publishing syncs or replaces a stored file that an older release left unsynced and ${state}`, async (t) => {
     const { calls, at, write, publish, spool, failNext } = scene(t);
     const length = { whole: 99, unwritable: 99, 'cut short': 4, empty: 0 }[state];
     write(STORED, OUTPUT.subarray(0, length));
@@ -247,7 +247,7 @@ test('publishing replaces a truncated result record but not a newer one', async 
   assert.deepEqual(fs.readdirSync(dirname(at(RESULT))), [`${ITEM}.json`]);
 });
 
-test('superseding removes earlier records durably and keeps later ones', async (t) => {
+test("superseding an item's result durably removes the records of earlier attempts and keeps those of later ones", async (t) => {
   const { store, calls, at, publish } = scene(t);
   await publish(1);
   await store.publishFailure(ITEM, 3, recordOf(3, { reason: 'bad' }));
@@ -379,7 +379,7 @@ test('storing many output files blocks neither the event loop nor other syncs', 
   assert.equal(mostWaiting, 32);
 });
 
-test('sealing a result syncs symlink targets and files with non-UTF-8 paths', async (t) => {
+test('storing a result syncs symlink targets and files with non-UTF-8 paths', async (t) => {
   const { root, store, calls } = scene(t);
   const out = await store.stage(ITEM, 1);
   const odd = Buffer.concat([Buffer.from(out), Buffer.from('/\xff', 'latin1')]);
@@ -475,7 +475,7 @@ for (const [state, script] of [
   ['becomes a pipe', 'rm "$0"; mkfifo "$0"'],
   ['becomes a directory', 'rm "$0"; mkdir "$0"'],
 ] as const)
-  test(`a staged file that ${state} before sealing is reported as the command's fault`, async (t) => {
+  test(`a staged file that ${state} between the command's exit and being stored is rejected as changed`, async (t) => {
     const { at, publish, spool } = scene(t);
     execFileSync('sh', ['-c', script, at(spool(1))]);
     await assert.rejects(publish(1, recordOf(1, { isLong: true })), /changed after its command/);

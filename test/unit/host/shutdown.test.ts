@@ -85,7 +85,7 @@ test('shutdown completes cleanly as soon as all workers acknowledge', () => {
   assert.equal(ends, 1);
 });
 
-test('shutdown ACKs are classified as current, unowned, malformed, missing or stale', () => {
+test("a worker's shutdown acknowledgement is valid only if it is well formed, comes from a worker that still owes one, and has the current token", () => {
   const { state } = play([1, 2], [ack(2)]);
   const token = shutdownToken(SEED, 1);
   const cases: [string, number, { worker: number; token: string } | null][] = [
@@ -171,7 +171,7 @@ test('shutdown ends immediately and uncleanly if the worker host is gone', () =>
   assert.equal(outcome.communicationErrors, 1);
 });
 
-test('a rejected result makes the shutdown unclean', () => {
+test('a worker shutdown is reported as unclean if a result that arrives during it is rejected', () => {
   const { state, outcome } = play([1, 2], [result(3, false), ready(3), ack(1), ack(2), ack(3)]);
   assert.equal(state.resultErrors, 1);
   assert.equal(outcome.clean, false);

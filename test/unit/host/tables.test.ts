@@ -118,7 +118,7 @@ test('a table is rejected if finding its header would skip a possible data row',
   assert.deepEqual((await table('## v4\n#CHROM\tREF\nchr1\tA\n')).rows, ['chr1|A']);
 });
 
-test('column names used in the command help locate the header row', async (t) => {
+test("a table's header row is identified by the column names that the command refers to", async (t) => {
   const { table } = fixture(t);
   const commented = '# made on Monday, second try\nname,size\nA,1\n';
   assert.deepEqual((await table(commented, ['p', '{name/.}'])).rows, ['A|1']);

@@ -104,7 +104,7 @@ test('the last detect_leaks setting wins', () => {
   assert.deepEqual(cases.map(asksForLeaks), [false, true, false]);
 });
 
-test('only variables that affect crashes are stored', () => {
+test('only the environment variables that affect crashes, such as sanitizer options, are stored for replay', () => {
   const environment = { TOKEN: 'a', AFL_STATSD_HOST: 'b', TSAN_OPTIONS: 'c=1', AFL_PRELOAD: 'd' };
   assert.deepEqual(crashVariables(environment), ['AFL_PRELOAD=d', 'TSAN_OPTIONS=c=1']);
 });
