@@ -45,13 +45,15 @@ const directoryCases: Record<string, (subjects: ContractSubjects) => Promise<voi
     assert.equal(first.directory.listFresh('nothing'), null);
   },
 
-  'a path that leads through a file is absent': async ({ first }) => {
+  'a path with a regular file as a parent directory is treated as absent': async ({ first }) => {
     await first.directory.createOnce('leaf', bytesOf('x'));
     assert.equal(first.directory.listFresh('leaf'), null);
     assert.equal(first.directory.readFresh('leaf/below', MAX), null);
   },
 
-  'createOnce publishes exactly the bytes, for both, and listings are sorted': async (both) => {
+  'another client sees the exact bytes written by createOnce, and listings are sorted': async (
+    both,
+  ) => {
     const { first, second } = both;
     await first.directory.makeDirectory('things');
     for (const name of ['b', 'a', 'c']) {
@@ -74,26 +76,31 @@ const directoryCases: Record<string, (subjects: ContractSubjects) => Promise<voi
     assert.equal(text(seen), 'content a');
   },
 
-  'of two creators of one name exactly one wins, the other is given the winner': async (both) => {
-    const { first, second } = both;
-    await first.directory.makeDirectory('race');
-    await second.directory.makeDirectory('race');
-    for (let round = 0; round < 10; round += 1) {
-      const outcomes = await Promise.all([
-        first.directory.createOnce(`race/${round}`, bytesOf('by the first')),
-        second.directory.createOnce(`race/${round}`, bytesOf('by the second'), { durable: false }),
-      ]);
-      const winners = outcomes.filter((outcome) => outcome.outcome === 'created');
-      assert.equal(winners.length, 1);
-      const loser = outcomes.find((outcome) => outcome.outcome === 'exists');
-      const expected = outcomes[0]?.outcome === 'created' ? 'by the first' : 'by the second';
-      assert.equal(loser?.outcome === 'exists' && text(loser.bytes), expected);
-      assert.equal(text(first.directory.readFresh(`race/${round}`, MAX)), expected);
-    }
-    assert.equal(first.directory.listFresh('race')?.length, 10);
-  },
+  "when two clients create the same name, exactly one wins and the other receives the winner's content":
+    async (both) => {
+      const { first, second } = both;
+      await first.directory.makeDirectory('race');
+      await second.directory.makeDirectory('race');
+      for (let round = 0; round < 10; round += 1) {
+        const outcomes = await Promise.all([
+          first.directory.createOnce(`race/${round}`, bytesOf('by the first')),
+          second.directory.createOnce(`race/${round}`, bytesOf('by the second'), {
+            durable: false,
+          }),
+        ]);
+        const winners = outcomes.filter((outcome) => outcome.outcome === 'created');
+        assert.equal(winners.length, 1);
+        const loser = outcomes.find((outcome) => outcome.outcome === 'exists');
+        const expected = outcomes[0]?.outcome === 'created' ? 'by the first' : 'by the second';
+        assert.equal(loser?.outcome === 'exists' && text(loser.bytes), expected);
+        assert.equal(text(first.directory.readFresh(`race/${round}`, MAX)), expected);
+      }
+      assert.equal(first.directory.listFresh('race')?.length, 10);
+    },
 
-  'the same bytes count as created again: it is the content that decides': async ({ first }) => {
+  'createOnce on an existing file reports success only if the content is identical': async ({
+    first,
+  }) => {
     await first.directory.makeDirectory('again');
     const make = () => first.directory.createOnce('again/x', bytesOf('mine'));
     assert.equal((await make()).outcome, 'created');
@@ -112,10 +119,7 @@ const directoryCases: Record<string, (subjects: ContractSubjects) => Promise<voi
 
   ...nameCases,
 
-  'replace puts whole content in place of what stands there, and leaves nothing else': async ({
-    first,
-    second,
-  }) => {
+  'replace overwrites the whole file and leaves no temporary files': async ({ first, second }) => {
     await first.directory.makeDirectory('swap');
     for (const content of ['old', 'a longer one', 'new']) {
       await first.directory.replace('swap/x', bytesOf(content));
@@ -139,14 +143,15 @@ const directoryCases: Record<string, (subjects: ContractSubjects) => Promise<voi
     );
   },
 
-  'makeDirectory makes parents, and an existing one is fine for anybody': async (both) => {
-    const { first, second } = both;
-    await first.directory.makeDirectory('deep/er/still');
-    await second.directory.makeDirectory('deep/er/still');
-    await first.directory.makeDirectory('deep');
-    assert.deepEqual(second.directory.listFresh('deep/er'), ['still']);
-    assert.deepEqual(second.directory.listFresh('deep/er/still'), []);
-  },
+  'makeDirectory creates parent directories, and succeeds on any client if the directory exists':
+    async (both) => {
+      const { first, second } = both;
+      await first.directory.makeDirectory('deep/er/still');
+      await second.directory.makeDirectory('deep/er/still');
+      await first.directory.makeDirectory('deep');
+      assert.deepEqual(second.directory.listFresh('deep/er'), ['still']);
+      assert.deepEqual(second.directory.listFresh('deep/er/still'), []);
+    },
 
   'makeDirectory over a file is refused': async ({ first }) => {
     await first.directory.createOnce('plain', bytesOf('x'));
@@ -154,7 +159,10 @@ const directoryCases: Record<string, (subjects: ContractSubjects) => Promise<voi
     await assert.rejects(first.directory.makeDirectory('plain/below'), isCode('E_DIRECTORY'));
   },
 
-  'remove takes a name away, and an absent one is fine': async ({ first, second }) => {
+  'remove deletes a file, and succeeds if the file is already absent': async ({
+    first,
+    second,
+  }) => {
     await first.directory.createOnce('gone', bytesOf('x'));
     await first.directory.remove('gone');
     await first.directory.remove('gone');
@@ -168,7 +176,9 @@ const directoryCases: Record<string, (subjects: ContractSubjects) => Promise<voi
     assert.equal((await second.directory.createOnce('gone', bytesOf('new'))).outcome, 'created');
   },
 
-  'readFresh refuses what is too large or not a regular file': async ({ first }) => {
+  'readFresh rejects oversized files and anything that is not a regular file': async ({
+    first,
+  }) => {
     await first.directory.createOnce('ten', bytesOf('0123456789'));
     assert.equal(first.directory.readFresh('ten', 10)?.length, 10);
     assert.throws(() => first.directory.readFresh('ten', 9), isCode('E_RECORD'));
@@ -200,7 +210,7 @@ const directoryCases: Record<string, (subjects: ContractSubjects) => Promise<voi
 };
 
 const registerCases: Record<string, (subjects: ContractSubjects) => Promise<void>> = {
-  'a register holds two lines, written alternately, and changes its length': async (both) => {
+  'writes to a register alternate between its two lines and vary the file length': async (both) => {
     const { first, second, readHereAlone = false } = both;
     const tailOf = (sequence: number): number => (readHereAlone ? 0 : sequence % 32);
     await first.directory.makeDirectory('registers');
@@ -228,7 +238,10 @@ const registerCases: Record<string, (subjects: ContractSubjects) => Promise<void
     register.close();
   },
 
-  'a register is created once and knows its capacity': async ({ first, second }) => {
+  'a register cannot be created twice, and rejects a line of the wrong length': async ({
+    first,
+    second,
+  }) => {
     await first.directory.makeDirectory('registers');
     await second.directory.makeDirectory('registers');
     const register = first.directory.createRegister('registers/two', CAPACITY);
@@ -249,7 +262,10 @@ const registerCases: Record<string, (subjects: ContractSubjects) => Promise<void
 };
 
 const lockCases: Record<string, (subjects: ContractSubjects) => Promise<void>> = {
-  'a lock excludes every other description until it is closed': async ({ first, second }) => {
+  'a lock excludes every other open handle on the file until its holder closes it': async ({
+    first,
+    second,
+  }) => {
     await first.directory.makeDirectory('locks');
     await second.directory.makeDirectory('locks');
     const held = await first.locks.open('locks/x', { create: true });
@@ -278,7 +294,7 @@ const lockCases: Record<string, (subjects: ContractSubjects) => Promise<void>> =
     await two.close();
   },
 
-  'one of many contenders wins': async ({ first, second }) => {
+  'exactly one of many concurrent lock requests succeeds': async ({ first, second }) => {
     await first.directory.makeDirectory('locks');
     await second.directory.makeDirectory('locks');
     const descriptors = await Promise.all(
@@ -297,32 +313,36 @@ const lockCases: Record<string, (subjects: ContractSubjects) => Promise<void>> =
     await assert.rejects(first.locks.anchor('absent'), isCode('E_STORE'));
   },
 
-  'an anchor prepares its lock file once and then recognises it': async ({ first, second }) => {
-    await first.directory.makeDirectory('state');
-    await second.directory.makeDirectory('state');
-    const mine = await first.locks.anchor('state');
-    const theirs = await second.locks.anchor('state');
-    assert.equal(await mine.prepareLock('cluster.lock', bytesOf('record\n')), 'wrote');
-    assert.equal(await mine.prepareLock('cluster.lock', bytesOf('record\n')), 'same');
-    await eventually(
-      second.clock,
-      () => theirs.prepareLock('cluster.lock', bytesOf('record\n')),
-      (found) => found === 'same',
-      'the prepared record',
-    );
-    assert.equal(await theirs.prepareLock('cluster.lock', bytesOf('foreign\n')), 'different');
-    const lock = await theirs.openLock('cluster.lock');
-    assert.equal(text(await lock.read()), 'record\n');
-    assert.deepEqual(await lock.tryExclusive(), { kind: 'acquired' });
-    const contender = await mine.openLock('cluster.lock');
-    assert.deepEqual(await contender.tryExclusive(), { kind: 'contended' });
-    await lock.close();
-    await contender.close();
-    await mine.close();
-    await theirs.close();
-  },
+  'prepareLock writes a lock file once, and afterwards reports whether its content matches':
+    async ({ first, second }) => {
+      await first.directory.makeDirectory('state');
+      await second.directory.makeDirectory('state');
+      const mine = await first.locks.anchor('state');
+      const theirs = await second.locks.anchor('state');
+      assert.equal(await mine.prepareLock('cluster.lock', bytesOf('record\n')), 'wrote');
+      assert.equal(await mine.prepareLock('cluster.lock', bytesOf('record\n')), 'same');
+      await eventually(
+        second.clock,
+        () => theirs.prepareLock('cluster.lock', bytesOf('record\n')),
+        (found) => found === 'same',
+        'the prepared record',
+      );
+      assert.equal(await theirs.prepareLock('cluster.lock', bytesOf('foreign\n')), 'different');
+      const lock = await theirs.openLock('cluster.lock');
+      assert.equal(text(await lock.read()), 'record\n');
+      assert.deepEqual(await lock.tryExclusive(), { kind: 'acquired' });
+      const contender = await mine.openLock('cluster.lock');
+      assert.deepEqual(await contender.tryExclusive(), { kind: 'contended' });
+      await lock.close();
+      await contender.close();
+      await mine.close();
+      await theirs.close();
+    },
 
-  'a lock file that is held is in use for preparation': async ({ first, second }) => {
+  'prepareLock fails with E_IN_USE while another client holds the lock': async ({
+    first,
+    second,
+  }) => {
     await first.directory.makeDirectory('state');
     await second.directory.makeDirectory('state');
     const anchor = await first.locks.anchor('state');
@@ -338,7 +358,9 @@ const lockCases: Record<string, (subjects: ContractSubjects) => Promise<void>> =
     await anchor.close();
   },
 
-  'a closed descriptor refuses, and closes again without a word': async ({ first }) => {
+  'a closed lock handle rejects locking and reading, but can be closed again': async ({
+    first,
+  }) => {
     const lock = await first.locks.open('x.lock', { create: true });
     await lock.close();
     await lock.close();
@@ -346,7 +368,7 @@ const lockCases: Record<string, (subjects: ContractSubjects) => Promise<void>> =
     await assert.rejects(lock.read(), isCode('E_INVARIANT'));
   },
 
-  'identities tell files and directories apart, and stay the same': async ({ first }) => {
+  'file and directory identities are distinct and stable': async ({ first }) => {
     await first.directory.makeDirectory('state');
     await first.directory.makeDirectory('other');
     const anchor = await first.locks.anchor('state');
@@ -369,7 +391,7 @@ const lockCases: Record<string, (subjects: ContractSubjects) => Promise<void>> =
 };
 
 const timeCases: Record<string, (subjects: ContractSubjects) => Promise<void>> = {
-  'a sleep lasts at least as long as it says': async ({ first: { clock } }) => {
+  'a sleep lasts at least the requested time': async ({ first: { clock } }) => {
     const before = clock.now();
     await clock.sleep(15);
     // Real timers are rounded to whole milliseconds.
@@ -378,7 +400,7 @@ const timeCases: Record<string, (subjects: ContractSubjects) => Promise<void>> =
     await clock.sleep(-5);
   },
 
-  'an aborted sleep ends without an error, also one aborted before': async ({
+  'an aborted sleep returns without an error, even if it was aborted before it began': async ({
     first: { clock },
   }) => {
     const controller = new AbortController();
@@ -404,7 +426,9 @@ const timeCases: Record<string, (subjects: ContractSubjects) => Promise<void>> =
     assert.ok(clock.wall() > Date.UTC(2020, 0, 1));
   },
 
-  'a wait ends at its time, whatever the attempt': async ({ first: { clock, wakeup } }) => {
+  'wakeup.wait() returns by its deadline regardless of the number of earlier polls': async ({
+    first: { clock, wakeup },
+  }) => {
     for (const attempt of [0, 1, 5, 1_000]) {
       const untilMs = clock.now() + 30;
       await wakeup.wait(untilMs, attempt);
@@ -413,26 +437,27 @@ const timeCases: Record<string, (subjects: ContractSubjects) => Promise<void>> =
     await wakeup.wait(clock.now() - 100, 0);
   },
 
-  'a nudge ends the wait or idle under way, or else the next one': async (subjects) => {
-    const { clock, wakeup } = subjects.first;
-    const before = clock.now();
-    const idle = wakeup.idle(before + 600_000);
-    await clock.sleep(5);
-    wakeup.nudge();
-    await idle;
-    wakeup.nudge();
-    await wakeup.idle(before + 600_000);
-    assert.ok(clock.now() - before < 60_000);
-  },
+  'wakeup.nudge() interrupts the current idle() call, or the next one if none is in progress':
+    async (subjects) => {
+      const { clock, wakeup } = subjects.first;
+      const before = clock.now();
+      const idle = wakeup.idle(before + 600_000);
+      await clock.sleep(5);
+      wakeup.nudge();
+      await idle;
+      wakeup.nudge();
+      await wakeup.idle(before + 600_000);
+      assert.ok(clock.now() - before < 60_000);
+    },
 
-  'an idle ends at its time': async ({ first: { clock, wakeup } }) => {
+  'wakeup.idle() returns at its deadline': async ({ first: { clock, wakeup } }) => {
     const untilMs = clock.now() + 15;
     await wakeup.idle(untilMs);
     assert.ok(clock.now() >= untilMs - 1);
     await wakeup.idle(clock.now() - 100);
   },
 
-  'close ends a wait': async ({ first: { clock, wakeup } }) => {
+  'wakeup.close() interrupts a pending wait()': async ({ first: { clock, wakeup } }) => {
     const before = clock.now();
     const waiting = wakeup.wait(before + 600_000, 1_000);
     await clock.sleep(5);

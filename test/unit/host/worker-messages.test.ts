@@ -19,7 +19,7 @@ const assign = {
 };
 const ack = { schema: 'flockstep-worker-stop-ack-v1', worker: 2, token: HEX };
 
-test('a valid worker message is accepted only in its intended direction', () => {
+test('a message meant for a worker is rejected if it comes from one, and vice versa', () => {
   assert.ok(parseToHost(JSON.stringify(assign)).ok);
   assert.ok(parseFromHost(JSON.stringify(ack)).ok);
   assert.ok(!parseFromHost(JSON.stringify(assign)).ok);

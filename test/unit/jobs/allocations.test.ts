@@ -21,16 +21,16 @@ const MPI = { OMPI_COMM_WORLD_RANK: '1', OMPI_COMM_WORLD_SIZE: '4' };
 
 const GIVEN: readonly (readonly [string, Table, number | null])[] = [
   ['PBS: processes times threads', { ...PBS, NCPUS: '2', PBS_TASKNUM: '1' }, 6],
-  ['PBS: a task of pbsdsh is one process', { ...PBS, NCPUS: '2', PBS_TASKNUM: '0000000A' }, 2],
+  ['PBS: a pbsdsh task counts as one process', { ...PBS, NCPUS: '2', PBS_TASKNUM: '0000000A' }, 2],
   ['PBS: mpirun', { ...PBS, ...MPI, NCPUS: '2', OMPI_COMM_WORLD_LOCAL_SIZE: '3' }, 6],
   ['PBS: the node file is on another host', { ...PBS, PBS_NODEFILE: '/none', NCPUS: '2' }, 2],
-  ['Torque: unlike nodes', { ...PBS, PBS_NUM_PPN: '1' }, 3],
+  ['Torque: nodes of different sizes', { ...PBS, PBS_NUM_PPN: '1' }, 3],
   ['LSF: a host named twice', { LSB_JOBID: '8', LSB_MCPU_HOSTS: 'beta 1 alpha 2 beta 4 ' }, 5],
   ['Grid Engine: one host', { ...GRID_ENGINE, NSLOTS: '4', NHOSTS: '1' }, 4],
   ['Grid Engine: two queues', { ...GRID_ENGINE, NSLOTS: '9', PE_HOSTFILE: '/slots' }, 7],
   ['Grid Engine: no host file', { ...GRID_ENGINE, NSLOTS: '9', NHOSTS: '2' }, 4],
   ['Grid Engine: no slots', GRID_ENGINE, null],
-  ['NSLOTS outside a job', { NSLOTS: '1', JOB_ID: '9' }, null],
+  ['NSLOTS is ignored outside a batch job', { NSLOTS: '1', JOB_ID: '9' }, null],
 ];
 
 for (const [name, environment, expected] of GIVEN)

@@ -181,7 +181,7 @@ test('a minimised input is no longer used after a newer build partially fixes it
   );
 });
 
-test('removeBlocks produces a minimal input and tests each candidate only once', () =>
+test('minimising an input by removing blocks of bytes leaves only the required bytes and tries each candidate once', () =>
   fc.assert(
     fc.asyncProperty(fc.stringMatching(/^[abc]{0,40}$/), fc.nat(), async (text, choice) => {
       const needed = [...text].filter((_, at) => (choice >> (at % 31)) % 2 === 1);

@@ -53,12 +53,12 @@ const group = (...programs: readonly (Program | null)[]) => {
 };
 
 const CASES: Readonly<Record<string, readonly [readonly (Program | null)[], string]>> = {
-  'a collective that waits for a receiver': [
+  'a deadlock between a collective and a member waiting for a message': [
     [IN_ALLREDUCE, receives(0), IN_ALLREDUCE],
     'Probable deadlock: ranks 0 and 1 wait for each other. Ranks 0 and 2 have waited 4 min in allreduce ' +
       'for rank 1 (node1), which waits for a message from rank 0.',
   ],
-  'two locks that are taken in opposite orders': [
+  'a deadlock on two locks taken in opposite orders': [
     [
       { ...holds('a'), ...awaitsLock('b') },
       { ...holds('b'), ...awaitsLock('a') },
@@ -67,50 +67,50 @@ const CASES: Readonly<Record<string, readonly [readonly (Program | null)[], stri
       'rank 1 (node1), which waits for lock "a", held by rank 0. Rank 0 has held lock "a" for 5 min. ' +
       'Rank 1 has held lock "b" for 5 min.',
   ],
-  'a lock with an unknown holder and a control character': [
+  'a wait for a lock whose holder is unknown and whose name contains a control character': [
     [awaitsLock('a\n'), awaitsLock('a\n')],
     'Ranks 0 and 1 have waited 4 min for lock "a\\n".',
   ],
-  'a lock that an outdated state still lists': [
+  'a wait for a lock that its previous holder still reports holding': [
     [holds('a', 2), { ...holds('a', 1), ...awaitsLock('a') }],
     'Rank 1 has waited 4 min for lock "a", held by rank 0 (node0), which computes. ' +
       'Rank 0 has held lock "a" for 5 min.',
   ],
-  'a circle of three behind a fourth member': [
+  'a deadlock among three members that also blocks a fourth': [
     [receives(1), receives(2), receives(3), receives(1)],
     'Probable deadlock: ranks 1, 2 and 3 wait for each other in a cycle. Ranks 0 and 3 have waited 4 min ' +
       'for a message from rank 1 (node1), which waits for a message from rank 2 (node2), which waits for ' +
       'a message from rank 3.',
   ],
-  'a chain that ends at a member that computes': [
+  'a chain of waits that ends at a busy member': [
     [IN_ALLREDUCE, receives(2), COMPUTES],
     'Rank 0 has waited 4 min in allreduce for ranks 1 and 2 (node1 and node2). Rank 1 has waited 4 min ' +
       'for a message from rank 2 (node2), which computes.',
   ],
-  'a silent member, although it has begun the collective': [
+  'a wait for a member that entered the collective and then stopped sending heartbeats': [
     [IN_ALLREDUCE, { ...IN_ALLREDUCE, isSilent: true }],
     'Rank 0 has waited 4 min in allreduce for rank 1 (node1), which has sent no heartbeat for 12 s.',
   ],
-  'a suspended program': [
+  'a wait for a member that is suspended by a signal': [
     [receives(1), { program: 'stopped' }],
     'Rank 0 has waited 4 min for a message from rank 1 (node1), which is suspended by a signal.',
   ],
-  'a receive from anybody, while one member computes': [
+  'a wait for a message from any rank while one member is still busy': [
     [receives(), receives(0), COMPUTES],
     'Rank 0 has waited 4 min for a message from any rank. Rank 1 has waited 4 min for a message from ' +
       'rank 0. Rank 2 (node2) computes.',
   ],
-  'a receive from anybody, while all wait': [
+  'a wait for a message from any rank as a deadlock if every member is waiting': [
     [receives(), receives(0)],
     'Probable deadlock: ranks 0 and 1 wait for each other. Rank 0 has waited 4 min for a message from ' +
       'any rank. Rank 1 has waited 4 min for a message from rank 0.',
   ],
-  'a member that computes beside an open receive': [
+  'a wait for a member that is busy while it has a receive pending': [
     [receives(1), { waits: [waitIn('receive', [0])] }],
     'Rank 0 has waited 4 min for a message from rank 1 (node1), which computes and waits for a message ' +
       'from rank 0.',
   ],
-  'a message with another tag': [
+  'a wait for one message tag when a message with another tag has arrived': [
     [
       {
         ...waits(waitIn('receive', [1], { tag: 7 })),
@@ -121,20 +121,20 @@ const CASES: Readonly<Record<string, readonly [readonly (Program | null)[], stri
     'Rank 0 has waited 4 min for a message with tag 7 from rank 1 (node1), which computes. Rank 0 has ' +
       'not received a message with tag 8 from rank 1, though it is in its inbox.',
   ],
-  'a barrier beside a loop over the items': [
+  'a deadlock between a collective and a member waiting for an item': [
     [IN_ALLREDUCE, waits(waitIn('claim'))],
     'Probable deadlock: ranks 0 and 1 wait for each other. Rank 0 has waited 4 min in allreduce for ' +
       'rank 1 (node1), which waits for an item.',
   ],
-  'members that all wait for items': [
+  'that all members are waiting for items': [
     [waits(waitIn('claim')), waits(waitIn('claim'))],
     'Ranks 0 and 1 have waited 4 min for an item.',
   ],
-  'the ranks of a communicator after a member has left': [
+  "a wait using the communicator's original ranks after a member has left": [
     [{ ...receives(2), ranks: [0, 1, 2].map(idOf) }, null, COMPUTES],
     'Rank 0 has waited 4 min for a message from rank 2 (node2), which computes.',
   ],
-  'a large group': [
+  'a wait in a large group using ranges of ranks': [
     Array.from({ length: 64 }, (_, rank) => (rank === 1 ? COMPUTES : IN_ALLREDUCE)),
     'Ranks 0 and 2 to 63 have waited 4 min in allreduce for rank 1 (node1), which computes.',
   ],

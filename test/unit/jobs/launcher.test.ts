@@ -49,7 +49,7 @@ const TASKS = [
     2,
   ],
   [
-    'PMI under srun: one of both names the run',
+    'PMI under srun, with both sets of variables present',
     { ...SLURM, PMI_RANK: '2', PMI_SIZE: '4' },
     'PMI',
     2,
@@ -58,7 +58,7 @@ const TASKS = [
     null,
   ],
   [
-    'PMIx with a size of PRRTE',
+    'PMIx with the size given by PRRTE',
     { PMIX_RANK: '1', PMIX_NAMESPACE: 'ns7', PRTE_COMM_WORLD_SIZE: '2' },
     'PMIx',
     1,
@@ -81,7 +81,7 @@ const TASKS = [
     2,
   ],
   [
-    'Open MPI inside an allocation: the step is mpirun’s own',
+    'Open MPI inside an allocation, where the Slurm step belongs to mpirun itself',
     {
       ...SLURM,
       SLURM_PROCID: '0',
@@ -97,7 +97,7 @@ const TASKS = [
     null,
   ],
   [
-    'mpirun_rsh of MVAPICH2, which tells the rank as PMI_ID',
+    'MVAPICH2 mpirun_rsh, which passes the rank in PMI_ID',
     { PMI_ID: '1', PMI_PORT: 'a:4711', MPIRUN_NPROCS: '3', MPIRUN_ID: '815', MPIRUN_MPD: '0' },
     'MVAPICH2',
     1,
@@ -106,7 +106,7 @@ const TASKS = [
     null,
   ],
   [
-    'mpirun_rsh in a job of Slurm',
+    'mpirun_rsh in a Slurm job',
     { SLURM_JOB_ID: '77', SLURM_PROCID: '0', PMI_ID: '0', MPIRUN_NPROCS: '2', MPIRUN_ID: '815' },
     'MVAPICH2',
     0,
@@ -129,7 +129,7 @@ const TASKS = [
     null,
   ],
   [
-    'LSF counts from one',
+    'LSF, which numbers tasks from 1',
     { LSB_JOBID: '8', LSB_JOBINDEX: '0', LSF_PM_TASKID: '1', LSB_DJOB_NUMPROC: '3' },
     'LSF',
     0,
@@ -211,7 +211,7 @@ const CONTRADICTIONS = [
     'Open MPI reports task 1 of 2, but PMI reports task 1 of 3',
   ],
   [
-    'equal sizes, other ranks',
+    'equal sizes but different ranks',
     { ...wholeOf('mpirun on one host'), PMI_RANK: '0', PMI_SIZE: '2' },
     'Open MPI reports task 1 of 2, but PMI reports task 0 of 2',
   ],
@@ -251,37 +251,33 @@ test('variables from several launchers are accepted if they agree', () => {
 });
 
 const NONE = [
-  ['nothing', {}, null],
+  ['an empty environment', {}, null],
+  ['a Slurm batch script', { SLURM_JOB_ID: '77', SLURM_PROCID: '0', SLURM_NTASKS: '4' }, '77'],
   [
-    'a Slurm batch script is no task',
-    { SLURM_JOB_ID: '77', SLURM_PROCID: '0', SLURM_NTASKS: '4' },
-    '77',
-  ],
-  [
-    'a Slurm array names the run of all its elements',
+    'a Slurm array element, which takes its run ID from the array',
     { SLURM_JOB_ID: '80', SLURM_ARRAY_JOB_ID: '77', SLURM_ARRAY_TASK_ID: '3' },
     '77',
   ],
   [
-    'a Torque job script is no task',
+    'a Torque job script',
     { PBS_JOBID: '5.head', PBS_TASKNUM: '1', PBS_NODENUM: '0', PBS_VNODENUM: '0', PBS_NP: '4' },
     '5.head',
   ],
   [
-    'Torque’s pbsdsh gives a rank of no size',
+    'Torque’s pbsdsh, which gives a rank but no size',
     { PBS_JOBID: '5.head', PBS_TASKNUM: '2', PBS_NODENUM: '1', PBS_VNODENUM: '1' },
     '5.head',
   ],
-  ['a job of Grid Engine', { JOB_ID: '42', SGE_TASK_ID: 'undefined', NSLOTS: '4' }, '42'],
-  ['an element of its array', { JOB_ID: '42', SGE_TASK_ID: '3', SGE_TASK_LAST: '9' }, '42'],
-  ['JOB_ID of somebody else', { JOB_ID: '42' }, null],
+  ['a Grid Engine job', { JOB_ID: '42', SGE_TASK_ID: 'undefined', NSLOTS: '4' }, '42'],
+  ['a Grid Engine array element', { JOB_ID: '42', SGE_TASK_ID: '3', SGE_TASK_LAST: '9' }, '42'],
+  ['a JOB_ID variable not set by Grid Engine', { JOB_ID: '42' }, null],
   ['srun --mpi=mvapich without a rank', { MPIRUN_NPROCS: '2', MPIRUN_ID: '77' }, null],
   [
-    'PBS Pro’s pbsdsh gives no rank',
+    'PBS Pro’s pbsdsh, which gives no rank',
     { PBS_JOBID: '5.head', PBS_TASKNUM: '3', PBS_NODENUM: '1' },
     '5.head',
   ],
-  ['an LSF job script is no task', { LSB_JOBID: '8', LSB_DJOB_NUMPROC: '4' }, '8'],
+  ['an LSF job script', { LSB_JOBID: '8', LSB_DJOB_NUMPROC: '4' }, '8'],
   ['empty variables count as absent', { PMI_RANK: '', PMI_SIZE: '', SLURM_STEP_ID: '' }, null],
 ] as const;
 
@@ -311,24 +307,24 @@ const GIVEN = [
   ['srun -c4', { ...SLURM, SLURM_CPUS_PER_TASK: '4', SLURM_CPUS_ON_NODE: '16' }, 4],
   ['srun -c1', { ...SLURM, SLURM_CPUS_PER_TASK: '1', SLURM_CPUS_ON_NODE: '16' }, 1],
   ['srun --mpi=pmi2', { ...SLURM, PMI_RANK: '2', PMI_SIZE: '4', SLURM_CPUS_PER_TASK: '3' }, 3],
-  ['srun, one task a node', { ...SLURM, SLURM_CPUS_ON_NODE: '16' }, 16],
+  ['srun with one task per node', { ...SLURM, SLURM_CPUS_ON_NODE: '16' }, 16],
   [
-    'srun, unlike nodes',
+    'srun on nodes of different sizes',
     { ...SLURM, SLURM_CPUS_ON_NODE: '8', SLURM_STEP_TASKS_PER_NODE: '2(x3),4', SLURM_NODEID: '3' },
     2,
   ],
   [
-    'a batch script has what all its tasks have',
+    'a batch script gets the CPUs of all its tasks',
     { SLURM_JOB_ID: '7', SLURM_CPUS_PER_TASK: '2', SLURM_CPUS_ON_NODE: '8' },
     8,
   ],
   [
-    'a shell of salloc',
+    'an salloc shell',
     { SLURM_JOB_ID: '7', SLURM_STEP_ID: '4294967290', SLURM_CPUS_ON_NODE: '8' },
     8,
   ],
   [
-    'mpirun in a job: its tasks share what the node gives',
+    'mpirun tasks in a batch job share the CPUs allocated on the node',
     {
       ...SLURM,
       SLURM_PROCID: '0',
@@ -342,10 +338,14 @@ const GIVEN = [
   ['PBS Pro', { PBS_JOBID: '5.head', NCPUS: '8', OMP_NUM_THREADS: '8' }, 8],
   ['Torque', { PBS_JOBID: '5.head', PBS_NUM_PPN: '4', PBS_NP: '16' }, 4],
   ['LSF', { LSB_JOBID: '8', LSB_MCPU_HOSTS: 'alpha 2 beta.site 6', LSB_DJOB_NUMPROC: '8' }, 6],
-  ['LSF without this host', { LSB_JOBID: '8', LSB_MCPU_HOSTS: 'alpha 2' }, null],
-  ['a batch system that does not say', { PBS_JOBID: '5.head' }, null],
-  ['a variable that is no number', { PBS_JOBID: '5.head', NCPUS: 'all' }, null],
-  ['no batch system', { NCPUS: '8', OMP_NUM_THREADS: '1', SLURM_CPUS_PER_TASK: '1' }, null],
+  ['unknown if LSF does not list this host', { LSB_JOBID: '8', LSB_MCPU_HOSTS: 'alpha 2' }, null],
+  ['unknown if the batch system sets no CPU count', { PBS_JOBID: '5.head' }, null],
+  ['unknown if the CPU count is not a number', { PBS_JOBID: '5.head', NCPUS: 'all' }, null],
+  [
+    'unknown outside a batch system',
+    { NCPUS: '8', OMP_NUM_THREADS: '1', SLURM_CPUS_PER_TASK: '1' },
+    null,
+  ],
 ] as const;
 
 for (const [name, environment, expected] of GIVEN)
@@ -443,10 +443,10 @@ const REFUSED = [
   ['a size without a rank', { OMPI_COMM_WORLD_SIZE: '2' }],
   ['PMIx without any size', { PMIX_RANK: '0', PMIX_NAMESPACE: 'n' }],
   ['a Slurm step without a rank', { ...SLURM, SLURM_PROCID: '' }],
-  ['a rank that is no number', { PMI_RANK: 'one', PMI_SIZE: '2' }],
+  ['a non-numeric rank', { PMI_RANK: 'one', PMI_SIZE: '2' }],
   ['a negative rank', { PMI_RANK: '-1', PMI_SIZE: '2' }],
   ['a rank beyond the size', { PMI_RANK: '2', PMI_SIZE: '2' }],
-  ['no masters', { PMI_RANK: '0', PMI_SIZE: '0' }],
+  ['a size of 0', { PMI_RANK: '0', PMI_SIZE: '0' }],
   ['too many masters', { PMI_RANK: '0', PMI_SIZE: '1025' }],
   ['LSF task 0', { LSB_JOBID: '8', LSF_PM_TASKID: '0', LSB_DJOB_NUMPROC: '2' }],
 ] as const;

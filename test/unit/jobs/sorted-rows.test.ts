@@ -26,7 +26,7 @@ const rowAt = (at: number): ItemResult => ({
   parameters: [{ name: '#', value: `${at}` }, ...(PARAMETERS[at % PARAMETERS.length] ?? [])],
 });
 
-test('result rows and samples do not depend on insertion order', () => {
+test('a results listing has the same row order and the same first three sample rows whatever order rows were added in', () => {
   const rows = Array.from({ length: 12 }, (_, at) => rowAt(at));
   for (const first of rows.keys()) {
     const added = [...rows.slice(first), ...rows.slice(0, first)];

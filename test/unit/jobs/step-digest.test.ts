@@ -71,17 +71,17 @@ const COUNTED: Record<string, Change> = {
 };
 
 const IGNORED: Record<string, Change> = {
-  'the place of the output directory': {},
+  'the location of the output directory': {},
   'standard error': { stderr: 'two' },
   'the duration': { durationMs: 6 },
-  'the times of files': { modifiedUs: 2 },
-  'who may read a file': { mode: 0o600 },
+  'file modification times': { modifiedUs: 2 },
+  "a file's read permissions": { mode: 0o600 },
 };
 
 const ATTEMPTS: Record<string, Change> = {
   'the job': { epoch: 'f'.repeat(64) },
   'the item': { item: 'd'.repeat(64) },
-  'the token': { token: 2 },
+  'the lease token': { token: 2 },
 };
 
 for (const [ingredient, change] of Object.entries(COUNTED))

@@ -19,7 +19,7 @@ const holding = async (item: string) => {
   return { pool, sent, results, wait };
 };
 
-test('an abandoned item is revoked after five seconds, and its attempt fails', async () => {
+test('if a program exits its claim loop without finishing an item, the item is revoked after five seconds and its attempt fails', async () => {
   const { pool, sent, results, wait } = await holding('a');
   pool.abandon({ item: 'a', token: 1 });
   await wait(4_900);
@@ -29,7 +29,7 @@ test('an abandoned item is revoked after five seconds, and its attempt fails', a
   assert.equal(sent.at(-1)?.type, 'revoked');
 });
 
-test('an abandoned item can still be completed before it is revoked', async () => {
+test('a program that has exited its claim loop can still complete its item before the item is revoked', async () => {
   const { pool, sent, results, wait } = await holding('a');
   pool.abandon({ item: 'a', token: 2 });
   await wait(10_000);

@@ -239,34 +239,40 @@ const REFUSALS: readonly (readonly [name: string, words: readonly string[], stat
   ['unknown flag', ['run', '--workrs', '2', '--', 'c']],
   ['unknown command', ['rum']],
   ['no command to run', ['run', '--input', 'in']],
-  ['a sheet without a table', ['run', '--input', 'in', '--sheet', '1', '--', 'c']],
-  ['two headers', ['run', '--table', 't', '--no-header', '--header-line', '2', '--', 'c']],
+  ['--sheet without --table', ['run', '--input', 'in', '--sheet', '1', '--', 'c']],
+  [
+    '--no-header with --header-line',
+    ['run', '--table', 't', '--no-header', '--header-line', '2', '--', 'c'],
+  ],
   ['--all without --help', ['run', '--all', '--', 'c']],
   ['no input', ['run', '--', 'c']],
-  ['lines and a directory', ['run', '--each-line', 'a', '--input', 'b', '--', 'c']],
-  ['no values', ['run', '--', 'c', ':::', 'a', ':::']],
-  ['watched lines', ['run', '--watch', '--each-line', 'a', '--', 'c']],
-  ['watched values', ['run', '--watch', '--', 'c', ':::', 'a']],
+  ['--each-line with --input', ['run', '--each-line', 'a', '--input', 'b', '--', 'c']],
+  ['::: without values', ['run', '--', 'c', ':::', 'a', ':::']],
+  ['--watch with --each-line', ['run', '--watch', '--each-line', 'a', '--', 'c']],
+  ['--watch with :::', ['run', '--watch', '--', 'c', ':::', 'a']],
   ['missing value', ['run', '--masters']],
   ['no masters', ['run', '--masters', '0', '--', 'c']],
   ['too many masters', ['run', '--masters', '1025', '--', 'c']],
   ['no workers', ['run', '--workers', '0', '--', 'c']],
   ['too many workers', ['run', '--workers', '1025', '--', 'c']],
   ['fraction of a worker', ['run', '--workers', '1.5', '--', 'c']],
-  ['octal', ['run', '--workers', '010', '--', 'c']],
+  ['a number with a leading zero', ['run', '--workers', '010', '--', 'c']],
   ['time in weeks', ['run', '--timeout', '1w', '--', 'c']],
   ['time below 0', ['run', '--timeout', '-5', '--', 'c']],
-  ['too much time', ['run', '--timeout', '8d', '--', 'c']],
+  ['a --timeout above the maximum', ['run', '--timeout', '8d', '--', 'c']],
   ['time as 1e9', ['run', '--timeout', '1e9', '--', 'c']],
-  ['short TTL', ['run', '--member-ttl', '1', '--', 'c']],
+  ['a --member-ttl below the minimum', ['run', '--member-ttl', '1', '--', 'c']],
   ['exit status 256', ['run', '--accept-exit', '1,256', '--', 'c']],
-  ['empty directory', ['run', '--output', '', '--', 'c']],
+  ['an empty --output path', ['run', '--output', '', '--', 'c']],
   ['malformed run id', ['run', '--run-id', '../x', '--', 'c']],
   ['malformed epoch', ['run', '--epoch', 'E'.repeat(64), '--', 'c'], 64],
   ['short epoch', ['run', '--epoch', 'ab', '--', 'c'], 64],
-  ['size of a master unknown', ['master', '--input', 'i', '--', 'c']],
-  ['rank beyond', ['master', '--input', 'i', '--size', '2', '--rank', '2', '--', 'c']],
-  ['rank alone', ['master', '--input', 'i', '--rank', '0', '--', 'c']],
+  ['master without --size', ['master', '--input', 'i', '--', 'c']],
+  [
+    'a --rank that is not less than --size',
+    ['master', '--input', 'i', '--size', '2', '--rank', '2', '--', 'c'],
+  ],
+  ['--rank without --size', ['master', '--input', 'i', '--rank', '0', '--', 'c']],
   ['too many items for logs', ['logs', 'a', 'b', 'c']],
 ];
 
@@ -374,7 +380,7 @@ test('--help and --version require no other arguments', () => {
   }
 });
 
-test("every error's exit status is in the table, and mostSevere picks the most severe", () => {
+test("every error's exit status is listed in EXIT_STATUSES, and mostSevere picks the most severe of several statuses", () => {
   const known = EXIT_STATUSES.map(({ code }) => code);
   for (const [code, { exitCode }] of Object.entries(ERRORS))
     assert.ok(known.includes(exitCode), `${code} ends with ${exitCode}`);

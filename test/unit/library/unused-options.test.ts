@@ -45,7 +45,7 @@ const CASES = [
 ] as const;
 
 for (const [option, unused, used] of CASES)
-  test(`${option} is reported as unused in: ${unused}`, () => {
+  test(`a warning says that ${option} has no effect when given in place of % in: ${unused}`, () => {
     const [warning = '', ...more] = warningsOf(unused.replace('%', option));
     assert.ok(warning.split(' ').includes(option.split(/[ =]/)[0] ?? ''), warning);
     assert.deepEqual(more, []);

@@ -46,12 +46,12 @@ const PROGRAMS = {
     'a constant': 'def f(): return "<a|b>"',
     'the name of an attribute': 'def f(x): return x.<real|imag>',
     'the name of a parameter': 'def f(<x|y>): pass',
-    'a default': 'def f(x=<1|2>): return x',
+    'a default argument': 'def f(x=<1|2>): return x',
     'a keyword default': 'def f(*, x=<1|2>): return x',
     'an attribute of a function': 'def f(): pass\nf.x = <1|2>',
-    'a global that is used': 'N = <1|2>\ndef f(): return N',
-    'a global that inner code uses': 'N = <1|2>\ndef f(): return lambda: N',
-    'a function that is called': 'def g(): return <1|2>\ndef f(): return g()',
+    'a global that the function uses': 'N = <1|2>\ndef f(): return N',
+    'a global that a nested function uses': 'N = <1|2>\ndef f(): return lambda: N',
+    'a function that the function calls': 'def g(): return <1|2>\ndef f(): return g()',
     'a method': 'class f:\n  def m(self): return <1|2>',
     'a base class': 'class f(<list|dict>): pass',
   },
@@ -105,7 +105,8 @@ const checkAll = (table: Record<keyof typeof PROGRAMS, Record<string, string>>):
 
   for (const [expected, group] of Object.entries(table))
     for (const [ingredient, program] of Object.entries(group))
-      it(`${ingredient} changes ${expected}`, () => assert.equal(changedBy(program), expected));
+      it(`in the fingerprint that detects changed Python calls, changing ${ingredient} affects ${expected}`, () =>
+        assert.equal(changedBy(program), expected));
 };
 
 describe('fingerprints', { skip: missingCloudpickle }, () => checkAll(PROGRAMS));

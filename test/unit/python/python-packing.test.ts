@@ -94,7 +94,7 @@ sys.stdout.buffer.write(packing.packed(-7**20000))`;
 );
 
 test(
-  'a decoder that ignores the "number" field returns the correct value or raises an error',
+  'without their "number" type marker, NaN, infinities and large integers sent to Python decode correctly or raise an error',
   { skip: PLAIN.skip },
   () => {
     const withoutField = (value: unknown): Buffer =>

@@ -194,7 +194,7 @@ test('a bug is fixed only if none of its inputs crashes, and reopens on regressi
 });
 
 for (const hasBuild of [true, false])
-  test(`findings from an older release are grouped into bugs ${hasBuild ? 'by a second run' : 'by their signal'}`, async () => {
+  test(`findings from an older release are grouped into bugs ${hasBuild ? 'by running the target on them again' : 'by their signal if there is no build to run them on'}`, async () => {
     const campaign = new Campaign();
     const { content, name, bytes, parent } = file('old');
     const finding = { kind: 'crash' as const, signal: 'SIGABRT', signature: 'a'.repeat(16) };

@@ -68,7 +68,7 @@ const scene = (corpus: Partial<ResultPort> = {}, ledger: Partial<CommitContext['
   return { calls, commit, pass: (ms: number) => (nowMs += ms) };
 };
 
-test('a success is sealed, committed, published, synced and finished, in this order', async () => {
+test("a successful attempt's record is built, committed to the ledger, published and synced before the item is marked finished", async () => {
   const { calls, commit } = scene();
   await commit.success(attemptWith(), []);
   assert.equal(commit.unfinished, 1);
@@ -91,7 +91,7 @@ test('staged files are kept if another master has taken over the item', async ()
   assert.equal(calls.at(-1), 'sync');
 });
 
-test('a flush is due after 1024 pending results or 20 s', async () => {
+test('published results are due to be synced once 1024 are waiting or 20 s have passed', async () => {
   const one = scene();
   await one.commit.success(attemptWith(), []);
   one.pass(19_999);

@@ -92,7 +92,7 @@ const BATCH = [
   child('another', '1,2,3'),
 ];
 
-test('P-250: new edges rank above new hit counts, and new signatures are kept only within --reserve', () => {
+test('P-250: children with new edges rank above those with new hit counts, and those with only a new combination of known coverage are kept within --reserve', () => {
   const map = new CoverageMap();
   assert.deepEqual(ranksIn(commit(map, BATCH, { reserveRoom: 1 })), {
     seed: undefined,
@@ -113,7 +113,7 @@ test('--keep all ranks and keeps every child except duplicates', () => {
   assert.equal(map.totals.kept, 5);
 });
 
-test('a child with no coverage data is kept once, and imports are counted separately', () => {
+test('duplicate children with no coverage data are kept once, and imported inputs are counted separately from children', () => {
   const map = new CoverageMap();
   const files = [child('a', null), child('a', null), child('b', '1', 'import')];
   commit(map, [...files, child('c', '1', 'import')]);

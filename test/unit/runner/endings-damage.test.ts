@@ -57,7 +57,7 @@ const ledgerWithSnapshot = async () => {
 
 for (const damage of ['garbled', 'empty', 'missing'] as const)
   for (const where of ['first', 'middle', 'last'] as const)
-    test(`a ${damage} ${where} transaction is reported and prevents compaction of its ledger segment`, async () => {
+    test(`if the ${where} transaction of a ledger segment is ${damage}, it is reported and the segment is not compacted`, async () => {
       const { world, directory, names, first, last, retire, read, write } =
         await ledgerWithSnapshot();
       const whole = read();

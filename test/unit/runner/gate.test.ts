@@ -43,7 +43,7 @@ test('a master claims and starts no items while starting up, draining, paused or
   assert.deepEqual(held('user'), [false, false, true]);
 });
 
-test('draining is irreversible, and a hold is released only by its matching event', () => {
+test('a draining master never starts items again, and each other reason to hold back items is cleared only by its own event', () => {
   const keyOf = (gate: Gate): string =>
     JSON.stringify({ ...gate, holds: [...gate.holds].toSorted() });
   const reached = new Map([[keyOf(CLOSED_GATE), CLOSED_GATE]]);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { incarnationOf, itemOf, newItem, World } from '../../support/ledger-world.ts';
 
-test('P-194: a cancellation waits for a valid proof without blocking later additions', async () => {
+test('P-194: cancelling an item waits for a valid lock proof, while new items can still be added to the ledger', async () => {
   let isProved = true;
   const options = { incarnation: incarnationOf(0), shards: 1, mayPublish: () => isProved };
   const ledger = new World(1).ledger(options);

@@ -78,7 +78,7 @@ test('P-148: masters that join with the same rank in successive views prefer dif
   assert.equal(new Set(shards).size, 20);
 });
 
-test('P-148: a shard does not count as empty before its new owner has reported', () => {
+test('P-148: a shard is assumed to have pending items until its new owner has reported its item counts', () => {
   assert.deepEqual(memberAfter({ 6: null, 9: reportOf(9, 1) }).viewReport?.pendingIn, [9, 6]);
 });
 

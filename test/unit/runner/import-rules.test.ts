@@ -25,7 +25,7 @@ const END: ImportEvent = { kind: 'end' };
 
 const after = (...events: ImportEvent[]): ImportState => events.reduce(stepImport, NEW_IMPORT);
 
-test("P-155: importing a master's share of the inputs finishes only after a second scan", () => {
+test('P-155: a master that scanned only its share of the inputs finishes adding inputs only after a second scan', () => {
   const events = [BEGAN, SHARE, ENDED, SECOND, COUNTING, ENDED, REPORTED];
   const states = events.map((_, index) => after(...events.slice(0, index + 1)));
   assert.deepEqual(states.map(isOpen), [true, true, true, true, true, false, false]);
@@ -37,25 +37,25 @@ test("P-155: importing a master's share of the inputs finishes only after a seco
   );
 });
 
-test('a scan of all inputs needs no second scan', () => {
+test('a master that scanned all of the inputs itself needs no second scan', () => {
   assert.equal(isOpen(after(BEGAN, ENDED)), false);
   assert.throws(() => after(BEGAN, ENDED, SECOND));
 });
 
-test("taking over a dropped master's inputs keeps the import open after the current rescan finishes", () => {
+test("a master that takes over a dropped master's inputs is still adding inputs after its earlier scan ends", () => {
   const both = [BEGAN, SHARE, ENDED, SECOND, BEGAN];
   assert.equal(isOpen(after(...both, ENDED)), true);
   assert.equal(awaitsOthers(after(...both, SHARE, ENDED)), false);
   assert.equal(awaitsOthers(after(...both, SHARE, ENDED, ENDED)), true);
 });
 
-test('a stopped input import waits for its own scans but not for other masters', () => {
+test("a master that stops adding inputs waits for its own scans to end, but not for other masters' scans", () => {
   assert.equal(isOpen(after(BEGAN, END)), true);
   assert.equal(isOpen(after(BEGAN, END, SHARE, ENDED)), false);
   assert.equal(needsNames(after(BEGAN, SHARE, ENDED, SECOND, END, COUNTING)), false);
 });
 
-test('an idle --watch import counts as complete, and is reported again only if it finds new inputs', () => {
+test('with --watch, an idle scan counts as complete, and the input count is printed again only if new inputs are found', () => {
   const idle: ImportEvent = { kind: 'watch', watch: 'idle' };
   assert.equal(isOpen(after(BEGAN, idle)), false);
   assert.equal(isOpen(after(BEGAN, idle, { kind: 'watch', watch: 'active' })), true);
@@ -65,7 +65,7 @@ test('an idle --watch import counts as complete, and is reported again only if i
 
 const kindAfter = (...events: ScanEvent[]): string => events.reduce(stepScans, NO_SCANS).kind;
 
-test('a master has imported its inputs once every requested scan has completed', () => {
+test('a master counts its inputs as all added once every requested input scan has completed', () => {
   assert.equal(kindAfter(), 'unbegun');
   assert.equal(kindAfter('requested', 'completed'), 'imported');
   assert.equal(kindAfter('requested', 'completed', 'requested'), 'scanning');
@@ -74,7 +74,7 @@ test('a master has imported its inputs once every requested scan has completed',
   assert.throws(() => kindAfter('completed'));
 });
 
-test('an abandoned scan leaves the import incomplete even if a later scan succeeds', () => {
+test('after abandoning an input scan, a master does not count its inputs as all added, even if a later scan succeeds', () => {
   assert.equal(kindAfter('requested', 'requested', 'abandoned', 'completed'), 'abandoned');
   assert.equal(kindAfter('requested', 'abandoned', 'requested', 'completed'), 'abandoned');
 });

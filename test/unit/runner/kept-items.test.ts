@@ -108,7 +108,7 @@ test('an item that finishes or is retried during the input scan is selected only
   assert.deepEqual([outside(state), [...state.pending]], [[itemOf(COMMITTING)], [itemOf(FAILED)]]);
 });
 
-test('items noted for bulk reselection survive reloading the shard from a snapshot', async () => {
+test('a resumed run selects the right finished items even if the shard is reloaded from a snapshot during the input scan', async () => {
   const state = await finished();
   const { selector, list, replace } = runOn(state, 2);
   selector.noteKept(ALL.filter((_, index) => index !== 2));
@@ -119,7 +119,7 @@ test('items noted for bulk reselection survive reloading the shard from a snapsh
   assert.deepEqual(outside(other), [itemOf(COMMITTING), itemOf(2)].toSorted());
 });
 
-test('bulk reselection excludes modified, outdated and retried items', async () => {
+test('when a resumed run selects finished items in bulk, it excludes modified, outdated and retried items', async () => {
   const changed = [
     { ...newItem(3), modifiedNs: '2' },
     ...ALL.slice(FAILED, FAILED + 1).map((item) => ({ ...item, stored: true })),
@@ -133,7 +133,7 @@ test('bulk reselection excludes modified, outdated and retried items', async () 
   assert.deepEqual(retrying.selector.noteKept(ALL), ALL.slice(0, FAILED + 1));
 });
 
-test('a snapshot reflects a bulk reselection only if captured after it', async () => {
+test('a shard snapshot shows finished items as selected only if captured after the resumed run selected them in bulk', async () => {
   const state = await finished();
   const { list } = runOn(state, 2);
   const before = captureShard(withDigest(state), true);
@@ -154,7 +154,7 @@ test('selecting finished items in bulk requires an earlier selection and counts 
   assert.deepEqual([state.failedBefore, checkState(withDigest(state))], [1, null]);
 });
 
-test('bulk reselection ignores the superseded rows of items that were rerun', async () => {
+test('when a resumed run selects all finished items in bulk, items that were rerun earlier are not listed as exceptions', async () => {
   const state = await finished();
   const { selector } = runOn(state, 1);
   const { submit } = ledgerCopy([state], { view: 1, selection: 1, outdated: new Set() }, silentLog);

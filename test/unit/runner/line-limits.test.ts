@@ -28,81 +28,116 @@ type Row = [
   RegExp | null,
 ];
 const ROWS: Readonly<Record<string, Row>> = {
-  'a status that is no longer accepted': [
+  'exited with a status that is no longer accepted': [
     { exitStatus: 3 },
     undefined,
     { acceptExit: [10] },
     /no longer .* 3/,
   ],
-  'a status that is still accepted': [
+  'exited with a status that is still accepted': [
     { exitStatus: 3 },
     undefined,
     { acceptExit: ['any', 'timeout'] },
     null,
   ],
-  'a status that is accepted now': [
+  'failed with a status that is now accepted': [
     { exitStatus: 3 },
     'exit status 3',
     { acceptExit: [3] },
     /now includes/,
   ],
-  'a missing output': [{}, 'did not make x (--makes)', {}, null],
-  'a time above a lowered limit': [{}, undefined, { timeout: 400 }, /exceeded the time limit/],
-  'a time above its own limit': [
+  'did not create its --makes file': [{}, 'did not make x (--makes)', {}, null],
+  'ran longer than a newly set --timeout': [
+    {},
+    undefined,
+    { timeout: 400 },
+    /exceeded the time limit/,
+  ],
+  'succeeded despite slightly exceeding an unchanged --timeout': [
     { resources: { timeoutMs: 400 } },
     undefined,
     { timeout: 400 },
     null,
   ],
-  'a timeout at the same limit': [TIMED_OUT, 'exceeded its time', { timeout: 1000 }, null],
-  'a timeout at a raised limit': [
+  'timed out under an unchanged --timeout': [
+    TIMED_OUT,
+    'exceeded its time',
+    { timeout: 1000 },
+    null,
+  ],
+  'timed out before --timeout was raised': [
     TIMED_OUT,
     'exceeded its time',
     { timeout: 1001 },
     /time limit was 1s/,
   ],
-  'a timeout without a limit': [TIMED_OUT, 'exceeded its time', {}, /time limit was 1s/],
-  'a timeout at a lowered limit': [TIMED_OUT, 'exceeded its time', { timeout: 500 }, null],
-  'a timeout with limits in a column': [TIMED_OUT, 'exceeded its time', { timeout: null }, null],
-  'a timeout that is accepted now': [
+  'timed out before --timeout was removed': [
+    TIMED_OUT,
+    'exceeded its time',
+    {},
+    /time limit was 1s/,
+  ],
+  'timed out before --timeout was lowered': [
+    TIMED_OUT,
+    'exceeded its time',
+    { timeout: 500 },
+    null,
+  ],
+  'timed out in a job that now takes its time limits from a column': [
+    TIMED_OUT,
+    'exceeded its time',
+    { timeout: null },
+    null,
+  ],
+  'timed out before timeouts were accepted': [
     TIMED_OUT,
     'exceeded its time',
     { timeout: 1000, acceptExit: ['timeout'] },
     /now includes/,
   ],
-  'an accepted timeout without its output': [
+  'had an accepted timeout but did not create its declared output': [
     TIMED_OUT,
     'did not make x',
     { timeout: 1000, acceptExit: ['timeout'] },
     null,
   ],
-  'an accepted timeout': [TIMED_OUT, undefined, { timeout: 1000, acceptExit: ['timeout'] }, null],
-  'an accepted timeout at a lowered limit': [
+  'had an accepted timeout under an unchanged --timeout': [
+    TIMED_OUT,
+    undefined,
+    { timeout: 1000, acceptExit: ['timeout'] },
+    null,
+  ],
+  'had an accepted timeout before --timeout was lowered': [
     TIMED_OUT,
     undefined,
     { timeout: 500, acceptExit: ['timeout'] },
     /was 1s/,
   ],
-  'a timeout that is no longer accepted': [
+  'had a timeout that is no longer accepted': [
     TIMED_OUT,
     undefined,
     { timeout: 1000, acceptExit: 'any' },
     /no longer/,
   ],
-  'an end at a raised memory limit': [
+  'exceeded a memory limit that has since been raised': [
     OUT_OF_MEMORY,
     'exceeded its memory',
     { memory: 2 * MIB },
     /was 1 MiB/,
   ],
-  'a kill by the kernel': [OUT_OF_MEMORY, 'ended by signal SIGKILL', {}, null],
-  'a peak above a new memory limit': [
+  'was killed by the kernel for lack of memory': [
+    OUT_OF_MEMORY,
+    'ended by signal SIGKILL',
+    {},
+    null,
+  ],
+  'used more memory than a newly set limit': [
     LARGE,
     undefined,
     { memory: MIB },
     /exceeded the memory limit/,
   ],
-  'a peak that this limit has let pass': [
+  'succeeded despite exceeding the memory limit already in force': [
     { ...LARGE, startedAt: 15 },
     undefined,
     { memory: MIB },
@@ -111,7 +146,7 @@ const ROWS: Readonly<Record<string, Row>> = {
 };
 
 for (const [name, [result, reason, limits, expected]] of Object.entries(ROWS))
-  test(`${name} is ${expected === null ? 'up to date' : 'outdated'}`, () => {
+  test(`the result of a command that ${name} is ${expected === null ? 'up to date' : 'outdated'}`, () => {
     const today = { acceptExit: [0], timeout: 0, memory: 0, ...limits };
     assert.match(
       findLimitMismatch(

@@ -93,7 +93,7 @@ test('in every event ordering, a master publishes results only while its proof i
   assert.ok(states > 200, `${states} states`);
 });
 
-test('the state space search detects deliberately broken lifecycle rules', () => {
+test("the exhaustive search of a master's event orderings finds a violation when its lifecycle rules are deliberately broken", () => {
   const changed =
     (change: (state: LifecycleState, happening: LifecycleEvent) => LifecycleState | null): Step =>
     (state, happening) => {

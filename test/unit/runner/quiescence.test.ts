@@ -64,7 +64,7 @@ test("P-62: finishing a job requires every master's vote on the current ballot",
   assert.deepEqual(step.ballot, { token: T, verdict: 'commit' });
 });
 
-test('P-63: the root master exits only after all peers acknowledge the commit, and a retracted vote is fatal', () => {
+test('P-63: the root master exits only after all peers acknowledge the decision to finish the job, and a retracted vote is fatal', () => {
   const committing: RootGate = { state: 'committing', token: T, ledger: A };
   assert.equal(stepRoot(committing, idle, [peer({ vote: yes })], U).gate.state, 'committing');
   const done = stepRoot(committing, idle, [peer({ vote: { ...yes, committed: true } })], U);
@@ -73,7 +73,7 @@ test('P-63: the root master exits only after all peers acknowledge the commit, a
   assert.equal(back.gate.state, 'conflict');
 });
 
-test('P-64: a peer votes once per ballot, stops writing after a yes vote and resumes on abort', () => {
+test('P-64: a peer votes once per ballot to finish the job, stops writing after a yes vote and resumes if the ballot is aborted', () => {
   const prepare: Ballot = { token: T, verdict: 'prepare' };
   const busy = stepPeer(openPeerGate, prepare, { ...idle, idle: false });
   assert.equal(busy.vote?.idle, false);
@@ -86,7 +86,7 @@ test('P-64: a peer votes once per ballot, stops writing after a yes vote and res
   assert.deepEqual(aborted, { gate: { state: 'open', answered: T }, freeze: false });
 });
 
-test('P-64: a peer resumes writing even if the abort was overwritten by the next ballot', () => {
+test('P-64: a peer that voted to finish the job resumes ledger writes even if the next ballot overwrote the abort notice', () => {
   const prepared: PeerGate = { state: 'prepared', token: T, ledger: A };
   const next = stepPeer(prepared, { token: U, verdict: 'abort' }, idle);
   assert.equal(next.freeze, false);
@@ -98,7 +98,7 @@ test('P-64: a peer resumes writing even if the abort was overwritten by the next
   assert.equal(again.gate.state, 'prepared');
 });
 
-test('P-65: a peer acknowledges a commit only if it voted yes on the same ballot', () => {
+test('P-65: a peer acknowledges the decision to finish the job only if it voted yes on the same ballot', () => {
   const commit: Ballot = { token: T, verdict: 'commit' };
   assert.deepEqual(stepPeer(openPeerGate, commit, idle), { gate: openPeerGate });
   const other: PeerGate = { state: 'prepared', token: U, ledger: A };

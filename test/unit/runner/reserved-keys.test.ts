@@ -114,7 +114,7 @@ test('ledger snapshots preserve an item\'s "from", "delay" and "exhausted" field
   assert.deepEqual(keysAfter({ kind: 'retry', item }), [from, none, none]);
 });
 
-test('a snapshot that differs from the log only in a reserved field is detected', () => {
+test('comparing a snapshot with the ledger detects a difference in an item\'s "from", "delay" or "exhausted" field', () => {
   const state = emptyShard(EPOCH, 0, 1);
   ask(state, { kind: 'add', items: [newItem(0)] });
   for (const [key, value] of Object.entries({ from, delay, exhausted })) {
@@ -126,7 +126,7 @@ test('a snapshot that differs from the log only in a reserved field is detected'
   }
 });
 
-test('completion records keep reserved fields and transaction numbers after compaction', async () => {
+test("ledger compaction preserves the transaction numbers and reserved optional fields of finished items' records", async () => {
   const world = new World(1);
   const ledger = world.ledger({ incarnation, shards: 1, snapshotEvery: 8 });
   const ports = world.ports();
@@ -148,7 +148,7 @@ test('completion records keep reserved fields and transaction numbers after comp
   assert.deepEqual(ending, { item: first, token: 1, result: attempt, transaction });
 });
 
-test('reserved fields of an inline result are copied to its completion record', () => {
+test('a result embedded in a ledger transaction keeps its reserved optional fields when read back as a completion record', () => {
   const stream = { ...someResult.stdout, truncated: false };
   const bytes = buildResult({
     epoch: EPOCH,

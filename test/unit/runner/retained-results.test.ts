@@ -61,30 +61,34 @@ const cancel = (ledger: Ledger): Promise<unknown> =>
   ledger.selector.submit({ kind: 'cancel', item, reason: 'cancelled' });
 
 const EVENTS: [what: string, keeps: boolean, happen: (ledger: Ledger) => Promise<unknown>][] = [
-  ['has only waited', true, async () => undefined],
-  ['was claimed ahead and released', true, async (it) => it.releaseUnstarted(await claim(it))],
+  ['was never claimed', true, async () => undefined],
   [
-    'was set aside by a master without its input',
+    'was claimed in advance and released unstarted',
+    true,
+    async (it) => it.releaseUnstarted(await claim(it)),
+  ],
+  [
+    'was set aside by a master that lacked its input',
     true,
     async (it) => it.miss(await claim(it), 'absent', true),
   ],
-  ['was cancelled while it waited', true, cancel],
+  ['was cancelled while pending', true, cancel],
   ['was cancelled and retried', true, (it) => cancel(it).then(() => it.selector.retryFailed())],
-  ['was cancelled under a lease', false, (it) => claim(it).then(() => cancel(it))],
+  ['was cancelled while leased', false, (it) => claim(it).then(() => cancel(it))],
   ['was interrupted', false, async (it) => it.release(await claim(it), 'stop')],
-  ['was released after its command', false, async (it) => it.release(await claim(it))],
+  ['was released after its command had started', false, async (it) => it.release(await claim(it))],
   [
-    'waits for its second attempt',
+    'failed once and awaits a second attempt',
     false,
     async (it) => it.fail(await claim(it), 'exit status 1', { result: someResult }),
   ],
   [
-    'was refused before its command',
+    'was rejected before its command started',
     true,
     async (it) => it.fail(await claim(it), 'refused', { final: true }),
   ],
   ['has lost its input', true, async (it) => it.miss(await claim(it), 'absent')],
-  ['was lost with its master', false, claim],
+  ['was leased to a master that died', false, claim],
 ];
 
 for (const [what, keeps, happen] of EVENTS)
@@ -113,12 +117,12 @@ test("every master sees results restored after a stopped rerun, even before the 
 
 const STORED_FORMS: [form: string, path: RegExp, options: Partial<LedgerOptions>][] = [
   ['a packed snapshot', /requires\.packed-items/, { snapshotEvery: 1, packedItemsMin: 0 }],
-  ['an image', /\.checkpoint$/, { packedItemsMin: 0 }],
-  ['a delta', /\/derived\//, { stretchBytes: 1 }],
+  ['a checkpoint file', /\.checkpoint$/, { packedItemsMin: 0 }],
+  ['a file of incremental shard changes', /\/derived\//, { stretchBytes: 1 }],
 ];
 
 for (const [form, path, options] of STORED_FORMS)
-  test(`a result retained during a rerun is restored from ${form}`, async () => {
+  test(`after a stopped rerun, an unstarted item's previous result is restored when the ledger is loaded from ${form}`, async () => {
     const { world, rerun } = await reopened(options);
     rerun.compact(true);
     await rerun.releaseUnstarted(await claim(rerun));
@@ -161,7 +165,7 @@ test('a lease token held by a suspended master is never reissued', async () => {
   await assert.rejects(frozen.complete(held, someResult), { code: 'E_EVICTED' });
 });
 
-test('an unusable result is not restored if its rerun is stopped', async () => {
+test('an item whose result was explicitly discarded stays pending if the rerun is stopped before the item starts', async () => {
   const { world } = await reopened();
   await (await open(world, 3)).selector.repeat(INPUT);
   assert.equal((await open(world, 4)).item(item)?.phase, 'pending');

@@ -19,11 +19,11 @@ const OPTIONS = {
 type Past = Parameters<typeof decideRetry>[0];
 
 const LIMITS: [string, NonNullable<Past['exhausted']>, number][] = [
-  ['nothing was raised', {}, 3],
-  ['the memory was raised', { memory: 1 }, 4],
+  ['neither the memory limit nor the timeout was raised', {}, 3],
+  ['the memory limit was raised', { memory: 1 }, 4],
   ['the timeout was raised', { timeout: 1 }, 4],
   ['the timeout was raised twice', { timeout: 2 }, 5],
-  ['both were raised', { memory: 1, timeout: 2 }, 6],
+  ['the memory limit was raised once and the timeout twice', { memory: 1, timeout: 2 }, 6],
 ];
 
 for (const [past, exhausted, limit] of LIMITS)
@@ -36,25 +36,25 @@ for (const [past, exhausted, limit] of LIMITS)
 
 const LISTS: [string, Past, FailedAttempt, Retry][] = [
   [
-    'a timeout at the last attempt leads to the next value, and keeps the raised memory',
+    'an item that times out on its last attempt is retried with the next --timeout value and keeps its raised memory limit',
     { attempts: 4, exhausted: { memory: 1 } },
     { cause: 'timeout' },
     { limit: 5, delayMs: 50, exhausted: { memory: 1, timeout: 1 } },
   ],
   [
-    'the last timeout ends the item',
+    'an item that exceeds the last --timeout value is not retried',
     { attempts: 3, exhausted: { timeout: 2 } },
     { cause: 'timeout' },
     NO_RETRY,
   ],
   [
-    'the last memory limit ends the item that exceeds it',
+    'an item that exceeds the last memory limit in the list is not retried',
     { attempts: 2, exhausted: { memory: 1 } },
     { cause: 'memory', result: { exitStatus: null, exceededMemory: true } },
     NO_RETRY,
   ],
   [
-    'a kill by the kernel below the last memory limit is an ordinary failure',
+    'a command killed by the kernel below the last memory limit is retried like any other failure',
     { attempts: 2, exhausted: { memory: 1 } },
     { cause: 'memory', result: { exitStatus: null } },
     { limit: 4, delayMs: 50 },

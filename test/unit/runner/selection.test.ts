@@ -154,7 +154,7 @@ test("an item's position, mtime, priority, resource needs and coverage features 
   assert.deepEqual(digest, state.items.done.mark(0).subarray(4));
 });
 
-test('P-160: a format 2 revision inherits program digests from the next revision with the same command', () => {
+test('P-160: a command recorded in format 2 without program digests inherits them from the next run of the same command', () => {
   const request = (digest: string, rerun: 'changed' | null = null) =>
     revisionRequest(['./p'], [{ name: './p', sha256: digest.repeat(64) }], rerun);
   const { programs: _, ...old } = request('0');

@@ -46,7 +46,7 @@ test("a worker's queue starts with one slot and grows while commands are short",
   assert.equal(assignAll(afterQuickCommands(200)), 16);
 });
 
-test("a returned assignment or a slow command shrinks a worker's queue to one slot", () => {
+test("a worker's queue shrinks to one slot after a slow command or after it returns an item unstarted", () => {
   for (const durationMs of [null, 10_000]) {
     const slots = afterQuickCommands(41);
     slots.noteResult(slots.take(), durationMs);
@@ -81,7 +81,7 @@ test('leases are not prefetched for workers that request their own items', () =>
   assert.equal(slotsFor({}, { mayTakeAhead: false }).takesLeasesAhead, false);
 });
 
-test('P-165: bringsInputs defaults to true for a pool that implements expectsInputs', () => {
+test('P-165: a worker pool that implements expectsInputs is assumed to supply inputs unless it sets bringsInputs to false', () => {
   const expectsInputs = (): boolean => false;
   assert.equal(slotsFor({}).bringsInputs, false);
   assert.equal(slotsFor({ bringsInputs: true }).bringsInputs, true);
@@ -89,7 +89,7 @@ test('P-165: bringsInputs defaults to true for a pool that implements expectsInp
   assert.equal(slotsFor({ expectsInputs, bringsInputs: false }).bringsInputs, false);
 });
 
-test('worker pool properties set during startup take effect', () => {
+test('a master honours queuing and input settings that its worker pool sets only after construction', () => {
   const pool = { size: 2 } as WorkerPool;
   const slots = new WorkerSlots({ pool, mayTakeAhead: true, masters: () => 1 });
   Object.assign(pool, { queuesAssignments: true, expectsInputs: () => true });

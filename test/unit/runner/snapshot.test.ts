@@ -214,7 +214,7 @@ const bufferBytesOf = (value: unknown): number => {
   return Object.values(value).reduce((sum: number, each) => sum + bufferBytesOf(each), 0);
 };
 
-test('the table of done items finds every stored item and no other', () => {
+test("a shard's in-memory table of done items finds every item added to it and no other", () => {
   const table = new DoneTable();
   const unnamed = { revision: 0, name: Buffer.alloc(16) };
   const idOf = (index: number): Buffer => Buffer.from(itemOf(index), 'hex');

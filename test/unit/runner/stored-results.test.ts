@@ -36,7 +36,7 @@ test('a stored result is found although this host has cached its directories as 
   assert.equal((await stored.result(ITEM, contentDigest(recordOf(2))))?.token, 2);
 });
 
-test('a record from a different attempt is not returned as the requested one', async () => {
+test('looking up the result or failure of one attempt returns nothing if the stored record belongs to another attempt', async () => {
   const results = behindCachedAbsences(outputLayout.result(ITEM), recordOf(1));
   assert.equal(await results.result(ITEM, contentDigest(recordOf(2))), null);
   const failures = behindCachedAbsences(outputLayout.failure(ITEM), recordOf(1));

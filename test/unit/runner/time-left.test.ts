@@ -40,8 +40,8 @@ const varied = (count: number, meanMs: number): number[] =>
   Array.from({ length: count }, (_, index) => meanMs * (0.5 + ((index * 7919) % 101) / 100));
 
 for (const [name, job] of Object.entries({
-  'equal items': { workers: 4, durationsMs: Array<number>(60).fill(10_000) },
-  'varied items': { workers: 8, durationsMs: varied(200, 20_000) },
+  'items of equal duration': { workers: 4, durationsMs: Array<number>(60).fill(10_000) },
+  'items of varying duration': { workers: 8, durationsMs: varied(200, 20_000) },
   'quick items': { workers: 2, durationsMs: varied(2000, 200) },
   'few items': { workers: 3, durationsMs: varied(12, 60_000) },
 }))

@@ -95,7 +95,7 @@ test('a request to leave takes precedence over a later deadline', () => {
   bound.dispose();
 });
 
-test('a stop before the masters have met cites --max-time if that was the cause', async () => {
+test('the error for a master stopped before it joined the run mentions --max-time if that was the cause', async () => {
   const clock = clockOf();
   const maxTime = { ms: MINUTE, why: '--max-time 60' };
   const { control, dispose } = withTimeLimit({ maxTime, timeoutMs: 0 }, clock, controlOf());

@@ -53,7 +53,7 @@ test('a transaction write relists and retries until its segment directory is vis
   assert.deepEqual(seen.listed[0], 'shard/segment');
 });
 
-test('a segment that never appears is reported after the timeout', async () => {
+test('a transaction write fails with ENOENT after the timeout if its ledger segment directory never appears', async () => {
   const { seen, create } = failing('ENOENT', Infinity);
   await assert.rejects(create(), hasErrno('ENOENT'));
   assert.ok(seen.nowMs >= TIMEOUT_MS && seen.nowMs < 2 * TIMEOUT_MS);

@@ -112,7 +112,7 @@ const scene = () => {
 };
 
 for (const breaks of [false, true])
-  test(`P-83: a committed result is ${breaks ? 'not published after the proof was lost' : 'published'}`, async () => {
+  test(`P-83: a committed result is ${breaks ? 'not published after the proof was lost' : 'published while the proof is valid'}`, async () => {
     const { work, calls, errors, breakLock, decide } = scene();
     work.workerReady(1);
     await turns();

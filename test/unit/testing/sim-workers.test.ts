@@ -222,7 +222,7 @@ test('rank 0 stores the files of an input list so that every master can open the
     assert.ok('path' in (await peer.open({ id, name: 'one', adopted: false })));
   }));
 
-test('an input that changed after its import is reported with its new content', () =>
+test('opening a simulated input file that changed after it was added returns its new digest and size', () =>
   simulate({ seed: 'changed' }, async (world) => {
     world.files.put(`${INPUT_ROOT}/x`, Buffer.from('old'));
     const corpus = world.createMaster({ client: 0 }).ports.corpus(EPOCH);
