@@ -19,7 +19,7 @@ for (const [name, lines] of [
   ['short', 0],
   ['long', 30_000],
 ] as const)
-  test(`item ${name}, committed by an older release with its files still staged, is published without a rerun`, async (t) => {
+  test(`a result with ${name} output that an older release committed but did not publish is published without a rerun`, async (t) => {
     const root = temporaryDirectory(t);
     execFileSync('tar', ['xzf', join(folder, 'state-eefef21-committing.tgz'), '-C', root, name]);
     const cwd = join(root, name);

@@ -13,7 +13,7 @@ import test from 'node:test';
 import { readResults } from 'flockstep';
 import { folder } from './support.ts';
 
-test('output truncated by an older release has an empty last line instead of one from the middle', async (t) => {
+test('readResults returns an empty lastLine if an older release discarded the end of the output', async (t) => {
   const root = mkdtempSync(join(tmpdir(), 'flockstep-released-'));
   t.after(() => rmSync(root, { recursive: true, force: true }));
   execFileSync('tar', ['-xzf', join(folder, 'state-e16a3be-cut.tgz'), '-C', root]);

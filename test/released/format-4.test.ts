@@ -263,7 +263,7 @@ describe('jobs stored by release 7f1ba5e and later', { concurrency: 3 }, () => {
     },
   );
 
-  it('every stored record can be inspected', async (context) => {
+  it('inspect can read every record stored by an older release', async (context) => {
     for (const [archive, name] of [
       [RELEASES[0].archive, 'steered'],
       [RELEASES[0].archive, 'campaign'],

@@ -37,7 +37,7 @@ test('--accept-exit and --batch-system still accept the values from release d545
 const memberOf = (owner: unknown, name: string): unknown =>
   (owner as Record<string, unknown> | undefined)?.[name];
 
-test('every released name is exported', async () => {
+test('the library still exports every name from previous releases', async () => {
   const packages: Record<string, object> = {
     '.': await import('flockstep'),
     './group': await import('flockstep/group'),
@@ -50,14 +50,18 @@ test('every released name is exported', async () => {
   assert.deepEqual(gone, []);
 });
 
-test('the Python package keeps its names and parameters', { skip: missingCloudpickle }, () => {
-  // Pass the script on standard input. If run as a file, it would import the old client in its
-  // directory.
-  const today = execFileSync(PYTHON, ['-B', '-'], {
-    input: readFileSync(join(folder, 'names.py')),
-    cwd: PACKAGE_PATH,
-    encoding: 'utf8',
-  }).split('\n');
-  const gone = rowsOf('python-names.txt').filter((row) => !today.includes(row.join(' ')));
-  assert.deepEqual(gone, []);
-});
+test(
+  'the Python package keeps the public names and parameters of previous releases',
+  { skip: missingCloudpickle },
+  () => {
+    // Pass the script on standard input. If run as a file, it would import the old client in its
+    // directory.
+    const today = execFileSync(PYTHON, ['-B', '-'], {
+      input: readFileSync(join(folder, 'names.py')),
+      cwd: PACKAGE_PATH,
+      encoding: 'utf8',
+    }).split('\n');
+    const gone = rowsOf('python-names.txt').filter((row) => !today.includes(row.join(' ')));
+    assert.deepEqual(gone, []);
+  },
+);

@@ -136,14 +136,14 @@ const absolute = (cwd: string): Dirs => ({ cwd, inputs: `${cwd}/`, output: join(
 
 const RELOCATIONS: readonly Relocation[] = [
   {
-    title: 'moved',
+    title: 'after it is moved',
     apply: ({ root }, name) => {
       renameSync(join(root, 'first'), join(root, 'second'));
       return relativeTo(join(root, 'second', name));
     },
   },
   {
-    title: 'copied and then deleted',
+    title: 'after it is copied and the original is deleted',
     apply: ({ root }, name) => {
       cpSync(join(root, 'first'), join(root, 'second'), { recursive: true });
       rmSync(join(root, 'first'), { recursive: true });
@@ -159,14 +159,14 @@ const RELOCATIONS: readonly Relocation[] = [
     },
   },
   {
-    title: 'behind a symbolic link',
+    title: 'when accessed through a symbolic link',
     apply: ({ root }, name) => {
       symlinkSync('first', join(root, 'second'));
       return absolute(join(root, 'second', name));
     },
   },
   {
-    title: 'with inputs and output moved apart',
+    title: 'after its inputs and output are moved to separate places',
     apply: ({ root }, name) => {
       const cwd = join(root, 'first', name);
       renameSync(join(cwd, 'out'), join(root, 'output'));
@@ -268,8 +268,10 @@ describe('resuming a job from an older release reruns no finished item', { concu
     for (const [moveIndex, move] of RELOCATIONS.entries()) {
       if (!isLong && (jobIndex + 1) % RELOCATIONS.length !== moveIndex) continue;
       const skip = move.needsMounts === true && mountsMissing;
-      it(`${job.name} of ${job.archive}, ${move.title}`, { skip }, (context) =>
-        resume(context, job, move),
+      it(
+        `the "${job.name}" job from ${job.archive} resumes without rerunning finished items ${move.title}`,
+        { skip },
+        (context) => resume(context, job, move),
       );
     }
 });

@@ -11,8 +11,10 @@ import { nfs3, nfs42 } from './systems/nfs.ts';
 
 const TITLES = {
   restart: 'a job and a group survive a restart of the server',
-  'late-client': 'a job and a group survive if one client returns a minute after the other',
-  takeover: 'a host that loses the server is replaced, and damages no output when it returns',
+  'late-client':
+    'a job and a group survive a failover in which one client reconnects a minute after the other',
+  takeover:
+    'a host cut off from the file server is replaced, and damages no output when it reconnects',
 };
 
 describe('failovers', { concurrency: 2 }, () => {

@@ -13,8 +13,8 @@ const systems = new Set(['moosefs', 'bindfs-no-forwarding', ...inLongForm('nfs4.
 for (const spec of RIGS.filter(({ name }) => systems.has(name))) {
   const end =
     spec.expected.kind === 'refused'
-      ? 'start no rank'
-      : 'give the output of one, and write one file together';
+      ? 'start no ranks, because the lock proof fails'
+      : 'produce the same output as a single master, and write to a shared file';
   const skip = reasonToSkip(spec) || missingNumpy();
   test(`${spec.name}: two masters of an mpi4py program ${end}`, { skip }, async () => {
     const { status, record } = await launchRig(spec.name, 'mpi');

@@ -39,7 +39,7 @@ describe('real shared file systems', { concurrency: 2 }, () => {
   for (const spec of RIGS.filter(({ name }) => [...IN_TESTS, ...IN_LONG_FORM].includes(name))) {
     const skip = (IN_LONG_FORM.includes(spec.name) && skipUnlessLong) || reasonToSkip(spec);
     test(
-      `${spec.name}: ${spec.title}${tagIf(spec.name === 'moosefs', '@gate')}`,
+      `${spec.name}: the lock proof ${spec.expected.kind === 'refused' ? 'rejects' : 'accepts'} ${spec.title}${tagIf(spec.name === 'moosefs', '@gate')}`,
       { skip },
       async () => {
         const { status, record } = await launchRig(spec.name, 'short');
@@ -68,7 +68,7 @@ test('the records in docs/evidence pass inspect and contain no machine-specific 
   }
 });
 
-test('a fault counts as survived only if all masters exit with status 0 and no command restarts', () => {
+test('the test rig records an injected fault as survived only if all masters exit with status 0 and no command restarts', () => {
   const outcome = (statuses: (number | null)[], executedAgain = 0, violations: string[] = []) => {
     const masters = statuses.map((status) => ({ client: 'a', status, seconds: 1, words: '' }));
     return outcomeOf({ masters, executedAgain, violations });

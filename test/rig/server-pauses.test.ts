@@ -28,13 +28,17 @@ process.setMaxListeners(Infinity);
 describe('a paused server', { concurrency: true }, () => {
   for (const seconds of PAUSES_SECONDS) {
     for (const { name } of WORKLOADS)
-      test(`${name} survives a pause of ${seconds} s`, { skip }, async () => {
-        await awaitTurn();
-        const { status, record } = await launchRig(bindfs.name, 'pause', [name, `${seconds}`]);
-        assert.equal(status, 0, record?.failed ?? JSON.stringify(record?.pause, null, 2));
-      });
+      test(
+        `${name} survives when the file server is suspended for ${seconds} s`,
+        { skip },
+        async () => {
+          await awaitTurn();
+          const { status, record } = await launchRig(bindfs.name, 'pause', [name, `${seconds}`]);
+          assert.equal(status, 0, record?.failed ?? JSON.stringify(record?.pause, null, 2));
+        },
+      );
 
-    const title = `submit keeps its allocations through a pause of ${seconds} s`;
+    const title = `submit keeps its allocations while the file server is suspended for ${seconds} s`;
     test(title, { skip: skip || missingSlurm() }, async (context) => {
       await awaitTurn();
       await pauseUnderSubmit(context, seconds);

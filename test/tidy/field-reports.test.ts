@@ -13,7 +13,7 @@ const read = (path: string): string => readFileSync(join(projectRoot, path), 'ut
 /** Matches the start of a title: one row, or a list such as "1, 4 and 7". */
 const CITATION = /(?<=['"`]rows? )[0-9][0-9, and]*(?=[:'])/g;
 
-test('every field report has a test, and every cited row exists', () => {
+test('every row of field-reports.md has a test, and every row cited in a test title exists', () => {
   const rows = read('test/fault/field-reports.md').match(/(?<=^- \*\*Row )[0-9]+/gm);
   const cited = projectFiles()
     .filter((path) => path.endsWith('.test.ts'))

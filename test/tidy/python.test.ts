@@ -60,6 +60,6 @@ test('the package has no import cycle, even through local or type-only imports',
   assert.deepEqual(findCycle(files, importsOf), []);
 });
 
-test('`pkill -f flockstep` and `pkill -f node` do not match the command line of the starter', () => {
+test('`pkill -f flockstep` and `pkill -f node` do not match the Python helper process that starts commands', () => {
   assert.doesNotMatch(readFileSync(STARTER, 'utf8'), /flockstep|node/i);
 });

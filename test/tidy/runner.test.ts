@@ -93,7 +93,7 @@ test("the test runner reports a file's tag as unused if no test with that tag ra
   assert.equal(countUnused('moved @gate', 'b.test.js'), 1);
 });
 
-test('CI runs every test that has a tag', () => {
+test('the test sets that CI runs include every test tagged for the gate or for mutation testing', () => {
   const selection = select(['quick', 'gate']);
   for (const file of testFiles()) {
     const source = readFileSync(join(projectRoot, `test/${file}.test.ts`), 'utf8');

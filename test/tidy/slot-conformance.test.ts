@@ -36,7 +36,7 @@ describe('the RPC slot conformance table', () => {
     assert.deepEqual(foreignNames(statements, shown), []);
   });
 
-  it('every slot conformance row is covered at all three test levels', () => {
+  it('every row of slot-conformance.md is tested on the pure rules, over a directory and with real processes', () => {
     const lacking = statements.filter(({ name }) => lackingLevels(shown, name).length > 0);
     assert.deepEqual(
       lacking.map(({ name }) => name),

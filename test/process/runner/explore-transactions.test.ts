@@ -12,7 +12,7 @@ import { flockstep, makeFixture } from '../cli-helpers.ts';
 
 const SEEDS = 8;
 
-test('in an exploration, a result and the next claim share a transaction', async (t) => {
+test('an exploration commits a result and claims the next item in a single ledger transaction', async (t) => {
   const { path, output } = makeFixture(t, SEEDS);
   const options = 'explore --input in --output out --engine command --workers 1 --shards 1';
   // Output of this size is written to a file before it is committed. To share a transaction with

@@ -34,18 +34,22 @@ const assertBugFound = async ({ run, output }: ReturnType<typeof begin>): Promis
   assert.equal(reportIn(ended).campaign?.crashes, crashes.length);
 };
 
-test('the planted bug is found after kill -9 of a master', { skip }, async (t) => {
-  // From the fourth execution on, commands wait, so that the master is running an item when it is
-  // killed.
-  const script =
-    'echo >>marks; until [ "$(wc -l <marks)" -lt 4 -o -e go ]; do sleep 0.1; done; exec "$@"';
-  const job = begin(t, ['--masters', '2'], ['sh', '-c', script, 'sh']);
-  await waitUntil(() => job.executions().length >= 5, 'an execution on each master');
-  process.kill(masterOf(job.run.child, 0) ?? NaN, 'SIGKILL');
-  job.allow();
-  await assertBugFound(job);
-  assert.match(job.run.words(), /master 0.*SIGKILL/);
-});
+test(
+  'an exploration still finds the bug in its target after one of two masters is killed with SIGKILL',
+  { skip },
+  async (t) => {
+    // From the fourth execution on, commands wait, so that the master is running an item when it is
+    // killed.
+    const script =
+      'echo >>marks; until [ "$(wc -l <marks)" -lt 4 -o -e go ]; do sleep 0.1; done; exec "$@"';
+    const job = begin(t, ['--masters', '2'], ['sh', '-c', script, 'sh']);
+    await waitUntil(() => job.executions().length >= 5, 'an execution on each master');
+    process.kill(masterOf(job.run.child, 0) ?? NaN, 'SIGKILL');
+    job.allow();
+    await assertBugFound(job);
+    assert.match(job.run.words(), /master 0.*SIGKILL/);
+  },
+);
 
 test(
   'with --keep all, two masters explore the same inputs as an exhaustive single-process search',

@@ -139,7 +139,7 @@ for (const limit of ['1', '40k', '100k'])
   });
 
 for (const flags of [[], ['--max-output', '1k'], ['--max-output', '100k', '--results', 'table']])
-  test(`a failure with long output shows its true last line: [${flags.join(' ')}]`, async (t) => {
+  test(`run, status and readResults show the last line of a failed command's long output, with ${flags.join(' ') || 'default options'}`, async (t) => {
     const job = makeJob(t);
     const ended = await job.run(flags, `${LONG_OUTPUT}; exit 3`);
     assert.equal(ended.status, 1);

@@ -165,7 +165,7 @@ test('leases release frees the leases of a dead job, except those already commit
   );
 });
 
-test('invalid arguments and directories are rejected', async (t) => {
+test('flockstep leases rejects invalid arguments and directories', async (t) => {
   const fixture = makeFixture(t, 1);
   const dir = directoryOf(fixture);
   const finished = await run(t, fixture, fixture.quick).ended;

@@ -123,7 +123,7 @@ const assertUnique = (lines: readonly string[], what: string): void => {
 };
 
 for (const lie of [false, true])
-  test(`${MASTERS} processes claim each of ${ITEMS} items exactly once using ${lie ? 'locks that everybody gets' : 'flock'}`, async (context) => {
+  test(`${MASTERS} processes claim each of ${ITEMS} items exactly once using ${lie ? 'broken locks that exclude nobody' : 'flock'}`, async (context) => {
     const stage = scene(context);
     const members = Array.from({ length: MASTERS + 1 }, (_, index) => incarnationOf(index));
     await importItems(stage.directory, 1, members, ITEMS);

@@ -171,7 +171,7 @@ test('flockstep results omits a result whose output a failed attempt overwrote, 
   assert.equal((await shell.expect(0, 'results --columns input,state')).stdout, 'a\tup-to-date\n');
 });
 
-test('both reasons are reported when a row and a --with path have changed', async (context) => {
+test('if both a table row and a --with path have changed, both are reported as reasons why the result is outdated', async (context) => {
   const shell = new Shell(context);
   const line = `${ONE} --with ref`;
   const preview = async () =>

@@ -162,17 +162,21 @@ const checkStep = async (project: Project, step: Step): Promise<number> => {
 
 const FIRST_SEED = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
 
-test('every suggested command resolves exactly the items listed in its notice', async (context) => {
+test('after random edits to a pipeline, each command suggested by status, results or why fixes exactly the items that the message lists', async (context) => {
   let executed = 0;
   for (let seed = FIRST_SEED; seed < FIRST_SEED + amount('FLOCKSTEP_SEEDS', 1, 60); seed++)
-    await context.test(`seed ${seed}`, async (own) => {
-      const project = new Project(new Shell(own), seed);
-      for (const step of ['one', 'two'] as const) assert.equal((await project.run(step)).status, 0);
-      for (let round = 0; round < 2; round++) {
-        for (let edits = 0; edits < 4; edits++) await project.edit();
-        for (const step of ['one', 'two'] as const) executed += await checkStep(project, step);
-      }
-    });
+    await context.test(
+      `suggested commands fix exactly the listed items after random edits (seed ${seed})`,
+      async (own) => {
+        const project = new Project(new Shell(own), seed);
+        for (const step of ['one', 'two'] as const)
+          assert.equal((await project.run(step)).status, 0);
+        for (let round = 0; round < 2; round++) {
+          for (let edits = 0; edits < 4; edits++) await project.edit();
+          for (const step of ['one', 'two'] as const) executed += await checkStep(project, step);
+        }
+      },
+    );
   context.diagnostic(`${executed} commands were executed`);
   assert.ok(executed > 0);
 });

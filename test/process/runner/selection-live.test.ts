@@ -54,7 +54,7 @@ const GROW = `text=$(cat "$1"); [ -n "$STOP" -a \${#text} = 4 ] && exit 1
 echo "$text" >>ran; [ \${#text} = 4 ] || printf %sx "$text" >"$2/next"`;
 
 for (const results of ['table', ...inLongForm('files')])
-  test(`--feedback items are selected with their ancestor, even if intermediate items are finished (${results})`, async (t) => {
+  test(`selecting an input also selects the --feedback items derived from it, even through finished items (--results ${results})`, async (t) => {
     const project = new Project(t, { 'in/a': 'a', 'in/b': 'b', 'grow.sh': GROW });
     const options = `--input in --feedback --results ${results}`;
     const grow = ['--', 'sh', 'grow.sh', '{}', '{out}'];

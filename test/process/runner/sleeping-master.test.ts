@@ -72,7 +72,7 @@ async function sleepThrough(context: TestContext, sleep: Sleep, failFast: boolea
 
 describe('a suspended master', { concurrency: 2 }, () => {
   for (const failFast of isLong ? [false, true] : [false])
-    test(`row 29: a suspended master does not use leases that were reassigned ${failFast ? 'to a second run' : 'to the others'}`, (context) =>
+    test(`row 29: a suspended master does not use leases that were reassigned ${failFast ? 'to a second run' : 'to other masters'}`, (context) =>
       sleepThrough(
         context,
         {

@@ -24,7 +24,7 @@ for (const [request, effect] of [
   ...inLongForm(['cancel 2.txt', /1 failed, 2 left of 3/]),
   ['add --input more', /0 failed, 4 left of 4/],
 ] as const) {
-  test(`${request}: a new root master delivers the reply that the killed root master had committed`, async (t) => {
+  test(`the request "${request}" is answered by the new root master if the old one applies it but is killed before replying`, async (t) => {
     const job = steeredJob(t, 3);
     job.makeInputs('more', 'x');
     const master = (rank: number): string => `master --create --size 2 --rank ${rank} --input in`;
@@ -39,7 +39,7 @@ for (const [request, effect] of [
     assert.match(await job.ask('status', 1), effect);
   });
 
-  test(`${request}: if the only master is killed before it replies, the effect is still confirmed`, async (t) => {
+  test(`the request "${request}" is still confirmed if the only master is killed before it replies`, async (t) => {
     const job = steeredJob(t, 3);
     job.makeInputs('more', 'x');
     job.work('run --input in', DYING);
@@ -63,7 +63,7 @@ test('a request that no master confirms in time exits with status 1 but still ta
   assert.equal(job.began().length, 3);
 });
 
-test('a master that was silent for a while still gets the request', async (t) => {
+test('a cancel request made while the master is suspended takes effect when the master wakes', async (t) => {
   const job = steeredJob(t, 1);
   const run = job.work('run --input in');
   await job.untilBegun(1);

@@ -9,7 +9,7 @@ import {
 } from '../../../src/base/records/items/input-share.ts';
 import { fixture, put, scan } from '../support/inputs.ts';
 
-test("an input listing is complete once every master's part is in the ledger", () => {
+test('when masters divide the input scan, it is complete only once all have reported their share of the same file list', () => {
   const share = (names: string): ListingReport => ({ names, shares: 2, found: 3, added: 2 });
   const whole = { names: 'a', shares: 1, found: 6, added: 4 };
   assert.deepEqual(completeListing([share('a'), undefined, share('a')]), whole);

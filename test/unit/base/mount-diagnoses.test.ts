@@ -130,7 +130,7 @@ const mountFrom = (tail: string): HostFacts['mount'] => {
 
 describe('mount diagnoses', () => {
   for (const [tail, codes] of MOUNTS)
-    it(`${tail.slice(0, 90)}: ${codes.join(', ') || 'nothing'}`, () => {
+    it(`the mount "${tail.slice(0, 90)}" is diagnosed ${codes.length > 0 ? `as ${codes.join(', ')}` : 'as having no problems'}`, () => {
       const found = mountDiagnoses(mountFrom(tail));
       assert.deepEqual(
         found.map(({ code }) => code),
@@ -197,7 +197,7 @@ describe('the diagnosis table', () => {
     assert.equal(new Set(rows.map(([, { cause }]) => cause)).size, rows.length);
   });
 
-  it('reports the most severe diagnosis', () => {
+  it('the most severe diagnosis determines the exit status', () => {
     const worst = (...codes: DiagnosisCode[]): number =>
       STATUS_OF_SEVERITY[worstSeverity(codes.map((code) => ({ code, detail: '' })))];
     assert.equal(worst(), 0);
@@ -241,7 +241,7 @@ describe('the likely cause of a failed lock proof', () => {
     [[v3('nolock'), FINE], 'state root was mounted anew: had a, has b', '(nolock; master 0'],
   ];
   for (const [tails, text, cause] of CASES)
-    it(`${tails.map((tail) => tail.slice(0, 32)).join(' and ')}, ${text.slice(0, 40)}`, (t) => {
+    it(`a likely cause that mentions "${cause.replaceAll(/^\(|[;)].*/g, '')}" is appended to the error "${text}" on the mounts ${tails.map((tail) => `"${tail}"`).join(' and ')}`, (t) => {
       const reported = withLikelyCause(text, factsOf(...tails));
       assert.ok(reported.startsWith(`${text}; likely cause: `), reported);
       assert.ok(reported.slice(text.length).includes(cause), reported);

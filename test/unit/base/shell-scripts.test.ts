@@ -192,7 +192,7 @@ test('a command run through a shell variable accepts any file name unless it act
 for (const shell of ['dash', 'bash', 'zsh']) {
   const skip = spawnSync(shell, ['-c', ':']).status === 0 ? false : `${shell} is missing`;
   test(
-    `file names are tracked through every variable that ${shell} sets implicitly`,
+    `an unsafe file name is rejected if it could reach eval through a variable that ${shell} sets implicitly`,
     { skip },
     (t) => {
       const uses =
@@ -328,7 +328,7 @@ test('a value that names an existing file is shell-quoted, as are its path compo
   assert.equal(scriptOf('cat {}', ['plain.txt'], assert.fail), 'cat plain.txt');
 });
 
-test('values are substituted unquoted, with a single warning if any contains shell syntax', (t) => {
+test('item values are substituted into a shell script unquoted, with a single warning if any contains shell syntax', (t) => {
   const warningsFor = (script: string, values: readonly string[]): string[] => {
     const warnings: string[] = [];
     const see = shellSyntaxWarner(

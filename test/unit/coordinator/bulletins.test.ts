@@ -49,7 +49,7 @@ test('P-315: a request to withdraw from a collective ignores replies to other me
   );
 });
 
-test('P-315: a failure reply is published once for all members and does not apply to later requests', () => {
+test('P-315: when a collective fails, one reply serves all members and does not apply to their later requests', () => {
   const reply = { state: 'view', view: 2 } as const;
   const answers = answersOf([A, B].map((from) => ({ from, request: give(), reply })));
   assert.equal(answers.replies.length, 1);
@@ -57,7 +57,7 @@ test('P-315: a failure reply is published once for all members and does not appl
   assert.equal(replyIn(answers, give({ serial: 8 }), MEMBER), null);
 });
 
-test('P-314: a bulletin is rejected if its content, sender or cluster key does not match', () => {
+test('P-314: a collective message in a register is rejected if it was altered or has the wrong sender or cluster key', () => {
   const key = Buffer.alloc(32, 1);
   const bulletin = { from: A, number: 1, body: give() };
   const entry = announcementOfBulletin(bulletin, key);

@@ -132,7 +132,7 @@ test('during a burst of messages, a master reads each peer update with one small
   assert.ok(state.bytes < state.direct * 1500, `${state.bytes} bytes`);
 });
 
-test("a master's final frame never uses a burst write, even with messages pending", async (context) => {
+test('a master that leaves or fails writes its last frame normally, bypassing the fast path for bursts of messages', async (context) => {
   for (const lifecycle of ['left', 'failed'] as const) {
     const { state, own, mail } = await busyRoot(context);
     mail.announce();
@@ -153,7 +153,7 @@ test('polling an unchanged register during a burst reads only a few bytes', asyn
   assert.ok(state.bytes < 10_000, `${state.bytes} bytes`);
 });
 
-test('a reader catches up to the newest frame within two quick polls, or one poll after a pause', async (context) => {
+test("a master that falls behind a peer's register sees the newest frame within two quick polls, or one poll after a pause", async (context) => {
   const { state, send, poll } = await busyRoot(context);
   for (const frames of [2, 3, 4, 5]) {
     for (let frame = 0; frame < frames; frame += 1) send();
@@ -174,7 +174,7 @@ test("a master closes a silent peer's state file and polls it by path, without r
   assert.equal(partners.hasLongBurst(), false);
 });
 
-test('a poll falls back to reading by path after a failed direct read or an oversized frame', async (context) => {
+test("a master reopens a peer's register if reading the open file fails or the frame is oversized", async (context) => {
   for (const isStale of [true, false]) {
     const { state, send, poll } = await busyRoot(context);
     state.isStale = isStale;
@@ -184,7 +184,7 @@ test('a poll falls back to reading by path after a failed direct read or an over
   }
 });
 
-test('a replaced register is noticed although its writer continues in the old file', async (context) => {
+test("a master reports a peer's register as damaged if it is replaced while the peer keeps writing to the old file", async (context) => {
   const { directory, peers, send, poll } = await busyRoot(context);
   const path = directory.hostPath(peers.get(1).file.path);
   writeFileSync(`${path}.new`, 'another file');
@@ -196,7 +196,7 @@ test('a replaced register is noticed although its writer continues in the old fi
   assert.throws(() => peers.get(1).throwIfDamaged(), { code: 'E_RECORD' });
 });
 
-test('slow direct reads run concurrently, and all files are closed on shutdown', async (context) => {
+test("a master reads its peers' open registers concurrently when reads are slow, and closes them all on shutdown", async (context) => {
   const { state, partners, send, poll } = await busyRoot(context, { size: 16, readMs: 2 });
   send();
   assert.ok(await poll());

@@ -130,11 +130,11 @@ test('a joiner is considered alive once it responds', () => {
 });
 
 for (const [what, path] of [
-  ['its record', RECORD],
-  ['its register', REGISTER],
-  ['the listing', 'list'],
+  ["a joiner's record", RECORD],
+  ["a joiner's register", REGISTER],
+  ['the directory listing of joiners', 'list'],
 ] as const)
-  test(`a single failed read of ${what} does not reject a joiner`, () => {
+  test(`a single failed read of ${what} does not cause the joiner to be rejected`, () => {
     const scene = new Scene();
     failOnce(scene, path);
     assert.equal(scene.pass(250), false);

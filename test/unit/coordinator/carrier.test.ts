@@ -35,7 +35,7 @@ const seenBothWays = (frames: number, stepMs = 100): WriteModeMeasurement => {
 };
 
 describe('the write mode that a reader recommends (P-16)', () => {
-  it('a reader recommends no write mode until it has enough measurements', () => {
+  it("a register's reader recommends neither in-place writes nor new files until it has enough measurements", () => {
     assert.equal(writeModeReport([], 0), 'unknown');
     const sight = seenBothWays(COMPARISON_FRAMES);
     assert.equal(writeModeReport([sight], 100 + COMPARISON_WINDOW_MS - 1), 'unknown');
@@ -48,7 +48,7 @@ describe('the write mode that a reader recommends (P-16)', () => {
     );
   });
 
-  it('a reader recommends fresh-name mode when in-place writes become visible late', () => {
+  it("a register's reader recommends a new file per frame when in-place writes become visible late", () => {
     let sight = look(look(NO_MEASUREMENT, 'in-place', 1, 0), 'fresh-name', 1, 0);
     sight = look(sight, 'fresh-name', 2, 10);
     sight = look(sight, 'in-place', 1, 10 + WRITE_MODE_LATE_MS - 1);
@@ -58,7 +58,7 @@ describe('the write mode that a reader recommends (P-16)', () => {
     assert.equal(writeModeReport([seenBothWays(20), sight], 9_000), 'fresh-name', 'one is enough');
   });
 
-  it('a reader recommends in-place mode when newly created files become visible late', () => {
+  it("a register's reader recommends in-place writes when newly created files become visible late", () => {
     let sight = look(look(NO_MEASUREMENT, 'in-place', 1, 0), 'fresh-name', 1, 0);
     sight = look(sight, 'in-place', 2, 10);
     sight = look(sight, 'fresh-name', 1, 500);
@@ -72,7 +72,7 @@ describe('the write mode that a reader recommends (P-16)', () => {
     assert.equal(writeModeReport([sight], 700), 'in-place');
   });
 
-  it('a reader suspended between two polls draws no conclusion about write modes', () => {
+  it("a register's reader that is suspended between two polls does not conclude that writes become visible late", () => {
     let sight = look(look(NO_MEASUREMENT, 'in-place', 1, 0), 'fresh-name', 2, 0);
     // The reader is suspended for ten seconds, and then sees the frame on its first poll.
     sight = look(sight, 'in-place', 2, 10_000);
@@ -80,21 +80,21 @@ describe('the write mode that a reader recommends (P-16)', () => {
     assert.equal(writeModeReport([sight], 10_001), 'unknown');
   });
 
-  it('a hung read does not count against a write mode', () => {
+  it('a hung read of a register is not taken as evidence that in-place writes become visible late', () => {
     let sight = look(look(NO_MEASUREMENT, 'in-place', 1, 0), 'fresh-name', 2, 0);
     const hung = { beganMs: 1, endedMs: 9_000, sequence: 1, uses: 'both' as const };
     sight = recordRead(sight, { ...hung, way: 'in-place' });
     assert.equal(writeModeReport([sight], 9_000), 'unknown');
   });
 
-  it('frames written only in fresh-name mode do not count against in-place mode', () => {
+  it('frames written only to new files are not taken as evidence that in-place register writes become visible late', () => {
     let sight = look(look(NO_MEASUREMENT, 'in-place', 1, 0), 'fresh-name', 1, 0);
     sight = look(sight, 'fresh-name', 9, 10, 'fresh-name');
     sight = look(sight, 'in-place', 1, 900);
     assert.equal(writeModeReport([sight], 900), 'unknown');
   });
 
-  it('if both write modes lag, a reader recommends the one with less delay', () => {
+  it("if in-place writes and new files both become visible late, a register's reader recommends the faster of the two", () => {
     let sight = look(look(NO_MEASUREMENT, 'in-place', 1, 0), 'fresh-name', 2, 0);
     sight = look(sight, 'in-place', 1, 900);
     sight = look(sight, 'in-place', 2, 950);
@@ -111,7 +111,7 @@ describe('the write mode that a reader recommends (P-16)', () => {
 describe('the write mode that a writer chooses (P-17)', () => {
   const known = { elsewhere: 1, readsQuickly: false };
 
-  it('a writer uses only in-place mode if all readers share its client', () => {
+  it('a master writes its register only in place if all readers share its client', () => {
     for (const readsQuickly of [true, false])
       assert.equal(
         chooseWriteMode({ elsewhere: 0, readsQuickly, reports: ['unknown'] }),
@@ -119,12 +119,12 @@ describe('the write mode that a writer chooses (P-17)', () => {
       );
   });
 
-  it('on a remote file system, a writer uses both write modes until the clients are known', () => {
+  it('on a remote file system, a master writes frames both in place and to new files until the clients are known', () => {
     assert.equal(chooseWriteMode({ elsewhere: null, readsQuickly: false, reports: [] }), 'both');
     assert.equal(chooseWriteMode({ elsewhere: null, readsQuickly: true, reports: [] }), 'in-place');
   });
 
-  it('a writer uses both write modes until all readers report, then picks one that suits them all', () => {
+  it('a master writes frames both in place and to new files until all readers report, then picks the way that suits them all', () => {
     const uses = (...words: Parameters<typeof carrierChoice>[0]) => carrierChoice(words);
     const carrierChoice = (words: Parameters<typeof chooseWriteMode>[0]['reports']): WriteMode =>
       chooseWriteMode({ ...known, reports: words });

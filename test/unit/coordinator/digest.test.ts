@@ -50,7 +50,7 @@ const timing = (from: Timing): digest.RenewalTiming => ({
 });
 const A = 'a'.repeat(64);
 
-test('golden vectors: lock identity, record and exchange token', () => {
+test('the lock identity, lock file content and proof token match their reference values', () => {
   for (const { epoch, value } of vectors.lockIdentity)
     assert.equal(digest.lockIdentity(epoch), value);
   for (const { epoch, bytes } of vectors.lockRecord)
@@ -60,7 +60,7 @@ test('golden vectors: lock identity, record and exchange token', () => {
     assert.equal(digest.exchangeToken(digest.lockIdentity(epoch), BigInt(generation)), value);
 });
 
-test('golden vectors: renewal configuration and requests', () => {
+test('the renewal configuration fingerprint and renewal request token match their reference values', () => {
   assert.equal(vectors.configurationFingerprint.length, 4);
   for (const vector of vectors.configurationFingerprint)
     assert.equal(digest.configurationFingerprint(vector.epoch, timing(vector)), vector.value);
@@ -154,7 +154,7 @@ test('a delay that would round up to its upper bound is clamped to the next smal
   assert.ok(corrected > 0, 'no case needed the correction');
 });
 
-test('golden vectors: proof transcript', () => {
+test('the digest that summarizes a lock proof matches its reference values', () => {
   const printed = new Map([
     [0, '45268d267fc1729e01e3841be80149414c5fff1d61c40bf4e8fc4f2eeeb8849c'],
     [1, '3c4dc76fadd80a6f4bd7327b3790cb08435aecfb4d08a464a088db0ed77a39a9'],

@@ -63,17 +63,17 @@ const proved = async (): Promise<Evidence> =>
 /** Every way in which a lock proof can end. */
 const SCENARIOS: Readonly<Record<string, Scenario>> = {
   'two clients': { masters: ['a', 'b'] },
-  'three clients, one of them twice': { masters: ['a', 'b', 'a', 'c'], generation: 7n },
-  '70 clients, half of which hold': {
+  'four masters on three clients': { masters: ['a', 'b', 'a', 'c'], generation: 7n },
+  '70 clients, half of which hold a lock,': {
     masters: Array.from({ length: 70 }, (_, rank) => `client ${rank}`),
     generation: 3n,
   },
-  '70 clients, which all hold': {
+  '70 clients that each hold a lock': {
     masters: Array.from({ length: 70 }, (_, rank) => `client ${rank}`),
     generation: 3n,
     isWhole: true,
   },
-  'an injected client': { masters: ['a', { client: 'b', synthetic: true }] },
+  'a synthetic client identity': { masters: ['a', { client: 'b', synthetic: true }] },
   'one client': { masters: ['a', 'a', 'a'] },
   'one master': { masters: ['a'] },
   'a lock that excludes nobody': {
@@ -84,8 +84,8 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     masters: [{ client: 'a', faults: { closeKeepsLock: true } }, 'b'],
   },
   'a lock that hangs': { masters: ['a', { client: 'b', faults: { lockHangs: true } }] },
-  'a master that never comes': { masters: ['a', 'b', 'c'], absent: [1] },
-  'a master without a client': {
+  'an absent master': { masters: ['a', 'b', 'c'], absent: [1] },
+  'a master that cannot identify its client': {
     masters: [
       'a',
       {
@@ -100,7 +100,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
 };
 
 for (const [name, scenario] of Object.entries(SCENARIOS))
-  test(`the proof evidence passes verification: ${name}`, async () => {
+  test(`the evidence recorded by a lock proof with ${name} passes verification`, async () => {
     for (const record of await recordsOf(scenario)) assert.deepEqual(verifyEvidence(record), []);
   });
 
@@ -205,7 +205,7 @@ const DIAGNOSES: Readonly<Record<string, number>> = {
 };
 
 for (const [name, edit] of Object.entries(FORGERIES))
-  test(`verification rejects a successful proof's evidence with ${name}`, async (t) => {
+  test(`verification rejects a successful lock proof's evidence record after it is falsified (change: ${name})`, async (t) => {
     const record = await proved();
     const findings = verifyEvidence({ ...record, ...edit(record) });
     assert.equal(findings.length, DIAGNOSES[name] ?? 1, findings.join('\n'));

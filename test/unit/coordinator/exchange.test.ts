@@ -14,7 +14,7 @@ const ok = (phase: string, size: number) => ({
 });
 
 describe('an exchange', () => {
-  it('an exchange delivers all contributions to every master in each phase', async (test) => {
+  it("a file barrier delivers every master's message to all masters in each phase", async (test) => {
     const masters = await openMasters(test, 3);
     for (const phase of ['one', 'two'])
       for (const reported of await Promise.all(
@@ -23,7 +23,7 @@ describe('an exchange', () => {
         assert.deepEqual(reported.ok && { ok: true, payloads: reported.payloads }, ok(phase, 3));
   });
 
-  it("when a phase fails, the previous phase's decision stays available to slower masters", async (test) => {
+  it("when a file barrier fails, the previous phase's outcome stays available to slower masters", async (test) => {
     const [root, peer] = await openMasters(test, 2, 50);
     assert.ok(root && peer);
     await Promise.all([root, peer].map(({ exchange }, rank) => exchange('one', word(rank, 'one'))));
@@ -35,7 +35,7 @@ describe('an exchange', () => {
     );
   });
 
-  it('an exchange ignores contributions with a different phase or token', () => {
+  it('a file barrier ignores messages with a different phase or proof token', () => {
     const contribution = { token: TOKEN, phase: 'one', payload: word(1, 'one'), ahead: [] };
     const frame = { contribution } as unknown as Frame;
     assert.deepEqual(contributionOf(frame, { token: TOKEN, phase: 'one' }), word(1, 'one'));
@@ -61,7 +61,7 @@ describe('decisions from earlier exchange phases', () => {
   const frame = { decision } as unknown as Frame;
   const of = (phase: string, size = 2) => decisionOf(frame, { token: TOKEN, phase }, size);
 
-  it('decisions from earlier phases remain readable after a later phase fails', () => {
+  it("the outcomes of earlier file barriers can be read from the root master's frame after a later one fails", () => {
     assert.deepEqual(of('one'), { kind: 'records', records });
     assert.deepEqual(of('filed'), { kind: 'file', digest: 'c3'.repeat(32) });
     assert.deepEqual(of('two'), { kind: 'failed', error: 'broken' });

@@ -144,7 +144,7 @@ const inPlaceOf = (sequence: number, uses: Uses): Uint8Array =>
   Buffer.concat([Buffer.alloc(CAPACITY, ' '), travelling(sequence, uses)]);
 
 describe("reading a peer's frames in fresh-name mode (P-15, P-18)", () => {
-  it('a reader lists fresh-name files only after the peer announces that write mode', () => {
+  it("a master lists a peer's frame files only after the peer announces that it writes a new file per frame", () => {
     const { names, listed, show, poll } = openTrail();
     names.set('9.json', asFile(9, 'both'));
     show(inPlaceOf(1, 'in-place'));
@@ -155,7 +155,7 @@ describe("reading a peer's frames in fresh-name mode (P-15, P-18)", () => {
     assert.equal(listed.length, 1);
   });
 
-  it('fresh-name frames that are truncated, misnamed or from another master are skipped', () => {
+  it('when a peer writes a new file per frame, files that are truncated, misnamed or from another master are skipped', () => {
     const { names, show, poll } = openTrail();
     show(inPlaceOf(1, 'both'));
     names.set('12.json', asFile(12, 'both').subarray(0, 300));
@@ -170,7 +170,7 @@ describe("reading a peer's frames in fresh-name mode (P-15, P-18)", () => {
     assert.equal(poll(10), 12, 'looked at again');
   });
 
-  it('in fresh-name mode, a reader checks the in-place file once per heartbeat and can switch back to it', () => {
+  it('when a peer writes a new file per frame, its in-place register is still checked once per heartbeat and can be used again', () => {
     const { names, listed, show, poll, register } = openTrail();
     show(inPlaceOf(1, 'fresh-name'));
     poll(0);
@@ -185,7 +185,7 @@ describe("reading a peer's frames in fresh-name mode (P-15, P-18)", () => {
     assert.equal(register.hasMoved, true);
   });
 
-  it('a damaged in-place register is tolerated as long as fresh-name frames keep arriving', () => {
+  it("a peer's damaged register is tolerated as long as its frames keep arriving in new files", () => {
     const { names, show, poll } = openTrail();
     show(inPlaceOf(1, 'both'));
     poll(0);

@@ -146,7 +146,7 @@ test('the proof fails at its deadline if a master is missing', async (t) => {
   assert.equal(outcome.disk.files.size, 0);
 });
 
-test('the proof fails if both read methods return stale data under the lock, but tolerates one', async () => {
+test('the proof fails if both reopening a file and listing new files give stale data under the lock, but passes if only one does', async () => {
   const verifier = (faults: object) =>
     runGeneration({ masters: [{ client: 'a', faults }, { client: 'b', faults }, 'b'] });
   const reopen = await verifier({ staleReopen: true });
@@ -170,7 +170,7 @@ test('the proof fails if both read methods return stale data under the lock, but
   assert.equal(both.results[0]?.releaseChecks, 0);
 });
 
-test('the proof fails unless the same read method works on every client', async () => {
+test('the proof fails if reopened files are stale on one client and directory listings are stale on another', async () => {
   const outcome = await runGeneration({
     masters: [
       { client: 'a', faults: { staleReopen: true } },

@@ -120,7 +120,7 @@ test('a nonce read accepts only complete, current content from the expected writ
   assert.equal(reader.read(name, nonce).reopen, 'file is absent');
 });
 
-test('closing during a pending open leaves no nonce file behind', async () => {
+test("closing a proof's nonce file while it is still being opened leaves no file behind", async () => {
   const disk = new Disk();
   const files = filesOf(new Client(disk));
   const opening = files.open();

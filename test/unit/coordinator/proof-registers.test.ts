@@ -84,11 +84,11 @@ const anyContender = (result: ProofResult): ReturnType<typeof verdictOf> => {
 };
 
 const FAULTS: Readonly<Record<string, Faults>> = {
-  'every try acquired': { lockAlwaysAcquired: true },
-  EIO: { lockErrno: 'EIO' },
-  ENOLCK: { lockErrno: 'ENOLCK' },
-  'never free after its release': { closeKeepsLock: true },
-  'stale by both ways': { staleReopen: true, staleListing: true },
+  'a lock that never excludes': { lockAlwaysAcquired: true },
+  'a lock call that fails with EIO': { lockErrno: 'EIO' },
+  'a lock call that fails with ENOLCK': { lockErrno: 'ENOLCK' },
+  'a lock that stays held after release': { closeKeepsLock: true },
+  'stale file contents and directory listings': { staleReopen: true, staleListing: true },
   'a lock call that hangs': { lockHangs: true },
 };
 
@@ -113,7 +113,7 @@ test('register-based and in-memory proofs agree when masters share a client', as
 
 for (const [name, faults] of Object.entries(FAULTS))
   for (const rank of RANKS)
-    test(`${name} on master ${rank}: the proof fails identically over registers and an in-memory barrier`, async (context) => {
+    test(`with ${name} on master ${rank}, the proof fails identically over registers and over an in-memory barrier`, async (context) => {
       const direct = await run(context, { rank, faults }, { isByRegisters: true });
       const barred = await run(context, { rank, faults }, { isByRegisters: false });
       const expected = anyContender(barred.results[0] as ProofResult);

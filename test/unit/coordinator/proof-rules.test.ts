@@ -88,7 +88,7 @@ const walk = (
   return { error: '', progress: current };
 };
 
-test('each client is represented by its lowest rank, in order of appearance', () => {
+test('the lock proof picks the lowest-ranked master on each client to represent it, and lists these in rank order', () => {
   const topology = topologyOf([
     member(0, 'c'),
     member(2, 'a'),
@@ -165,7 +165,7 @@ test('P-87 with more than 64 clients, renewals rotate lock holding through subse
   }
 });
 
-test("in the lock proof, each master's unheld lock is assigned to exactly one master on another client", () => {
+test("in the lock proof, the file for each master's uncontended lock is created by exactly one master on another client", () => {
   const topology = topologyOf(
     ['a', 'b', 'a', 'c', 'c'].map((client, rank) => member(rank, client)),
   );
