@@ -63,7 +63,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'reconnecting-host-is-evicted',
     file: 'coordinator/members/peers.ts',
-    text: 'this.acceptedFrames < acceptedFrames',
+    text: 'this.acceptedFrames < moves',
     replacement: 'false',
     tests: ['model/server-pauses'],
     tag: '@mutants',
