@@ -32,7 +32,7 @@ export const describe = (error: unknown): string =>
     const text = isError(error) ? error.message : String(error);
     const name = isPlain || error.name === 'Error' ? '' : `${error.name}: `;
     return boundedText(`${name}${text}` || 'failed without a reason');
-  }).value ?? 'failed with an error that cannot be described';
+  }).value ?? 'unknown error (its message could not be read)';
 
 /**
  * Runs an operation that may hang, and throws at the deadline. `what` names the operation in the

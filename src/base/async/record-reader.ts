@@ -21,9 +21,9 @@ const RETRY_MS = 20;
 
 /** The advice for a record that has been deleted and has no second copy. */
 export const PURGE_REMEDY =
-  'remove the coordination directory (.flockstep). Without it, `flockstep results` can still ' +
-  'read the remaining results, but the next run repeats every item, so first copy any output ' +
-  'that you have edited';
+  'remove the coordination directory (.flockstep). Removing it makes the next run repeat every ' +
+  'item, so first copy any output that you have edited. `flockstep results` can still read the ' +
+  'remaining results';
 
 export const anotherReleaseText = (reason: string): string =>
   `written by another release of flockstep (${reason}); ` +

@@ -255,7 +255,7 @@ export const ERRORS = {
   },
   E_INVARIANT: {
     exitCode: 70,
-    cause: 'A bug in flockstep: one of its internal checks failed.',
+    cause: 'An internal check failed.',
     remedy:
       "This is a bug in flockstep. Keep the job's files, and report the bug with this message.",
   },

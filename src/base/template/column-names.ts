@@ -78,8 +78,8 @@ export const whyAmbiguous = (
     while (columns.includes(numbered(name, count + 1))) count += 1;
     if (count > 1)
       return (
-        `${count === 2 ? 'two' : count} columns are called ${JSON.stringify(name)}: write ` +
-        `${numbered(name, 1)} for the first, or ${numbered(name, count)} for the last`
+        `${count === 2 ? 'two' : count} columns are called ${JSON.stringify(name)}; refer to ` +
+        `the first as ${numbered(name, 1)} and the last as ${numbered(name, count)}`
       );
   }
   return null;

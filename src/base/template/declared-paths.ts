@@ -69,7 +69,7 @@ const validateDeclaredPath = (
     (shared) => here !== undefined && isAtOrBelow(resolve(here, path), shared),
   );
   return isShared
-    ? `${path} would be written at or below a --with path, so every item would depend on it`
+    ? `${path} cannot be an output: it is part of a --with path, which is an input of every item`
     : null;
 };
 

@@ -52,7 +52,7 @@ export class ItemNames {
     const values = forBaseName(word, given);
     const [text] = word === 'id' || word === 'out' ? [] : (replacementOf(word, values) ?? []);
     const columns = parameters.map(({ name }) => name).join(', ');
-    return text ?? this.refuse(`unknown column ${word}; available columns: ${columns || 'none'}`);
+    return text ?? this.refuse(`unknown column "${word}"; available columns: ${columns || 'none'}`);
   }
 
   private refuse(why: string): never {

@@ -122,7 +122,7 @@ export class Callee {
       return failureReply(
         'unknown',
         '',
-        `${procedure} did not return in time, or the called member left`,
+        `procedure "${procedure}" did not return in time, or the called member left`,
       );
     return 'kind' in responseOrResult
       ? this.replyOfResult(responseOrResult)
@@ -151,7 +151,7 @@ export class Callee {
       const isLeaving = leaving.aborted || this.admission.isClosed;
       if (response !== null || isLeaving || effect === 'outside') return response;
     }
-    throw new Error(`${procedure} did not return within ${deadlineMs} ms`);
+    throw new Error(`procedure "${procedure}" did not return within ${deadlineMs} ms`);
   }
 
   private async replyOfResponse(response: Response): Promise<MemberReply> {

@@ -281,7 +281,7 @@ export class Collectives {
     this.progress.attempt = (this.progress.attempt ?? 0) + 1;
     this.expectation.notifiedView = rosters.view;
     answer.reject(
-      rosters.viewFailure(kind, expected, 'call recover() to continue with the remaining members'),
+      rosters.viewFailure(kind, expected, 'call recover() to continue with the current members'),
     );
   }
 

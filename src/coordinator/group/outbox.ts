@@ -37,7 +37,7 @@ export class MessageOutbox {
       request.to ??
       refuseUsage('send: the request needs a `to` or `member` field');
     const given = { json: request.data, packed: request.packed };
-    const operation = `message to ${to}`;
+    const operation = `send to member ${to}`;
     const known = rosters.forRequest(view);
     let id: string;
     try {

@@ -40,8 +40,8 @@ export type WorkFactory = (lifecycle: MasterLifecycle) => MemberWork;
 /** The text of the `draining` event for each stop request. */
 const DRAINING_TEXTS: Readonly<Record<StopRequest, string>> = {
   none: '',
-  leave: 'leaving; finishing the running commands',
-  'leave-now': 'leaving; terminating the running commands',
+  leave: 'leaving the run after finishing the running commands',
+  'leave-now': 'leaving the run after terminating the running commands',
   drain: 'finishing the running commands',
   now: 'terminating the running commands',
 };

@@ -148,8 +148,7 @@ export class Computation {
         isOver = yield* this.adoptFinalState(VISIBILITY_TIMEOUT_MS);
         if (!isOver)
           this.leaveAsIncompatible(
-            'called iterate for a computation that the others have already ' +
-              'finished, and cannot find its stored result',
+            'started a computation that they have already finished, and cannot find its result',
           );
       } else if (verdict.kind === 'compute') {
         this.program = verdict.program;

@@ -14,11 +14,11 @@ export type Identity = Pick<Iteration, 'program' | 'caller'>;
  * call in its program; the other parts are digests.
  */
 const PART_NAMES = {
-  position: 'number of earlier calls of iterate',
+  position: 'number of preceding `iterate` calls',
   first: 'first state',
   step: 'step function',
   version: 'version',
-  earlier: 'result of an earlier map or iterate',
+  earlier: 'preceding `map` or `iterate` result',
 } as const;
 type Part = keyof typeof PART_NAMES;
 

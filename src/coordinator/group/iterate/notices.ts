@@ -66,7 +66,8 @@ export const restartNotice = (own: Identity, records: readonly Iteration[]): str
   const isEdit = parts.every((part) => part === 'first' || part === 'step');
   if (!isEdit || round === 0 || own.caller === undefined) return notice;
   const advice = parts.includes('first')
-    ? `pass the former first state, apply your change inside the step function, and set ${COMPARE_CODE_OFF}`
+    ? 'restore the original first state, apply your change inside the step function, ' +
+      `and set ${COMPARE_CODE_OFF}`
     : `stop this run before it reaches that round, then run it again with ${COMPARE_CODE_OFF}`;
   return `${notice}; to resume from the state of round ${round} instead, ${advice}`;
 };
