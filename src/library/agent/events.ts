@@ -34,11 +34,11 @@ export const failFastNoticeOf = (
   error: MasterOutcome['error'],
   hasOtherFinished: boolean,
 ): AgentMessageOf<'notice'> | null => {
-  const ended = 'this member exited because of fail-fast';
-  if (hasOtherFinished) return notice(FAIL_FAST.finished, `${ended}: another member finished`);
+  const ended = 'this member exited because fail-fast is on';
+  if (hasOtherFinished) return notice(FAIL_FAST.finished, `${ended} and another member finished`);
   if (error?.code === 'E_MEMBER_LOST') return notice(FAIL_FAST.lost, `${ended}: ${error.message}`);
   if (error?.code !== 'E_INTERRUPTED') return null;
-  return notice(FAIL_FAST.lost, `${ended}: another member's program died or was stopped`);
+  return notice(FAIL_FAST.lost, `${ended} and another member's program died or was stopped`);
 };
 
 /**

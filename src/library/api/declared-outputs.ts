@@ -27,14 +27,17 @@ const protectedPathsOf = (
     `${output}/${outputLayout.files}`,
   ];
   return [
-    { path: '.', what: 'the directory from which the command runs' },
+    { path: '.', what: 'which is the current directory' },
     ...inputs.map((path) => ({ path, what: 'which is an input' })),
     ...Object.values(shared).map((path) => ({
       path,
       what: 'which is passed to --with',
       isWhole: true,
     })),
-    ...[output, ...(step?.from ?? [])].map((path) => ({ path, what: 'the directory of a job' })),
+    ...[output, ...(step?.from ?? [])].map((path) => ({
+      path,
+      what: 'which is the output directory of a job',
+    })),
     ...stores.map((path) => ({ path, what: 'where the job keeps its own files', isWhole: true })),
   ];
 };

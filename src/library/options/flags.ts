@@ -156,7 +156,10 @@ const PARAMETERS = {
     'each row of a table (CSV, TSV, JSON Lines or .xlsx) is an item, and {column} is its value in that column',
   ),
   header: flag(
-    { ...choice(':', [':']), accepts: 'a colon: use "--header :", or --header-line for a table' },
+    {
+      ...choice(':', [':']),
+      accepts: 'a colon; write "--header :" with :::, or use --header-line with a table',
+    },
     'the first value after each ::: is the name of its column, as in GNU parallel',
     { notFromEnvironment: true },
   ),

@@ -134,7 +134,8 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
  * Returns a hint for an invalid value that GNU parallel would accept for its flag of the same name.
  */
 export const hintForValue = (name: FlagName, value: string): string | null => {
-  if (name === 'results') return 'use --export DIR to write each item’s output to files';
+  if (name === 'results')
+    return 'for the equivalent of GNU parallel’s --results DIR, use --export DIR';
   if (name === 'workers' && /^\+|%$/.test(value)) return 'omit -j to run one command per CPU';
   return null;
 };

@@ -707,7 +707,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       same bug as bugs/ID/minimized in the output directory. At its time limit, or at Ctrl-C, it
       stores the best input so far, and the same command continues from there.
 
-      Exit status: 0 done, whether or not there are bugs; 1 a bug could not be minimised; 69 a build
+      Exit status: 0 done, whether or not there are bugs; 1 a bug could not be minimized; 69 a build
       is missing; 75 --minimize was interrupted.`),
     flags: ['minimize', 'max-seconds', 'output', 'dir', 'json'],
     meanings: {

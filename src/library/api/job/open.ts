@@ -149,7 +149,7 @@ export const openJob = async (directory: string, options: OpenJobOptions = {}): 
       if (changeableDirs(dirs).output === null)
         refuseUsage(
           `cannot add items: ${dir} is a copy of a job, but the output directory ${output} ` +
-            'belongs to the original; run the copied job first',
+            'still belongs to the original. Run the copy once, then add the items again',
         );
       const host = hostOptionsOf(inputs, { dir, output });
       return sendRequest((job) => addItems(job, host, inputs.retryFailed === true), given);

@@ -192,7 +192,7 @@ const outcomeOfSubmission = async (
     return {
       ...failedOutcome(
         'E_EARLIER_UNFINISHED',
-        `no batch job is queued or running for this step: ${lastEnd}`,
+        `this step is not queued or running, because ${lastEnd}`,
       ),
       confirmMs: MISSING_MS,
     };

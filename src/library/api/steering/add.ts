@@ -148,8 +148,8 @@ const describeWhoWillRun = ({ selector }: TargetJob, { added, open }: ControlAdd
   if (selector === null) return `${NO_MASTER_STARTED}: the queued allocations will run the items`;
   if (added + open === 0) return NO_MASTER;
   return (
-    `${NO_MASTER}: the next run will process the items ` +
-    'if you give it the same input options or none'
+    `${NO_MASTER}: the next run will process the items, ` +
+    'provided that its input options are unchanged or omitted'
   );
 };
 

@@ -33,7 +33,7 @@ import { sha256OfFile } from '../../../host/fs/content.ts';
 import { decodeAttemptFailure } from '../../../base/records/items/failure-reasons.ts';
 
 const MASTER_STARTED_MEANWHILE =
-  'a master started at the same moment and may have missed it. To be sure, cancel the items again';
+  'a master has just started and may have missed the request; to be sure, cancel the items again';
 
 const OUTCOME_TEXTS: Readonly<Record<CancelOutcome | 'requested', string>> = {
   requested: 'will be cancelled, unless it finishes first',

@@ -59,7 +59,7 @@ const updateBatchJobs = async (
   await invalidateQueueCache(submission);
   const troubleText = (await submission.isPaused())
     ? `some queued batch jobs may not have been cancelled (they will exit as soon as they start): ${trouble?.message}`
-    : `not all nodes could be requested: ${trouble?.message}; ${RETRY_HINT}`;
+    : `could not submit all batch jobs: ${trouble?.message}; ${RETRY_HINT}`;
   const lines = [
     ...(cancelled === 0 ? [] : [`${plural(cancelled, 'waiting batch job')} cancelled`]),
     ...(submitted.length === 0 ? [] : [`${plural(submitted.length, 'batch job')} submitted`]),

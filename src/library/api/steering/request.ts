@@ -25,7 +25,7 @@ import { findJob, portsOf, type JobPorts, type JobReader } from '../../../jobs/r
 export const NO_MASTER = 'no master is alive';
 
 const UNCONFIRMED =
-  'the request is stored and will take effect when a master reads it, but it has not been confirmed yet';
+  'the request is stored and will take effect when a master reads it. It is not confirmed yet';
 
 /** The CLI or program that sends a request. */
 export interface SteeringClient {

@@ -152,7 +152,7 @@ export class TouchDecisions {
           `${escapeRawBytes(path)} was left by a failed attempt or another version of the input`,
         );
     }
-    const reason = hasFailed ? 'it has failed, but its output exists' : 'its output exists';
+    const reason = hasFailed ? 'its output exists, although the item failed' : 'its output exists';
     return { action: 'adopt', reason, values, made };
   }
 
