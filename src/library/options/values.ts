@@ -219,7 +219,7 @@ export const failureLimit = (): ValueKind<MaxFailures> => ({
 
 export const runId = (): ValueKind<string> => ({
   placeholder: 'ID',
-  accepts: '1 to 64 letters, digits, ".", "_" or "-", starting with a letter or digit',
+  accepts: 'a name of 1 to 64 letters, digits, ".", "_" or "-" that starts with a letter or digit',
   read: (value) => (isRunId(value) ? value : undefined),
 });
 
@@ -231,7 +231,7 @@ export const epoch = (): ValueKind<string> => ({
 
 export const exitList = (): ValueKind<AcceptedEnds> => ({
   placeholder: 'LIST',
-  accepts: 'exit statuses from 0 to 255, "any", "timeout" or "memory", separated by commas',
+  accepts: '"any" or a comma-separated list of exit statuses (0 to 255), "timeout" or "memory"',
   read: (value) => {
     if (value === 'any') return 'any';
     const ends = value.split(',');

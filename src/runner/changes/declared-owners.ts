@@ -152,7 +152,7 @@ export class DeclaredOwners {
         if (isSameInput(owner, item))
           return allowOverwrite(shownPath, `${name} with different column values`);
         if (!isNumbered && ownership === 'set-aside' && mayBeSameRow(item, owner))
-          return allowOverwrite(shownPath, `${name}, which the inputs no longer include`);
+          return allowOverwrite(shownPath, `${name} (no longer among the inputs)`);
         return {
           refusal: printable(
             `--makes ${template}: ${shownPath} is the output of ${name}; ` +

@@ -299,7 +299,10 @@ export class CorpusWriter {
     const kept = await this.#context.corpus.keep({ path });
     if ('id' in kept && kept.id === content) return;
     const why = 'refused' in kept ? kept.refused : 'has changed';
-    throw new FlockstepError('E_STORE', `${path} ${why} after its coverage was measured`);
+    throw new FlockstepError(
+      'E_STORE',
+      `cannot add ${path} to the corpus after measuring its coverage: the file ${why}`,
+    );
   }
 
   /** Publishes the kept files and their crash reports in directories such as `corpus/`. */

@@ -212,7 +212,7 @@ export class Explorer {
     const { isStale, number: last } = this.#corpusWriter.map;
     const needsRemeasuring = isStale && explore.coverage !== null;
     if (needsRemeasuring)
-      warn('the coverage build or its arguments have changed: measuring the corpus again');
+      warn('the coverage build or its arguments have changed; measuring the corpus again');
     if (explore.engine === 'symcc' && explore.coverage === null)
       warn('without --coverage, every new child is kept, and the exploration may never end');
     let isAllMeasured = await this.#examineFindings(needsRemeasuring, last);

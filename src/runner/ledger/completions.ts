@@ -152,7 +152,7 @@ const readBytes = (directory: Readable, path: string, bytesMax: number): Buffer 
       : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   } catch (error) {
     if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;
-    return 'is too large, or not a regular file';
+    return 'is too large or is not a regular file';
   }
 };
 
@@ -363,7 +363,7 @@ export const saveCompletions = async (
   const existing = openRecord(written.bytes, ENDINGS);
   if (existing.ok && existing.value.endings.length >= endings.length) return true;
   const text = existing.ok
-    ? 'is incomplete: the exit statuses and times of some items are missing'
+    ? 'is missing the exit statuses and times of some items'
     : existing.reason;
   throw damageError(directory, { path, text });
 };

@@ -307,7 +307,8 @@ export class Changes {
     if (count > 0)
       ports.log.info(
         FOR_PEOPLE,
-        `keeping ${plural(count, 'old result')} for inputs that changed or were dropped since the last run`,
+        `keeping ${plural(count, 'old result')} for inputs that have been changed or removed ` +
+          'since the last run',
       );
   }
 

@@ -162,7 +162,7 @@ const storeAndApply = async (
   const { outcomes, counts } = buildReply(root, stored.value.record.position);
   const result = counts ?? (outcomes && { outcomes });
   if (result === undefined)
-    throw new Error('the request was stored, and the next root master will apply it');
+    throw new Error('the root master left the request for the next root master to apply');
   return { ok: true, result };
 };
 

@@ -37,8 +37,8 @@ export const repeatText = ({ purpose, options }: Advice, commandLine: TypedComma
     ...(commandLine.hasOnly === true ? ['the original --only'] : []),
   ];
   return (
-    `repeat the command${mustUseRun ? ' as `flockstep run`' : ''} ` +
-    (omitted.length === 0 ? '' : `without ${omitted.join(' or ')}, and `) +
+    `repeat the command${mustUseRun ? ' as `flockstep run`' : ''}` +
+    (omitted.length === 0 ? ' ' : `, replacing ${omitted.join(' and ')} `) +
     `with ${shellLine(options)}`
   );
 };

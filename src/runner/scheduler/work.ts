@@ -409,8 +409,8 @@ export class Scheduler {
     if (this.hasWarnedOfHold || delayed === 0 || delayed === pending) return;
     this.hasWarnedOfHold = true;
     context.warn?.(
-      'not starting new items until the pending retries finish, ' +
-        'because the job may reach --max-failures and stop if they fail too',
+      'no new items will start until the pending retries finish, ' +
+        'because the job could reach --max-failures if those retries fail',
     );
   }
 

@@ -46,7 +46,7 @@ const RETRY_MS = 250;
  */
 const NO_LIVE_MASTER = { isLive: false };
 const RETIRED = {
-  trouble: 'the job was retired by `flockstep gc` before the request was confirmed',
+  trouble: '`flockstep gc` retired the job in the meantime',
 };
 
 export interface ConfirmOptions {

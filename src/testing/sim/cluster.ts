@@ -214,7 +214,10 @@ export class SimulatedWorld {
     const deadlineMs = this.now + timeoutMs;
     while (!condition()) {
       if (this.now >= deadlineMs)
-        throw new FlockstepError('E_INVARIANT', `timed out after ${timeoutMs} virtual ms: ${what}`);
+        throw new FlockstepError(
+          'E_INVARIANT',
+          `timed out after ${timeoutMs} ms of virtual time while waiting for: ${what}`,
+        );
       await this.sleep(Math.min(5, timeoutMs));
     }
   }
@@ -275,7 +278,7 @@ export class SimulatedWorld {
       `seed ${this.seed}, ${clients} clients, ${this.masters.length} masters`,
       ...this.masters.map((master) => `${master.name}: ${describeClock(master, skewedClocks)}`),
       `faults ${describePlan(this.faults.plan)}`,
-      `happened ${JSON.stringify(this.faults.counts())}`,
+      `faults injected: ${JSON.stringify(this.faults.counts())}`,
       `${this.scheduler.statistics.events} events in ${this.now.toFixed(1)} virtual ms`,
     ].join('\n');
   }

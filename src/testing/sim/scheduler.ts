@@ -264,7 +264,7 @@ export class Scheduler {
     return new FlockstepError(
       'E_INVARIANT',
       `deadlock at ${this.time} ms of virtual time: nothing is runnable and no timer is set` +
-        `${dead.length > 0 ? `; killed: ${dead.join(', ')}` : ''}` +
+        `${dead.length > 0 ? `; killed processes: ${dead.join(', ')}` : ''}` +
         `${real.length > 0 ? `; real timers or I/O that the simulation cannot wait for: ${real.join(', ')}` : ''}`,
     );
   }

@@ -104,7 +104,7 @@ const basenameHashOf = ({ name, origin }: ItemState): number => {
  * passed its checksum, so this indicates a bug in the writer rather than corruption.
  */
 const malformedItemError = (reason: string): FlockstepError =>
-  new FlockstepError('E_RECORD', `a snapshot of the job holds a malformed item: ${reason}`, {
+  new FlockstepError('E_RECORD', `a ledger snapshot contains an invalid item record: ${reason}`, {
     details: { reason },
   });
 

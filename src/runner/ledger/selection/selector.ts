@@ -437,8 +437,8 @@ export class Selector {
   private async selectAllProduced(missing: string): Promise<void> {
     this.ledger.log.warn(
       { error: `item ${missing}` },
-      'a result is missing from the output directory, so the items that its command generated ' +
-        'are unknown; to be safe, this run includes every unfinished item that a command generated',
+      'cannot tell which items a command generated, so this run includes all unfinished ' +
+        "generated items. The command's result is missing from the output directory",
     );
     const items = this.states.flatMap(({ setAside, items: table }) =>
       [...setAside].flatMap((item) => {
