@@ -130,7 +130,7 @@ export const shutdownStep = async (
 ): Promise<void> => {
   const { clock, log } = ports;
   const report = (error: unknown): void =>
-    log.error({ error: messageOf(error) }, `while stopping: ${what}`);
+    log.error({ error: messageOf(error) }, `while stopping: ${what} failed`);
   // A step may fail after the master has returned. Log that, because an unhandled rejection would
   // crash the embedding program.
   const onLateError = (error: unknown): void => {
@@ -177,7 +177,7 @@ export const recordAbort = (
     code: cause.code,
     text: boundedText(cause.message),
   });
-  return shutdownStep(ports, 'recording the cause of the failure', async () => {
+  return shutdownStep(ports, 'recording the cause of the error', async () => {
     try {
       await ports.directory.createOnce(layout.abort(view.view), record, { durable: false });
     } catch (error) {

@@ -241,5 +241,5 @@ const timeoutError = (context: RendezvousContext, waitReason: string): Flockstep
   if (diskFullText !== '')
     return new FlockstepError('E_NO_SPACE', `${timeoutText}, and ${diskFullText}`);
   const roster = context.directory.hostPath(layout.roster(context.roster.run));
-  return new FlockstepError('E_RENDEZVOUS', `${timeoutText}; masters register in ${roster}`);
+  return new FlockstepError('E_RENDEZVOUS', `${timeoutText}; registered masters are in ${roster}`);
 };

@@ -88,7 +88,7 @@ export class Probationer implements CandidateProbation {
     running.stop.abort();
     await shutdownStep(
       this.context.ports,
-      'cancelling the lock test that precedes joining a run',
+      "cancelling the joiner's lock test",
       () => running.ended,
     );
   }

@@ -353,7 +353,7 @@ export class Prover {
     // An interrupted proof is no evidence against the lock.
     if (!result.clean && (this.context.interrupted?.() ?? null) !== null) return;
     if (!result.clean) {
-      await shutdownStep(ports, 'recording the failed lock proof', () =>
+      await shutdownStep(ports, 'recording the result of the lock proof', () =>
         evidence.store(result, visibility),
       );
       return;

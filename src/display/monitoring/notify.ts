@@ -142,7 +142,7 @@ const runCommand = async (
   if (timedOut) return `did not exit within ${duration(timeoutMs / 1000)}`;
   if (status === 0) return null;
   const last = lastLine(child.stderrTail, Infinity);
-  const how = signal === null ? `exited with ${status}` : `was killed by ${signal}`;
+  const how = signal === null ? `exited with status ${status}` : `was killed by ${signal}`;
   return `${how}${last === '' ? '' : `: ${last}`}`;
 };
 

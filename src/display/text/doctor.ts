@@ -151,7 +151,10 @@ const formatConclusion = (record: Doctor, colour: boolean): string => {
     record.lock !== 'flock' &&
     lacksOnlyLocks(record.findings)
   )
-    return `${where} ${paint(`needs --lock ${record.lock}`, 'yellow', colour)} ${forSeveralHosts} ${suffix}`;
+    return (
+      `${where} ${paint(`needs \`--lock ${record.lock}\``, 'yellow', colour)} ` +
+      `${forSeveralHosts} ${suffix}`
+    );
   switch (record.verdict) {
     case 'fit':
       return `${where} ${paint('is suitable', 'green', colour)} ${forSeveralHosts}, ${how} ${suffix}`;

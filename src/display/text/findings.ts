@@ -146,7 +146,7 @@ const sameLocationLines = (
     const top = bugs[0]?.frames[0];
     if (bugs.length < 2 || top === undefined) return [];
     const ids = bugs.map(({ id }) => id.slice(0, idCharacters)).join(', ');
-    return [`same place: ${ids} crash in ${formatCrashFrame(top)}, and may be one bug`];
+    return [`same place: bugs ${ids} crash in ${formatCrashFrame(top)} and may be duplicates`];
   });
 
 export const formatBugList = (record: Findings, view: FindingsView): string => {

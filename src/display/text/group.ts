@@ -114,7 +114,7 @@ class Explanation {
       sentences.push(toSentence(this.describeLargestSet()));
     if (this.remaining.size > 0)
       sentences.push(
-        `\`flockstep status\` lists the ${plural(this.remaining.size, 'other member')}.`,
+        `Run \`flockstep status\` to see the ${plural(this.remaining.size, 'other member')}.`,
       );
     return sentences;
   }
@@ -181,7 +181,7 @@ const unreceivedSentences = ({ members }: GroupStatus): string[] =>
           `${messagesText(each)} from ${each.rank === null ? 'a former member' : `rank ${each.rank}`}`,
       );
       return `Rank ${rank} has not received ${listOf(texts)}, though ${
-        unreceived.length === 1 && unreceived[0]?.count === 1 ? 'it is' : 'they are'
+        unreceived.length === 1 && unreceived[0]?.count === 1 ? 'the message is' : 'they are'
       } in its inbox.`;
     });
 
@@ -197,7 +197,10 @@ const holderSentences = ({ members }: GroupStatus): string[] => {
     heldLockTexts(member).map((text) => `Rank ${member.rank} has held ${text}.`),
   );
   if (sentences.length <= SENTENCES_MAX) return sentences;
-  return [...sentences.slice(0, SENTENCES_MAX), '`flockstep status --json` lists more locks.'];
+  return [
+    ...sentences.slice(0, SENTENCES_MAX),
+    'Run `flockstep status --json` to see the other locks.',
+  ];
 };
 
 const describeCycle = (cycle: readonly number[]): string => {

@@ -130,7 +130,7 @@ const describeKeyMismatch = (roster: WithClusterKey, self: WithClusterKey): stri
 };
 
 const describeOptionsMismatch = (options: string): string =>
-  `was started with different options than this master: ${options} must be equal`;
+  `was started with different options than this master: ${options} must be the same`;
 
 const describeLockMismatch = (theirs: LockOption = 'flock', own: LockOption = 'flock'): string =>
   `uses --lock ${theirs}, but this master uses --lock ${own}; give all masters the same --lock`;

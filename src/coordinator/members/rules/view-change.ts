@@ -134,6 +134,7 @@ const SINGLE_MASTER_CODES: ReadonlySet<string> = new Set([
 ]);
 
 /** The message of E_EVICTED. */
-export const EVICTED_TEXT = 'the others saw no heartbeat from this master and continued without it';
+export const EVICTED_TEXT =
+  'the other masters saw no heartbeat from this master and continued without it';
 
 export const endsJob = (code: string): boolean => !SINGLE_MASTER_CODES.has(code);

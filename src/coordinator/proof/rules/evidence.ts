@@ -273,7 +273,8 @@ const verifiedFindings = (record: Evidence, topology: Topology): string[] => {
   const missing = operationsFor(record.lock).filter((name) => !record.operations.includes(name));
   if (missing.length > 0)
     found.push(
-      `the proof is marked as verified, but lacks the local checks ${formatList(missing)}`,
+      'the proof is marked as verified, but these required local checks are missing: ' +
+        formatList(missing),
     );
   if (record.error !== '') found.push('the proof is marked as verified, but records an error');
   found.push(...phaseFindings(record, phases));

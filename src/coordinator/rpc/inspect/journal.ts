@@ -136,7 +136,8 @@ export const describeOutbox = (bytes: Uint8Array, context: InspectContext): Desc
         recovered.reason === ''
           ? []
           : [
-              `cannot be recovered, so a restarted caller would lose the outcomes of its calls: ${recovered.reason}`,
+              `this journal cannot be recovered: ${recovered.reason}. ` +
+                'A restarted caller would lose the outcomes of its calls',
             ],
     };
   const { record, out } = recovered;

@@ -178,10 +178,12 @@ const describeOutcome = (reply: Reply): string => {
   if (denied !== null)
     return denied.status === REJECT.AUTH_ERROR
       ? `refused: ${rejectName(denied.status)}, ${authName(denied.authentication)}`
-      : `refused: ${rejectName(denied.status)}, versions ${denied.low} to ${denied.high} are supported`;
+      : `refused: ${rejectName(denied.status)}, ` +
+          `lowest supported version ${denied.low}, highest ${denied.high}`;
   if (accepted !== null && accepted.status !== 0) {
     const { status, low, high } = accepted;
-    const versions = low === 0 && high === 0 ? '' : `, versions ${low} to ${high} are supported`;
+    const versions =
+      low === 0 && high === 0 ? '' : `, lowest supported version ${low}, highest ${high}`;
     return `refused: ${acceptName(status)}${versions}`;
   }
   if (header !== null && header.status !== STATUS.OK)

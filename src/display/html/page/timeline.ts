@@ -300,8 +300,8 @@ export const timelineSection = (
     'host',
     'workers',
     'commands',
-    'first command started after',
-    'last command ended after',
+    'first start (elapsed time)',
+    'last finish (elapsed time)',
     'busy',
   ];
   const element = section(

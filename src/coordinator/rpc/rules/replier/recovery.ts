@@ -217,8 +217,8 @@ class JournalReplay {
         const { life } = parsed.value;
         if (life >= this.options.life)
           return (
-            `line ${parsed.line} was written by another process, which opened the journal ` +
-            `after this one did (generation ${life})`
+            'two processes are using this journal, but only one may: ' +
+            `line ${parsed.line} comes from a process that opened it later (generation ${life})`
           );
         this.table = tableOf(parsed.value, this.options.life);
         this.position = { number: parsed.value.number, scope: EMPTY_SCOPE };
@@ -240,8 +240,8 @@ class JournalReplay {
     const expectedNumber = this.position.number + 1;
     if (commit.number < expectedNumber)
       return (
-        `line ${line} has commit ${commit.number} after commit ${this.position.number}: ` +
-        `two programs wrote to this journal`
+        `line ${line} has commit ${commit.number} after commit ${this.position.number}, ` +
+        `so two programs must have written to this journal`
       );
     if (commit.previous.number !== commit.number - 1)
       return `line ${line} has inconsistent commit numbers`;
@@ -249,7 +249,8 @@ class JournalReplay {
     if (commit.number === expectedNumber)
       return sameScope(commit.previous.scope, this.position.scope)
         ? null
-        : `line ${line} does not follow the one before it: two programs wrote to this journal`;
+        : `line ${line} does not match the previous commit, ` +
+            'so two programs must have written to this journal';
     const scopesByNumber = new Map<number, LineScope>();
     for (const { text } of gap) {
       const read = readLeniently(text);
@@ -259,7 +260,7 @@ class JournalReplay {
     for (let number = expectedNumber; number < commit.number; number += 1) {
       const scope = scopesByNumber.get(number);
       if (scope === undefined)
-        return `${where}: commit ${number} is missing, and its changes are unknown`;
+        return `commit ${number} (${where}) is missing, so its changes are unknown`;
       const refusal = this.markLost(scope, `${where} (commit ${number})`);
       if (refusal !== null) return refusal;
     }
