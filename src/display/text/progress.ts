@@ -136,7 +136,8 @@ export const formatEventLine = (event: MasterEvent): string | null => {
     case 'renewed':
       return event.verified
         ? null
-        : `the periodic lock proof failed on the shared directory (${duration(event.elapsedMs / 1000)})`;
+        : 'the periodic lock proof on the shared directory failed ' +
+            `after ${duration(event.elapsedMs / 1000)}`;
     case 'renewals': {
       const { generation, earlier } = event.metrics;
       const before =

@@ -84,14 +84,14 @@ export const qualificationOf = (
 
 const formatConclusion = (record: Qualification, colour: boolean): string => {
   const synthetic = record.syntheticTopology
-    ? ' (simulated hosts: locking between real hosts was not tested)'
+    ? ' on simulated hosts; locking between real hosts was not tested'
     : '';
   const time = duration(record.elapsedMs / 1000);
   const suffix = `(${time}, exit ${record.exitCode})`;
   const masters = plural(record.masters, 'master');
   if (record.exitCode === 0) {
     const clients = plural(record.clients, 'client');
-    const text = `lock verified across ${clients}, ${masters}${synthetic}${withKind(record.lock)}`;
+    const text = `lock verified across ${clients}, ${masters}${withKind(record.lock)}${synthetic}`;
     return `${paint(text, 'green', colour)} ${suffix}`;
   }
   if (record.exitCode === 1) {

@@ -97,9 +97,10 @@ export const whyWithSteps = (
     allocations !== null &&
     (allocations.isDeferred === true || (allocations.waiting > 0 && !areAllStuck(allocations)));
   if (lastAwaited === undefined) return why;
+  const named = awaited.map((step) => ({ ...step, name: `step "${step.name}"` }));
   const cause = jobCause(
     'earlier-step',
-    `The job is waiting for ${stepListText(awaited)}.`,
+    `The job is waiting for ${stepListText(named)}.`,
     `\`${shellWords(['flockstep', 'why', lastAwaited.name])}\` shows details.`,
   );
   if (!isQueued && why.causes[0]?.cause !== 'waits-for-inputs')

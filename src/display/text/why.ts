@@ -56,7 +56,7 @@ const describeSilence = ({
   const { silentMs, locks, held } = master;
   const items =
     held === 0
-      ? 'It has no items.'
+      ? 'It holds no items.'
       : `It has ${plural(held, 'item')}, which other masters will take over ${whenReassigned(backMs)}.`;
   const lock = locks === null ? '' : `It holds a lock that others are waiting for (${locks}).`;
   const silence = `Its last heartbeat was ${durationText(silentMs)} ago.`;
@@ -65,7 +65,7 @@ const describeSilence = ({
 
 /** Quotes a note: a problem that a master has recorded, such as a hanging file operation. */
 const describeNote = ({ rank, host, agoMs, text }: NoteFacts): string =>
-  `master ${rank} on ${host} reported ${durationText(agoMs)} ago: ${text}`;
+  `Master ${rank} on ${host} reported ${durationText(agoMs)} ago: ${text}`;
 
 /** Describes masters whose processes have disappeared without recording an exit. */
 const vanishedMastersText = ([first, ...others]: readonly MasterFacts[]): string => {
@@ -294,8 +294,8 @@ const DESCRIBERS: { readonly [K in WhyCause['kind']]: Describe<K> } = {
           ? 'No master is working on the job.'
           : `No master is working on the job; ${plural(left, 'item')} left.`,
         storedRound !== undefined &&
-          `Its computation has not finished, and resumes at round ${storedRound + 1}, ` +
-            `from the state of round ${storedRound}.`,
+          `Its computation has not finished, and will resume at round ${storedRound + 1} ` +
+            `from the state saved after round ${storedRound}.`,
         isCutShort && 'It stopped while looking for inputs; the next run picks up any new ones.',
         gone.length !== 0 && vanishedMastersText(gone),
         !isMessageIrrelevant && failure === null && lastMessage(said, code),
@@ -344,12 +344,12 @@ const DESCRIBERS: { readonly [K in WhyCause['kind']]: Describe<K> } = {
     remedy: `Check whether the file systems that it uses respond on ${cause.master.host}.`,
   }),
   'hanging-call': ({ note }) => ({
-    text: `A file operation is hanging: ${describeNote(note)}.`,
+    text: `A file operation is hanging. ${describeNote(note)}.`,
     remedy: `Check whether the file system responds on ${note.host}.`,
   }),
   'lock-held': ({ note }, { dir }) => ({
     text:
-      'Masters are waiting for a lock that another master has not released: ' +
+      'Masters are waiting for a lock that another master has not released. ' +
       `${describeNote(note)}.`,
     remedy: `To find the holder, run ${inlineCommand('why', dir)} on the host of any stopped or hung master.`,
   }),
@@ -364,8 +364,8 @@ const DESCRIBERS: { readonly [K in WhyCause['kind']]: Describe<K> } = {
         }
       : {
           text:
-            `The proof of the lock is slow: the last one took ` +
-            `${durationText(proof.elapsedMs)} between ${plural(proof.clients, 'host')}.`,
+            `The lock proof is slow: the last one took ` +
+            `${durationText(proof.elapsedMs)} across ${plural(proof.clients, 'host')}.`,
           remedy: 'Raise --renew-interval to repeat the proof less often.',
         },
   'slow-client': slowClientText,

@@ -180,7 +180,8 @@ const STEM = /^(flockstep-[a-z-]+)-v[0-9]+$/;
 /** Explains why `ROWS_BY_SCHEMA` has no entry for a schema. */
 const unknownSchemaText = (schema: string): string => {
   const stem = STEM.exec(schema)?.[1];
-  if (stem === undefined) return `is from another program: its schema is ${JSON.stringify(schema)}`;
+  if (stem === undefined)
+    return `is not a flockstep record: its schema is ${JSON.stringify(schema)}`;
   const known = [...ROWS_BY_SCHEMA.keys()].find((other) => STEM.exec(other)?.[1] === stem);
   return known === undefined
     ? `cannot be inspected: this release has no description for its schema, ${schema}`

@@ -61,7 +61,7 @@ export const describeMpiRanks = (bytes: Uint8Array): Description | string => {
   if (!isMpiRanks(ranks)) return 'it does not match its schema';
   return {
     headline:
-      `what the ranks of one master are doing ` +
+      `the activity of the ranks hosted by one master ` +
       `(the run has ${plural(ranks.masters, 'master')})`,
     facts: ranks.lines.map((line, index) =>
       fact(ranks.hasFailed && index === 0 ? 'failure' : 'ranks', line),
@@ -180,7 +180,7 @@ export const describeSchemaless = (
     return { kind: 'cluster lock', description: { headline } };
   }
   if (bytes.length === 0 && /^(cluster\.[0-9]+\.free-|[0-9]+\.)[0-9]+\.lock$/.test(context.name)) {
-    const headline = 'empty, as expected, because it holds no data';
+    const headline = 'empty, as expected (the file is used only for locking)';
     const kind = context.name.startsWith('cluster') ? 'free lock of a proof' : 'lock of a shard';
     return { kind, description: { headline } };
   }

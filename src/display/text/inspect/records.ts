@@ -89,10 +89,10 @@ const WRITE_MODES = {
 } as const;
 
 const VISIBLE_WRITES = {
-  unknown: "it is not known yet how other masters' updates are seen soonest",
-  either: "other masters' updates are seen promptly in both rewritten and new files",
-  'in-place': "other masters' updates are seen promptly only in rewritten files",
-  'fresh-name': "other masters' updates are seen promptly only in new files",
+  unknown: "this master does not know yet which method shows other masters' updates promptly",
+  either: "this master sees other masters' updates promptly with either method",
+  'in-place': "this master sees other masters' updates promptly only in rewritten files",
+  'fresh-name': "this master sees other masters' updates promptly only in new files",
 } as const;
 
 const END_CHECKS = {
@@ -135,7 +135,7 @@ const OPERATION_EFFECTS = {
   release: 'was given up by its master and is pending again',
   revoke: 'was taken from its master and is pending again',
   select: 'is in the current selection',
-  cancel: 'now counts as failed',
+  cancel: 'was cancelled and counts as failed',
 } as const;
 
 const ITEMS_SHOWN = 8;
@@ -155,7 +155,10 @@ const operationText = (operation: Transaction['operations'][number]): string => 
     const { from, share, except } = operation;
     const part = share === undefined ? '' : ` in partition ${share.rank} of ${share.size}`;
     const phases = operation.pending === true ? 'finished and pending' : 'finished';
-    return `carries over the ${phases} items of selection ${from}${part}, with ${plural(except.length, 'exception')}`;
+    return (
+      `the ${phases} items of selection ${from}${part} stay selected ` +
+      `(${except.length} excluded)`
+    );
   }
   if (operation.kind === 'applied') return `all requests up to number ${operation.position}`;
   const token = 'token' in operation ? ` (token ${operation.token})` : '';
@@ -252,7 +255,7 @@ export const describeRegister = (
   ) as [LineReading, LineReading];
   const current = chooseNewestLine(...lines);
   if (current.kind === 'damaged')
-    return `both copies of the record are unreadable: ${current.reason}`;
+    return `neither copy of the record is readable (${current.reason})`;
   const lineFacts = lines.map((line, index) =>
     fact(
       `line ${index}`,
@@ -280,7 +283,7 @@ export const describeRegister = (
 export const describeOverview = (bytes: Uint8Array): Description | string => {
   const latest = parseLatestRecord(bytes, OVERVIEW);
   if (latest?.ok !== true)
-    return `both copies of the record are unreadable: ${latest?.reason ?? 'not written yet'}`;
+    return `neither copy of the record is readable (${latest?.reason ?? 'not written yet'})`;
   const { view, sequence, totals, recent, members } = latest.value;
   const { items, done, committing, failed, leased } = totals;
   return {
@@ -309,7 +312,7 @@ export const describeOverview = (bytes: Uint8Array): Description | string => {
 export const describeProof = (bytes: Uint8Array, context: InspectContext): Description | string => {
   const latest = parseLatestRecord(bytes, PROOF);
   if (latest?.ok !== true)
-    return `both copies of the record are unreadable: ${latest?.reason ?? 'not written yet'}`;
+    return `neither copy of the record is readable (${latest?.reason ?? 'not written yet'})`;
   const { rank, view, name, sequence, token, words, verdict } = latest.value;
   const barrierMessage = words.at(-1);
   return {
@@ -402,7 +405,8 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
   })),
   sealedRecordRow('last list', LAST_LIST, RECORD_BYTES_MAX, ({ selection, count, list }) => ({
     headline:
-      `selection ${selection} included all ${plural(count, 'item')} ` + `of a long list of values`,
+      `speeds up resuming by recording that selection ${selection} ` +
+      `has all ${plural(count, 'item')} in the list of input values`,
     facts: [fact('list', list)],
   })),
   sealedRecordRow('command line', COMMAND_LINE, INSPECT_BYTES_MAX, ({ line }) => ({
@@ -411,8 +415,8 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
   })),
   sealedRecordRow('round of a job', REVISION, RECORD_BYTES_MAX, (revision) => ({
     headline:
-      `revision ${revision.round} of the job runs the unfinished items` +
-      (revision.rerun === null ? '' : ` and reruns finished ones (--rerun ${revision.rerun})`),
+      `revision ${revision.round} of the job's command, which applies to unfinished items` +
+      (revision.rerun === null ? '' : ` and to those rerun by --rerun ${revision.rerun}`),
     facts: [
       fact('job', revision.epoch),
       fact('command', revision.command),
@@ -491,8 +495,8 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
         fact('job', epoch),
         fact(
           'timing',
-          `each interval is extended at random by up to ${configuration.jitterFraction} times ` +
-            `its length, to at most ${configuration.maximumIntervalSeconds} s; ` +
+          `random jitter of up to ${configuration.jitterFraction} times the interval ` +
+            `(maximum interval ${configuration.maximumIntervalSeconds} s); ` +
             `a renewal times out after ${configuration.timeoutSeconds} s`,
         ),
         fact('fingerprint', fingerprint),
@@ -514,7 +518,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     const numberFromName = numberInName(context) ?? number;
     return {
       headline:
-        `number ${number} in shard ${shard}, with ${plural(operations.length, 'operation')} ` +
+        `update ${number} of shard ${shard} contains ${plural(operations.length, 'operation')} ` +
         `(${tally(operations.map(({ kind }) => `"${kind}"`))})`,
       facts: [
         fact('job', transaction.epoch),
@@ -558,11 +562,11 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
         fact('lock', evidence.lock ?? 'flock'),
         fact(
           'counted',
-          `${plural(evidence.counts.rounds, 'turn')} at holding the lock; checks: ` +
-            `${evidence.counts.contentionChecks} of exclusion, ` +
-            `${evidence.counts.releaseChecks} of release, ` +
-            `${evidence.counts.visibilityChecks} of data visibility, ` +
-            `${evidence.counts.identityChecks} of lock file identity`,
+          `${plural(evidence.counts.rounds, 'round')} of locking, ` +
+            `${plural(evidence.counts.contentionChecks, 'contention check')}, ` +
+            `${plural(evidence.counts.releaseChecks, 'release check')}, ` +
+            `${plural(evidence.counts.visibilityChecks, 'data visibility check')}, ` +
+            `${plural(evidence.counts.identityChecks, 'lock file identity check')}`,
         ),
         fact('took', duration(evidence.elapsedMs / 1000)),
         ...evidence.members.map(({ rank, host, kernel, mount }) =>
@@ -581,7 +585,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     RECORD_BYTES_MAX,
     ({ view, generation, delays }) => ({
       headline:
-        `how soon writes became visible during ${String(generation) === '0' ? 'the ' : ''}` +
+        `write visibility delays during ${String(generation) === '0' ? 'the ' : ''}` +
         `${proofName(view, generation)}, measured by rank 0`,
       facts: delays.map(({ holder, reader, ms }) =>
         fact(`rank ${reader}`, `saw the data written by rank ${holder} after ${ms} ms`),
@@ -610,8 +614,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     const { program, state, isLast, members, failure } = record;
     return {
       headline:
-        `saved after round ${state.round} ` +
-        `of the program's computation number ${program.position}`,
+        `state after round ${state.round} ` + `of computation ${program.position} in the program`,
       facts: [
         fact('finished', isLast ? 'yes' : 'no'),
         fact('group', plural(members, 'member')),

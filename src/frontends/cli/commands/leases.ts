@@ -64,7 +64,7 @@ const parseLeasesRequest = (parsed: Parsed): Request => {
   const [item] = rest;
   const selectorCount = [item !== undefined, master !== undefined, all].filter(Boolean).length;
   if (action === 'release' && selectorCount !== 1)
-    refuseUsage('`leases release` needs exactly one of an item, --master R or --all');
+    refuseUsage('`leases release` needs exactly one of these: an item, --master R or --all');
   return { action, dir: dirs.dir, item, master, isDry: values.yes !== true };
 };
 
@@ -187,7 +187,8 @@ const formatLease = (lease: Lease): string => {
   return [
     `  ${item.slice(0, 12)} ${name ?? '(unnamed)'}: ` +
       `${phase === 'committing' ? 'result committed' : phase} by ${holder}`,
-    `token ${token}, attempt ${attempts}, since ${granted}${outcome === null ? '' : `: ${OUTCOME_TEXTS[outcome]}`}`,
+    `token ${token}, attempt ${attempts}, since ${granted}` +
+      (outcome === null ? '' : `; ${OUTCOME_TEXTS[outcome]}`),
   ].join(', ');
 };
 
