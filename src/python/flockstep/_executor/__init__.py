@@ -39,18 +39,20 @@ T = TypeVar("T")
 
 DOUBTS = {
     "code": (
-        "stored results of {} come from another version of the function, its dependencies or its "
-        'globals, or from another working directory; rerun="changed" runs those calls again'
+        "stored results of {}() were computed with another version of the function, its "
+        'dependencies or its globals, or in another working directory; rerun="changed" runs '
+        "those calls again"
     ),
-    "file": "stored results of {} come from an older version of a file that they use; "
+    "file": "stored results of {}() were computed from an older version of a file; "
     'rerun="changed" runs those calls again',
     "sharing": (
-        "stored results of {} come from arguments that are equal but share objects differently, "
-        'like [[0]] * 2 and [[0], [0]]; rerun="changed" runs those calls again'
+        "stored results of {}() were computed from arguments that are equal but differ in which "
+        'parts are the same object, as [[0]] * 2 differs from [[0], [0]]; rerun="changed" runs '
+        "those calls again"
     ),
-    "argv": 'stored results of {} come from another command line; rerun="changed" runs those '
-    "calls again",
-    "failure": 'calls of {} failed in an earlier run; rerun="failed" runs them again',
+    "argv": "stored results of {}() were computed with different command-line arguments; "
+    'rerun="changed" runs those calls again',
+    "failure": 'calls to {}() failed in an earlier run; rerun="failed" runs them again',
 }
 CAUSES = {"sharing": "the sharing of objects in the arguments", "argv": "the command line"}
 CAUTIONS = {
@@ -450,7 +452,8 @@ class Executor(concurrent.futures.Executor):
             self._warning_counts.append(ended["warnings"])
         if "unwatched" in outcome:
             self._notices.say(
-                f"a call of {function} uses more files than can be tracked (at most {FILES_MAX}); "
+                f"a call to {function}() uses more files than can be tracked "
+                f"(at most {FILES_MAX}); "
                 'if an untracked file changes, pass rerun="all"'
             )
         for kind, name in outcome.get("cautions", ()):

@@ -20,5 +20,5 @@ def report_warnings(output: str, counts: list[int | None]) -> None:
     command = shlex.join(["flockstep", "results", output, "--print", "--tag"])
     print_notice(
         f"{counted(len(counts), 'call')} wrote{what} to standard error; "
-        f"to read it, run: {command} >/dev/null"
+        f"to see the output, run: {command} >/dev/null"
     )

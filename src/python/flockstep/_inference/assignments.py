@@ -195,8 +195,8 @@ class Assignments:
             messages.seek(0)
             lines = messages.read().decode(errors="replace").splitlines()
         self._notices.say(
-            f"the workers will not see values that the script assigned in {', '.join(modules)}, "
-            "because a trial import in a new process failed: "
+            "the workers will not see values that the script assigned to module variables "
+            f"(in {', '.join(modules)}), because a trial import in a new process failed: "
             f"{lines[-1] if lines else f'exit status {status}'}"
         )
         return None

@@ -167,7 +167,7 @@ def changed_settings(also: Container[str], say: Callable[[str], None]) -> dict[s
                 if is_library(file_of(setting.module) or ""):
                     say(
                         f"{name} cannot be read in this version of {setting.module}, so workers "
-                        "do not get the script's value; set it in the initializer"
+                        "do not get this setting from the script; apply it in the initializer"
                     )
     return changed
 

@@ -32,7 +32,9 @@ def located(
         return found
     if exporter is BOTTOM:
         raise ValueError("message: with BOTTOM, the displacements must come from Get_address")
-    raise ValueError(f"message: bytes {low} to {high} do not fit in a {len(memory)}-byte buffer")
+    raise ValueError(
+        f"message: bytes {low} to {high} do not fit in a buffer of {len(memory)} bytes"
+    )
 
 
 def _elements(
@@ -48,6 +50,6 @@ def _elements(
 
 def _part(packed: memoryview, position: int, size: int) -> memoryview:
     if not 0 <= position <= len(packed) - size:
-        text = f"{size} bytes at position {position} do not fit in a {len(packed)}-byte buffer"
+        text = f"{size} bytes at position {position} do not fit in a buffer of {len(packed)} bytes"
         raise MpiError(ERR_TRUNCATE, text)
     return packed[position:position + size]
