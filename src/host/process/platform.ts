@@ -7,6 +7,6 @@ export const requireLinux = (platform = process.platform): void => {
   if (platform !== 'linux')
     throw new FlockstepError(
       'E_PLATFORM',
-      `flockstep runs jobs only on Linux, but this host's platform is "${platform}"`,
+      `jobs can run only on Linux, but this host's platform is "${platform}"`,
     );
 };

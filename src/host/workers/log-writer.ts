@@ -181,6 +181,6 @@ export class LogWriter {
     const errno = errnoOf(error) ?? 'unknown';
     if (this.reportedErrnos.has(errno)) return;
     this.reportedErrnos.add(errno);
-    this.onFailure(`cannot write the log of command output: ${errno} (${messageOf(error)})`);
+    this.onFailure(`cannot write the log of command output: ${messageOf(error)}`);
   }
 }

@@ -302,7 +302,7 @@ export class EarlierResults {
     if (isCut(record.stdout) && !this.hasWarnedOfTruncation) {
       this.hasWarnedOfTruncation = true;
       this.warn(
-        `the earlier step ${name} stored only part of the standard output of ${row.name}, ` +
+        `the earlier step '${name}' stored only part of the standard output of ${row.name}, ` +
           `so this step does not receive that output; if it is needed, ${REMEDY_FOR_CUT}`,
       );
     }
@@ -344,8 +344,8 @@ export class EarlierResults {
     if (list !== null) return list;
     throw new FlockstepError(
       'E_RECORD',
-      `the earlier step ${name} has a missing or damaged record of which items lack results; ` +
-        'run that step again',
+      `the earlier step '${name}' has a missing or damaged record of which items lack ` +
+        'results; run that step again',
     );
   }
 
@@ -361,7 +361,7 @@ export class EarlierResults {
     if (names.length > 0)
       this.warn(
         `this step leaves out ${plural(names.length, 'done item')} that the last run of ` +
-          `${this.job.name} did not include: ${namesText(names)}`,
+          `'${this.job.name}' did not include: ${namesText(names)}`,
       );
   }
 

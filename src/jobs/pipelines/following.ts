@@ -46,7 +46,7 @@ export async function* followUpstreamJobs(
     if (storage === null || earlier.every(({ hasEnded }) => hasEnded)) return;
     for (const { job, activity } of earlier) {
       if (activity === null || !isJobActive(activity)) continue;
-      const text = `waiting for results from ${job.name}, which is ${activity.kind}`;
+      const text = `waiting for results from '${job.name}', which is ${activity.kind}`;
       if (!logged.has(text)) log.info(FOR_PEOPLE, text);
       logged.add(text);
     }

@@ -281,7 +281,7 @@ export class InputDirectories {
       if (path === undefined || this.hasWarned) return;
       this.hasWarned = true;
       this.warn(
-        `this step modified ${printable(escapeRawBytes(path))}, a result of ${job.name}, ` +
+        `this step modified ${printable(escapeRawBytes(path))}, a result of '${job.name}', ` +
           'in place, so --rerun changed will repeat both steps every time. To avoid this, ' +
           'make the command write to another path, or run both commands in one step',
       );

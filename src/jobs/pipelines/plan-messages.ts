@@ -125,7 +125,7 @@ const messagesOfEarlier = async (plan: JobPlan): Promise<PlanMessage[]> => {
   const hasMessages = (await ownMessages(plan, true)).length > 0;
   const messages = hasMessages ? await ownMessages(await withStoredLosses(plan), true) : [];
   const { doubted, gone } = collectDoubts(facts.states, facts.verdicts);
-  const step = `the earlier step ${name}`;
+  const step = `the earlier step '${name}'`;
   return [
     ...messages.map(({ text, remedies }): PlanMessage => ({
       kind: 'outdated',
@@ -133,9 +133,10 @@ const messagesOfEarlier = async (plan: JobPlan): Promise<PlanMessage[]> => {
       remedies: [...remedies, RERUN_LATER_STEPS_ADVICE],
     })),
     ...plan.unreadable.map((text) => messageWithoutRemedy('outdated', text)),
-    ...describeDoubts({ doubted, unlisted: [], gone: [] }, `the command line that ran ${name}`).map(
-      (text) => messageWithoutRemedy('doubt', `in ${step}, a path is ${text}`),
-    ),
+    ...describeDoubts(
+      { doubted, unlisted: [], gone: [] },
+      `the command line that ran '${name}'`,
+    ).map((text) => messageWithoutRemedy('doubt', `in ${step}, some results are ${text}`)),
     ...describeDoubts({ doubted: [], unlisted: [], gone }).map((text) =>
       messageWithoutRemedy('doubt', `in ${step}, flockstep ${text}`),
     ),

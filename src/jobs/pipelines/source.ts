@@ -72,7 +72,7 @@ const valuesChecker = (
       'rel',
     ]);
     for (const word of unknown)
-      log.warn({}, `no column is called ${word}: {${word}} is not replaced`);
+      log.warn({}, `no column is called "${word}", so {${word}} is not replaced`);
   };
 };
 

@@ -92,7 +92,7 @@ const START_TIMEOUT_MS = 3_000;
 const POLL_INTERVAL_MS = 100;
 
 export const goneError = (name: string, what = 'was removed or renamed'): FlockstepError =>
-  new FlockstepError('E_EARLIER_GONE', `the earlier step ${name} ${what}`);
+  new FlockstepError('E_EARLIER_GONE', `the earlier step '${name}' ${what}`);
 
 /**
  * Reads the record of what the step depends on. It comes from `flockstep submit` while the job is

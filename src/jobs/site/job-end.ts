@@ -42,7 +42,9 @@ export const jobEndIn = (environment: Environment, clock: JobClock): BatchJobDea
     const walltime = secondsIn(environment[variable]);
     if (environment[job] === undefined || walltime === null) continue;
     const ms = walltime * 1000 - clock.elapsedMs(job);
-    return ms > 0 ? { ms, why: `the end of the batch job is near (${variable})` } : null;
+    return ms > 0
+      ? { ms, why: `the end of the batch job is near, according to ${variable}` }
+      : null;
   }
   return null;
 };

@@ -125,7 +125,7 @@ export class PickleAudit {
       const path = `${PYTHON_DIRECTORY}/${name}`;
       const problem = verifyPickle(join(this.output, path));
       if (problem !== null)
-        findings.push({ path, text: `${problem}: it holds the ${role} of ${call}` });
+        findings.push({ path, text: `${problem}; it should hold the ${role} of ${call}` });
     };
     const inputs = new InputPickles(this.output);
     for (const needs of this.needs.values()) {

@@ -93,7 +93,7 @@ export const NO_LOADED_VALUES: LoadedValues = {
 
 const COLUMNS_MAX = 255;
 const BINARY_LINES_MESSAGE =
-  'it is binary; if its values are separated by NUL characters, pass --null';
+  'the file is binary; if its values are separated by NUL characters, pass --null';
 
 /**
  * The non-empty lines with their numbers. Trailing whitespace is dropped unless lines end with NUL.
@@ -201,7 +201,7 @@ const findUnknownPlaceholders = (
 };
 
 const unknownColumnNotice = (word: string): string =>
-  `no column is called ${word}: {${word}} is not replaced`;
+  `no column is called "${word}", so {${word}} is not replaced`;
 
 /** Returns a notice for each placeholder of the command that names no column. */
 const checkPlaceholders = (placeholders: Placeholders, columns: readonly string[]): string[] => {

@@ -51,7 +51,7 @@ export interface InputTable {
   readonly remarks: readonly string[];
 }
 
-export const BINARY_TABLE_MESSAGE = 'it is binary: save the table as CSV or .xlsx';
+export const BINARY_TABLE_MESSAGE = 'the file is binary; save the table as CSV or .xlsx';
 
 /** Limits nesting, because JSON.stringify recurses once per level and could overflow the stack. */
 const JSON_DEPTH_MAX = 2048;
@@ -107,7 +107,7 @@ const refusePartialColumn = (rows: readonly InputTableRow[], command: readonly s
     if (value !== undefined)
       refuse(
         line,
-        `the command uses column ${value.name}, which only some rows have; ` +
+        `the command uses the column "${value.name}", which only some rows have; ` +
           'add a name for it to the header',
       );
   }
@@ -317,8 +317,8 @@ const parseTable = async (
       ),
     );
   }
-  if (sheet !== undefined) refuseUsage('it is not an .xlsx file, so --sheet does not apply');
-  if (skipsHiddenRows) refuseUsage('it is not an .xlsx file, so --skip-hidden-rows does not apply');
+  if (sheet !== undefined) refuseUsage('--sheet applies only to .xlsx files');
+  if (skipsHiddenRows) refuseUsage('--skip-hidden-rows applies only to .xlsx files');
   const trimmed = content.trimStart();
   if (trimmed.includes('\0')) refuse(1, BINARY_TABLE_MESSAGE);
   if (/^\[\s*[[{\]]/.test(trimmed))

@@ -116,7 +116,7 @@ class LineLimits {
         first = Math.min(first, at);
         last = Math.max(last, at);
       }
-      if (count > ITEMS_MAX) return `has more than ${ITEMS_MAX} lines`;
+      if (count > ITEMS_MAX) return `the input has more than ${ITEMS_MAX} lines`;
       this.counts.set(end, count);
     }
     if (this.lineBytes + first > LINE_BYTES_MAX)
@@ -158,7 +158,8 @@ const readChunks = async (
     const chunk = Buffer.from(piece as Uint8Array | string);
     chunks.push(chunk);
     bytes += chunk.length;
-    if (bytes > TEXT_BYTES_MAX) refuse(what, `exceeds the size limit of ${TEXT_BYTES_MAX} bytes`);
+    if (bytes > TEXT_BYTES_MAX)
+      refuse(what, `the input exceeds the size limit of ${TEXT_BYTES_MAX} bytes`);
     if (head.length < HEAD_BYTES) head = Buffer.concat(chunks);
     if (isBinaryFormat?.(head) === true) continue;
     const mayHaveNul = endsWithNul || markedEncoding(head)?.startsWith('utf-16') === true;
@@ -178,7 +179,7 @@ export const readBytes = async (path: string, reading: TextReadOptions): Promise
   if (copy !== undefined) return readChunks(streamOf(copy), what, reading);
   const isFile = isRegularFile(path);
   if (isFile && statSync(path).size > TEXT_BYTES_MAX)
-    refuse(what, `exceeds the size limit of ${TEXT_BYTES_MAX} bytes`);
+    refuse(what, `the input exceeds the size limit of ${TEXT_BYTES_MAX} bytes`);
   const stream = isFile ? createReadStream(path) : path === '-' ? process.stdin : openPipe(path);
   // Only a pipe read can be aborted. A file's content is cached for later scans, so it must be read
   // completely.

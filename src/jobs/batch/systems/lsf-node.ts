@@ -107,7 +107,7 @@ export const wholeNodeRequest = async (
       options: [['-n', `${slotsMin}`]],
       notice:
         `warning: LSF reports no host with at least ${plural(slotsMin, 'slot')}, so each batch job ` +
-        'requests that number of slots instead of a whole node; override with --cpus',
+        `requests ${plural(slotsMin, 'slot')} instead of a whole node; override with --cpus`,
     };
   return { options: [['-n', [...new Set([slots[0], slots.at(-1)])].join()], ...exclusive] };
 };

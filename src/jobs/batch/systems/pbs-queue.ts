@@ -114,7 +114,7 @@ const requireVisible = async ({ user, cluster }: BatchJobSelector): Promise<void
   const [server] = parsePbsObjects(lines).values();
   if (server?.get('query_other_jobs') === 'True') return;
   throw batchError(
-    "cannot list another user's batch jobs: PBS shows them only to their owner (query_other_jobs)",
+    "cannot list another user's batch jobs, because query_other_jobs is not enabled",
   );
 };
 

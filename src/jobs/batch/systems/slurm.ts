@@ -253,8 +253,8 @@ const checkVisible = async (
   for (const cluster of clusters)
     if ((await settingOf('PrivateData', cluster))?.includes('jobs') !== false)
       throw batchError(
-        `cannot list the batch jobs of user ${user}: ` +
-          `Slurm shows them only to that user (PrivateData)`,
+        `cannot list the batch jobs of user ${user}, ` +
+          'because PrivateData hides them from other users',
       );
 };
 
