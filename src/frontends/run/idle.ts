@@ -65,7 +65,7 @@ export const leavingWhenIdle = (run: MasterRunner, values: FlagValues): MasterRu
     const outcome = await run(options, ports, { ...control, leave, onEvent });
     const hasLeft = outcome.othersGoOn === true && outcome.error?.code === 'E_INTERRUPTED';
     if (!idle.signal.aborted || !hasLeft) return outcome;
-    const message = `left after being ${why}; the others continue`;
+    const message = `this master left after being ${why}; the others continue`;
     return { ...outcome, exitCode: 0, error: { code: 'E_INTERRUPTED', message } };
   };
 };

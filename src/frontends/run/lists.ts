@@ -101,8 +101,8 @@ export const readLists = async (
   const streams = new Set(names.filter(isStream));
   if (streams.size > 1)
     refuseUsage(
-      `${given.only ? '--only' : 'submit'} reads only one list from standard input or a pipe: ` +
-        'write the others to files',
+      `${given.only ? '--only' : 'submit'} can read only one list from standard input ` +
+        'or a pipe; save the other lists to files',
     );
   const settings = withoutPipes(given);
   const files = listFilesOf(settings);

@@ -83,7 +83,8 @@ export const continuesSubmission = async (
   throw new FlockstepError(
     'E_IN_USE',
     `${order.settings.outputAsTyped} already has ${activeWorkText} with different inputs, ` +
-      'options or command (`flockstep stop` cancels that work; `flockstep wait` waits for it)',
+      'options or command. Cancel that work with `flockstep stop`, or wait for it with ' +
+      '`flockstep wait`',
   );
 };
 

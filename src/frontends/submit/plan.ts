@@ -105,7 +105,7 @@ export const planAllocation = async (
   const { time: timeMs, partition, account, gpus } = values;
   const { sbatch = [], 'batch-option': native = [] } = values;
   if (sbatch.length > 0 && system.submitProgram !== 'sbatch')
-    refuseUsage(`--sbatch is for Slurm: pass the options of ${system.name} with --batch-option`);
+    refuseUsage(`--sbatch applies only to Slurm; use --batch-option for ${system.name} options`);
   const needs = await needsOfItems(settings, values);
   const more = [sbatch, native].flat();
   try {

@@ -103,7 +103,7 @@ const createSubmission = async (
 };
 
 const itemsText = ({ items, open, unnamed, failed, awaited }: Checked): string => {
-  if (awaited.length > 0) return `this step starts after ${awaited.join(' and ')}`;
+  if (awaited.length > 0) return `this step will start after "${awaited.join('" and "')}"`;
   const failures = failed === 0 ? '' : `, ${failed} failed (--retry-failed runs them again)`;
   const others = unnamed === 0 ? '' : `, ${unnamed} left for another run`;
   const done = Math.max(0, items - open - unnamed - failed);

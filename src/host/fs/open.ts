@@ -170,7 +170,10 @@ const validateDirectory = async (given: string, options: OpenOptions): Promise<s
     await createMissing(path, options.parents ?? false);
     status = statusOf(path);
     if (status === null)
-      throw directoryError(path, 'was created but is not visible; is the mount stable?');
+      throw directoryError(
+        path,
+        'was created but cannot be found; check that its file system is still mounted',
+      );
   }
   const problem = findDirectoryProblem(path, status);
   if (problem !== null) throw directoryError(path, problem);

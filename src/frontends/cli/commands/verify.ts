@@ -66,7 +66,7 @@ const formatVerification = (
     plural(transactions, 'ledger transaction'),
     plural(items, 'item'),
     ...(coverage === undefined ? [] : [plural(coverage, 'coverage record')]),
-    results === null ? 'but not the results' : plural(results, 'result'),
+    ...(results === null ? [] : [plural(results, 'result')]),
     ...(record.contents === undefined ? [] : [plural(record.contents, 'stored file')]),
   ].join(', ');
   const intact =
@@ -79,10 +79,10 @@ const formatVerification = (
     `flockstep: ${conclusion} in job ${record.epoch.slice(0, 12)}`,
     ...(lastProofError === undefined
       ? []
-      : [`  the last proof of the lock failed: ${printable(lastProofError)}`]),
+      : [`  the last lock proof failed: ${printable(lastProofError)}`]),
     ...shown.map(({ root, path, text }) => `  ${roots[root] ?? root}/${path}: ${text}`),
     ...(more > 0 ? [`  and ${more} more`] : []),
-    `Checked ${checked}`,
+    `Checked ${checked}${results === null ? '; the results were not checked' : ''}`,
     '',
   ].join('\n');
 };

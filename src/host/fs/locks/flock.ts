@@ -65,7 +65,7 @@ export const FLOCK_ERRNO_EXPLANATIONS: Readonly<Record<string, string>> = {
   EROFS: 'the file system is mounted read-only',
   ETIMEDOUT: 'the lock server did not answer (soft mount)',
   EHOSTDOWN: 'the file server is down',
-  EDEADLK: 'the lock server sees a deadlock: do not mix flock and fcntl locks on one file',
+  EDEADLK: 'the lock server detected a deadlock; do not mix flock and fcntl locks on one file',
   EINVAL: 'the file system refuses flock on this kind of file',
 };
 

@@ -267,7 +267,9 @@ const describeMissingFile = (
 ): string => {
   const line = bytes.toString('utf8');
   const paths = new Set(bases.map(({ path }) => abbreviateName(posix.resolve(path, line))));
-  const cause = isUtf8(bytes) ? causeOf(line) : 'it is not UTF-8: save the list as UTF-8';
+  const cause = isUtf8(bytes)
+    ? causeOf(line)
+    : 'the line is not valid UTF-8: save the list as UTF-8';
   const where = `line ${number} of ${abbreviateName(listNameOf(source))}`;
   const hint = cause === null ? '' : `; ${cause}`;
   return `does not exist (${where}; looked for ${[...paths].join(' and ')})${hint}`;
