@@ -235,7 +235,7 @@ test('a procedure that throws is not retried, and one that times out is retried 
   assert.deepEqual(await a.call(1, 'fail', {}), { ...thrown, text: 'no such key' });
   assert.deepEqual(await a.call(1, 'read', {}), {
     ...thrown,
-    text: 'read did not return within 100 ms',
+    text: 'procedure "read" did not return within 100 ms',
   });
   assert.equal((await a.call(1, 'act', {})).kind, 'unknown');
   assert.deepEqual(runs, ['fail', 'read', 'read', 'read', 'act']);

@@ -81,7 +81,7 @@ test('iterate reports which fields of the initial state have changed', () =>
     }
     assert.match(
       notices.join(),
-      /\(`a` differs, `c` is new, `b` was removed\).*round 1.*former first/,
+      /\(`a` differs, `c` is new, `b` was removed\).*round 1.*original first/,
     );
   }));
 

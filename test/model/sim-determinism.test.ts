@@ -67,7 +67,7 @@ test("a simulation's description lists its seed, clocks, fault plan and events",
   assert.match(described, /^seed told, 2 clients, 2 masters\n/);
   assert.match(described, /master-0: client 0, clock drawn \{"originMs":[0-9]+,"rate":[0-9.]+/);
   assert.match(described, /\nfaults \{.*"visibility"/);
-  assert.match(described, /\nhappened \{/);
+  assert.match(described, /\nfaults injected: \{/);
   assert.match(described, /[0-9]+ events in [0-9.]+ virtual ms$/);
 });
 

@@ -40,7 +40,7 @@ for (const [name, faults] of SLOW)
       assert.deepEqual([exitCode, error?.code], [75, 'E_SLOW'], error?.message);
       assert.match(
         error?.message ?? '',
-        /had not finished after \d+\.\d s .*--cluster-timeout 2\.0 s/,
+        /had not finished after \d+\.\d s .*--cluster-timeout is 2\.0 s/,
       );
       assert.doesNotMatch(error?.message ?? '', /likely cause|mount/);
     }

@@ -55,7 +55,7 @@ export const pipelineWithKilledNode = async (
   if (staysDown) await user.cluster.kill(node);
   assert.match(
     (await user.run('flockstep why merged')).stdout,
-    /is waiting for called \(queued\), out/,
+    /is waiting for step "called" \(queued\), step "out/,
   );
   assert.equal((await user.run('find called/allocations merged/allocations -type f')).stdout, '');
   await user.run('rm hold');

@@ -80,7 +80,7 @@ describe('programs in Python', { skip: missingCloudpickle, concurrency: 2 }, () 
   test('with fail-fast, a busy member reports that it exited because another member died', async (context) => {
     const [survivor] = await endsOf(startPrograms(context, 'fail_fast', 2).members, [0, 3]);
     for (const text of [survivor?.stdout, survivor?.stderr])
-      assert.match(text ?? '', /exited because of fail-fast: another member's program died/);
+      assert.match(text ?? '', /exited because fail-fast is on and another member's program died/);
   });
 
   test("creating a second Master prints a warning and fails the original Master's first collective", async (context) => {

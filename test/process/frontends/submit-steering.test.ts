@@ -108,7 +108,7 @@ test('wait exits with 75 while added items have no node, and resume requests one
   assert.match((await call('flockstep wait', 75)).stderr, /`flockstep resume` to request new/);
   wrap(fixture, 'sbatch', '[ ! -e full ] || { echo "sbatch: error: full" >&2; exit 1; }');
   run('touch full');
-  assert.match((await call('flockstep resume', 1)).stdout, /not all nodes could be requested/);
+  assert.match((await call('flockstep resume', 1)).stdout, /could not submit all batch jobs/);
   run('rm full');
   await call('flockstep resume');
   run('begin 2');

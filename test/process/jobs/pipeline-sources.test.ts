@@ -33,7 +33,7 @@ test('invalid input sources and item names are rejected before anything is store
     '--from a --table sheet': /both have a column sample/,
     '--name {kind} --table sheet': /line 2 and line 3 would both be named x/,
     '--name {kind} --from a': /(ann x.*bob x|bob x.*ann x) would both be named x/,
-    '--name {size} --table sheet': /unknown column size/,
+    '--name {size} --table sheet': /unknown column "size"/,
     '--name {} --input sheet': /named after their files/,
   };
   for (const [options, cause] of Object.entries(refusals)) {

@@ -77,7 +77,8 @@ test('one slow item in the first step does not keep the other items from finishi
   // Retry, because a busy host can delay a master's heartbeat, and `why` then correctly reports
   // that master instead.
   await waitUntil(
-    async () => (await shell.expect(0, 'why b')).stdout.includes('is waiting for a (running)'),
+    async () =>
+      (await shell.expect(0, 'why b')).stdout.includes('is waiting for step "a" (running)'),
     'why to name the earlier step',
   );
   shell.remove('hold');
@@ -227,7 +228,7 @@ test('a step fails if it reads truncated upstream stdout, but not if it reads on
     'run --quiet --from a --output b',
     'cat {}/n >>files; readlink {}/stdout >>placeholders; cp -r {}/. {out}',
   );
-  assert.match(ofFiles.stderr, /a stored only part of the standard output of 100000/);
+  assert.match(ofFiles.stderr, /'a' stored only part of the standard output of 100000/);
   assert.deepEqual(shell.lines('files'), ['100000', '3']);
   assert.deepEqual(shell.lines('placeholders').map(existsSync), [false]);
   // The pipe hides any failure of `cat`, so flockstep itself must notice that the command read
@@ -303,7 +304,7 @@ test('a running step detects that an upstream result was replaced or the upstrea
   renameSync(join(shell.path, 'moved'), join(shell.path, 'elsewhere'));
   await shell.expect(0, 'run --output a --rerun all', 'echo new {}', ':::', 'slow', 'x');
   assert.equal((await orphan.ended).status, 69);
-  assert.match((await orphan.ended).stderr, /moved was removed or renamed/);
+  assert.match((await orphan.ended).stderr, /moved' was removed or renamed/);
   shell.remove('hold');
   assert.equal((await step.ended).status, 75);
   await shell.expect(0, ...line);

@@ -56,7 +56,7 @@ describe('windows and files of flockstep.mpi', { skip: missingCloudpickle, concu
       'rank 0: waiting in Fence',
       'rank 1: waiting in Lock for another rank to unlock the window of rank 3',
       'rank 2: waiting in Wait for the Complete of rank 0',
-      'rank 3: waiting in end for the other ranks, because its program ended with a window or file still open',
+      'rank 3: waiting at exit for the other ranks, because its program ended with a window or file still open',
     ]);
   });
 

@@ -123,9 +123,9 @@ class Stored(unittest.TestCase):
             if b"getpid" in content or bytes(5000) in content or b"large" in content:
                 os.unlink(each)
         findings = refused("verify")
-        self.assertIn(f"{file}: is damaged: it holds the result of large(", findings)
+        self.assertIn(f"{file}: is damaged; it should hold the result of large(", findings)
         for role in ("function", "initializer", "arguments"):
-            self.assertIn(f"is missing: it holds the {role}", findings)
+            self.assertIn(f"is missing; it should hold the {role}", findings)
 
         with flockstep.Executor(workers=1, initializer=os.getpid, rerun="failed") as pool:
             self.assertEqual(len(pool.submit(large, bytes(5000)).result()), 50_000)

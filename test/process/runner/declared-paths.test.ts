@@ -103,7 +103,7 @@ test('deleting a file in a --makes directory reruns its item and then the downst
   shell.remove('runs/y/deep/f');
   assert.match(
     (await shell.expect(0, ...last)).stderr,
-    /earlier step first, .*runs\/y has changed/,
+    /earlier step 'first', .*runs\/y has changed/,
   );
   assert.deepEqual(await ranBy(shell, ...first), ['b']);
   assert.deepEqual(await ranBy(shell, ...last), ['all']);
@@ -380,7 +380,7 @@ test('a step that modifies an upstream result in place gets a warning, and backu
       'run --output tag --rerun changed --from draw',
       'echo tagged >>img/{1}',
     );
-    assert.match(tag.stderr, /modified img\/a, a result of draw, in place/);
+    assert.match(tag.stderr, /modified img\/a, a result of 'draw', in place/);
   }
   assert.deepEqual(Object.keys(treeOf(shell, 'img')), ['a', 'a.yours']);
 });

@@ -33,7 +33,7 @@ test('a --makes path without a placeholder is shared by all items, and invalid -
   assert.equal(of('all.log'), 'common all.log');
   assert.match(of('{sampel}.txt') ?? '', /\{sampel\} is not a placeholder/);
   assert.match(of('{}/f', { from: [] }) ?? '', /is removed after the command/);
-  assert.match(of('{ref}/{/}') ?? '', /every item would depend on it/);
+  assert.match(of('{ref}/{/}') ?? '', /which is an input of every item/);
 });
 
 test('--watch rejects an input whose --makes path overlaps that of another input @mutants', async () => {

@@ -86,5 +86,5 @@ test('when a table is read again, its warnings are repeated only if it has a new
   assert.match(await saidOf(longer, '{sample}'), /line 5 has no value/);
   assert.equal(await saidOf(longer, '{sample}'), '');
   assert.match(await saidOf(longer, '{column_3}'), /line 5 has no value/);
-  assert.match(await saidOf(longer, '{smaple}'), /columns of.*no column is called smaple/s);
+  assert.match(await saidOf(longer, '{smaple}'), /columns of.*no column is called "smaple"/s);
 });

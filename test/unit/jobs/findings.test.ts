@@ -90,7 +90,7 @@ test('open bugs that crash at the same line are listed together as possible dupl
   }));
   assert.deepEqual(list(bugs).match(/^\d{8}/gm), ['00000000', '22222222', '11111111']);
   assert.deepEqual(list(bugs).match(/^same place:.*/gm), [
-    'same place: 00000000, 22222222 crash in parse (app.c:12), and may be one bug',
+    'same place: bugs 00000000, 22222222 crash in parse (app.c:12) and may be duplicates',
   ]);
 });
 

@@ -119,7 +119,7 @@ const CASES: Readonly<Record<string, readonly [readonly (Program | null)[], stri
       COMPUTES,
     ],
     'Rank 0 has waited 4 min for a message with tag 7 from rank 1 (node1), which computes. Rank 0 has ' +
-      'not received a message with tag 8 from rank 1, though it is in its inbox.',
+      'not received a message with tag 8 from rank 1, though the message is in its inbox.',
   ],
   'a deadlock between a collective and a member waiting for an item': [
     [IN_ALLREDUCE, waits(waitIn('claim'))],

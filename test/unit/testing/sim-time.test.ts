@@ -180,7 +180,7 @@ test('a simulation with no pending events reports a deadlock and its seed', asyn
       master.kill();
       await master.ports.clock.sleep(1);
     }),
-    /deadlock at 5 ms.*killed: victim/,
+    /deadlock at 5 ms.*killed processes: victim/,
   );
 });
 

@@ -219,7 +219,8 @@ def _describe(innermost: types.FrameType, operations: Sequence[Operation]) -> st
     if len(awaited) > _AWAITED_SHOWN:
         awaited[_AWAITED_SHOWN:] = ["others"]
     terms = "".join(dict.fromkeys(f" ({each.terms})" for each in operations if each.terms))
-    text = f"in {name}{terms}" + (f" for {' and '.join(awaited)}" if awaited else "")
+    place = "at exit" if name == "end" else f"in {name}"
+    text = f"{place}{terms}" + (f" for {' and '.join(awaited)}" if awaited else "")
     if frame is None:
         return text
     return f"{text}, at {os.path.basename(frame.f_code.co_filename)}:{frame.f_lineno}"
