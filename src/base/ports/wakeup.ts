@@ -18,8 +18,9 @@ export interface Wakeup {
   idle(untilMs: number, calmMs?: number): Promise<void>;
   /**
    * Starts following the registers of the masters with these IDs, that is, counting their change
-   * notifications. Unless `othersToo` is set, changes to other registers no longer end a wait. A
-   * register that was already followed keeps its count.
+   * notifications. On a local file system, such a notification can end `wait` or `idle` early.
+   * Unless `othersToo` is set, only those for the followed registers do so. A register that was
+   * already followed keeps its count.
    */
   follow?(incarnations: readonly string[], options: { readonly othersToo: boolean }): void;
   /**

@@ -500,7 +500,8 @@ export const shellSyntaxWarner = (
         const shown = truncateToJsonBytes(escapeRawBytes(value), VALUE_BYTES_SHOWN, 'beginning');
         const reading = isCode ? 'code' : 'several words';
         warn(
-          `the shell reads the value ${shown} of ${text} as ${reading}; to use it literally, ${passAsArgumentAdvice(text)}`,
+          `the shell reads the value ${shown} of ${text} as ${reading}; ` +
+            `to use it literally, ${passAsArgumentAdvice(text)}`,
           { overridesQuiet: isSplit },
         );
         placeholders = [];

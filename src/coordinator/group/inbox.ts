@@ -288,8 +288,8 @@ export class MessageInbox {
   }
 
   /**
-   * Accepts a message, waiting up to HELD_MS_MAX for room in its sender's quota. Returns false if
-   * there is still none.
+   * Accepts a message, waiting up to FULL_INBOX_WAIT_MS_MAX for room in its sender's quota. Returns
+   * false if there is still none.
    */
   private async accept(message: GroupMessage, origin: Origin): Promise<boolean> {
     const { clock } = this.context;

@@ -136,8 +136,8 @@ export class MailWait {
     const shared = { untilMs, ended: deferred() };
     const { promise, resolve, reject } = shared.ended;
     this.currentWait = shared;
-    // This wait replaces an existing one with a later deadline. Both end together, and the earlier
-    // waiters simply wait again.
+    // If a wait is in progress, its deadline is later than this one's, so this wait takes over. The
+    // callers of the old wait wake up when this one ends, and simply wait again.
     if (earlier !== null) promise.then(earlier.ended.resolve, earlier.ended.reject);
     this.pollUntil(untilMs, () => this.currentWait !== shared)
       .finally(() => {

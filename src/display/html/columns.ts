@@ -83,7 +83,7 @@ class StringTable {
 
 /**
  * Returns a function that interns strings like `StringTable.indexOf`, within a total budget of
- * LINES_CHARACTERS. A string that no longer fits is replaced by `fallback`.
+ * TOTAL_CHARACTERS_MAX. A string that no longer fits is replaced by `fallback`.
  */
 const createBudgetedInterner = (
   fallback: string,

@@ -54,7 +54,7 @@ type Stream = EndedCommand['stdout'];
  */
 export const saveForPrinting = (output: string, write: (path: string) => void): string => {
   const path = join(output, PRINT_DIRECTORY, `${randomBytes(32).toString('hex')}-0`);
-  withStoreError('cannot save the output for --print in', dirname(path), () => {
+  withStoreError('save the output for --print to', dirname(path), () => {
     mkdirSync(dirname(path), { recursive: true });
     write(path);
   });

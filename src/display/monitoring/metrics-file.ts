@@ -181,7 +181,7 @@ export class MetricsFile {
     });
     return replaceFile(this.path, Buffer.from(text)).then(
       () => null,
-      (error: unknown) => storeError('cannot write the metrics to', this.path, error),
+      (error: unknown) => storeError('write the metrics to', this.path, error),
     );
   }
 

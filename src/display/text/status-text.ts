@@ -70,7 +70,10 @@ export const headline = (status: Status): string => {
   if (status.joining !== undefined) return `flockstep: ${status.joining}`;
   const omitsHeartbeatAge = state !== 'running' || heartbeatAgeSeconds < RECENT_HEARTBEAT_SECONDS;
   const runPrefix = run === null ? '' : `run ${run}: `;
-  return `flockstep: ${runPrefix}${stateText(status)}${omitsHeartbeatAge ? '' : `, last heartbeat ${formatRoughDuration(heartbeatAgeSeconds)} ago`}`;
+  const age = omitsHeartbeatAge
+    ? ''
+    : `, last heartbeat ${formatRoughDuration(heartbeatAgeSeconds)} ago`;
+  return `flockstep: ${runPrefix}${stateText(status)}${age}`;
 };
 
 /** The rate and the remaining time; '' if neither is known. */
@@ -94,7 +97,8 @@ const itemsLine = (status: Status): string => {
   const rateSuffix = rateSummary === '' ? '' : `; ${rateSummary}`;
   const least = status.incomplete === true ? 'at least ' : '';
   const total = status.incomplete === true && left === 0 ? '' : ` of ${least}${items}`;
-  return `  items  ${ended} done, ${failed} failed, ${formatRemainingCount(left, status.incomplete)}${total}${rateSuffix}`;
+  const remaining = formatRemainingCount(left, status.incomplete);
+  return `  items  ${ended} done, ${failed} failed, ${remaining}${total}${rateSuffix}`;
 };
 
 const delayedLine = (count: number): string =>

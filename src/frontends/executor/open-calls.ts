@@ -317,7 +317,7 @@ export class OpenCalls {
 
   /**
    * Sends a finished call's outcome to the program. If `outcome` is null, the record is not yet
-   * visible, so the call is queued again until UNSEEN_MS_MAX has passed.
+   * visible, so the call is queued again until RECORD_VISIBILITY_TIMEOUT_MS has passed.
    */
   private deliver(open: EndedCall, outcome: ExecutorOutcome | null): void {
     const { call, name, item, sinceMs } = open;

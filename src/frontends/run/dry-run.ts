@@ -65,7 +65,8 @@ const summaryLines = (
     ...namesLines('failed', job.failed),
     ...notices,
     ...outsideSelectionLines(job.counts),
-    `${all}: ${items - pending - failed} done${failures}${others}, ${toRun} would run${truncationNote}; nothing was run`,
+    `${all}: ${items - pending - failed} done${failures}${others}, ` +
+      `${toRun} would run${truncationNote}; nothing was run`,
   ];
 };
 

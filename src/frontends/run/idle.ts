@@ -35,8 +35,8 @@ const isSpare = (progress: ProgressEvent, isRoot: boolean, isWatching: boolean):
   const { active, leased, firstOpen } = progress;
   if (active > 0 || hasBacklog(progress) || (isRoot && leased === 0)) return false;
   if (progress.isLastToStay?.() === true) return false;
-  // `firstOpen` returns 0 while inputs are being listed. More items may then appear, so stay,
-  // except with --watch, where the job waits for new inputs indefinitely.
+  // `firstOpen` returns 0 while inputs are being listed. More items may then appear, so stay. With
+  // --watch, the listing never ends, so waiting for it would keep an idle master forever.
   const isListing = firstOpen?.() === 0;
   return isWatching || !isListing;
 };

@@ -381,7 +381,7 @@ class Allocation {
       : unlessFailing(() => this.giveUpReason);
     const text = why === null ? end.text : `${end.text}; ${why}`;
     await submission.recordAllocationEnd(start, { ...end, text }).catch(ignoreFailure);
-    await notify(why ?? 'work remains, so this allocation will be replaced by a new one');
+    await notify(why ?? 'work remains, so this allocation is replaced by a new one');
     if (why === null) return this.ticket.arrangeReplacement();
     await this.ticket.revoke(null);
     return null;

@@ -114,7 +114,9 @@ const probeLocking = async ({ own, peer, timeoutMs }: PeerContext): Promise<Prob
       timeoutMs,
     );
     return {
-      figure: `a lock on either mount excludes the other; releases seen after ${releaseDelayHere} and ${releaseDelayOnPeer}`,
+      figure:
+        'a lock on either mount excludes the other; ' +
+        `releases seen after ${releaseDelayHere} and ${releaseDelayOnPeer}`,
     };
   } finally {
     there.close();

@@ -11,7 +11,7 @@ import { withStoreError } from '../../base/errors/errors.ts';
  */
 export const becomeOwnerOf = (path: string): void => {
   if (process.geteuid?.() !== 0) return;
-  withStoreError('setuid to the owner of', path, () => {
+  withStoreError('switch to the user who owns', path, () => {
     const { uid, gid } = statSync(path);
     if (uid === 0) return;
     process.setgroups?.([gid]);

@@ -87,7 +87,7 @@ export const createPrivateDirectory = (path: string): void => {
   try {
     mkdirSync(path, { recursive: true, mode: 0o700 });
   } catch (error) {
-    const failure = storeError('mkdir', path, error);
+    const failure = storeError('make', path, error);
     failure.message += '; set TMPDIR to a writable local directory';
     throw failure;
   }

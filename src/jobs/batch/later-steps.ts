@@ -145,7 +145,8 @@ export const detachLaterSteps = async ({
 /**
  * Cancels the waiting batch jobs of the downstream steps when this job is paused. Call this before
  * cancelling the job's own batch jobs, because that would satisfy the dependencies and let the
- * downstream ones start.
+ * downstream ones start. The empty request, `{}`, asks for no new nodes: it only makes the queue
+ * match what the step may have, which is nothing while an upstream job is paused.
  */
 export const holdLaterSteps = async (directory: RealDirectory): Promise<string[]> =>
   reconcileEach((await laterSteps(directory)).toReversed(), () => Promise.resolve({}));

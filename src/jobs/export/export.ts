@@ -69,7 +69,7 @@ export interface ExportSource extends ResultsDirs {
   readonly records: ResultRecords;
   /**
    * Contains all finished items, even those not exported, and the unfinished items selected by
-   * `openItemsOfExport`.
+   * `unfinishedItemsOfExport`.
    */
   readonly listing: ResultListing;
   /**

@@ -140,7 +140,8 @@ export class GroupClient {
     const answer = await this.runCollective(collective, options);
     const { receipt, reduction } = answer;
     // Normally, each member reduces the values itself. If `reduction` is `wanted`, the others are
-    // waiting for this member to do so for all, and to return the result in its `read` request.
+    // waiting for this member to do so for all. It passes the result to its agent in the request
+    // that confirms that it has read the values.
     // That is valid only if the reducer uses none of this program's variables, so it runs in
     // isolation. If that fails, no result is shared and each member reduces the values after all.
     if (reduction !== 'wanted' || receipt === undefined)

@@ -1,6 +1,7 @@
 /**
  * The flag table: what each flag accepts, means and defaults to. A flag in one of JOB_FLAG_GROUPS
- * is accepted by `run`, `master` and `agent`, and appears in help, the reference and completion.
+ * appears in help, the reference and completion. It is accepted by `run`, `master` and `agent`,
+ * apart from the exceptions at the end of this file.
  */
 import { MASTER_DEFAULTS, type MasterOptions } from '../../runner/master/options.ts';
 import { CARRIER_OPTIONS } from '../../coordinator/members/rules/write-mode.ts';

@@ -275,7 +275,9 @@ const lastCovered = (directory: Readable, { epoch, shard }: Shard): number =>
 
 const damageError = (directory: Readable, { path, text }: InspectionFinding): FlockstepError => {
   const whatToMove = isCompletionsFileName(baseName(path)) ? 'it' : 'its directory';
-  const remedy = `restore it from a backup, or move ${whatToMove} away (losing the exit statuses and times recorded there)`;
+  const remedy =
+    `restore it from a backup, or move ${whatToMove} away ` +
+    '(losing the exit statuses and times recorded there)';
   return new FlockstepError(
     'E_RECORD',
     `${directory.hostPath(path)}: ${withRemedy(text, remedy)}`,

@@ -26,7 +26,10 @@ export class StartNotices {
     this.firstMembership = firstMembership;
   }
 
-  /** Call this once the ledger is recovered. */
+  /**
+   * Notes which retries are left from earlier runs, and warns about options that have no effect on
+   * this job. Call this once the ledger is recovered.
+   */
   load(ledger: Ledger, revision: JobRevision): void {
     this.earlierRetries = ledger.claims.waits.tokens();
     const { options, ports, view, incarnation, isReturning = false } = this.firstMembership;

@@ -245,8 +245,8 @@ export class Scheduler {
 
   /**
    * True if ledger requests should be delayed so that several share a transaction. That applies
-   * while the workers are busy. It also applies during a claim in an exploration, which claims one
-   * item after each result and writes both in one transaction.
+   * while the workers are busy. An exploration claims a new item after each result, so it also
+   * applies while such a claim is in progress: the claim and the result then share a transaction.
    */
   private get mayDelayRequests(): boolean {
     const isResultDue = this.context.workload.claimsPerResult && this.claiming;
@@ -525,8 +525,9 @@ export class Scheduler {
     const { ledger, clock, host = '', emit } = this.context;
     const { trouble } = ledger.claims;
     const isPending = trouble !== null && ledger.counts().pending > 0;
-    // Leases held by other masters also show that they are working, because a master with long
-    // commands rarely claims.
+    // `trouble` describes the recent failures on this host, and whether other masters are working.
+    // It counts a master as working if that has claimed items recently. A master with long
+    // commands rarely claims, so count it as working if it holds a lease, too.
     const othersHold = trouble !== null && ledger.counts().leased > this.active;
     const currentTrouble = othersHold ? { ...trouble, othersWork: true } : trouble;
     const state = this.backoff.update(currentTrouble, { nowMs: clock.now(), isPending });

@@ -52,7 +52,7 @@ test('a resumed run with --print suggests a command that prints all items in the
   }
   const all = await typed('results out --print');
   assert.equal(all.stdout, 'gone\nc\nb\na\n');
-  assert.match(all.stderr, /1 of these results is for an input that the last run did not include/);
+  assert.match(all.stderr, /1 of these results is for an input that was not in the last run/);
   const again = await run('--quiet --print --keep-order --rerun all', 'new a b c');
   assert.deepEqual(again, { status: 0, stdout: 'new\na\nb\nc\n', stderr: '' });
 });

@@ -52,7 +52,7 @@ test('a trailing partial UTF-8 character is dropped only if the output was trunc
   assert.equal(open(build(cut, false)).stdout.base64, cut.toString('base64'));
 });
 
-test('wholeCharacters never splits a UTF-8 character', () => {
+test('wholeCharactersLength never splits a UTF-8 character', () => {
   for (const text of ['', 'a', 'é', '€', '😀', 'x😀']) {
     const bytes = Buffer.from(text);
     assert.equal(wholeCharactersLength(bytes), bytes.length);

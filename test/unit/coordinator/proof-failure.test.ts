@@ -272,7 +272,7 @@ test('an interrupted proof rethrows E_INTERRUPTED and closes all file descriptor
   }
 });
 
-test('containProof converts exceptions to failed results, but rethrows bugs and interruptions', async (t) => {
+test('runProofCatchingErrors converts exceptions to failed results, but rethrows bugs and interruptions', async (t) => {
   class LookupError extends Error {
     override name = 'LookupError';
   }

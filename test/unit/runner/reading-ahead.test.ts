@@ -61,7 +61,7 @@ test('map reads the results of finished calls concurrently, once each', async ()
     return { stdout: { text: item }, files: [] };
   };
   const context = {
-    ledger: { item: () => doneState(1, ''), owners: { behind: () => null } },
+    ledger: { item: () => doneState(1, ''), owners: { catchUpTargets: () => null } },
     clock: { now: () => 0 },
     corpus: {},
     stored: { result },

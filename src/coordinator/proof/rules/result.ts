@@ -106,7 +106,8 @@ export const describeRootMismatch = (
     const formatIdentity = (identity: RootIdentity | undefined): string =>
       identity === undefined ? 'nothing' : `${identity.device}/${identity.inode}`;
     return boundedText(
-      `${root.label} filesystem identity changed: expected device/inode=${formatIdentity(root)}, observed=${formatIdentity(current)}`,
+      `${root.label} filesystem identity changed: ` +
+        `expected device/inode=${formatIdentity(root)}, observed=${formatIdentity(current)}`,
     );
   }
   return expected.length === observed.length

@@ -145,7 +145,8 @@ class ValueSplitter {
 
   private refuse(value: unknown): never {
     refuseUsage(
-      `${describePath(this.path.slice(this.wrapperDepth))} is ${describeType(value)}, which cannot be sent without loss: ` +
+      `${describePath(this.path.slice(this.wrapperDepth))} is ${describeType(value)}, ` +
+        'which cannot be sent without loss: ' +
         'send plain objects, arrays, typed arrays, strings and numbers',
     );
   }

@@ -155,7 +155,7 @@ const resolveReportPath = (typed: string, mayReplace: boolean): string => {
  * temporary file that was being written.
  */
 const writeFailure = (typed: string, cause: unknown): FlockstepError => {
-  const { code, message } = storeError('cannot write the report to', typed, cause);
+  const { code, message } = storeError('write the report to', typed, cause);
   return new FlockstepError(code === 'E_NO_SPACE' ? code : 'E_DIRECTORY', message, { cause });
 };
 

@@ -92,7 +92,7 @@ const reportNonCurrent = async (chosen: SelectedRows): Promise<void> => {
     await printNotice(
       `${count} of these results ${count === 1 ? 'is' : 'are'} ` +
         `for ${count === 1 ? 'an input' : 'inputs'} ` +
-        'that the last run did not include ' +
+        `that ${count === 1 ? 'was' : 'were'} not in the last run ` +
         `(see the "current" column); use --current to hide ${count === 1 ? 'it' : 'them'}`,
     );
 };

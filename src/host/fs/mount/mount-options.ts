@@ -1,5 +1,5 @@
 /**
- * Adds the options that a file system reports itself to those in the kernel's mount table. FUSE
+ * Supplements the kernel's mount table with options that only the file system itself reports. FUSE
  * daemons hide most of their options from the kernel, but MooseFS lists them in a file at the root
  * of each mount.
  *

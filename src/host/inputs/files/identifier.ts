@@ -1,7 +1,7 @@
 /**
  * Determines the content digest of an input file, and avoids reading the file if the job already
- * knows the digest. Each content with which the job has seen a file is called a version of that
- * file.
+ * knows the digest. A file can change during the life of a job. Each distinct content that the job
+ * has seen in it is called a version of that file.
  *
  * An item records the size, timestamp and inode number that its file had before it was read. While
  * these are unchanged, the content is assumed to be unchanged too. A timestamp is not recorded if

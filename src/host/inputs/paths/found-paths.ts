@@ -15,8 +15,8 @@ import { listEntryNames } from '../../fs/listing.ts';
 import { listingScopeOf, readPathState, type PathState } from './path-states.ts';
 
 /**
- * Matches words that look like paths. A word with a variable or a wildcard, but without a slash or
- * an extension, is more likely a number or a pattern.
+ * Matches words that look like paths, because they have a slash or an extension. Without either, a
+ * word such as `$n` or `a*` is more likely a number or a pattern.
  */
 const SEEMS_PATH = /^(?!.*[\s^])(?:.*\/|.*\.[a-z])/is;
 const WILDCARD = /[*?]|\[.+\]/;

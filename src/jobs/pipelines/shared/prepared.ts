@@ -149,7 +149,10 @@ export class PreparedShared {
       const changed = await firstChanged(path, files);
       if (changed === null) return null;
       const file = escapeRawBytes(join(given, changed));
-      return `${file} (${describeWithOption(name)}) has changed since the run began; run the line again with --rerun changed`;
+      return (
+        `${file} (${describeWithOption(name)}) has changed since the run began; ` +
+        'run the line again with --rerun changed'
+      );
     };
     return { name, path, check };
   }

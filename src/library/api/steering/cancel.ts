@@ -207,7 +207,8 @@ export const cancelItems = async (
     // terminate.
     const isHeldByDeadMaster = reported === 'cancelled-running' && !isLive;
     const outcome = isHeldByDeadMaster ? ('cancelled-waiting' as const) : reported;
-    const line = `${printable(name ?? item.slice(0, 12))} ${isHeldByDeadMaster ? DEAD_MASTER_TEXT : OUTCOME_TEXTS[reported]}`;
+    const outcomeText = isHeldByDeadMaster ? DEAD_MASTER_TEXT : OUTCOME_TEXTS[reported];
+    const line = `${printable(name ?? item.slice(0, 12))} ${outcomeText}`;
     return { fields: { item, name, outcome }, line };
   });
   return buildSteeringAnswer(

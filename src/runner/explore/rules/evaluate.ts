@@ -373,7 +373,8 @@ class Draft {
 
   /**
    * Adds a file's features to the draft, along with the extra bit that stands for its signature.
-   * Signature bits (those from SIGNATURES_FROM upwards) do not count as coverage in the totals.
+   * Signature bits (those from FIRST_SIGNATURE_FEATURE upwards) do not count as coverage in the
+   * totals.
    */
   #addCoverage(features: CorpusCandidate['features']): void {
     if (features === null) return;
