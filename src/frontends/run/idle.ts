@@ -35,8 +35,8 @@ const isSpare = (progress: ProgressEvent, isRoot: boolean, isWatching: boolean):
   const { active, leased, firstOpen } = progress;
   if (active > 0 || hasBacklog(progress) || (isRoot && leased === 0)) return false;
   if (progress.isLastToStay?.() === true) return false;
-  // `firstOpen` returns 0 while inputs are being listed. More items may then appear, so stay,
-  // except with --watch, where the job waits for new inputs indefinitely.
+  // `firstOpen` returns 0 while inputs are being listed. More items may then appear, so stay. With
+  // --watch, the listing never ends, so waiting for it would keep an idle master forever.
   const isListing = firstOpen?.() === 0;
   return isWatching || !isListing;
 };
@@ -65,7 +65,7 @@ export const leavingWhenIdle = (run: MasterRunner, values: FlagValues): MasterRu
     const outcome = await run(options, ports, { ...control, leave, onEvent });
     const hasLeft = outcome.othersGoOn === true && outcome.error?.code === 'E_INTERRUPTED';
     if (!idle.signal.aborted || !hasLeft) return outcome;
-    const message = `left after being ${why}; the others continue`;
+    const message = `this master left after being ${why}; the others continue`;
     return { ...outcome, exitCode: 0, error: { code: 'E_INTERRUPTED', message } };
   };
 };

@@ -1,6 +1,7 @@
 /**
  * The flag table: what each flag accepts, means and defaults to. A flag in one of JOB_FLAG_GROUPS
- * is accepted by `run`, `master` and `agent`, and appears in help, the reference and completion.
+ * appears in help, the reference and completion. It is accepted by `run`, `master` and `agent`,
+ * apart from the exceptions at the end of this file.
  */
 import { MASTER_DEFAULTS, type MasterOptions } from '../../runner/master/options.ts';
 import { CARRIER_OPTIONS } from '../../coordinator/members/rules/write-mode.ts';
@@ -156,7 +157,10 @@ const PARAMETERS = {
     'each row of a table (CSV, TSV, JSON Lines or .xlsx) is an item, and {column} is its value in that column',
   ),
   header: flag(
-    { ...choice(':', [':']), accepts: 'a colon: use "--header :", or --header-line for a table' },
+    {
+      ...choice(':', [':']),
+      accepts: 'a colon; write "--header :" with :::, or use --header-line with a table',
+    },
     'the first value after each ::: is the name of its column, as in GNU parallel',
     { notFromEnvironment: true },
   ),

@@ -152,7 +152,7 @@ const readBytes = (directory: Readable, path: string, bytesMax: number): Buffer 
       : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   } catch (error) {
     if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;
-    return 'is too large, or not a regular file';
+    return 'is too large or is not a regular file';
   }
 };
 
@@ -275,7 +275,9 @@ const lastCovered = (directory: Readable, { epoch, shard }: Shard): number =>
 
 const damageError = (directory: Readable, { path, text }: InspectionFinding): FlockstepError => {
   const whatToMove = isCompletionsFileName(baseName(path)) ? 'it' : 'its directory';
-  const remedy = `restore it from a backup, or move ${whatToMove} away (losing the exit statuses and times recorded there)`;
+  const remedy =
+    `restore it from a backup, or move ${whatToMove} away ` +
+    '(losing the exit statuses and times recorded there)';
   return new FlockstepError(
     'E_RECORD',
     `${directory.hostPath(path)}: ${withRemedy(text, remedy)}`,
@@ -363,7 +365,7 @@ export const saveCompletions = async (
   const existing = openRecord(written.bytes, ENDINGS);
   if (existing.ok && existing.value.endings.length >= endings.length) return true;
   const text = existing.ok
-    ? 'is incomplete: the exit statuses and times of some items are missing'
+    ? 'is missing the exit statuses and times of some items'
     : existing.reason;
   throw damageError(directory, { path, text });
 };
