@@ -1680,7 +1680,8 @@ def outdated_text(count: int, causes: list[str]) -> str:
     if len(causes) > CAUSES_SHOWN:
         causes = [*causes[:CAUSES_SHOWN], f"{len(causes) - CAUSES_SHOWN} more"]
     *others, last = causes
-    changed = f"{', '.join(others)} and {last} have" if others else f"{last} has"
+    verb = "have" if last in ("the options of pandas", "the warning filters") else "has"
+    changed = f"{', '.join(others)} and {last} have" if others else f"{last} {verb}"
     results, calls = ("result is", "that call") if count == 1 else ("results are", "those calls")
     return (
         f"{count} {results} outdated, because {changed} changed; "
