@@ -13,7 +13,7 @@ export type ProbeReport = Readonly<Doctor['probes'][number]>;
 /**
  * A message from the child:
  * - `creating`: it is about to create its private directory at `path`.
- * - `mount`: the mount of the directory, or of the same directory given by --peer-dir.
+ * - `mount`: the mount that holds the directory, or the second mount that --peer-dir goes through.
  * - `begin`: a probe has started.
  * - `reading`: a probe has finished or was skipped.
  * - `error`, `end`: the last message, after an unexpected error or a normal run respectively.

@@ -4,7 +4,8 @@
  *
  * Each master stores the inputs that it scanned as `orders/<selection>.<SHA-256 of the content>`,
  * with one JSON line per input that gives its position and name. A run with unchanged inputs only
- * renames the file. The first run of a job stores nothing, because its positions equal `{#}`.
+ * renames the file. The first run of a job stores nothing, because each position then equals the
+ * item's sequence number (the `{#}` placeholder), which the ledger already holds.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';

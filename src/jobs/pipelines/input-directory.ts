@@ -215,7 +215,10 @@ export class InputDirectories {
     return withRemakeAdvice(text, refusal.job, loss.state);
   }
 
-  /** Reads the members of a gathered group. An ordinary item counts as a group of one. */
+  /**
+   * Reads the upstream results that make up an item. With --gather or --group-by, an item combines
+   * a group of results. An ordinary item counts as a group of one.
+   */
   private async membersOf(from: References): Promise<Iterable<ResultGroupMember>> {
     const list = from[0]?.list;
     if (list === undefined) return [{ folder: '', from }];

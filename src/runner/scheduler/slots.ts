@@ -145,7 +145,7 @@ export class WorkerSlots {
     this.free.push(worker);
   }
 
-  /** Whether a worker that has `slotCounts` slots may get another, to queue one more assignment. */
+  /** Whether a worker that has `slotCount` slots may get another, to queue one more assignment. */
   private allowsMoreThan(slotCount: number): boolean {
     const { pool, mayTakeAhead, masters } = this.context;
     if (this.turns !== undefined || this.context.startsAtOnce === true) return false;

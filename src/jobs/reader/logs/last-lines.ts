@@ -58,7 +58,7 @@ const readFileEnd = (path: string, bytesMax: number): StreamEnd | null => {
 /** Reads the last `bytesMax` bytes of the stored file with this digest. */
 type ReadEnd = (sha256: string, bytesMax: number) => StreamEnd;
 
-/** `isFileIntact` is false if the command's output was truncated before it was stored. */
+/** `isUntruncated` is false if the command's output was truncated before it was stored. */
 const lastLineIn = ({ bytes, isAll }: StreamEnd, isUntruncated: boolean): string => {
   if (!isUntruncated) return lastLineOfCut(bytes);
   return isAll ? lastLine(Buffer.from(bytes).toString('utf8')) : lastLineOfTail(bytes);
