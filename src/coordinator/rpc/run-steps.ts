@@ -229,7 +229,7 @@ export const applyPending = async (
     } catch (error) {
       log.warn(
         { mark, procedure: name, error: messageOf(error) },
-        'could not apply the effect of a called procedure; retrying',
+        "a remote call is delayed because its procedure's changes could not be applied; retrying",
       );
       await clock.sleep(nextPauseMs(), generation.signal);
     }

@@ -233,7 +233,7 @@ export class CallService implements Calls {
       return {
         kind: 'refused',
         status: 'CLOSED',
-        text: 'this master has shut down, or the membership has changed',
+        text: 'the call was not sent because this master has shut down or the membership changed',
       };
     try {
       const steps = [{ step: procedure, arguments: args }];

@@ -184,7 +184,7 @@ const unknownSchemaText = (schema: string): string => {
     return `is not a flockstep record: its schema is ${JSON.stringify(schema)}`;
   const known = [...ROWS_BY_SCHEMA.keys()].find((other) => STEM.exec(other)?.[1] === stem);
   return known === undefined
-    ? `cannot be inspected: this release has no description for its schema, ${schema}`
+    ? `cannot be inspected: this release does not recognize its schema, ${schema}`
     : `unsupported format version: its schema is ${schema}, but this release reads ${known}`;
 };
 
@@ -240,7 +240,7 @@ const inspectRecord = (
     return buildRejection(
       bytes,
       about,
-      `${labelOf(kind)}: exceeds the size limit (${row.bytesMax} bytes)`,
+      `${labelOf(kind)}: the file exceeds the size limit (${row.bytesMax} bytes)`,
     );
   const description = row.describe(bytes, context);
   if (typeof description === 'string')

@@ -261,7 +261,7 @@ class JournalReplay {
       const scope = scopesByNumber.get(number);
       if (scope === undefined)
         return `commit ${number} (${where}) is missing, so its changes are unknown`;
-      const refusal = this.markLost(scope, `${where} (commit ${number})`);
+      const refusal = this.markLost(scope, `commit ${number} (${where})`);
       if (refusal !== null) return refusal;
     }
     return null;
@@ -275,8 +275,8 @@ class JournalReplay {
   private markLost(scope: LineScope, where: string): string | null {
     if (scope.procedures.length > 0)
       return (
-        `${where}: a damaged or missing entry changed the saved state of ` +
-        `procedure '${scope.procedures.join("', '")}'`
+        `an update to the saved state of procedure '${scope.procedures.join("', '")}' was lost, ` +
+        `because ${where} is damaged or missing`
       );
     for (const session of scope.sessions) this.lostSessions.add(session);
     for (const client of scope.clients) this.lostClients.add(client);
@@ -312,12 +312,15 @@ class JournalReplay {
         // them, so nothing is lost.
         if (this.position.number > 0 && numberOf(text) === this.position.number + index + 1)
           continue;
-        return `line ${line} is a damaged snapshot, and the entries that it replaced no longer exist`;
+        return (
+          `the snapshot on line ${line} is damaged, ` +
+          'and it was the only record of the earlier entries'
+        );
       }
       const read = readLeniently(text);
       if (read === null) this.markAllLost();
       else {
-        const refusal = this.markLost(read.scope, `line ${line} (commit ${read.number})`);
+        const refusal = this.markLost(read.scope, `commit ${read.number} (line ${line})`);
         if (refusal !== null) return refusal;
       }
     }

@@ -92,7 +92,7 @@ const handleAcceptedHeader = (
   if (answersProbe) refuse(transition, out, 'SEQ_MISORDERED');
   else handleBody(transition, out, body);
   if (reply.header?.dead === true)
-    drain(transition, 'the called process accepts no new calls in this session');
+    drain(transition, 'the called process stopped accepting new calls in it');
 };
 
 /** Handles SEQ_MISORDERED by sending one probe. Never guesses another sequence id [P-225]. */
@@ -145,7 +145,7 @@ const handleHeaderRefusal = (
     case STATUS.DEADSESSION:
       release(transition, out, false);
       refuse(transition, out, 'DEADSESSION');
-      return drain(transition, 'the called process has closed the session to new calls');
+      return drain(transition, 'the called process refused further calls in it');
     case STATUS.SEQ_MISORDERED:
       return handleMisordered(transition, out);
     case STATUS.SEQ_FALSE_RETRY:
@@ -214,7 +214,7 @@ const handleSlotAnswer = (transition: Transition, out: Outstanding, reply: Unsea
   if (match === 'other-call') {
     transition.count('ignored');
     transition.count('flagged');
-    return drain(transition, 'received a reply to a different call with the same sequence number');
+    return drain(transition, 'a reply arrived for a different call with the same sequence number');
   }
   if (reply.life > transition.state.life) transition.set({ life: reply.life });
   const refusal = rpcRefusal(reply);

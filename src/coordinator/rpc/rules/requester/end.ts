@@ -57,6 +57,6 @@ export const endDrained = (transition: Transition): void => {
   if (session === null || session.draining === null) return;
   const hasUnsettledRequests = session.slots.some(({ out }) => out !== null && !out.abandoned);
   if (hasUnsettledRequests && transition.now < session.drainUntil) return;
-  dropSession(transition, `the caller closed its session: ${session.draining}`);
+  dropSession(transition, `the call session was closed because ${session.draining}`);
   destroySession(transition, session.id);
 };

@@ -150,7 +150,7 @@ const handleExchangeIdResult = (transition: Transition, status: number, result: 
   recordFailedAttempt(
     transition,
     'CLID_INUSE',
-    'this caller is already registered with the called process',
+    'the called process still holds an earlier registration for this caller',
   );
 };
 

@@ -118,14 +118,14 @@ const replayPosted = (replay: ReplayState, line: CallOutboxPosted): string | nul
   const opened = parseSealedCall(text);
   if (!opened.ok) return `invalid record of a sent call: ${opened.reason}`;
   const used = replay.sequences[line.slot];
-  if (used === undefined) return 'the slot number of the call exceeds the limit of its session';
+  if (used === undefined) return 'the recorded call has a slot number that is out of range';
   const outstandingSequence = replay.out.get(line.slot)?.sequence;
   // If this call has the sequence id after that of the slot's outstanding call, the earlier call
   // must have finished, even though its `settled` line is missing.
   if (outstandingSequence !== undefined && line.sequence === successor(outstandingSequence))
     replay.sequences[line.slot] = outstandingSequence;
   else if (line.sequence !== successor(used))
-    return 'the sequence number of the call is out of order';
+    return 'the recorded call has an unexpected sequence number';
   const { slot, sequence } = line;
   replay.out.set(slot, { slot, sequence, text, call: opened.value });
   return null;

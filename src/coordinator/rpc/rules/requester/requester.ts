@@ -122,12 +122,12 @@ const handleConflict = (transition: Transition, name: string): void => {
     return recordFailedAttempt(
       transition,
       'CONFLICT',
-      `a different call file already has the name ${name}`,
+      `call file '${name}' already exists with different content`,
     );
   }
   if (outstandingNamed(transition.state, name) === null) return;
   transition.count('flagged');
-  drain(transition, `a different call file already has the name ${name}`);
+  drain(transition, `call file '${name}' already exists with different content`);
 };
 
 const close = (transition: Transition): void => {
