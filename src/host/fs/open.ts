@@ -70,7 +70,10 @@ const statusOf = (path: string): Stats | null => {
   } catch (error) {
     const errno = errnoOf(error);
     if (errno === 'ENOTDIR')
-      throw directoryError(path, 'has a parent that is not a directory; choose another path');
+      throw directoryError(
+        path,
+        'cannot be reached: one of its parents is not a directory; choose another path',
+      );
     if (errno === 'EACCES')
       throw directoryError(path, 'cannot be reached: permission denied on a parent directory');
     if (errno === 'ELOOP')

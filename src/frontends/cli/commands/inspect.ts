@@ -63,8 +63,8 @@ const readFileAt = (path: string): Uint8Array | Inspection | string => {
     ignoreFailure(error);
     const errno = errnoOf(error);
     if (errno === 'ENOENT') return 'does not exist';
-    if (errno === 'ENOTDIR') return 'has a path component that is not a directory';
-    if (errno === 'ELOOP') return 'has a symbolic link loop in its path';
+    if (errno === 'ENOTDIR') return 'a component of the path is not a directory';
+    if (errno === 'ELOOP') return 'too many levels of symbolic links';
     const failure = isFlockstepError(error) ? error : storeError('read', path, error);
     return `cannot be read: ${failure.message}`;
   }

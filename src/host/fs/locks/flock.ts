@@ -37,7 +37,8 @@ export const loadFlock = (load: () => { flockSync: FlockSync } = loadAddon): Flo
     if (isFlockstepError(error)) throw error;
     throw new FlockstepError(
       'E_NATIVE',
-      `the native flock addon fs-ext cannot be loaded: npm has not built it (${messageOf(error)})`,
+      'the native flock addon fs-ext cannot be loaded because npm has not built it ' +
+        `(${messageOf(error)})`,
       { cause: error },
     );
   }
@@ -49,21 +50,21 @@ export const FLOCK_ERRNO_EXPLANATIONS: Readonly<Record<string, string>> = {
     'the file is not open for writing (required on NFSv4 and SMB, where flock is a byte-range ' +
     'lock), or the server dropped the lock (as MooseFS does after a lost session)',
   ENOLCK:
-    'no locks available: the lock service is not responding or its table is full (NFSv3: run ' +
-    'rpc.statd and lockd on client and server; nolock only hides the problem by making ' +
-    'locks local)',
+    'no locks available. The lock service is not responding, or its table is full. On NFSv3, ' +
+    'run rpc.statd and lockd on both client and server (mounting with nolock only hides the ' +
+    'problem by making locks local)',
   ENOSYS:
-    'this mount does not support flock (Lustre: mount with -o flock, not -o noflock; FUSE: the ' +
-    'file system must implement it)',
+    'this mount does not support flock. On Lustre, mount with -o flock instead of -o noflock. ' +
+    'A FUSE file system must implement locking itself',
   EOPNOTSUPP:
-    'this mount does not support flock (Lustre: mount with -o flock; 9p and old clients: ' +
-    'not available)',
-  EIO: 'the server or the connection failed, or the lock was revoked (NFSv4: lease expired)',
+    'this mount does not support flock. On Lustre, mount with -o flock. Locking is not ' +
+    'available on 9p or on old clients',
+  EIO: 'the server or the connection failed, or the lock was revoked (as when an NFSv4 lease expires)',
   EINTR: 'interrupted repeatedly while waiting for the lock server',
   ESTALE: 'the lock file or the export no longer exists on the server; remount the file system',
-  ENOTCONN: 'the file system is disconnected (FUSE daemon or server gone): mount it again',
+  ENOTCONN: 'the file system has lost its connection to its FUSE daemon or server; remount it',
   EROFS: 'the file system is mounted read-only',
-  ETIMEDOUT: 'the lock server did not answer (soft mount)',
+  ETIMEDOUT: 'the lock server did not respond before the soft mount timed out',
   EHOSTDOWN: 'the file server is down',
   EDEADLK: 'the lock server detected a deadlock; do not mix flock and fcntl locks on one file',
   EINVAL: 'the file system refuses flock on this kind of file',

@@ -47,7 +47,7 @@ export const createLockWitness = (
       const answer = await withinRealTime(timeoutMs, tryOnce(lock));
       if (answer !== undefined) return answer;
       const text = hangText(timeoutMs, kind);
-      locks.giveUp(`was ended: ${text}`);
+      locks.giveUp(`was killed (${text})`);
       return { failed: text };
     } catch (error) {
       ignoreFailure(error);
@@ -92,7 +92,7 @@ export const withLockInHelper = async <T>(
     const outcome = await lock.tryExclusive();
     if (outcome.kind !== 'acquired')
       throw new Error(
-        outcome.kind === 'failed' ? outcome.text : 'a free lock was refused: contended',
+        outcome.kind === 'failed' ? outcome.text : 'an unlocked file was reported as locked',
       );
     const value = await act();
     await lock.close();

@@ -70,11 +70,11 @@ const ERROR_CHARACTERS_MAX = 512;
 const REMEDIES: Readonly<Record<LocalOperation, string>> = {
   file_fsync: 'use a file system that can sync files',
   directory_fsync: 'use a file system that can sync directories',
-  same_directory_replace: 'use a file system on which a rename replaces a file',
-  cross_directory_replace: 'use a file system on which a rename moves between directories',
+  same_directory_replace: 'use a file system that can rename a file over an existing one',
+  cross_directory_replace: 'use a file system that can move files between directories',
   publication_replace: 'put --dir and --output on one file system',
   hard_link: 'use a file system with hard links',
-  durable_unlink: 'check that files in the output directory may be removed',
+  durable_unlink: 'check that files in the output directory can be removed',
   advisory_lock_exclusion:
     'mount the file system so that locks work across hosts ' +
     '(without nolock, local_lock or localflocks)',
@@ -105,7 +105,7 @@ type ProbeStage = LocalOperation | 'setup';
 const remedyOf = (stage: ProbeStage, kind: FailureKind): string | null => {
   if (kind === 'lock-process-lost') return null;
   if (kind === 'lock-call-hung')
-    return "check the server's lock service; to wait longer for it, raise --outage-timeout";
+    return "check the server's lock service, or raise --outage-timeout to wait longer";
   return (REMEDIES as Readonly<Record<string, string>>)[stage] ?? null;
 };
 
@@ -126,7 +126,7 @@ const createProbeError = (stage: ProbeStage, error: unknown): FlockstepError => 
     : isAddonError
       ? null
       : remedyOf(stage, kind);
-  const prefix = `shared filesystem capability probe failed during ${stage}: `;
+  const prefix = `file system check '${stage}' failed: `;
   const suffix = advice === null ? '' : `; ${advice}`;
   // Truncate the cause, which may hold long paths, and never the advice.
   const room = ERROR_CHARACTERS_MAX - prefix.length - suffix.length;
@@ -191,7 +191,10 @@ const checkExclusion = async (context: ProbeContext): Promise<void> => {
   await writeNewFile(lockFile, Buffer.of(), { durable: false, isOwn: true });
   const firstAnswer = await witness.ask(timeoutMs);
   if (firstAnswer !== 'acquired')
-    throw new Error(`another process cannot take a free lock: ${answerText(firstAnswer)}`);
+    throw new Error(
+      'a test process could not lock an unlocked file: ' +
+        (firstAnswer === 'contended' ? 'it was reported as locked' : answerText(firstAnswer)),
+    );
   if (kind !== 'flock')
     return withLockInHelper(lockFile, { kind, timeoutMs }, () => expectContended(context));
   const descriptor = openSync(lockFile, constants.O_RDWR | constants.O_NOFOLLOW);
@@ -199,7 +202,7 @@ const checkExclusion = async (context: ProbeContext): Promise<void> => {
     const outcome = tryFlock(descriptor);
     if (outcome.kind !== 'acquired')
       throw new Error(
-        outcome.kind === 'failed' ? outcome.text : 'a free lock was refused: contended',
+        outcome.kind === 'failed' ? outcome.text : 'an unlocked file was reported as locked',
       );
     await expectContended(context);
     closeSync(descriptor);
@@ -213,7 +216,10 @@ const checkExclusion = async (context: ProbeContext): Promise<void> => {
 const checkRelease = async (context: ProbeContext): Promise<void> => {
   const answer = await askUntilFree(context.witness, context.timeoutMs, context.releaseTimeoutMs);
   if (answer !== 'acquired')
-    throw new Error(`another process cannot take a lock that was released: ${answerText(answer)}`);
+    throw new Error(
+      'a test process could not take a lock after it was released: ' +
+        (answer === 'contended' ? 'it was reported as still held' : answerText(answer)),
+    );
 };
 
 /** The probes, by name. Their order matters, because some use files that earlier ones left. */
