@@ -21,7 +21,7 @@ export const REMEDY_FOR_CUT =
  * Padded to a multiple of the page size, which forces `wc -c` to read the file. For other sizes it
  * only calls stat, which would go undetected.
  */
-const PLACEHOLDER = '[flockstep: --max-output has cut this output]\n'.padEnd(65_536);
+const PLACEHOLDER = '[flockstep: output truncated by --max-output]\n'.padEnd(65_536);
 
 /**
  * Recognizes a link to a placeholder. `mv` or `cp -r` may put the link into {out}, where the next

@@ -360,8 +360,8 @@ export class EarlierResults {
     const names = [...new Map(others.map(({ origin, name }) => [origin, name])).values()];
     if (names.length > 0)
       this.warn(
-        `this step leaves out ${plural(names.length, 'done item')} that the last run of ` +
-          `'${this.job.name}' did not include: ${namesText(names)}`,
+        `this step ignores ${plural(names.length, 'done item')} of '${this.job.name}' that ` +
+          `the last run of that job did not select: ${namesText(names)}`,
       );
   }
 

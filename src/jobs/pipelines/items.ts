@@ -129,9 +129,11 @@ export const groupValueOf = ({ name, parameters }: NamedItem, column: string): s
   const columns = [...new Set(valuesOf(parameters).map((each) => each.name))];
   const columnsText =
     columns.length === 0
-      ? 'is a file, which has no columns'
+      ? 'is a file rather than a table row, so it has no columns'
       : `has only these columns: ${columns.join(', ')}`;
-  return refuseUsage(`--group-by ${column}: the earlier item ${name} ${columnsText}`);
+  return refuseUsage(
+    `cannot group by column '${column}': item '${name}' of the --from job ${columnsText}`,
+  );
 };
 
 /**

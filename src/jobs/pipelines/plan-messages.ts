@@ -100,8 +100,8 @@ const ownMessages = async (plan: JobPlan, isEarlier: boolean): Promise<PlanMessa
     ...(needsNewSelection
       ? [
           outdatedMessage(
-            'the inputs have changed; results for them already exist, but the job must be run ' +
-              'again to make those results current',
+            'the inputs have changed since the last run. The job already has results for these ' +
+              'inputs, but must be run again to select them',
           ),
         ]
       : []),

@@ -43,7 +43,7 @@ const joinedValues = (earlier: Parameters, row: Parameters): Parameters => {
   for (const { name } of added)
     if (earlier.some((each) => each.name === name))
       refuseUsage(
-        `the table and the earlier job both have a column ${name}: rename it in the table`,
+        `the table and the --from job both have a column named '${name}'; rename it in the table`,
       );
   const values = [...earlier, ...added];
   const characters = values.reduce((sum, { value }) => sum + value.length, 0);

@@ -232,7 +232,7 @@ const openShared = async (
   const job = status.isDirectory() && holdsJob(given) ? earlierJobAt(given, given) : null;
   if (job !== null && isUnnamed(name))
     refuseUsage(
-      `${option}: the results of a job need a placeholder name, as in --with ref=${given}`,
+      `${option}: this path is a job, so it needs a placeholder name, as in --with ref=${given}`,
     );
   if (job !== null) await checkNoCycle(job, own.directory, option);
   else if (status.isDirectory() && isJobDirectory(path, await listEntries(path)))

@@ -151,7 +151,8 @@ function* auditSteps({ directory, output }: AuditSources): Steps<Audit> {
   if (epoch === undefined && findings.length === 0)
     throw new FlockstepError(
       'E_DIRECTORY',
-      `the job was retired, according to ${directory.hostPath(layout.view(latest))}`,
+      'cannot verify the job, because it was retired ' +
+        `(as recorded in ${directory.hostPath(layout.view(latest))})`,
       {
         details: {
           remedy:
@@ -243,13 +244,13 @@ const evidenceMemberFindings = (
     const path = `${layout.evidences(epoch)}/${view}.${generation}.json`;
     const provedView = views.get(view);
     if (provedView === undefined)
-      return [{ path, text: `belongs to view ${view}, which cannot be read` }];
+      return [{ path, text: `refers to view ${view}, whose record cannot be read` }];
     const ranks = new Set(provedView.members.map(({ rank }) => rank));
     // A failed proof may list only the members that responded.
     const hasExpectedCount = !clean || members.length === ranks.size;
     return hasExpectedCount && members.every(({ rank }) => ranks.has(rank))
       ? []
-      : [{ path, text: `does not list the members of view ${view}` }];
+      : [{ path, text: `has a member list that does not match view ${view}` }];
   });
 
 type Shards = readonly ShardState[];

@@ -319,7 +319,7 @@ export class CommitPath {
     if (publishOutcome === 'missing')
       throw new FlockstepError(
         'E_CONTROL',
-        `item ${item}: its result disappeared before it could be stored`,
+        `cannot store the result of item ${item}: its temporary copy is missing`,
       );
     await adopt?.();
     const key = `${item}-${token}`;
@@ -470,7 +470,8 @@ export class CommitPath {
       if (clock.now() >= untilMs)
         throw new FlockstepError(
           'E_CONTROL',
-          `item ${item}: its result was recorded as done but is missing from the output directory`,
+          `the result of item ${item} is missing from the output directory, ` +
+            'though the ledger records it',
         );
     }
   }

@@ -44,9 +44,9 @@ const validateEntry = (entry: CoverageEntry, map: CoverageMap, epoch: string): s
   if (entry.epoch !== epoch) return `belongs to a different job (epoch ${entry.epoch})`;
   if (number !== map.number + 1) return 'has a sequence number that does not match its file name';
   if (startsSegment(number) && (before === undefined || !map.isCapturedBy(before)))
-    return 'does not contain the combined coverage of the earlier entries';
+    return 'is damaged: its copy of the coverage map is missing or does not match earlier records';
   const isRepeated = program === map.program && features.some((feature) => map.has(feature));
-  return isRepeated ? 'claims coverage that an earlier entry already recorded' : null;
+  return isRepeated ? 'lists coverage as new, though an earlier record already has it' : null;
 };
 
 const noteKeptFiles = (contents: Map<string, Set<string>>, input: KeptInput): void => {

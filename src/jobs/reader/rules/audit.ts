@@ -63,11 +63,11 @@ export const auditViews = (
       report('is the first view, but refers to a previous one');
     if (prior !== null && view.previous !== prior.digest)
       report(
-        `expects the previous view to have digest ${view.previous || '(none)'}, ` +
-          `but view ${number - 1} has a different digest`,
+        `records the wrong checksum for the previous view, or view ${number - 1} was modified ` +
+          `(recorded checksum: ${view.previous || 'none'})`,
       );
     else if (prior !== null && view.epoch !== prior.epoch)
-      report(`belongs to epoch ${view.epoch}, but view ${number - 1} belongs to a different epoch`);
+      report(`belongs to a different job (epoch ${view.epoch}) than view ${number - 1}`);
     else if (prior !== null && problem === null) {
       const wrong = validateViewTransition(prior, view);
       if (wrong !== null) report(wrong);
@@ -91,7 +91,7 @@ const checkTransactionView = (
   views: ReadonlyMap<number, View>,
 ): string | null => {
   const view = views.get(transaction.view);
-  if (view === undefined) return `belongs to view ${transaction.view}, which cannot be read`;
+  if (view === undefined) return `refers to view ${transaction.view}, whose record cannot be read`;
   const members = view.members.map(({ incarnation }) => incarnation);
   if (!members.includes(transaction.incarnation) && !needsNoMember(transaction))
     return (
@@ -102,7 +102,7 @@ const checkTransactionView = (
   if (first?.kind !== 'view') return null;
   const isSame =
     first.members.length === members.length && first.members.every((one) => members.includes(one));
-  return isSame ? null : `does not list the members of view ${transaction.view}`;
+  return isSame ? null : `has a member list that does not match view ${transaction.view}`;
 };
 
 /** The files in a shard's directory. */
@@ -199,7 +199,8 @@ export class ShardAudit {
         if (!this.applyNextTransaction()) return;
     while (
       this.skipToSnapshot(
-        'is a ledger snapshot whose transactions are missing, and no later snapshot replaces them',
+        'is a snapshot of the ledger, but transactions that precede it are missing, ' +
+          'and there is no later snapshot',
       )
     );
     const broken = checkState(this.state);
@@ -221,9 +222,12 @@ export const validateResult = (
   if (result.item !== item) return `belongs to item ${result.item} instead of item ${item}`;
   if (state === undefined) return 'is a stored result, but its item is not in the ledger';
   if (state.record === '')
-    return `is a stored result, but the ledger records none for its item (state: ${state.phase})`;
+    return `is a stored result, but the ledger shows its item as '${state.phase}', with no result`;
   if (state.record !== sha256) return `is not the result recorded in the ledger`;
   if (result.token !== state.grants)
-    return `has token ${result.token}, but the ledger records token ${state.grants}`;
+    return (
+      'was written under a different lease than the ledger records ' +
+      `(token ${result.token} instead of ${state.grants})`
+    );
   return null;
 };
