@@ -59,7 +59,7 @@ export const FLOCK_ERRNO_EXPLANATIONS: Readonly<Record<string, string>> = {
   EOPNOTSUPP:
     'this mount does not support flock. On Lustre, mount with -o flock. Locking is not ' +
     'available on 9p or on old clients',
-  EIO: 'the server or the connection failed, or the lock was revoked (as when an NFSv4 lease expires)',
+  EIO: 'the server or connection failed, or the lock was revoked (as when an NFSv4 lease expires)',
   EINTR: 'interrupted repeatedly while waiting for the lock server',
   ESTALE: 'the lock file or the export no longer exists on the server; remount the file system',
   ENOTCONN: 'the file system has lost its connection to its FUSE daemon or server; remount it',
