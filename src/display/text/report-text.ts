@@ -196,7 +196,7 @@ const failedRows = (report: Report, context: TextContext): string[] => {
     ...moreRow(report.failed - shown.flatMap(({ names }) => names).length),
     ...(hasLogs ? [`logs:             ${logs}`] : []),
     ...[...remedies].map(
-      (advice) => `first, to remake the inputs of these items, ${printable(advice)}`,
+      (advice) => `before retrying, recreate the inputs of these items: ${printable(advice)}`,
     ),
     'run them again:   the same command with --retry-failed',
   ];
@@ -232,7 +232,7 @@ const proofText = (report: Report): string => {
   const masters = plural(report.masters, 'master');
   if (report.clients === 0) return `${masters}; the lock was not proved`;
   if (!report.verified && report.clients === 1)
-    return `${masters} on one client: unverified (locking between hosts was not tested)`;
+    return `${masters} on one client; lock unverified (not tested between hosts)`;
   const state = report.verified ? 'verified' : 'NOT verified';
   const synthetic = report.syntheticTopology
     ? ' (simulated hosts: locking between real hosts was not tested)'
@@ -265,7 +265,7 @@ const detailRows = (report: Report): string[] => {
     [
       'end',
       report.quiescence === null
-        ? 'completion was not confirmed'
+        ? 'exited before the masters agreed that no work remains'
         : 'all masters agreed that no work remains',
     ],
     ['epoch', epoch === null ? '' : `${epoch}${report.resumed ? ' (resumed)' : ''}`],

@@ -81,7 +81,7 @@ const summaryStatistics = ({ items: counts, readMs, causes }: Why): string[] => 
   }
   if (readMs !== null) {
     const time = readMs.toFixed(readMs < 10 ? 2 : 0);
-    figures.push(`file system read latency is ${time} ms (measured)`);
+    figures.push(`measured file system read latency: ${time} ms`);
   }
   return figures;
 };

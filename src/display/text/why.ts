@@ -42,10 +42,10 @@ const nameOf = ({ rank, host, pid }: MasterFacts): string =>
  * or null if it is unknown.
  */
 const whenReassigned = (backMs: number | null): string => {
-  if (backMs === null) return 'when the master is presumed dead (--member-ttl)';
+  if (backMs === null) return 'when --member-ttl expires';
   return backMs === 0
-    ? 'now, or within 2 minutes if those masters have just recovered from an outage'
-    : `in about ${durationText(backMs)}, when the master is presumed dead (--member-ttl)`;
+    ? 'shortly (within 2 minutes if they have just recovered from an outage)'
+    : `in about ${durationText(backMs)}, when --member-ttl expires`;
 };
 
 /** How long a master has been silent, and what that means for its items. */
@@ -138,8 +138,9 @@ const proofRemedy = (
     'When it passes, start the masters again; finished items are kept. ',
     ...(isLockLocalOrMissing && lock !== 'names'
       ? [
-          'If locking cannot be fixed, try --lock names, which needs no kernel lock: first in the test above, ',
-          "then for all masters (lock: 'names' in a program). ",
+          'If locking cannot be fixed, try --lock names in the test above; ' +
+            'it needs no kernel lock. ',
+          "If that passes, use it for all masters (lock: 'names' in a program). ",
         ]
       : []),
     `To see details of the failed proof, run:${commandOnOwnLine('inspect', evidence)}`,
@@ -203,7 +204,7 @@ const slowClientText = ({
         `Master 0 on ${hostOf(0)} took these measurements, so the delay may be on that host or the file server.`,
       `If renewing the proof takes more than ${durationText(deadlineMs)}, results are saved late.`,
     ]).join(' '),
-    remedy: `Check the load, the network and the mount of ${shortList(hosts)}.`,
+    remedy: `Check the load, the network and the mount on ${shortList(hosts)}.`,
   };
 };
 
@@ -235,7 +236,10 @@ const workingRemedy = ({ group: { members } }: CauseOfKind<'working-group'>): st
   const awaited = new Set(members.flatMap(({ waits }) => waits.flatMap(({ ranks }) => ranks)));
   const member = members.find(({ state, rank }) => state === 'computes' && awaited.has(rank));
   if (members.every(({ waits, locks }) => waits.length === 0 && locks === undefined))
-    return 'If the programs should have exited, check that they call leave(): TypeScript programs run until they do.';
+    return (
+      'If the programs should have exited, check that they call leave(). ' +
+      'A TypeScript program does not exit without it.'
+    );
   return member === undefined
     ? ''
     : `If rank ${member.rank} should be done by now, check its program, ` +
@@ -335,13 +339,15 @@ const DESCRIBERS: { readonly [K in WhyCause['kind']]: Describe<K> } = {
         },
   'sleeping-master': (cause) => ({
     text: `${nameOf(cause.master)} is suspended: its process was stopped by a signal. ${describeSilence(cause)}`,
-    remedy: `\`kill -CONT ${cause.master.pid}\` resumes it, \`kill -KILL ${cause.master.pid}\` kills it.`,
+    remedy:
+      `Resume it with \`kill -CONT ${cause.master.pid}\`, ` +
+      `or kill it with \`kill -KILL ${cause.master.pid}\`.`,
   }),
   'hanging-master': (cause) => ({
     text:
       `${nameOf(cause.master)} is blocked in a system call (${cause.master.waitsIn}), ` +
       `probably because a file system is not responding. ${describeSilence(cause)}`,
-    remedy: `Check whether the file systems that it uses respond on ${cause.master.host}.`,
+    remedy: `Check for an unresponsive file system on ${cause.master.host}.`,
   }),
   'hanging-call': ({ note }) => ({
     text: `A file operation is hanging. ${describeNote(note)}.`,
@@ -385,7 +391,8 @@ const DESCRIBERS: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   }),
   'refused-hosts': ({ hosts }) => ({
     text: [
-      `The job has refused ${plural(hosts.length, 'host')}: ${hostList(hosts)}.`,
+      `${plural(hosts.length, 'host')} ${hosts.length === 1 ? 'was' : 'were'} ` +
+        `not allowed to join the job: ${hostList(hosts)}.`,
       lastMessage(hosts[0]?.said.replace(/\.$/, '') ?? '', ''),
     ].join(' '),
     remedy: 'Fix the cause and restart the master.',

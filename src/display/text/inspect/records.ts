@@ -85,14 +85,14 @@ const frameHeadline = ({ rank, run, lifecycle, sequence }: Frame): string =>
 const WRITE_MODES = {
   'in-place': 'rewriting one file',
   'fresh-name': 'creating new files',
-  both: 'both rewriting one file and creating new files',
+  both: 'rewriting one file and also creating new files',
 } as const;
 
 const VISIBLE_WRITES = {
-  unknown: "this master does not know yet which method shows other masters' updates promptly",
-  either: "this master sees other masters' updates promptly with either method",
-  'in-place': "this master sees other masters' updates promptly only in rewritten files",
-  'fresh-name': "this master sees other masters' updates promptly only in new files",
+  unknown: 'the best method for this file system is not known yet',
+  either: 'rewritten files and new files both show up promptly on this host',
+  'in-place': 'only rewritten files show up promptly on this host',
+  'fresh-name': 'only new files show up promptly on this host',
 } as const;
 
 const END_CHECKS = {
@@ -104,8 +104,8 @@ const END_CHECKS = {
 const PROOF_OUTCOMES = {
   proved: 'passed, ending with',
   refused: 'failed in',
-  attest: 'failed (pending a check that all masters are alive) in',
-  unheard: 'did not hear from every master in',
+  attest: 'failed provisionally (until all masters are confirmed alive) in',
+  unheard: 'got no response from some masters in',
 } as const;
 
 const proofName = (view: number, generation: number | string): string =>
@@ -160,7 +160,8 @@ const operationText = (operation: Transaction['operations'][number]): string => 
       `(${except.length} excluded)`
     );
   }
-  if (operation.kind === 'applied') return `all requests up to number ${operation.position}`;
+  if (operation.kind === 'applied')
+    return `all entries in the request log up to entry ${operation.position}`;
   const token = 'token' in operation ? ` (token ${operation.token})` : '';
   return `item ${short(operation.item)} ${OPERATION_EFFECTS[operation.kind]}${token}`;
 };
@@ -271,7 +272,7 @@ export const describeRegister = (
     headline: frameHeadline(frame),
     facts: [...lineFacts, ...frameFacts(frame, context)],
     findings: [
-      ...(matchesName ? [] : ['its file name belongs to another master']),
+      ...(matchesName ? [] : ['its file name does not match the ID of the master that wrote it']),
       ...(lines[frame.sequence % 2] === current
         ? []
         : ['its latest update is on the wrong line of the file']),
@@ -283,7 +284,9 @@ export const describeRegister = (
 export const describeOverview = (bytes: Uint8Array): Description | string => {
   const latest = parseLatestRecord(bytes, OVERVIEW);
   if (latest?.ok !== true)
-    return `neither copy of the record is readable (${latest?.reason ?? 'not written yet'})`;
+    return latest === null
+      ? 'it contains no record yet'
+      : `neither copy of the record is readable (${latest.reason})`;
   const { view, sequence, totals, recent, members } = latest.value;
   const { items, done, committing, failed, leased } = totals;
   return {
@@ -312,11 +315,13 @@ export const describeOverview = (bytes: Uint8Array): Description | string => {
 export const describeProof = (bytes: Uint8Array, context: InspectContext): Description | string => {
   const latest = parseLatestRecord(bytes, PROOF);
   if (latest?.ok !== true)
-    return `neither copy of the record is readable (${latest?.reason ?? 'not written yet'})`;
+    return latest === null
+      ? 'it contains no record yet'
+      : `neither copy of the record is readable (${latest.reason})`;
   const { rank, view, name, sequence, token, words, verdict } = latest.value;
   const barrierMessage = words.at(-1);
   return {
-    headline: `written for master ${rank} in view ${view} (update ${sequence})`,
+    headline: `progress of master ${rank} in testing the lock (view ${view}, update ${sequence})`,
     facts: [
       fact('exchange', token === '' ? 'none yet' : short(token)),
       barrierMessage !== undefined && fact('its word', `reached phase "${barrierMessage.phase}"`),
@@ -330,7 +335,7 @@ export const describeProof = (bytes: Uint8Array, context: InspectContext): Descr
     ],
     findings:
       /^[0-9a-f]{32}\.proof$/.test(context.name) && context.name !== `${name}.proof`
-        ? ['its file name belongs to another process']
+        ? ['its file name does not match the ID of the process that wrote it']
         : [],
   };
 };
@@ -387,7 +392,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     verdict: 'the record is intact, but the run FAILED',
   })),
   sealedRecordRow('job', JOB, RECORD_BYTES_MAX, (job) => ({
-    headline: `permanent settings of this job, whose ledger has ${plural(job.shards, 'shard')}`,
+    headline: `settings fixed when the job was created (${plural(job.shards, 'ledger shard')})`,
     facts: [
       fact('job', job.epoch),
       fact('options', short(job.configuration)),
@@ -405,8 +410,8 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
   })),
   sealedRecordRow('last list', LAST_LIST, RECORD_BYTES_MAX, ({ selection, count, list }) => ({
     headline:
-      `speeds up resuming by recording that selection ${selection} ` +
-      `has all ${plural(count, 'item')} in the list of input values`,
+      `selection ${selection} has ${plural(count, 'input value')} ` +
+      '(cached so that the job resumes faster)',
     facts: [fact('list', list)],
   })),
   sealedRecordRow('command line', COMMAND_LINE, INSPECT_BYTES_MAX, ({ line }) => ({
@@ -613,8 +618,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
   sealedRecordRow('state of iterate', ITERATION, RECORD_BYTES_MAX, (record) => {
     const { program, state, isLast, members, failure } = record;
     return {
-      headline:
-        `state after round ${state.round} ` + `of computation ${program.position} in the program`,
+      headline: `state saved after round ${state.round} (computation ${program.position})`,
       facts: [
         fact('finished', isLast ? 'yes' : 'no'),
         fact('group', plural(members, 'member')),
@@ -646,7 +650,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     ],
     findings:
       /^[0-9a-f]{64}\.json$/.test(context.name) && context.name !== `${result.item}.json`
-        ? ['its file name belongs to another item']
+        ? ['its file name does not match the ID of its item']
         : [],
   })),
 ];
