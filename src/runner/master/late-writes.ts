@@ -94,7 +94,7 @@ export class LateWrites {
     this.ports.log.warn(
       DESPITE_QUIET,
       `a write delayed by the file system outage may have changed the output of ${names}. ` +
-        `If another host has since finished an item listed here, rerun that item`,
+        `Rerun any listed item that another host has finished since the outage`,
     );
   }
 

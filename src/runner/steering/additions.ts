@@ -92,7 +92,11 @@ export const readAddedList = async (
   const path = layout.addition(epoch, digest);
   const record = await readRecord(ports, path, ADDITION, SIZE_LIMIT);
   if (record.digest !== digest || record.epoch !== epoch)
-    throw damagedRecord(ports.directory, path, 'its checksum or job ID does not match its path');
+    throw damagedRecord(
+      ports.directory,
+      path,
+      'this list of added inputs is corrupt or belongs to a different job',
+    );
   if (!fitsLedger(record))
     throw damagedRecord(ports.directory, path, `malformed: ${TRANSACTION.why()}`);
   return { items: record.items as unknown as NewItem[], kept: record.kept };

@@ -203,7 +203,7 @@ const create = async (
     // that follows its creation.
     if (!isForUser || (REFUSALS.has(storeErrnoOf(error)) && !mayBeOwn(directory, path, bytes)))
       throw error;
-    const text = `it is unknown whether the request was stored: ${messageOf(error)}`;
+    const text = `the request may or may not have been stored: ${messageOf(error)}`;
     throw new FlockstepError('E_OUTCOME_UNKNOWN', text, { cause: error });
   }
 };

@@ -8,22 +8,33 @@ import type { ItemState } from '../../../base/records/items/item.ts';
 import { isEarlierResult } from './selection.ts';
 
 const checkItem = (state: ShardState, id: string, item: ItemState): string | null => {
-  if (shardOf(id, state.shards) !== state.shard) return `item ${id} is in the wrong shard`;
-  if (item.attempts > item.grants) return `item ${id} has more attempts than leases`;
+  if (shardOf(id, state.shards) !== state.shard)
+    return `the ledger is corrupt: item ${id} is in the wrong shard`;
+  if (item.attempts > item.grants)
+    return `the ledger is corrupt: item ${id} was attempted more often than it was claimed`;
   const owned = item.phase !== 'pending';
   // A done item does not keep its owner.
   if (item.phase !== 'done' && owned !== (item.owner !== ''))
-    return `item ${id} cannot be in state '${item.phase}' with owner '${item.owner}'`;
+    return (
+      `the ledger is corrupt: item ${id} is in state '${item.phase}', ` +
+      `so its owner cannot be '${item.owner}'`
+    );
   if (owned && item.grants === 0)
-    return `item ${id} is in state '${item.phase}' but was never leased`;
+    return `the ledger is corrupt: item ${id} is in state '${item.phase}' but was never claimed`;
   if (item.phase === 'committing' && item.record === '')
-    return `item ${id} is being committed without a result record`;
+    return `the ledger is corrupt: item ${id} is in state 'committing' but has no result`;
   if (item.record !== '' && item.phase !== 'committing' && item.phase !== 'done')
-    return `item ${id} is in state '${item.phase}' but has a result record`;
+    return `the ledger is corrupt: item ${id} is in state '${item.phase}' but already has a result`;
   if (item.retains === true && state.items.lastResult(id) === undefined)
-    return `item ${id} is marked as having an earlier result, but never produced one`;
+    return (
+      `the ledger is corrupt: item ${id} is marked as having an earlier result, ` +
+      `but never produced one`
+    );
   if (item.phase === 'leased' && !state.members.has(item.owner))
-    return `item ${id} is leased by ${item.owner}, which is not a member of view ${state.view}`;
+    return (
+      `the ledger is corrupt: item ${id} is claimed by master ${item.owner}, ` +
+      `which is not a member of view ${state.view}`
+    );
   return null;
 };
 
@@ -38,19 +49,29 @@ export const checkState = (state: ShardState): string | null => {
     const index = phaseIndexOf(state, item);
     counted.set(index, (counted.get(index) ?? 0) + 1);
     if (index?.has(id) === false)
-      return `item ${id} is missing from the index of '${item.phase}' items`;
+      return `internal error: item ${id} is missing from the index of '${item.phase}' items`;
     if (isEarlierResult(item, state.selection)) resultsOutsideSelection++;
   }
   for (const name of INDEXES) {
     const count = counted.get(state[name]) ?? 0;
     if (state[name].size !== count)
-      return `the index of '${name}' items has ${state[name].size} entries instead of ${count}`;
+      return (
+        `internal error: the index of '${name}' items has ${state[name].size} entries ` +
+        `instead of ${count}`
+      );
   }
   if (resultsOutsideSelection !== state.earlier)
-    return `the count of results outside the selection is ${state.earlier} instead of ${resultsOutsideSelection}`;
+    return (
+      `the ledger is corrupt: it gives the number of results outside the selection ` +
+      `as ${state.earlier}, but the actual number is ${resultsOutsideSelection}`
+    );
   if ((state.number === 0) !== (state.last === ''))
-    return 'the transaction count is inconsistent with the checksum of the last transaction';
+    return state.number === 0
+      ? 'the ledger is corrupt: this shard records a checksum but has no transactions'
+      : 'the ledger is corrupt: the checksum of the last transaction in this shard is missing';
   if ((state.number === 0) !== (state.view === 0))
-    return 'the transaction count is inconsistent with the recorded view (member list)';
+    return state.number === 0
+      ? 'the ledger is corrupt: this shard records a list of members but has no transactions'
+      : 'the ledger is corrupt: this shard has transactions but no list of members';
   return null;
 };

@@ -394,7 +394,7 @@ export const applyTransaction = (
   transaction: Transaction,
   prepared?: Draft,
 ): Applied => {
-  if (transaction.epoch !== state.epoch) return invalid('it belongs to a different epoch');
+  if (transaction.epoch !== state.epoch) return invalid('it belongs to a different job');
   if (transaction.shard !== state.shard) return invalid('it belongs to a different shard');
   if (transaction.number !== state.number + 1) return invalid('its number is out of sequence');
   if (transaction.previous !== state.last)
@@ -407,15 +407,17 @@ export const applyTransaction = (
   const opensView = transaction.view > state.view;
   if (opensView !== (first?.kind === 'view'))
     return invalid(
-      'its view number and its operations disagree on whether the member list changed',
+      opensView
+        ? 'it starts a new view but does not begin by listing the members'
+        : 'it lists new members but does not start a new view',
     );
   if (others.some((operation) => operation.kind === 'view'))
-    return invalid('it changes the view (member list) in an operation other than its first');
+    return invalid('it changes the list of members after its first operation');
   const last = transaction.operations.at(-1);
   if (transaction.operations.slice(0, -1).some((operation) => operation.kind === 'roll'))
-    return invalid('it has more operations after switching to a new ledger segment');
+    return invalid('it continues after the operation that should have ended it');
   if (last?.kind === 'roll' && segmentStart(last.segment) !== transaction.number + 1)
-    return invalid('it switches to a ledger segment that is out of sequence');
+    return invalid('it names the wrong directory for the next transaction');
   const isPrepared = prepared?.base === state;
   const draft = isPrepared ? prepared : new Draft(state, transaction.incarnation);
   if (!isPrepared && first?.kind === 'view') draft.enterView(first);

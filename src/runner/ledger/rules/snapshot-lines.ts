@@ -86,7 +86,7 @@ const parseItem = ({ items }: ParsedLines, text: string): string | null => {
 const parseDone = (parsed: ParsedLines, { rows, hasRecords }: DoneRows): string | null => {
   const count = (rows?.length ?? 0) / rowBytesOf(hasRecords);
   if (rows === null || count === 0 || !Number.isInteger(count))
-    return 'a line that lists done items is incomplete';
+    return 'its list of done items is truncated';
   parsed.done.push({ rows, hasRecords });
   parsed.doneRows += count;
   return null;
@@ -100,7 +100,7 @@ export const parseLine = (parsed: ParsedLines, { tag, bytes }: SnapshotLine): st
   }
   if (tag !== 'p') return parseDone(parsed, { rows: bytes, hasRecords: tag === 't' });
   const pack = Pack.decode(bytes);
-  if (pack === null) return 'a line that lists items in compact form is incomplete';
+  if (pack === null) return 'its compressed list of items is truncated or corrupt';
   parsed.packs.push(pack);
   return null;
 };

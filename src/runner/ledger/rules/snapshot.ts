@@ -166,7 +166,7 @@ export function* parseSnapshot(
   const opened = parseSealedRecord(buffer.toString('utf8', 0, end), SNAPSHOT);
   if (!opened.ok) return opened.reason;
   const header = opened.value;
-  if (header.epoch !== epoch) return 'it belongs to a different epoch';
+  if (header.epoch !== epoch) return 'it belongs to a different job';
   if (header.shard !== shard || header.shards !== shards) return 'it belongs to a different shard';
   const body = buffer.subarray(end + 1);
   if (body.length !== header.bytes)
@@ -220,11 +220,11 @@ export function* decodeSnapshot(
   if (header.since !== undefined)
     return refuse('it is incremental, but a full snapshot is required');
   if (encoding === TEXT && segmentStart(header.segment) !== header.number + 1)
-    return refuse('it refers to a segment that is out of sequence');
+    return refuse('it names the wrong directory for the next transaction');
   const state = emptyShard(shardId.epoch, shardId.shard, shardId.shards);
   yield* applySnapshot(state, parsed);
   const kept = packs.reduce((sum, { count }) => sum + count, items.size);
-  if (state.items.notDone !== kept) return refuse('its compact item list contains a duplicate');
+  if (state.items.notDone !== kept) return refuse('it lists an item twice');
   if (state.items.done.count !== doneRows) return refuse('it lists a done item twice');
   if (kept !== header.kept || doneRows !== header.done)
     return refuse('its item count does not match its header');
@@ -241,12 +241,18 @@ export const describeDifference = (
 ): string | null => {
   for (const key of ['epoch', 'shard', 'shards', 'number', 'last', 'segment', 'rolled'] as const)
     if (expectedState[key] !== actualState[key])
-      return `its field '${key}' is ${actualState[key]}, but the ledger has ${expectedState[key]}`;
+      return (
+        `this snapshot does not match the ledger: field '${key}' is ${actualState[key]} ` +
+        `instead of ${expectedState[key]}`
+      );
   for (const key of ['view', 'selection', 'earlier', 'failedBefore', 'applied'] as const)
     if (expectedState[key] !== actualState[key])
-      return `its field '${key}' is ${actualState[key]}, but the ledger has ${expectedState[key]}`;
+      return (
+        `this snapshot does not match the ledger: field '${key}' is ${actualState[key]} ` +
+        `instead of ${expectedState[key]}`
+      );
   if ([...expectedState.members].toSorted().join() !== [...actualState.members].toSorted().join())
-    return 'its members differ from those in the ledger';
+    return 'this snapshot does not match the ledger: it lists different members';
   for (const [item, state] of expectedState.items) {
     const found = actualState.items.get(item);
     if (found === undefined) return `item ${item} is missing from this snapshot`;
@@ -254,12 +260,15 @@ export const describeDifference = (
       if (found[key] === state[key]) continue;
       const [actual, expected] = [found[key], state[key]].map((value) => JSON.stringify(value));
       if (actual !== expected)
-        return `field '${key}' of item ${item} is ${actual}, but the ledger has ${expected}`;
+        return (
+          `this snapshot does not match the ledger: field '${key}' of item ${item} ` +
+          `is ${actual} instead of ${expected}`
+        );
     }
   }
   return expectedState.items.size === actualState.items.size
     ? null
-    : 'it holds items that were never added';
+    : 'this snapshot lists items that are not in the ledger';
 };
 
 /** The fields of an item's state that `describeDifference` compares. */

@@ -313,7 +313,7 @@ export class ShardReader {
   damaged(path: string, reason: string, remedy = RESTORE_REMEDY): FlockstepError {
     const place = this.#context.ports.directory.hostPath(path);
     const text = withRemedy(boundedText(reason) + this.#snapshotDamageSuffix(), remedy);
-    return new FlockstepError('E_RECORD', `ledger transaction ${place}: ${text}`, {
+    return new FlockstepError('E_RECORD', `cannot use ledger transaction ${place}: ${text}`, {
       details: { path, reason },
     });
   }
