@@ -113,7 +113,7 @@ export const ERRORS = {
       'The masters could not continue safely: the lock failed, or they disagreed about the job. ' +
       'A process also kills itself (exit status 137) if the file server is down for longer than --outage-timeout.',
     remedy:
-      'Fix the cause, then run the same command again. If the lock failed, `flockstep why DIR` suggests what to try.',
+      'Diagnose the problem with `flockstep why DIR`, fix it, then run the same command again.',
   },
   E_WORKERS: {
     exitCode: 70,

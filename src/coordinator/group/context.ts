@@ -70,9 +70,9 @@ export const callMember = async (
   if (result.kind === 'replied' && result.ok) return result.result;
   if (!rosters.has(id) || signal?.aborted === true) return null;
   if (link.calls.isClosed) return new Promise(() => {});
-  const text = result.kind === 'unknown' ? result.text : `${result.status} ${result.text}`;
+  const text = result.kind === 'unknown' ? result.text : `${result.text} (status ${result.status})`;
   throw groupFailure(
     'unknown',
-    `an internal call to another member (${procedure}) failed: ${text}`,
+    `the internal call "${procedure}" to another member failed: ${text}`,
   );
 };

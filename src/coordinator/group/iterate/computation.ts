@@ -148,7 +148,7 @@ export class Computation {
         isOver = yield* this.adoptFinalState(VISIBILITY_TIMEOUT_MS);
         if (!isOver)
           this.leaveAsIncompatible(
-            'started a computation that they have already finished, and cannot find its result',
+            'started a computation that the others have already finished, and cannot find its result',
           );
       } else if (verdict.kind === 'compute') {
         this.program = verdict.program;
@@ -488,10 +488,10 @@ export class Computation {
    */
   private leaveAsIncompatible(difference: string): never {
     this.context.agent.leave();
-    const remedy = 'run the same program, or use another directory';
+    const remedy = 'use the same program as the others, or a separate directory';
     throw new FlockstepError(
       'E_IN_USE',
-      `iterate: other members are running a different program (this one has ${difference}); ${remedy}`,
+      `iterate: all members must run the same program, but this one has ${difference}; ${remedy}`,
     );
   }
 }
