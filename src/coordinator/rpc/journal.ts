@@ -150,8 +150,8 @@ export class Journal implements JournalPort {
     const generation = Math.max(generations.at(-1) ?? 0, segments.at(-1)?.life ?? 0) + 1;
     if (generation > JOURNAL_GENERATION_MAX)
       throw this.#recordError(
-        `is a call journal that has been reopened too many times ` +
-          `(the limit is ${JOURNAL_GENERATION_MAX})`,
+        `cannot be opened: a call journal can be opened at most ` +
+          `${JOURNAL_GENERATION_MAX} times`,
       );
     this.#reachTestPoint('life.begin');
     const record = sealRecord({ schema: CALL_LIFE.schema, life: generation, incarnation });
@@ -176,8 +176,8 @@ export class Journal implements JournalPort {
     if (newest > generation) throw this.#evictedError(newest);
     if (newest < generation)
       throw this.#recordError(
-        `is an incomplete call journal: the file that this process created in lives/ ` +
-          `(number ${generation}) was removed`,
+        `is missing a file: lives/${generation}.json was deleted while this process ` +
+          `was using the call journal`,
       );
   }
 

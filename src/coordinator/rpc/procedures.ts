@@ -45,7 +45,7 @@ const REQUIRED_FUNCTIONS = {
 } as const;
 
 const invalidDefinitionError = (name: unknown, why: string): FlockstepError =>
-  new FlockstepError('E_USAGE', `procedure ${String(name)}: ${why}`);
+  new FlockstepError('E_USAGE', `cannot define procedure '${String(name)}': ${why}`);
 
 const isJson = (value: unknown): boolean => {
   const text = callForeign(() => JSON.stringify(value)).value;

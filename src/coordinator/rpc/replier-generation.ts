@@ -155,7 +155,8 @@ const readJournal = async (context: ReplierContext, rules: ReplierRules): Promis
   if (outcome.kind === 'refused')
     throw new FlockstepError(
       'E_RECORD',
-      `${journal.path}: ${outcome.reason}. Restore this call journal from a backup, ` +
+      `${journal.path} cannot be recovered: ${outcome.reason}. ` +
+        'Restore this call journal from a backup, ' +
         'or move it away to discard its record of past calls and the saved state of its procedures',
       { details: { path: journal.path, damaged: outcome.damaged.map(({ line }) => line) } },
     );

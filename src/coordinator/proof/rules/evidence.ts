@@ -175,13 +175,14 @@ const topologyFindings = (record: Evidence, topology: Topology): string[] => {
     );
   if (record.clients !== topology.representatives.length)
     found.push(
-      `the recorded client count is ${record.clients}, but the member list implies ${topology.representatives.length}`,
+      `the recorded client count is ${record.clients}, ` +
+        `but the member list implies ${topology.representatives.length}`,
     );
   const synthetic = topology.members.some((member) => member.synthetic);
   if (record.syntheticTopology !== synthetic)
     found.push(
       `the field 'syntheticTopology' is ${record.syntheticTopology}, ` +
-        `but the member list implies ${synthetic}`,
+        `but ${synthetic ? 'a' : 'no'} member has a simulated client id`,
     );
   const kernels = new Map<string, string>();
   for (const { rank, client, kernel, synthetic: isSynthetic } of members) {
@@ -211,8 +212,8 @@ const timeFindings = (record: Evidence): string[] => {
   }
   if (sumMs > record.elapsedMs + ROUNDING_MS * (record.phases.length + 1))
     found.push(
-      `the recorded times of the phases add up to ${sumMs.toFixed(3)} ms, ` +
-        `more than that of the whole proof (${record.elapsedMs} ms)`,
+      `the recorded phase durations add up to ${sumMs.toFixed(3)} ms, ` +
+        `but the whole proof is recorded as taking ${record.elapsedMs} ms`,
     );
   return found;
 };
@@ -261,7 +262,8 @@ const verifiedFindings = (record: Evidence, topology: Topology): string[] => {
     found.push('a verified proof requires at least two clients');
   if (!areHoldersOf(holders, topology.representatives, BigInt(record.generation)))
     found.push(
-      `the ranks that held the lock, ${formatList(holders)}, are not the ones scheduled to test it`,
+      `the proof records that ranks ${formatList(holders)} held the lock, ` +
+        'which does not match the ranks scheduled to test it',
     );
   if (!record.members.every(({ client }) => isClientId(client)))
     found.push('a verified proof requires a client id for every member');
@@ -344,7 +346,9 @@ export const verifyEvidence = (record: Evidence): string[] => {
   if (record.members.length > 0 && !record.members.some(({ rank }) => rank === record.writer))
     found.push(`the proof was recorded by rank ${record.writer}, which is not a member`);
   if (record.ways.some((way) => !READ_METHODS.includes(way)))
-    found.push(`the field 'ways' lists an unknown read method: ${formatList(record.ways)}`);
+    found.push(
+      `the field 'ways' contains an unknown read method; it lists ${formatList(record.ways)}`,
+    );
   const outcomeFindings = record.verified
     ? verifiedFindings
     : record.clean
@@ -407,7 +411,7 @@ export const verifySeries = (
       );
     const prior = series[index - 1];
     if (prior === undefined) continue;
-    if (compareKeys(prior.key, key) >= 0) found.push(`${name} is out of order`);
+    if (compareKeys(prior.key, key) >= 0) found.push(`lock proof ${name} is out of order`);
     if (prior.key.view !== key.view) continue;
     if (!prior.record.clean)
       found.push(

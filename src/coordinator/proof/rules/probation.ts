@@ -105,7 +105,7 @@ export const mayBeRootsFault = (facts: ProbationFacts, failure: ProofFailure): b
  */
 const describeSuspectMount = (facts: ProbationFacts, failure: ProofFailure): string => {
   const root = hostOf(facts, EXAMINER);
-  const remedy = 'stop the job and restart it without that host';
+  const remedy = `stop the job and restart it without ${root}`;
   if (hasLocalOnlyLocks(facts, CANDIDATE))
     return hasLocalOnlyLocks(facts, EXAMINER)
       ? 'both mounts are at fault'

@@ -151,7 +151,7 @@ export const verifyVisibility = (
   const { verdict, deadlineMs, measurements, error } = visibility;
   const found: string[] = [];
   const describeMeasurement = (kind: string, writer: number, reader: number): string =>
-    `'${kind}' from rank ${writer} to rank ${reader}`;
+    `'${kind}' (written by rank ${writer}, read by rank ${reader})`;
   const seen = measurements.map(({ kind, writer, reader }) =>
     describeMeasurement(kind, writer, reader),
   );
@@ -174,14 +174,15 @@ export const verifyVisibility = (
   for (const { kind, writer, reader, delayMs } of measurements)
     if (delayMs !== null && delayMs > deadlineMs)
       found.push(
-        `the file visibility test records ${delayMs} ms for ${describeMeasurement(kind, writer, reader)}, ` +
-          `longer than its deadline of ${deadlineMs} ms`,
+        `the file visibility test records a delay of ${delayMs} ms for ` +
+          `${describeMeasurement(kind, writer, reader)}, ` +
+          `which exceeds its ${deadlineMs} ms deadline`,
       );
   const measured = { ...beginVisibility(representatives), measurements };
   const impliedVerdict = visibilityOf(measured, error).verdict;
   if (verdict !== impliedVerdict)
     found.push(
-      `the file visibility test is recorded as '${verdict}', ` +
+      `the recorded result of the file visibility test is '${verdict}', ` +
         `but its measurements imply '${impliedVerdict}'`,
     );
   return found;

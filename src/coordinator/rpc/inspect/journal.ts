@@ -34,7 +34,7 @@ export const describeJournalGeneration = (
 ): Description => {
   const generationInName = /^([1-9][0-9]{0,9})\.json$/.exec(context.name)?.[1];
   return {
-    headline: `a process opened the log of remote calls, starting generation ${generationRecord.life}`,
+    headline: `start of generation ${generationRecord.life} of a call journal`,
     facts: [fact('begun by', generationRecord.incarnation)],
     findings:
       generationInName === undefined || Number(generationInName) === generationRecord.life
@@ -87,10 +87,10 @@ const recoveryFindings = (recovery: JournalRecovery): string[] => {
     ...damaged.map(({ line, reason }) => `line ${line} cannot be read: ${reason}`),
     ...(lostSessions.length === 0
       ? []
-      : [`sessions lost because of damaged lines: ${lostSessions.join(', ')}`]),
+      : [`the journal is damaged; call sessions lost: ${lostSessions.join(', ')}`]),
     ...(lostClients.length === 0
       ? []
-      : [`callers lost because of damaged lines: ${lostClients.join(', ')}`]),
+      : [`the journal is damaged; caller registrations lost: ${lostClients.join(', ')}`]),
   ];
 };
 

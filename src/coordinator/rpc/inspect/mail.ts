@@ -109,12 +109,12 @@ const verifierFact = ({ verifier }: Call | Reply, { clusterKey }: InspectContext
 const verifierFindings = (envelope: Call | Reply, { clusterKey }: InspectContext): string[] =>
   clusterKey === null || isVerified(envelope, clusterKey)
     ? []
-    : ['its verifier (signature) does not match this cluster key'];
+    : ['its verifier (signature) does not match the given cluster key'];
 
 const requestText = (call: Call): string => {
   const names = call.steps.map(({ step }) => step).filter((step) => step !== 'sequence');
-  if (call.procedure === PROCEDURE_NULL) return 'for a ping reply';
-  return names.length === 0 ? 'for an acknowledgement only' : `for ${names.join(', ')}`;
+  if (call.procedure === PROCEDURE_NULL) return 'to answer a ping';
+  return names.length === 0 ? 'to acknowledge an empty call' : `for ${names.join(', ')}`;
 };
 
 const programFact = ({ rpcVersion, program, version, procedure }: Call): Fact => {
@@ -147,7 +147,8 @@ export const describeCall = (call: Call, context: InspectContext): Description =
       header &&
         fact(
           'slots in use',
-          `up to slot ${header.highest} (slot limit version ${header.acknowledgedGeneration}); ` +
+          `0 to ${header.highest}; the caller has seen revision ` +
+            `${header.acknowledgedGeneration} of the slot limit; ` +
             `the reply will ${header.cacheThis ? 'be cached for retries' : 'not be cached'}`,
         ),
       fact('xid', String(call.xid)),
@@ -214,23 +215,23 @@ export const describeReply = (reply: Reply, context: InspectContext): Descriptio
       header &&
         fact(
           'slots',
-          `the caller may use up to slot ${header.highest}, ` +
-            `preferably up to slot ${header.target} ` +
-            `(slot limit version ${header.resizeGeneration})`,
+          `the caller may use slots 0 to ${header.highest}, ` +
+            `and should prefer 0 to ${header.target} ` +
+            `(revision ${header.resizeGeneration} of these limits)`,
         ),
       fact('xid', String(reply.xid)),
-      fact('life', `generation ${reply.life} of the replying process's journal`),
+      fact('life', `the replying process's call journal was at generation ${reply.life}`),
       verifierFact(reply, context),
       ...(body?.results ?? []).map(resultFact),
       fact(
         'work digest',
-        reply.workDigest === '' ? '(the call could not be read)' : reply.workDigest,
+        reply.workDigest === '' ? 'none (the receiver could not read the call)' : reply.workDigest,
       ),
     ],
     findings: [
       ...(reply.body !== null && body === null ? ['the body of the reply is malformed'] : []),
       ...((reply.denied === null) === (reply.accepted === null)
-        ? ['a reply must be marked as either denied or accepted']
+        ? ['the reply must be marked as either accepted or denied, but not both']
         : []),
       ...verifierFindings(reply, context),
       ...nameFindings(context, header),
@@ -262,8 +263,7 @@ const decodeAnnouncements = (
 
 /** Describes one RPC message that a master's state file contains or refers to. */
 const announcementFact = (announced: Announcement | null, context: InspectContext): Fact => {
-  if (announced === null)
-    return fact('rings', 'unknown recipient: the call notification is malformed');
+  if (announced === null) return fact('rings', 'unknown recipient (this entry is malformed)');
   const { peer, kind, name, text } = announced;
   const head = `${peer}: ${kind} ${name}`;
   if (text === null) return fact('rings', `${head}, stored in a separate file`);
