@@ -148,7 +148,8 @@ export class Computation {
         isOver = yield* this.adoptFinalState(VISIBILITY_TIMEOUT_MS);
         if (!isOver)
           this.leaveAsIncompatible(
-            'started a computation that the others have already finished, and cannot find its result',
+            'started a computation that the others have already finished, ' +
+              'and cannot find its result',
           );
       } else if (verdict.kind === 'compute') {
         this.program = verdict.program;
