@@ -136,7 +136,8 @@ export class StatefulProcedures {
     const response = await this.context.agent.served.ask(question, this.closing.signal);
     if (response?.ok !== true)
       throw new Error(
-        response?.text ?? 'the member left before the effect of the call was applied',
+        response?.text ??
+          `this member left the group before procedure "${procedure}" had applied its changes`,
       );
   }
 }

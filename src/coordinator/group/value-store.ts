@@ -284,7 +284,10 @@ export class ValueStore {
 
   private fileOf(packed: Extract<Packed, { path: string }>): ValueFile {
     const { path, bytes } = packed;
-    if (!this.isClientFile(path)) refuseUsage(`a value file must be named ${this.prefix}N.value`);
+    if (!this.isClientFile(path))
+      refuseUsage(
+        `invalid value file "${path}"; expected ${this.prefix}N.value, where N is a number`,
+      );
     const checksum = 'sha256' in packed ? { sha256: packed.sha256 } : { crc32: packed.crc32 };
     return { file: `${this.id}.${path.slice(this.prefix.length)}`, bytes, ...checksum };
   }

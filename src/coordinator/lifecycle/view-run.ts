@@ -168,10 +168,12 @@ export class ViewRun {
   /** The reason to interrupt waits in this view, or null. */
   private interruptReason(): string | null {
     const { state, failure } = this.lifecycle;
-    if (!this.isCurrent) return 'the view has changed';
+    if (!this.isCurrent) return 'interrupted by a change in the list of masters';
     if (!state.mayChange) return null;
     if (state.stage === 'finishing')
-      return this.isAwaitedMasterLost() ? 'a master was lost while the run was finishing' : null;
+      return this.isAwaitedMasterLost()
+        ? 'lost contact with another master while the run was finishing'
+        : null;
     return this.loop === null ? (failure.error?.message ?? null) : null;
   }
 
@@ -432,7 +434,7 @@ export class ViewRun {
       stopping: () => jobStopOf(lifecycle.state),
       stop: (kind) => lifecycle.dispatch({ kind: 'stop-requested', stopRequest: kind }),
       nextRenewal: () =>
-        prover.renewal?.next() ?? { refusal: 'this run is not renewing its lock proof' },
+        prover.renewal?.next() ?? { refusal: 'lock proof renewal is not active in this run' },
       renewedUpTo: () => prover.renewal?.begunOrAsked ?? 0n,
       renew: (generation) => prover.renewal?.ask(generation),
     });

@@ -78,7 +78,8 @@ const propose = async (
   if (epoch === retirement?.epoch && directory.listFresh(layout.state(epoch))?.includes('job.json'))
     throw new FlockstepError(
       'E_IN_USE',
-      `job ${epoch} is being retired; run \`flockstep gc --yes\` to finish retiring it`,
+      `\`flockstep gc --retire\` has not finished removing job ${epoch}; ` +
+        'run `flockstep gc --yes` to complete the removal',
     );
   await directory.makeContainers([
     layout.litmus(epoch),
@@ -231,9 +232,7 @@ const otherReleaseError = (
 const timeoutError = (context: RendezvousContext, waitReason: string): FlockstepError => {
   const { trouble } = context.probation;
   const cause =
-    trouble === null
-      ? ''
-      : ` (the lock test with the running masters was inconclusive: ${trouble})`;
+    trouble === null ? '' : `; the lock test with the running masters was inconclusive: ${trouble}`;
   const timeoutText =
     'could not join the run within ' +
     `${Math.round(context.options.joinTimeoutMs / 1000)} s: ${waitReason}${cause}`;
@@ -241,5 +240,8 @@ const timeoutError = (context: RendezvousContext, waitReason: string): Flockstep
   if (diskFullText !== '')
     return new FlockstepError('E_NO_SPACE', `${timeoutText}, and ${diskFullText}`);
   const roster = context.directory.hostPath(layout.roster(context.roster.run));
-  return new FlockstepError('E_RENDEZVOUS', `${timeoutText}; registered masters are in ${roster}`);
+  return new FlockstepError(
+    'E_RENDEZVOUS',
+    `${timeoutText}. To see which masters have registered, look in ${roster}`,
+  );
 };

@@ -511,7 +511,11 @@ export class RosterReader {
       // The record of a master that has ended may have been removed since the listing.
       if (record === null) continue;
       if (record.incarnation !== incarnation || record.run !== roster.run)
-        throw damagedRecord(directory, path, 'its content does not match its file name');
+        throw damagedRecord(
+          directory,
+          path,
+          'this file is corrupt (it describes a different master or run than its path indicates)',
+        );
       this.rosters.set(incarnation, record);
       this.watch(incarnation);
     }

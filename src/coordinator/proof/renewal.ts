@@ -273,7 +273,9 @@ export class Renewal {
   /** Handles a proof that has expired because the next renewal did not begin in time. */
   private async expire(): Promise<void> {
     const next = this.state.generation + 1n;
-    const error = controlError(`the lock's proof expired: renewal ${next} did not begin in time`);
+    const error = controlError(
+      `the lock proof expired because renewal ${next} did not begin in time`,
+    );
     const fatalError = await this.findFatalCause(error);
     if (fatalError !== null) this.countAsFailed(next, fatalError.message);
     this.reportFailure(error, fatalError);

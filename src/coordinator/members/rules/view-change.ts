@@ -93,28 +93,29 @@ export const validateViewTransition = (previous: View, view: View): string | nul
   const problem = validateView(view, previous.view + 1);
   if (problem !== null) return problem;
   if (view.previous !== previous.digest)
-    return 'it does not follow its predecessor: the digest recorded for the previous view is wrong';
+    return 'this view does not follow its predecessor (it has the wrong checksum for that view)';
   if (view.epoch !== previous.epoch)
-    return 'it belongs to a different epoch than the previous view';
+    return 'this file is corrupt (it belongs to a different job than the previous view)';
   const { kind, joined, left, evicted } = view.cause;
   const before = previous.members.map(({ incarnation }) => incarnation);
   const after = view.members.map(({ incarnation }) => incarnation);
   if (kind === 'founded')
     return after.some((one) => before.includes(one))
-      ? 'it starts a run, but includes members of the previous view'
+      ? 'this file is corrupt (it starts a new run, but lists masters from the previous run)'
       : null;
-  if (view.run !== previous.run) return 'its run ID differs from that of the previous view';
+  if (view.run !== previous.run)
+    return 'this file is corrupt (its run ID differs from that of the previous view)';
   if (view.configuration !== previous.configuration)
-    return 'its options differ from those of the previous view';
+    return 'this file is corrupt (its job options differ from those of the previous view)';
   const dropped = new Set([...left, ...evicted]);
   const expected = [...before.filter((one) => !dropped.has(one)), ...joined];
   if (joined.some((one) => before.includes(one)))
-    return 'it admits a master that is already a member';
+    return 'this file is corrupt (it adds a master that was already in the run)';
   if ([...dropped].some((one) => !before.includes(one)))
-    return 'it drops a master that was not a member';
+    return 'this file is corrupt (it removes a master that was not in the run)';
   return after.length === expected.length && after.every((one, rank) => one === expected[rank])
     ? null
-    : 'its member list does not match the joins and departures that it records';
+    : 'this file is corrupt (its list of masters does not match its record of who joined and left)';
 };
 
 /**

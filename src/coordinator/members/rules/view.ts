@@ -61,16 +61,19 @@ export const latestViewNumber = (names: readonly string[]): number =>
 /** Why a view is invalid although it matches its schema, or null. */
 export const validateView = (view: View, number: number): string | null => {
   if (view.view !== number)
-    return `it contains view ${view.view}, but its file name indicates view ${number}`;
+    return (
+      `this file is corrupt (it contains view ${view.view}, ` +
+      `but its name indicates view ${number})`
+    );
   if (view.members.some((member, index) => member.rank !== index))
-    return 'the ranks of its members are not numbered consecutively from 0';
+    return 'this file is corrupt (the ranks in it are not numbered consecutively from 0)';
   if (new Set(view.members.map((member) => member.incarnation)).size !== view.members.length)
-    return 'it lists the same master twice';
+    return 'this file is corrupt (it lists the same master twice)';
   if (isRetirement(view) !== (view.members.length === 0))
-    return 'a view must list no members if it retires the job, and at least one otherwise';
+    return 'this file is corrupt (an active job must list masters, and a retired job must not)';
   const { kind, left, evicted } = view.cause;
   if (kind === 'founded' && left.length + evicted.length > 0)
-    return 'the first view of a run cannot drop members';
+    return 'this file is corrupt (it says that masters left the run before it started)';
   return null;
 };
 
