@@ -38,7 +38,8 @@ const FAULTS: readonly Fault[] = [
   {
     probe: 'advisory_lock_exclusion',
     rule: 'flock hang - * record.lock',
-    cause: /cannot take a free lock: no answer within 1500 ms: flock hangs.*--outage-timeout/,
+    cause:
+      /could not lock an unlocked file: no answer within 1500 ms: flock hangs.*--outage-timeout/,
   },
   {
     probe: 'advisory_lock_exclusion',

@@ -98,7 +98,7 @@ test('iterate rejects a joiner with a different version, and the other members c
     trial.assertWhole(await trial.runAll());
     const { code, message } = errorOf(await other);
     assert.equal(code, 'E_IN_USE');
-    assert.match(message, /this one has a different version\);/);
+    assert.match(message, /this one has a different version; use the same program/);
   }));
 
 test('a member that joins during the second iterate call gets the final state of the first call', () =>

@@ -30,7 +30,7 @@ test('invalid input sources and item names are rejected before anything is store
     '--with out=sheet --table sheet': /is already a placeholder/,
     '--with kind=sheet --table sheet': /a column already has that name/,
     '--with kind=sheet --from a': /a column already has that name/,
-    '--from a --table sheet': /both have a column sample/,
+    '--from a --table sheet': /both have a column named 'sample'/,
     '--name {kind} --table sheet': /line 2 and line 3 would both be named x/,
     '--name {kind} --from a': /(ann x.*bob x|bob x.*ann x) would both be named x/,
     '--name {size} --table sheet': /unknown column "size"/,
@@ -70,7 +70,7 @@ test('--name applies to results, exports and gathered items, and a corrected row
     'ls {}',
   );
   assert.deepEqual(stdout.split('\n').toSorted(), ['', '%2E.%2Fup', 'ann']);
-  assert.match(stderr, /leaves out 1 done item .*: cy\n/);
+  assert.match(stderr, /ignores 1 done item .*: cy\n/);
   shell.write('sheet', 'sample,value\ndee,3\n');
   const listed = await shell.expect(0, 'results --columns state');
   assert.equal(listed.stdout, 'outdated\n');

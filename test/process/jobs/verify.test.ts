@@ -91,7 +91,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
       renameSync(state('evidence/2.0.json'), state('evidence/9.0.json'));
       rewrite(state('evidence/9.0.json'), (record) => ({ ...record, view: 9 }));
     },
-    /evidence\/9\.0\.json belongs to view 9, which cannot be read/,
+    /evidence\/9\.0\.json refers to view 9, whose record cannot be read/,
   ],
   [
     'a truncated view',
@@ -110,7 +110,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
     'a view record with the wrong digest for its predecessor',
     ({ dir }) =>
       rewrite(join(dir, 'views/2.json'), (record) => ({ ...record, previous: 'e'.repeat(64) })),
-    /views\/2\.json expects the previous view to have digest e{64}/,
+    /views\/2\.json records the wrong checksum for the previous view.*checksum: e{64}/,
   ],
   [
     'a new run whose first view includes members of the previous run',
@@ -118,7 +118,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
       const first = JSON.parse(readFileSync(join(dir, 'views/1.json'), 'utf8')) as Fields;
       rewrite(join(dir, 'views/2.json'), (record) => ({ ...record, members: first['members'] }));
     },
-    /views\/2\.json it starts a run, but includes members of the previous view/,
+    /views\/2\.json this file is corrupt \(it starts a new run, but lists masters from the previous run\)/,
   ],
   [
     'a gap in the ledger',

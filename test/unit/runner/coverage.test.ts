@@ -207,6 +207,9 @@ test('the coverage log audit detects a missing entry, a duplicate feature and a 
     faultWith(7, { number: 8 }) ?? '',
     /^7.json has a sequence number that does not match/,
   );
-  assert.match(faultWith(7, { features: [0] }) ?? '', /^7.json claims coverage/);
-  assert.match(faultWith(7, { features: [] }) ?? '', /^257.json does not contain the combined/);
+  assert.match(faultWith(7, { features: [0] }) ?? '', /^7.json lists coverage as new/);
+  assert.match(
+    faultWith(7, { features: [] }) ?? '',
+    /^257.json is damaged: its copy of the coverage map/,
+  );
 });

@@ -285,8 +285,8 @@ test('a snapshot with duplicated or truncated packed items is rejected', () => {
   const captured = captureShard(busyShard(), true);
   const cut = captured.packs.map((encode) => () => encode().subarray(0, 70));
   for (const [packs, reason] of [
-    [[...captured.packs, ...captured.packs], 'its compact item list contains a duplicate'],
-    [cut, 'a line that lists items in compact form is incomplete'],
+    [[...captured.packs, ...captured.packs], 'it lists an item twice'],
+    [cut, 'its compressed list of items is truncated or corrupt'],
   ] as const) {
     const bytes = runToCompletion(encodeSnapshot({ ...captured, packs }, incarnationOf(0)));
     assert.deepEqual(restored(bytes), { ok: false, reason });
