@@ -33,7 +33,7 @@ const USES = {
   startCluster: async () => (await startCluster({ masters: 1 })).close(),
 };
 const told = (error) =>
-  isFlockstepError(error) && /mark flockstep as external/.test(error.message) ? error.code : error.stack;
+  isFlockstepError(error) && /Mark flockstep as external/.test(error.message) ? error.code : error.stack;
 (async () => {
   for (const [name, use] of Object.entries(USES))
     console.log(name, await use().then(() => 'works', told));
