@@ -32,7 +32,8 @@ test('environment.md lists exactly the variables that are set for a command', ()
     .filter((path) => /^src\/.*\.ts$/.test(path) && !NOT_FOR_ITEMS.test(path))
     .flatMap((path) => read(path).match(VARIABLE) ?? []);
   const devices =
-    /^const VISIBILITY_VARIABLES = \[[^\]]*/m.exec(read('src/host/workers/devices.ts'))?.[0] ?? '';
+    /(?<=^const VISIBILITY_VARIABLES = \[)[^\]]*/m.exec(read('src/host/workers/devices.ts'))?.[0] ??
+    '';
   assert.deepEqual(documented("A command's environment"), distinct([...own, ...namesIn(devices)]));
 });
 

@@ -391,7 +391,7 @@ const DESCRIBERS: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   }),
   'refused-hosts': ({ hosts }) => ({
     text: [
-      `${plural(hosts.length, 'host')} ${hosts.length === 1 ? 'was' : 'were'} ` +
+      `${hosts.length === 1 ? 'One host was' : `These ${hosts.length} hosts were`} ` +
         `not allowed to join the job: ${hostList(hosts)}.`,
       lastMessage(hosts[0]?.said.replace(/\.$/, '') ?? '', ''),
     ].join(' '),

@@ -353,8 +353,7 @@ export class ResultStore implements ResultPort {
    */
   #damagedRecordError(sealed: string, reason: string): FlockstepError {
     const path = this.#files.hostPath(sealed);
-    const text =
-      `${path}: this result file is damaged (${reason}); ` + 'restore it from a backup to continue';
+    const text = `${path}: ${reason}; restore this result file from a backup to continue`;
     return new FlockstepError('E_RECORD', text, { details: { path, reason } });
   }
 }

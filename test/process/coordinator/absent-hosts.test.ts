@@ -160,7 +160,7 @@ describe('on other hosts', { skip: lyingMissing || otherHostsMissing }, () => {
       [2, ['bad refused']],
     );
     const { causes } = await whyOnce(t, output, 'goes-well');
-    assert.match(causes.at(-1)?.text ?? '', /^1 host was not allowed to join the job: bad /);
+    assert.match(causes.at(-1)?.text ?? '', /^One host was not allowed to join the job: bad /);
     await assertFinish(fixture, good);
     assert.equal(fixture.executions().filter((line) => line.startsWith('begin')).length, 3);
   });

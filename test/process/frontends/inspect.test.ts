@@ -107,7 +107,7 @@ describe('calls and replies', () => {
       [
         'versions',
         { denied: { status: 0, low: 2, high: 2, authentication: 0 } },
-        /RPC_MISMATCH.* 2 to 2/,
+        /RPC_MISMATCH.*version 2, highest 2/,
       ],
       ['garbage', { accepted: { status: 4, low: 0, high: 0 } }, /refused: GARBAGE_ARGS/],
     ];

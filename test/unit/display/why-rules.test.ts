@@ -394,10 +394,13 @@ test('flockstep why singles out a slow client only if another client is fast', (
     masters: THREE,
     delays: delaysOf([1, 100, 900], [1, 90, 800], [1, 90, 110]),
   });
-  assert.match(one, /900 ms on gamma \(master 2, previously 110 ms\)\..*\n.* of gamma\.$/);
+  assert.match(one, /900 ms on gamma \(master 2, previously 110 ms\)\..*\n.* mount on gamma\.$/);
   assert.doesNotMatch(one, /alpha|beta/);
   const all = textsOf({ masters: THREE, delays: delaysOf([1, 800, 900]) });
-  assert.match(all, /Master 0 on alpha took these measurements.*\n.* of gamma, beta, alpha\.$/);
+  assert.match(
+    all,
+    /Master 0 on alpha took these measurements.*\n.* mount on gamma, beta, alpha\.$/,
+  );
 });
 
 test('flockstep why estimates the remaining time from the completion rate', (t) => {
