@@ -63,7 +63,10 @@ test('iterate with compareCode: false resumes the rounds of an edited step funct
     await rerun(trial, addB, 2);
     for (const rounds of [2, 3]) {
       assert.equal(await rerun(trial, addB, rounds, { compareCode: false }), 'b'.repeat(rounds));
-      assert.match(trial.notices.splice(0).join(), /this step .*\(round 2\), not .* round 1;/);
+      assert.match(
+        trial.notices.splice(0).join(),
+        /this step .*\(round 2\)\. To .* round 1 instead,/,
+      );
     }
     await rerun(trial, addB, 4, { compareCode: false });
     assert.deepEqual(trial.notices, ['the computation resumes from the stored state of round 3']);

@@ -142,7 +142,8 @@ test('P-21: without ranks, a large run starts even if the coordinating master an
 test('a non-root master reports how many masters have started when its join timeout expires', () =>
   simulate(WORLD, async (world) => {
     const { start } = meetingOf(world, 17, true);
-    await timeUntil(world, [start(0), start(1, 1_000)], /17 masters of run test \(started: 2\)/);
+    const expected = /17 masters of run test have started \(2 so far\)/;
+    await timeUntil(world, [start(0), start(1, 1_000)], expected);
   }));
 
 test('P-23: polling backoff does not extend the wait for a silent member beyond its TTL', () =>

@@ -259,7 +259,7 @@ export class RosterReader {
    * master polls only the gatherer, and cannot count the live ones; otherwise ''.
    */
   get startedText(): string {
-    return this.pollsOnlyGatherer ? ` (started: ${this.candidates.length})` : '';
+    return this.pollsOnlyGatherer ? ` (${this.candidates.length} so far)` : '';
   }
 
   /** The time until a member of the latest view may next count as lost. */

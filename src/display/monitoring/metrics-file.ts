@@ -157,8 +157,7 @@ export class MetricsFile {
         exitStatus,
       );
     };
-    const message =
-      `cannot write the metrics to ${this.path}: ` + `timed out after ${FINAL_WRITE_MS / 1000} s`;
+    const message = `cannot write the metrics to ${this.path}: timed out after ${FINAL_WRITE_MS / 1000} s`;
     const timeout = sleep(FINAL_WRITE_MS, new FlockstepError('E_STORE', message), { ref: false });
     return Promise.race([writeFinal(), timeout]);
   }

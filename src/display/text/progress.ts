@@ -111,6 +111,22 @@ const renewalCounts = ({
   `${plural(attempts, 'attempt')}, ${successes} ${successes === 1 ? 'success' : 'successes'}, ` +
   plural(failures, 'failure');
 
+const renewalsText = (event: Extract<MasterEvent, { kind: 'renewals' }>): string => {
+  const { generation, earlier } = event.metrics;
+  const before =
+    earlier.views === 0
+      ? ''
+      : `; in ${plural(earlier.views, 'earlier view')}: ${renewalCounts(earlier)}`;
+  const ignoredText =
+    event.quarantined === 0
+      ? ''
+      : `; ${plural(event.quarantined, 'invalid renewal request')} ignored`;
+  return (
+    `lock renewals: ${renewalCounts(event.metrics)} ` +
+    `(the latest proof is number ${generation})${before}${ignoredText}`
+  );
+};
+
 /** The line to print for an event; null if there is none. */
 export const formatEventLine = (event: MasterEvent): string | null => {
   switch (event.kind) {
@@ -138,21 +154,8 @@ export const formatEventLine = (event: MasterEvent): string | null => {
         ? null
         : 'the periodic lock proof on the shared directory failed ' +
             `after ${duration(event.elapsedMs / 1000)}`;
-    case 'renewals': {
-      const { generation, earlier } = event.metrics;
-      const before =
-        earlier.views === 0
-          ? ''
-          : `; in ${plural(earlier.views, 'earlier view')}: ${renewalCounts(earlier)}`;
-      const ignoredText =
-        event.quarantined === 0
-          ? ''
-          : `; ${plural(event.quarantined, 'invalid renewal request')} ignored`;
-      return (
-        `lock renewals: ${renewalCounts(event.metrics)} ` +
-        `(the latest proof is number ${generation})${before}${ignoredText}`
-      );
-    }
+    case 'renewals':
+      return renewalsText(event);
     case 'refused-input':
       return `input refused: ${printable(event.name)}: ${printable(event.text)}`;
     case 'imported':

@@ -290,25 +290,19 @@ export class Export {
     const { item } = result;
     counts.chosen += 1;
     if (!result.current) this.chosenNonCurrent.add(item);
-    const previousEntry = this.written.get(item);
-    if (previousEntry !== undefined) await tree.prefetch(previousEntry.paths);
+    const previous = this.written.get(item);
+    if (previous !== undefined) await tree.prefetch(previous.paths);
     const directory = names.directoryOf(item);
     const of = attemptOf(result);
     const occupants = this.occupants.get(`${directory}/stdout`) ?? [];
-    const isUpToDate =
-      previousEntry?.of === of && occupants.length === 1 && previousEntry === occupants[0];
+    const isUpToDate = previous?.of === of && occupants.length === 1 && previous === occupants[0];
     // Export a Python call again if its entry comes from an older release, which did not export
     // pickled return values.
-    const isComplete = previousEntry?.withPickles === true || pythonCallOf(result) === null;
-    if (
-      isUpToDate &&
-      isComplete &&
-      this.isIntact(previousEntry) &&
-      !this.mayBeEdited(previousEntry, result)
-    )
-      return this.noteChanged(previousEntry);
-    const hadSucceeded = previousEntry !== undefined && isDoneAttempt(previousEntry.of);
-    if (result.status === 'failed' && hadSucceeded && this.hasOutFiles(previousEntry))
+    const isComplete = previous?.withPickles === true || pythonCallOf(result) === null;
+    if (isUpToDate && isComplete && this.isIntact(previous) && !this.mayBeEdited(previous, result))
+      return this.noteChanged(previous);
+    const hadSucceeded = previous !== undefined && isDoneAttempt(previous.of);
+    if (result.status === 'failed' && hadSucceeded && this.hasOutFiles(previous))
       return this.refuse(result, FAILED_ITEM_REASON);
     const record = await this.readIntactRecord(result);
     if (record === 'unusable') return;
@@ -327,7 +321,7 @@ export class Export {
       isStderrInLogs && path === stderrPath ? '' : digest,
     );
     // A repair restores only the missing or truncated files of a result that was exported before.
-    const isRepair = isUpToDate && previousEntry.paths.join('\0') === paths.join('\0');
+    const isRepair = isUpToDate && previous.paths.join('\0') === paths.join('\0');
     const commonFields = {
       item,
       of,
@@ -335,7 +329,7 @@ export class Export {
       ...(pythonCallOf(result) && { withPickles: true }),
     };
     const planned = { ...commonFields, paths, sizes, digests, directories };
-    const entry = isRepair ? { ...planned, ...previousEntry } : planned;
+    const entry = isRepair ? { ...planned, ...previous } : planned;
     const pathsToWrite = new Set(
       paths.filter((path, at) => !isRepair || !tree.has(path, entry.sizes[at])),
     );

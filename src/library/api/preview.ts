@@ -429,11 +429,11 @@ const previewInJob = async (
     items: countSelected(states),
   };
   // A run without input options continues the previous selection. Null if the run makes a new one.
-  const continuedSelection = corpus.namesInputs() ? null : previousSelection;
-  if (continuedSelection !== null) checkCanContinue(continuedSelection);
-  const selection = continuedSelection?.selection ?? next;
+  const continued = corpus.namesInputs() ? null : previousSelection;
+  if (continued !== null) checkCanContinue(continued);
+  const selection = continued?.selection ?? next;
   const { rerun = null, retryFailed = false, feedback, scope } = options;
-  const restoresResults = continuedSelection === null && restoreRetained(states).size > 0;
+  const restoresResults = continued === null && restoreRetained(states).size > 0;
   const evaluated = await evaluateJob({ ports, epoch, states }, previewedRun.host, options);
   const { judgement } = evaluated;
   const verdicts = rerun === 'changed' ? mergeRerunDecisions(judgement) : undefined;
@@ -456,19 +456,13 @@ const previewInJob = async (
   const run = { epoch, selection, inputOptions: corpus.inputOptions() };
   await selectRequested({ ports, run, selector }, end, options);
   const reopened = new Map<string, ItemState>();
-  const { refused, oldest, ...inputSummary } = await selectInputs(
-    corpus,
-    selector,
-    count,
-    reopened,
-  );
-  if (continuedSelection !== null && retryFailed) await selector.retryFailed();
-  if (continuedSelection === null) await warnOfAbandonedRerun(evaluated);
+  const { refused, oldest, ...summary } = await selectInputs(corpus, selector, count, reopened);
+  if (continued !== null && retryFailed) await selector.retryFailed();
+  if (continued === null) await warnOfAbandonedRerun(evaluated);
   if (onOpen !== undefined) reportUnfinished(states, onOpen, scope);
   const items = countSelected(states);
-  const didPreviousRunRefuse = (await readRefusal(ports.directory, epoch)) !== null;
-  const hasSameRefusalStatus =
-    continuedSelection !== null || didPreviousRunRefuse === refused.length > 0;
+  const hadRefused = (await readRefusal(ports.directory, epoch)) !== null;
+  const hasSameRefusalStatus = continued !== null || hadRefused === refused.length > 0;
   const hasSameItems = oldest >= previousSelection.selection && items === previousSelection.items;
   const { changed } = (await inputs.step?.previewed()) ?? {};
   const facts = await planFactsOf({ ...evaluated, states: storedStates() }, changed);
@@ -480,7 +474,7 @@ const previewInJob = async (
       counts: countsOf(states),
       isSameSelection: !previousSelection.isIncomplete && hasSameItems && hasSameRefusalStatus,
       restoresResults,
-      ...inputSummary,
+      ...summary,
       timeMarks,
       ...(await describePlan(evaluated, facts, previewedRun)),
       paths: judgement.paths,

@@ -293,12 +293,8 @@ export const readRerunDecisions = async (
   const revisions = upgradeRevisions(now.revisions);
   const [firstShard] = states;
   const lastRevision = revisions.at(-1);
-  if (
-    firstShard === undefined ||
-    lastRevision === undefined ||
-    until.every((number) => number === 0)
-  )
-    return compared;
+  const isEmpty = until.every((number) => number === 0);
+  if (firstShard === undefined || lastRevision === undefined || isEmpty) return compared;
   let { programs = lastRevision.programs } = now;
   const isRebuilt = editedPrograms(lastRevision.programs, programs).length > 0;
   const isCommandUnchanged =
@@ -337,16 +333,8 @@ export const readRerunDecisions = async (
     const same = paths.filter((path) => mayBeDoubted(path) && !differing.includes(path));
     const missing = paths.filter((path) => now.isGone?.(path) === true);
     const state = classifyItem(found, states);
-    if (differing.length + same.length + missing.length > 0)
-      attemptsToEvaluate.set(item, {
-        token,
-        edited,
-        differing,
-        same,
-        missing,
-        revision: number,
-        ...state,
-      });
+    const attempt = { token, edited, differing, same, missing, revision: number, ...state };
+    if (differing.length + same.length + missing.length > 0) attemptsToEvaluate.set(item, attempt);
   };
   await visitConcurrently(ports, states, until, compare);
   if (attemptsToEvaluate.size > 0 && rule.needsReads)

@@ -40,7 +40,7 @@ test('editing an input file outdates its result and only the downstream results 
   }
   assert.match(
     (await shell.expect(0, ...second)).stderr,
-    /step a, 1 result is outdated: bob \(in\/bob has/,
+    /step 'a', 1 result is outdated: bob \(in\/bob has/,
   );
   await shell.expect(0, ...first);
   assert.deepEqual([await outdatedIn(shell, 'a'), await outdatedIn(shell, 'b')], [[], ['bob']]);

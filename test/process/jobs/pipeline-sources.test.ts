@@ -74,7 +74,7 @@ test('--name applies to results, exports and gathered items, and a corrected row
   shell.write('sheet', 'sample,value\ndee,3\n');
   const listed = await shell.expect(0, 'results --columns state');
   assert.equal(listed.stdout, 'outdated\n');
-  assert.match(listed.stderr, /step a, sheet has changed/);
+  assert.match(listed.stderr, /step 'a', sheet has changed/);
 });
 
 test('wait on the last step reports an edited input of the first step, but not one that was only touched', async (context) => {
@@ -89,7 +89,7 @@ test('wait on the last step reports an edited input of the first step, but not o
   shell.write('in/ann', 'old');
   assert.equal(await notice(), '');
   shell.write('in/bob', 'new');
-  assert.match(await notice(), /step a, 1 result is outdated: bob \(in\/bob has changed/);
+  assert.match(await notice(), /step 'a', 1 result is outdated: bob \(in\/bob has changed/);
   await steps();
   assert.equal(await notice(), '');
 });

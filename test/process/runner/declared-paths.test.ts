@@ -227,7 +227,7 @@ test('messages about a --makes path do not suggest --clean if the path has no pl
   await shell.expect(0, gather, 'cat {}/*/stdout >>total');
   assert.match(
     (await shell.expect(0, gather, 'cat {}/*/stdout >>total')).stderr,
-    /appends, move it aside/,
+    /appends to this file, move it aside/,
   );
   assert.doesNotMatch((await shell.expect(1, gather, 'true {}')).stderr, /--clean/);
 });

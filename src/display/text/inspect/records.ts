@@ -362,8 +362,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
   sealedRecordRow('view', VIEW, RECORD_BYTES_MAX, (view, context) => {
     const problem = validateView(view, numberInName(context) ?? view.view);
     return {
-      headline:
-        `run "${view.run}" has ${plural(view.members.length, 'master')} ` + `in view ${view.view}`,
+      headline: `run "${view.run}" has ${plural(view.members.length, 'master')} in view ${view.view}`,
       facts: [
         fact('job', view.epoch),
         fact(
@@ -590,7 +589,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     RECORD_BYTES_MAX,
     ({ view, generation, delays }) => ({
       headline:
-        `write visibility delays during ${String(generation) === '0' ? 'the ' : ''}` +
+        `write visibility delays during ${generation === '0' ? 'the ' : ''}` +
         `${proofName(view, generation)}, measured by rank 0`,
       facts: delays.map(({ holder, reader, ms }) =>
         fact(`rank ${reader}`, `saw the data written by rank ${holder} after ${ms} ms`),

@@ -4,7 +4,7 @@
  */
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
-import { openResults, type QueuedJob } from '../../../jobs/batch/queued-job.ts';
+import { openResults, type OpenedResults, type QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import { itemPlanIn } from '../../../jobs/pipelines/job-plan.ts';
 import { messageLines, messagesOfPlan } from '../../../jobs/pipelines/plan-messages.ts';
 import { readUpstreamProblems } from '../../../jobs/pipelines/problems.ts';
@@ -21,7 +21,7 @@ import { exportResults } from '../../run/export.ts';
 import { printOutputs, wantsPrint, warnOfItemsNotDone } from './results-print.ts';
 import { findingsTable } from './results-findings.ts';
 import type { FlagValues } from '../../../library/options/flags.ts';
-import { locateResults } from '../../../jobs/reader/locate.ts';
+import { locateResults, type ResultsDirs } from '../../../jobs/reader/locate.ts';
 import { printNotice, printWarning } from '../../terminal/output.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { namedDirs } from '../job-dirs.ts';
@@ -258,6 +258,44 @@ const printStoredOutput = async (parsed: Parsed): Promise<number> => {
   return isComplete && !hasMissingResults ? 0 : 1;
 };
 
+interface ExportedJob extends Pick<OpenedResults, 'job' | 'list'> {
+  readonly dirs: ResultsDirs;
+  /** True if --current was given, but the last run has not listed all its inputs. */
+  readonly isListingIncomplete: boolean;
+}
+
+/** Implements `results --export`. Resolves to the exit status. */
+const exportSelected = async (
+  destination: string,
+  parsed: Parsed,
+  { dirs, job, list, isListingIncomplete }: ExportedJob,
+): Promise<number> => {
+  const { values } = parsed;
+  const records = new ResultRecords(dirs.output);
+  const rowOptions = { alsoOpen: unfinishedItemsOfExport, retained: !wantsOnlyFailed(values) };
+  const planned = await readPlannedListing(job, list, {
+    ...dirs,
+    ...rowOptions,
+    lastLines: false,
+  });
+  const { listing } = planned;
+  const hasMissingResults = warnOfMissingLedger(listing, parsed);
+  const ended = selectRows(listing, { ...values, all: false });
+  await reportOutdated(ended, planned);
+  await reportNonCurrent(ended);
+  if (!isListingIncomplete) await reportUnfinished(listing, job);
+  const epoch = job?.view.epoch ?? null;
+  const source = {
+    ...dirs,
+    records,
+    listing,
+    epoch,
+    isCurrentOnly: values.current === true,
+    prunes: values.current === true && !isListingIncomplete && (await mayPrune(job)),
+  };
+  return Math.max(await exportResults(destination, ended.rows, source), hasMissingResults ? 1 : 0);
+};
+
 export const results = async (parsed: Parsed): Promise<number> => {
   if (wantsPrint(parsed)) return printStoredOutput(parsed);
   const { values } = parsed;
@@ -275,34 +313,9 @@ export const results = async (parsed: Parsed): Promise<number> => {
     job !== null && values.current === true && (await hasUnlistedInputs(job));
   if (isListingIncomplete)
     printWarning('the last run has not listed all its inputs, so --current may omit results');
+  if (values.export !== undefined)
+    return exportSelected(values.export, parsed, { dirs, job, list, isListingIncomplete });
   const records = new ResultRecords(dirs.output);
-  if (values.export !== undefined) {
-    const rowOptions = { alsoOpen: unfinishedItemsOfExport, retained: !wantsOnlyFailed(values) };
-    const planned = await readPlannedListing(job, list, {
-      ...dirs,
-      ...rowOptions,
-      lastLines: false,
-    });
-    const { listing } = planned;
-    const hasMissingResults = warnOfMissingLedger(listing, parsed);
-    const ended = selectRows(listing, { ...values, all: false });
-    await reportOutdated(ended, planned);
-    await reportNonCurrent(ended);
-    if (!isListingIncomplete) await reportUnfinished(listing, job);
-    const epoch = job?.view.epoch ?? null;
-    const source = {
-      ...dirs,
-      records,
-      listing,
-      epoch,
-      isCurrentOnly: values.current === true,
-      prunes: values.current === true && !isListingIncomplete && (await mayPrune(job)),
-    };
-    return Math.max(
-      await exportResults(values.export, ended.rows, source),
-      hasMissingResults ? 1 : 0,
-    );
-  }
   const reading = dataNeededFor(wanted);
   const planned = await readPlannedListing(job, list, {
     ...dirs,
