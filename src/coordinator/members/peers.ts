@@ -296,7 +296,9 @@ export class PeerRegister {
     }
     if (reading.kind !== 'blank')
       this.noteDamage(
-        reading.kind === 'frame' ? 'it belongs to a different master process' : reading.reason,
+        reading.kind === 'frame'
+          ? 'its content does not match the master ID in its name'
+          : reading.reason,
       );
   }
 

@@ -466,10 +466,7 @@ export class RegisterMail implements ReplierMail {
     const write = async (): Promise<void> => {
       const outcome = await this.directories.write(peer, kind, name, text);
       if (outcome === 'conflict')
-        throw new FlockstepError(
-          'E_RECORD',
-          'a file with that name but different content already exists',
-        );
+        throw new FlockstepError('E_RECORD', 'its file already exists with different content');
       mail.hasFile = true;
       mail.isStuck = false;
       if (this.posted.to(peer, kind, name) !== mail)
@@ -482,7 +479,7 @@ export class RegisterMail implements ReplierMail {
       mail.staysInline = true;
       this.context.log.warn(
         { peer, kind, name, error: messageOf(error) },
-        'could not write a call or reply to a file, so its delivery may be delayed',
+        'could not store a message for another process, so it may arrive late',
       );
     });
     this.pendingFileWrites.add(running);

@@ -309,7 +309,7 @@ const unverifiedFindings = (record: Evidence, topology: Topology): string[] => {
     );
   if (record.ways.length > 0)
     found.push(
-      `the proof is not marked as verified, but its 'ways' field lists ${formatList(record.ways)}`,
+      `the proof is not marked as verified, but it lists verified read methods ('ways'): ${formatList(record.ways)}`,
     );
   if (record.transcript !== '')
     found.push("the proof is not marked as verified, but its 'transcript' field is not empty");

@@ -118,7 +118,7 @@ export const recordFailedAttempt = (transition: Transition, status: string, text
     return failHandshake(
       transition,
       status,
-      `could not open a call session after ${attempts - 1} attempts: ${text}`,
+      `could not connect to the called process after ${attempts - 1} attempts: ${text}`,
     );
   // The first two failures need no backoff, because they are normal after the peer has lost its
   // state: it first fails to recognize the session, and then the client id.
@@ -150,7 +150,7 @@ const handleExchangeIdResult = (transition: Transition, status: number, result: 
   recordFailedAttempt(
     transition,
     'CLID_INUSE',
-    'the called process still holds an earlier registration for this caller',
+    'the called process is still connected to an earlier caller of the same name',
   );
 };
 
