@@ -92,7 +92,12 @@ describe(
         { locks: 'granted' },
         /(got the lock while another master held it|acquired a lock that is held)/,
       ]),
-      ['row 1', 'are never released', { locks: 'kept' }, /contended|locked by another/],
+      [
+        'row 1',
+        'are never released',
+        { locks: 'kept' },
+        /contended|reported as locked|locked by another/,
+      ],
       ['rows 4 and 5', 'are not supported', { locks: 'ENOSYS' }, /ENOSYS/],
       ['row 3', 'hang', { locks: 'hang' }, /did not return|timed out|no answer/],
     ];

@@ -153,7 +153,7 @@ describe('lock types across two mounts', { skip: lyingMissing, concurrency: 2 },
       const [qualify = [], inspect = []] = [...why.stdout.matchAll(/^ {2}flockstep (.*)$/gm)].map(
         ([, line = '']) => line.split(' '),
       );
-      assert.match((await command(inspect)).stdout, /lock +flock\n[^]*NOT proved/);
+      assert.match((await command(inspect)).stdout, /lock type +flock\n[^]*NOT proved/);
       const proofs = [here, there].map((dir) => {
         const words = qualify.map((word) => word.replace(here, dir).replace(/^flock$/, 'names'));
         return flockstep(test, words).ended;

@@ -123,7 +123,7 @@ const followChanges = async (shell: Shell, steps: string): Promise<void> => {
   for (const reader of ['why', 'wait', 'results'])
     assert.match(
       await shell(`cd final; flockstep ${reader} ../merged 2>&1`),
-      /index, 1 result is outdated:[^;]*genome\.fa/,
+      /'index', 1 result is outdated:[^;]*genome\.fa/,
     );
   await compare(['ann', 'bob', 'dee', 'eve']);
 };

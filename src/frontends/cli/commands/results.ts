@@ -180,7 +180,7 @@ const reportUnfinished = async (listing: ResultListing, job: JobReader | null): 
     left === 0
       ? 'it has not listed all its inputs'
       : `${isIncomplete ? 'at least ' : ''}${plural(left, 'item')} left; ` +
-        'use --all to list unfinished items too';
+        'use --all to list them too';
   await printNotice(`the job is unfinished: ${why}`);
 };
 
