@@ -278,7 +278,7 @@ test('a run warns about missing or stale undeclared outputs, and adding --makes 
   shell.remove('made/deleted');
   const { stderr } = await shell.expect(0, line, script);
   assert.match(stderr, /restored was reverted to an earlier version.*--makes/);
-  assert.match(stderr, /made\/deleted.* is missing.*--makes/);
+  assert.match(stderr, /made\/deleted.* is now missing.*--makes/);
   assert.deepEqual(await ranBy(shell, `${line} --makes made/{/}`, script), ['deleted', 'restored']);
   assert.equal(treeOf(shell, 'made')['restored'], 'first');
 });
