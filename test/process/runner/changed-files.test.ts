@@ -179,7 +179,10 @@ test('a run warns about an edited helper file until --with lists it, and detects
       cwd,
       environment,
     }).ended;
-    return [fs.readFileSync(join(cwd, 'ran'), 'utf8'), /code\/helper\.sh[;.] .*--with/.test(stderr)];
+    return [
+      fs.readFileSync(join(cwd, 'ran'), 'utf8'),
+      /code\/helper\.sh[;.] .*--with/.test(stderr),
+    ];
   };
   assert.deepEqual(await run(), ['old\n', false]);
   write('in/sieve', '#!/bin/sh\n');
