@@ -56,7 +56,7 @@ test('a rerun that cannot start its commands keeps the results', async (t) => {
   assert.equal(refused.status, 1, refused.stderr);
   const listed = await run('results --columns last,state');
   assert.equal(listed.stdout, '1T\toutdated\n');
-  assert.match(listed.stderr, /its rerun failed/);
+  assert.match(listed.stderr, /its rerun has failed/);
   assert.match((await run('results --failed --export bad')).stderr, /1 result written/);
   assert.equal((await run('results --failed --columns status')).stdout, 'failed\n');
   assert.equal((await run('verify')).status, 0);
