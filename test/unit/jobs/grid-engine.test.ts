@@ -81,7 +81,7 @@ describe('Grid Engine resource requests', () => {
     );
     assert.equal(await optionsFor({ cpus: 1, account: 'other' }), '-A other');
     await refuses({ partition: 'none' }, /the queue none has no host/);
-    await refuses({ least: { cpus: 9 } }, /needs 9 CPUs.*at most 8/);
+    await refuses({ least: { cpus: 9 } }, /needs 9 CPUs.*has only 8/);
   });
 
   it('requests whole nodes of mixed sizes only if the site has an exclusive resource', async (t) => {
