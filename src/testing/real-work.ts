@@ -36,7 +36,8 @@ export class RealWork {
     process.getActiveResourcesInfo().filter(isTimer).length,
   );
 
-  private lastWithoutTimerMs = performance.now();
+  /** When an extra timer was first seen, if every check since then has seen one too. */
+  private extraTimerSinceMs: number | null = null;
 
   /** Node's names for the types of pending work, such as `Timeout`. */
   pending(): string[] {
@@ -49,13 +50,19 @@ export class RealWork {
 
   /**
    * True if the test itself appears to be waiting for a timer. Under Jest, an extra timer must stay
-   * pending for `REDRAW_MS_MAX` to count, which rules out the reporter's short redraw timers.
+   * pending for `REDRAW_MS_MAX` to count, which rules out the reporter's short redraw timers. The
+   * time is measured from the first check that saw the timer, because on a busy machine the
+   * previous check may be long ago.
    */
   private hasOwnTimer(timers: number): boolean {
     this.runnerTimers = Math.min(this.runnerTimers, timers);
     if (this.runnerTimers === 0) return timers > 0;
+    if (timers === this.runnerTimers) {
+      this.extraTimerSinceMs = null;
+      return false;
+    }
     const nowMs = performance.now();
-    if (timers === this.runnerTimers) this.lastWithoutTimerMs = nowMs;
-    return nowMs - this.lastWithoutTimerMs > REDRAW_MS_MAX;
+    this.extraTimerSinceMs ??= nowMs;
+    return nowMs - this.extraTimerSinceMs > REDRAW_MS_MAX;
   }
 }
