@@ -54,7 +54,8 @@ const OTHER_PYTHONS = process.env['FLOCKSTEP_TEST_PYTHONS']?.split(':') ?? [''];
  * others then run only a sample.
  */
 const NEWEST_PYTHON = OTHER_PYTHONS.at(-1) || PYTHON;
-const TIMEOUT_MS = isLong ? 3_600_000 : 400_000;
+/** Ends a test that hangs. The full table of scripts can take seven minutes on a busy machine. */
+const TIMEOUT_MS = isLong ? 3_600_000 : 1_200_000;
 
 const copyOf = (folder: string): string => {
   const copy = mkdtempSync(join(tmpdir(), 'flockstep-tmp-'));
