@@ -157,7 +157,8 @@ export const ERRORS = {
     exitCode: 75,
     cause: 'This master was silent for so long that the others continued without it.',
     remedy:
-      'Nothing is lost: the other masters rerun its unfinished items. Restart this master to rejoin.',
+      "If the job is still running, the other masters rerun this master's unfinished items, and " +
+      'you can restart it to rejoin them.',
   },
   E_INTERRUPTED: {
     exitCode: 75,

@@ -38,8 +38,6 @@ const POLL_MS = 500;
  */
 const CONFIRM_MS = 3_000;
 
-const RESUME_HINT = 'run `flockstep resume` to request new nodes';
-
 interface WaitOutcome {
   readonly exitCode: number;
   readonly error: FlockstepError | null;
@@ -65,6 +63,15 @@ interface WaitOutcome {
 const failedOutcome = (code: string, text: string, isFinal = false): WaitOutcome => {
   const error = new FlockstepError(knownCode(code), text);
   return { exitCode: error.exitCode, error, isFinal };
+};
+
+const addedWorkOutcome = (): WaitOutcome => {
+  const error = new FlockstepError(
+    'E_INTERRUPTED',
+    'work was added after the last allocation ended; run `flockstep resume` to request new nodes',
+    { details: { remedy: null } },
+  );
+  return { exitCode: error.exitCode, error, isFinal: false };
 };
 
 const outcomeOfJob = ({ state, items, abort, epoch, group }: Status): WaitOutcome => {
@@ -158,11 +165,7 @@ const outcomeOfSubmission = async (
     if (end.code !== '') return failedOutcome(end.code, end.text, true);
     if (usesOnlyOption(submission))
       return { exitCode: end.exitCode, error: null, isFinal: true, isRestricted: true };
-    if (await wasWorkAddedAfterEnd(submission, end, status))
-      return failedOutcome(
-        'E_INTERRUPTED',
-        `work was added after the last allocation ended; ${RESUME_HINT}`,
-      );
+    if (await wasWorkAddedAfterEnd(submission, end, status)) return addedWorkOutcome();
     return {
       exitCode: isDone && status.items.failed > 0 ? 1 : end.exitCode,
       error: null,
