@@ -117,8 +117,8 @@ export interface Calls {
   readonly isClosed: boolean;
   /**
    * Runs a procedure on a master (given by rank, which may be this master's own) or another process
-   * (given by endpoint). Rejects with E_USAGE for an invalid peer, name or arguments. Every other
-   * failure is a result.
+   * (given by endpoint). Rejects with E_USAGE for an invalid peer or name. Every other failure is a
+   * result: for example, a call with arguments that JSON cannot encode is `refused`.
    */
   call(
     peer: number | string,

@@ -165,7 +165,7 @@ export const formatBugList = (record: Findings, view: FindingsView): string => {
     ...hintLines(bugs, view),
     `details:    ${findingsCommand(view, first.id.slice(0, view.idCharacters))}`,
     ...(hasUnminimizedBug && view.canMinimize
-      ? [`minimise:   ${findingsCommand(view, '--minimize')}`]
+      ? [`minimize:   ${findingsCommand(view, '--minimize')}`]
       : []),
   ]);
 };
@@ -197,7 +197,7 @@ export const formatBugDetails = (bug: ListedBug, view: FindingsView): string => 
     `report:     ${report ?? 'none'}`,
     `input:      ${bug.input} (${sizeText(bug.bytes)})`,
     `reproduce:  ${bug.command ?? 'run your target on the input above (the job did not record the command)'}`,
-    state === 'open' && !isMinimized && view.canMinimize && `minimise:   ${minimizeCommand}`,
+    state === 'open' && !isMinimized && view.canMinimize && `minimize:   ${minimizeCommand}`,
   ]);
   return printableLines(lines);
 };
@@ -208,7 +208,7 @@ export const minimizationText = (bug: ListedBug, { idCharacters }: FindingsView)
   if (minimization === undefined) return '';
   const { outcome, bytesBefore, reason } = minimization;
   const id = bug.id.slice(0, idCharacters);
-  if (outcome === 'impossible') return printableLines([`${id}  not minimised: ${reason}`]);
+  if (outcome === 'impossible') return printableLines([`${id}  not minimized: ${reason}`]);
   const change = bytes < bytesBefore ? `from ${bytesBefore} to` : 'still';
   const rest = outcome === 'unfinished' ? ', unfinished' : '';
   return printableLines([`${id}  ${change} ${plural(bytes, 'byte')}${rest}: ${input}`]);

@@ -43,7 +43,7 @@ import type { CollectionPorts } from './plan.ts';
 import type { Removable, RemovableFile } from './store-survey.ts';
 import { type Survey, hasWaitingRequest, endedMasters } from './survey.ts';
 import { addUsage, noUsage, measureTree } from './usage.ts';
-import { checkNoneLive, inUseError, stillNeeded } from './retirement.ts';
+import { checkNoneLive, inUseError, stillNeededError } from './retirement.ts';
 import { laterSteps } from '../batch/later-steps.ts';
 import { olderReaders } from '../../host/process/start-marks.ts';
 
@@ -70,7 +70,7 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
     );
   const states = found.ledger?.states ?? [];
   if (hasWaitingRequest(found))
-    throw stillNeeded(
+    throw stillNeededError(
       'gc cannot remove results, because a request (such as add or cancel) has not been applied ' +
         'yet; resume the job to apply it',
     );
@@ -87,7 +87,7 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
     .flatMap(({ members }) => members)
     .find((member) => !ended.has(member.incarnation) && !ports.isMissing(member));
   if (silent !== undefined)
-    throw stillNeeded(
+    throw stillNeededError(
       `the master on ${silent.host} did not exit cleanly and could still store results, ` +
         'so gc cannot safely remove any. To lock that master out, resume the job ' +
         '(you can stop the run as soon as it starts)',

@@ -50,7 +50,7 @@ const rootOf = (directory: SharedDirectory): string =>
 export const inUseError = (text: string): FlockstepError => new FlockstepError('E_IN_USE', text);
 
 /** For a job that is idle but still needed, where the advice to wait for a run would mislead. */
-export const stillNeeded = (text: string): FlockstepError =>
+export const stillNeededError = (text: string): FlockstepError =>
   new FlockstepError('E_IN_USE', text, { details: { remedy: null } });
 
 export const checkNoneLive = (root: string, { live }: Survey): void => {
@@ -77,7 +77,7 @@ const checkRetirable = (directory: SharedDirectory, found: Survey, isForced: boo
   const { pending, leased, committing } = countsOf(states);
   const setAsideCount = open - pending - leased - committing;
   const refuseUnlessForced = (reason: string): void => {
-    if (!isForced) throw stillNeeded(`${reason}; pass --unfinished to retire the job anyway`);
+    if (!isForced) throw stillNeededError(`${reason}; pass --unfinished to retire the job anyway`);
   };
   const left = `${plural(open, 'item')} left${setAsideCount > 0 ? ` (${setAsideCount} set aside)` : ''}`;
   if (open > 0) refuseUnlessForced(`the job has ${left} and can be resumed`);
@@ -89,7 +89,7 @@ const checkRetirable = (directory: SharedDirectory, found: Survey, isForced: boo
       `an unfinished iterate() computation can be resumed after round ${iteration.state.round}`,
     );
   if (committing > 0)
-    throw stillNeeded(
+    throw stillNeededError(
       `cannot retire the job in ${root}, because ${plural(committing, 'result')} must still be ` +
         'saved to the output directory; resume the job first (you need not let it finish)',
     );

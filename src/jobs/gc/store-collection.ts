@@ -29,7 +29,7 @@ import { addUsage, noUsage, measureTree } from './usage.ts';
 import { linkedFrom } from '../../host/fs/job-links.ts';
 import { writeNewFile } from '../../host/fs/durable.ts';
 import { FOR_PEOPLE } from '../../base/ports/log.ts';
-import { inUseError, stillNeeded } from './retirement.ts';
+import { inUseError, stillNeededError } from './retirement.ts';
 
 interface StoreOptions {
   readonly isDry: boolean;
@@ -183,7 +183,7 @@ export class StoreCollection {
     const hasExternalCoordination =
       dirname(directory.root) !== output.root || linkedFrom(output.root, 'output') !== null;
     if (hasExternalCoordination && [...store.epochs].some((epoch) => !own.has(stageOwnerOf(epoch))))
-      throw stillNeeded(
+      throw stillNeededError(
         `${output.root} also holds results of a job with a different --dir, so gc removes no results`,
       );
   }

@@ -429,7 +429,7 @@ test('the command to reproduce a crash uses the same crash-related ASAN_OPTIONS 
   assert.match(elsewhere, /ASAN_OPTIONS=\S*fast_unwind_on_malloc=0/);
 });
 
-test('minimising retries a nondeterministic crash and reports that it varies between runs', async () => {
+test('minimizing retries a nondeterministic crash and reports that it varies between runs', async () => {
   const outcomeOf = (type: string) => {
     const mark = shellWord(join(fresh(), 'mark'));
     const program = script(`mkdir ${mark} && kill -KILL $$; rmdir ${mark}; exit 3`);

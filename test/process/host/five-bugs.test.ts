@@ -123,7 +123,7 @@ test(
     });
 
     await t.test(
-      'minimising an input preserves its bug, even if a shorter input triggers a different one',
+      'minimizing an input preserves its bug, even if a shorter input triggers a different one',
       async () => {
         // B is the hardest case: a shorter input triggers bug A, which differs from it only by line
         // number.

@@ -336,7 +336,7 @@ test(
         assert.match(job.reproduce(command).stderr, /AddressSanitizer: ABRT/);
         renameSync(input, job.path('aside'));
         const { stdout } = await job.call(1, 'findings out --minimize');
-        assert.match(stdout, /not minimised: its input is missing/);
+        assert.match(stdout, /not minimized: its input is missing/);
         renameSync(job.path('aside'), input);
       },
     );
@@ -348,7 +348,7 @@ test(
         job.compile('target', ASAN, job.source.replace("== 'B'", "== 'b'"));
         assert.match(
           (await job.call(1, line)).stdout,
-          /^\w+ +not minimised: .*no longer crashes.*\n$/,
+          /^\w+ +not minimized: .*no longer crashes.*\n$/,
         );
         job.compile('target', ASAN, job.source.replace("== 'A'", "== 'B'"));
         const other = `now causes a different crash: SIGABRT in check \\(five-bugs.c:${lineOf('A', job.source)}\\)`;

@@ -27,7 +27,7 @@ static void null_dereference(void) {
 }
 
 static void check(const uint8_t *word, size_t size) {
-  /* A minimiser that accepts any crash turns the other bugs into this one. */
+  /* A minimizer that accepts any crash turns the other bugs into this one. */
   if (size < 8 || word[1] == 'A')
     abort(); /* A */
   if (word[1] == 'B')

@@ -164,7 +164,7 @@ test('bug IDs are abbreviated only as far as they remain unique', () => {
   assert.equal(idCharactersOf(['0123456789abcdef', '0123456789ffffff']), 11);
 });
 
-test('a minimised input is no longer used after a newer build partially fixes its bug', (t) => {
+test('a minimized input is no longer used after a newer build partially fixes its bug', (t) => {
   const output = temporaryDirectory(t);
   const smallest = { item: 'a'.repeat(64), path: 'crashes/1', bytes: 9, fixedAt: null };
   const bugWith = (inputAt: number | null, fixedAt: number | null): Bug =>
@@ -181,7 +181,7 @@ test('a minimised input is no longer used after a newer build partially fixes it
   );
 });
 
-test('minimising an input by removing blocks of bytes leaves only the required bytes and tries each candidate once', () =>
+test('minimizing an input by removing blocks of bytes leaves only the required bytes and tries each candidate once', () =>
   fc.assert(
     fc.asyncProperty(fc.stringMatching(/^[abc]{0,40}$/), fc.nat(), async (text, choice) => {
       const needed = [...text].filter((_, at) => (choice >> (at % 31)) % 2 === 1);

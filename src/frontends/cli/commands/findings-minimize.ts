@@ -108,7 +108,7 @@ export const minimizeEach = async (bugs: readonly Bug[], options: Options): Prom
   const { output, limitMs, onMinimized } = options;
   const build = requireBuild(options.build);
   const tminRefusal = locateInOwnPath(TMIN).refusal;
-  if (tminRefusal !== null) printWarning(`${tminRefusal}; minimising is slower without it`);
+  if (tminRefusal !== null) printWarning(`${tminRefusal}; minimizing is slower without it`);
   const interruption = new AbortController();
   const interrupted = interruption.signal;
   const stopListening = listen((signal) => signal !== 'SIGUSR1' && interruption.abort());

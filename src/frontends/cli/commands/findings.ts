@@ -1,4 +1,4 @@
-/** `findings`: lists the bugs of an exploration, shows one of them, or minimises their inputs. */
+/** `findings`: lists the bugs of an exploration, shows one of them, or minimizes their inputs. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bugsOf, reportPathOf, type Bug } from '../../../jobs/reader/exploration/bugs.ts';
@@ -171,7 +171,7 @@ export const findings = async (parsed: Parsed): Promise<number> => {
   if (job === null) await printNotice(NO_MASTER_STARTED);
   return printRecord(record, parsed.values, ({ bugs: [first] }) => {
     if (minimize === true)
-      return bugsToMinimize.length === 0 ? 'there is no open bug to minimise\n' : '';
+      return bugsToMinimize.length === 0 ? 'there is no open bug to minimize\n' : '';
     return id === undefined || first === undefined
       ? formatBugList(record, view)
       : formatBugDetails(first, view);
