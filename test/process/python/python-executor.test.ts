@@ -55,7 +55,7 @@ const OTHER_PYTHONS = process.env['FLOCKSTEP_TEST_PYTHONS']?.split(':') ?? [''];
  */
 const NEWEST_PYTHON = OTHER_PYTHONS.at(-1) || PYTHON;
 /** Ends a test that hangs. The full table of scripts can take seven minutes on a busy machine. */
-const TIMEOUT_MS = isLong ? 3_600_000 : 1_200_000;
+const TIMEOUT_MS = isLong ? 3_600_000 : 900_000;
 
 const copyOf = (folder: string): string => {
   const copy = mkdtempSync(join(tmpdir(), 'flockstep-tmp-'));
