@@ -123,7 +123,14 @@ const endLines = ({ status, results }: JobScreen): ScreenLine[] => {
   if (state === 'running')
     return proof === null || proof.error === ''
       ? []
-      : [{ text: `the lock proof failed: ${proof.error}`, how: 'red' }];
+      : [
+          {
+            text:
+              'the lock proof failed; check the mount with `flockstep doctor` ' +
+              `(${proof.error})`,
+            how: 'red',
+          },
+        ];
   const resultsLine = { text: `results:  ${results}` };
   if (abort === null) return [resultsLine];
   return [

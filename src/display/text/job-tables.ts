@@ -121,7 +121,10 @@ export const hostTable = (
 
 const textsOf = (row: HostRow): HostTexts => {
   const { host, masters, silent, slowest } = row;
-  const lost = masters === 1 ? 'no heartbeat' : `${silent} of ${masters} masters have no heartbeat`;
+  const lost =
+    masters === 1
+      ? 'no heartbeat'
+      : `no heartbeat from ${silent} of this host's ${masters} masters`;
   const item =
     slowest === null
       ? ''

@@ -174,7 +174,7 @@ const renewalMetrics = ({ figures: { renewals } }: MetricsFacts): readonly Metri
     },
     {
       name: 'flockstep_renewal_last_failure_info',
-      help: 'The cause of the last failed renewal.',
+      help: 'The cause of the last failed lock proof renewal.',
       samples: lastFailure === '' ? [] : [{ value: 1, labels: { cause: lastFailure } }],
     },
   ];

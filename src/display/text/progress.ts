@@ -116,11 +116,13 @@ const renewalsText = (event: Extract<MasterEvent, { kind: 'renewals' }>): string
   const before =
     earlier.views === 0
       ? ''
-      : `; in ${plural(earlier.views, 'earlier view')}: ${renewalCounts(earlier)}`;
+      : `, plus ${renewalCounts(earlier)} ` +
+        `under ${plural(earlier.views, 'earlier list')} of masters`;
   const ignoredText =
     event.quarantined === 0
       ? ''
-      : `; ${plural(event.quarantined, 'invalid renewal request')} ignored`;
+      : `; safely ignored ${plural(event.quarantined, 'malformed message')} ` +
+        'from the root master asking for a renewal';
   return (
     `lock renewals: ${renewalCounts(event.metrics)} ` +
     `(the latest proof is number ${generation})${before}${ignoredText}`
@@ -153,7 +155,8 @@ export const formatEventLine = (event: MasterEvent): string | null => {
       return event.verified
         ? null
         : 'the periodic lock proof on the shared directory failed ' +
-            `after ${duration(event.elapsedMs / 1000)}`;
+            `after running for ${duration(event.elapsedMs / 1000)}; ` +
+            'the run cannot continue until a new proof passes';
     case 'renewals':
       return renewalsText(event);
     case 'refused-input':

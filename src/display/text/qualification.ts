@@ -100,7 +100,9 @@ const formatConclusion = (record: Qualification, colour: boolean): string => {
   }
   const refused = `lock NOT qualified${withKind(record.lock)}`;
   return `${paint(
-    record.exitCode === 65 ? refused : 'the lock proof ended without a result',
+    record.exitCode === 65
+      ? refused
+      : 'the lock proof did not finish, so locking is still untested',
     'red',
     colour,
   )} ${suffix}`;
@@ -126,7 +128,12 @@ const visibilityRows = ({ visibility }: Qualification): string[] => {
     return `    ${kind.padEnd(16)}  ${writer} -> ${reader}  ${why === '' ? seen : printable(why)}`;
   });
   const remark = error === '' ? '' : `: ${printable(error)}`;
-  return [`  visibility  ${how}${remark} (delays do not affect the lock result)`, ...rows];
+  const outcome = {
+    seen: 'every test write reached the other clients',
+    late: 'some test writes did not reach the other clients in time',
+    failed: 'write delays could not be measured',
+  }[how];
+  return [`  visibility  ${outcome}${remark} (delays do not affect the lock result)`, ...rows];
 };
 
 /** Summarizes the lock proofs (generations), if more than one was run. */
@@ -168,7 +175,10 @@ export const qualificationText = (
             `scope ${record.scope}`,
           `  counts      ${counts.rounds} rounds, ${counts.contentionChecks} contention checks, ` +
             `${counts.releaseChecks} release checks, ${counts.visibilityChecks} reads under the lock, ` +
-            `${counts.identityChecks} file identity checks; read methods: ${record.ways.join(' and ')}`,
+            `${counts.identityChecks} checks for replaced lock files` +
+            record.ways
+              .map((way) => `; ${way === 'reopen' ? 'reopened' : 'new'} files were up to date`)
+              .join(''),
         ];
   return [
     head,

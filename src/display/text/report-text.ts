@@ -122,7 +122,7 @@ const limitEndsText = ({ limitEnds }: TextContext): string => {
     ...(timeout === 0 ? [] : [`${timeout} hit the time limit`]),
     ...(memory === 0 ? [] : [`${memory} hit the memory limit`]),
   ];
-  return parts.length === 0 ? '' : `, ${parts.join(' and ')}`;
+  return parts.length === 0 ? '' : `; of the done items, ${parts.join(' and ')}`;
 };
 
 /**
@@ -196,7 +196,9 @@ const failedRows = (report: Report, context: TextContext): string[] => {
     ...moreRow(report.failed - shown.flatMap(({ names }) => names).length),
     ...(hasLogs ? [`logs:             ${logs}`] : []),
     ...[...remedies].map(
-      (advice) => `before retrying, recreate the inputs of these items: ${printable(advice)}`,
+      (advice) =>
+        "before retrying, recreate the earlier step's results that these items need: " +
+        printable(advice),
     ),
     'run them again:   the same command with --retry-failed',
   ];
@@ -230,7 +232,7 @@ const errorRows = (report: Report, context: TextContext): string[] => {
 
 const proofText = (report: Report): string => {
   const masters = plural(report.masters, 'master');
-  if (report.clients === 0) return `${masters}; the lock was not proved`;
+  if (report.clients === 0) return `${masters}; this master exited before completing a lock proof`;
   if (!report.verified && report.clients === 1)
     return `${masters} on one client; lock unverified (not tested between hosts)`;
   const state = report.verified ? 'verified' : 'NOT verified';
@@ -258,14 +260,14 @@ const masterRows = (report: Report): string[] => {
 
 const detailRows = (report: Report): string[] => {
   const { staleRefused, duplicatesRefused, epoch } = report;
-  const refused = `${staleRefused} stale and ${duplicatesRefused} duplicate results refused`;
+  const refused = `${staleRefused} late and ${duplicatesRefused} duplicate results`;
   const facts: [string, string][] = [
-    ['attempts', `${report.attempts} in this run; ${refused}`],
+    ['attempts', `${report.attempts} in this run; ${refused} safely discarded`],
     ['masters', proofText(report)],
     [
       'end',
       report.quiescence === null
-        ? 'exited before the masters agreed that no work remains'
+        ? 'this master exited before the job was confirmed finished; work may remain'
         : 'all masters agreed that no work remains',
     ],
     ['epoch', epoch === null ? '' : `${epoch}${report.resumed ? ' (resumed)' : ''}`],

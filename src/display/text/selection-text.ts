@@ -12,13 +12,17 @@ export const outsideSelectionLines = (
   { setAside = 0, earlier = 0 }: Pick<LedgerCounts, 'setAside' | 'earlier'>,
   isIncomplete = false,
 ): string[] => {
-  const unlisted = isIncomplete ? 'whose inputs the last run has not listed yet' : null;
+  const unlisted = isIncomplete
+    ? 'from earlier runs; the scan for current inputs has not finished'
+    : null;
   const [items, results] = [
     plural(setAside, 'unfinished or failed item'),
     plural(earlier, 'result'),
   ];
   return compact([
-    setAside !== 0 && `set aside: ${items} ${unlisted ?? 'that the inputs no longer include'}`,
+    setAside !== 0 &&
+      `set aside: ${items} that the ` +
+        (isIncomplete ? 'unfinished input scan may still select' : 'inputs no longer include'),
     earlier !== 0 && `kept: ${results} ${unlisted ?? 'for inputs that changed or were dropped'}`,
   ]);
 };

@@ -27,7 +27,7 @@ const STATE_TEXTS: Readonly<Record<Status['state'], string>> = {
   running: 'running',
   queued: 'waiting for allocations',
   done: 'done, nothing is left',
-  failed: 'ended by a failure; repeat the original command to resume',
+  failed: 'ended with an error; `flockstep why` shows the cause and how to resume',
   resumable: 'no master is working on it; repeat the original command to resume',
 };
 
@@ -52,11 +52,16 @@ const stateText = (status: Status): string => {
   if (state === 'resumable' && status.allocations?.trouble !== undefined)
     return 'no master is running; could not check the scheduler for queued batch jobs';
   if (status.group?.interrupted === true && !hasUnfinishedItems(status))
-    return 'interrupted before its programs had finished';
-  if (state === 'failed' && status.items.items === 0) return 'ended by a failure';
+    return 'interrupted before all group members had finished; see `flockstep why`';
+  if (state === 'failed' && status.items.items === 0)
+    return 'ended with an error; `flockstep why` shows the cause';
   const isIncomplete = state === 'done' && (status.from?.problems.length ?? 0) > 0;
-  const text = isIncomplete ? 'incomplete because of an earlier step' : STATE_TEXTS[state];
+  const text = isIncomplete
+    ? 'incomplete because of an earlier step (see `flockstep why`)'
+    : STATE_TEXTS[state];
   if (paused !== true) return text;
+  if (state === 'resumable')
+    return 'paused until you run `flockstep resume`; after that, repeat the original command';
   return state === 'running'
     ? 'paused; no command starts until `flockstep resume`'
     : `${text}; paused until \`flockstep resume\``;
@@ -116,7 +121,11 @@ export const lockText = (
   proof: Pick<NonNullable<Status['proof']>, 'verified' | 'clients' | 'error' | 'lock'> | null,
 ): string => {
   if (proof === null) return 'not proved yet';
-  if (proof.error !== '') return `the proof failed: ${printable(proof.error)}`;
+  if (proof.error !== '')
+    return (
+      `the proof failed (${printable(proof.error)}); ` +
+      'check the file system with `flockstep doctor`'
+    );
   return proof.verified
     ? `proved between ${plural(proof.clients, 'host')}${withKind(proof.lock)}`
     : 'no proof needed on a single host';
@@ -209,7 +218,10 @@ const commandLines = ({ commandLine, command, moved }: Status): string[] => {
     `  line   ${truncateCommandLine(text)}`,
     ...(inputsFrom === undefined
       ? []
-      : [`  inputs come from an earlier command line: ${truncateCommandLine(inputsFrom)}`]),
+      : [
+          '  inputs the line above has no input options, so it reuses those of: ' +
+            truncateCommandLine(inputsFrom),
+        ]),
     ...(moved === true
       ? [`         the job has moved from ${job}, so the paths above may be out of date`]
       : []),

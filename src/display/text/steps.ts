@@ -13,7 +13,7 @@ type Steps = UpstreamStatus['steps'];
 
 const STATE_TEXTS: Partial<Record<Steps[number]['state'], string>> = {
   stuck: 'its batch jobs cannot start',
-  missing: 'removed or renamed',
+  missing: 'this earlier step cannot be found: its directory was removed or renamed',
 };
 
 const stepListText = (steps: Steps): string =>
@@ -87,7 +87,9 @@ export const whyWithSteps = (
   if (from.problems.length > 0) {
     const isUpstreamUnfinished = from.problems.some(({ kind }) => kind === 'unfinished');
     const { remedy } = ERRORS[isUpstreamUnfinished ? 'E_EARLIER_UNFINISHED' : 'E_EARLIER_FAILED'];
-    const text = `The job is incomplete: ${from.problems.map((each) => each.text).join('; ')}.`;
+    const text =
+      'The job is incomplete because of an earlier step: ' +
+      `${from.problems.map((each) => each.text).join('; ')}.`;
     const cause = jobCause('earlier-step', text, remedy);
     return { ...why, exitCode: 1, causes: [cause, ...causesExcept(['finished'])] };
   }

@@ -129,21 +129,18 @@ const proofRemedy = (
       : 'two hosts or through two mounts';
   const isLockLocalOrMissing = isLocalOrMissing(decodeProofFailure(reported));
   return [
-    'Ask your administrator to fix locking on this file system, or the proof may fail again. ',
-    ...(isLockLocalOrMissing
-      ? []
-      : [`To check the mount on one host, run:${commandOnOwnLine('doctor', dir)}`]),
-    `To test the lock, run this at the same time on ${where}:`,
+    '(1) Ask your administrator to fix locking on this file system. For details to give them, run:',
+    commandOnOwnLine('inspect', evidence).trimEnd(),
+    isLockLocalOrMissing ? '\n' : commandOnOwnLine('doctor', dir),
+    `(2) Test the lock by running this at the same time on ${where}:`,
     commandOnOwnLine('qualify', ...qualifyOptions, '--size', size, '--lock', lock),
-    'When it passes, start the masters again; finished items are kept. ',
+    '(3) When the test passes, start the masters again; finished items are kept. ',
     ...(isLockLocalOrMissing && lock !== 'names'
       ? [
-          'If locking cannot be fixed, try --lock names in the test above; ' +
-            'it needs no kernel lock. ',
-          "If that passes, use it for all masters (lock: 'names' in a program). ",
+          'If locking cannot be fixed, try --lock names, which needs no kernel locks. ',
+          "Use it in the test, and then for all masters (lock: 'names' in a program).",
         ]
       : []),
-    `To see details of the failed proof, run:${commandOnOwnLine('inspect', evidence)}`,
   ]
     .join('')
     .trimEnd();
@@ -161,8 +158,9 @@ const describeFailure = (
     return {
       text: `The computation failed in \`iterate\`: ${exception}.`,
       remedy:
-        'Fix the cause and run the program again. To keep completed rounds after editing the step, ' +
-        'pass compareCode: false (in Python, compare_code=False).',
+        'Fix the cause and run the program again. If you edit the step function, keep the ' +
+        'completed rounds by passing compareCode: false to `iterate` ' +
+        '(in Python, compare_code=False).',
     };
   if (failedProof === undefined && !isFatal(code)) return null;
   const { exitCode, remedy } = ERRORS[knownCode(code)];
@@ -258,7 +256,9 @@ const DESCRIBERS: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   'working-group': (cause) => ({ text: groupText(cause.group), remedy: workingRemedy(cause) }),
   'interrupted-group': ({ group, gone }) => ({
     text: `${interruptionText(group)} ${vanishedMastersText(gone)}`.trimEnd(),
-    remedy: 'See the output of the programs or of their batch job, and start them again.',
+    remedy:
+      "Look for errors in each program's terminal output or batch job log, " +
+      'then start the programs again.',
   }),
   finished: ({ done, failed, rounds, lacksLogs }, { typed }) => ({
     text:
@@ -334,8 +334,8 @@ const DESCRIBERS: { readonly [K in WhyCause['kind']]: Describe<K> } = {
             `${nameOf(cause.master)} is not sending heartbeats, though its process is running. ` +
             describeSilence(cause),
           remedy:
-            'Check whether this host is overloaded. ' +
-            'If this job directory is a copy, the master is working in the original directory instead.',
+            `Check whether ${cause.master.host} is overloaded. If you ran this command on a copy ` +
+            "of the job's directory, run it on the original, which receives the heartbeats.",
         },
   'sleeping-master': (cause) => ({
     text: `${nameOf(cause.master)} is suspended: its process was stopped by a signal. ${describeSilence(cause)}`,
@@ -355,9 +355,11 @@ const DESCRIBERS: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   }),
   'lock-held': ({ note }, { dir }) => ({
     text:
-      'Masters are waiting for a lock that another master has not released. ' +
+      'Some masters are blocked, because the holder of a lock has not released it. ' +
       `${describeNote(note)}.`,
-    remedy: `To find the holder, run ${inlineCommand('why', dir)} on the host of any stopped or hung master.`,
+    remedy:
+      `Use ${inlineCommand('status', dir)} to find a master with no heartbeat. ` +
+      `Then run ${inlineCommand('why', dir)} on its host to see whether it is the holder.`,
   }),
   'slow-proof': ({ proof, forMs }, { dir }) =>
     proof === null
@@ -386,16 +388,20 @@ const DESCRIBERS: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   'lost-hosts': ({ hosts }) => ({
     text: `The job has lost ${plural(hosts.length, 'master')}: ${hostList(hosts)}.`,
     remedy:
-      'A master that is still alive rejoins automatically. To replace one, ' +
-      "run `flockstep master --join` with the job's options and command.",
+      'If a lost master is dead, replace it by running `flockstep master --join` with ' +
+      "the job's options and command. If it is still alive, it will rejoin automatically.",
   }),
   'refused-hosts': ({ hosts }) => ({
     text: [
       `${hosts.length === 1 ? 'One host was' : `These ${hosts.length} hosts were`} ` +
         `not allowed to join the job: ${hostList(hosts)}.`,
-      lastMessage(hosts[0]?.said.replace(/\.$/, '') ?? '', ''),
+      hosts[0] === undefined || hosts[0].said === ''
+        ? lastMessage('', '')
+        : `The master on ${hosts[0].host} reported: ${hosts[0].said.replace(/\.$/, '')}.`,
     ].join(' '),
-    remedy: 'Fix the cause and restart the master.',
+    remedy:
+      'On each host listed, correct the reported problem and start the master again. ' +
+      "`flockstep status` shows each host's error and the job's command line.",
   }),
   'long-item': ({ item, others, usualMs }, { typed }) => ({
     text: compact([
@@ -459,8 +465,8 @@ const DESCRIBERS: { readonly [K in WhyCause['kind']]: Describe<K> } = {
     stop === undefined
       ? {
           text:
-            'No work remains: the masters are about to exit, ' +
-            'unless they are waiting for inputs from AFL++.',
+            'All items have finished, and the masters are about to exit. ' +
+            '(In an exploration with AFL++, they wait for more inputs instead.)',
           remedy: '',
         }
       : {

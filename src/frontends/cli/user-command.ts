@@ -20,8 +20,9 @@ const startsRun = ({ command, values }: Parsed): boolean =>
  * (pack/launcher.ts) avoids it.
  */
 const PID_1_WARNING =
-  'Node is the first process of this container (PID 1), but cannot reap orphaned processes; ' +
-  'start the `flockstep` command instead, or use an init process (docker run --init)';
+  'Node is PID 1 in this container and cannot reap orphaned processes, so zombies may ' +
+  'accumulate; use `flockstep` rather than `node` as the entry point, ' +
+  'or add an init (docker run --init)';
 
 /**
  * Decides whether `:::` supplies item values or is an argument of the user's command, as it may be

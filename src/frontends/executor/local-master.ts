@@ -61,7 +61,10 @@ export class LocalMaster implements Runner {
       ...(isSilent && { quiet: true }),
     });
     const onOutcome = ({ error }: MasterOutcome): void => {
-      const text = error?.message ?? 'the job has ended';
+      const text =
+        error?.message ??
+        "the executor's job ended before the script had finished with it; " +
+          'run the script again to complete the remaining calls';
       if (this.isHeld) onFailure(new FlockstepError(error?.code ?? 'E_INTERRUPTED', text));
     };
     const around = (run: MasterRunner): MasterRunner => this.wrapMaster(run, onNews);
@@ -128,7 +131,7 @@ export class LocalMaster implements Runner {
   }
 
   async end(now: boolean): Promise<void> {
-    const why = 'the program has ended';
+    const why = 'the Python script has shut down its executor';
     this.isHeld = false;
     if (now) for (const each of [this.leaving, this.killing]) each.abort(why);
     const timer = setTimeout(() => this.leaving.abort(why), END_WAIT_MS);

@@ -128,7 +128,8 @@ export class SubmittedNodes implements Runner {
     signal.throwIfAborted();
     throw new FlockstepError(
       'E_INTERRUPTED',
-      'the pending calls were set aside by another run of this job and will not be executed',
+      'the pending calls will not run, because another run in this directory replaced them; ' +
+        'run the script again, or give each script its own directory',
     );
   }
 

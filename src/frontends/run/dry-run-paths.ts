@@ -11,6 +11,7 @@ import {
   type ClassifiedPath,
 } from '../../runner/changes/rules/path-classes.ts';
 import { JobPaths } from '../../runner/changes/rules/job-paths.ts';
+import { plural } from '../../base/strings/words.ts';
 import { fileWordsOf } from '../../base/template/file-words.ts';
 import { sharedTargetWarning, targetsOfAll } from '../../base/template/redirections.ts';
 import { outputChanges } from '../../host/inputs/paths/output-changes.ts';
@@ -87,10 +88,13 @@ export const pathLines = (
   const tooLargeDirectories = job?.doubts.unlisted ?? [];
   return [
     ...line(
-      'compared',
+      'compared between runs to detect changes',
       (reason) => classOf(reason) === 'compared' && reason !== 'input' && reason !== 'absent',
     ),
-    ...line('compared, but currently missing', (reason) => reason === 'absent'),
+    ...line(
+      'missing paths whose creation would count as a change',
+      (reason) => reason === 'absent',
+    ),
     ...line('output', (reason) => classOf(reason) === 'output'),
     ...notComparedTexts(
       all.filter(({ name }) => !tooLargeDirectories.includes(name.slice(0, -1))),
@@ -102,7 +106,7 @@ export const pathLines = (
 const ACTION_TEXTS = {
   move: 'would move',
   copy: 'would copy',
-  overwrite: 'would not back up',
+  overwrite: 'could overwrite without a backup',
 } as const;
 
 /**
@@ -127,7 +131,10 @@ export const actionLines = ({ planned: { actions } }: RunPreview, shownMax: numb
       ),
     ...(omitted.size === 0
       ? []
-      : [`would not back up: ${omitted.size} more (--verbose lists all)`]),
+      : [
+          `could overwrite without a backup: ${plural(omitted.size, 'more path')} ` +
+            '(--verbose lists all)',
+        ]),
   ];
 };
 

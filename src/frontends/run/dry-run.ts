@@ -53,7 +53,7 @@ const summaryLines = (
 ): string[] => {
   const all = plural(items, 'item');
   const { pending, failed } = job?.counts ?? { pending: items, failed: 0 };
-  const others = pending > toRun ? `, ${pending - toRun} left for another run` : '';
+  const others = pending > toRun ? `, ${pending - toRun} excluded by --only` : '';
   const truncationNote = toRun > first.length ? ` (showing the first ${first.length})` : '';
   if (job === undefined) return [`${all}${others}${truncationNote}; nothing was run`];
   const failures = failed === 0 ? '' : `, ${failed} failed (--retry-failed runs them again)`;

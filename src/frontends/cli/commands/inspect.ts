@@ -93,7 +93,8 @@ const readStandardInput = (): Uint8Array | Inspection | string => {
       if (errno === 'EOF') return Buffer.concat(chunks);
       if (errno === 'EISDIR') return 'is a directory';
       // EAGAIN means that another process made the terminal or pipe non-blocking, so retry.
-      if (errno !== 'EAGAIN') return `cannot be read: ${storeError('read', '-', error).message}`;
+      if (errno !== 'EAGAIN')
+        return `cannot be read: ${storeError('read', '-', error).message.replace('read -: ', '')}`;
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
     }
   }
@@ -135,7 +136,8 @@ const errorLineOf = ({ path, headline }: FileRecord): string =>
 export const inspectFiles = async ({ operands, values }: Parsed): Promise<number> => {
   if (operands.filter((path) => path === '-').length > 1)
     refuseUsage('standard input (-) can be read only once');
-  if (operands.includes('')) refuseUsage('a file name is empty');
+  if (operands.includes(''))
+    refuseUsage('a FILE argument is an empty string; give a path, or - for standard input');
   const keyPath = values['cluster-key'];
   const clusterKey = keyPath === undefined ? null : readClusterKey(resolve(keyPath));
   const files: FileRecord[] = [];

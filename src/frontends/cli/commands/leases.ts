@@ -105,8 +105,8 @@ const selectLeases = (
   if (first.state.phase === 'committing')
     throw new FlockstepError(
       'E_RELEASE',
-      `item ${first.item} cannot be released: its result is committed, ` +
-        `and will be published by its master, or by another if that master exits`,
+      `item ${first.item} has already finished, so its lease cannot be released; ` +
+        'a running master or the next run will publish its result',
     );
   return held;
 };
@@ -169,7 +169,7 @@ const leasesOf = async (
  * cannot update it.
  */
 const livenessText = ({ lifecycle, alive }: Lease): string => {
-  if (lifecycle === null) return 'no heartbeat file';
+  if (lifecycle === null) return 'no heartbeat found, possibly dead';
   return alive === true || hasMasterExited({ lifecycle }) ? lifecycle : 'no heartbeat';
 };
 
@@ -178,25 +178,27 @@ const formatLease = (lease: Lease): string => {
   const holder =
     master === null
       ? 'a master that is no longer in the run ' +
-        `(id ${incarnation.slice(0, 8)}; the lease has expired)`
+        `(id ${incarnation.slice(0, 8)}; the item will be taken over automatically)`
       : `master ${master.rank} (host ${master.host}, pid ${master.pid}, ${livenessText(lease)})`;
   const granted =
     since === null
-      ? 'an earlier ledger transaction'
-      : `ledger transaction ${since.transaction} of view ${since.view}`;
-  return [
-    `  ${item.slice(0, 12)} ${name ?? '(unnamed)'}: ` +
-      `${phase === 'committing' ? 'result committed' : phase} by ${holder}`,
-    `token ${token}, attempt ${attempts}, since ${granted}` +
-      (outcome === null ? '' : `; ${OUTCOME_TEXTS[outcome]}`),
-  ].join(', ');
+      ? ''
+      : ` (recorded in ledger transaction ${since.transaction} of view ${since.view})`;
+  const state =
+    outcome === null
+      ? `${phase === 'committing' ? 'result committed' : phase} by`
+      : `${OUTCOME_TEXTS[outcome]}. Holder:`;
+  return (
+    `  ${item.slice(0, 12)} ${name ?? '(unnamed)'}: ${state} ${holder}, ` +
+    `token ${token}, attempt ${attempts}${granted}`
+  );
 };
 
 const OUTCOME_TEXTS: Readonly<Record<NonNullable<Lease['outcome']>, string>> = {
   releasable: 'would be released',
   released: 'released',
-  decided: 'not released, because its result is already committed',
-  moved: 'not released, because its state changed in the meantime',
+  decided: 'not released, because the item has already finished',
+  moved: 'not released, because the lease had already ended',
 };
 
 const formatLeases = (record: Leases): string => {

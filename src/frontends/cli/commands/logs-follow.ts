@@ -160,7 +160,10 @@ export class ItemFollower {
       if (attempts.isIdle && (isStopped || isOutsideSelection || !isUnfinished(state)))
         return this.conclude(state, isOutsideSelection);
       if (this.job.isSuspended)
-        await this.printNoticeOnce('waiting for a master that may be suspended');
+        await this.printNoticeOnce(
+          "waiting for the job's masters, which are silent and may be suspended; " +
+            'see `flockstep why`',
+        );
       if (startedMs === undefined) {
         if (isUnfinished(state)) await this.printNoticeOnce('waiting for the item to start');
       } else if (

@@ -127,7 +127,8 @@ const missingOutputNotes = (
       ];
     const why = truncated
       ? `but not all were kept; run with a higher --max-output to keep more`
-      : `but ${left} are missing: the log could not be written, or is damaged`;
+      : `but ${left} are missing from the job's log file, which is incomplete or damaged; ` +
+        "the item's result is not affected";
     return [`--- ${stream} had ${bytes} bytes, ${why}\n`];
   });
 
@@ -353,13 +354,17 @@ const queryFailures = (job: Job): QueryResult => {
   );
   const [first] = failed;
   const isAnySetAside = job.states?.some(({ setAside }) => setAside.size > 0) === true;
-  const why = first === undefined ? '' : `${first.state.name ?? first.item}: ${first.state.reason}`;
+  const why =
+    first === undefined
+      ? ''
+      : `${first.state.name ?? first.item} failed with "${first.state.reason}"`;
   return {
     entries: extractLatest(job, tokens, FAILURES_SHOWN),
     nothing:
       first === undefined
         ? `no item has failed${isAnySetAside ? ' among the inputs of the last run' : ''}`
-        : `no command ran for the failed items, so they have no logs (${printable(why)})`,
+        : `no command ran for the failed items, so they have no logs; ` +
+          `for example, ${printable(why)}`,
     remark:
       failed.length > FAILURES_SHOWN
         ? `showing the last ${FAILURES_SHOWN} of ${failed.length} failed items; ` +
@@ -406,8 +411,8 @@ const queryItem = async (job: Job, query: string): Promise<QueryResult> => {
     fileDigest === null || job.states === null ? named : findItems(job.states, fileDigest);
   const quoted = JSON.stringify(printable(query));
   const nothing =
-    `no command ran for ${quoted}. Specify an item by its name, the last part of its name, ` +
-    'its id, its position (#N) or the path of its input';
+    `found no item that matches ${quoted}. Specify an item by its name, ` +
+    'the last part of its name, its id, its position (#N) or the path of its input';
   const [item, ...more] = found;
   if (item === undefined) {
     const isSpecific = fileDigest !== null || !/^[0-9a-f]*$/.test(query) || isIdPrefix(query);
@@ -433,7 +438,10 @@ const queryItem = async (job: Job, query: string): Promise<QueryResult> => {
     entries:
       more.length > 0 ? extractLog(job.directory, job.epoch, query) : job.logs.entriesOf(item.item),
     ...(more.length === 0 && { item: item.item }),
-    nothing: `no command ran for ${quoted}${hasFailed(item.state) ? ', which counts as failed' : ' yet'}`,
+    nothing: hasFailed(item.state)
+      ? `${quoted} has no logs, because it failed before its command ran; ` +
+        '`flockstep results --failed` shows why'
+      : `no command ran for ${quoted} yet`,
     remark: more.length > 0 ? `${found.length} items match ${quoted}; specify more of the id` : '',
   };
 };
@@ -451,7 +459,9 @@ const queryJob = async (job: Job, query: string | undefined): Promise<QueryResul
       isWanted: (key, name) => matchesQuery(query, key, { name }),
     });
     const item = started && (await findStarted(store, started, query));
-    const nothing = `the logs no longer contain the output of ${JSON.stringify(printable(query))}`;
+    const nothing =
+      `the log of ${JSON.stringify(printable(query))} was removed or is damaged; ` +
+      '`flockstep results --print` shows any output stored with its result';
     if (item !== null) return { entries: logs.entriesOf(item), item, nothing, remark: '' };
   }
   job.states = await statesIfReadable(job);
@@ -530,7 +540,8 @@ export const logs = async (parsed: Parsed): Promise<number> => {
   const remarks = [
     damaged > 0 ? `skipped ${plural(damaged, 'damaged line')} in the job's logs` : '',
     incomplete > 0
-      ? `the end of ${plural(incomplete, 'output stream')} is missing: a stored output file was removed or is damaged`
+      ? `the output shown is incomplete: the stored copy of ${plural(incomplete, 'stream')} ` +
+        '(stdout or stderr) was removed or is damaged; check with `flockstep verify --contents`'
       : '',
     items.size === 0 ? search.nothing : search.remark,
   ];

@@ -56,7 +56,8 @@ export const openExplorationReader = async ({
   if (dir === null)
     throw new FlockstepError(
       'E_DIRECTORY',
-      `the records of the job in ${output} were removed; its findings are in crashes/ and hangs/`,
+      `cannot list the findings, because the ledger of the job in ${output} is missing or ` +
+        "inaccessible; the inputs that it found are in that directory's crashes/ and hangs/",
     );
   if ((await QueuedJob.open(openCoordinationForReading(dir)))?.job === null) return null;
   const job = await openJob(dir, 'findings');

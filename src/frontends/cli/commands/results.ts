@@ -118,10 +118,11 @@ const reportUnplanned = async (
       names.push(`${name ?? item} (${stateReason})`);
   }
   if (names.length === 0) return;
-  const run = state === 'lost' ? 'run the job on all items' : 'repeat the last run';
+  const run = state === 'lost' ? 'repeat the original command' : 'repeat the last run';
+  const caveat = state === 'lost' ? " (this reruns every item, as the job's ledger is gone)" : '';
   await printNotice(
     `${countedResults(names.length, state)}: ${listFirstNames(names)}; ` +
-      `${run} to remake ${names.length === 1 ? 'it' : 'them'}`,
+      `${run} to remake ${names.length === 1 ? 'it' : 'them'}${caveat}`,
   );
 };
 
@@ -134,7 +135,7 @@ const reportOutdated = async (chosen: SelectedRows, planned: PlannedListing): Pr
   for (const { text } of mayLackResults
     ? await readUpstreamProblems(job.directory).catch(onFailure([]))
     : [])
-    printWarning(`these results are outdated or incomplete: ${text}`);
+    printWarning(`these results are outdated or incomplete because of an earlier step: ${text}`);
   for (const message of await messagesOfPlan(plan))
     await printNotice(`warning: ${messageLines(message)}`);
 };
@@ -150,14 +151,17 @@ const warnOfMissingLedger = (
 ): boolean => {
   if (unrecorded === undefined) return false;
   const { gap, knowsCurrent } = unrecorded;
-  if (gap !== null) printWarning(`${gap}; showing the remaining results`);
+  if (gap !== null)
+    printWarning(
+      `${gap}; showing the remaining results. To recreate the rest, rerun the job from scratch`,
+    );
   for (const name of knowsCurrent ? (['all'] as const) : (['current', 'all'] as const))
     if (typed.has(name))
       printWarning(`--${name} has no effect because the job's ledger is missing`);
   if (!knowsCurrent && marks.superseded.length > 0)
     printWarning(
-      "some inputs have several results, and the job's ledger, which records the current one, " +
-        'is missing; showing the most recent result of each',
+      "the job's ledger is missing, so it is not known which results are current; " +
+        'for inputs with several results, only the most recent is shown',
     );
   return gap !== null;
 };
@@ -191,7 +195,10 @@ const reportUnfinished = async (listing: ResultListing, job: JobReader | null): 
 const mayPrune = async (job: JobReader | null): Promise<boolean> => {
   const why = job === null ? null : await whyItemsAreMissing(job);
   if (why !== null)
-    printWarning(`the last run ${why}, so no previously exported files will be removed`);
+    printWarning(
+      `the last run ${why}, so no previously exported files will be removed; ` +
+        'the export may include results that are no longer current',
+    );
   return why === null;
 };
 
@@ -203,7 +210,11 @@ const reportQueued = async (queued: QueuedJob, shown: SelectedRows | null): Prom
   const { pending } = await queued.counts();
   const listed = shown && countOf(shown, ({ status, current }) => status === 'waiting' && current);
   const rest =
-    listed === null ? '; --all lists them' : listed < pending ? `, ${listed} of them listed` : '';
+    listed === null
+      ? '; --all lists them'
+      : listed < pending
+        ? `; the list above includes only ${listed} of them`
+        : '';
   await printNotice(`${NO_MASTER_STARTED}: ${plural(pending, 'item')} waiting${rest}`);
 };
 

@@ -75,14 +75,21 @@ const formatVerification = (
       : 'the records are intact, but a lock proof failed';
   const conclusion =
     record.findingsCount === 0 ? intact : `${plural(record.findingsCount, 'problem')} found`;
+  const advice = lastProofError === undefined ? '' : '; run `flockstep doctor` before resuming';
   return [
-    `flockstep: ${conclusion} in job ${record.epoch.slice(0, 12)}`,
+    `flockstep: ${conclusion} in job ${record.epoch.slice(0, 12)}${advice}`,
     ...(lastProofError === undefined
       ? []
-      : [`  the last lock proof failed: ${printable(lastProofError)}`]),
+      : [
+          '  the last lock proof failed, which does not affect stored results: ' +
+            printable(lastProofError),
+        ]),
     ...shown.map(({ root, path, text }) => `  ${roots[root] ?? root}/${path}: ${text}`),
     ...(more > 0 ? [`  and ${more} more`] : []),
-    `Checked ${checked}${results === null ? '; the results were not checked' : ''}`,
+    `Checked ${checked}` +
+      (results === null
+        ? '; to check the results too, specify the job by its output directory'
+        : ''),
     '',
   ].join('\n');
 };

@@ -70,7 +70,7 @@ const diagnose = async (parsed: Parsed, announceStage: (what: string) => void): 
   const directory = openCoordinationForReading(dirs.dir);
   let record = whyWithRanks(buildWhyRecord(gathered, typedDirs(parsed)), readRanks(directory));
   if (job !== undefined && !isRunning) record = await addPlanCauses(record, job, dirs.output);
-  announceStage('reading the submissions');
+  announceStage('checking the state of the batch jobs');
   const allocations = await readAllocations(directory);
   record = whyWithEarlyEnd(record, await readEarlyEnd(directory));
   record = whyWithAllocations(record, allocations, excludeHostAdviceOf);
@@ -99,7 +99,7 @@ const gatherInChild = async (parsed: Parsed): Promise<Why> => {
   const child = spawnSelf(['why', `--parent=${process.pid}`, ...words], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  let what = 'loading the program';
+  let what = "loading flockstep's own code";
   let answer: ChildMessage | undefined;
   const notice = setTimeout(() => {
     if (process.stderr.isTTY) writeSync(2, `flockstep: still ${printable(what)}\n`);
@@ -129,7 +129,7 @@ const gatherInChild = async (parsed: Parsed): Promise<Why> => {
   if (startError !== null) throw new FlockstepError('E_LIMIT', messageOf(startError));
   throw new FlockstepError(
     'E_INVARIANT',
-    `the process that diagnoses the job exited unexpectedly while ${what}`,
+    `\`flockstep why\` crashed while ${what}; the job itself is not affected`,
   );
 };
 

@@ -25,7 +25,8 @@ export const add = async (parsed: Parsed): Promise<number> => {
   if (words.length > 1)
     refuseUsage(
       `unexpected argument ${JSON.stringify(words[1])}: ` +
-        '`flockstep add` takes one kind of input and no command',
+        "`flockstep add` uses the job's existing command; " +
+        'give only the new inputs, with --input, --each-line, --table or :::',
     );
   const dirs = changeableDirs(locateJob(words[0], namedDirs(parsed)));
   if (dirs.output === null)
