@@ -730,17 +730,31 @@ export class Cluster<P = any> {
     this.end = { exitCode, error, ...(failedRenewal && { failedRenewal }) };
     const cause = errorOfEnd(ended);
     this.jobOpened.reject(
-      cause ?? new FlockstepError('E_INTERRUPTED', 'this member has shut down'),
+      cause ??
+        new FlockstepError(
+          'E_INTERRUPTED',
+          'could not join the job: this member was shut down while it was still starting',
+        ),
     );
-    this.locks.loseAll(cause ?? new FlockstepError('E_INTERRUPTED', 'this member has shut down'));
+    this.locks.loseAll(
+      cause ??
+        new FlockstepError(
+          'E_INTERRUPTED',
+          'this member has shut down and can no longer hold locks; join again to take a lock',
+        ),
+    );
     if (cause?.code !== 'E_INTERRUPTED') this.failure = cause;
     for (const { resolve, reject } of this.claimants.splice(0))
       this.claimAfterEnd().then(resolve, reject);
     // Warn now, or the failure could go unnoticed: the program may never start another operation,
     // and `leave` does not reject.
     this.warnIfUnreported();
-    const why = this.failure === null ? '' : `: ${this.failure.message}`;
-    for (const item of this.items.values()) item.revoke(`this member has shut down${why}`);
+    const why = this.failure === null ? '' : ` (${this.failure.message})`;
+    for (const item of this.items.values())
+      item.revoke(
+        `this member has shut down${why}. Unless its result was already recorded, the item is ` +
+          'left for another member or a later run',
+      );
     this.items.clear();
     this.ending.resolve(this.end);
     this.channel.close();
@@ -761,8 +775,12 @@ export class Cluster<P = any> {
     if (failure === null || !this.isJobOpen) return;
     if (this.isFailureReported || this.lines.hasReportedEnd) return;
     const renewalFields = Object.entries(end?.failedRenewal ?? {}).map((entry) => entry.join(' '));
-    const counts = renewalFields.length === 0 ? '' : `; lock renewals: ${renewalFields.join(', ')}`;
-    this.warn(`this member has failed: ${failure.message} [${failure.code}]${counts}`);
+    const counts =
+      renewalFields.length === 0 ? '' : ` (lock renewals: ${renewalFields.join(', ')})`;
+    this.warn(
+      `this member has failed: ${failure.message}${counts}. ` +
+        `Run \`flockstep explain ${failure.code}\` for advice`,
+    );
   }
 
   private warn(text: string): void {

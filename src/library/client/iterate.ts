@@ -96,7 +96,8 @@ const checkArguments = (step: unknown, options?: Partial<IterateOptions<never>>)
     refuseUsage('iterate: the option `compareCode` must be true or false');
   if (compareCode && options?.version === undefined && sourceOf(step).endsWith('{ [native code] }'))
     refuseUsage(
-      'iterate: a bound or built-in step function has no source code to compare, so it needs a `version`',
+      'iterate: pass the `version` option, because changes to a bound or built-in step ' +
+        'function cannot be detected when the computation resumes',
     );
   for (const name of Object.keys(options ?? {}))
     if (!OPTIONS.has(name)) warnOfIgnored(`iterate ignores the option \`${name}\``);

@@ -222,7 +222,10 @@ export class AgentConnection {
    * program could not catch an exception.
    */
   private failOnInvalid(line: string): void {
-    const text = boundedText(`invalid message from the agent (${AGENT_MESSAGE.why()}): ${line}`);
+    const text = boundedText(
+      "internal error: flockstep's helper process (the agent) sent an invalid message, so " +
+        `this member has shut down. Details: ${AGENT_MESSAGE.why()} in ${line}`,
+    );
     this.endCause = new FlockstepError('E_CONTROL', text);
     this.channel.close();
     this.end(text);
@@ -231,7 +234,11 @@ export class AgentConnection {
   private end(why: string): void {
     if (this.closeError !== null) return;
     const { endCause, failFastText } = this;
-    const text = failFastText ?? endCause?.message ?? `the agent exited: ${why}`;
+    const text =
+      failFastText ??
+      endCause?.message ??
+      `flockstep's helper process (the agent) has exited (${why}), so this member can no ` +
+        'longer be used';
     const error = new FlockstepError(endCause?.code ?? 'E_CONTROL', text, {
       details: endCause?.details ?? {},
     });
@@ -259,8 +266,8 @@ const serializeRequest = (request: AgentRequest): string => {
   const text = exactJson(request);
   if (Buffer.byteLength(text) > AGENT_LINE_BYTES_MAX)
     refuseUsage(
-      `${request.type}: the request is longer than ${AGENT_LINE_BYTES_MAX} bytes; ` +
-        'put large data in a file and pass its path',
+      `the data for the \`${request.type}\` operation exceeds the limit of ` +
+        `${AGENT_LINE_BYTES_MAX} bytes; put large data in a file and pass its path`,
     );
   const why = AGENT_REQUEST.is(JSON.parse(text)) ? whyUnparsable(text) : AGENT_REQUEST.why();
   if (why !== null) refuseUsage(`${request.type}: ${why}`);

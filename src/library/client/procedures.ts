@@ -185,14 +185,15 @@ type Request = AgentMessageOf<'request'>;
 type ProcedureResult = Pick<Decision, 'outcome'> & Partial<Record<'state' | 'effect', unknown>>;
 
 /** Throws E_USAGE unless the value is plain JSON, which is all that the call journal can store. */
-const requirePlainJson = (what: string, value: unknown): unknown => {
+const requirePlainJson = (name: string, what: string, value: unknown): unknown => {
   const { json, marks } = partsOf(value);
   // `marks` lists the parts of the value that need special encoding. It is unrelated to the mark of
   // a call.
   const unsupported = marks.find(({ bytes, number }) => (bytes ?? number) !== undefined);
   if (unsupported !== undefined)
     refuseUsage(
-      `the ${what} of a procedure is stored as JSON, so ${describePath(unsupported.path)} ` +
+      `the ${what} returned by procedure "${name}" is stored as JSON, so ` +
+        `${describePath(unsupported.path).replace('value', what)} ` +
         'cannot be a typed array, NaN, an infinity or a bigint',
     );
   return json;
@@ -208,7 +209,10 @@ const run = async (
     const state = 'state' in request ? request.state : structuredClone(procedure.initialState);
     const { outcome, effect } = procedure.decide(state, args, { from, mark });
     if ((effect ?? null) === null) return { outcome };
-    return { outcome, state: requirePlainJson('state', procedure.reduce(state, effect)) };
+    return {
+      outcome,
+      state: requirePlainJson(request.procedure, 'state', procedure.reduce(state, effect)),
+    };
   }
   if (procedure.effect !== 'marked')
     return { outcome: { ok: true, result: await procedure.run(args, from, caller) } };
@@ -222,7 +226,7 @@ const run = async (
   const { outcome, effect } = await procedure.prepare(args, { from, mark });
   return (effect ?? null) === null
     ? { outcome }
-    : { outcome, effect: requirePlainJson('effect', effect) };
+    : { outcome, effect: requirePlainJson(request.procedure, 'effect', effect) };
 };
 
 /** Runs the procedure of a request, and responds. Never rejects. */

@@ -89,7 +89,8 @@ const needsReader =
     for (const { flag, column } of columns) {
       const source = `--${flag} {${column}}`;
       const text = cells.find(({ name }) => name === column)?.value.trim();
-      if (text === undefined) return { refusal: `${source}: there is no such column` };
+      if (text === undefined)
+        return { refusal: `--${flag} needs a column named "${column}", but there is none` };
       const kind = NEED_VALUES[flag].cell;
       invariant(
         kind !== undefined,

@@ -125,9 +125,12 @@ const INPUTS = {
     { many: true },
   ),
   null: toggle('paths and lines end with NUL, as `find -print0` writes them', { short: '0' }),
-  feedback: toggle('files left in {out} become new items; identical files run once', {
-    option: 'feedback',
-  }),
+  feedback: toggle(
+    'files left in {out} become new items; files with identical contents become a single ' + 'item',
+    {
+      option: 'feedback',
+    },
+  ),
   watch: toggle(
     'keep scanning --input for new files, until the job is stopped or --watch-idle ends it; ' +
       'the input may be an AFL++ queue',
@@ -138,14 +141,15 @@ const INPUTS = {
     { option: 'watchIdleMs' },
   ),
   'once-per-content': toggle(
-    'run files with identical contents once, regardless of their names; can be set only on a job’s first ' +
-      'run (files from --feedback and fuzzer queues always run once)',
+    'treat files with identical contents as one item (always on for --feedback and fuzzer ' +
+      'queues); can be set only on a job’s first run',
     { option: 'oncePerContent' },
   ),
   'max-item-bytes': flag(
     bytes(),
     'refuse inputs and --feedback files larger than this size (default: no limit, but ' +
-      `${ITEM_BYTES_MAX_DEFAULT / 2 ** 20}M for files that are copied or come from --feedback)`,
+      `${ITEM_BYTES_MAX_DEFAULT / 2 ** 20}M for files from --feedback or --watch, and for ` +
+      'listed files that flockstep must copy to share them with other hosts)',
   ),
   rehash: toggle('hash every input file again, even if its size and timestamps are unchanged'),
 };
@@ -184,9 +188,9 @@ const PARAMETERS = {
   ),
   makes: flag(
     path('PATH'),
-    'declare a file or directory that the command writes, such as thumbs/{rel.}.jpg; an attempt ' +
-      'fails if it does not write PATH; the parent directory is created; if PATH is removed or ' +
-      'edited, --rerun changed remakes it; may be repeated',
+    'declare a file or directory that the command writes, such as thumbs/{/.}.jpg; may be ' +
+      'repeated. flockstep creates the parent directory, and fails any attempt that does ' +
+      'not write PATH. If PATH is later removed or edited, --rerun changed remakes it',
     { many: true, notFromEnvironment: true },
   ),
   clean: toggle(
@@ -194,9 +198,9 @@ const PARAMETERS = {
     { notFromEnvironment: true },
   ),
   'dry-run': toggle(
-    'run nothing; print the first commands that would run and why, which paths are checked for changes, and ' +
-      'which items have already finished ' +
-      '(--verbose prints all; --json prints a flockstep-dry-run-v1 object)',
+    'preview the run without running anything: list the first few commands and why each ' +
+      'would run, the paths checked for changes, and the finished items. Add --verbose for ' +
+      'the full lists, or --json for a flockstep-dry-run-v1 object',
     { notForwarded },
   ),
 };
@@ -204,9 +208,11 @@ const PARAMETERS = {
 const PIPELINES = {
   from: flag(
     path('JOB'),
-    'use each successful item of JOB (an output directory) as an input; {} is a directory with that item’s ' +
-      'stdout and files; if JOB is running or queued, its results are read as they arrive; if repeated, items are ' +
-      'paired by name; with :::, --table or --each-line, each item runs once for each row',
+    'use each successful item of JOB (an output directory) as an input; {} is a directory ' +
+      'with that item’s stdout and files. If JOB is running or queued, its results are ' +
+      'read as they arrive. If --from is given more than once, the jobs’ items are paired ' +
+      'by name. With :::, --table or --each-line, each item is combined with every value, ' +
+      'row or line',
     { many: true },
   ),
   with: flag(
@@ -256,9 +262,9 @@ const EXPLORATION = {
   ),
   reserve: flag(
     integer('N', 0, 1_000_000),
-    'when fewer than N items are waiting, also keep generated inputs that add no coverage ' +
-      'but reach a new combination of known edges ' +
-      '(default: 2 for each worker, at least 64)',
+    'keep workers busy when new coverage is rare: while fewer than N items are waiting, ' +
+      'also keep generated inputs that only combine known edges in a new way (default: 2 ' +
+      'for each worker, at least 64)',
   ),
   prune: toggle('make SymCC skip branches that the same worker has already tried'),
   'hang-timeout': flag(
@@ -268,9 +274,9 @@ const EXPLORATION = {
   ),
   'memory-limit': flag(
     memoryLimitValue(),
-    'kill the executor or the --coverage build if it exceeds this resident memory ("none" for no limit); outside an ' +
-      'exploration, see --memory-per-item ' +
-      '(default: 2G for the --coverage build, none for the executor)',
+    'resident memory limit in an exploration: the executor or the --coverage build is ' +
+      'killed if it exceeds SIZE; "none" means no limit (default: 2G for the --coverage ' +
+      'build, none for the executor). For other jobs, use --memory-per-item',
   ),
   plateau: flag(
     seconds(1, YEAR_SECONDS),
@@ -279,8 +285,8 @@ const EXPLORATION = {
   'stop-on-finding': toggle('stop with exit status 77 at a new crash or hang'),
   'afl-sync': flag(
     path('DIR'),
-    'exchange inputs with the AFL++ instances in DIR until stopped ' +
-      '(default with --fuzzers: afl/ in the output directory)',
+    'exchange inputs with the AFL++ instances in DIR; the exploration then runs until you ' +
+      'stop it (default with --fuzzers: afl/ in the output directory)',
   ),
   fuzzers: flag(
     integer('N', 0, 1024),
@@ -309,9 +315,9 @@ const RESULTS = {
   ),
   'max-output': flag(
     bytes(),
-    'size limit for a command’s stored stdout, and separately for its stderr; longer output is ' +
-      'truncated to this size, then a marker line and the end of the output are appended; ' +
-      'for {out}, see --max-out-bytes',
+    'how much of a command’s stdout and stderr to store (for {out}, see --max-out-bytes). ' +
+      'Of a longer stream, flockstep keeps the first BYTES and up to 64 KiB from the end, ' +
+      'and marks the gap. The limit applies to each stream separately',
     {
       option: 'outputBytesMax',
       fallback: `${MASTER_DEFAULTS.outputBytesMax / 2 ** 20}M`,
@@ -369,8 +375,9 @@ const FAILURES = {
       'the newest result is used',
   ),
   touch: toggle(
-    'run nothing; accept outdated results and edited output as up to date, and adopt the existing ' +
-      '--makes paths of items that have not run',
+    'mark results as up to date without running anything; this accepts outdated results ' +
+      'and edited output. An item that has never run is marked as done if its --makes paths ' +
+      'exist',
     { notForAgent, notForwarded, notFromEnvironment: true },
   ),
   only: flag(
@@ -381,8 +388,8 @@ const FAILURES = {
   ),
   epoch: flag(
     epoch(),
-    'the id of the job, which --verbose prints; a directory that holds a different job is refused ' +
-      '(default: the id of the existing job, or a new id)',
+    'refuse to run if the directory holds a job with an id other than E; --verbose prints ' +
+      'a job’s id (default: the id of the existing job, or a new id)',
     { option: 'epoch' },
   ),
   'fail-fast': toggle(
@@ -420,8 +427,9 @@ const RESOURCES = {
   ),
   'max-interruptions': flag(
     integer('N', 0, 1_000_000),
-    'fail an item once it has outlasted an entire batch job (or --max-time) N times; ' +
-      `0 = never (default: ${MASTER_DEFAULTS.maxInterruptions})`,
+    'fail an item after N interruptions by a time limit; an interruption counts only if ' +
+      'the item had the whole batch job (or all of --max-time) and still did not finish; 0 ' +
+      `= never (default: ${MASTER_DEFAULTS.maxInterruptions})`,
     { option: 'maxInterruptions', notForAgent },
   ),
   'cpus-per-item': flag(
@@ -466,9 +474,10 @@ const RESOURCES = {
   ),
   'shutdown-grace': flag(
     seconds(0, 3600),
-    'how long a stopping master waits for its workers to exit; if you set this option, a SIGTERM to the master ' +
-      'is forwarded to the commands immediately, and they get this long (instead of 2 s) ' +
-      'between SIGTERM and SIGKILL',
+    'time allowed for shutting down; this has two effects. First, if you set it, commands ' +
+      'get this long instead of 2 s between SIGTERM and SIGKILL, and a SIGTERM to the ' +
+      'master is passed on to them immediately. Second, a stopping master waits this long ' +
+      'for its workers to exit',
     {
       option: 'shutdownGraceMs',
       fallback: String(MASTER_DEFAULTS.shutdownGraceMs / 1000),
@@ -492,13 +501,10 @@ const MASTERS = {
     'a master that writes no heartbeat for this long counts as lost, and the others run its items',
     { option: 'memberTtlMs', fallback: String(MASTER_DEFAULTS.memberTtlMs / 1000) },
   ),
-  steal: toggle(
-    'has no effect: items that a master cannot start soon are always released to the others',
-    {
-      notForAgent,
-      notForwarded,
-    },
-  ),
+  steal: toggle('obsolete, and accepted only for compatibility; masters always share their work', {
+    notForAgent,
+    notForwarded,
+  }),
 };
 
 const FILE_SYSTEM = {
@@ -520,8 +526,9 @@ const FILE_SYSTEM = {
   ),
   'outage-timeout': flag(
     seconds(OUTAGE_TIMEOUT_MS.least / 1000, OUTAGE_TIMEOUT_MS.most / 1000),
-    'how long to wait for a file server that does not respond (default: 30m; if you pass --fail-fast or lower ' +
-      '--member-ttl or --cluster-timeout, the default is roughly the value of --member-ttl)',
+    'how long to wait for a file server that does not respond (default: 30m). With ' +
+      '--fail-fast, or if --member-ttl or --cluster-timeout is below its default, the wait ' +
+      'defaults to roughly --member-ttl',
     { option: 'outageTimeoutMs' },
   ),
   'renew-interval': flag(
@@ -547,8 +554,9 @@ const FILE_SYSTEM = {
   ),
   carrier: flag(
     choice('HOW', CARRIER_OPTIONS),
-    'how a master publishes its state to the others: "in-place" rewrites one file, "fresh-name" writes new files, ' +
-      '"both" does both, and "auto" measures which suits the file system',
+    'how masters write the status files that other hosts read; "in-place" rewrites one ' +
+      'file, "fresh-name" creates a new file each time (for file systems that cache ' +
+      'rewritten files), "both" does both, and "auto" chooses by measuring',
     { option: 'carrier', fallback: MASTER_DEFAULTS.carrier },
   ),
   shards: flag(
@@ -565,13 +573,14 @@ const FILE_SYSTEM = {
   ),
   'cluster-key': flag(
     path('FILE'),
-    'file with a secret that authenticates requests to masters and their replies: 32 to 4096 bytes, ' +
-      'mode 0600, identical on all masters',
+    'file with a secret key that authenticates remote calls and replies; the file must ' +
+      'hold 32 to 4096 bytes, have mode 0600, and be identical for all masters',
   ),
   'call-journal': flag(
     path('state|DIR'),
-    'where a master records the remote procedure calls that it has answered: "state" stores them with the ' +
-      'job, so that another host can take over; DIR is a directory on this host',
+    'where a master records the remote calls that it has answered; "state" keeps the ' +
+      'record with the job. A local DIR is faster, but the record is then lost if the ' +
+      'master moves to another host',
     { fallback: 'state' },
   ),
 };
@@ -602,7 +611,8 @@ const OUTPUT = {
     notForAgent,
   }),
   quiet: toggle(
-    'print errors only: refused inputs, changed files, failed items and why the run ended',
+    'print only errors and important warnings, such as rejected inputs, outdated results, ' +
+      'failed items and the reason that a run ended early',
     {
       notForwarded,
     },
@@ -651,8 +661,9 @@ const ALLOCATIONS = {
   account: flag(text('NAME'), 'the account to charge for the batch jobs'),
   cpus: flag(
     integer('N', 1, 4096),
-    'CPUs per batch job (default: the whole node; with --gpus, one CPU for each GPU or for each ' +
-      'command that shares a GPU, but at least as many as an item needs)',
+    'CPUs per batch job (default: the whole node). With --gpus, the default is one CPU ' +
+      'per GPU, or one per command if commands share GPUs. It is never less than one item ' +
+      'needs',
   ),
   gpus: flag(integer('N', 1, 64), 'GPUs per batch job'),
   'batch-system': flag(
@@ -693,7 +704,7 @@ const OTHERS = {
   fields: toggle('add a column for each JSON field in the last output line'),
   failed: toggle('only failed items'),
   done: toggle('only items that are done'),
-  current: toggle('only items in the most recently specified inputs'),
+  current: toggle('only items that were inputs of the latest run'),
   findings: toggle('list an exploration’s crashes and hangs'),
   minimize: toggle('minimize the smallest input that triggers bug ID (default: every open bug)'),
   'report-file': flag(path('FILE'), 'write the report to FILE; - is standard output', {
@@ -715,7 +726,10 @@ const OTHERS = {
   yes: toggle('make the changes; without this option, only print them'),
   master: flag(integer('R', 0, MASTERS_MAX - 1), 'only leases held by the master with rank R'),
   all: toggle('select all leases'),
-  retire: toggle('also remove the job: its ledger, inputs, lock proof records and logs'),
+  retire: toggle(
+    'also remove the job’s ledger, logs and other bookkeeping; your input files and the ' +
+      'result files are kept, but the next run starts from scratch',
+  ),
   replaced: toggle('also remove the results that newer ones have replaced', {
     notFromEnvironment: true,
   }),
@@ -735,9 +749,13 @@ const OTHERS = {
   ),
   follow: toggle('print the output as it is written, until the item finishes', { short: 'f' }),
   version: toggle('print the version', { short: 'V' }),
-  help: toggle('print help; add a subject for its options, or --all for every option', {
-    short: 'h',
-  }),
+  help: toggle(
+    'print help; add --all for every option, or a topic for its options, as in `run ' +
+      '--help inputs`',
+    {
+      short: 'h',
+    },
+  ),
 };
 
 export const FLAGS = {

@@ -41,11 +41,11 @@ const MEANINGS: readonly (readonly [string, Partial<Record<FlagName, string>>])[
  */
 export const hintForOption = (
   typed: string,
-  { flags, takesCommand }: CommandSpec,
+  { name: commandName, flags, takesCommand }: CommandSpec,
 ): string | null => {
   const name = typed.startsWith('--') ? typed.replace(/=.*/s, '') : typed.slice(0, 2);
   if (name === '--touch' && takesCommand === true)
-    return '--touch is supported only by `flockstep run`';
+    return `\`${commandName}\` has no such option; use \`flockstep run --touch\` instead`;
   const [, meanings = {}] = MEANINGS.find(([names]) => names.split(' ').includes(name)) ?? [];
   const hints = Object.entries(meanings)
     .filter(([flag]) => flags.includes(flag as FlagName))
@@ -67,5 +67,7 @@ export const hintForOption = (
       flagHint ??
       `to pass it to the batch system, write --batch-option='${name} …'. ${parallelHint}`
     );
-  return flagHint === null ? parallelAdvice : `${flagHint}. ${parallelHint}`;
+  return flagHint === null
+    ? parallelAdvice
+    : `if you meant make’s ${name}, ${flagHint}. ${parallelHint}`;
 };

@@ -57,7 +57,10 @@ export const checkGroups = (parsed: Parsed, combinations: readonly string[]): vo
   const option = values.input === undefined ? '--table' : '--input';
   if ((values.input ?? values.table) !== undefined && firstMarker.endsWith('+'))
     refuseUsage(
-      `${firstMarker} cannot pair values with the items from ${option}; list each pair as a row of a --table file`,
+      `${firstMarker} cannot pair values with the items from ${option}; ` +
+        (option === '--table'
+          ? 'add the values to the table as a column instead'
+          : 'list each pair as a row of a --table file'),
     );
   if (values.input !== undefined && (values.feedback === true || isExploring(parsed)))
     refuseUsage(

@@ -10,8 +10,8 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
   ['-a --arg-file --argfile', 'use --each-line FILE to make each line of a file an item'],
   [
     '-C --colsep --col-sep --csv',
-    'use --table FILE, which splits lines at commas, semicolons, tabs or vertical bars. ' +
-      'With --no-header, the columns are {1}, {2} and so on',
+    'use --table FILE to split lines at commas, semicolons, tabs or vertical bars (with ' +
+      '--no-header, the columns are {1}, {2} and so on)',
   ],
   ['--skip-first-line', 'use --table FILE, which reads the first line as column names'],
   [
@@ -31,9 +31,10 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
       'Divide the data into files with `split`, and pass their directory to --input',
   ],
   [
-    '-E -e --eof --filter --shuf --trim',
+    '-E -e --eof --filter --trim',
     'prepare the list of inputs with another tool, and pipe it to `--each-line -`',
   ],
+  ['--shuf', 'flockstep does not shuffle inputs. Use `shuf FILE | flockstep run --each-line - …`'],
   [
     '-r --no-run-if-empty',
     'omit it, because flockstep never runs a command for an empty line or list',
@@ -43,10 +44,14 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
   ['-i --replace', 'use the default placeholder {}, or choose another with -I STRING'],
   [
     '--plus --rpl --parens --bnr --bner --dnr --er',
-    `flockstep does not support additional placeholders. ` +
-      `Edit the value in a shell, as in sh -c 'echo "\${1%.fq.gz}"' sh {}`,
+    'GNU parallel’s extended and custom placeholders are not supported. Use the shell instead; ' +
+      `for example, to strip a suffix: sh -c 'echo "\${1%.fq.gz}"' sh {}`,
   ],
-  ['-q --quote', 'omit it, because flockstep runs commands directly, without a shell'],
+  [
+    '-q --quote',
+    'there is no need to quote the command, because flockstep runs it without a shell. To ' +
+      'print less, use --quiet',
+  ],
   ['--env --record-env --session', 'omit it, because commands inherit all exported variables'],
   ['--process-slot-var', 'read the slot number from $FLOCKSTEP_WORKER, which counts from 1'],
   ['--nice', 'put `nice` before your command, as in `nice -n 10 CMD`'],

@@ -174,8 +174,10 @@ const checkOperands = (command: CommandSpec, operands: readonly string[]): void 
   if (command.takesCommand !== true) for (const each of operands) requireUtf8('the argument', each);
   if (operands.length >= minOperands && operands.length <= maxOperands) return;
   refuseUsage(
-    `\`${command.name}\` expects ${command.wants}, but got ${operands.length || 'no'} ` +
-      (operands.length === 1 ? 'argument' : 'arguments'),
+    `\`${command.name}\` expects ${command.wants}, but got ` +
+      (operands.length === 1
+        ? `the argument ${JSON.stringify(operands[0])}`
+        : `${operands.length || 'no'} arguments`),
   );
 };
 

@@ -5,7 +5,8 @@ import { leavesGroupsToCommand, splitOperands } from './groups.ts';
 import type { Parsed } from './parse.ts';
 
 const LEFT_TO_COMMAND =
-  'the command seems to be GNU parallel, so flockstep passes ::: and the values after it to the command unchanged';
+  'your command appears to run `parallel`, so ::: and its values are passed to that ' +
+  'program and do not create flockstep items';
 
 /**
  * These warnings are printed even with --quiet, because items could otherwise be marked as done

@@ -305,8 +305,8 @@ const checkNoInputs = (values: FlagValues, holdsJob: boolean): void => {
   );
   if (!holdsJob || needsInputOption)
     refuseUsage(
-      'no inputs given; pass --input with a directory or a list of paths, ' +
-        '--each-line or --table with a file, or ::: and values after the command',
+      'no inputs given; pass --input DIR, --each-line FILE or --table FILE, or put ::: ' +
+        'VALUES after the command',
     );
   if (values.rerun === 'all' || values.rerun === 'changed')
     refuseUsage(`--rerun ${values.rerun} requires input options, such as --input or --table`);

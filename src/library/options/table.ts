@@ -64,10 +64,11 @@ const TERMS: Topic = {
   subject: 'terms',
   title: 'Terms',
   paragraphs: paragraphs(`
-    An item is one input of the command: a file, a line, a table row or a combination of values. A
-    job is the items and results in one output directory. A run works on a job until it is done or
-    stopped, and a later run resumes it. A master is a flockstep process that takes items and runs
-    the command on them, usually one on each host. Its workers run one command each at a time.
+    An item is one input of the command: a file, a line, a table row or a combination of values.
+    A job consists of the items and results in one output directory. A run works on a job until
+    it is done or stopped, and a later run resumes it. A master is a flockstep process that takes
+    items and runs the command on them. There is usually one master per host. Each of a master’s
+    workers runs one command at a time.
 
     Masters share their state through the coordination directory, by default .flockstep in the output
     directory. Proving the lock means testing that a file lock held there by one host excludes
@@ -86,12 +87,13 @@ const PLACEHOLDERS: Topic = {
     its result. {scratch} is an empty directory on the local disk that is removed afterwards. If CMD
     has no placeholder, the path is appended to it. Other braces are left unchanged.
 
-    With --each-line, --table or :::, an item consists of values instead of a file. {} is then its
-    value; if it has several, each is a separate argument. \`CMD ::: a b ::: 1 2\` runs all four
-    combinations, as GNU parallel does, and {1} and {2} are the first and the second value. \`::::
-    FILE\` takes the values from the lines of a file. \`:::+\` pairs values instead of combining
-    them: \`::: a b :::+ 1 2\` runs only \`a 1\` and \`b 2\`. Together with --input, --table or
-    --each-line, each item runs once for each combination; with --input, {} is still the file.
+    With --each-line, --table or :::, an item consists of values instead of a file. {} is then
+    its value; if it has several, each is a separate argument. \`CMD ::: a b ::: 1 2\` runs all
+    four combinations, as GNU parallel does, and {1} and {2} are the first and the second value.
+    \`:::: FILE\` takes the values from the lines of a file. \`:::+\` pairs values instead of
+    combining them: \`::: a b :::+ 1 2\` runs only \`a 1\` and \`b 2\`. If you use ::: together
+    with --input, --table or --each-line, each of their items runs once for each combination of
+    values. With --input, {} is still the file.
 
     With --from, {} is a directory with the stdout and the files of an item in the earlier job. The
     new item inherits that item’s name and values.
@@ -101,12 +103,13 @@ const PLACEHOLDERS: Topic = {
     apply to values: {1/} is the base name of the first value.
 
     In the script of \`sh -c\` (also bash, dash and zsh), flockstep quotes paths, so a name with
-    spaces is safe. A value that names an existing file counts as a path, and other values are
-    inserted without quotes. Braces after a dollar sign belong to the shell.
+    spaces is safe. A value that names an existing file counts as a path. Other values are not
+    quoted, so the shell interprets any spaces or special characters in them. flockstep does not
+    replace shell expressions such as \${HOME}.
 
-    If CMD needs a literal {}, choose another placeholder: with \`-I %\`, % stands for the input and
-    all braces are left unchanged. {out} is then not replaced either, so write FLOCKSTEP_OUT in the
-    command line to get that directory.`),
+    If CMD needs a literal {}, choose another placeholder: with \`-I %\`, % stands for the input
+    and all braces are left unchanged. {out} is then not replaced either. Use the environment
+    variable instead, as in \`sh -c 'cp % "$FLOCKSTEP_OUT"'\`.`),
   reference:
     '[How commands run](running-commands.md#placeholders) lists the placeholders that CMD can contain.',
 };
@@ -122,26 +125,28 @@ const VARIABLES: Topic = {
     takes the item) and FLOCKSTEP_HOST (a marker that flockstep uses to find the command’s processes, not
     a host name).
 
-    FLOCKSTEP_OUT is set if the command gets {out}, and FLOCKSTEP_SCRATCH if the command line has
-    {scratch} or that variable’s name. With --setup, FLOCKSTEP_HOST_SCRATCH is the directory that the
-    setup command populated.`),
+    FLOCKSTEP_OUT holds the path of the {out} directory. It is set only if the command line
+    contains {out} or, with -I, the name FLOCKSTEP_OUT. FLOCKSTEP_SCRATCH holds the path of the
+    {scratch} directory. It is set only if the command line contains {scratch} or the name
+    FLOCKSTEP_SCRATCH. With --setup, FLOCKSTEP_HOST_SCRATCH is the directory that the setup
+    command populated.`),
   reference: '[Environment](environment.md) lists the variables that each command gets.',
 };
 
 const JOB_DIRECTORY: Topic = {
   title: 'Naming a job',
   paragraphs: paragraphs(`
-    A command that reads or controls a job takes its directory, DIR. That is either the output
-    directory or the coordination directory; --output and --dir specify them separately. Symbolic
-    links are followed. --dir on the command line takes precedence over DIR, and DIR over
-    FLOCKSTEP_DIR and FLOCKSTEP_OUTPUT. If no directory is specified, flockstep looks for a job in the
-    working directory and then in flockstep-out.
+    DIR identifies the job, and may be its output directory or its coordination directory. You
+    can also name these separately, with --output and --dir. Symbolic links are followed. --dir
+    overrides DIR, and DIR overrides the variables FLOCKSTEP_DIR and FLOCKSTEP_OUTPUT. By
+    default, flockstep looks for a job in the current directory and then in flockstep-out.
 
-    Exit status 69 means that DIR is unusable or holds no job: none was started or submitted,
-    or \`gc --retire\` removed it. After \`gc --retire\`, \`results\` and \`report\` still read
-    the result files. If an input was edited and ran again, they can no longer tell which of its
-    results is the latest. \`why\` and \`verify\` also work before a job has started, on the files
-    that its masters have written so far.`),
+    Exit status 69 means that DIR is unusable or holds no job, either because none was started or
+    submitted there, or because \`gc --retire\` removed it.
+
+    \`results\` and \`report\` still work after \`gc --retire\`, but cannot tell which result is
+    the latest for an input that was edited and rerun. \`why\` and \`verify\` also work while the
+    masters are still starting up.`),
 };
 
 /** The fields shared by the subcommands that run the user's command. */
@@ -194,9 +199,10 @@ const STEERS_JOB = {
         job. If masters are running, they then wait until the masters confirm it. If the masters
         were started with --cluster-key, pass the same key.
 
-        Exit status: 0 the request took effect; 1 it is stored but not confirmed, or was
-        carried out only in part; 2 (usage), 69 (no usable job) and 75 (try again) mean that nothing was
-        stored; 76 it is unknown whether the request was stored.`),
+        Exit status 0 means that the request took effect. Status 1 means that it was stored, but
+        is unconfirmed or was only partly carried out. After status 2 (usage error), 69 (no
+        usable job) or 75 (try again), nothing was stored. After status 76, the request may or
+        may not have been stored.`),
       reference: '[Requests](requests.md) covers `stop`, `pause`, `resume`, `cancel` and `add`.',
     },
   ],
@@ -222,7 +228,12 @@ const STEERING_COMMANDS: readonly CommandSpec[] = [
     name: 'pause',
     summary: 'pause a job until `resume`; running commands still finish',
     description: ['The job stays paused for masters that join later, and in its next run.'],
-    examples: [{ line: 'flockstep pause', what: 'the job in . or flockstep-out' }],
+    examples: [
+      {
+        line: 'flockstep pause',
+        what: 'pause the job in the current directory or in flockstep-out',
+      },
+    ],
   },
   {
     ...STEERS_JOB,
@@ -231,7 +242,12 @@ const STEERING_COMMANDS: readonly CommandSpec[] = [
     description: [
       'This command does not start a master. To resume a job that has stopped, repeat its command line.',
     ],
-    examples: [{ line: 'flockstep resume', what: 'the job in . or flockstep-out' }],
+    examples: [
+      {
+        line: 'flockstep resume',
+        what: 'resume the job in the current directory or in flockstep-out',
+      },
+    ],
   },
   {
     ...STEERS_JOB,
@@ -285,9 +301,9 @@ export const COMMANDS: readonly CommandSpec[] = [
     name: 'run',
     summary: 'run a command on every input, and keep the results',
     description: paragraphs(`
-      Starts a master on this host, or several with --masters. Before any command runs, they test
-      that file locks work in the coordination directory. If a launcher such as srun or mpirun
-      starts \`run\` as several tasks, each task is one master of the same job.
+      Starts a master on this host, or several with --masters. Before any command runs, flockstep
+      tests that file locks work in the coordination directory. If a launcher such as srun or
+      mpirun starts \`run\` as several tasks, each task is one master of the same job.
 
       CMD runs only on the items that this command line selects. If the job has other unfinished or
       failed items from earlier runs, they are set aside: they do not run until a later command line
@@ -336,12 +352,13 @@ export const COMMANDS: readonly CommandSpec[] = [
       A SymCC target may exit with any status. In the output directory, corpus/ has the inputs that
       were kept, and crashes/ and hangs/ have the findings.
 
-      \`run\` and \`master\` also explore if you pass any option from the Exploration group.`),
+      \`run\` and \`master\` behave like \`explore\` if you pass any option listed under
+      "Exploration".`),
     flags: ['masters', ...JOB_FLAGS],
     basics: {
       input: 'the seeds: a directory, or a file of paths',
       output: 'where results go (default: flockstep-out)',
-      engine: '"symcc", or "command" if CMD writes new inputs to {out}',
+      engine: 'type of CMD: "symcc", or "command" if it writes to {out}',
       coverage: 'the target built with afl-cc, to measure coverage',
       stdin: 'the target reads standard input',
       keep: 'inputs to keep: "new" (new coverage; default) or "all"',
@@ -375,9 +392,9 @@ export const COMMANDS: readonly CommandSpec[] = [
       while the other masters continue. If a master is killed, the others notice after --member-ttl
       and run its unfinished items.
 
-      Without --create, the output and coordination directories must exist. This guards against a
-      missing mount: a master that created its own directories there would never find the
-      others.`),
+      Without --create, the output and coordination directories must exist. This protects you if
+      the shared file system is not mounted on a host. The master would otherwise create the
+      directories on its local disk, and never find the other masters.`),
     flags: [
       'size',
       'rank',
@@ -393,10 +410,10 @@ export const COMMANDS: readonly CommandSpec[] = [
       size: 'total number of masters, unless a launcher sets it',
       rank: 'rank of this master (default: automatic)',
       join: 'join the running masters, or start alone if there are none',
-      create: 'create the directories if missing',
+      create: 'create the output and coordination directories if missing',
       input: 'the inputs (the other `run` options also apply)',
       output: 'where results go, the same on every host',
-      dir: 'coordination directory (default: .flockstep in the output)',
+      dir: 'coordination directory (default: .flockstep in the output directory)',
       'run-id': 'name of the run, if no launcher sets one',
       'stopped-ok': 'exit with 0 instead of 75 when asked to stop',
     },
@@ -420,10 +437,10 @@ export const COMMANDS: readonly CommandSpec[] = [
     name: 'submit',
     summary: `run a job on ${ANY_SYSTEM}, until it is done`,
     description: paragraphs(`
-      Checks the inputs and the command, submits one batch job (an allocation) for each node, and
-      returns. Each batch job runs one master. If you repeat the command line, it submits only
-      enough batch jobs to bring the total back to --nodes. Their logs are in allocations/ in the output
-      directory.
+      Checks the inputs and the command, submits one batch job per node, and returns. Each batch
+      job runs one master, and writes its log to allocations/ in the output directory. If you run
+      the same \`submit\` command again, flockstep submits only enough batch jobs to bring the
+      number queued or running back up to --nodes.
 
       Each batch job gets at least what the largest item needs according to --cpus-per-item, --memory-per-item
       and --gpus-per-item. Options that request less are rejected.`),
@@ -499,15 +516,15 @@ export const COMMANDS: readonly CommandSpec[] = [
       workers:
         'maximum number of items that the parent program may hold or request at once (default: 64)',
       timeout: 'take back an item that is not completed in this time (default: never)',
-      watch: 'keep scanning --input for new files (cannot be set by an environment variable)',
+      watch: 'keep scanning --input for new files; `agent` ignores the FLOCKSTEP_WATCH variable',
       json: 'add the report (flockstep-report-v1) to the last message, whose type is "ended"',
       quiet: 'print nothing on standard error',
     },
     basics: {
       size: 'total number of masters, unless a launcher sets it',
       join: 'join the running masters, or start alone if there are none',
-      create: 'create the directories if missing',
-      dir: 'coordination directory (default: .flockstep in the output)',
+      create: 'create the output and coordination directories if missing',
+      dir: 'coordination directory (default: .flockstep in the output directory)',
       output: 'where results go, the same on every host',
       input: 'initial inputs (default: none)',
       workers: 'items that the program may hold at once (default: 64)',
@@ -524,6 +541,7 @@ export const COMMANDS: readonly CommandSpec[] = [
   {
     ...NO_OPERANDS,
     name: 'qualify',
+    wants: 'only options (pass the directory with --dir)',
     summary: 'test that a directory’s file locks work across hosts',
     description: paragraphs(`
       Start it on two or more hosts at once; size and rank are as for \`master\`. The masters test
@@ -554,12 +572,14 @@ export const COMMANDS: readonly CommandSpec[] = [
     meanings: {
       dir: 'the directory to test',
       lock: 'type of file lock to test (default: flock); auto tries flock and then fcntl, as `run` does',
-      output: 'output directory to probe (default: a new one inside --dir)',
+      output:
+        'also test that this directory supports the file operations needed to store results ' +
+        '(default: a temporary directory inside --dir)',
       create: 'create the directory if missing',
     },
     basics: {
       dir: 'the directory to test, on the shared file system',
-      create: 'create it if missing',
+      create: 'create the --dir directory if it does not exist',
       size: 'total number of masters, unless a launcher sets it',
       rank: 'rank of this master (default: automatic)',
       renew: 'repeat the lock test K times',
@@ -596,7 +616,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       { line: 'flockstep doctor /shared/job', what: 'check a file system before first use' },
       {
         line: 'flockstep doctor /mnt/a --peer-dir /mnt/b --json',
-        what: 'one share mounted twice, with nosharecache (NFS 3) or nosharesock (SMB)',
+        what: 'test locking between two mounts (NFS 3: nosharecache; SMB: nosharesock)',
       },
     ],
   },
@@ -608,10 +628,10 @@ export const COMMANDS: readonly CommandSpec[] = [
     wants: 'an item, optionally preceded by a job directory',
     summary: 'print the output of an item, or of the failed items',
     description: paragraphs(`
-      ITEM identifies an item in one of these ways: its name or the last part of it ("case-4.txt"), its
-      first values ("1 fast"), its position among the inputs ("#7"), at least 4 characters of its
-      id, or the path of its input. If the first argument is the directory of a job, it is taken as
-      DIR.
+      ITEM can be an item’s name or base name ("case-4.txt"), its leading parameter values
+      separated by spaces ("1 fast"), its position among the inputs ("#7"), at least 4 characters
+      of its id, or the path of its input. If the first argument is the directory of a job, it is
+      taken as DIR.
 
       Prints the output of every attempt at the item, oldest first. With --failed, it prints the
       last attempt of at most 10 failed items.
@@ -637,30 +657,35 @@ export const COMMANDS: readonly CommandSpec[] = [
     wants: 'at most one directory',
     summary: 'list the outcome of each input, or export the outputs',
     description: paragraphs(`
-      Lists items in the order of the inputs. On a terminal, the output is a table. Otherwise it is
-      tab-separated lines without a header, with the columns input, status, exit, duration and
-      last, and with - for an empty value. The command works while the job runs. If .flockstep was
-      removed, it reads only results/ and failures/.
+      Lists items in the order of the inputs. On a terminal, the output is a table. Otherwise,
+      each item is one line of tab-separated columns (input, status, exit, duration, last), with
+      no header. An empty value is printed as "-".
 
-      --columns chooses among: ${COLUMNS_HELP}. Table, CSV and JSON Lines output also include the
-      state and state-reason columns if any item is not up to date.
+      \`results\` works while the job runs. It also works after .flockstep was removed, but then
+      lists only the items that have a file in results/ or failures/.
+
+      --columns accepts these built-in columns: ${COLUMNS_HELP}.
+
+      Table, CSV and JSON Lines output also include the state and state-reason columns if any item
+      is not up to date.
 
       Each parameter of the items is a column too: 1, 2 and so on for values, or the column names of
       --table. If the last line of a command’s standard output is a JSON object of up to 1 MiB, its
       fields are also columns. For example, {"loss":1,"stats":{"time":2}} adds loss and stats.time.
 
-      If names collide, \`{name}\` is your parameter, \`.name\` is your field, and \`(name)\` is the
-      built-in column. A bare name means the built-in column if it is listed above between \`input\`
-      and \`path\` inclusive, such as \`status\`. For names listed after \`path\`, such as
-      \`timeout\`, your parameter or field takes precedence.
+      If a parameter or field has the same name as another column, write \`{name}\` for the
+      parameter, \`.name\` for the field, or \`(name)\` for the built-in column. A bare name
+      selects your parameter or field, except that these names always select the built-in column:
+      input, #, status, exit, signal, duration, attempts, host, worker, start, last, reason, out,
+      item and path.
 
       With --csv, text that begins with =, +, -, @, a tab or a carriage return is prefixed with
       an apostrophe, because a spreadsheet would run it as a formula. Negative numbers are exempt. --raw
       turns this off.
 
-      The results of earlier runs stay in the list. If an input file was edited, the list has the
-      result for the content that flockstep found last. If two input directories have files of the
-      same name, the list shows each with its directory.`),
+      The results of earlier runs stay in the list. If an input file was edited, the list shows
+      the result for the most recently seen version of the file. If two input directories have
+      files of the same name, the list shows each with its directory.`),
     flags: [
       'csv',
       'raw',
@@ -703,12 +728,13 @@ export const COMMANDS: readonly CommandSpec[] = [
       With ID, or a unique prefix of it, it prints the stored report of that bug and a command
       that reproduces it. It works while the job runs.
 
-      --minimize runs the job’s builds on this host, and stores a smaller input that still shows the
-      same bug as bugs/ID/minimized in the output directory. At its time limit, or at Ctrl-C, it
-      stores the best input so far, and the same command continues from there.
+      --minimize searches for a smaller input that triggers the same bug, by running the target
+      on this host. It saves that input as bugs/ID/minimized in the output directory. If
+      --max-seconds expires or you press Ctrl-C, the smallest input so far is saved, and
+      repeating the command continues from there.
 
-      Exit status: 0 done, whether or not there are bugs; 1 a bug could not be minimized; 69 a build
-      is missing; 75 --minimize was interrupted.`),
+      Exit status: 0 done, whether or not there are bugs; 1 a bug could not be minimized; 69 a
+      target binary that --minimize needs is missing or unusable; 75 --minimize was interrupted.`),
     flags: ['minimize', 'max-seconds', 'output', 'dir', 'json'],
     meanings: {
       ...JOB_MEANINGS,
@@ -744,10 +770,10 @@ export const COMMANDS: readonly CommandSpec[] = [
     name: 'verify',
     summary: 'check that the stored records of a job are intact and consistent',
     description: paragraphs(`
-      Checks what the masters have stored: the evidence of their proofs of the lock, the lists of
-      masters (views), the record of each item (the ledger) and an exploration’s coverage log. If
-      you pass the output directory, it also checks every result. A running job may appear
-      unfinished.
+      Checks the job’s stored records: the lock test results (proofs), the lists of masters
+      (views), the history of each item (the ledger) and an exploration’s coverage log. If you
+      pass the output directory, it also checks every result. While a job runs, records that are
+      still being written can fail a check, so verify again after it ends.
 
       Stored files are checked by their size, and with --contents by their digest. Only --contents
       writes anything: it renames a damaged file, so that --rerun changed remakes its results.
@@ -763,10 +789,11 @@ export const COMMANDS: readonly CommandSpec[] = [
     minOperands: 1,
     maxOperands: Infinity,
     wants: 'at least one file, or - for standard input',
-    summary: 'explain a stored record and check it',
+    summary: 'describe and validate record files that flockstep wrote',
     description: paragraphs(`
-      Describes any record that flockstep writes, and checks its text, schema, digests and name. It
-      checks each file in isolation; \`verify\` checks the records of a job against each other.
+      Describes any record file that flockstep writes. It checks that the file is well formed and
+      follows its schema, and that its checksums and file name match its contents. It checks each
+      file in isolation; \`verify\` checks the records of a job against each other.
 
       Exit status: 0 all records are valid; 1 one is not; 69 a file is unreadable or is not a
       record.`),
@@ -784,9 +811,9 @@ export const COMMANDS: readonly CommandSpec[] = [
     name: 'status',
     summary: 'show a job’s progress and its masters',
     description: paragraphs(`
-      Reads the summary that a running job keeps up to date, or the stored state of the items if no
-      master is alive. It needs only read access. A master counts as alive if it has just written
-      its heartbeat, so one that was killed may seem alive for a few seconds.
+      Works on both running and stopped jobs, and needs only read access. A master counts as
+      alive if it has just written its heartbeat, so one that was killed may seem alive for a few
+      seconds.
 
       It also shows the job’s last command line and its working directory. That command resumes the job.
 
@@ -814,17 +841,27 @@ export const COMMANDS: readonly CommandSpec[] = [
     name: 'why',
     summary: 'explain why a job is stalled or slow, and what to do',
     description: paragraphs(`
-      Reports the main cause first: a master that is dead, stopped or hung, a lock that is not
-      released, a full disk, a long command, a host where all commands fail, a slow or failed
-      proof of the lock, missing masters or inputs, or a file system that does not respond within
-      15 s. It also reports a client that is slow to see the others' writes. For a master on another
-      host, it cannot tell whether that master is dead or has only lost its connection to the file
-      system. It needs only read access.
+      Reports the main cause first, and needs only read access.
+
+      It detects masters that are dead, stopped, hung or missing. It also detects long-running
+      commands, missing inputs and hosts on which every command fails.
+
+      In the file system, it detects a full disk, a lock that is never released, a slow or failed
+      lock test, a server that does not respond within 15 s, and a host that is slow to see other
+      hosts’ writes.
+
+      It cannot tell whether a master on another host is dead or has only lost its connection to
+      the file system.
 
       Exit status: 0 nothing needs attention; 1 something does.`),
     flags: ['output', 'dir', 'json', 'parent'],
     schema: 'flockstep-why-v1',
-    examples: [{ line: 'flockstep why', what: 'the job in . or flockstep-out' }],
+    examples: [
+      {
+        line: 'flockstep why',
+        what: 'diagnose the job in the current directory or in flockstep-out',
+      },
+    ],
   },
   ...STEERING_COMMANDS,
   {
@@ -839,12 +876,12 @@ export const COMMANDS: readonly CommandSpec[] = [
       A lease is one master’s exclusive right to run an item. \`list\` shows each leased item with
       that master and the lease’s token, a number that increases each time the item is leased.
 
-      \`release\` takes back the lease of one ITEM (named as for \`logs\`), the leases of one master
-      (--master), or all leases (--all), so that the items can run again. It also works on a stopped
-      job, but not on an item whose result is already recorded. The attempt does not count towards
-      --max-attempts. A running command is not terminated, so the item may run twice at once; only the
-      later attempt’s result counts. Only the owner of the directory or the superuser may pass
-      --yes; other users get exit status 69.
+      \`release\` takes back the lease of one ITEM (named as for \`logs\`), the leases of one
+      master (--master), or all leases (--all), so that the items can run again. The job may be
+      running or stopped. An item whose result is already recorded cannot be released. A released
+      attempt does not count towards --max-attempts. A running command is not terminated, so the
+      item may run twice at once; only the later attempt’s result counts. Only the owner of the
+      directory or the superuser may pass --yes; other users get exit status 69.
 
       Exit status: 0 done; 1 an item has no lease, or its lease could not be taken back; 2 there is
       no such item or master.`),
@@ -860,27 +897,31 @@ export const COMMANDS: readonly CommandSpec[] = [
     name: 'gc',
     summary: 'show a job’s disk usage, and reclaim space',
     description: paragraphs(`
-      Shows the bytes and inodes of current results, replaced results, logs and bookkeeping, unless
-      you pass --max-files or --max-seconds. Without --yes it changes nothing.
+      Shows the bytes and inodes used by current results, replaced results, logs and bookkeeping.
+      --max-files and --max-seconds skip this table. Without --yes, nothing is removed.
 
-      It removes the state files of former masters, old lock files, temporary files and the remains of
-      retired jobs. If you pass the output directory, it also removes the files of this job’s
-      unfinished attempts. It never touches a running job. If a master did not exit
-      cleanly, \`gc\` first waits for one --member-ttl, by default the job’s, to be sure
-      that it is dead. Before \`gc\` removes the files of an attempt, it takes the item back, so a
-      master that had only stalled runs that item again.
+      With --yes, \`gc\` removes the state files of former masters, old lock files, temporary
+      files and the remains of retired jobs. If you pass the output directory, it also removes
+      the files of unfinished attempts, whose items will run again.
 
-      Only two options remove results. --replaced removes earlier attempts, the results for earlier
-      contents of an input, stored files and pickles that no result refers to, and the states that
-      \`iterate\` has stored for earlier programs. --files removes the {out} files, and any stdout
-      or stderr above 64 KiB. The affected items still count as done, as do those of later pipeline
-      steps; --rerun all regenerates the
-      files. If a run starts meanwhile, \`gc\` stops with status 69.
+      \`gc\` never touches a running job. If a master did not exit cleanly, \`gc\` first waits to
+      make sure that the master is dead. The wait lasts for --member-ttl, which defaults to the
+      job’s own setting.
 
-      --retire removes the job itself. The next run then starts a new job, which runs all items
-      again. An item that left neither output nor files has no result file and is forgotten, so save
-      the output of \`results\` first. If a run starts while the job is being retired, either that
-      run continues the old job and \`gc\` exits with status 69, or it starts the new job.
+      Only two options remove results. --replaced removes earlier attempts and the results for
+      old versions of an input. It also removes stored files and pickles that no result uses, and
+      the states that \`iterate\` saved for programs that have since been replaced.
+
+      --files removes the {out} files, and any stdout or stderr above 64 KiB. The affected items
+      still count as done, as do those of later pipeline steps; --rerun all regenerates the
+      files. If a run starts while either option is removing results, \`gc\` stops with status
+      69.
+
+      --retire removes the job’s ledger and logs, but keeps the result files. The next run then
+      starts a new job, which runs all items again. An item that left neither output nor files
+      has no result file and is forgotten, so save the output of \`results\` first. It is safe to
+      start a run during --retire: the run either starts the new job, or continues the old one
+      and makes \`gc\` exit with status 69.
 
       Only the owner of the directory or the superuser may pass --yes. Other users get exit status
       69, even with write access.
@@ -906,7 +947,9 @@ export const COMMANDS: readonly CommandSpec[] = [
       yes: 'actually remove the files (default: only show a preview)',
       replaced: 'also remove results that newer ones have replaced',
       files: 'also remove output files; items still count as done',
-      retire: 'also remove the finished job: the next run starts a new one',
+      retire:
+        'also remove the ledger and logs; result files are kept, but the next run starts from ' +
+        'scratch',
       unfinished: 'allow --retire even if the job has unfinished items',
       'max-files': 'remove at most N files and directories',
       'max-seconds': 'stop removing after this time',
@@ -934,7 +977,7 @@ export const COMMANDS: readonly CommandSpec[] = [
     operands: 'bash|zsh|fish',
     minOperands: 1,
     maxOperands: 1,
-    wants: 'the name of a shell: bash, zsh or fish',
+    wants: 'the name of a shell (bash, zsh or fish)',
     summary: 'print a completion script for a shell',
     description: paragraphs(`
       Source the output in your shell’s startup file, or save it as _flockstep in zsh’s $fpath or as

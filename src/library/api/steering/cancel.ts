@@ -33,7 +33,7 @@ import { sha256OfFile } from '../../../host/fs/content.ts';
 import { decodeAttemptFailure } from '../../../base/records/items/failure-reasons.ts';
 
 const MASTER_STARTED_MEANWHILE =
-  'a master has just started and may have missed the request; to be sure, cancel the items again';
+  'a master was just starting and may have missed it. Repeat this command to be sure';
 
 const OUTCOME_TEXTS: Readonly<Record<CancelOutcome | 'requested', string>> = {
   requested: 'will be cancelled, unless it finishes first',
@@ -42,7 +42,9 @@ const OUTCOME_TEXTS: Readonly<Record<CancelOutcome | 'requested', string>> = {
   'cancelled-before': 'was already cancelled',
   done: 'was not cancelled: it is already done',
   failed: 'was not cancelled: it has already failed',
-  withdrawn: 'was not cancelled: its input changed, so it is now a different item',
+  withdrawn:
+    'was not cancelled, because its input has changed; repeat this command to cancel the ' +
+    'new version',
 };
 
 const DEAD_MASTER_TEXT = 'was cancelled; its master had died or stopped responding';
@@ -120,9 +122,10 @@ const checkNamesAreUnique = (names: ReadonlySet<string>, results: Iterable<ItemR
     if (name === null || !names.has(name) || status !== 'waiting' || !current) continue;
     const other = seen.get(name);
     if (other !== undefined)
-      rejectAmbiguousQuery(
-        `${JSON.stringify(printable(name))} (they cannot be told apart until a master has started)`,
-        [other, result].map(({ origin }) => origin ?? name),
+      refuseUsage(
+        'nothing was cancelled: a queued job cancels items by name, and ' +
+          [other, result].map(({ origin }) => printable(origin ?? name)).join(' and ') +
+          ` are both named ${JSON.stringify(printable(name))}. Try again once the job has started`,
       );
     seen.set(name, result);
   }
@@ -198,8 +201,9 @@ export const cancelItems = async (
     ? cancelInJob(steerable, queries)
     : cancelInQueue(steerable, queued, queries));
   const noMasterLine =
-    `${queued === null ? NO_MASTER : NO_MASTER_STARTED}, ` +
-    "so the request was applied directly to the job's files";
+    queued === null
+      ? `${NO_MASTER}; cancelled items will be skipped when you run the job again`
+      : `${NO_MASTER_STARTED}; cancelled items will be skipped when the batch jobs start`;
   const { isLive, outcomes, trouble } = confirmation;
   const rows = found.map(({ item, name }, at) => {
     const reported = outcomes?.[at] ?? ('requested' as const);

@@ -46,7 +46,8 @@ const updateBatchJobs = async (
 ): Promise<NodeChange> => {
   if (submission.record.user !== process.getuid?.())
     return failure(
-      'no batch jobs were submitted or cancelled, because another user submitted this job',
+      'your request is stored, but the batch jobs are unchanged: only the user who ran ' +
+        '`flockstep submit` can submit or cancel them',
     );
   // Batch jobs are submitted from the original working directory of `submit`, so it must still
   // exist.
@@ -166,7 +167,10 @@ const requestNodesOrThrow = async (
  */
 const toPartialFailure = (error: unknown): NodeChange => {
   ignoreFailure(error);
-  return failure(`could not update the batch jobs: ${messageOf(error)}`);
+  return failure(
+    'your request is stored, but batch jobs could not be submitted or cancelled ' +
+      `(${messageOf(error)}). Fix this error, then repeat the command`,
+  );
 };
 
 /**

@@ -33,9 +33,10 @@ const describeOutcome = ({ paused, changed, isLive, isQueued, hasNodes }: Situat
   if (!isLive && hasNodes)
     return describeOutcome({ paused, changed, isLive: true, isQueued, hasNodes });
   const allocationsText = paused
-    ? 'will not start commands until you run `flockstep resume`'
-    : 'will run commands as soon as they start';
-  if (!isLive && isQueued) return `${NO_MASTER_STARTED}; the queued allocations ${allocationsText}`;
+    ? 'the job is paused: its queued batch jobs will not start commands ' +
+      'until you run `flockstep resume`'
+    : `${NO_MASTER_STARTED}; the queued batch jobs will run commands as soon as they start`;
+  if (!isLive && isQueued) return allocationsText;
   if (!isLive && paused)
     return `${NO_MASTER}; the next run will not start commands until you run \`flockstep resume\``;
   if (!isLive)

@@ -25,7 +25,7 @@ import { findJob, portsOf, type JobPorts, type JobReader } from '../../../jobs/r
 export const NO_MASTER = 'no master is alive';
 
 const UNCONFIRMED =
-  'the request is stored and will take effect when a master reads it. It is not confirmed yet';
+  'the request is stored and should take effect when a master reads it. It is not confirmed yet';
 
 /** The CLI or program that sends a request. */
 export interface SteeringClient {
@@ -69,8 +69,8 @@ export const jobNotStartedError = ({ dirs, directory }: Steerable): FlockstepErr
   const where = dirs.output ?? dirs.dir;
   const hasEnded = closedSubmissions(directory).includes(lastSubmissionNumber(directory));
   const text = hasEnded
-    ? `the submission in ${where} ended before any node started, ` +
-      'so the request had no effect; submit the job again first'
+    ? `the request had no effect, because all batch jobs for ${where} ended before doing ` +
+      'any work. Submit the job again, then repeat this command'
     : `the job in ${where} has not started yet, so the request had no effect`;
   return new FlockstepError('E_UNANSWERED', text);
 };
@@ -87,8 +87,9 @@ export const rejectLegacyMasters = async ({
   if (await withinAnswerTimeout((signal) => hasLegacyMasters(job.ports, job.view, signal)))
     throw new FlockstepError(
       'E_IN_USE',
-      'the masters run an earlier release of flockstep; ' +
-        'use that release to control them, or stop them first',
+      'the request had no effect, because the job is running under an earlier release of ' +
+        'flockstep. Send it with that release, or run `flockstep stop` and restart the job ' +
+        'with this release',
     );
 };
 

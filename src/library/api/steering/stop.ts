@@ -21,8 +21,8 @@ import {
 import { stopLaterSteps } from '../../../jobs/batch/later-steps.ts';
 
 const SILENT_MASTER_TEXT =
-  'a master has written no heartbeat within --member-ttl; ' +
-  'if it is hung rather than dead, its commands may keep running until it recovers';
+  'the stop request is stored, but a master is not responding. If it is hung rather ' +
+  'than dead, its commands may still be running; run `flockstep why` to find its host';
 const RESUME_HINT = 'repeat the original command to resume';
 
 const describeStop = (
@@ -57,7 +57,10 @@ const stopLegacyMasters = (
       const hasEnded = args.kind === 'now' && (await awaitMembersGone(job.ports, job.view, signal));
       return { isLive: true, trouble: null, unconfirmed: 0, hasEnded };
     }
-    const text = 'the masters run an earlier release of flockstep, and did not confirm the stop';
+    const text =
+      'the job may still be running: its masters use an earlier release of flockstep and ' +
+      'did not confirm the stop. Check `flockstep status`, and if necessary stop the job ' +
+      'with that release';
     throw new FlockstepError('E_OUTCOME_UNKNOWN', text);
   });
 

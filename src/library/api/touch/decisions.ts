@@ -58,7 +58,9 @@ interface LeaveDecision {
   readonly reason: string;
 }
 
-const NO_MAKES_PATH_TEXT = 'it has not run, and has no --makes path to adopt';
+const NO_MAKES_PATH_TEXT =
+  'the item has not run yet and declares no --makes path of its own, so there is no ' +
+  'output to accept';
 
 const leave = (reason: string): LeaveDecision => ({ action: 'leave', reason });
 
@@ -122,7 +124,8 @@ export class TouchDecisions {
     if (allows('touch')) return this.accept({ item, state, values }, reasons, job);
     if (allows('adopt')) return this.adopt(item, values, plannedState === 'failed');
     const hint = remedies.includes('touch-only')
-      ? '; to accept its result anyway, select this item with --only'
+      ? '; --touch keeps the old result for a changed input only if you name the item with ' +
+        '--only'
       : '';
     if (plannedState === 'failed')
       return leave((state.cancelled ? CANCELLED_BY_USER : FAILED).text);
@@ -149,10 +152,13 @@ export class TouchDecisions {
       if (hasFailed) continue;
       if (conflict?.wasAttempted === true || (await this.records?.read(path)) !== undefined)
         return leave(
-          `${escapeRawBytes(path)} was left by a failed attempt or another version of the input`,
+          `${escapeRawBytes(path)} may be wrong, because it was written by a failed attempt or ` +
+            'for another version of the input; run the item to remake it',
         );
     }
-    const reason = hasFailed ? 'its output exists, although the item failed' : 'its output exists';
+    const reason = hasFailed
+      ? 'the item failed, but counts as done because its --makes output exists'
+      : 'the item counts as done because its --makes output exists';
     return { action: 'adopt', reason, values, made };
   }
 
@@ -170,7 +176,10 @@ export class TouchDecisions {
     const result =
       predecessor?.result ?? (await (this.attempts ??= this.readAttempts(job))).get(item);
     if (result === undefined)
-      return leave('the job has no record of the attempt that produced its result');
+      return leave(
+        'the result cannot be accepted because the record of its attempt is missing; remake ' +
+          'it with --rerun changed',
+      );
     this.results ??= new ResultRecords(this.output);
     const attempt = { epoch: job.epoch, item, token: state.grants };
     const record =
@@ -179,7 +188,11 @@ export class TouchDecisions {
         : ((await this.results.readFinished([attempt]))[0] ?? this.results.ofAttempt(attempt));
     await this.losses.prefetch(record);
     const loss = state.record === '' ? null : this.losses.checkRecord(record);
-    if (loss !== null) return leave(`its stored result is ${loss.state}: ${loss.reason}`);
+    if (loss !== null)
+      return leave(
+        `the result cannot be accepted because ${loss.reason}; ` +
+          `remake it with --rerun ${loss.state === 'freed' ? 'all' : 'changed'}`,
+      );
     const { content = own.item, parameters } = predecessor ? own.state : result;
     const values = { ...own.values, id: content, ...(parameters && { parameters }) };
     const obstacle = predecessor && this.findObstacleToInheriting(own.state, values, result);
@@ -209,12 +222,16 @@ export class TouchDecisions {
     for (const { template, path } of this.expandDeclaredPaths({ ...values, out: '{out}' }))
       if (made.some((each) => each.template === template && resolve(each.name) !== resolve(path)))
         return leave(
-          `its --makes path is now ${escapeRawBytes(path)}, which is not part of its stored result`,
+          'the item must run again, because its --makes path has changed to ' +
+            `${escapeRawBytes(path)} since it last ran`,
         );
     const targets = wasStarted(state) ? targetsOfAll([values], this.expandFileWords) : [];
     const replaced = targets.find(({ isDeclared, isReplaced }) => isReplaced && !isDeclared);
     return replaced
-      ? leave(`its interrupted command may have overwritten ${escapeRawBytes(replaced.name)}`)
+      ? leave(
+          'the item must run again, because an interrupted rerun may have overwritten ' +
+            `${escapeRawBytes(replaced.name)}`,
+        )
       : null;
   }
 

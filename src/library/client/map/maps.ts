@@ -198,7 +198,11 @@ export class Maps {
       if (!isEnd || !this.activeMaps.has(map)) throw refusal;
       const { error } = await this.ended;
       const { code, message } = error ?? { code: 'E_INTERRUPTED', message: 'the job has ended' };
-      throw new FlockstepError(knownCode(code), `map ${map.number} is unfinished: ${message}`);
+      throw new FlockstepError(
+        knownCode(code),
+        `map() call number ${map.number} did not finish (${message}). Completed results are ` +
+          'kept; run the program again to resume',
+      );
     }
   }
 

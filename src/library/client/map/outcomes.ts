@@ -94,7 +94,7 @@ const textOf = (thrown: unknown): string =>
  */
 export const mapErrorOf = ({ index, stdout, failure }: MapOutcome): MapError => {
   const { reason = '', stderr = '' } = failure ?? {};
-  const error = new Error(`the call for value ${index} failed: ${reason}`);
+  const error = new Error(`the mapped function failed for the value at index ${index}: ${reason}`);
   if (stderr !== '') error.stack = stderr.slice(0, stderr.trimEnd().lastIndexOf('\n'));
   return Object.assign(error, parseJson(stdout) as object | undefined, { index });
 };
