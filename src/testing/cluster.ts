@@ -123,7 +123,11 @@ const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
     // Close the channels explicitly, because the simulation ends before it delivers the last
     // agent's exit.
     const ended = allEnded(members).then(() =>
-      mayRestart ? closeRequested.promise : endChannels('all members have ended'),
+      mayRestart
+        ? closeRequested.promise
+        : endChannels(
+            'the test cluster shut down when its last member ended, and accepts no more calls',
+          ),
     );
     const deadlock = await Promise.race([closeRequested.promise, ended, watch.found()]);
     isOver = true;

@@ -157,7 +157,8 @@ export class DeadlockWatch {
     if (this.hasWarned) return;
     this.hasWarned = true;
     process.emitWarning(
-      `possible ${this.report()} (still waiting for real timers or I/O: ${pending.join(', ')})`,
+      `possible ${this.report()}. The test keeps waiting, because real timers or I/O may still ` +
+        `unblock a member (active Node resources: ${pending.join(', ')})`,
       'DeadlockWarning',
     );
   }

@@ -97,7 +97,7 @@ const RULES: readonly Rule[] = [
   },
   {
     flags: ['steal'],
-    why: 'because a master always releases items that it cannot start soon',
+    why: 'and can be omitted: idle masters always take over items that are waiting on busy ones',
     isUnused: () => true,
   },
   {

@@ -109,7 +109,9 @@ export const YEAR_SECONDS = 365 * 86_400;
  */
 export const allocationTime = (): ValueKind<number> => ({
   placeholder: 'T',
-  accepts: 'a duration from 1 minute to 1 year, such as 30m, 2h, 1d, 2:00:00 or 1-12:00:00',
+  accepts:
+    'a valid time limit: give a duration from 1 minute to 1 year, ' +
+    'either with a unit (90m, 2h, 1d) or as 2:00:00 or 1-12:00:00',
   read: (value) => (/^[\d.]*$/.test(value) ? undefined : seconds(60, YEAR_SECONDS).read(value)),
 });
 
@@ -160,7 +162,7 @@ const MEMORY_BYTES_MIN = 2 ** 24;
 
 export const memoryLimitValue = (): ValueKind<number | 'none'> => ({
   placeholder: 'SIZE',
-  accepts: 'a size from 16M to 1T, such as 500M or 4G, or none',
+  accepts: 'a size from 16M to 1T; include a unit, as in 500M or 4G, or pass "none" for no limit',
   read: (value) =>
     value === 'none' ? value : inRange(bytes().read(value) ?? NaN, MEMORY_BYTES_MIN, BYTES_MAX),
 });
@@ -231,7 +233,9 @@ export const epoch = (): ValueKind<string> => ({
 
 export const exitList = (): ValueKind<AcceptedEnds> => ({
   placeholder: 'LIST',
-  accepts: '"any" or a comma-separated list of exit statuses (0 to 255), "timeout" or "memory"',
+  accepts:
+    'a valid list: each comma-separated entry must be a single exit status (0 to 255), ' +
+    '"timeout" or "memory". To accept every exit status, pass "any"',
   read: (value) => {
     if (value === 'any') return 'any';
     const ends = value.split(',');

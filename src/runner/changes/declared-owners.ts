@@ -150,7 +150,7 @@ export class DeclaredOwners {
         // The owner has the same input or name as this item, but different values. For example,
         // --name can give rows of two tables the same name. Allow the overwrite, with a notice.
         if (isSameInput(owner, item))
-          return allowOverwrite(shownPath, `${name} with different column values`);
+          return allowOverwrite(shownPath, `${name} before its column values changed`);
         if (!isNumbered && ownership === 'set-aside' && mayBeSameRow(item, owner))
           return allowOverwrite(shownPath, `${name} (no longer among the inputs)`);
         return {

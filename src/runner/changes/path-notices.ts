@@ -123,9 +123,9 @@ export const describeChangedOutput = (names: readonly string[]): string | null =
   const shown = [...new Set(names)].filter((name) => !directories.has(name)).toSorted(compareNames);
   if (shown.length === 0) return null;
   return (
-    `these paths changed since the last command ran: ` +
+    `these paths were changed after the job last ran: ` +
     `${listFirstNames(shown.map((name) => escapeRawBytes(name)))}. ` +
-    'They look like output, so a rerun will overwrite them. ' +
-    'Declare them with --makes if they are output, or pass them to --with if they are input'
+    'Your command appears to write them, so a rerun may overwrite the changes. ' +
+    'Declare output paths with --makes, and input paths with --with'
   );
 };

@@ -270,7 +270,9 @@ export class CommitPath {
     const { corpus, ledger, awaitValidProof } = this.#context;
     const { item, token } = lease;
     const errorMessageOf = (decision: LedgerDecision): string | null =>
-      decision.ok ? null : 'the state of the item changed while its result was being recorded';
+      decision.ok
+        ? null
+        : 'another process changed the status of this item at the same time; try --touch again';
     if (earlier === null) {
       const hasFailed = ledger.item(item)?.phase === 'failed';
       const decision = await ledger.accept(lease, {
@@ -287,7 +289,10 @@ export class CommitPath {
     const sealed = sealChecked({ ...partsOfResult(earlier), lease, attempt: summary }, true);
     const { record, value, digest, inline } = sealed;
     if ((await corpus.sealStored?.(record, value, inline !== undefined)) !== true)
-      return 'a file in its stored result is damaged';
+      return (
+        'its stored result has a damaged file and cannot be kept; ' +
+        'to regenerate the result, use --rerun changed instead of --touch'
+      );
     await awaitValidProof();
     const about = inline === undefined ? { result: summary } : { sealed: textOf(inline) };
     const completion = { kind: 'commit', item, token, record: digest, ...about } as const;
@@ -319,7 +324,9 @@ export class CommitPath {
     if (publishOutcome === 'missing')
       throw new FlockstepError(
         'E_CONTROL',
-        `cannot store the result of item ${item}: its temporary copy is missing`,
+        `cannot store the result of item ${lease.name ?? item}: the result's temporary file is ` +
+          'missing. Check whether another program deletes files from .flockstep-stage in the ' +
+          'output directory',
       );
     await adopt?.();
     const key = `${item}-${token}`;
@@ -470,8 +477,9 @@ export class CommitPath {
       if (clock.now() >= untilMs)
         throw new FlockstepError(
           'E_CONTROL',
-          `the result of item ${item} is missing from the output directory, ` +
-            'though the ledger records it',
+          `item ${known.name ?? item} succeeded, but its result is missing from the output ` +
+            'directory. Check that all hosts share that directory. If files were deleted, ' +
+            'restore them or start again in a new output directory',
         );
     }
   }

@@ -66,7 +66,8 @@ export class ContentStore {
     if (found !== 'durable')
       throw new FlockstepError(
         'E_STORE',
-        `${this.#files.hostPath(target)}: the file was written, but cannot be read back`,
+        `${this.#files.hostPath(target)}: the file was written, but cannot be read back. ` +
+          'The file system may be faulty; check it with `flockstep doctor`, then run the job again',
       );
     this.#directories.noteName(target);
   }

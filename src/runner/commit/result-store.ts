@@ -184,10 +184,7 @@ export class ResultStore implements ResultPort {
     const opened = openUnlessBuilt(record, value);
     if (!opened.ok) throw this.#damagedRecordError(sealed, opened.reason);
     if (contentDigest(record) !== recordSha256)
-      throw this.#damagedRecordError(
-        sealed,
-        'it does not match the result committed in the ledger',
-      );
+      throw this.#damagedRecordError(sealed, 'its checksum differs from the one in the ledger');
     await this.#records.removeEarlier('failures', item, token);
     const outcome = await this.#put('results', opened.value, record);
     if (outcome === 'published') this.#options.onPublished?.(recordSha256, opened.value);
@@ -353,7 +350,9 @@ export class ResultStore implements ResultPort {
    */
   #damagedRecordError(sealed: string, reason: string): FlockstepError {
     const path = this.#files.hostPath(sealed);
-    const text = `${path}: ${reason}; restore this result file from a backup to continue`;
+    const text =
+      `${path}: the only copy of a finished item's result is unusable (${reason}). ` +
+      'If you cannot restore this file, start the job again in a new output directory';
     return new FlockstepError('E_RECORD', text, { details: { path, reason } });
   }
 }

@@ -46,7 +46,10 @@ const validateEntry = (entry: CoverageEntry, map: CoverageMap, epoch: string): s
   if (startsSegment(number) && (before === undefined || !map.isCapturedBy(before)))
     return 'is damaged: its copy of the coverage map is missing or does not match earlier records';
   const isRepeated = program === map.program && features.some((feature) => map.has(feature));
-  return isRepeated ? 'lists coverage as new, though an earlier record already has it' : null;
+  return isRepeated
+    ? 'this coverage record is corrupt: it reports previously recorded coverage as new. ' +
+        'Later records were not checked'
+    : null;
 };
 
 const noteKeptFiles = (contents: Map<string, Set<string>>, input: KeptInput): void => {
@@ -77,7 +80,10 @@ export const auditCoverage = (
   });
   while (map.number < last) {
     const path = entryPath(epoch, map.number + 1);
-    const entry = open(path) ?? 'is missing, though a later entry exists';
+    const entry =
+      open(path) ??
+      "this record is missing from the exploration's coverage history, " +
+        'so later records were not checked';
     if (typeof entry === 'string') return finishAudit({ path, text: entry });
     const problem = validateEntry(entry, map, epoch);
     if (problem !== null) return finishAudit({ path, text: problem });

@@ -298,10 +298,11 @@ export class CorpusWriter {
     unstored.delete(content);
     const kept = await this.#context.corpus.keep({ path });
     if ('id' in kept && kept.id === content) return;
-    const why = 'refused' in kept ? kept.refused : 'has changed';
+    const why = 'refused' in kept ? kept.refused : 'has changed since its coverage was measured';
     throw new FlockstepError(
       'E_STORE',
-      `cannot add ${path} to the corpus after measuring its coverage: the file ${why}`,
+      `cannot add the input ${path} to the corpus: the file ${why}. ` +
+        'Check that neither the coverage build nor a leftover executor process modifies it',
     );
   }
 

@@ -148,11 +148,11 @@ const readBytes = (directory: Readable, path: string, bytesMax: number): Buffer 
   try {
     const bytes = directory.readFresh(path, bytesMax);
     return bytes === null
-      ? 'is missing'
+      ? 'this ledger file is missing'
       : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   } catch (error) {
     if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;
-    return 'is too large or is not a regular file';
+    return 'this ledger file is invalid (oversized, or not a regular file)';
   }
 };
 
@@ -274,10 +274,12 @@ const lastCovered = (directory: Readable, { epoch, shard }: Shard): number =>
   Math.max(0, ...(directory.listFresh(layout.shard(epoch, shard)) ?? []).map(snapshotNumber));
 
 const damageError = (directory: Readable, { path, text }: InspectionFinding): FlockstepError => {
-  const whatToMove = isCompletionsFileName(baseName(path)) ? 'it' : 'its directory';
+  const whatToMove = isCompletionsFileName(baseName(path))
+    ? 'it'
+    : 'the directory that contains it';
   const remedy =
-    `restore it from a backup, or move ${whatToMove} away ` +
-    '(losing the exit statuses and times recorded there)';
+    `restore it from a backup, or move ${whatToMove} away. ` +
+    'Moving it loses the exit statuses and times of some finished items, but not their output';
   return new FlockstepError(
     'E_RECORD',
     `${directory.hostPath(path)}: ${withRemedy(text, remedy)}`,
@@ -364,9 +366,7 @@ export const saveCompletions = async (
   // Compare counts, not bytes, because another release may encode the same records differently.
   const existing = openRecord(written.bytes, ENDINGS);
   if (existing.ok && existing.value.endings.length >= endings.length) return true;
-  const text = existing.ok
-    ? 'is missing the exit statuses and times of some items'
-    : existing.reason;
+  const text = existing.ok ? 'this ledger file is incomplete' : existing.reason;
   throw damageError(directory, { path, text });
 };
 

@@ -576,7 +576,8 @@ export class Ledger {
     this.abandon(
       new FlockstepError(
         'E_INTERRUPTED',
-        'cannot update the ledger because this master is shutting down',
+        'this master is shutting down, so its latest change to the job was not recorded; ' +
+          'run the job again to finish any remaining items',
       ),
     );
     await Promise.all(this.#logs.map((log) => log.settled()));

@@ -55,6 +55,7 @@ export const configurationDigest = (configuration: MasterOptions): string => {
     '--shards': configuration.shards,
     '--member-ttl': configuration.memberTtlMs,
     '--cluster-timeout': configuration.clusterTimeoutMs,
-    'the options for retries and memory': retriesOf(configuration),
+    '--retry-on, --retry-delay, --enforce-memory and any --memory-per-item list':
+      retriesOf(configuration),
   });
 };

@@ -191,7 +191,9 @@ export class JobRunner implements MemberWork {
     if (kind !== 'quiescent' && !failures) this.finalCounts = await this.countsIfAllFinished();
     await ledger?.stop();
     if (clean) return this.exitStatus(kind);
-    const text = `master ${rank}: a worker did not stop in time during shutdown`;
+    const text =
+      `master ${rank}: a command or helper process did not stop in time during shutdown. ` +
+      'Stored results are safe; run the job again to finish any remaining items';
     throw new FlockstepError('E_SHUTDOWN', text);
   }
 
@@ -273,7 +275,8 @@ export class JobRunner implements MemberWork {
     if (!outcome.clean && outcome.communicationErrors === 0)
       ports.log.warn(
         { ...outcome },
-        'a command or the worker process did not exit in time during shutdown',
+        'a command or helper process did not exit within --shutdown-grace; ' +
+          'check this host for leftover processes',
       );
     return outcome.clean;
   }

@@ -94,7 +94,7 @@ export class LateWrites {
     this.ports.log.warn(
       DESPITE_QUIET,
       `a write delayed by the file system outage may have changed the output of ${names}. ` +
-        `Rerun any listed item that another host has finished since the outage`,
+        `To be safe, repeat the run with --rerun all, naming each of these items with --only`,
     );
   }
 

@@ -124,7 +124,10 @@ export class OverviewWriter {
       // The next poll writes the whole overview again.
       if (isServerErrno(storeErrnoOf(error))) return;
       this.isDisabled = true;
-      ports.log.warn({ error: messageOf(error) }, 'cannot write the status summary of the job');
+      ports.log.warn(
+        { error: messageOf(error) },
+        'the run is unaffected, but cannot write the summary file that `flockstep status` reads',
+      );
     }
   }
 

@@ -156,13 +156,19 @@ const storeAndApply = async (
         return stored;
       });
   if (!performed)
-    return { ok: false, text: 'the run is still starting or is already shutting down' };
+    return {
+      ok: false,
+      text: 'the request was not stored, because the run is starting or stopping; try again later',
+    };
   const stored = await performed;
   if (stored.status === 'rejected') return refusalFor(stored.reason);
   const { outcomes, counts } = buildReply(root, stored.value.record.position);
   const result = counts ?? (outcomes && { outcomes });
   if (result === undefined)
-    throw new Error('the root master left the request for the next root master to apply');
+    throw new Error(
+      'the request is stored but not applied yet; ' +
+        'the next root master will apply it, so you need not send it again',
+    );
   return { ok: true, result };
 };
 

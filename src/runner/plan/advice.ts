@@ -7,7 +7,10 @@ import { hasReason } from './reasons.ts';
 
 /** Formats the purpose of the advice, such as "to keep them" or "to rerun the first 20". */
 export const purposeText = ({ purpose, first }: Advice, count: number): string => {
-  if (first !== undefined) return `to ${purpose} the first ${first}`;
+  if (first !== undefined)
+    return purpose === 'rerun'
+      ? `to rerun the first ${first} (or, without --only, everything that has changed)`
+      : `to ${purpose} the first ${first} (then do the same for the rest)`;
   return `to ${purpose} ${count === 1 ? 'it' : 'them'}`;
 };
 
@@ -32,14 +35,16 @@ export const repeatText = ({ purpose, options }: Advice, commandLine: TypedComma
   if (options.length === 0) return 'repeat the command';
   const mustUseRun = purpose === 'keep' && commandLine.isSubmitted;
   const omitted = [
-    ...(mustUseRun ? ['the batch options'] : []),
+    ...(mustUseRun ? ['the batch options (such as --nodes)'] : []),
     ...(commandLine.hasRerun ? ['--rerun'] : []),
-    ...(commandLine.hasOnly === true ? ['the original --only'] : []),
+    ...(commandLine.hasOnly === true ? ['your current --only'] : []),
   ];
   return (
-    `repeat the command${mustUseRun ? ' as `flockstep run`' : ''}` +
-    (omitted.length === 0 ? ' ' : `, replacing ${omitted.join(' and ')} `) +
-    `with ${shellLine(options)}`
+    (mustUseRun ? 'change `submit` to `run`' : 'repeat the command') +
+    (omitted.length === 0
+      ? ' with '
+      : `, ${mustUseRun ? '' : 'but '}remove ${omitted.join(' and ')}, and add `) +
+    shellLine(options)
   );
 };
 
@@ -57,7 +62,8 @@ export const warningsOfRun = (
     // result.
     const stopFirstText =
       state === 'waiting' && commandLine.isRunning
-        ? 'stop the job, delete the output of any rerun that has failed, and '
+        ? "stop the job now. If an item's rerun has already failed, " +
+          'delete the files that the rerun wrote. Then '
         : '';
     const remedies = advice
       .filter(({ purpose }) => state !== 'waiting' || purpose === 'keep')

@@ -123,9 +123,9 @@ function* plansOfSelection(facts: PlanFacts, { isRunning }: NoticeOptions): Gene
 /** Such as "2 results are lost" or "1 result was edited". */
 export const countedResults = (count: number, state: ItemPlan['state']): string => {
   if (state === 'waiting') return `${plural(count, 'result')} will be recomputed`;
+  if (state === 'failed') return `${plural(count, 'item')} failed before the latest change`;
   const [one, many] = state === 'edited' ? ['was', 'were'] : ['is', 'are'];
-  const [noun, adjective] = state === 'failed' ? ['failure', 'outdated'] : ['result', state];
-  return `${plural(count, noun)} ${count === 1 ? one : many} ${adjective}`;
+  return `${plural(count, 'result')} ${count === 1 ? one : many} ${state}`;
 };
 
 const nameOf = ({ item, name }: PlannedItem): string => name || item.slice(0, 12);

@@ -128,7 +128,11 @@ export class ResourceAdmission implements ClaimLimits {
     if (!this.hasWarned && this.exceeds(item, this.capacities) && ledger.owners.ownsItem(key)) {
       this.hasWarned = true;
       warn?.(
-        `${item.name} ${this.describeTooLarge(item)}; it will fail unless a larger host joins`,
+        `${item.name} ${this.describeTooLarge(item)}. ` +
+          (item.exhausted?.memory === undefined
+            ? 'The item '
+            : 'Its retry asks for the next --memory-per-item value, and ') +
+          'will fail unless a larger host joins',
       );
     }
     return false;

@@ -237,7 +237,12 @@ export class AttemptOutcome {
   private async checkFreeSpace(lease: Lease, reason: string, result: CommandResult): Promise<void> {
     const noSpaceText = await this.context.corpus.lacksRoom();
     if (noSpaceText !== '')
-      return this.stopForSpace(lease, result, `failed (${reason}) and ${noSpaceText}`);
+      return this.stopForSpace(
+        lease,
+        result,
+        `failed (${reason}), probably because the disk is full: ${noSpaceText}. ` +
+          'Free some space and run the job again',
+      );
     const line = this.parts.needsOut ? await fullDiskLineOf(result, this.context.corpus) : null;
     if (line === null) return;
     const advice = 'if this item still fails after you free space, skip it with `flockstep cancel`';
@@ -302,14 +307,14 @@ export class AttemptOutcome {
     isLast: boolean,
   ): Promise<void> {
     if (result.hasLostChildren === true) return this.releaseAttempt(lease, result, 'overrun');
+    const name = printable(lease.name ?? lease.item);
     const next = isLast
-      ? 'This input has reached --max-interruptions, so it counts as done'
-      : 'This input will run again; raise the time limit, or set --timeout below that limit';
+      ? `${name} will not run again, having been interrupted as often as --max-interruptions allows`
+      : `${name} will run again; allow the run more time, or set a --timeout shorter than the run`;
     this.warnOnce(
       'overrun',
-      'the run reached its time limit while the executor was processing ' +
-        `${printable(lease.name ?? lease.item)}; ` +
-        `the children generated so far are still used. ${next}`,
+      `the run reached its time limit (--max-time or the end of the batch job) while ` +
+        `processing ${name}; the children generated so far are still used. ${next}`,
     );
     if (!isLast) return this.releaseAttempt(lease, result, 'overrun');
     const { isStopped: _isStopped, interruptedBy: _interruptedBy, ...ended } = result;

@@ -627,7 +627,8 @@ export class Scheduler {
       this.context.fatal(
         new FlockstepError(
           'E_CONTROL',
-          `worker ${result.worker} returned a result for a lease that it does not hold`,
+          `internal error: worker ${result.worker} returned a result for an item that it was not ` +
+            'running. The result was discarded; please report this bug',
         ),
       );
       return;

@@ -46,7 +46,9 @@ const RETRY_MS = 250;
  */
 const NO_LIVE_MASTER = { isLive: false };
 const RETIRED = {
-  trouble: '`flockstep gc` retired the job in the meantime',
+  trouble:
+    '`flockstep gc` has since retired the job, so no master will read the request; ' +
+    'start a new job and send the request again',
 };
 
 export interface ConfirmOptions {

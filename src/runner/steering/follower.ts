@@ -103,8 +103,8 @@ export class RequestFollower {
       this.damagedPosition = position;
       ports.log.warn(
         { error: error.message },
-        'the job cannot accept more requests, such as `add` or `cancel`, ' +
-          'because a stored request is damaged',
+        'the job keeps running, but cannot accept more requests (such as `add` or `cancel`) ' +
+          'because of a damaged request file',
       );
       await this.readUntil(ports, position - 1);
     }

@@ -203,7 +203,9 @@ const create = async (
     // that follows its creation.
     if (!isForUser || (REFUSALS.has(storeErrnoOf(error)) && !mayBeOwn(directory, path, bytes)))
       throw error;
-    const text = `the request may or may not have been stored: ${messageOf(error)}`;
+    const text =
+      'the request may or may not have been stored, but it is safe to send it again: ' +
+      messageOf(error);
     throw new FlockstepError('E_OUTCOME_UNKNOWN', text, { cause: error });
   }
 };
@@ -263,7 +265,7 @@ export const appendRequest = async (
     const bytes = sealRecord(body);
     const record = { ...body, digest: sealedDigest(bytes) };
     if (bytes.length > SIZE_LIMIT.maxBytes || !STORED_REQUEST.is(record))
-      refuseUsage('the request is too large to be stored');
+      refuseUsage('the request is too large to be stored; name fewer items at a time');
     const isCreated = await create(
       directory,
       layout.request(position),

@@ -115,11 +115,13 @@ const flagsOfFuse = (): string[] | null => {
 
 /** Why the file system cannot be built or mounted on this machine, or false if it can. */
 export const lyingFileSystemMissing = (): string | false => {
-  if (process.platform !== 'linux') return 'the lying file system needs Linux';
+  if (process.platform !== 'linux')
+    return 'the FUSE file system that simulates faulty locks and caches needs Linux';
   if (!existsSync('/dev/fuse')) return 'FUSE is not available (/dev/fuse)';
   if (process.geteuid?.() !== 0 && spawnSync('fusermount3', ['--version']).status !== 0)
     return 'FUSE mounts require root or fusermount3 (Debian package fuse3)';
-  if (!hasCompiler()) return 'the lying file system needs a C compiler: install cc or set CC';
+  if (!hasCompiler())
+    return 'building the FUSE test file system needs a C compiler: install cc or set CC';
   if (flagsOfFuse() === null)
     return 'cannot find libfuse 3; on Debian, install the packages libfuse3-dev and pkg-config';
   return false;

@@ -19,13 +19,14 @@ export const describeDoubts = (
 ): string[] =>
   [
     doubted.length > 0 &&
-      `in doubt: ${listFirstNames(doubted)} changed while a command ran, so results may be outdated. ` +
-        `Use --makes to declare the paths that the command writes. ` +
+      `some results are in doubt: ${listFirstNames(doubted)} changed while a command ran, ` +
+        `so they may be outdated. ` +
+        `If the command made the change, declare its output with --makes. ` +
         `If you made the change yourself, repeat ${commandPhrase} with --rerun all`,
     unlisted.length > 0 &&
-      `not compared: ${listFirstNames(unlisted)}: the directory has more than ` +
-        `${DIRECTORY_NAMES_MAX} entries, or too many changes to track. ` +
-        `Pass it to --with if the command reads it, or to --makes if the command writes it`,
+      `not compared between runs: ${listFirstNames(unlisted)} (too large to track: over ` +
+        `${DIRECTORY_NAMES_MAX} entries, or too many changes). Changes there will not cause a ` +
+        `rerun. Declare input directories with --with, and output directories with --makes`,
     gone.length > 0 &&
       `cannot find ${listFirstNames(gone)} (missing or a dangling link); ` +
         `existing results that depend on a missing path are still reused`,

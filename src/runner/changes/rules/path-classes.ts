@@ -25,22 +25,22 @@ const NOT_COMPARED = {
     'each item names its own program, which is looked up in PATH; ' +
     'to detect changes, specify each program by its path',
   'like-output':
-    'its name matches the pattern of the output files, so it may be output; ' +
+    'it is named like the files that the command writes, so it may be output; ' +
     'to detect changes, keep input and output in separate directories',
   unrecorded:
     'the results have no record of its earlier contents; to detect future changes, run once with --rerun all',
 } as const;
 
 const SETUP_NOT_COMPARED =
-  'not compared: the programs that --setup provides or rebuilds, because results are reused ' +
-  'without waiting for the setup; to check these programs for changes, pass --rerun changed';
+  'not compared: the programs that --setup provides. Changes to them go unnoticed, because ' +
+  'results are checked before --setup runs; to detect such changes, pass --rerun changed';
 
 const COMPARED = {
   input: "it is the item's input",
   program: 'it is a program',
   shared: 'it was passed to --with',
   file: 'it is a file',
-  edited: 'it is a file that was edited during or after its command',
+  edited: 'it counts as input, because something other than the command appears to have edited it',
   directory: 'it is a directory',
   absent: 'it does not exist; creating it will count as a change',
 } as const;
@@ -57,7 +57,7 @@ const OUTPUT = {
 const REASONS = {
   ...COMPARED,
   ...OUTPUT,
-  doubted: 'it changed while a command ran',
+  doubted: 'it changed while a command ran, so flockstep cannot tell whether it is input or output',
   ...NOT_COMPARED,
 };
 

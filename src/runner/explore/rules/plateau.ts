@@ -20,7 +20,7 @@ export const plateauText = (
   }
   const added = edges > 0 ? plural(edges, 'new edge') : plural(features, 'new hit count');
   return (
-    `stopped by --plateau, but the last executions found ${added} while the run was stopping; ` +
+    `stopped by --plateau, but more coverage (${added}) was found during shutdown; ` +
     'use a longer --plateau to keep searching'
   );
 };

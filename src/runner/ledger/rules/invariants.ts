@@ -49,15 +49,18 @@ export const checkState = (state: ShardState): string | null => {
     const index = phaseIndexOf(state, item);
     counted.set(index, (counted.get(index) ?? 0) + 1);
     if (index?.has(id) === false)
-      return `internal error: item ${id} is missing from the index of '${item.phase}' items`;
+      return (
+        `internal error (please report this bug): while reading the ledger, flockstep left ` +
+        `item ${id} out of its in-memory list of '${item.phase}' items`
+      );
     if (isEarlierResult(item, state.selection)) resultsOutsideSelection++;
   }
   for (const name of INDEXES) {
     const count = counted.get(state[name]) ?? 0;
     if (state[name].size !== count)
       return (
-        `internal error: the index of '${name}' items has ${state[name].size} entries ` +
-        `instead of ${count}`
+        `internal error (please report this bug): while reading the ledger, flockstep counted ` +
+        `${state[name].size} '${name}' items instead of ${count}`
       );
   }
   if (resultsOutsideSelection !== state.earlier)

@@ -412,10 +412,10 @@ export const applyTransaction = (
         : 'it lists new members but does not start a new view',
     );
   if (others.some((operation) => operation.kind === 'view'))
-    return invalid('it changes the list of members after its first operation');
+    return invalid('the file is corrupt (it has a list of members in the wrong place)');
   const last = transaction.operations.at(-1);
   if (transaction.operations.slice(0, -1).some((operation) => operation.kind === 'roll'))
-    return invalid('it continues after the operation that should have ended it');
+    return invalid('the file is corrupt (it has entries after its closing entry)');
   if (last?.kind === 'roll' && segmentStart(last.segment) !== transaction.number + 1)
     return invalid('it names the wrong directory for the next transaction');
   const isPrepared = prepared?.base === state;

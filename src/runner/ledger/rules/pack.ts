@@ -104,9 +104,14 @@ const basenameHashOf = ({ name, origin }: ItemState): number => {
  * passed its checksum, so this indicates a bug in the writer rather than corruption.
  */
 const malformedItemError = (reason: string): FlockstepError =>
-  new FlockstepError('E_RECORD', `a ledger snapshot contains an invalid item record: ${reason}`, {
-    details: { reason },
-  });
+  new FlockstepError(
+    'E_RECORD',
+    `internal error: a saved copy of the ledger has an invalid entry for an item (${reason}); ` +
+      'please report this bug',
+    {
+      details: { reason },
+    },
+  );
 
 export class Pack {
   readonly view: DataView;

@@ -73,12 +73,16 @@ export function* encodeLines(captured: CapturedLines): Generator<SnapshotLine> {
   yield* doneLines(captured, true);
 }
 
+export const corruptSnapshotText = (detail: string): string =>
+  `this ledger snapshot is corrupt, so runs will ignore it: ${detail}`;
+
 const parseItem = ({ items }: ParsedLines, text: string): string | null => {
   const line = parseJson(text);
   if (line === undefined) return 'a line is invalid JSON';
-  if (!SNAPSHOT_ITEM.is(line)) return `a line is malformed: ${SNAPSHOT_ITEM.why()}`;
+  if (!SNAPSHOT_ITEM.is(line))
+    return corruptSnapshotText(`a line is malformed (${SNAPSHOT_ITEM.why()})`);
   const { item, ...state } = line;
-  if (items.has(item)) return `it lists item ${item} twice`;
+  if (items.has(item)) return corruptSnapshotText(`it lists item ${item} twice`);
   items.set(item, state);
   return null;
 };

@@ -28,6 +28,7 @@ import {
 } from '../../../base/records/items/snapshot-forms.ts';
 import {
   applyLines,
+  corruptSnapshotText,
   encodeLines,
   parseLine,
   type CapturedLines,
@@ -218,14 +219,15 @@ export function* decodeSnapshot(
   if (typeof parsed === 'string') return refuse(parsed);
   const { header, items, packs, doneRows } = parsed;
   if (header.since !== undefined)
-    return refuse('it is incremental, but a full snapshot is required');
+    return refuse(corruptSnapshotText('it holds only recent changes instead of all items'));
   if (encoding === TEXT && segmentStart(header.segment) !== header.number + 1)
-    return refuse('it names the wrong directory for the next transaction');
+    return refuse(corruptSnapshotText('it names the wrong directory for the next transaction'));
   const state = emptyShard(shardId.epoch, shardId.shard, shardId.shards);
   yield* applySnapshot(state, parsed);
   const kept = packs.reduce((sum, { count }) => sum + count, items.size);
-  if (state.items.notDone !== kept) return refuse('it lists an item twice');
-  if (state.items.done.count !== doneRows) return refuse('it lists a done item twice');
+  if (state.items.notDone !== kept) return refuse(corruptSnapshotText('it lists an item twice'));
+  if (state.items.done.count !== doneRows)
+    return refuse(corruptSnapshotText('it lists a done item twice'));
   if (kept !== header.kept || doneRows !== header.done)
     return refuse('its item count does not match its header');
   return { ok: true, state, header };

@@ -48,9 +48,10 @@ export const checkCanContinue = ({ selection, isIncomplete }: JobSelection): voi
   if (selection > 0 && !isIncomplete) return;
   const why = isIncomplete
     ? 'the last run ended before it had listed all its inputs'
-    : 'no run has recorded the inputs of this job';
+    : 'this job has no saved list of inputs';
   refuseUsage(
-    `input options are required because ${why}: pass the input options that you used last time`,
+    `input options are required because ${why}; ` +
+      "specify the job's inputs again, for example with --input",
   );
 };
 

@@ -436,9 +436,9 @@ export class Selector {
    */
   private async selectAllProduced(missing: string): Promise<void> {
     this.ledger.log.warn(
-      { error: `item ${missing}` },
-      'cannot tell which items a command generated, so this run includes all unfinished ' +
-        "generated items. The command's result is missing from the output directory",
+      { error: `item ${this.stateOf(missing)?.name ?? missing}` },
+      'this run includes all unfinished --feedback items, because it cannot tell which ones ' +
+        'came from an item whose result is missing',
     );
     const items = this.states.flatMap(({ setAside, items: table }) =>
       [...setAside].flatMap((item) => {

@@ -149,8 +149,9 @@ export class Compaction {
       rolled > last.number || last.keeps >= KEEPS_PER_IMAGE || (hasGrown && !isImporting);
     if (!isLarge || !isDue || number === last.number || this.isBusy) return;
     this.#image = { number, bytes: 0, inherited: 0, keeps: 0, hasImported: isImporting };
-    this.#runInBackground('cannot write a cached copy of a ledger shard', () =>
-      writeImage(this.#context, state, this.#snapshots),
+    this.#runInBackground(
+      'results are unaffected, but the cache that speeds up loading the job was not updated',
+      () => writeImage(this.#context, state, this.#snapshots),
     );
   }
 
@@ -181,12 +182,15 @@ export class Compaction {
   writeSnapshot(state: ShardState): void {
     const captured = captureShard(state, this.#isPacked(state));
     this.#wantsRoll = false;
-    this.#runInBackground('cannot write a ledger snapshot; retrying later', async () => {
-      await this.#snapshots.write(captured, this.#context.incarnation);
-      this.#context.counters.snapshots++;
-      this.#coveredUntil = await this.#snapshots.coveredTwice();
-      await removeDeltas(this.#context, captured.header);
-    });
+    this.#runInBackground(
+      'cannot write a ledger snapshot, so the job may load more slowly; the run continues',
+      async () => {
+        await this.#snapshots.write(captured, this.#context.incarnation);
+        this.#context.counters.snapshots++;
+        this.#coveredUntil = await this.#snapshots.coveredTwice();
+        await removeDeltas(this.#context, captured.header);
+      },
+    );
   }
 
   /** Starts removing the segments that two snapshots cover, unless another task is running. */
@@ -194,7 +198,7 @@ export class Compaction {
     const number = this.#coveredUntil;
     if (number === 0 || this.#working !== null) return;
     this.#coveredUntil = 0;
-    this.#runInBackground('cannot remove old ledger records yet', () =>
+    this.#runInBackground('the run continues, but cannot remove old ledger records yet', () =>
       this.#snapshots.retire(number),
     );
   }

@@ -32,7 +32,10 @@ export const releaseShardLock = async (
     await lock.close();
   } catch (error) {
     ignoreFailure(error);
-    ports.log.warn({ shard, error: messageOf(error) }, 'cannot close a ledger lock file');
+    ports.log.warn(
+      { shard, error: messageOf(error) },
+      'cannot close a ledger lock file; the run continues, and results are not at risk',
+    );
   }
 };
 
@@ -84,8 +87,8 @@ export const acquireShardLock = async (
       const seconds = lockTimeoutMs / 1000;
       ports.log.info(
         { isLockHeld: true, path },
-        `another process held a ledger lock for ${seconds} s; ` +
-          'continuing without the lock, which does not put results at risk',
+        `the job is slowed but not blocked; this master safely went ahead after waiting ` +
+          `${seconds} s for another process to release a ledger lock`,
       );
       break;
     }

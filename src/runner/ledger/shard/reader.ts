@@ -31,8 +31,8 @@ const MISSING_TRANSACTION =
   'it is missing, although a later transaction or another master refers to it';
 /** A transaction has no second copy, so the message tells the user how to recover. */
 const RESTORE_REMEDY =
-  'restore the correct file from a backup. If it is the last transaction of its shard, ' +
-  'you can move it away instead, and the work that it recorded will be repeated';
+  'restore the correct file from a backup. If it is the highest-numbered transaction in its ' +
+  'shard (ledger/N/), you can move it away instead; the work that it recorded will run again';
 
 const READ_PAUSE_MS_MAX = 100;
 /** The maximum number of transactions read in parallel. */
@@ -102,7 +102,9 @@ export class ShardReader {
       if (ports.clock.now() >= deadline)
         throw new FlockstepError(
           'E_DIRECTORY',
-          `${ports.directory.hostPath(path)}: this ledger directory cannot be listed${this.#snapshotDamageSuffix()}`,
+          `${ports.directory.hostPath(path)}: cannot load this part of the ledger, because its ` +
+            `transaction files are missing and it has no usable snapshot` +
+            `${this.#snapshotDamageSuffix()}. If files were deleted, restore them from a backup`,
         );
       await ports.clock.sleep(nextPauseMs());
     }
@@ -312,7 +314,8 @@ export class ShardReader {
 
   damaged(path: string, reason: string, remedy = RESTORE_REMEDY): FlockstepError {
     const place = this.#context.ports.directory.hostPath(path);
-    const text = withRemedy(boundedText(reason) + this.#snapshotDamageSuffix(), remedy);
+    const problem = decodeRecordFault(reason) === 'empty' ? 'the file is empty' : reason;
+    const text = withRemedy(boundedText(problem) + this.#snapshotDamageSuffix(), remedy);
     return new FlockstepError('E_RECORD', `cannot use ledger transaction ${place}: ${text}`, {
       details: { path, reason },
     });

@@ -431,7 +431,8 @@ export class ShardLog {
       if (contested.digest !== own.digest && !wasSkippedBySnapshot())
         throw this.#reader.damaged(
           path,
-          'the transaction read back differs from the one that this master wrote',
+          'this master wrote the file, but then read different contents from it',
+          'the file system may be faulty, so check it with `flockstep doctor`',
         );
       return true;
     }

@@ -111,8 +111,9 @@ export class Snapshots {
     if (bytes.length > SNAPSHOT_BYTES_MAX)
       throw new FlockstepError(
         'E_BUDGET',
-        `${ports.directory.hostPath(path)}: the snapshot needs ${bytes.length} bytes, ` +
-          `but the limit is ${SNAPSHOT_BYTES_MAX}`,
+        `${ports.directory.hostPath(path)} would take ${Math.ceil(bytes.length / 2 ** 20)} MiB, ` +
+          `but a snapshot is limited to ${SNAPSHOT_BYTES_MAX / 2 ** 20} MiB. ` +
+          'Create jobs of this size with more --shards',
       );
     for (const capability of captured.header.requires ?? [])
       await ports.directory.makeDirectory(capabilityMark(capability));
