@@ -34,7 +34,11 @@ def read_record(path: str) -> Json:
     except OSError as error:
         raise FlockstepError("E_RECORD", f"cannot read {path}: {error.strerror}") from error
     if end != hashlib.sha256(DIGEST_PREFIX.encode() + body + b"}").hexdigest().encode() + b'"}\n':
-        raise FlockstepError("E_RECORD", f"the record {path} is damaged")
+        raise FlockstepError(
+            "E_RECORD",
+            f"cannot load the latest state that `iterate` saved, because {path} is damaged; "
+            "restore that file from a backup, or run the program again",
+        )
     record: Json = json.loads(body + b"}")
     return record
 

@@ -38,5 +38,9 @@ def error_in(stderr: str) -> FlockstepError:
     """The error that the command has printed, in its documented form `flockstep: TEXT [CODE]`."""
     found = re.search(r"^flockstep: (.*) \[(E_[A-Z_]+)[^\]]*\]", stderr, re.MULTILINE)
     if found is None:
-        return FlockstepError("E_CONTROL", stderr.strip() or "flockstep exited without a message")
+        return FlockstepError(
+            "E_CONTROL",
+            stderr.strip() or "the `flockstep` command failed without printing an error, and may "
+            "have been killed; run `flockstep --version` to check that it works on this host",
+        )
     return FlockstepError(found[2], found[1])

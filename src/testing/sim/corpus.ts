@@ -177,7 +177,7 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
   ): Promise<{ id: string; bytes: number } | { refused: string }> {
     await this.context.pass('keep a content');
     if (!('bytes' in content))
-      return { refused: 'cannot be read by path in a simulation; pass its bytes instead' };
+      return { refused: 'cannot be read, because a simulation has no access to real files' };
     const { bytes } = content;
     if (bytes.length > this.budgets.itemBytesMax) return { refused: `has ${bytes.length} bytes` };
     const id = contentDigest(bytes);

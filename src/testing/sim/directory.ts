@@ -100,7 +100,10 @@ export class SimulatedDirectory implements SharedDirectory {
       const reading = this.readFile(path, maxBytes);
       if (reading.kind === 'odd') throw recordError(path, `is ${reading.reason}`);
       if (reading.kind === 'too-large')
-        throw recordError(path, `has ${reading.bytes} bytes, more than ${maxBytes}`);
+        throw recordError(
+          path,
+          `is too large to read: it has ${reading.bytes} bytes, but the limit is ${maxBytes}`,
+        );
       return reading.kind === 'bytes' ? reading.bytes : null;
     });
   }
@@ -498,7 +501,11 @@ export class SimulatedDirectory implements SharedDirectory {
       const found = node.content.latest.value;
       if (Buffer.compare(found, content) === 0) return { outcome: 'created' };
       if (found.length > maxBytes)
-        throw recordError(path, `has ${found.length} bytes, more than ${maxBytes}`);
+        throw recordError(
+          path,
+          'already exists and is too large to read: ' +
+            `it has ${found.length} bytes, but the limit is ${maxBytes}`,
+        );
       return { outcome: 'exists', bytes: this.readNode(node, path) };
     });
   }

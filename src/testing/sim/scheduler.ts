@@ -263,9 +263,12 @@ export class Scheduler {
     const real = process.getActiveResourcesInfo();
     return new FlockstepError(
       'E_INVARIANT',
-      `deadlock at ${this.time} ms of virtual time: nothing is runnable and no timer is set` +
+      `deadlock at ${this.time} ms of virtual time: no process can run and no timer is set` +
         `${dead.length > 0 ? `; killed processes: ${dead.join(', ')}` : ''}` +
-        `${real.length > 0 ? `; real timers or I/O that the simulation cannot wait for: ${real.join(', ')}` : ''}`,
+        (real.length > 0
+          ? `. The code under test may be waiting for real timers or I/O (${real.join(', ')}); ` +
+            'use the simulated clock and directory instead'
+          : ''),
     );
   }
 }

@@ -46,15 +46,18 @@ DOUBTS = {
     "file": "stored results of {}() were computed from an older version of a file; "
     'rerun="changed" runs those calls again',
     "sharing": (
-        "stored results of {}() were computed from arguments that are equal but differ in which "
-        'parts are the same object, as [[0]] * 2 differs from [[0], [0]]; rerun="changed" runs '
-        "those calls again"
+        "stored results of {}() were computed from equal arguments with different aliasing, like "
+        "[[0]] * 2 and [[0], [0]]. If the function modifies its arguments or depends on object "
+        'identity, pass rerun="changed" to run those calls again'
     ),
     "argv": "stored results of {}() were computed with different command-line arguments; "
     'rerun="changed" runs those calls again',
     "failure": 'calls to {}() failed in an earlier run; rerun="failed" runs them again',
 }
-CAUSES = {"sharing": "the sharing of objects in the arguments", "argv": "the command line"}
+CAUSES = {
+    "sharing": "the aliasing in the arguments (whether equal values are copies or the same object)",
+    "argv": "the command line",
+}
 CAUTIONS = {
     "library": (
         "a call uses {}, and flockstep cannot see which files that library reads; to detect "
@@ -65,8 +68,9 @@ CAUTIONS = {
         "results outdated; declare the files that a call needs with flockstep.reads(path)"
     ),
     "changed": (
-        "files in {} changed while a call ran, so they are treated as output, not input. "
-        'If one is an input, declare it with flockstep.reads(path) and pass rerun="all"'
+        "files in {} changed while a call ran. flockstep assumes that the call wrote them, and "
+        'keeps its result. If you edited an input, pass rerun="all" and declare that file with '
+        "flockstep.reads(path)"
     ),
     "failure": (
         "a file that a call uses could not be tracked ({}), so changes to it may go unnoticed; if "
@@ -412,7 +416,8 @@ class Executor(concurrent.futures.Executor):
                 print(f"flockstep: {FlockstepError(*self._cause)}", file=sys.stderr)
             self._cause = self._cause or (
                 "E_INTERRUPTED", (
-                    "the executor's process exited; run the script again to resume the job"
+                    "the background flockstep process that manages this Executor's job has "
+                    "exited; run the script again to resume the job"
                 )
             )
         try:

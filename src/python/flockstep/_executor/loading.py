@@ -211,7 +211,9 @@ class Loader:
         if record["python"] != sys.version_info[:2]:
             wanted = ".".join(map(str, record["python"]))
             raise RuntimeError(
-                f"the script uses Python {wanted}, but {sys.executable} is a different version"
+                f"the script uses Python {wanted}, but the worker's interpreter {sys.executable} "
+                f"is Python {sys.version_info[0]}.{sys.version_info[1]}; install the same version "
+                "at that path on every host"
             )
         self._enter(record["directory"])
         sys.path[:] = dict.fromkeys(record["path"] + sys.path)

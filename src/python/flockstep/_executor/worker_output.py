@@ -19,6 +19,6 @@ def report_warnings(output: str, counts: list[int | None]) -> None:
     what = f" {at_least}{counted(total, 'warning')}" if total else ""
     command = shlex.join(["flockstep", "results", output, "--print", "--tag"])
     print_notice(
-        f"{counted(len(counts), 'call')} wrote{what} to standard error; "
-        f"to see the output, run: {command} >/dev/null"
+        f"{counted(len(counts), 'call')} wrote{what} to standard error. To see that text "
+        f"without the calls' standard output, run: {command} >/dev/null"
     )

@@ -195,8 +195,9 @@ class Assignments:
             messages.seek(0)
             lines = messages.read().decode(errors="replace").splitlines()
         self._notices.say(
-            "the workers will not see values that the script assigned to module variables "
-            f"(in {', '.join(modules)}), because a trial import in a new process failed: "
-            f"{lines[-1] if lines else f'exit status {status}'}"
+            "the workers will not see the script's assignments to variables in "
+            f"{', '.join(modules)}. flockstep detects them by repeating the import in a new "
+            f"process, which failed ({lines[-1] if lines else f'exit status {status}'}). "
+            "Assign the variables in the initializer instead"
         )
         return None

@@ -58,7 +58,10 @@ def load_copy(copy: Copy | None) -> Any:
     try:
         return None if content is None else pickle.loads(content)
     except Exception as error:
-        print_notice(f"this worker cannot load {name} from the script's logging setup: {error!r}")
+        print_notice(
+            f"this worker cannot load {name} from the script's logging setup: {error!r}. "
+            "Calls still run, but their log lines may be missing or formatted differently"
+        )
         return None
 
 

@@ -40,7 +40,10 @@ def reads(path: Path) -> Path:
     try:
         report_to_worker(name)
     except OSError as error:
-        text = f"flockstep.reads has no effect, as this process cannot reach its worker ({error})"
+        text = (
+            f"flockstep.reads failed in a child process ({error}), so changes to the file will "
+            "not be detected; call flockstep.reads in the submitted function instead"
+        )
         warnings.warn(text, RuntimeWarning, stacklevel=2)
     return path
 

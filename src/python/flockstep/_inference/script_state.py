@@ -110,9 +110,9 @@ class StateReader:
         for path, part in list(self._large.items()):
             if part.is_reused and PartFingerprint(part.value).digest != part.digest:
                 self._notices.say(
-                    f"the large value {label_of(path)} was changed in place, and later calls to "
-                    "submit() did not detect the change; assign a new object instead, or pass the "
-                    "value as an argument"
+                    f"calls submitted after {label_of(path)} was changed in place may have used "
+                    "its old value, because submit() does not recheck large objects. Assign a new "
+                    "object instead, or pass the value as an argument"
                 )
         self._large.clear()
 
@@ -147,7 +147,10 @@ class StateReader:
             return
         if any(path[1] in code.co_names for code in running_script()):
             state.assigned[path] = value
-            effect = "changing it does not make stored results outdated"
+            effect = (
+                "flockstep ignores this variable when it checks for outdated results. "
+                "If results depend on the value, pass it as an argument"
+            )
         elif path[-1] in state.names:
             effect = "each worker has its own value instead of the script's"
         else:

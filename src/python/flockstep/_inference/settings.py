@@ -165,9 +165,11 @@ def changed_settings(also: Container[str], say: Callable[[str], None]) -> dict[s
             except (AttributeError, KeyError):
                 # A module of the user's may have the name of a library, and has no such setting.
                 if is_library(file_of(setting.module) or ""):
+                    is_standard = setting.module in ("sys", "decimal", "warnings")
                     say(
-                        f"{name} cannot be read in this version of {setting.module}, so workers "
-                        "do not get this setting from the script; apply it in the initializer"
+                        f"cannot read {name} in this version of "
+                        f"{'Python' if is_standard else 'the library'}, so the workers use the "
+                        "defaults; configure the workers in the initializer instead"
                     )
     return changed
 

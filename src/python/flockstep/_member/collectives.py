@@ -151,7 +151,11 @@ def _valid_deadline(deadline: float | None) -> float | None:
 
 def _valid_kind(kind: str) -> str:
     if not _KIND.fullmatch(kind):
-        raise FlockstepError("E_USAGE", f"`kind` must be a short lowercase word, not {kind!r}")
+        raise FlockstepError(
+            "E_USAGE",
+            f"invalid `kind` {kind!r}: use up to 32 lowercase letters, digits, dots and hyphens, "
+            "starting with a letter",
+        )
     return kind
 
 

@@ -158,6 +158,8 @@ def base64_of(content: bytes | str) -> str:
     data = content.encode() if isinstance(content, str) else content
     if len(data) > _CONTENT_BYTES_MAX:
         raise FlockstepError(
-            "E_USAGE", f"the content has {len(data)} bytes, but the limit is 1 MiB: use a file"
+            "E_USAGE",
+            f"{len(data)} bytes is over the 1 MiB limit for an item's `content` or `stdout`; "
+            "publish large input with `path`, and write large output to a file in `item.out`",
         )
     return base64.b64encode(data).decode()

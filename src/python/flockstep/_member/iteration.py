@@ -123,7 +123,9 @@ class Iterations:
         if rank != 0:
             return {}, b""
         if following is None:
-            raise FlockstepError("E_USAGE", "the step of rank 0 must return the next state")
+            raise FlockstepError(
+                "E_USAGE", "`step` returned None on rank 0, where it must return the next state"
+            )
         parts = self._encode(following)
         if instruction.get("hold"):
             return {}, b"".join(parts.packed())

@@ -53,7 +53,8 @@ class Lines:
                 start_new_session=True, env=environment_without_preloads(),
             )
         except BlockingIOError as error:
-            raise FlockstepError("E_LIMIT", with_task_limit("the agent cannot start")) from error
+            text = "cannot start flockstep's helper process, because the process limit was reached"
+            raise FlockstepError("E_LIMIT", with_task_limit(text)) from error
         assert self.agent.stdin is not None and self.agent.stdout is not None
         self._input, self._output = self.agent.stdin, self.agent.stdout
         self._reader = threading.Thread(target=self._read, daemon=True)
@@ -146,7 +147,10 @@ class Lines:
 
     def _read(self) -> None:
         rest, cause, has_started = b"", None, False
-        end = {"code": "E_CONTROL", "message": "the agent exited"}
+        end = {
+            "code": "E_CONTROL",
+            "message": "this master can no longer be used, because its helper process has exited",
+        }
         is_valid = True
         while is_valid and (chunk := self._output.read(64 * 1024)):
             has_started = True
@@ -155,7 +159,11 @@ class Lines:
                 message = _message_in(line)
                 if message is None:
                     is_valid = False
-                    cause = f"invalid message from the agent: {line.decode(errors='replace'):.200}"
+                    cause = (
+                        "this master can no longer be used, because its helper process printed "
+                        f'unexpected text: "{line.decode(errors="replace"):.200}". Make sure that '
+                        "no wrapper script or shell startup file writes to standard output"
+                    )
                     break
                 if message["type"] == "notice" and message["kind"].startswith("fail-fast-"):
                     cause = message["text"]

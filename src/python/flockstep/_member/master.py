@@ -708,7 +708,9 @@ class Master(Messages):
         elif kind == "ended":
             self.exit_code, self.error = message["exitCode"], message["error"]
             self.failed_renewal = message.get("failedRenewal")
-            end = self.error or {"code": "E_INTERRUPTED", "message": "the member has ended"}
+            end = self.error or {
+                "code": "E_INTERRUPTED", "message": "this process has left the group"
+            }
             self._locks.lose_all(FlockstepError(end["code"], end["message"]))
 
     def _respond(self, request: Json) -> None:

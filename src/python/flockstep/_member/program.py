@@ -39,7 +39,7 @@ def describe_program(first: object, step: object, version: object) -> Json:
         fingerprint = PortableFingerprint(compared, arrays)
         lasting["=first"] = UpgradeFingerprint(compared, arrays).digest
         definitions = list(fingerprint.definitions.values())
-        of_first = _digest_of_fingerprint("the first state", fingerprint)
+        of_first = _digest_of_fingerprint("the initial state", fingerprint)
         parts = parts_unless_refused(first)
         legacy_first = of_first if parts is None else _digest(parts.packed())
     if (parts := parts_unless_refused(version)) is not None:
@@ -105,7 +105,10 @@ def _digest(chunks: Iterable[bytes | memoryview]) -> str:
 
 def _digest_of_fingerprint(name: str, fingerprint: PortableFingerprint) -> str:
     if fingerprint.digest is None:
-        text = f"{name} cannot be compared, because it is nested too deeply or cannot be pickled"
+        text = (
+            f"cannot check {name} for changes between runs, because it contains an object that "
+            "cannot be pickled or is nested too deeply; remove or simplify that object"
+        )
         raise FlockstepError("E_USAGE", text)
     return _digest([fingerprint.digest])
 

@@ -118,9 +118,10 @@ def encode_state(state: object, warn: Callable[[str], None]) -> Parts:
         if (parts := parts_unless_refused(state)) is None:
             raise FlockstepError("E_USAGE", text) from error
         warn(
-            f"warning: {text}, so subclasses of dict, list and tuple are stored as their base "
-            "types, and shared objects become separate copies; define the state's classes and "
-            "functions at the top level of a module"
+            "warning: the state is saved in a simpler format, because it cannot be pickled "
+            f"({type(error).__name__}: {error}). Subclasses of dict, list and tuple become their "
+            "base types, and repeated references to one object become copies. To avoid this, "
+            "define the state's classes and functions at the top level of a module"
         )
         return parts
     return Parts({_PICKLE_KEY: [file.getvalue(), *pickler.arrays]})

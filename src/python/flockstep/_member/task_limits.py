@@ -76,7 +76,11 @@ def _tightest_limit() -> _TaskLimit | None:
 def require_room_for_agent() -> None:
     limit = _tightest_limit()
     if limit is not None and limit.free < _TASKS_OF_AGENT:
-        raise FlockstepError("E_LIMIT", f"{limit}, but a member needs {_TASKS_OF_AGENT}")
+        raise FlockstepError(
+            "E_LIMIT",
+            f"the process limit is too low: flockstep needs to start {_TASKS_OF_AGENT} threads, "
+            f"but {limit}",
+        )
 
 
 def with_task_limit(reason: str) -> str:

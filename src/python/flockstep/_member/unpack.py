@@ -46,7 +46,7 @@ def unpack(stream: io.BufferedIOBase, size: int, expected: Json | None = None) -
 
     def check_digest() -> None:
         if checksums.fields()[name] != wanted:
-            raise ValueError("it does not match its sender's checksum")
+            raise ValueError("its checksum is wrong")
 
     return _read_value(_Source(stream, checksums.update), size, check_digest)
 
@@ -69,7 +69,7 @@ def _read_value(source: _Source, size: int, check_digest: Callable[[], None]) ->
         filled = [mark for mark in header["marks"] if "bytes" in mark]
         sizes = [mark["bytes"] for mark in filled]
         if len(line) + sum(sizes) != size or min(sizes, default=0) < 0:
-            raise ValueError("its size does not match the sizes in its header")
+            raise ValueError("its size differs from the recorded size")
         root = [header["value"]]
         for mark in filled:
             holder, key = _place_of(root, mark)
@@ -81,7 +81,10 @@ def _read_value(source: _Source, size: int, check_digest: Callable[[], None]) ->
             _restore(root, mark)
         return root[0]
     except (ValueError, LookupError, TypeError, AttributeError) as error:
-        text = f"a received or stored value is damaged: {error}"
+        text = (
+            f"a message or saved state in the shared directory is damaged ({error}). "
+            "Check the file system, then run the program again"
+        )
         raise FlockstepError("E_RECORD", text) from None
 
 
@@ -127,7 +130,7 @@ class _Source:
 
     def check_end(self) -> None:
         if self._stream.read(1):
-            raise ValueError("it is too long")
+            raise ValueError("it has extra bytes at the end")
 
     def _count(self, data: bytes | memoryview, is_whole: bool) -> None:
         if not is_whole:
@@ -156,7 +159,7 @@ def _restore(root: list[Any], mark: Json) -> None:
         holder[key] = tuple(holder[key])
     elif mark["type"] == "keys":
         if len(mark["keys"]) != len(holder[key]):
-            raise ValueError("a dict has different numbers of keys and values")
+            raise ValueError("a dict in it has missing or extra entries")
         holder[key] = dict(zip(mark["keys"], holder[key].values()))
 
 
@@ -172,7 +175,7 @@ def _read_numbers(source: _Source, mark: Json) -> Any:
     dtype, shape, kind = mark["dtype"], mark["shape"], mark.get("class", "")
     size, typecode = ELEMENTS[dtype]
     if math.prod(shape) * size != mark["bytes"]:
-        raise ValueError("an array's size does not match its shape")
+        raise ValueError("an array in it has the wrong size for its shape")
     if kind.startswith("array"):
         own = kind[len("array"):]
         return _read_array(source, own if element_type_of(own) == dtype else typecode, shape[0])

@@ -71,11 +71,12 @@ def _command_folder() -> str:
             return folder
         except OSError as error:
             causes.append(f"{error.filename or folder}: {error.strerror}")
-    problem = "it is writable by others" if is_executable else "its commands are not executable"
+    problem = "is writable by other users" if is_executable else "lacks execute permission"
     raise FlockstepError(
         "E_COMMAND",
-        f"cannot add {_COMMANDS} to PATH, because {problem}, and no fallback directory is "
-        f"usable ({'; '.join(causes)}); set XDG_CACHE_HOME to a private directory",
+        f"cannot install mpiexec in a cache directory ({'; '.join(causes)}); set XDG_CACHE_HOME "
+        "to a private directory that allows executables. The bundled mpiexec in "
+        f"{_COMMANDS} cannot be used, because it {problem}",
     )
 
 

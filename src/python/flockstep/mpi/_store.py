@@ -60,7 +60,10 @@ class _File:
         while len(data) < length:
             part = os.pread(self.descriptor, length - len(data), offset + _LENGTH.size + len(data))
             if not part:
-                raise EOFError("a temporary file that holds pending MPI messages was truncated")
+                raise EOFError(
+                    "pending MPI messages were lost, because their temporary file was truncated; "
+                    "set TMPDIR to a reliable local directory and run the program again"
+                )
             data += part
         return data
 

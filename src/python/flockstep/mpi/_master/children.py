@@ -98,7 +98,10 @@ def fork_ranks(count: int) -> list[Child] | Pipes:
     except OSError as error:
         for child in children:
             child.discard()
-        text = f"only {len(children)} of {count} ranks could be started here: {error.strerror}"
+        text = (
+            f"this host ran out of resources after starting {len(children)} of {count} ranks "
+            f"({error.strerror})"
+        )
         raise FlockstepError("E_LIMIT", with_task_limit(text)) from error
     return children
 

@@ -27,7 +27,8 @@ def launch_of(options: Options) -> Launch:
     name = words[0]
     if options.is_mpiexec and words[1:3] == ["-m", "flockstep.mpi"]:
         raise usage_error(
-            "this mpiexec already runs flockstep.mpi; omit either mpiexec or `-m flockstep.mpi`"
+            "this mpiexec is a wrapper for `python -m flockstep.mpi`; use one or the other, "
+            "not both"
         )
     found = shutil.which(name, path=options.exports.get("PATH"))
     is_here = os.path.exists(os.path.join(name, "__main__.py") if os.path.isdir(name) else name)

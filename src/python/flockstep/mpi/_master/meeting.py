@@ -123,11 +123,14 @@ class Meeting:
                     "pass --check to all masters or to none"
                 )
             if each["program"] != own["program"] and not self.placement.is_named:
-                differs = f"runs {each['line']!r}, but this one runs {own['line']!r}"
+                differs = f"runs {each['line']!r}, but this one runs {own['line']!r};"
                 if each["line"] == own["line"]:
-                    differs = f"runs another version of {own['line']!r}"
+                    differs = (
+                        f"also runs {own['line']!r}, but its copy of the script is different. "
+                        "Use the same script on all hosts or, if these are separate runs,"
+                    )
                 raise usage_error(
-                    f"the master on {each['host']} {differs}; give each run its own --dir"
+                    f"the master on {each['host']} {differs} give each run its own --dir"
                 )
         return [Site(*(each[name] for name in Site._fields)) for each in given]
 

@@ -25,7 +25,7 @@ Commands separated by ":" share COMM_WORLD. Each has its own -n, -x, -env and -w
 Options for binding, oversubscription and MCA parameters are accepted and ignored.
 For several hosts without Slurm, see --masters in `python -m flockstep.mpi --help`.
 """
-_VERSION = "mpiexec (flockstep.mpi), for mpi4py programs of MPI 3.1\n"
+_VERSION = "mpiexec (flockstep.mpi), an implementation of MPI 3.1 for mpi4py programs\n"
 
 # srun takes any argument ":" for its own separator, so it is given this word instead.
 COLON_UNDER_SRUN = ":flockstep:"

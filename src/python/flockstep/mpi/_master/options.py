@@ -20,7 +20,8 @@ PROGRAM is a Python file, or any command that ends up running Python.
 
   -n RANKS             total number of ranks (default: one per master)
   --masters M          number of masters, if they are started by hand or by separate batch jobs
-  --dir DIR            shared directory (default under a launcher: a new subdirectory)
+  --dir DIR            directory that all masters share; required with --masters
+                       (default under srun or mpirun: ./flockstep-mpi-ID)
   --join-timeout TIME  how long a master waits for the others, as in 10m (default: 60s)
   --member-ttl TIME    how long a host may be silent before it counts as lost (default: 30s)
   --outage-timeout TIME

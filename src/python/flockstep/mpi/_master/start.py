@@ -87,8 +87,9 @@ def _blocks_of(options: Options, placement: Placement) -> Blocks:
         )
     if blocks.ends and len(blocks.ends) != blocks.masters:
         raise usage_error(
-            "environment variables left by another launcher give a different number of masters "
-            "than srun started; unset that launcher's variables"
+            f"srun started {len(blocks.ends)} masters, but another launcher's environment "
+            f"variables say that there are {blocks.masters}; unset those variables (such as PMI_* "
+            "or OMPI_*) before running mpiexec"
         )
     return blocks
 

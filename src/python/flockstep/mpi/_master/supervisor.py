@@ -128,8 +128,8 @@ class Supervisor:
             self._looks_for_real_mpi = False
             self._say(
                 f"flockstep: warning: {first.name} imported the real mpi4py, so each rank runs "
-                "alone as rank 0 of 1; make sure that your command keeps the entries that "
-                "flockstep puts at the start of PYTHONPATH"
+                "alone as rank 0 of 1. In your command, append to PYTHONPATH instead of "
+                "replacing it, and do not use python -I or -E"
             )
 
     def _stuck(self, activities: list[tuple[int, str]]) -> Stuck | None:
@@ -202,7 +202,8 @@ class Supervisor:
                 self._note_exit(endpoint, failure)
         elif isinstance(notice, TestFailed):
             self._say(
-                f"flockstep: {endpoint.name} is blocked after this test failure:\n{notice.text}"
+                f"flockstep: {endpoint.name} failed a test and is now blocked in an MPI call. "
+                f"The test runner may never report this failure:\n{notice.text}"
             )
         elif isinstance(notice, (CheckWarning, GivesUp)):
             self._report(notice)
@@ -212,7 +213,8 @@ class Supervisor:
     def _attach(self, endpoint: Endpoint, pid: int) -> None:
         if endpoint.is_in_program:
             what = (
-                "started another MPI program, but its previous one is still running or has crashed"
+                "started a second MPI program before its first had exited cleanly. A rank can "
+                "run only one at a time, so the run was aborted"
             )
             return self._fail(Failure(1, f"{endpoint.name} {what}"))
         endpoint.attach(pid)
@@ -369,7 +371,10 @@ class Supervisor:
         if gone:
             ranks = ranks_text([rank for each in gone for rank in self._blocks.ranks_of(each)])
             hosts = ", ".join(dict.fromkeys(self._meeting.hosts[each] for each in gone))
-            summary = f"the master of {ranks} on {hosts} is gone"
+            summary = (
+                f"the master of {ranks} on {hosts} exited or stopped responding, "
+                "so the run was aborted"
+            )
         failure = self._failure or Failure(self._meeting.master.exit_code or 1, summary)
         # If only a message has failed, the others can still be told.
         if not gone and self._meeting.master.exit_code is None:

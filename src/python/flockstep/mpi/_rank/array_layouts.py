@@ -33,8 +33,8 @@ def darray(
     if math.prod(psizes) != size or not 0 <= rank < size:
         raise MpiError(
             ERR_ARG,
-            f"size ({size}) must equal the product of psizes ({psizes}), and rank ({rank}) must be "
-            "from 0 to size - 1",
+            f"size is {size}, but the product of psizes {psizes} is {math.prod(psizes)}"
+            if math.prod(psizes) != size else f"rank must be from 0 to {size - 1}, not {rank}",
         )
     for axis in _fastest_first(len(gsizes), order):
         ranks = 1 if distribs[axis] == DISTRIBUTE_NONE else psizes[axis]

@@ -122,13 +122,16 @@ def reduce_scatter(
     """Without counts, each rank gets as much as its buffer takes."""
     result = buffer_of(recvbuf, is_written=True)
     if recvcounts is None and is_in_place(sendbuf):
-        raise ValueError("expecting recvcounts for IN_PLACE")
+        raise ValueError("recvcounts is required when sendbuf is MPI.IN_PLACE")
     own = result if is_in_place(sendbuf) else buffer_of(sendbuf)
     if recvcounts is None:
         return _scattered_reduction(context, own, result, result.count, op)
     counts = integers_of(recvcounts, context.size)
     if min(counts) < 0 or sum(counts) > own.count:
-        raise ValueError(f"message: the counts {counts} do not fit a buffer of {own.count} values")
+        raise ValueError(
+            f"recvcounts must not be negative, got {counts}" if min(counts) < 0
+            else f"recvcounts add up to {sum(counts)}, but the input has only {own.count} elements"
+        )
     return _scattered_reduction(context, own, result, counts[context.rank], op)
 
 

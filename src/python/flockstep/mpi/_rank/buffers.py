@@ -110,7 +110,7 @@ class _Form:
 
     def values_from(self, displacement: int) -> int:
         if self.exporter is BOTTOM and not self.datatype.is_predefined:
-            raise ValueError("message: cannot infer count with BOTTOM")
+            raise ValueError("an explicit count is required when the buffer is MPI.BOTTOM")
         if not self.memory:
             return 0
         if self.extent <= 0 or len(self.memory) % self.extent != 0:
@@ -157,7 +157,10 @@ def vector_of(given: object, blocks: int, is_written: bool = False) -> list[Buff
 def typed_vector_of(given: Any, blocks: int, is_written: bool = False) -> list[Buffer]:
     """The parts for `Alltoallw`. Each has its own datatype, and a displacement in bytes."""
     if not isinstance(given, (list, tuple)):
-        raise TypeError(f"message: expecting list/tuple, got {type(given).__name__}")
+        raise TypeError(
+            "each buffer argument must be a list or tuple of the form "
+            f"[buffer, counts, displacements, datatypes], not {type(given).__name__}"
+        )
     if not 2 <= len(given) <= 4:
         raise ValueError("message: expecting 2 to 4 items")
     exporter, *numbers, datatypes = given
@@ -199,7 +202,10 @@ def _inferred(exporter: object, exported: memoryview) -> Datatype:
     view = description_of(exporter, exported)
     datatype = BY_CODE.get(view.format.lstrip(_NATIVE_ORDER))
     if datatype is None or datatype.extent != view.itemsize:
-        raise ValueError(f"message: cannot infer a datatype from the format {view.format!r}")
+        raise ValueError(
+            f"no MPI datatype matches the buffer's element format {view.format!r}; convert the "
+            "array to a numeric type in native byte order, or pass [buffer, datatype]"
+        )
     return datatype
 
 
@@ -209,5 +215,8 @@ def _datatype_of(named: object) -> Datatype:
             raise ValueError("message: the datatype is DATATYPE_NULL")
         return named
     if not isinstance(named, str):
-        raise TypeError(f"message: expecting a datatype, got {type(named).__name__}")
+        raise TypeError(
+            "the datatype in a buffer specification must be an MPI datatype such as MPI.DOUBLE, "
+            f"not {type(named).__name__}"
+        )
     return BY_CODE[named]

@@ -232,7 +232,8 @@ class Datatype(Attributes):
     def Match_size(typeclass: int, size: int) -> Datatype:
         datatype = DATATYPES.get(f"{_TYPECLASSES.get(typeclass)}{size}")
         if not datatype:
-            raise MpiError(ERR_ARG, f"the type class {typeclass} has no datatype of {size} bytes")
+            name = _TYPECLASSES.get(typeclass, typeclass)
+            raise MpiError(ERR_ARG, f"there is no {size}-byte datatype in the type class {name}")
         return datatype
 
     envelope, contents = property(Get_envelope), property(Get_contents)

@@ -120,7 +120,9 @@ class Engine:
         for lost in self._lost:
             if lost.context == receive.context and receive.fits(lost):
                 raise Unsupported(
-                    "a way to receive a message whose transfer was interrupted by an exception"
+                    "recovery from an interrupted receive",
+                    "this message is lost, because an exception interrupted an earlier attempt "
+                    "to receive it",
                 )
         return self._matcher.find(receive, takes)
 
@@ -248,7 +250,11 @@ class Engine:
 
     def _read(self) -> None:
         if self._is_reading:
-            raise Unsupported("a way to receive after a signal handler has interrupted a transfer")
+            raise Unsupported(
+                "recovery from an interrupted receive",
+                "a signal handler ran while a message was arriving, so this rank cannot receive. "
+                "Do not receive messages or raise exceptions in signal handlers",
+            )
         # After an exception it stays set, because messages may be lost.
         self._is_reading = True
         self._take(self.pipe.read())

@@ -52,7 +52,7 @@ def _require_single_task() -> None:
     try:
         tasks = ask_launcher().tasks
     except FlockstepError as error:
-        _refuse(f"cannot tell whether a launcher started several tasks ({error}). {hint}")
+        _refuse(f"MPI cannot start without knowing how many tasks the launcher started: {error}")
     if tasks > 1:
         _refuse(
             f"a launcher started {tasks} tasks, but each would run alone as rank 0 of 1. "

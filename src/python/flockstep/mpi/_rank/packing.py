@@ -33,7 +33,8 @@ def located(
     if exporter is BOTTOM:
         raise ValueError("message: with BOTTOM, the displacements must come from Get_address")
     raise ValueError(
-        f"message: bytes {low} to {high} do not fit in a buffer of {len(memory)} bytes"
+        f"the count and datatype describe data from byte {low} to byte {high}, "
+        f"but the buffer holds only {len(memory)} bytes"
     )
 
 

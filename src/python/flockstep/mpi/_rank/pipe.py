@@ -63,7 +63,7 @@ class Pipe:
                     return
                 self._early.append(frame)
             self.tell(Waiting(
-                "waiting in Init for the other ranks to start their next MPI program",
+                "waiting in Init of a new MPI program, which some ranks have not started yet",
                 True, self.bytes_read,
             ))
             frames = self._parser.feed(self._read_bytes())

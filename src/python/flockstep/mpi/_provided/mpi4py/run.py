@@ -23,7 +23,7 @@ usage: python -m mpi4py [OPTION ...] (PROGRAM | -m MODULE | -c CODE | -) [ARG ..
   --version            print the mpi4py version that this package implements
   --prefix             print the directory of this mpi4py
   --mpi-library        print the directory of the MPI implementation
-  --mpi-lib-version    print its name
+  --mpi-lib-version    print the name of the MPI implementation
   --mpi-std-version    print the version of the MPI standard"""
 
 _ANSWERS = {
@@ -77,7 +77,10 @@ def main() -> None:
 def _set_rc(setting: str) -> None:
     key, _, value = (part.strip() for part in setting.partition("="))
     if not value or not hasattr(rc, key):
-        _refuse(f"-rc needs KEY=VALUE, where KEY is an attribute of mpi4py.rc; got {setting!r}")
+        _refuse(
+            f"invalid -rc setting {setting!r}; give both an attribute of mpi4py.rc and a value, "
+            "as in threads=False"
+        )
     with contextlib.suppress(ValueError, SyntaxError):
         value = ast.literal_eval(value)
     setattr(rc, key, value)

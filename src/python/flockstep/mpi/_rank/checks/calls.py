@@ -25,7 +25,10 @@ _OVERLAP = Mistake(
     "MPI may write them in any order, so the result is undefined",
     "give each receive its own part of the array, or wait for the first one",
 )
-_PARTS_OVERLAP = _OVERLAP._replace(fix="choose displacements that leave room for each count")
+_PARTS_OVERLAP = _OVERLAP._replace(
+    what="parts of a collective's receive buffer overlap",
+    fix="choose displacements that leave room for each count",
+)
 _ALIASED = Mistake(
     "the send buffer and the receive buffer of a call overlap",
     "MPI may reject the call, or overwrite values before it has sent them",
@@ -97,7 +100,8 @@ class Call:
         is_used = not self.peers or self.peers[len(self.targets)] != PROC_NULL
         region = Region(copy.copy(buffer), self.site, is_used)
         if part := region.first_overlap(self.targets):
-            parts = f"parts {self.targets.index(part)} and {len(self.targets)}"
+            senders = "neighbors" if self.peers else "ranks"
+            parts = f"the data from {senders} {self.targets.index(part)} and {len(self.targets)}"
             fail(_PARTS_OVERLAP, with_rank(f"{self.site} receives {parts} into the same memory"))
         if writer := _being_written.overlap_with(region):
             fail(_OVERLAP, with_rank(writer.site), with_rank(self.site))

@@ -79,7 +79,7 @@ def begin_collective(context: Context, root: int = 0) -> None:
 
     with within(None):
         call.held = world.engine().start(steps(call, Round(context, "check")))
-    started = f" {call.site}" if call.is_nonblocking else " it"
+    started = f" the pending collective ({call.site})" if call.is_nonblocking else " it"
     call.held._awaited = f"all ranks to call{started} {CHECK_MARK}"
     call.held.held_for = ()
     call.held.terms = labels.get(context, "")

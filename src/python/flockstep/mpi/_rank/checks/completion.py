@@ -28,7 +28,8 @@ _ABANDONED = Mistake(
     "keep the request, and call Wait on it",
 )
 _FREED_UNSEEN = Mistake(
-    "is freed without Wait after its message has arrived", _NEVER_COMPLETED.why,
+    "creates a persistent request that receives a message but is then freed without Wait",
+    _NEVER_COMPLETED.why,
     "call Wait or Waitall after each Start",
 )
 

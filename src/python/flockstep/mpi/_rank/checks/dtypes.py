@@ -80,7 +80,10 @@ def _check_fields(buffer: Buffer, site: str) -> None:
         if 0 < edge < len(memory) and _is_within_number(dtype, edge):
             fail(
                 _FIELD_SPLIT,
-                with_rank(f"{site} uses a datatype that splits an array field at byte {edge}"),
+                with_rank(
+                    f"{site} uses a datatype whose offsets do not match the fields of the "
+                    f"structured array (first mismatch at byte {edge})"
+                ),
             )
 
 

@@ -16,9 +16,10 @@ from .hooks import hook
 from .reports import Mistake, fail, warn, with_rank
 
 _DERIVED = Mistake(
-    "a predefined operation reduces a derived datatype",
-    "MPI rejects it with MPI_ERR_OP",
-    "use the predefined element type with a larger count, or an operation from MPI.Op.Create",
+    "a predefined operation cannot be used with a derived datatype",
+    "a real MPI rejects this call with MPI_ERR_OP",
+    "pass the base type, such as MPI.DOUBLE, with a larger count, or define your own operation "
+    "with MPI.Op.Create",
 )
 _OPAQUE = Mistake(
     "a reduction uses a tensor dtype that MPI does not support, such as bfloat16",

@@ -36,7 +36,8 @@ def program_lines() -> Iterator[tuple[str, str]]:
 
 def call_site() -> str:
     """For example "Isend at halo.py:12"."""
-    return next((f"{name} at {line}" for name, line in program_lines()), "a call at exit")
+    unknown = "an MPI call made while Python was exiting"
+    return next((f"{name} at {line}" for name, line in program_lines()), unknown)
 
 
 def with_rank(text: str) -> str:

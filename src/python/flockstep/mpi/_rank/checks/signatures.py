@@ -18,7 +18,7 @@ _TYPES_DIFFER = Mistake(
     "use the same dtype on both sides, or MPI.BYTE for raw bytes",
 )
 _REORDERED = Mistake(
-    "mixes Fortran order and C order",
+    "transfers data between arrays with different memory layouts",
     "MPI copies the memory without reordering it, so the elements end up in the wrong positions",
     "use the same order on both sides, for example with numpy.ascontiguousarray "
     "or tensor.contiguous()",
@@ -101,7 +101,10 @@ def compare(sent: Signature, wanted: Signature, site: str) -> None:
             sender = f"{sent.side} sends {source.element} as MPI.{sent.pattern[0][0]}"
             fail(DTYPE_DIFFERS, sender, f"{wanted.side} receives it into {target.element}")
     if is_reordered(source, target) and not (sent.has_layout or wanted.has_layout):
-        warn(site, _REORDERED, f"{sent.side} sends {'Fortran' if source.is_fortran else 'C'} order")
+        orders = ("Fortran", "C") if source.is_fortran else ("C", "Fortran")
+        sender = sent.side.replace(": ", " in ", 1)
+        details = f"sent in {orders[0]} order by {sender}, but received in {orders[1]} order"
+        warn(site, _REORDERED, details)
 
 
 def _compare_datatypes(sent: Signature, wanted: Signature) -> None:

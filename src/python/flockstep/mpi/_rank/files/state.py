@@ -122,5 +122,8 @@ def _require_same_files(found: Iterable[tuple[str, int | None]]) -> None:
     ids: dict[str, int] = {}
     for path, nfs_id in found:
         if nfs_id is not None and ids.setdefault(path, nfs_id) != nfs_id:
-            text = f"{path!r} is not the same file on all hosts; an NFS client's cache may be stale"
+            text = (
+                f"{path!r} is not the same file on all hosts. If it was just replaced, wait for "
+                "the NFS caches to expire and try again. Otherwise, check the hosts' mounts"
+            )
             raise MpiError(ERR_IO, text)

@@ -51,7 +51,11 @@ class View:
     def place(self, position: int, size: int) -> Layout:
         """Where in the file `size` bytes from this position lie."""
         if self.is_empty:
-            raise MpiError(ERR_TYPE, "the filetype of this rank's view is empty")
+            raise MpiError(
+                ERR_TYPE,
+                "cannot access the file, because the filetype that this rank passed to Set_view "
+                "contains no data",
+            )
         skipped, start = divmod(position, self._tile.size)
         end = start + size
         if end <= self._tile.size:

@@ -34,7 +34,11 @@ def _ending_run_on_error() -> Iterator[None]:
     try:
         yield
     except Exception as error:
-        world.report_failure(1, f"failed to handle a window access: {str(error) or repr(error)}")
+        world.report_failure(
+            1,
+            "could not serve a one-sided operation (such as Put or Get) on its window, so the run "
+            f"was aborted: {str(error) or repr(error)}",
+        )
         os._exit(1)
 
 

@@ -180,7 +180,10 @@ def _check_single(*buffers: Buffer) -> None:
         if each.count != 1:
             raise ValueError(f"message: expecting a single element, got {each.count}")
         if (code_of(each.datatype), each.size) != (code_of(buffers[0].datatype), buffers[0].size):
-            raise ValueError("mismatch in the MPI datatypes of the buffers")
+            raise ValueError(
+                "all buffers of an atomic operation must have the same datatype, "
+                f"but got {buffers[0].datatype!r} and {each.datatype!r}"
+            )
 
 
 def _completed() -> Request:

@@ -44,7 +44,7 @@ class AsyncResult:
         if not self._ready.wait(timeout):
             raise TimeoutError(f"the result is not ready after {timeout} s")
         if isinstance(_error_of(self.future), CancelledError):
-            raise TimeoutError("the pool was terminated before the result was ready")
+            raise TimeoutError("the result will never arrive, because the pool was terminated")
         return self.future.result()
 
     def wait(self, timeout: float | None = None) -> None:
