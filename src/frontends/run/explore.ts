@@ -46,7 +46,8 @@ const withStdinPath = (word: string): string => {
   if (DERIVED_NAME.test(word))
     refuseUsage(
       `with --stdin, {} expands to ${STDIN_PATH}, so the target cannot use ` +
-        `${printable(word.replaceAll(AFL_INPUT, '{}'))}; remove that argument`,
+        `${printable(word.replaceAll(AFL_INPUT, '{}'))}. Use a fixed file name instead, ` +
+        'or omit --stdin',
     );
   return word.replaceAll(AFL_INPUT, STDIN_PATH);
 };

@@ -56,13 +56,18 @@ export const exportResults = async (
     removed > 0 && `${plural(removed, 'result')} removed (no longer current)`,
     repairedCount > 0 && `${plural(repairedCount, 'truncated file')} rewritten`,
     missing > 0 &&
-      `${plural(missing, 'result')} could not be read${await exporter.losses.adviceForUnread()}`,
+      `the export is incomplete because ${plural(missing, 'result')} could not be read` +
+        (await exporter.losses.adviceForUnread()),
     cut > 0 &&
       `${plural(cut, 'output')} truncated (to keep more, run with --rerun changed and a higher --max-output)`,
   ];
   if (source.isQuiet !== true || repairedCount + missing + cut > 0)
     await printNotice(parts.filter(Boolean).join('; '));
-  warnAboutPaths('files that you changed were kept', destinationAsTyped, [...guard.kept]);
+  warnAboutPaths(
+    "the export differs from the job's results because files that you changed were kept",
+    destinationAsTyped,
+    [...guard.kept],
+  );
   for (const [kind, directories] of exporter.leftovers()) {
     const text = await leftoverText(kind, await exporter.losses.job(), {
       output: source.output,

@@ -80,10 +80,10 @@ const reasonToKill = (): string | null => {
   // After a second stop request, kill at once if the event loop is blocked, because it cannot act
   // on the request. If it is running during an outage, first allow time for an orderly exit.
   if (isBlocked ? stoppingMs > 0 : readSlot('isOutage') === 1 && isStopOverdue)
-    return 'stopped while waiting for the file server';
+    return 'a stop was requested, but the file server is not responding';
   if (orphanedMs === 0 || orphanedMs < readSlot('exitWithinMs')) return null;
   const exited = `the program that started this agent exited ${Math.floor(orphanedMs / 1000)} s ago`;
-  return hang === null ? exited : `${exited}, and ${hang}`;
+  return hang === null ? exited : `${exited}, but the agent is stuck because ${hang}`;
 };
 
 setInterval(() => {

@@ -181,12 +181,11 @@ export const exitWith = async (code: number): Promise<never> => {
   while (hasPendingCalls() && performance.now() < untilMs) await sleep(EXIT_POLL_MS);
   if (!hasPendingCalls()) process.exit(code);
   const [call] = pooledCallsInProgress;
-  const what = call
-    ? `the file system call ${call.name} on ${printable(call.target.path)}`
-    : 'a file system call';
+  const what = call ? `the call '${call.name}' on ${printable(call.target.path)}` : 'a call';
   killWith(
-    `flockstep: ${what} has not returned; this process is killing itself ` +
-      `(SIGKILL, exit status 137) instead of exiting with status ${code}\n`,
+    `flockstep: the file system is not responding (${what} has not returned), ` +
+      'so this process is killing itself (SIGKILL, exit status 137) ' +
+      `instead of exiting with status ${code}. Stored results are safe.\n`,
   );
   return new Promise<never>(() => undefined);
 };

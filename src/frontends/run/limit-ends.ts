@@ -38,7 +38,8 @@ export const countAcceptedAtLimits = async (
   } catch (failure) {
     if (!isExpectedFailure(failure)) throw failure;
     printWarning(
-      `could not count the items that exceeded a time or memory limit: ${failure.message}`,
+      'the summary omits how many items exceeded a time or memory limit, because the ledger ' +
+        `could not be read (${failure.message}). Results are not affected`,
     );
     return null;
   }

@@ -101,8 +101,8 @@ export const readLists = async (
   const streams = new Set(names.filter(isStream));
   if (streams.size > 1)
     refuseUsage(
-      `${given.only ? '--only' : 'submit'} can read only one list from standard input ` +
-        'or a pipe; save the other lists to files',
+      `with ${given.only ? '--only' : 'submit'}, at most one input list can come from ` +
+        'standard input or a pipe; save the other lists to files',
     );
   const settings = withoutPipes(given);
   const files = listFilesOf(settings);
@@ -138,7 +138,7 @@ export const withRepeatableLists = async (
   if (![...inputPaths, ...(values === null ? [] : filesOf(values))].some(isStream)) return settings;
   if (master.size > 1)
     refuseUsage(
-      'with --only, several masters cannot read the input list from a pipe; ' +
+      'a piped input list is not supported when --only is used with more than one master; ' +
         'write the list to a file',
     );
   return (await readLists(settings, inputPaths)).settings;

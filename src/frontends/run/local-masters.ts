@@ -328,5 +328,8 @@ export const noReportError = (run: LocalRun): FlockstepError => {
   const ends = run.ends.map(
     (end) => `master ${end.rank} ${end.lost ?? `exited with status ${end.exitCode}`}`,
   );
-  return new FlockstepError('E_MEMBER_LOST', ends.join('; '));
+  return new FlockstepError(
+    'E_MEMBER_LOST',
+    `the run ended before any master reported its outcome: ${ends.join('; ')}`,
+  );
 };

@@ -48,13 +48,16 @@ export const workersThatFit = (
     why = cause;
   };
   const sharingSuffix = (masters: number): string =>
-    masters === 1 ? '' : ` for ${masters} masters`;
+    masters === 1 ? '' : `, divided among ${masters} masters`;
   if (memory !== undefined) {
     const cause =
       `each command needs ${sizeText(memory)} of memory, ` +
       `but only ${sizeText(capacity.memory)} are available here${sharingSuffix(capacity.masters)}`;
     const count = Math.floor(capacity.memory / memory / capacity.masters);
-    if (count === 0) refuse(`not enough memory: ${cause}`);
+    if (count === 0)
+      refuse(
+        `not enough memory: ${cause}. Lower --memory-per-item, or give each master more memory`,
+      );
     lowerLimit(count, cause);
   }
   if (gpus !== undefined) {

@@ -109,13 +109,14 @@ const checkJob = async (settings: Settings): Promise<void> => {
     refuseUsage(NOT_IN_EXPLORATION);
   if (job === null && master.makes === undefined)
     refuseUsage(
-      `--touch found no job in ${outputAsTyped}; ` +
-        'to adopt existing files as results, declare them with --makes',
+      `--touch found no job in the output directory '${outputAsTyped}'; ` +
+        'to record existing files as finished results, declare them with --makes',
     );
   const program = await findProgramFromSetup(settings, job);
   if (program !== null)
     refuseUsage(
-      `--touch does not run --setup, so it cannot examine ${printable(program)}, which the setup provides`,
+      `--touch cannot record the current version of '${printable(program)}', because that ` +
+        'program comes from --setup, which --touch does not run. No results were changed',
     );
 };
 
@@ -167,7 +168,7 @@ const linesOf = (
     const more = all.length - shown.length;
     return [
       ...shown.map(({ name, reason }) => `${title}: ${name}: ${reason}`),
-      ...(more > 0 ? [`${title}: ${more} more (--verbose lists all)`] : []),
+      ...(more > 0 ? [`${title}: … and ${more} more (pass --verbose to list every item)`] : []),
     ];
   };
   const leftAlone = withAction(items, 'leave');

@@ -108,7 +108,10 @@ export const checkOrder = async (order: SubmitOrder, isDryRun = false): Promise<
   for (const { name, text } of refused.slice(0, REFUSALS_SHOWN))
     warn(`input refused: ${name}: ${text}`);
   if (refused.length > REFUSALS_SHOWN)
-    warn(`${refused.length - REFUSALS_SHOWN} more inputs were refused`);
+    warn(
+      `only the first ${REFUSALS_SHOWN} of ${refused.length} refused inputs are listed above; ` +
+        'refused inputs will not run',
+    );
   if (job !== undefined) {
     const invocation = {
       isSubmitted: true,

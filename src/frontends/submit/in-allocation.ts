@@ -347,7 +347,10 @@ class Allocation {
       end.code,
     );
     if (trouble !== null)
-      return notify(`warning: waiting batch jobs may remain in the queue: ${trouble.message}`);
+      return notify(
+        "warning: could not cancel this job's waiting batch jobs, which are no longer needed " +
+          `and may remain in the queue (${trouble.message})`,
+      );
     if (isWorkDone && running.some((id) => id !== this.id)) await this.cancelLingeringJobs();
     await detachLaterSteps(submission);
   }
@@ -392,7 +395,10 @@ export const runInAllocation = async (parsed: Parsed): Promise<number> => {
   const { values } = parsed;
   const own = await findOwnBatchJob(locateJob(undefined, values).dir, values.allocation ?? '');
   if (own === null) {
-    await notify('the output directory has no record that this batch job was submitted; exiting');
+    await notify(
+      'this batch job is exiting without running anything, because the output directory has ' +
+        'no record of its submission. If work remains, run `flockstep submit` again',
+    );
     return 0;
   }
   const exitCode = await runAllocation(new Allocation(own, values), parsed);

@@ -42,9 +42,10 @@ export const validateFirstNode = async (
   const localLockOption = optionThatKeepsLocal(mount, node.lock);
   if (localLockOption === null || !(await hasOtherNodes(submission, node))) return null;
   const { cause, remedy } = DIAGNOSES[localLockOption.code];
-  const refused = `host ${host} cannot start a multi-node job unless you pass \`--lock names\``;
+  const refused = `host ${host} cannot start a multi-node job`;
   return new FlockstepError(
     'E_NOT_QUALIFIED',
-    `${refused}. ${cause.replace(/\.$/, '')} (${localLockOption.detail}). ${remedy}`,
+    `${refused}. ${cause.replace(/\.$/, '')} (${localLockOption.detail}). ${remedy} ` +
+      'Alternatively, pass `--lock names`',
   );
 };

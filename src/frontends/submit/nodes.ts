@@ -82,9 +82,9 @@ export const continuesSubmission = async (
   const activeWorkText = isPaused ? 'a paused job' : plural(liveJobCount, 'batch job');
   throw new FlockstepError(
     'E_IN_USE',
-    `${order.settings.outputAsTyped} already has ${activeWorkText} with different inputs, ` +
-      'options or command. Cancel that work with `flockstep stop`, or wait for it with ' +
-      '`flockstep wait`',
+    `nothing was submitted: the output directory '${order.settings.outputAsTyped}' already has ` +
+      `${activeWorkText} from a submission with different inputs, options or command. ` +
+      'Cancel that work with `flockstep stop`, or let it finish',
   );
 };
 
@@ -193,7 +193,7 @@ export const changeNodes = async (
     .map(batchOptionsDigest)
     .includes(batchOptionsDigest(before.options));
   const options = hasOtherOptions
-    ? await tryOptions(submission, order, 'the batch options were not changed')
+    ? await tryOptions(submission, order, 'the job keeps its previous batch options')
     : before.options;
   storeEnvironment(submission.hostPath('environment'), order.environment);
   await storeWantedNodes(submission, { nodes, options });
@@ -204,6 +204,9 @@ export const changeNodes = async (
   if (hasOtherOptions && running > 0)
     inform('the new options apply only to future batch jobs, not to those already running');
   if (ids.length === 0 && !hasOtherOptions && before.nodes === nodes)
-    inform(`no batch jobs were added to ${settings.outputAsTyped}`);
+    inform(
+      `the job in '${settings.outputAsTyped}' is already submitted with these options, ` +
+        'so no batch jobs were added',
+    );
   return ids;
 };

@@ -32,8 +32,8 @@ export const refreshUpstreamInputs = async (
     const { trouble } = await reconcile(followUp, { atLeast: 1 });
     if (trouble !== null) throw trouble;
     notify(
-      `the inputs of step ${name} have changed; ` +
-        'submitted one batch job to update its list of items',
+      `submitted one extra batch job for the earlier step '${name}', to record that its inputs ` +
+        'have changed before this step reads its results',
     );
   }
 };

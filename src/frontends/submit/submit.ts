@@ -54,14 +54,16 @@ const warnOfDroppedRequests = async (last: StoredSubmission, order: SubmitOrder)
   // `lastOnItems` is the position of the last request that adds or cancels items, or 0.
   if ((await readLogEnd(last, last.firstEpoch)).state.lastOnItems > 0)
     order.warn(
-      'warning: this command starts a new job, so earlier `add` and `cancel` requests no longer apply',
+      'warning: this submission replaces one that never started, so the `add` and `cancel` ' +
+        'requests made for that one no longer apply; repeat any that you still need',
     );
 };
 
 const concurrentSubmitError = ({ settings }: SubmitOrder): FlockstepError =>
   new FlockstepError(
     'E_IN_USE',
-    `another \`flockstep submit\` is running in ${settings.outputAsTyped}`,
+    'nothing was submitted, because another `flockstep submit` is using the output directory ' +
+      `'${settings.outputAsTyped}'`,
   );
 
 /**
@@ -105,7 +107,7 @@ const createSubmission = async (
 const itemsText = ({ items, open, unnamed, failed, awaited }: Checked): string => {
   if (awaited.length > 0) return `this step will start after "${awaited.join('" and "')}"`;
   const failures = failed === 0 ? '' : `, ${failed} failed (--retry-failed runs them again)`;
-  const others = unnamed === 0 ? '' : `, ${unnamed} left for another run`;
+  const others = unnamed === 0 ? '' : `, ${unnamed} excluded by --only`;
   const done = Math.max(0, items - open - unnamed - failed);
   return `${plural(items, 'item')}: ${done} done${failures}${others}, ${open} to run`;
 };
@@ -216,7 +218,7 @@ const submitNew = async (
   if (!checked.isSameSelection) await submission.markUnlisted();
   const exitCode = checked.hasFailures ? 1 : 0;
   await submission.end({ batchJob: '', exitCode, code: '', text: 'nothing was left to run' });
-  order.inform('nothing was submitted');
+  order.inform('no items need to run, so nothing was submitted');
   return { submission, ids: [] };
 };
 

@@ -13,7 +13,9 @@ export const EXIT_STATUSES: readonly ExitStatus[] = [
   { code: 137, meaning: 'killed by SIGKILL; flockstep kills itself when a file system call hangs' },
   {
     code: 70,
-    meaning: 'the lock failed during the run, the masters disagreed, or flockstep has a bug',
+    meaning:
+      'the run could not continue safely: file locking failed, the masters disagreed about ' +
+      "the job's state, or flockstep has a bug",
   },
   { code: 65, meaning: 'the shared file system failed the locking test at startup' },
   { code: 73, meaning: 'reserved, never returned' },
@@ -24,14 +26,31 @@ export const EXIT_STATUSES: readonly ExitStatus[] = [
     meaning:
       'a directory, file, batch system or fuzzer is unusable, or the masters did not find each other',
   },
-  { code: 68, meaning: 'an input exceeds a limit, or `gc` reached its limit before it finished' },
-  { code: 67, meaning: '`gc --retire` could not move the job away, because a file is in the way' },
+  {
+    code: 68,
+    meaning: 'an input is too large, or `gc` stopped early at --max-files or --max-seconds',
+  },
+  {
+    code: 67,
+    meaning:
+      "`gc --retire` could not set the job's files aside for deletion, because the " +
+      'destination named in the error already exists',
+  },
   { code: 66, meaning: '`gc` could not remove a file or directory' },
-  { code: 64, meaning: 'the value of --epoch is malformed, or the directory holds another job' },
+  {
+    code: 64,
+    meaning:
+      'the job ID given with --epoch is malformed, or is not that of the job in the directory',
+  },
   { code: 78, meaning: 'the limit on open files or processes is too low' },
   { code: 2, meaning: 'usage: the command line or an option is invalid' },
   { code: 77, meaning: '--stop-on-finding stopped the job at a new crash or hang' },
-  { code: 76, meaning: 'a request to the masters was not answered: its outcome is unknown' },
+  {
+    code: 76,
+    meaning:
+      'a request such as `add` or `cancel` was not confirmed, but may still take effect; ' +
+      'check `flockstep status`',
+  },
   { code: 75, meaning: 'interrupted but resumable: run the same command again' },
   {
     code: 1,

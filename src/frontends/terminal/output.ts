@@ -199,7 +199,8 @@ export const errorText = (
  * which may be days later.
  */
 export const failureWarning = ({ message }: FlockstepError): string =>
-  `flockstep: warning: ${printable(message)}; the job continues\n`;
+  'flockstep: warning: the job continues, but some output that you requested could not be ' +
+  `written: ${printable(message)}\n`;
 
 /**
  * Prints an error and returns its exit status. A recorded write failure is not printed here,

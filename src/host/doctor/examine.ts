@@ -79,7 +79,12 @@ class ChildProgress {
     const { probe, beganMs } = this.current ?? { probe: 'start', beganMs: performance.now() };
     const limit = `${silenceMs / 1000} s`;
     const elapsedMs = Math.round(performance.now() - beganMs);
-    this.readings.push({ probe, outcome: 'failed', figure: `no response for ${limit}`, elapsedMs });
+    this.readings.push({
+      probe,
+      outcome: 'failed',
+      figure: `the file system did not respond to this check within ${limit}`,
+      elapsedMs,
+    });
     this.diagnoses.push(
       createDiagnosis('does-not-answer', `the '${probe}' check did not finish within ${limit}`),
     );
@@ -136,7 +141,8 @@ export const examineDirectory = async (options: ExamineOptions): Promise<Directo
   if (hasDied)
     throw new FlockstepError(
       'E_INVARIANT',
-      `the process running the checks exited early (${startError?.message ?? signal ?? status})`,
+      'the directory was not fully checked, because the process running the checks exited early ' +
+        `(${startError?.message ?? signal ?? status})`,
     );
   return { mount, peerMount, readings, diagnoses };
 };

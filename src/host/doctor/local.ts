@@ -156,7 +156,9 @@ const probeCreateOnce = ({ left }: LocalContext): ProbeMeasurement => {
   const linkErrno = errnoOfAttempt(() => linkSync(second, first));
   const openErrno = errnoOfAttempt(() => writeFileSync(first, 'third', { flag: 'wx' }));
   const content = readFileSync(first, 'utf8');
-  const figure = `link: ${linkErrno ?? 'replaced an existing file'}, O_EXCL: ${openErrno ?? 'opened an existing file'}`;
+  const figure =
+    `link() and O_EXCL must both refuse an existing file (link: ${linkErrno ?? 'overwrote it'}, ` +
+    `O_EXCL: ${openErrno ?? 'opened it'})`;
   if (linkErrno !== 'EEXIST' || openErrno !== 'EEXIST' || content !== 'first')
     throw new ProbeFailure('exclusive-create', `${figure}, content ${content}`, figure);
   return { figure };
@@ -280,7 +282,9 @@ const probeListing = async ({ right }: LocalContext): Promise<ProbeMeasurement> 
  */
 const probeRegisters = async ({ left }: LocalContext): Promise<ProbeMeasurement> => {
   const { kept, fresh } = await measureWriteModes(left, left);
-  const figure = `overwritten file: ${formatRoundTrips(kept)}, new file: ${formatRoundTrips(fresh)}`;
+  const figure =
+    `time to read back a write to an existing file: ${formatRoundTrips(kept)}; ` +
+    `to a new file: ${formatRoundTrips(fresh)}`;
   if (!kept.hasTimedOut) return { figure };
   const detail = `written data could not be read back within ${ROUND_DEADLINE_MS / 1000} s`;
   throw new ProbeFailure('register-late', detail, figure);
@@ -321,12 +325,14 @@ const probeTimesAndLinks = ({ lockFile }: LocalContext): ProbeMeasurement => {
   const resolutionNs = measureMtimeResolution(lockFile);
   const resolution =
     resolutionNs === null
-      ? 'unknown (cannot set timestamps)'
+      ? 'not measured (cannot set timestamps)'
       : resolutionNs >= 1e6
         ? `${resolutionNs / 1e6} ms`
         : '1 µs or finer';
   return {
-    figure: `timestamp resolution: ${resolution}, hard link count: ${linkCount ?? 'unavailable'}`,
+    figure:
+      `timestamp resolution: ${resolution}; ` +
+      `hard link count: ${linkCount ?? 'unavailable'} (expected 2)`,
     diagnoses: [
       ...(resolutionNs !== null && resolutionNs >= 1e9
         ? [createDiagnosis('times-coarse', resolution)]

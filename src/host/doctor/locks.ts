@@ -174,7 +174,7 @@ const probeDescriptors = async (context: LocalContext): Promise<ProbeMeasurement
         : [
             createDiagnosis(
               'lock-asked-once',
-              `locking the same descriptor again: ${readWrite.again}`,
+              `result of a second lock request by the holder: ${readWrite.again}`,
             ),
           ]),
     ],
@@ -203,13 +203,14 @@ export const isInProcLocks = (
  * listing proves nothing, because it also includes locks that the server granted.
  */
 const probeLockScope = async ({ lockFile, isFuse }: LocalContext): Promise<ProbeMeasurement> => {
-  if (!isFuse) return { figure: 'not checked (applies only to FUSE file systems)' };
+  if (!isFuse)
+    return { figure: 'not checked: only FUSE mounts are tested for locks that stay on this host' };
   const listing = await withFlockHeld(lockFile, async () => readFileSync('/proc/locks', 'utf8'));
   const status = withFileSync(lockFile, 'r', (file) => fstatSync(file, { bigint: true }));
   if (!isInProcLocks(listing, fileStatusOf(status)))
     return { figure: 'locks are handled by the file system' };
   const detail =
-    "the lock appears in this host's /proc/locks, so the file system does not handle it";
+    "a test lock appears in this host's /proc/locks, so the file system does not handle it";
   throw new ProbeFailure('lock-kept-here', detail, 'locks are local to this host');
 };
 

@@ -51,7 +51,9 @@ const probeSameDirectory = async ({ own, peer }: PeerContext): Promise<ProbeMeas
     ) ?? false;
   const seenMs = await pollUntil(isVisible, VISIBLE_MS_MAX);
   if (seenMs !== null)
-    return { figure: `visible on the other mount after ${formatMilliseconds(seenMs)}` };
+    return {
+      figure: `a file created here appeared on the other mount after ${formatMilliseconds(seenMs)}`,
+    };
   const detail = `${baseName(peer)} did not appear on the other mount within ${VISIBLE_MS_MAX / 1000} s`;
   throw new ProbeFailure('peer-other-directory', detail);
 };
@@ -61,7 +63,7 @@ const probeClients = ({ own, peer }: PeerContext): ProbeMeasurement => {
   const [here, there] = [own, peer].map((path) => deviceText(statSync(path, { bigint: true }).dev));
   const isSameClient = here === there;
   const figure = isSameClient
-    ? `same client, device ${here}`
+    ? `both paths use the same client (device ${here}), so locking between clients is not tested`
     : `separate clients, devices ${here} and ${there}`;
   return { figure, diagnoses: isSameClient ? [createDiagnosis('peer-same-client', figure)] : [] };
 };
@@ -79,7 +81,7 @@ const checkLockAcrossMounts = async (
 ): Promise<string> => {
   const answerWhileHeld = await withFlockHeld(lockPath, () => witness.ask(timeoutMs));
   if (answerWhileHeld === 'acquired') {
-    const detail = `${label}: both mounts acquired the lock at once`;
+    const detail = `a file that was ${label} could also be locked on the other`;
     throw new ProbeFailure('peer-lock-not-exclusive', detail, `${label}: not exclusive`);
   }
   if (answerWhileHeld !== 'contended')
@@ -159,7 +161,9 @@ const LATE_MS = 250;
 const probeWriteModes = async ({ own, peer }: PeerContext): Promise<ProbeMeasurement> => {
   // `kept` is the result of overwriting one file, and `fresh` of creating a new file each time.
   const { kept, fresh } = await measureWriteModes(own, peer);
-  const figure = `overwritten file: ${formatRoundTrips(kept)}; new file: ${formatRoundTrips(fresh)}`;
+  const figure =
+    `round trip between the mounts by overwriting a file: ${formatRoundTrips(kept)}; ` +
+    `by writing a new file: ${formatRoundTrips(fresh)}`;
   if (kept.hasTimedOut && fresh.hasTimedOut) throw new ProbeFailure('peer-blind', figure);
   const isLate = (writeMode: typeof kept): boolean =>
     writeMode.hasTimedOut || writeMode.medianMs > LATE_MS;

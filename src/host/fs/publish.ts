@@ -151,7 +151,7 @@ const readBackOutcome = async (
       const cause =
         publishError ??
         transientError ??
-        new Error('the file was written, but cannot be read back');
+        new Error('the file system accepted this file, but it cannot be read back');
       throw storeError('publish', target, cause);
     }
     previousContent = found;

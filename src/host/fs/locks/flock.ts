@@ -37,7 +37,7 @@ export const loadFlock = (load: () => { flockSync: FlockSync } = loadAddon): Flo
     if (isFlockstepError(error)) throw error;
     throw new FlockstepError(
       'E_NATIVE',
-      'the native flock addon fs-ext cannot be loaded because npm has not built it ' +
+      'fs-ext, the native addon that flockstep needs for file locks, has not been built ' +
         `(${messageOf(error)})`,
       { cause: error },
     );
@@ -47,8 +47,8 @@ export const loadFlock = (load: () => { flockSync: FlockSync } = loadAddon): Flo
 /** What each errno of flock usually means on a shared mount, and which mount option to check. */
 export const FLOCK_ERRNO_EXPLANATIONS: Readonly<Record<string, string>> = {
   EBADF:
-    'the file is not open for writing (required on NFSv4 and SMB, where flock is a byte-range ' +
-    'lock), or the server dropped the lock (as MooseFS does after a lost session)',
+    'the server may have dropped the lock, as MooseFS does after a lost session. On NFSv4 and ' +
+    'SMB, this error can also mean that the file is not open for writing',
   ENOLCK:
     'no locks available. The lock service is not responding, or its table is full. On NFSv3, ' +
     'run rpc.statd and lockd on both client and server (mounting with nolock only hides the ' +
@@ -57,17 +57,20 @@ export const FLOCK_ERRNO_EXPLANATIONS: Readonly<Record<string, string>> = {
     'this mount does not support flock. On Lustre, mount with -o flock instead of -o noflock. ' +
     'A FUSE file system must implement locking itself',
   EOPNOTSUPP:
-    'this mount does not support flock. On Lustre, mount with -o flock. Locking is not ' +
-    'available on 9p or on old clients',
+    'this mount does not support flock. On Lustre, mount with -o flock. On a file system ' +
+    'without locks, such as 9p, pass --lock names',
   EIO: 'the server or connection failed, or the lock was revoked (as when an NFSv4 lease expires)',
-  EINTR: 'interrupted repeatedly while waiting for the lock server',
+  EINTR: 'signals kept interrupting the call before the lock server answered; check that server',
   ESTALE: 'the lock file or the export no longer exists on the server; remount the file system',
   ENOTCONN: 'the file system has lost its connection to its FUSE daemon or server; remount it',
   EROFS: 'the file system is mounted read-only',
   ETIMEDOUT: 'the lock server did not respond before the soft mount timed out',
   EHOSTDOWN: 'the file server is down',
-  EDEADLK: 'the lock server detected a deadlock; do not mix flock and fcntl locks on one file',
-  EINVAL: 'the file system refuses flock on this kind of file',
+  EDEADLK:
+    'the lock server detected a deadlock; check whether another program holds an fcntl lock ' +
+    'on this file',
+  EINVAL:
+    'the file system refuses to lock this file; use another file system, or pass --lock names',
 };
 
 const CONTENDED_ERRNOS: ReadonlySet<string> = new Set(['EAGAIN', 'EWOULDBLOCK', 'EACCES']);

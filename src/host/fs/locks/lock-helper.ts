@@ -229,8 +229,11 @@ export class LockHelper {
   }
 
   #goneError({ what, request }: LockProcessCall): FlockstepError {
-    const locksNote = 'handle' in request ? ', and every lock that it held is lost' : '';
-    return goneFailure(`${what}: the lock process ${this.#endReason ?? 'ended'}${locksNote}`);
+    const locksNote = 'handle' in request ? ', and all its locks are lost' : '';
+    return goneFailure(
+      `${what}: the lock process ${this.#endReason ?? 'ended'}. ` +
+        `That process is flockstep's helper for file locks${locksNote}`,
+    );
   }
 
   #sendNext(): void {
@@ -322,7 +325,7 @@ export class LockHelper {
   #expire(limitMs: number): void {
     const [call] = this.#inFlight;
     if (call === undefined) {
-      this.giveUp(`was not ready within ${limitMs} ms`);
+      this.giveUp(`did not start within ${limitMs} ms; this host may be overloaded`);
       return;
     }
     const text = `${call.what} ${LOCK_TEXTS.notReturned} within ${limitMs} ms: ${LOCK_TEXTS.serviceHangs}`;

@@ -182,7 +182,8 @@ const takeOrThrow = async (lock: LockDescriptor, name: string): Promise<void> =>
     throw new FlockstepError(
       'E_IN_USE',
       `${name} is locked by another process. Either another run is using this directory, or ` +
-        'the file server still holds the lock for a host that crashed or disconnected',
+        'the file server still holds the lock for a host that crashed or disconnected. ' +
+        '`flockstep status` shows whether a run is active',
       { details: { path: name } },
     );
   if (outcome.kind === 'failed')

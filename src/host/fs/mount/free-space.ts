@@ -17,9 +17,9 @@ export const findSpaceShortage = (path: string, wantedBytes = 0): string | null 
   const { bavail, blocks, bsize, ffree, files } = found;
   const leastBytes = Math.min(FREE_BYTES_MIN, blocks * bsize * FREE_FRACTION_MIN);
   if (bavail * bsize < Math.max(leastBytes, wantedBytes))
-    return `${path} has ${Math.floor((bavail * bsize) / 1024)} KiB left`;
+    return `${path} is almost out of space (${Math.floor((bavail * bsize) / 1024)} KiB left)`;
   // A file system that does not count inodes reports a total of zero.
   if (files > 0 && ffree < Math.min(FREE_INODES_MIN, files * FREE_FRACTION_MIN))
-    return `${path} has ${ffree} inodes left`;
+    return `${path} is almost out of inodes (${ffree} left)`;
   return null;
 };

@@ -78,7 +78,7 @@ const REMEDIES: Readonly<Record<LocalOperation, string>> = {
   advisory_lock_exclusion:
     'mount the file system so that locks work across hosts ' +
     '(without nolock, local_lock or localflocks)',
-  advisory_lock_release: 'mount the file system so that closing a file releases its lock',
+  advisory_lock_release: 'use a file system that releases locks correctly, or pass --lock names',
 };
 
 /**
@@ -192,8 +192,10 @@ const checkExclusion = async (context: ProbeContext): Promise<void> => {
   const firstAnswer = await witness.ask(timeoutMs);
   if (firstAnswer !== 'acquired')
     throw new Error(
-      'a test process could not lock an unlocked file: ' +
-        (firstAnswer === 'contended' ? 'it was reported as locked' : answerText(firstAnswer)),
+      'could not lock a new test file: ' +
+        (firstAnswer === 'contended'
+          ? 'the file system wrongly reported it as locked'
+          : answerText(firstAnswer)),
     );
   if (kind !== 'flock')
     return withLockInHelper(lockFile, { kind, timeoutMs }, () => expectContended(context));
@@ -217,8 +219,10 @@ const checkRelease = async (context: ProbeContext): Promise<void> => {
   const answer = await askUntilFree(context.witness, context.timeoutMs, context.releaseTimeoutMs);
   if (answer !== 'acquired')
     throw new Error(
-      'a test process could not take a lock after it was released: ' +
-        (answer === 'contended' ? 'it was reported as still held' : answerText(answer)),
+      'could not lock a test file after its lock was released: ' +
+        (answer === 'contended'
+          ? 'the file system still reported it as locked'
+          : answerText(answer)),
     );
 };
 

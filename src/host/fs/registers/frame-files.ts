@@ -53,7 +53,9 @@ export const createFrameFiles = (path: string, syncMode: () => SyncMode): TrailW
       throw storeError(
         'write',
         file,
-        new Error('the file system is not removing old message files fast enough'),
+        new Error(
+          "cannot send more messages, because deleting this master's old message files is too slow",
+        ),
       );
     const descriptor = createOwnFile(file, WRITE_FLAGS);
     existing.push(file);

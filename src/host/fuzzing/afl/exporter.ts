@@ -111,7 +111,11 @@ export class Exporter {
     const path = await this.#context.pathOf(input);
     this.#unseenRounds = path === null ? this.#unseenRounds + 1 : 0;
     if (this.#unseenRounds > UNSEEN_ROUNDS_MAX)
-      throw new FlockstepError('E_STORE', `the corpus file ${input.content} is missing`);
+      throw new FlockstepError(
+        'E_STORE',
+        'cannot pass a corpus input to the fuzzers, because its file is missing from the output ' +
+          `directory (SHA-256 ${input.content})`,
+      );
     if (path === null || !mayWrite()) return false;
     const temporary = `${this.#temporary}/${randomBytes(8).toString('hex')}`;
     await writeNewFile(temporary, await readFile(path), { durable: true, isOwn: true });

@@ -51,7 +51,9 @@ const START_GATE_SCRIPT = 'read -r go && exec "$@" </dev/null 2>&1';
 const REMEDIES: readonly (readonly [RegExp, string])[] = [
   [
     /core_pattern/,
-    'as root, write "core" to /proc/sys/kernel/core_pattern, or set AFL_I_DONT_CARE_ABOUT_MISSING_CRASHES=1',
+    'this host pipes core dumps to a program, so AFL++ could miss crashes. ' +
+      'Set AFL_I_DONT_CARE_ABOUT_MISSING_CRASHES=1 to accept that, or, as root, write "core" to ' +
+      '/proc/sys/kernel/core_pattern',
   ],
   [/No instrumentation|shell script|not an ELF/, 'set --coverage to a binary built with afl-cc'],
   [
@@ -190,7 +192,8 @@ export class Fuzzer {
         if (isReady && hasValidProof() && !this.#isStopped) return resumes;
         if (isMain && polls === SEEDLESS_MS / POLL_MS)
           warn(
-            'the fuzzers are waiting for a seed of 1 byte to 1 MiB that does not crash or hang the coverage build',
+            'the fuzzers cannot start until there is a usable seed. Add one that is between ' +
+              '1 byte and 1 MiB and does not crash or hang the coverage build',
           );
       }
       await clock.sleep(POLL_MS, this.#stop.signal);

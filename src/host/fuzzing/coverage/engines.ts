@@ -38,8 +38,8 @@ export const warnAboutSymccVariables = (
     warn('SYMCC_NO_SYMBOLIC_INPUT is ignored, because it would stop SymCC from generating inputs');
   if (!prunes && (process.env['SYMCC_AFL_COVERAGE_MAP'] ?? '') !== '')
     warn(
-      'SYMCC_AFL_COVERAGE_MAP is set, so SymCC skips the branches recorded in that file, and ' +
-        'all workers overwrite the file without locking; unset the variable, or use --prune',
+      'SYMCC_AFL_COVERAGE_MAP is set, so all workers overwrite one map file and SymCC may miss ' +
+        'branches. Unset it; to skip branches that were already tried, use --prune',
     );
 };
 

@@ -124,10 +124,13 @@ const showmapErrorOf = (
   if (error !== undefined) return error.replace(/^.* : /, '').trim() || null;
   // Statuses up to 3 are not failures, since they may only mean that the last input crashed or
   // hung.
-  return status === null || status > 3 ? `it ended with ${signal ?? `status ${status}`}` : null;
+  return status === null || status > 3
+    ? `${SHOWMAP} ended with ${signal ?? `status ${status}`}`
+    : null;
 };
 
-const NOT_MEASURED = `${SHOWMAP} could not measure with --coverage: `;
+const NOT_MEASURED =
+  'some inputs have no coverage data, ' + `because ${SHOWMAP} failed on the --coverage build: `;
 
 /** Converts an error to an `MeasurementFailure` result. Rethrows programming errors. */
 const toUnmeasured = (error: unknown): MeasurementFailure => {
@@ -352,7 +355,7 @@ export class Showmap {
         Object.assign(withoutFindings[at] as MeasuredFile, { finding: { kind: 'crash' } });
     return exitStatuses.length === withoutFindings.length
       ? null
-      : toUnmeasured('not all exit statuses were read');
+      : toUnmeasured('the check for crashes ended before every input had been run');
   }
 
   /**

@@ -66,8 +66,8 @@ export class TargetChecks {
   noteSkippedEmpty(): void {
     this.#warnOnce(
       'empty',
-      'an empty input was not tested, because the AFL++ driver does not pass it ' +
-        'to LLVMFuzzerTestOneInput',
+      'a crash on empty input would go unnoticed, because the AFL++ driver never passes ' +
+        'an empty input to LLVMFuzzerTestOneInput',
     );
   }
 
@@ -127,8 +127,8 @@ export class TargetChecks {
       edgesOf(withRealExtension) !== edgesOf(file)
     )
       this.#warn(
-        `the coverage build treats files named *.${extension} differently, ` +
-          `but gets its inputs without an extension; add --extension ${extension}`,
+        `the target runs different code when its input's name ends in .${extension}, but inputs ` +
+          `are passed without an extension. Add --extension ${extension} to explore that code`,
       );
   }
 }

@@ -199,7 +199,11 @@ export class Workspace {
     const measured = await showmap.measure('inputs', files.length);
     if ('failed' in measured) return measured;
     if (!numbers.every((number) => measured.has(number)))
-      return { failed: 'afl-showmap did not measure all children; is it older than AFL++ 4.00?' };
+      return {
+        failed:
+          'the coverage of some inputs is unknown, because afl-showmap skipped them; ' +
+          'check that AFL++ is version 4.00 or later',
+      };
     const hangs = numbers.filter((number) => isHang(measured.get(number)));
     const again = hangs.length === 0 ? null : await this.#runAgain(showmap, hangs);
     if (again !== null && 'failed' in again) return again;

@@ -331,7 +331,10 @@ export class Inputs {
       const { unmatchedMessages: remarks, firstBackup } = selection;
       if (hidden > 0) remarks.push(`hidden files and directories skipped: ${hidden}`);
       if (isUnexpected && skippedOutputCount > 0)
-        remarks.push(`input files skipped because they match --makes: ${skippedOutputCount}`);
+        remarks.push(
+          `skipped ${skippedOutputCount} of the files in the input directories, ` +
+            'because --makes declares them as output',
+        );
       if (isNewJob && firstBackup !== undefined)
         remarks.push(
           `skipped files whose names end in .yours, such as ${abbreviateName(firstBackup)}`,

@@ -84,7 +84,8 @@ export class MadeFiles {
     const [catchAllTemplate] = this.catchAllTemplates;
     if (isWatched && catchAllTemplate !== undefined)
       refuseUsage(
-        `--makes ${catchAllTemplate}: --watch would treat this output as an input; ` +
+        `the files declared by --makes '${catchAllTemplate}' would appear in a watched ` +
+          'directory and be treated as new inputs; ' +
           'write the output to a separate directory, or give it a distinct extension',
       );
     this.pattern = patterns.size === 0 ? null : atOrBelow(patterns);

@@ -50,8 +50,8 @@ export interface ReaderOptions extends IdentifierOptions {
 }
 
 const COPY_NOTICE =
-  'some listed files may not be visible on other hosts, so commands receive a temporary copy. ' +
-  'Files written next to {} will be lost; write to {out} instead';
+  "some input files are not on the job's shared file system, so commands receive temporary " +
+  'copies of them. Files written next to {} will be lost; write to {out} instead';
 
 interface InputReadOptions {
   /** The input's position among all inputs, if it has one. */
@@ -125,7 +125,11 @@ export class InputReader {
     if (found.kind === 'content') return { kind: 'input', input: foundInput(name, found, details) };
     if (!isListed || found.kind !== 'not-a-file' || !(await isDirectoryAsync(path)))
       return refusedInput(name, found);
-    if (path === '/') return refusedInput(name, unreadable('is the root of the file system'));
+    if (path === '/')
+      return refusedInput(
+        name,
+        unreadable('the root directory cannot be an item; check the input list for a stray "/"'),
+      );
     if (typeof path !== 'string')
       return refusedInput(name, unreadable('is a directory whose name is not UTF-8: rename it'));
     const facts = { sha256: directoryContent(this.roots.job.byName ? name : origin), bytes: 0 };

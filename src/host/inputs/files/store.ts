@@ -127,6 +127,7 @@ const damagedContent = (path: string, found: ContentFacts | ContentRefusal): Flo
     ? new FlockstepError('E_STORE', `${path} ${found.text}`, { details: { path } })
     : new FlockstepError(
         'E_RECORD',
-        `${path} is damaged: its content does not match its digest; restore it from a backup`,
+        `${path} is damaged: this is the job's stored copy of an input, and its content has ` +
+          'changed. Restore it from the original input or a backup',
         { details: { path } },
       );

@@ -49,7 +49,7 @@ const notAListError = (listName: string, why: string): FlockstepError =>
   new FlockstepError(
     'E_USAGE',
     `${abbreviateName(listName)}: not a list of paths (${why}); ` +
-      'pass a directory, a file that lists paths, or - for standard input',
+      '--input expects a directory, or text with one path per line',
   );
 
 /** Reads and decodes the whole stream, enforcing the size limits as data arrives. */

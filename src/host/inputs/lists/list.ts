@@ -31,7 +31,11 @@ export const openPipe = (path: string): Readable => {
   if (fstatSync(descriptor).isFIFO())
     return new Socket({ fd: descriptor, readable: true, writable: false });
   closeSync(descriptor);
-  throw new FlockstepError('E_DIRECTORY', `cannot read input: ${path} is no longer a pipe`);
+  throw new FlockstepError(
+    'E_DIRECTORY',
+    `cannot read input: the named pipe ${path} was replaced by another kind of file; ` +
+      'recreate the pipe and run the command again',
+  );
 };
 
 export type ListSource = Extract<InputSource, { kind: 'list' | 'pipe' | 'stdin' }>;

@@ -150,7 +150,7 @@ const describeLeftovers = async (
   const rerun = shellLine(['--rerun', 'all', ...(isForeign && name ? [`--only=${name}`] : [])]);
   const cleanAdvice = mayClean
     ? `repeat the command with --clean ${rerun}`
-    : `move it aside and repeat the command with ${rerun}`;
+    : `move ${path} aside and repeat the command with ${rerun}`;
   const unchanged = filesExcept(before.listing ?? new Map(), []).filter(([below, status]) => {
     const now = after.listing?.get(below);
     return now !== undefined && changeBetween(status, now) === 'none' && !isBackupCopy(below);
@@ -159,9 +159,9 @@ const describeLeftovers = async (
   // Do not suggest `--clean` for a user's file, which may be a hand-written input that the command
   // needs.
   const advice = isForeign
-    ? 'If you created that file, limit --makes to the files that the command writes. ' +
-      `If you edited it while the command ran, also pass ${rerun} once`
-    : `If that file is old output, ${cleanAdvice}`;
+    ? 'To exclude your own files, limit --makes to what the command writes. ' +
+      `If you edited any while it ran, also redo the result with ${rerun}`
+    : `If the path holds old output, ${cleanAdvice}`;
   if (first !== undefined)
     return (
       `still has ${plural(unchanged.length, 'file')} from before the command ran, ` +

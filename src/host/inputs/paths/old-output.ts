@@ -109,10 +109,12 @@ export const undeletableFilesIn = ({ tree, own }: OldOutput): string[] =>
   [...tree.files.keys()].filter((name) => !isDeletable(own, name));
 
 export const SKIP_REASON =
-  'backups are limited to 1 GiB per directory and exclude directories that cannot be listed';
+  'backups are limited to 1 GiB per directory and skip unreadable directories, ' +
+  'so the command may overwrite the only copy';
 
 const PREDATES_JOB_REASON =
-  'it is older than the job; pass --touch to accept it as a result instead';
+  'files older than the job are overwritten without a backup. To keep this one as the result, ' +
+  'pass --touch';
 
 interface BackupChoice {
   readonly toSave: readonly string[];

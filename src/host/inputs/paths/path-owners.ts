@@ -74,8 +74,8 @@ export class PathOwners {
     const item = { identity: input.origin ?? name, name };
     const describeCleanConflict = (owner: ItemRef, reader: ItemRef): string =>
       printable(
-        `--clean would remove an input of item ${reader.name}, ` +
-          `because it is at or under a --makes path of item ${owner.name}`,
+        `--clean would remove an input of item ${reader.name} when it clears the output of item ` +
+          `${owner.name}; narrow --makes so that it covers no inputs`,
       );
     for (const at of (this.inputsOf?.(input) ?? []).flatMap((path) => pathsUpFrom(resolve(path)))) {
       const owner = this.owners.get(at);

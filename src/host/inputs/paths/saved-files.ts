@@ -145,7 +145,8 @@ export const finalizeBackups = async (
   } catch (error) {
     ignoreFailure(error);
     warn(
-      `${storeError('cannot keep a copy of', path, error).message}; your files are in ${backupDirectory}`,
+      `the backup of your files could not be moved into place, and remains in ${backupDirectory} ` +
+        `(${storeError('cannot keep a copy of', path, error).message})`,
     );
   }
   if (kept.length > 0)

@@ -25,9 +25,12 @@ const COLUMN_NAME = /^[^{}#,\t\0]{1,256}$/;
 
 const checkName = (name: string, group: ValueGroup): void => {
   if (COLUMN_NAME.test(name) && !NUMBER.test(name)) return;
-  const remedy = name.includes(',') ? 'to read a CSV file, use --table' : 'write ::: NAME VALUE …';
+  const remedy = name.includes(',')
+    ? 'to read a CSV file, use --table'
+    : 'put a name first, as in ::: size 1 2 3';
   refuseUsage(
-    `--header: ${quoteCell(name)} in ${group.name} is not a valid column name; ${remedy}`,
+    `--header takes column names from the start of each list, but ${quoteCell(name)} in ` +
+      `${group.name} is not a valid column name; ${remedy}`,
   );
 };
 

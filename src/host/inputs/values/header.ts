@@ -142,9 +142,9 @@ const checkTitles = ({ above, row, below }: SplitTable): void => {
   );
   refuseLine(
     first.line,
-    `this line has one value, but line ${row.line} has ${countValues(row)}. ` +
-      `Add a name for column ${unnamed + 1}, quote values that contain the separator, ` +
-      `or pass --header-line ${row.line} if that line is the header`,
+    `the header names one column, but line ${row.line} has ${countValues(row)} values. ` +
+      `Name every column, starting with column ${unnamed + 1}, or quote values that contain ` +
+      `the separator. If line ${row.line} is the header, pass --header-line ${row.line}`,
   );
 };
 
@@ -236,7 +236,7 @@ export const findHeader = (rows: readonly RawRow[], command: readonly string[]):
       header.line,
       `${quoteCell(value)} looks like a value, not a column name; ` +
         'pass --no-header if the table has no header, ' +
-        `or specify the header line, as in --header-line ${header.line}`,
+        `or --header-line ${header.line} if this line really is the header`,
     );
   checkPartialHeader(header, below, hasUsedName);
   return at;

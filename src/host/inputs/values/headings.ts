@@ -16,8 +16,8 @@ const COLUMNS_MAX = 255;
 const COLUMN_CHARACTERS_MAX = 256;
 
 const ROW_NUMBERS_NOTICE =
-  'row numbers are part of each item, so a finished row runs again if its number changes; ' +
-  'to omit the numbers, write the table with row.names = FALSE (R) or index=False (pandas)';
+  'the first column looks like row numbers, so renumbering will make finished rows run again. ' +
+  'To omit it, write the table with row.names = FALSE (R) or index=False (pandas)';
 
 interface Columns {
   /** The index and name of each column that is used. */
@@ -39,7 +39,10 @@ const unnamedColumn = (
 ): Omit<Columns, 'isTrimmed'> => {
   const areNumbers = rows.every(({ cells: [first = ''] }) => /^\s*\d+\s*$/.test(first));
   if (isMultiplied && areNumbers)
-    return { columns: [], remarks: ['the row numbers in the unnamed first column are left out'] };
+    return {
+      columns: [],
+      remarks: ['the unnamed first column is ignored, because it holds only row numbers'],
+    };
   const name = isMultiplied ? 'row' : '1';
   const remark = `the first column has no name: refer to it as {${name}}`;
   return {
@@ -80,13 +83,13 @@ const checkAlignment = (header: RawRow, rows: readonly RawRow[]): void => {
   const width = rowWidthOf(first);
   const remedy =
     width === header.cells.length + 1
-      ? 'name it in the header (or name the first column, if the rows start with row names)'
-      : 'name it';
+      ? 'Add the missing name to the header (at the start, if the first column holds row names)'
+      : 'Add the missing name to the header';
   if (width > rowWidthOf(header) && !isAlignedWithHeader(header, first.cells.length - 1))
     refuse(
       header.line,
-      `column ${width} has no name, but has a value on line ${first.line}: ${remedy}, ` +
-        'or pass --header-line N if another line is the header',
+      `column ${width} has no name, but has a value on line ${first.line}. ${remedy}. ` +
+        'If another line is the header, pass --header-line N',
     );
   if (mayHaveRowNames(header, rows))
     refuse(
@@ -101,7 +104,8 @@ const repeatedNameNotices = (headings: readonly string[], names: readonly string
   const repeated = new Set(headings.filter((heading, at) => heading !== names[at]));
   if (repeated.size === 0) return [];
   return [
-    `duplicate column names get a numeric suffix in placeholders and variables: ${[...repeated].join(', ')}`,
+    `some column names are repeated (${[...repeated].join(', ')}); ` +
+      'refer to those columns as {NAME__1}, {NAME__2} and so on',
   ];
 };
 

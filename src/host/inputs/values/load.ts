@@ -385,7 +385,8 @@ const combine = (
     ),
   );
   const why = describeInvalidItem(longest);
-  if (why !== null) refuseUsage(`a combination ${why}`);
+  if (why !== null)
+    refuseUsage(`the longest combination of values ${why}; pass large values in files`);
   const combinations = new Combinations(loaded);
   const { size } = combinations;
   if (size * tableRowCount > ITEMS_MAX)

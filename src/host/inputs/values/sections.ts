@@ -110,7 +110,8 @@ export const findSection = (
   if (candidate === undefined)
     return refuseLine(
       first.line,
-      'cannot determine which section to read; pass --header-line N, where N is the line with its column names',
+      `the file has several sections, such as ${first.title} and ${second.title}; to choose one, ` +
+        'pass --header-line N, where N is the line with its column names',
     );
   const choice =
     other === undefined ? '' : `; for ${other.title}, pass --header-line ${other.head?.line}`;

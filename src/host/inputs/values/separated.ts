@@ -117,7 +117,10 @@ class Splitter {
     // A quote that follows whitespace and is closed on a later line is ambiguous. It may start a
     // multi-line value, or the two quotes may be stray ones in different rows, such as ditto marks.
     if (isTyped && /[\r\n]/.test(inside))
-      return 'a quote preceded by whitespace is closed on a later line: remove the whitespace or the quote';
+      return (
+        'a quote after a space is not closed on this line. If the value spans several lines, ' +
+        'remove the space; otherwise remove the quote'
+      );
     return { text: inside.replaceAll('""', '"'), end, isTyped };
   }
 

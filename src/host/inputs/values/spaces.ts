@@ -11,7 +11,8 @@ import { refuseUsage } from '../../../base/errors/errors.ts';
 import { BUILT_IN_PLACEHOLDER } from './header.ts';
 
 const REMEDY =
-  'spaces do not separate columns in a table. Use commas or tabs; to convert the file, run ' +
+  'the table was read as one column, since spaces do not separate columns. ' +
+  'Use commas or tabs; to convert the file, run ' +
   String.raw`awk -v OFS='\t' '{$1=$1; print}' FILE`;
 
 /**

@@ -72,7 +72,9 @@ const oddRowNotices = (header: RawRow | undefined, rows: readonly RawRow[]): str
   );
   const title = (header?.cells.length ?? 0) > 1 ? rows.find(isTitle) : undefined;
   return [
-    ...(comment ? [`line ${comment.line} begins with #, but runs like any other row`] : []),
+    ...(comment
+      ? [`line ${comment.line} begins with #, but is treated as data; remove it if it is a comment`]
+      : []),
     ...(repeated ? [`line ${repeated.line} repeats the header, but runs like any other row`] : []),
     ...(title
       ? [`line ${title.line} looks like a section title, but runs like any other row`]
@@ -86,11 +88,16 @@ const unusualValueNotices = (rows: readonly InputTableRow[]): string[] => {
   );
   const wide = rows.find(({ beside }) => beside !== undefined);
   return [
-    ...(multiLineRow ? [`line ${multiLineRow.line} has a value with a line break`] : []),
+    ...(multiLineRow
+      ? [
+          `line ${multiLineRow.line} has a value with a line break, which is kept; ` +
+            'if that is unintended, check for a stray quote',
+        ]
+      : []),
     ...(wide
       ? [
-          `line ${wide.line} has a value to the right of the last column; ` +
-            `the extra column, ${wide.beside?.[0]?.name}, is set only for rows with such a value`,
+          `line ${wide.line} has a value to the right of the last column, which is kept as ` +
+            `${wide.beside?.[0]?.name}; to use it in the command, name that column in the header`,
         ]
       : []),
   ];
@@ -117,9 +124,11 @@ const hiddenRowNotices = (rows: readonly RawRow[], areSkipped: boolean): string[
   const [first, ...more] = rows.filter(({ isHidden }) => isHidden === true);
   if (first === undefined) return [];
   const isOne = more.length === 0;
-  const which = `line ${first.line} ${isOne ? 'is' : `and ${more.length} more are`} hidden`;
+  const which = isOne
+    ? `line ${first.line} is hidden`
+    : `${more.length + 1} rows are hidden (the first is line ${first.line})`;
   if (areSkipped) return [`${which}, and ${isOne ? 'was' : 'were'} skipped`];
-  return [`${which}, but ${isOne ? 'runs' : 'run'} unless you pass --skip-hidden-rows`];
+  return [`${which}, but will still run; pass --skip-hidden-rows to omit ${isOne ? 'it' : 'them'}`];
 };
 
 /**
@@ -289,7 +298,7 @@ const missingValueNotices = ({ columns, rows }: InputTable, among: readonly stri
   if (first === undefined) return [];
   const names = columns.filter((_, at) => isGap(first.cells[at] ?? '', at));
   const more = lacking.length > 1 ? `; ${lacking.length} lines in total have missing values` : '';
-  return [`line ${first.line} has no value for ${names.join(', ')}${more}`];
+  return [`line ${first.line} has no value for ${names.join(' or ')}, but will still run${more}`];
 };
 
 const parseTable = async (

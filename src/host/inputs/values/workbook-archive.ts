@@ -40,7 +40,10 @@ export interface Relation {
 }
 
 export const refuseDamaged = (cause: string): never =>
-  refuseUsage(`cannot read the workbook (${cause.replaceAll(/\s+/g, ' ')}); ${SAVE_AGAIN}`);
+  refuseUsage(
+    `the workbook is damaged (${cause.replaceAll(/\s+/g, ' ')}); ` +
+      'open it in a spreadsheet program and save it again, or export it as CSV',
+  );
 
 export const isTrue = (value: string | undefined): boolean => value === '1' || value === 'true';
 

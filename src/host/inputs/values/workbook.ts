@@ -65,7 +65,10 @@ const openWorkbook = async (bytes: Buffer): Promise<Workbook> => {
       sheets.push({ name: unescapeCellText(attribute('name') ?? ''), type, part });
     },
   });
-  if (sheets.length === 0) refuseUsage(`this ZIP archive contains no sheets; ${SAVE_AGAIN}`);
+  if (sheets.length === 0)
+    refuseUsage(
+      `the workbook contains no sheets; open it in a spreadsheet program and ${SAVE_AGAIN}`,
+    );
   const partOf = (type: string): string | undefined =>
     [relations.find((each) => each.type === type)?.part, `xl/${type}.xml`].find(
       (part) => part !== undefined && archive.has(part),
@@ -108,8 +111,7 @@ export const readSheet = async (bytes: Buffer, options: SheetOptions): Promise<R
   const sheet =
     options.sheet === undefined ? findDefaultSheet(workbook) : findSheet(sheets, options.sheet);
   if (sheet === undefined) return [];
-  if (sheet.type === '')
-    refuseDamaged(`the sheet ${quoteCell(sheet.name)} is listed, but cannot be found`);
+  if (sheet.type === '') refuseDamaged(`the data of sheet ${quoteCell(sheet.name)} is missing`);
   if (sheet.type !== 'worksheet')
     refuseUsage(`the sheet ${quoteCell(sheet.name)} is a chart, a dialog or a macro, not a table`);
   const rows = readRows(archive, sheet.part, textOf).filter(
