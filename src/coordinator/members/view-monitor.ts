@@ -138,7 +138,8 @@ export class ViewMonitor {
     peers.get(lost).throwIfDamaged();
     throw new FlockstepError(
       'E_MEMBER_LOST',
-      `${nameOfRank(view, lost)} has sent no heartbeat for ${options.memberTtlMs / 1000} s`,
+      `${nameOfRank(view, lost)} has sent no heartbeat for ${options.memberTtlMs / 1000} s ` +
+        'and is presumed dead, so this master is stopping',
     );
   }
 

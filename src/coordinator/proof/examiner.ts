@@ -170,7 +170,8 @@ export class ProbationExaminer implements ProbationReviewer {
     else
       log.info(
         { error: result.why },
-        `host ${roster.host} asked to join, but its lock test was inconclusive`,
+        `host ${roster.host} cannot join yet and will be tested again, because its lock ` +
+          'test was inconclusive',
       );
     const pauseMs = result.kind === 'refused' ? Number.POSITIVE_INFINITY : RETRY_MS;
     this.notBeforeMs.set(roster.incarnation, clock.now() + pauseMs);

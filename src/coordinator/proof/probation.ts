@@ -65,9 +65,9 @@ const createProbationExchange = (side: ProbationSide, deadlineMs: number): Excha
   const isRoot = rank === EXAMINER;
   const other = new PeerRegister(directory, clock, isRoot ? invitation.candidate : invitation.id);
   const interrupted = (): string | null => {
-    if (signal.aborted) return 'the lock test was cancelled';
+    if (signal.aborted) return 'the root master cancelled the test';
     const isSilent = other.silentForMs(clock.now()) > options.memberTtlMs * SILENCE_TTL_FRACTION;
-    return isRoot && isSilent ? 'the joining master is not responding' : null;
+    return isRoot && isSilent ? 'that host stopped responding' : null;
   };
   // Use a plain sleep between polls. The master's shared `Wakeup` ends a sleep early whenever a
   // command exits, which would cause needless polls.
@@ -110,7 +110,11 @@ const examine = async (side: ProbationSide): Promise<ProbationDecision> => {
     ({ ok }) => (hasExchangeFailed ||= !ok),
   );
   const clientCount = await exchangeClientCount(exchange, side);
-  if (clientCount === null) return { kind: 'undecided', why: 'the other master did not answer' };
+  if (clientCount === null)
+    return {
+      kind: 'undecided',
+      why: `${rank === EXAMINER ? 'that host' : 'the root master'} did not answer`,
+    };
   const hosts = await exchangeFacts(exchange, {
     rank,
     identity: observation.identity,

@@ -88,7 +88,7 @@ export class Probationer implements CandidateProbation {
     running.stop.abort();
     await shutdownStep(
       this.context.ports,
-      "cancelling the joiner's lock test",
+      "the cleanup of this master's unfinished lock test",
       () => running.ended,
     );
   }

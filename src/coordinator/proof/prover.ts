@@ -329,8 +329,8 @@ export class Prover {
       if (mustPropagate(error)) throw error;
       ports.log.warn(
         { error: describe(error) },
-        'the masters could not exchange details of their hosts and mounts; ' +
-          'the lock proof continues without them',
+        'the record of the lock proof will omit host and mount details (used only for ' +
+          'diagnosis), because the masters could not exchange them',
       );
     }
     this.evidence = new EvidenceStore(ports.directory, {
@@ -353,7 +353,7 @@ export class Prover {
     // An interrupted proof is no evidence against the lock.
     if (!result.clean && (this.context.interrupted?.() ?? null) !== null) return;
     if (!result.clean) {
-      await shutdownStep(ports, 'recording the result of the lock proof', () =>
+      await shutdownStep(ports, 'saving a diagnostic record of the unsuccessful lock proof', () =>
         evidence.store(result, visibility),
       );
       return;
@@ -367,7 +367,9 @@ export class Prover {
       outageTimeoutOf(options) ??
       (result.generation === 0n ? options.clusterTimeoutMs : this.renewalTimeoutMs);
     const bounded = boundedBy(ports.clock, ports.clock.now() + storeMs);
-    await bounded('recording the lock proof', () => evidence.store(result, visibility));
+    await bounded('the file system is too slow: saving the result of the lock proof', () =>
+      evidence.store(result, visibility),
+    );
   }
 
   /**

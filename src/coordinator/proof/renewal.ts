@@ -188,7 +188,7 @@ export class Renewal {
     if (error === null) this.lastAccepted = text;
     else {
       this.quarantined += 1;
-      ports.log.warn({ error }, 'ignoring a malformed request to renew the lock proof');
+      ports.log.warn({ error }, 'ignoring a request from the root master to renew the lock proof');
     }
     return error === null;
   }
@@ -274,7 +274,8 @@ export class Renewal {
   private async expire(): Promise<void> {
     const next = this.state.generation + 1n;
     const error = controlError(
-      `the lock proof expired because renewal ${next} did not begin in time`,
+      `the lock proof expired because renewal ${next} did not begin in time; the root ` +
+        'master or the file system may have stalled',
     );
     const fatalError = await this.findFatalCause(error);
     if (fatalError !== null) this.countAsFailed(next, fatalError.message);
@@ -290,7 +291,9 @@ export class Renewal {
     if (onTimeout === null) return failure;
     const change = await detectRootChange(membership, proved);
     if (change?.kind !== 'changed') return null;
-    return controlError(boundedText(`${change.text} (${failure.message})`));
+    return controlError(
+      boundedText(`${change.text} (noticed after this error: ${failure.message})`),
+    );
   }
 
   /** Ends the job with `fatalError`. If that is null, reports `failure` as a mere timeout. */
@@ -314,9 +317,13 @@ export class Renewal {
     const isCheckInconclusive = error.code === 'E_EVICTED' && change?.kind === 'unreadable';
     if (change === null || isCheckInconclusive) return error;
     this.countAsFailed(this.state.generation + 1n, change.text);
-    return new FlockstepError('E_CONTROL', boundedText(`${change.text} (${error.message})`), {
-      cause: error,
-    });
+    return new FlockstepError(
+      'E_CONTROL',
+      boundedText(`${change.text} (noticed after this error: ${error.message})`),
+      {
+        cause: error,
+      },
+    );
   }
 
   /**
@@ -356,7 +363,11 @@ export class Renewal {
     if (this.state.failures > 0)
       return { refusal: 'the lock proof cannot be renewed, because an earlier renewal failed' };
     if (!this.hasTimeToRenew)
-      return { refusal: 'the root master is too close to its time limit to renew the lock proof' };
+      return {
+        refusal:
+          'the lock proof was not renewed, because the run is about to reach its time limit ' +
+          '(--max-time)',
+      };
     return { generation: newestGenerationOf(this.state) + 1n };
   }
 

@@ -312,7 +312,8 @@ export class CallInbox {
       ignoreFailure(error);
       log.warn(
         { from, name, error: messageOf(error) },
-        'could not move aside a file that is not a valid call; ignoring it',
+        `ignoring an invalid call file from ${from}, which stays in place because it could ` +
+          'not be moved aside',
       );
     });
     this.pendingMoves.add(moving);

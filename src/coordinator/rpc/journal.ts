@@ -144,14 +144,15 @@ export class Journal implements JournalPort {
     const segments = this.#files.segments();
     if (generations.length === 0 && segments.length > 0)
       throw this.#recordError(
-        `is an incomplete call journal: its lives/ subdirectory is empty. Restore lives/ from ` +
-          `a backup, or move the journal away to discard its record of past calls`,
+        'is incomplete: its lives/ subdirectory is empty. Restore lives/ from a backup. ' +
+          'Moving the journal away also works, but discards its saved replies and procedure ' +
+          'state',
       );
     const generation = Math.max(generations.at(-1) ?? 0, segments.at(-1)?.life ?? 0) + 1;
     if (generation > JOURNAL_GENERATION_MAX)
       throw this.#recordError(
-        `cannot be opened: a call journal can be opened at most ` +
-          `${JOURNAL_GENERATION_MAX} times`,
+        `is probably corrupt: it claims to have been opened ${JOURNAL_GENERATION_MAX} ` +
+          'times, which is the limit. Restore it from a backup, or move it away to discard it',
       );
     this.#reachTestPoint('life.begin');
     const record = sealRecord({ schema: CALL_LIFE.schema, life: generation, incarnation });
@@ -176,8 +177,8 @@ export class Journal implements JournalPort {
     if (newest > generation) throw this.#evictedError(newest);
     if (newest < generation)
       throw this.#recordError(
-        `is missing a file: lives/${generation}.json was deleted while this process ` +
-          `was using the call journal`,
+        `is incomplete: lives/${generation}.json was deleted while this process was using ` +
+          'it. Restart this process',
       );
   }
 
@@ -194,7 +195,8 @@ export class Journal implements JournalPort {
     }
     throw new FlockstepError(
       'E_IN_USE',
-      `${this.path}: the call journal changed while being read; another program is writing to it`,
+      `another program keeps writing to ${this.path}, this process's record of calls. Stop ` +
+        'that program, then restart this process',
     );
   }
 
@@ -353,7 +355,7 @@ export class Journal implements JournalPort {
   }
 
   #notOpenError(): FlockstepError {
-    return new FlockstepError('E_STORE', `${this.#files.path}: the call journal is not open`);
+    return new FlockstepError('E_STORE', `${this.#files.path} is closed`);
   }
 
   #recordError(what: string): FlockstepError {
@@ -363,8 +365,8 @@ export class Journal implements JournalPort {
   #evictedError(life: number): FlockstepError {
     return new FlockstepError(
       'E_EVICTED',
-      `${this.path}: another process has opened this call journal (generation ${life}), ` +
-        `so this process can no longer use it`,
+      `another process has taken over ${this.path}, this process's record of calls. Check ` +
+        'whether this process was replaced or started twice',
       { details: { path: this.path, life } },
     );
   }

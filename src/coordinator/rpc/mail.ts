@@ -414,7 +414,11 @@ export class RegisterMail implements ReplierMail {
 
   private checkMayAct(): void {
     if (this.isStopped)
-      throw new FlockstepError('E_EVICTED', 'this master can no longer make or answer calls');
+      throw new FlockstepError(
+        'E_EVICTED',
+        'this master has stopped making and answering calls, because it is shutting down or ' +
+          'may have been dropped from the run',
+      );
   }
 
   /**
@@ -466,7 +470,10 @@ export class RegisterMail implements ReplierMail {
     const write = async (): Promise<void> => {
       const outcome = await this.directories.write(peer, kind, name, text);
       if (outcome === 'conflict')
-        throw new FlockstepError('E_RECORD', 'its file already exists with different content');
+        throw new FlockstepError(
+          'E_RECORD',
+          `a different message already has the file name '${name}'`,
+        );
       mail.hasFile = true;
       mail.isStuck = false;
       if (this.posted.to(peer, kind, name) !== mail)
@@ -479,7 +486,7 @@ export class RegisterMail implements ReplierMail {
       mail.staysInline = true;
       this.context.log.warn(
         { peer, kind, name, error: messageOf(error) },
-        'could not store a message for another process, so it may arrive late',
+        `a message to ${peer} may arrive late, because it could not be written to a file`,
       );
     });
     this.pendingFileWrites.add(running);
@@ -546,7 +553,8 @@ export class RegisterMail implements ReplierMail {
       this.hasWarnedOfMalformed = true;
       this.context.log.warn(
         { peer: endpoint, malformed },
-        'another master sent malformed calls or replies; this master is ignoring them',
+        `ignoring malformed calls or replies from ${endpoint}; check that all masters run ` +
+          'the same release of flockstep',
       );
     }
     const incoming = { frame, entries: new Map(entries.map((entry) => [entryKey(entry), entry])) };
@@ -596,7 +604,8 @@ export class RegisterMail implements ReplierMail {
       ignoreFailure(error);
       this.context.log.warn(
         { error: messageOf(error) },
-        'cannot list the directories for incoming calls',
+        'calls from outside the run may be delayed until the next check, because this ' +
+          'master could not list them',
       );
     }
   }

@@ -178,7 +178,12 @@ export class ProcedureState {
   async stateOf(procedure: string): Promise<string | null> {
     await this.started;
     const table = this.replier.current?.state.table;
-    if (table === undefined) throw new FlockstepError('E_STORE', 'the call journal is not open');
+    if (table === undefined)
+      throw new FlockstepError(
+        'E_STORE',
+        `cannot read the saved state of procedure '${procedure}', because its storage was ` +
+          'closed by a shutdown or a write error',
+      );
     const states = (table.states.get(STATE_PROCEDURE) ?? {}) as States;
     return Object.hasOwn(states, procedure) ? (states[procedure] ?? null) : null;
   }

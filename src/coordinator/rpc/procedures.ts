@@ -81,8 +81,11 @@ export const compileProcedure = (spec: ProcedureSpec, compile: CompileSchema): P
   const { arguments: argumentsSchema, result: resultSchema, ...rest } = spec;
   return {
     ...rest,
-    checkArguments: compile(argumentsSchema, `procedure ${name}: argument schema`),
-    checkResult: compile(resultSchema, `procedure ${name}: result schema`),
+    checkArguments: compile(
+      argumentsSchema,
+      `cannot define procedure '${name}': its argument schema`,
+    ),
+    checkResult: compile(resultSchema, `cannot define procedure '${name}': its result schema`),
   };
 };
 

@@ -206,7 +206,10 @@ export class Publisher {
         this.scheduleRetry(answer);
       }
     } catch (error) {
-      log.warn({ to, kind, name, error: messageOf(error) }, 'could not write the reply to a call');
+      log.warn(
+        { to, kind, name, error: messageOf(error) },
+        `a call from ${to} is still unanswered, because its reply could not be written`,
+      );
       const isEvicted = isFlockstepError(error) && error.code === 'E_EVICTED';
       if (isEvicted || isProgrammingError(error)) failed(error);
       else this.scheduleRetry(answer);

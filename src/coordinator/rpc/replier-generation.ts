@@ -155,9 +155,8 @@ const readJournal = async (context: ReplierContext, rules: ReplierRules): Promis
   if (outcome.kind === 'refused')
     throw new FlockstepError(
       'E_RECORD',
-      `${journal.path} cannot be recovered: ${outcome.reason}. ` +
-        'Restore this call journal from a backup, ' +
-        'or move it away to discard its record of past calls and the saved state of its procedures',
+      `${journal.path} cannot be recovered (${outcome.reason}). Restore it from a backup. ` +
+        'Moving it away also works, but discards its saved replies and procedure state',
       { details: { path: journal.path, damaged: outcome.damaged.map(({ line }) => line) } },
     );
   const { table, position, report } = outcome;
@@ -170,7 +169,8 @@ const readJournal = async (context: ReplierContext, rules: ReplierRules): Promis
         lostSessions,
         lostClients,
       },
-      'the call journal has damaged lines; the call sessions recorded on them cannot be recovered',
+      'some calls may have an unknown outcome, because their saved replies were on damaged ' +
+        "lines of this master's call journal",
     );
     await journal.setAside(damaged.map(({ text }) => text));
   }

@@ -106,8 +106,8 @@ export const rulesOf = (
     const procedure = procedures.get(name);
     if (procedure?.effect !== 'journal')
       refuseUsage(
-        `the call journal contains state changes for procedure '${name}', ` +
-          `but no procedure of that name is registered with effect 'journal'`,
+        `procedure '${name}' has saved state, but is no longer registered with effect ` +
+          "'journal'. Register it with that effect again, then restart",
       );
     return procedure.reduce(state ?? procedure.initialState, effect as object);
   },

@@ -179,7 +179,10 @@ export class Replier {
     } catch (error) {
       // Retrying later is safe, because calls stay announced.
       if (!isTransient(error)) throw error;
-      this.context.log.warn({ error: messageOf(error) }, 'could not read incoming calls');
+      this.context.log.warn(
+        { error: messageOf(error) },
+        'incoming calls could not be read and will be retried shortly',
+      );
       pollAtMs = nowMs + REOPEN_MS_MIN;
     }
     return Math.min(this.nextExpiryCheckAtMs, pollAtMs, this.publisher.retry(nowMs));
@@ -263,7 +266,10 @@ export class Replier {
       for (const { to, kind, name } of mail.answers()) await mail.withdraw(to, kind, name);
     } catch (error) {
       ignoreFailure(error);
-      log.warn({ error: messageOf(error) }, 'could not remove replies left by a previous process');
+      log.warn(
+        { error: messageOf(error) },
+        'leaving old replies from before a restart in place, because they could not be removed',
+      );
     }
   }
 
@@ -276,7 +282,7 @@ export class Replier {
     if (this.generation === null) return;
     this.context.log.error(
       { error: messageOf(error) },
-      'could not write to the call journal; reopening it',
+      'incoming calls are on hold, because a write to the call journal failed',
     );
     this.generation.end();
     this.generation = null;
@@ -298,7 +304,11 @@ export class Replier {
         return;
       } catch (error) {
         if (!isTransient(error)) return this.fail(error);
-        log.warn({ error: messageOf(error) }, 'could not open the call journal; retrying');
+        log.warn(
+          { error: messageOf(error) },
+          'incoming calls are on hold until the call journal can be reopened; the latest ' +
+            'attempt failed',
+        );
       }
     }
   }

@@ -140,7 +140,7 @@ const handleStepError = (
   const { from, name } = run;
   log.warn(
     { from, name, procedure: step.procedure, error: messageOf(error) },
-    'a called procedure threw an exception',
+    `a call from ${from} to procedure '${step.procedure}' failed`,
   );
   if (run.hasStartedOutsideStep) return endWith(markInDoubt(state, run));
   // Never retry a `journal` step. Its `decide` function, which computes the new state and the
@@ -229,7 +229,8 @@ export const applyPending = async (
     } catch (error) {
       log.warn(
         { mark, procedure: name, error: messageOf(error) },
-        "a remote call is delayed because its procedure's changes could not be applied; retrying",
+        `a call to procedure '${name}' is delayed until its changes can be applied; the ` +
+          'latest attempt failed',
       );
       await clock.sleep(nextPauseMs(), generation.signal);
     }

@@ -13,7 +13,7 @@ import type { Validate } from './rules/procedure.ts';
 export type CompileSchema = (schema: object, what: string) => Validate;
 
 const schemaError = (what: string, why: string): FlockstepError =>
-  new FlockstepError('E_USAGE', boundedText(`${what}: ${why}`));
+  new FlockstepError('E_USAGE', boundedText(`${what} ${why}`));
 
 export const loadSchemaCompiler = async (): Promise<CompileSchema> => {
   const { Ajv2020 } = await import('ajv/dist/2020.js');
@@ -31,20 +31,20 @@ export const loadSchemaCompiler = async (): Promise<CompileSchema> => {
   });
   return (schema, what) => {
     if (typeof schema !== 'object' || schema === null || Array.isArray(schema))
-      throw schemaError(what, 'expected a JSON Schema object');
+      throw schemaError(what, 'must be a JSON Schema object');
     if ('$async' in schema)
-      throw schemaError(what, 'asynchronous schemas ($async) are not supported');
+      throw schemaError(what, 'is asynchronous ($async), which is not supported');
     let validate: ReturnType<typeof ajv.compile>;
     try {
       validate = ajv.compile(schema);
     } catch (error) {
-      throw schemaError(what, messageOf(error));
+      throw schemaError(what, `is invalid (${messageOf(error)})`);
     }
     return (value) => {
       if (validate(value)) return '';
       const first = validate.errors?.[0];
       return boundedText(
-        `${first?.instancePath || '/'} ${first?.message ?? 'does not match the schema'}`,
+        `${first?.instancePath || 'the value'} ${first?.message ?? 'does not match the schema'}`,
       );
     };
   };

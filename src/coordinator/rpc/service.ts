@@ -155,7 +155,11 @@ export const callResultOf = (outcome: CallOutcome): CallResult => {
   if (outcome.kind !== 'replied') return outcome;
   const step = outcome.body.results[0];
   if (step === undefined)
-    return { kind: 'unknown', text: 'the reply contains no result', known: null };
+    return {
+      kind: 'unknown',
+      text: 'the call may or may not have run: its reply is malformed and contains no result',
+      known: null,
+    };
   const { status, result } = step;
   const text = status === STATUS.REP_TOO_BIG ? REPLY_TOO_BIG_TEXT : step.text;
   return status === STATUS.OK
@@ -213,7 +217,7 @@ export class CallService implements Calls {
       // The master keeps running. Calls to it go unanswered, and get the outcome `unknown`.
       this.context.ports.log.error(
         { error: messageOf(error) },
-        'this master has stopped answering calls because of an error',
+        'this master is still running, but has stopped answering calls',
       );
     });
   }
@@ -233,7 +237,9 @@ export class CallService implements Calls {
       return {
         kind: 'refused',
         status: 'CLOSED',
-        text: 'the call was not sent because this master has shut down or the membership changed',
+        text:
+          'the call was not sent, because the membership has changed or this master has shut ' +
+          'down; if the master is still running, call again',
       };
     try {
       const steps = [{ step: procedure, arguments: args }];
@@ -344,7 +350,8 @@ export class CallService implements Calls {
       ignoreFailure(error);
       ports.log.error(
         { error: messageOf(error) },
-        'could not resume the unanswered calls from before this master restarted',
+        'calls that this master sent before it restarted may stay unanswered, because it ' +
+          'could not list them',
       );
     }
   }

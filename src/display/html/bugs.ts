@@ -91,7 +91,13 @@ const renderBug = (bug: Bug, report: readonly Markup[]): Markup => {
       ...(smallest.signal === null ? [] : row('signal', smallest.signal)),
       ...row('seen', `${seen}; ${plural(inputs.length, 'input')} kept`),
       ...(fixedAt === null ? [] : row('fixed', timeWithZoneText(fixedAt))),
-      ...(movedTo.length === 0 ? [] : row('inputs now trigger', tag('code', movedTo.join(', ')))),
+      ...(movedTo.length === 0
+        ? []
+        : row(
+            'moved',
+            'its inputs now trigger a different bug: ',
+            tag('code', movedTo.join(', ')),
+          )),
       ...row('smallest', tag('code', smallest.path), ` (${plural(smallest.bytes, 'byte')})`),
     ),
     ...report,

@@ -35,7 +35,7 @@ const viewEvents = (
             ...(cause.left.length === 0 ? [] : [`${mastersText(cause.left)} left`]),
           ];
     const lossTexts = compact([
-      cause.evicted.length !== 0 && `${mastersText(cause.evicted)} lost`,
+      cause.evicted.length !== 0 && `${mastersText(cause.evicted)} stopped responding`,
       items !== 0 &&
         `${plural(items, 'item')} claimed on ` +
           `${hostsText(lost.map(([who]) => hostOf(who)))} had to run again`,
@@ -46,7 +46,7 @@ const viewEvents = (
         : [{ at, kind: 'view', text: changeTexts.join(', ') } as const]),
       ...(lossTexts.length === 0
         ? []
-        : [{ at, kind: 'loss', text: lossTexts.join(', ') } as const]),
+        : [{ at, kind: 'loss', text: lossTexts.join('; ') } as const]),
     ];
   });
 

@@ -88,7 +88,11 @@ export class JoblogLock {
       const outcome = await lock.tryExclusive();
       if (outcome.kind === 'acquired') return true;
       if (outcome.kind === 'failed')
-        throw new FlockstepError('E_LOCK', `cannot lock the job log: ${outcome.text}`);
+        throw new FlockstepError(
+          'E_LOCK',
+          'cannot write to the --joblog file, because its lock in the coordination directory ' +
+            `cannot be acquired: ${outcome.text}`,
+        );
       if (this.latestNumber() > number) return false;
       const pauseMs = RETRY_MS_MIN + Math.random() * Math.min(waitedMs, RETRY_MS_MAX);
       await sleep(pauseMs);

@@ -85,7 +85,7 @@ export const findMastersWithGaps = async (
 export const gapWarning = (flag: OutputFlag, recoveryCommand: string): string => {
   const cause = 'a master of this job was interrupted or had a write error';
   return flag === 'print'
-    ? `--print may have skipped items that had finished, because ${cause}. ` +
+    ? `--print may not have printed the output of some finished items, because ${cause}. ` +
         `\`${recoveryCommand}\` prints the whole output`
     : `--joblog may be missing items that had finished, because ${cause}. ` +
         `\`${recoveryCommand}\` lists every item`;

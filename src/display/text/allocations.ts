@@ -113,10 +113,10 @@ const refusalAdvice = ({ system }: Allocations, adviceOf: ExcludeHostAdvice): st
   const how =
     option === undefined
       ? 'a --partition or --batch-option that excludes the faulty host'
-      : `${option} to avoid the faulty host`;
+      : `${option}, where HOST is the faulty host`;
   return (
     `The batch job on that host will not be replaced. Submit again with ${how}. ` +
-    'If the job is still running on the faulty host, stop the job first.'
+    'If the fault is on a host that is already running the job, stop the job first.'
   );
 };
 
@@ -178,7 +178,8 @@ const allocationsCause = (allocations: Allocations): ReportedCause => {
     return jobCause(
       'allocations-ended',
       text,
-      'Repeat the submit command, or use `flockstep resume`, which reuses the stored input lists.',
+      'Repeat the submit command to continue the job, or run `flockstep resume` to submit ' +
+        'it again with the same inputs.',
     );
   const cause = reasons.some(needsAction) ? 'never-starts' : 'queued';
   const conclusion = reasons.some(({ isStuck }) => isStuck)
@@ -207,7 +208,8 @@ const withRemedy = (
   const remedies: Partial<Record<ReportedCause['cause'], string>> = {
     'refused-hosts': refusalAdvice(allocations, adviceOf),
     'lost-hosts':
-      'Failed nodes are replaced automatically; if any are still missing, repeat the submit command.',
+      'Failed nodes are replaced automatically. If `flockstep status` shows no replacement ' +
+      'running or queued, repeat the submit command.',
   };
   return { ...cause, remedy: remedies[cause.cause] ?? cause.remedy };
 };
@@ -215,7 +217,7 @@ const withRemedy = (
 /** Adds a cause for a node that was rejected, unless `causes` already has one. */
 const withRefusal = (causes: ReportedCause[], { refusal }: Allocations): ReportedCause[] => {
   if (refusal === undefined || causes.some(({ cause }) => cause === 'refused-hosts')) return causes;
-  return [...causes, jobCause('refused-hosts', `A node was not allowed to join: ${refusal}`)];
+  return [...causes, jobCause('refused-hosts', `A node was rejected: ${refusal}`)];
 };
 
 /**

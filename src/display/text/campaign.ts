@@ -52,10 +52,10 @@ export const findingsText = (campaign: Campaign): string => {
 export const limitTexts = ({ discardedFindings = 0, unexamined = 0 }: Campaign): string[] =>
   compact([
     discardedFindings !== 0 &&
-      `${plural(discardedFindings, 'finding')} discarded: ` +
-        'same code path as an earlier finding, or too many inputs for one bug',
+      `${plural(discardedFindings, 'finding')} discarded as redundant (known code path, or ` +
+        'enough saved for that bug)',
     unexamined !== 0 &&
-      `${crashesText(unexamined)} not examined: same coverage as a frequently seen bug`,
+      `${crashesText(unexamined)} skipped as likely repeats (same coverage as a frequent bug)`,
   ]);
 
 /**
@@ -120,7 +120,8 @@ export const campaignHints = (campaign: Campaign, executions: number): string[] 
   if (edges > 0 && kept + imported + crashes + hangs === 0)
     return [
       'no child reached new coverage. The coverage build may not be reading its input.',
-      "Give its arguments, as in --coverage './app-afl -x {}', or pass --stdin if it reads stdin.",
+      "Put the target's arguments and {} in --coverage, as in --coverage './app-afl -x {}',",
+      'or pass --stdin if the target reads standard input.',
       'After fixing this, pass --rerun all to run the seeds again',
     ];
   return edges === 0 && kept > 0

@@ -25,7 +25,7 @@ const spaceLines = ({ space, committing }: Collection): string[] => {
   if (space === undefined) return [];
   const freedBy = (key: string, option: string | null): string | null =>
     key === 'attempts' && committing !== undefined
-      ? `--yes, after you resume the job to finish storing ${plural(committing, 'result')}`
+      ? `--yes (resume the job first: ${plural(committing, 'result')} not yet stored)`
       : option;
   const line = (title: string, size: string, inodes: string, option: string | null): string =>
     `${title.padEnd(24)}${size.padStart(11)}${inodes.padStart(10)}  ${option ?? ''}`.trimEnd();
@@ -58,7 +58,9 @@ export const formatGcReport = (record: Collection): string => {
   const freed = freedLines(record);
   const count = actions.length + freed.length;
   const planned =
-    count === 0 ? 'nothing to remove' : `${plural(count, 'action')} planned; pass --yes to proceed`;
+    count === 0
+      ? 'nothing to remove'
+      : `${plural(count, 'cleanup action')} planned (listed below); pass --yes to proceed`;
   const head = `flockstep: ${dryRun ? planned : `removed ${plural(removed, 'path')}`}`;
   const steps = actions.map(({ kind, path }) => `${verb}${kind} ${path}`);
   return [
@@ -67,7 +69,7 @@ export const formatGcReport = (record: Collection): string => {
     ...freed,
     ...failures.map(({ path, text }) => `  cannot remove ${path}: ${text}`),
     ...(record.budgetEnded
-      ? ['  stopped early because each cleanup pass is limited; repeat the command to continue']
+      ? ['  stopped at the file or time limit for one cleanup; repeat the command to continue']
       : []),
     ...spaceLines(record),
     '',

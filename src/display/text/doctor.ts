@@ -167,7 +167,7 @@ const formatConclusion = (record: Doctor, colour: boolean): string => {
         : `${where} ${paint('is NOT suitable', 'red', colour)} ${forSeveralHosts} ${suffix}`;
     }
     case 'unusable':
-      return `${where} ${paint('cannot be used', 'red', colour)} ${suffix}`;
+      return `${where} ${paint('cannot be used', 'red', colour)} for jobs; see below ${suffix}`;
   }
 };
 
@@ -189,9 +189,11 @@ const mountRows = (label: string, mount: Doctor['mount']): string[] => {
 const LOCK_ADVICE: Readonly<Record<LockKind, string>> = {
   flock: 'flock, which jobs use by default',
   fcntl:
-    'fcntl: pass `--lock fcntl` to `qualify`; jobs switch to fcntl automatically ' +
-    'if flock is host-local or unsupported',
-  names: 'names: pass `--lock names` to `qualify` and to every job, or enable locking on the mount',
+    'use fcntl here; jobs switch to it if flock is host-local or unsupported, but ' +
+    '`flockstep qualify` needs `--lock fcntl`',
+  names:
+    'flock and fcntl are unusable here; enable locking on the mount, or pass `--lock names` ' +
+    'to every job and to `flockstep qualify`',
 };
 
 const lockRows = ({ lock }: Doctor): string[] =>

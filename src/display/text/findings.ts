@@ -112,7 +112,7 @@ const limitLines = ({ discardedFindings, unexamined }: Findings): string[] =>
   compact([
     discardedFindings !== 0 &&
       `discarded:  ${plural(discardedFindings, 'input')} ` +
-        '(same code path as an earlier finding, or too many inputs for one bug)',
+        '(same code path as an earlier finding, or enough already saved for that bug)',
     unexamined !== 0 &&
       `unexamined: ${plural(unexamined, 'input')} that crashed with the same coverage as a frequently seen bug`,
   ]);
@@ -125,7 +125,8 @@ const countLines = (bugs: readonly ListedBug[], { totals }: FindingsView): strin
   return seen === crashes + hangs
     ? []
     : [
-        `count:      ${seen} failures in total; \`flockstep status\` counts only saved inputs that still fail: ${kept}`,
+        `count:      includes repeats and fixed inputs (${seen} in total); \`flockstep ` +
+          `status\` counts only saved inputs that still fail (${kept})`,
       ];
 };
 
@@ -192,7 +193,8 @@ export const formatBugDetails = (bug: ListedBug, view: FindingsView): string => 
     '',
     `state:      ${stateText(bug)}${since}${movedText(bug, view)}`,
     `seen:       ${seen}; ${plural(bug.kept, 'input')} kept`,
-    otherLinesText(bug) !== '' && `lines:      ${bug.lines.join(', ')}; each may be a separate bug`,
+    otherLinesText(bug) !== '' &&
+      `lines:      crashes at source lines ${bug.lines.join(', ')}; each may be a separate bug`,
     bug.hint !== undefined && `hint:       ${bug.hint}`,
     `report:     ${report ?? 'none'}`,
     `input:      ${bug.input} (${sizeText(bug.bytes)})`,

@@ -180,9 +180,10 @@ const unreceivedSentences = ({ members }: GroupStatus): string[] =>
         (each) =>
           `${messagesText(each)} from ${each.rank === null ? 'a former member' : `rank ${each.rank}`}`,
       );
-      return `Rank ${rank} has not received ${listOf(texts)}, though ${
-        unreceived.length === 1 && unreceived[0]?.count === 1 ? 'the message is' : 'they are'
-      } in its inbox.`;
+      return (
+        `The inbox of rank ${rank} holds ${listOf(texts)} that its program has not asked ` +
+        'for; check the tag and source.'
+      );
     });
 
 /**
@@ -205,7 +206,7 @@ const holderSentences = ({ members }: GroupStatus): string[] => {
 
 const describeCycle = (cycle: readonly number[]): string => {
   const [first] = cycle;
-  if (cycle.length === 1) return `rank ${first} is waiting for itself`;
+  if (cycle.length === 1) return `rank ${first} is waiting for something that only it can provide`;
   const ranks = ranksText(cycle.toSorted((a, b) => a - b));
   return `${ranks} wait for each other${cycle.length > 2 ? ' in a cycle' : ''}`;
 };

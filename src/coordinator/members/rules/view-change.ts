@@ -93,7 +93,10 @@ export const validateViewTransition = (previous: View, view: View): string | nul
   const problem = validateView(view, previous.view + 1);
   if (problem !== null) return problem;
   if (view.previous !== previous.digest)
-    return 'this view does not follow its predecessor (it has the wrong checksum for that view)';
+    return (
+      'this file or the previous one is corrupt (the checksum that this view records for the ' +
+      'previous view does not match it)'
+    );
   if (view.epoch !== previous.epoch)
     return 'this file is corrupt (it belongs to a different job than the previous view)';
   const { kind, joined, left, evicted } = view.cause;
@@ -136,6 +139,7 @@ const SINGLE_MASTER_CODES: ReadonlySet<string> = new Set([
 
 /** The message of E_EVICTED. */
 export const EVICTED_TEXT =
-  'the other masters saw no heartbeat from this master and continued without it';
+  'this master was dropped from the run because the others saw no heartbeat from it ' +
+  '(stored results are safe)';
 
 export const endsJob = (code: string): boolean => !SINGLE_MASTER_CODES.has(code);

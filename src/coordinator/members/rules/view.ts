@@ -70,7 +70,9 @@ export const validateView = (view: View, number: number): string | null => {
   if (new Set(view.members.map((member) => member.incarnation)).size !== view.members.length)
     return 'this file is corrupt (it lists the same master twice)';
   if (isRetirement(view) !== (view.members.length === 0))
-    return 'this file is corrupt (an active job must list masters, and a retired job must not)';
+    return isRetirement(view)
+      ? 'this file is corrupt (it marks the job as retired, but still lists masters)'
+      : 'this file is corrupt (it lists no masters, although the job is not retired)';
   const { kind, left, evicted } = view.cause;
   if (kind === 'founded' && left.length + evicted.length > 0)
     return 'this file is corrupt (it says that masters left the run before it started)';

@@ -237,11 +237,13 @@ const phaseFindings = (record: Evidence, expected: readonly string[]): string[] 
   for (let index = 0; index < length; index++)
     if (phases[index] !== expected[index])
       return [
-        `phase ${index} of the lock proof ` +
-          (phases[index] === undefined ? 'is missing' : `is recorded as '${phases[index]}'`) +
-          (expected[index] === undefined
-            ? ', but the proof should have ended before it'
-            : `; expected '${expected[index]}'`),
+        phases[index] === undefined
+          ? `the record omits the '${expected[index]}' phase of the lock proof`
+          : expected[index] === undefined
+            ? `the record lists an extra phase, '${phases[index]}', after the last phase of the ` +
+              'lock proof'
+            : `phase ${index} of the lock proof should be '${expected[index]}', but is recorded ` +
+              `as '${phases[index]}'`,
       ];
   return [];
 };
@@ -257,25 +259,32 @@ const verifiedFindings = (record: Evidence, topology: Topology): string[] => {
   const found = countFindings(record, counts);
   if (!record.clean) found.push('the proof is marked as both verified and failed');
   if (record.scope !== 'cross-client-files-v1')
-    found.push(`the proof is marked as verified, but its 'scope' field is '${record.scope}'`);
+    found.push(
+      "the proof is marked as verified, but does not claim a test across clients ('scope' is " +
+        `'${record.scope}', not 'cross-client-files-v1')`,
+    );
   if (topology.representatives.length < 2)
-    found.push('a verified proof requires at least two clients');
+    found.push('the proof is marked as verified, but lists fewer than two clients');
   if (!areHoldersOf(holders, topology.representatives, BigInt(record.generation)))
     found.push(
       `the proof records that ranks ${formatList(holders)} held the lock, ` +
         'which does not match the ranks scheduled to test it',
     );
   if (!record.members.every(({ client }) => isClientId(client)))
-    found.push('a verified proof requires a client id for every member');
+    found.push('the proof is marked as verified, but one of its members has no valid client ID');
   if (record.ways.length === 0 || new Set(record.ways).size !== record.ways.length)
     found.push(
-      `the field 'ways' of a verified proof must list at least one read method and no ` +
-        `duplicates, but lists ${formatList(record.ways)}`,
+      record.ways.length === 0
+        ? 'the proof is marked as verified, but lists no method of reading files that passed ' +
+            "the test (field 'ways')"
+        : "the record lists the same method of reading files twice (field 'ways': " +
+            `${formatList(record.ways)})`,
     );
   const missing = operationsFor(record.lock).filter((name) => !record.operations.includes(name));
   if (missing.length > 0)
     found.push(
-      'the proof is marked as verified, but these required local checks are missing: ' +
+      'the proof is marked as verified, but does not record that these required file ' +
+        'system checks passed: ' +
         formatList(missing),
     );
   if (record.error !== '') found.push('the proof is marked as verified, but records an error');
@@ -302,17 +311,24 @@ const verifiedFindings = (record: Evidence, topology: Topology): string[] => {
 const unverifiedFindings = (record: Evidence, topology: Topology): string[] => {
   const found = countFindings(record, NO_COUNTS);
   if (record.scope !== 'same-client-v1')
-    found.push(`the 'scope' field of a single-client proof cannot be '${record.scope}'`);
+    found.push(
+      'the record is marked as a single-client proof, but claims a different kind of test ' +
+        `('scope' is '${record.scope}', not 'same-client-v1')`,
+    );
   if (topology.representatives.length !== 1)
     found.push(
       `a proof with ${topology.representatives.length} clients must be marked as verified or failed`,
     );
   if (record.ways.length > 0)
     found.push(
-      `the proof is not marked as verified, but it lists verified read methods ('ways'): ${formatList(record.ways)}`,
+      'the record contradicts itself: the proof is not marked as verified, yet some ' +
+        `methods of reading files are (field 'ways': ${formatList(record.ways)})`,
     );
   if (record.transcript !== '')
-    found.push("the proof is not marked as verified, but its 'transcript' field is not empty");
+    found.push(
+      'the proof is not marked as verified, but has a transcript checksum, which only a ' +
+        'verified proof can have',
+    );
   if (record.error !== '') found.push('the proof is marked as error-free, but records an error');
   return [...found, ...phaseFindings(record, [MEMBERSHIP])];
 };
@@ -328,7 +344,10 @@ const failedFindings = (record: Evidence, topology: Topology): string[] => {
       `the proof is marked as failed, but its 'scope' field is '${record.scope}', not 'none'`,
     );
   if (record.transcript !== '')
-    found.push("the proof is marked as failed, but its 'transcript' field is not empty");
+    found.push(
+      'the proof is marked as failed, but has a transcript checksum, which only a verified ' +
+        'proof can have',
+    );
   if (record.error === '') found.push('the proof is marked as failed, but records no error');
   const reached = record.phases.length;
   // Check the sequence of phases only if the proof got past the first one. Before that, the masters
@@ -347,7 +366,9 @@ export const verifyEvidence = (record: Evidence): string[] => {
     found.push(`the proof was recorded by rank ${record.writer}, which is not a member`);
   if (record.ways.some((way) => !READ_METHODS.includes(way)))
     found.push(
-      `the field 'ways' contains an unknown read method; it lists ${formatList(record.ways)}`,
+      'the record lists a method of reading files that this release does not know: ' +
+        `${formatList(record.ways.filter((way) => !READ_METHODS.includes(way)))} (field ` +
+        "'ways')",
     );
   const outcomeFindings = record.verified
     ? verifiedFindings
@@ -411,7 +432,8 @@ export const verifySeries = (
       );
     const prior = series[index - 1];
     if (prior === undefined) continue;
-    if (compareKeys(prior.key, key) >= 0) found.push(`lock proof ${name} is out of order`);
+    if (compareKeys(prior.key, key) >= 0)
+      found.push(`lock proof ${name} is listed after ${evidenceName(prior.key)}, but is not newer`);
     if (prior.key.view !== key.view) continue;
     if (!prior.record.clean)
       found.push(

@@ -81,7 +81,7 @@ const describeCauseBetweenTwoMounts = (
     (rank) => suspicionFromMounts(facts, [rank], failure)?.code,
   );
   const suspicion = suspicionFromMounts(facts, [CANDIDATE, EXAMINER], failure);
-  return suspicionText(suspicion, candidateCause === rootCause ? () => 'on either host' : onHost);
+  return suspicionText(suspicion, candidateCause === rootCause ? () => 'on both hosts' : onHost);
 };
 
 /** Whether a mount option of this side keeps every permitted lock type local to its host. */
@@ -108,15 +108,16 @@ const describeSuspectMount = (facts: ProbationFacts, failure: ProofFailure): str
   const remedy = `stop the job and restart it without ${root}`;
   if (hasLocalOnlyLocks(facts, CANDIDATE))
     return hasLocalOnlyLocks(facts, EXAMINER)
-      ? 'both mounts are at fault'
-      : "the joining host's mount is at fault";
-  if (hasLocalOnlyLocks(facts, EXAMINER)) return `the mount of ${root} is at fault, so ${remedy}`;
+      ? 'Fix the mount options on both hosts, which keep locks local to each host'
+      : `Fix the mount options on ${hostOf(facts, CANDIDATE)}, which keep locks local to that host`;
+  if (hasLocalOnlyLocks(facts, EXAMINER))
+    return `The mount options on ${root} keep locks local to that host, so ${remedy}`;
   if (mayBeRootsFault(facts, failure) && facts.failedClients > 1)
     return (
-      `${facts.failedClients} clients have failed the lock test with ${root}; ` +
-      `unless all hosts use the same mount options, ${remedy}`
+      `${facts.failedClients} clients have failed the lock test with ${root}. If all hosts ` +
+      `use the same mount options, fix those options; otherwise, ${remedy}`
     );
-  return "either host's mount may be at fault (only these two were tested)";
+  return "Either host's mount may be at fault, so check both with `flockstep doctor`";
 };
 
 const refusalText = (facts: ProbationFacts, failure: ProofFailure, detail: string): string => {
@@ -124,13 +125,13 @@ const refusalText = (facts: ProbationFacts, failure: ProofFailure, detail: strin
   const parts =
     facts.clients > 1
       ? [
-          `${refused}: it failed a lock test that the running masters passed (${detail})`,
+          `${refused}: it failed a lock test that the running masters passed (${detail}). ` +
+            'Check its mount with `flockstep doctor`',
           suspicionText(suspicionFromMounts(facts, [CANDIDATE], failure), onHost),
         ]
       : [
           `${refused}: locks do not work between it and host ${hostOf(facts, EXAMINER)} ` +
-            `(${detail})`,
-          describeSuspectMount(facts, failure),
+            `(${detail}). ${describeSuspectMount(facts, failure)}`,
           describeCauseBetweenTwoMounts(facts, failure),
         ];
   return parts.filter((part) => part !== null).join('; ');
@@ -159,6 +160,8 @@ export const decideProbation = (
     isRootsOwnFailure
   )
     return { kind: 'undecided', why: error };
-  const detail = `${isReportedByRoot ? 'a member reported: ' : ''}${failure.detail.replace(/ \(master \d[^)]*\)/, '')}`;
+  const detail = `${isReportedByRoot ? 'a member reported: ' : ''}${failure.detail
+    .replace(/ \(master \d[^)]*\)/, '')
+    .replace(/^(?=got |acquired )/, 'one master ')}`;
   return { kind: 'refused', text: refusalText(facts, failure, detail) };
 };

@@ -151,7 +151,7 @@ export const verifyVisibility = (
   const { verdict, deadlineMs, measurements, error } = visibility;
   const found: string[] = [];
   const describeMeasurement = (kind: string, writer: number, reader: number): string =>
-    `'${kind}' (written by rank ${writer}, read by rank ${reader})`;
+    `how soon rank ${reader} saw a write by rank ${writer} (test '${kind}')`;
   const seen = measurements.map(({ kind, writer, reader }) =>
     describeMeasurement(kind, writer, reader),
   );
@@ -164,26 +164,29 @@ export const verifyVisibility = (
   );
   for (const [index, name] of seen.entries()) {
     if (!expected.includes(name))
-      found.push(`the file visibility test has an unexpected measurement of ${name}`);
-    if (seen.indexOf(name) !== index)
-      found.push(`the file visibility test has a duplicate measurement of ${name}`);
+      found.push(`the record has an extra measurement, which is not part of the proof: ${name}`);
+    if (seen.indexOf(name) !== index) found.push(`the record has two measurements of ${name}`);
   }
   for (const name of expected)
     if (error === '' && !seen.includes(name))
-      found.push(`the file visibility test has no measurement of ${name}`);
+      found.push(`the record lacks a measurement of ${name}`);
   for (const { kind, writer, reader, delayMs } of measurements)
     if (delayMs !== null && delayMs > deadlineMs)
       found.push(
-        `the file visibility test records a delay of ${delayMs} ms for ` +
-          `${describeMeasurement(kind, writer, reader)}, ` +
+        `the measurement of ${describeMeasurement(kind, writer, reader)} is ${delayMs} ms, ` +
           `which exceeds its ${deadlineMs} ms deadline`,
       );
   const measured = { ...beginVisibility(representatives), measurements };
   const impliedVerdict = visibilityOf(measured, error).verdict;
+  const outcomes = {
+    seen: 'every write reached the other clients in time',
+    late: 'some writes did not reach the other clients in time',
+    failed: 'the test of write delays failed',
+  };
   if (verdict !== impliedVerdict)
     found.push(
-      `the recorded result of the file visibility test is '${verdict}', ` +
-        `but its measurements imply '${impliedVerdict}'`,
+      `the record says that ${outcomes[verdict]}, but its measurements show that ` +
+        `${outcomes[impliedVerdict]}`,
     );
   return found;
 };

@@ -34,12 +34,17 @@ export const describeJournalGeneration = (
 ): Description => {
   const generationInName = /^([1-9][0-9]{0,9})\.json$/.exec(context.name)?.[1];
   return {
-    headline: `start of generation ${generationRecord.life} of a call journal`,
+    headline:
+      'records that a process opened this log of remote calls (opening number ' +
+      `${generationRecord.life})`,
     facts: [fact('begun by', generationRecord.incarnation)],
     findings:
       generationInName === undefined || Number(generationInName) === generationRecord.life
         ? []
-        : [`its file name indicates generation ${generationInName}`],
+        : [
+            `the file is named for opening number ${generationInName}, but contains number ` +
+              `${generationRecord.life}`,
+          ],
   };
 };
 
@@ -52,7 +57,7 @@ const sessionFact = ({ record, slots }: SessionEntry): Fact => {
   return fact(
     'session',
     `${record.session}, opened by ${record.requester}: ` +
-      `${plural(slots.length, 'slot')} (${states}), ` +
+      `room for ${plural(slots.length, 'call')} at a time (${states}), ` +
       `${plural(cachedBytes, 'byte')} of cached replies${record.dead ? ', closed to new calls' : ''}`,
   );
 };
@@ -62,7 +67,8 @@ const tableFacts = (table: CallTable): OptionalFact[] => {
   return [
     fact(
       'made so far',
-      `${plural(table.clientsMade, 'caller')}, ${plural(table.sessionsMade, 'session')}`,
+      `${plural(table.clientsMade, 'caller')} registered, ` +
+        `${plural(table.sessionsMade, 'session')} opened`,
     ),
     ...[...table.clients.values()]
       .slice(0, SESSIONS_SHOWN)
@@ -75,22 +81,36 @@ const tableFacts = (table: CallTable): OptionalFact[] => {
     ...sessions.slice(0, SESSIONS_SHOWN).map(sessionFact),
     moreFact(sessions.length, SESSIONS_SHOWN, 'sessions'),
     table.states.size > 0 && fact('state of', [...table.states.keys()].join(', ')),
-    table.pending.size > 0 && fact('to be applied', plural(table.pending.size, 'state change')),
+    table.pending.size > 0 &&
+      fact(
+        'to be applied',
+        `the changes of ${plural(table.pending.size, 'call')}, which the called process has ` +
+          'saved but not yet carried out',
+      ),
   ];
 };
 
 const recoveryFindings = (recovery: JournalRecovery): string[] => {
   if (recovery.kind === 'refused')
-    return [`this call journal cannot be recovered: ${recovery.reason}`];
+    return [
+      `this record of past calls cannot be recovered: ${recovery.reason}. Restore it from a ` +
+        'backup, or move it away to start afresh',
+    ];
   const { damaged, lostSessions, lostClients } = recovery.report;
   return [
     ...damaged.map(({ line, reason }) => `line ${line} cannot be read: ${reason}`),
     ...(lostSessions.length === 0
       ? []
-      : [`the journal is damaged; call sessions lost: ${lostSessions.join(', ')}`]),
+      : [
+          'the damage has destroyed the saved replies of these sessions, so their unanswered ' +
+            `calls will have an unknown outcome: ${lostSessions.join(', ')}`,
+        ]),
     ...(lostClients.length === 0
       ? []
-      : [`the journal is damaged; caller registrations lost: ${lostClients.join(', ')}`]),
+      : [
+          'the damage has destroyed the records of these callers, which will reconnect ' +
+            `automatically: ${lostClients.join(', ')}`,
+        ]),
   ];
 };
 
@@ -112,8 +132,8 @@ export const describeJournal = (bytes: Uint8Array): Description => {
   const { table, position } = recovery;
   return {
     headline:
-      `incoming calls, up to commit ${position.number}: ` +
-      `${plural(table.clients.size, 'caller')}, ${plural(table.sessions.size, 'session')}`,
+      `records the calls received from ${plural(table.clients.size, 'caller')} ` +
+      `(${plural(table.sessions.size, 'session')}, ${plural(position.number, 'update')})`,
     facts: [...facts, ...tableFacts(table)],
     findings,
   };
@@ -130,14 +150,14 @@ export const describeOutbox = (bytes: Uint8Array, context: InspectContext): Desc
   const recovered = recoverOutbox({ epoch, endpoint, peer }, lines, isCut);
   if (recovered.kind === 'fresh')
     return {
-      headline: `${subject}: none to resume after a restart`,
+      headline: `there are no ${subject} to resume after a restart`,
       facts,
       findings:
         recovered.reason === ''
           ? []
           : [
-              `this journal cannot be recovered: ${recovered.reason}. ` +
-                'A restarted caller would lose the outcomes of its calls',
+              `this file is unusable (${recovered.reason}). If the caller restarts, check ` +
+                'whether its unanswered calls ran before you repeat them',
             ],
     };
   const { record, out } = recovered;

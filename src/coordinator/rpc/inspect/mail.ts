@@ -57,7 +57,7 @@ const headerOf = (call: Call): StepSequence | null => {
  * description.
  */
 const STEP_DESCRIPTIONS: Readonly<Record<string, string>> = {
-  sequence: 'header: session, slot and sequence number',
+  sequence: 'identifies the call, so that a retry does not run it twice',
   'exchange-id': 'registers a caller',
   'create-session': 'creates a session',
   'destroy-session': 'destroys a session',
@@ -114,18 +114,19 @@ const verifierFindings = (envelope: Call | Reply, { clusterKey }: InspectContext
 const requestText = (call: Call): string => {
   const names = call.steps.map(({ step }) => step).filter((step) => step !== 'sequence');
   if (call.procedure === PROCEDURE_NULL) return 'to answer a ping';
-  return names.length === 0 ? 'to acknowledge an empty call' : `for ${names.join(', ')}`;
+  return names.length === 0
+    ? 'to confirm that their session is still open'
+    : `for ${names.join(', ')}`;
 };
 
 const programFact = ({ rpcVersion, program, version, procedure }: Call): Fact => {
   const isOurs = program === PROGRAM && version === PROGRAM_VERSION;
-  const what =
-    procedure === PROCEDURE_STEPS ? 'run steps' : procedure === PROCEDURE_NULL ? 'ping' : '';
+  const what = procedure === PROCEDURE_STEPS ? 'call' : procedure === PROCEDURE_NULL ? 'ping' : '';
   return fact(
     'program',
-    `${isOurs ? 'flockstep remote calls' : `unknown program 0x${program.toString(16)}`}, ` +
-      `version ${version}, ` +
-      `procedure ${procedure}${what === '' ? '' : ` (${what})`}, RPC version ${rpcVersion}`,
+    `${isOurs ? 'flockstep remote calls' : `unknown program 0x${program.toString(16)}`} ` +
+      `version ${version}, over ONC RPC version ${rpcVersion}; request type ` +
+      `${procedure}${what === '' ? '' : ` (${what})`}`,
   );
 };
 
@@ -147,9 +148,10 @@ export const describeCall = (call: Call, context: InspectContext): Description =
       header &&
         fact(
           'slots in use',
-          `0 to ${header.highest}; the caller has seen revision ` +
-            `${header.acknowledgedGeneration} of the slot limit; ` +
-            `the reply will ${header.cacheThis ? 'be cached for retries' : 'not be cached'}`,
+          `0 to ${header.highest} (one per concurrent call); ` +
+            (header.cacheThis
+              ? 'the reply must be saved in case the call is retried'
+              : 'the reply need not be saved for retries'),
         ),
       fact('xid', String(call.xid)),
       programFact(call),
@@ -173,31 +175,38 @@ export const describeCall = (call: Call, context: InspectContext): Description =
 
 const validBodyOf = ({ body }: Reply): ReplyBody | null => (isReplyBody(body) ? body : null);
 
+const versionsText = (low: number, high: number): string =>
+  low === high ? `version ${low}` : `versions ${low} to ${high}`;
+
 /** The outcome of the call, starting with "refused" or "answered". */
 const describeOutcome = (reply: Reply): string => {
   const { denied, accepted, header } = reply;
   if (denied !== null)
     return denied.status === REJECT.AUTH_ERROR
       ? `refused: ${rejectName(denied.status)}, ${authName(denied.authentication)}`
-      : `refused: ${rejectName(denied.status)}, ` +
-          `lowest supported version ${denied.low}, highest ${denied.high}`;
+      : `refused because the caller's release is incompatible (${rejectName(denied.status)}; ` +
+          `${reply.from} supports RPC ${versionsText(denied.low, denied.high)})`;
   if (accepted !== null && accepted.status !== 0) {
     const { status, low, high } = accepted;
-    const versions =
-      low === 0 && high === 0 ? '' : `, lowest supported version ${low}, highest ${high}`;
-    return `refused: ${acceptName(status)}${versions}`;
+    return low === 0 && high === 0
+      ? `refused: ${acceptName(status)}`
+      : `refused because the caller's release is incompatible (${acceptName(status)}; ` +
+          `${reply.from} supports protocol ${versionsText(low, high)})`;
   }
   if (header !== null && header.status !== STATUS.OK)
     return `refused: ${statusName(header.status)}`;
   const body = validBodyOf(reply);
-  if (body === null) return 'answered, without a body';
+  if (body === null) return 'answered, but with no result';
   return body.status === STATUS.OK ? 'answered: OK' : `answered: ${statusName(body.status)}`;
 };
 
 const resultFact = (result: ReplyBody['results'][number], index: number): Fact =>
   fact(
     `result ${index}`,
-    `${result.step}: ${statusName(result.status)}${result.text === '' ? '' : `, ${result.text}`}` +
+    (result.status === STATUS.OK
+      ? `${result.step}: OK`
+      : `the '${result.step}' request failed with ${statusName(result.status)}`) +
+      `${result.text === '' ? '' : `: ${result.text}`}` +
       `${result.result === null ? '' : ` ${jsonLine(result.result)}`}`,
   );
 
@@ -220,7 +229,7 @@ export const describeReply = (reply: Reply, context: InspectContext): Descriptio
             `(revision ${header.resizeGeneration} of these limits)`,
         ),
       fact('xid', String(reply.xid)),
-      fact('life', `the replying process's call journal was at generation ${reply.life}`),
+      fact('life', `${reply.life} (changes when the replying process restarts)`),
       verifierFact(reply, context),
       ...(body?.results ?? []).map(resultFact),
       fact(

@@ -39,7 +39,7 @@ export const createVerifier = (path: string, expected: Checksums): ChecksumVerif
     },
     finish: () => {
       const matches = hash ? hash.digest('hex') === expected.sha256 : sum === expected.crc32;
-      if (!matches) throw damagedValue(`${path} does not match its sender's checksum`);
+      if (!matches) throw damagedValue(`the checksum of ${path} does not match`);
     },
   };
 };

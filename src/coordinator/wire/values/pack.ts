@@ -211,7 +211,11 @@ export const packParts = (parts: Parts): Chunks => {
 export const pack = (value: unknown): Uint8Array[] => packParts(partsOf(value));
 
 export const damagedValue = (why: string): FlockstepError =>
-  new FlockstepError('E_RECORD', `a received or stored value is damaged: ${why}`);
+  new FlockstepError(
+    'E_RECORD',
+    `a message or saved state in the shared directory is damaged (${why}). Check the file ` +
+      'system, then run the program again',
+  );
 
 /** Parses the JSON line of a packed value. Throws E_RECORD if it is invalid. */
 export const parseHeader = (line: Uint8Array): PackedHeader => {
@@ -271,7 +275,7 @@ const withValueAt = (root: unknown, path: Readonly<Path>, value: unknown): unkno
   for (const step of path.slice(0, -1))
     holder = Object.getOwnPropertyDescriptor(holder ?? 0, step)?.value;
   if (typeof holder !== 'object' || holder === null)
-    throw damagedValue('its header refers to a missing field');
+    throw damagedValue('part of its structure is missing');
   const property = { value, writable: true, enumerable: true, configurable: true };
   Object.defineProperty(holder, key, property);
   return root;
@@ -317,7 +321,7 @@ export class Unpacker {
     let rest = this.header === null ? this.takeHeader(chunk) : chunk;
     while (rest.length > 0) {
       const array = this.arrays[this.arrayIndex];
-      if (array === undefined) throw damagedValue('it is longer than its header declares');
+      if (array === undefined) throw damagedValue('it is longer than its recorded size');
       const part = rest.subarray(0, array.length - this.offset);
       array.set(part, this.offset);
       rest = rest.subarray(part.length);
@@ -344,7 +348,7 @@ export class Unpacker {
       this.header = parseHeader(line);
       const sizes = this.header.marks.flatMap(({ bytes }) => bytes ?? []);
       if (sizes.reduce((sum, each) => sum + each, line.length) !== this.totalBytes)
-        throw damagedValue('its total size does not match the array sizes in its header');
+        throw damagedValue('its size does not match the recorded sizes of its arrays');
       this.arrays = sizes.map((bytes) => new Uint8Array(bytes));
     }
     return chunk.subarray(end);

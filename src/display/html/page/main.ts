@@ -58,13 +58,17 @@ const header = (data: ReportData, totals: Totals): HTMLElement[] => {
       figure(countText(done), 'done'),
       figure(countText(failed), 'failed', failed > 0 ? 'bad' : ''),
       figure(countText(left), running > 0 ? `left, ${countText(running)} in progress` : 'left'),
-      ...(earlier === 0 ? [] : [figure(countText(earlier), 'earlier results, not counted')]),
+      ...(earlier === 0
+        ? []
+        : [figure(countText(earlier), 'results outside the current selection')]),
       ...(wallMs === 0
         ? []
         : [
             figure(
               formatTrimmedDuration(wallMs),
-              pausedMs > 0 ? `wall time, ${formatTrimmedDuration(pausedMs)} idle` : 'wall time',
+              pausedMs > 0
+                ? `wall time, including ${formatTrimmedDuration(pausedMs)} with no command running`
+                : 'wall time',
             ),
             figure(formatTrimmedDuration(commandMs), 'command time'),
             figure(atOnce.toFixed(1), 'mean concurrency'),

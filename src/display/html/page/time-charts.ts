@@ -58,7 +58,8 @@ export interface TimeChart {
   };
 }
 
-const KEY_HELP = 'Zoom: drag, + or −. Pan: ← or →. Reset: double-click or 0.';
+const KEY_HELP =
+  'To zoom, drag or press + or −. To pan, press ← or →. To reset, double-click or press 0.';
 
 export class TimeCharts {
   private readonly plots: { readonly plot: uPlot; readonly place: HTMLElement }[] = [];

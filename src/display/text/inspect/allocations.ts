@@ -32,17 +32,15 @@ export const ALLOCATION_ROWS: readonly InspectorRow[] = [
     TICKET,
     RECORD_BYTES_MAX,
     ({ number, slot, replaces }) => ({
-      headline: `allows flockstep to submit one batch job (record ${number} of this submission)`,
+      headline: `written just before flockstep submits batch job ${number} of this submission`,
       facts:
         replaces === 0
           ? []
           : [
               fact(
                 'replaces',
-                `the batch job in record ${replaces}` +
-                  (slot === replaces
-                    ? ''
-                    : `, itself a replacement (the original is in record ${slot})`),
+                `the batch job recorded in ${replaces}.json` +
+                  (slot === replaces ? '' : ` (this node's first batch job is in ${slot}.json)`),
               ),
             ],
     }),

@@ -240,7 +240,7 @@ const inspectRecord = (
     return buildRejection(
       bytes,
       about,
-      `${labelOf(kind)}: the file exceeds the size limit (${row.bytesMax} bytes)`,
+      `damaged ${labelOf(kind)}: the file is too large (the limit is ${row.bytesMax} bytes)`,
     );
   const description = row.describe(bytes, context);
   if (typeof description === 'string')
@@ -265,7 +265,11 @@ export const inspectSize = (size: number, beginning: Uint8Array): Inspection | n
   const text = `too large (${size} bytes; the limit is ${bytesMax})`;
   return row === undefined
     ? buildRejection(file, { exitCode: 69 }, `is not a flockstep record: ${text}`)
-    : buildRejection(file, { exitCode: 1, record, kind }, `${labelOf(kind)}: ${text}`);
+    : buildRejection(
+        file,
+        { exitCode: 1, record, kind },
+        `damaged ${labelOf(kind)}: the file is ${text}`,
+      );
 };
 
 export const inspect = (bytes: Uint8Array, context: InspectContext): Inspection => {
@@ -330,7 +334,7 @@ const FACT_LABELS: ReadonlyMap<string, string> = new Map([
   ['an item is', 'items identified by'],
   ['begun by', 'started by master'],
   ['campaign', 'totals so far'],
-  ['carrier', 'updated by'],
+  ['carrier', 'write method'],
   ['client', 'caller'],
   ['columns', 'table columns'],
   ['counted', 'tested'],
@@ -346,20 +350,20 @@ const FACT_LABELS: ReadonlyMap<string, string> = new Map([
   ['its word', 'barrier'],
   ['job', 'job ID'],
   ['last', 'last event'],
-  ['life', 'journal'],
+  ['life', 'restart marker'],
   ['line', 'command'],
-  ['line 0', 'first copy'],
-  ['line 1', 'second copy'],
+  ['line 0', 'heartbeat copy 1'],
+  ['line 1', 'heartbeat copy 2'],
   ['list', 'list checksum'],
   ['lock', 'lock type'],
-  ['made so far', 'created so far'],
+  ['made so far', 'totals so far'],
   ['makes', '--makes'],
   ['master', 'master ID'],
   ['more', 'not shown'],
   ['names', 'caller'],
   ['nonce', 'random value'],
   ['options', 'scheduler options'],
-  ['paused afterwards', 'leaves job paused'],
+  ['paused afterwards', 'job is then paused'],
   ['principal', 'caller identity'],
   ['process', 'process ID'],
   ['program', 'protocol'],
@@ -376,7 +380,7 @@ const FACT_LABELS: ReadonlyMap<string, string> = new Map([
   ['unfinished', 'problem'],
   ['verdict', 'last outcome'],
   ['verifier', 'signature'],
-  ['vote', 'end-of-run answer'],
+  ['vote', 'has work left'],
   ['waits in', 'pending operations'],
   ['with', '--with'],
   ['work digest', 'call checksum'],

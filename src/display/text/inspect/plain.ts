@@ -60,9 +60,7 @@ export const describeMpiRanks = (bytes: Uint8Array): Description | string => {
   const ranks = parseJson(decodeFileText(bytes));
   if (!isMpiRanks(ranks)) return 'it does not match its schema';
   return {
-    headline:
-      `the activity of the ranks hosted by one master ` +
-      `(the run has ${plural(ranks.masters, 'master')})`,
+    headline: `what the ranks on one master are doing (${plural(ranks.masters, 'master')} in all)`,
     facts: ranks.lines.map((line, index) =>
       fact(ranks.hasFailed && index === 0 ? 'failure' : 'ranks', line),
     ),
@@ -166,7 +164,9 @@ const CLUSTER_LOCK = /^symcc-cross-host-lock-v1\n([0-9a-f]{64})\n$/;
 
 /** Returns a problem if the content does not match `digest`, which comes from the file's name. */
 const checkName = (bytes: Uint8Array, digest: string | undefined): string[] =>
-  contentDigest(bytes) === digest ? [] : ['its file name does not match its checksum'];
+  contentDigest(bytes) === digest
+    ? []
+    : ['the contents no longer match the checksum in the file name'];
 
 /** Describes a file that has no schema. Returns null if it is not a flockstep file. */
 export const describeSchemaless = (
@@ -198,12 +198,12 @@ export const describeSchemaless = (
   const names = value.map((payload: unknown) =>
     typeof payload === 'object' && payload !== null && 'schema' in payload
       ? String(payload.schema).slice(0, 64)
-      : 'without a schema',
+      : 'untyped',
   );
   return {
     kind: 'payloads of an exchange',
     description: {
-      headline: `${plural(names.length, 'message')}, one per master (by type: ${tally(names)})`,
+      headline: `${plural(names.length, 'message')}, one per master (${tally(names)})`,
       findings: checkName(bytes, digest),
     },
   };

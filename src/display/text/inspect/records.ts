@@ -83,29 +83,29 @@ const frameHeadline = ({ rank, run, lifecycle, sequence }: Frame): string =>
   `${LIFECYCLES[lifecycle]} (update ${sequence})`;
 
 const WRITE_MODES = {
-  'in-place': 'rewriting one file',
-  'fresh-name': 'creating new files',
-  both: 'rewriting one file and also creating new files',
+  'in-place': 'heartbeats overwrite one file',
+  'fresh-name': 'each heartbeat is a new file',
+  both: 'each heartbeat both overwrites a file and creates a new one',
 } as const;
 
 const VISIBLE_WRITES = {
-  unknown: 'the best method for this file system is not known yet',
-  either: 'rewritten files and new files both show up promptly on this host',
-  'in-place': 'only rewritten files show up promptly on this host',
-  'fresh-name': 'only new files show up promptly on this host',
+  unknown: 'flockstep is still finding out which method suits this file system',
+  either: 'either method works on this host',
+  'in-place': 'overwriting is the method that works on this host',
+  'fresh-name': 'creating files is the method that works on this host',
 } as const;
 
 const END_CHECKS = {
-  prepare: 'asking whether all masters are idle',
+  prepare: 'this master is asking whether all masters are idle, so that the run can end',
   commit: 'all masters reported that they are idle',
-  abort: 'abandoned; the run continues',
+  abort: 'not all masters confirmed that they are idle, so the run continues',
 } as const;
 
 const PROOF_OUTCOMES = {
-  proved: 'passed, ending with',
+  proved: 'passed every phase, up to the final',
   refused: 'failed in',
-  attest: 'failed provisionally (until all masters are confirmed alive) in',
-  unheard: 'got no response from some masters in',
+  attest: 'will count as failed once all masters confirm that they are alive; it stopped in',
+  unheard: 'was inconclusive, because some masters did not respond in',
 } as const;
 
 const proofName = (view: number, generation: number | string): string =>
@@ -129,7 +129,7 @@ const OPERATION_EFFECTS = {
   finish: 'is done, and its result is stored',
   add: 'is part of the job',
   again: 'will run again',
-  withdraw: 'will not run, because its input has changed',
+  withdraw: 'is obsolete, because its input has changed (the new content is a separate item)',
   miss: 'could not run, because the master did not find its input',
   fail: 'had a failed attempt',
   release: 'was given up by its master and is pending again',
@@ -150,14 +150,15 @@ const OUTPUT_ORIGINS = {
 const operationText = (operation: Transaction['operations'][number]): string => {
   if (operation.kind === 'view')
     return `the run now has ${plural(operation.members.length, 'master')}`;
-  if (operation.kind === 'roll') return `the ledger continues in segment ${operation.segment}`;
+  if (operation.kind === 'roll')
+    return `later ledger updates go in a new directory (segment ${operation.segment})`;
   if (operation.kind === 'keep') {
     const { from, share, except } = operation;
-    const part = share === undefined ? '' : ` in partition ${share.rank} of ${share.size}`;
+    const part = share === undefined ? '' : ` (the share of master ${share.rank} of ${share.size})`;
     const phases = operation.pending === true ? 'finished and pending' : 'finished';
     return (
-      `the ${phases} items of selection ${from}${part} stay selected ` +
-      `(${except.length} excluded)`
+      `the ${phases} items of selection ${from}${part} carry over to the new selection` +
+      (except.length === 0 ? '' : `, except for ${plural(except.length, 'item')}`)
     );
   }
   if (operation.kind === 'applied')
@@ -173,7 +174,9 @@ const exitText = ({ exitStatus, signal, timedOut }: Result): string => {
 
 const lineText = (line: LineReading): string => {
   if (line.kind === 'frame') return `update ${line.frame.sequence}`;
-  return line.kind === 'blank' ? 'not written yet' : `damaged: ${line.reason}`;
+  return line.kind === 'blank'
+    ? 'not written yet (normal for a new master)'
+    : `damaged: ${line.reason}`;
 };
 
 /**
@@ -200,7 +203,8 @@ const frameFacts = (frame: Frame, context: InspectContext): OptionalFact[] => {
     barrierMessage &&
       fact(
         'its word',
-        `this master reached phase "${barrierMessage.phase}" (barrier ID ${short(barrierMessage.token)})`,
+        `this master reached the "${barrierMessage.phase}" phase of the lock proof ` +
+          `(barrier ID ${short(barrierMessage.token)})`,
       ),
     decision &&
       fact(
@@ -219,7 +223,8 @@ const frameFacts = (frame: Frame, context: InspectContext): OptionalFact[] => {
     vote &&
       fact(
         'vote',
-        `${vote.idle ? 'no work left' : 'still busy'}${vote.committed ? ' (confirmed)' : ''}`,
+        (vote.idle ? 'no' : 'yes') +
+          (vote.committed ? '; this master has agreed to end the run' : ''),
       ),
     renewal && fact('renewal', 'this master has asked to repeat the lock proof'),
     stop && fact('stop', stop.kind === 'now' ? 'immediately' : 'after the running commands finish'),
@@ -250,17 +255,16 @@ export const describeRegister = (
   const singleFrame = decodeLine(bytes);
   if (singleFrame.kind === 'frame') return describeFrame(singleFrame.frame, context);
   const lineBytes = capacityOf(bytes.length);
-  if (lineBytes === 0) return `truncated to ${bytes.length} bytes: expected two complete lines`;
+  if (lineBytes === 0) return `the file is truncated (only ${bytes.length} bytes)`;
   const lines = [0, 1].map((index) =>
     decodeLine(bytes.subarray(index * lineBytes, (index + 1) * lineBytes)),
   ) as [LineReading, LineReading];
   const current = chooseNewestLine(...lines);
-  if (current.kind === 'damaged')
-    return `neither copy of the record is readable (${current.reason})`;
+  if (current.kind === 'damaged') return `no heartbeat in the file is readable (${current.reason})`;
   const lineFacts = lines.map((line, index) =>
     fact(
       `line ${index}`,
-      `${lineText(line)}${line.kind === 'frame' && line === current ? ', the current one' : ''}`,
+      `${lineText(line)}${line.kind === 'frame' && line === current ? ' (the latest)' : ''}`,
     ),
   );
   if (current.kind === 'blank')
@@ -275,7 +279,7 @@ export const describeRegister = (
       ...(matchesName ? [] : ['its file name does not match the ID of the master that wrote it']),
       ...(lines[frame.sequence % 2] === current
         ? []
-        : ['its latest update is on the wrong line of the file']),
+        : ['this file is corrupt (its latest heartbeat is stored in the wrong position)']),
     ],
   };
 };
@@ -285,8 +289,8 @@ export const describeOverview = (bytes: Uint8Array): Description | string => {
   const latest = parseLatestRecord(bytes, OVERVIEW);
   if (latest?.ok !== true)
     return latest === null
-      ? 'it contains no record yet'
-      : `neither copy of the record is readable (${latest.reason})`;
+      ? 'the file is blank (harmless if it was only just created)'
+      : `the file has no readable record (${latest.reason})`;
   const { view, sequence, totals, recent, members } = latest.value;
   const { items, done, committing, failed, leased } = totals;
   return {
@@ -316,15 +320,16 @@ export const describeProof = (bytes: Uint8Array, context: InspectContext): Descr
   const latest = parseLatestRecord(bytes, PROOF);
   if (latest?.ok !== true)
     return latest === null
-      ? 'it contains no record yet'
-      : `neither copy of the record is readable (${latest.reason})`;
+      ? 'the file is blank (harmless if it was only just created)'
+      : `the file has no readable record (${latest.reason})`;
   const { rank, view, name, sequence, token, words, verdict } = latest.value;
   const barrierMessage = words.at(-1);
   return {
     headline: `progress of master ${rank} in testing the lock (view ${view}, update ${sequence})`,
     facts: [
       fact('exchange', token === '' ? 'none yet' : short(token)),
-      barrierMessage !== undefined && fact('its word', `reached phase "${barrierMessage.phase}"`),
+      barrierMessage !== undefined &&
+        fact('its word', `reached the "${barrierMessage.phase}" phase of the lock proof`),
       verdict &&
         fact(
           'verdict',
@@ -409,8 +414,8 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
   })),
   sealedRecordRow('last list', LAST_LIST, RECORD_BYTES_MAX, ({ selection, count, list }) => ({
     headline:
-      `selection ${selection} has ${plural(count, 'input value')} ` +
-      '(cached so that the job resumes faster)',
+      `summarizes a list of ${plural(count, 'input value')}, so that the job resumes ` +
+      `faster (selection ${selection})`,
     facts: [fact('list', list)],
   })),
   sealedRecordRow('command line', COMMAND_LINE, INSPECT_BYTES_MAX, ({ line }) => ({
@@ -439,8 +444,8 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
         .map(({ origin, path, selection }) =>
           fact(
             'root',
-            `${path} (called ${origin}/ in results), ` +
-              `last named by the input options of selection ${selection}`,
+            `${path} (shown as ${origin}/ in results), last used for input in selection ` +
+              `${selection}`,
           ),
         ),
       ...tables.slice(0, ITEMS_SHOWN).map((columns) => fact('columns', columns.join(', '))),
@@ -449,7 +454,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
   sealedRecordRow('entry of the coverage log', COVERAGE, COVERAGE_BYTES_MAX, (record) => {
     const { number, inputs, totals, incarnation } = record;
     return {
-      headline: `entry ${number} keeps ${plural(inputs.length, 'input')}`,
+      headline: `entry ${number} records ${plural(inputs.length, 'input')} kept by the exploration`,
       facts: [
         fact('written by', incarnation),
         fact(
@@ -499,9 +504,9 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
         fact('job', epoch),
         fact(
           'timing',
-          `random jitter of up to ${configuration.jitterFraction} times the interval ` +
-            `(maximum interval ${configuration.maximumIntervalSeconds} s); ` +
-            `a renewal times out after ${configuration.timeoutSeconds} s`,
+          `renewals are ${configuration.intervalSeconds} to ` +
+            `${configuration.maximumIntervalSeconds} s apart, and each times out after ` +
+            `${configuration.timeoutSeconds} s`,
         ),
         fact('fingerprint', fingerprint),
       ],
@@ -539,7 +544,9 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
         moreFact(operations.length, ITEMS_SHOWN, 'operations'),
       ],
       findings:
-        numberFromName === number ? [] : [`its file name indicates update ${numberFromName}`],
+        numberFromName === number
+          ? []
+          : [`the file is named for update ${numberFromName}, but contains update ${number}`],
     };
   }),
   sealedRecordRow('endings of a ledger segment', ENDINGS, TRANSACTION_BYTES_MAX, (record) => {
@@ -556,7 +563,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     const verdict = evidence.verified
       ? `the lock was verified across ${plural(evidence.clients, 'client')}${withKind(evidence.lock)}`
       : evidence.clean
-        ? 'not needed, because all masters use the same client'
+        ? 'the lock needed no test across hosts, because all masters use the same client'
         : 'failed';
     const described = {
       headline: `${verdict} (${proofName(evidence.view, evidence.generation)})`,
@@ -589,8 +596,8 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     RECORD_BYTES_MAX,
     ({ view, generation, delays }) => ({
       headline:
-        `write visibility delays during ${generation === '0' ? 'the ' : ''}` +
-        `${proofName(view, generation)}, measured by rank 0`,
+        'how long writes took to reach other hosts during ' +
+        `${generation === '0' ? 'the ' : ''}${proofName(view, generation)}`,
       facts: delays.map(({ holder, reader, ms }) =>
         fact(`rank ${reader}`, `saw the data written by rank ${holder} after ${ms} ms`),
       ),
@@ -617,7 +624,9 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
   sealedRecordRow('state of iterate', ITERATION, RECORD_BYTES_MAX, (record) => {
     const { program, state, isLast, members, failure } = record;
     return {
-      headline: `state saved after round ${state.round} (computation ${program.position})`,
+      headline:
+        `state saved after round ${state.round} of the program's \`iterate\` call number ` +
+        `${program.position}`,
       facts: [
         fact('finished', isLast ? 'yes' : 'no'),
         fact('group', plural(members, 'member')),

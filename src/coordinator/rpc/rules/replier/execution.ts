@@ -198,8 +198,8 @@ export const nextStep = (state: ReplierState, run: RequestRun, nowMs: number): S
           state,
           run,
           STATUS.NOT_ONLY_OP,
-          "in one call, a procedure with effect 'journal' cannot be followed by one " +
-            'with a different effect',
+          `procedure '${step.step}' must be sent in a separate call, because it cannot ` +
+            "follow a procedure with effect 'journal'",
         );
       else {
         if (shape.effect === 'outside') run.hasStartedOutsideStep = true;

@@ -217,8 +217,8 @@ class JournalReplay {
         const { life } = parsed.value;
         if (life >= this.options.life)
           return (
-            'two processes are using this journal, but only one may: ' +
-            `line ${parsed.line} comes from a process that opened it later (generation ${life})`
+            'two processes are using this journal, and the other one wrote line ' +
+            `${parsed.line}; stop one of them first`
           );
         this.table = tableOf(parsed.value, this.options.life);
         this.position = { number: parsed.value.number, scope: EMPTY_SCOPE };
@@ -240,16 +240,16 @@ class JournalReplay {
     const expectedNumber = this.position.number + 1;
     if (commit.number < expectedNumber)
       return (
-        `line ${line} has commit ${commit.number} after commit ${this.position.number}, ` +
+        `line ${line} has update ${commit.number} after update ${this.position.number}, ` +
         `so two programs must have written to this journal`
       );
     if (commit.previous.number !== commit.number - 1)
-      return `line ${line} has inconsistent commit numbers`;
+      return `line ${line} is corrupt, because its update numbers are not consecutive`;
     const where = gap[0] === undefined ? `before line ${line}` : `line ${gap[0].line}`;
     if (commit.number === expectedNumber)
       return sameScope(commit.previous.scope, this.position.scope)
         ? null
-        : `line ${line} does not match the previous commit, ` +
+        : `line ${line} does not match the previous update, ` +
             'so two programs must have written to this journal';
     const scopesByNumber = new Map<number, LineScope>();
     for (const { text } of gap) {
@@ -259,9 +259,8 @@ class JournalReplay {
     scopesByNumber.set(commit.previous.number, commit.previous.scope);
     for (let number = expectedNumber; number < commit.number; number += 1) {
       const scope = scopesByNumber.get(number);
-      if (scope === undefined)
-        return `commit ${number} (${where}) is missing, so its changes are unknown`;
-      const refusal = this.markLost(scope, `commit ${number} (${where})`);
+      if (scope === undefined) return `update ${number} (${where}) is missing or unreadable`;
+      const refusal = this.markLost(scope, `update ${number} (${where})`);
       if (refusal !== null) return refusal;
     }
     return null;

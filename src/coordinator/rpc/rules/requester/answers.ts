@@ -29,7 +29,13 @@ import {
   resendOriginalCall,
   settleUnknown,
 } from './slots.ts';
-import { settleUnexecuted, describePeerStatus, rpcRefusal, type Transition } from './transition.ts';
+import {
+  settleUnexecuted,
+  describePeerError,
+  describePeerStatus,
+  rpcRefusal,
+  type Transition,
+} from './transition.ts';
 import type { UnsealedReply, ReplyBody, ReplyHeader } from '../envelope.ts';
 import { outstandingNamed, type Outstanding, type PendingCall } from './state.ts';
 import { handleOpeningAnswer } from './handshake.ts';
@@ -39,7 +45,9 @@ import { STATUS, statusName } from '../status.ts';
 /** Settles the call as not executed, unless the request is header-only or already settled. */
 const refuse = (transition: Transition, out: Outstanding, status: string): void => {
   if (out.call === null || out.abandoned) return;
-  settleUnexecuted(transition, out.call, status, `the called process returned error ${status}`);
+  const { mayHaveRun, results } = out.call;
+  const conclusion = mayHaveRun || results.length > 0 ? '' : 'the call was not run because ';
+  settleUnexecuted(transition, out.call, status, conclusion + describePeerError(status));
 };
 
 /**
@@ -91,8 +99,7 @@ const handleAcceptedHeader = (
   // that call can never be executed.
   if (answersProbe) refuse(transition, out, 'SEQ_MISORDERED');
   else handleBody(transition, out, body);
-  if (reply.header?.dead === true)
-    drain(transition, 'the called process stopped accepting new calls in it');
+  if (reply.header?.dead === true) drain(transition, 'the called process asked for a new one');
 };
 
 /** Handles SEQ_MISORDERED by sending one probe. Never guesses another sequence id [P-225]. */
@@ -101,10 +108,10 @@ const handleMisordered = (transition: Transition, out: Outstanding): void => {
   settleUnknown(
     transition,
     out,
-    'the called process expected a different sequence number for this call',
+    'the call may or may not have run: the two processes disagree on the order of their calls',
   );
   release(transition, out, true);
-  drain(transition, 'the caller and the called process disagree on call sequence numbers');
+  drain(transition, 'the two processes disagree on the order of their calls');
 };
 
 /** Handles SEQ_FALSE_RETRY: a request with different content has used this sequence id. */
@@ -116,7 +123,7 @@ const handleFalseRetry = (transition: Transition, out: Outstanding): void => {
   refuse(transition, out, 'SEQ_FALSE_RETRY');
   drain(
     transition,
-    'the called process already received a different call with the same sequence number',
+    'the called process received two different calls with the same sequence number',
   );
 };
 
@@ -145,7 +152,7 @@ const handleHeaderRefusal = (
     case STATUS.DEADSESSION:
       release(transition, out, false);
       refuse(transition, out, 'DEADSESSION');
-      return drain(transition, 'the called process refused further calls in it');
+      return drain(transition, 'the called process asked for a new one');
     case STATUS.SEQ_MISORDERED:
       return handleMisordered(transition, out);
     case STATUS.SEQ_FALSE_RETRY:
@@ -178,21 +185,22 @@ const handleRpcRefusal = (
   errorName: string,
 ): void => {
   if (errorName.startsWith('PROG_'))
-    return loseSession(
-      transition,
-      'PROG_UNAVAIL',
-      `the called process returned error ${errorName}`,
-    );
+    return loseSession(transition, 'PROG_UNAVAIL', describePeerError(errorName));
   if (errorName === 'SYSTEM_ERR') return backOff(transition, out);
   // `life` changes whenever the callee restarts. If it is unchanged, the callee has refused every
   // copy of this call in the same way, so the call has not run. Otherwise, an earlier copy may have
   // been executed before the restart.
   if (life === out.life) refuse(transition, out, errorName);
-  else settleUnknown(transition, out, `the called process returned error ${errorName}`);
+  else
+    settleUnknown(
+      transition,
+      out,
+      `the call may or may not have run: ${describePeerError(errorName)}`,
+    );
   release(transition, out, false);
   // Do not reuse the sequence id, because the callee might still execute the old request after a
   // restart.
-  drain(transition, `the called process returned error ${errorName}`);
+  drain(transition, describePeerError(errorName));
 };
 
 /** Matches an answer to the slot's request or, during a probe, to the call that it replaced. */
@@ -214,7 +222,7 @@ const handleSlotAnswer = (transition: Transition, out: Outstanding, reply: Unsea
   if (match === 'other-call') {
     transition.count('ignored');
     transition.count('flagged');
-    return drain(transition, 'a reply arrived for a different call with the same sequence number');
+    return drain(transition, 'the called process answered a different call instead');
   }
   if (reply.life > transition.state.life) transition.set({ life: reply.life });
   const refusal = rpcRefusal(reply);

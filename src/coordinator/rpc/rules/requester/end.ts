@@ -47,7 +47,7 @@ export const dropSession = (transition: Transition, text: string): void => {
  * session, so a peer that keeps losing them is not retried forever.
  */
 export const loseSession = (transition: Transition, status: string, text: string): void => {
-  dropSession(transition, `the call session was lost: ${text}`);
+  dropSession(transition, `the call may or may not have run: ${text}`);
   recordFailedAttempt(transition, status, text);
 };
 
@@ -57,6 +57,9 @@ export const endDrained = (transition: Transition): void => {
   if (session === null || session.draining === null) return;
   const hasUnsettledRequests = session.slots.some(({ out }) => out !== null && !out.abandoned);
   if (hasUnsettledRequests && transition.now < session.drainUntil) return;
-  dropSession(transition, `the call session was closed because ${session.draining}`);
+  dropSession(
+    transition,
+    `the call may or may not have run: the connection was reset because ${session.draining}`,
+  );
   destroySession(transition, session.id);
 };

@@ -23,7 +23,13 @@ import {
 } from '../../../../base/records/generated/result-create-session.ts';
 import { isResultExchangeId } from '../../../../base/records/generated/result-exchange-id.ts';
 import { sessionLine } from './outbox.ts';
-import { settleUnexecuted, describePeerStatus, rpcRefusal, type Transition } from './transition.ts';
+import {
+  settleUnexecuted,
+  describePeerError,
+  describePeerStatus,
+  rpcRefusal,
+  type Transition,
+} from './transition.ts';
 import type { Opening, RequesterSession } from './state.ts';
 import { SEQUENCE_BEFORE_FIRST, successor } from '../sequence.ts';
 import { STATUS, statusName } from '../status.ts';
@@ -118,7 +124,7 @@ export const recordFailedAttempt = (transition: Transition, status: string, text
     return failHandshake(
       transition,
       status,
-      `could not connect to the called process after ${attempts - 1} attempts: ${text}`,
+      `could not connect after ${attempts - 1} attempts: ${text}`,
     );
   // The first two failures need no backoff, because they are normal after the peer has lost its
   // state: it first fails to recognize the session, and then the client id.
@@ -150,7 +156,7 @@ const handleExchangeIdResult = (transition: Transition, status: number, result: 
   recordFailedAttempt(
     transition,
     'CLID_INUSE',
-    'the called process is still connected to an earlier caller of the same name',
+    'the called process still has an earlier connection from this caller; try again later',
   );
 };
 
@@ -212,7 +218,7 @@ const handleRpcRefusal = (transition: Transition, opening: Opening, name: string
   if (name === 'SYSTEM_ERR') return backOffOpening(transition, opening);
   endOpening(transition);
   if (opening.step === 'destroy-session') return;
-  const text = `the called process returned error ${name}`;
+  const text = describePeerError(name);
   // The peer's program may still be starting. Other RPC errors are permanent.
   if (name.startsWith('PROG_')) return recordFailedAttempt(transition, name, text);
   failHandshake(transition, name, text);

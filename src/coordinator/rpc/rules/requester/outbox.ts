@@ -118,14 +118,13 @@ const replayPosted = (replay: ReplayState, line: CallOutboxPosted): string | nul
   const opened = parseSealedCall(text);
   if (!opened.ok) return `invalid record of a sent call: ${opened.reason}`;
   const used = replay.sequences[line.slot];
-  if (used === undefined) return 'the recorded call has a slot number that is out of range';
+  if (used === undefined) return 'the call on this line has an invalid slot number';
   const outstandingSequence = replay.out.get(line.slot)?.sequence;
   // If this call has the sequence id after that of the slot's outstanding call, the earlier call
   // must have finished, even though its `settled` line is missing.
   if (outstandingSequence !== undefined && line.sequence === successor(outstandingSequence))
     replay.sequences[line.slot] = outstandingSequence;
-  else if (line.sequence !== successor(used))
-    return 'the recorded call has an unexpected sequence number';
+  else if (line.sequence !== successor(used)) return 'the call on this line is out of sequence';
   const { slot, sequence } = line;
   replay.out.set(slot, { slot, sequence, text, call: opened.value });
   return null;
@@ -184,6 +183,6 @@ export const recoverOutbox = (
     record.to !== config.peer ||
     record.sequences.length !== record.limits.slots
   )
-    return fresh('the journal of outgoing calls belongs to a different caller or recipient');
+    return fresh('it records the calls of a different job or pair of processes');
   return { kind: 'session', record, sequences: replay.sequences, out: [...replay.out.values()] };
 };

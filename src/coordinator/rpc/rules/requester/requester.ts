@@ -122,12 +122,17 @@ const handleConflict = (transition: Transition, name: string): void => {
     return recordFailedAttempt(
       transition,
       'CONFLICT',
-      `call file '${name}' already exists with different content`,
+      `another process seems to be sending calls as this one (call file '${name}' already ` +
+        'exists with different content)',
     );
   }
   if (outstandingNamed(transition.state, name) === null) return;
   transition.count('flagged');
-  drain(transition, `call file '${name}' already exists with different content`);
+  drain(
+    transition,
+    `another process seems to be sending calls as this one (call file '${name}' already exists ` +
+      'with different content)',
+  );
 };
 
 const close = (transition: Transition): void => {
@@ -177,7 +182,11 @@ const proceed = (transition: Transition): void => {
   const { session } = transition.state;
   if (session !== null && session.draining === null) {
     if (areHalfOfSlotsAbandoned(session))
-      drain(transition, 'too many cancelled or timed-out calls are still unanswered');
+      drain(
+        transition,
+        'the called process seems stuck (too many cancelled or timed-out calls are still ' +
+          'unanswered)',
+      );
     else {
       sendQueuedCalls(transition);
       return acknowledgeLimits(transition);

@@ -183,5 +183,27 @@ export const settleUnexecuted = (
   });
 };
 
-export const describePeerStatus = (status: number): string =>
-  `the called process returned error ${statusName(status)}`;
+const FORGOT_CALLER = 'no longer recognizes this caller, and may have restarted';
+const INCOMPATIBLE = 'runs an incompatible release of flockstep';
+
+/** What each error says about the called process. */
+const PEER_ERRORS: Readonly<Record<string, string>> = {
+  AUTH_ERROR: 'could not authenticate this caller; check that both use the same cluster key',
+  BADSESSION: FORGOT_CALLER,
+  DEADSESSION: 'has closed this connection to new calls',
+  GARBAGE_ARGS: 'received a damaged copy of the call',
+  PROG_MISMATCH: INCOMPATIBLE,
+  PROG_UNAVAIL: 'does not accept this kind of call; check that both run the same release',
+  RPC_MISMATCH: INCOMPATIBLE,
+  STALE_CLIENTID: FORGOT_CALLER,
+};
+
+/** `name` is a status name, or an RPC error as returned by `rpcRefusal`. */
+export const describePeerError = (name: string): string => {
+  const meaning = PEER_ERRORS[name.split(' ')[0] ?? ''];
+  return meaning === undefined
+    ? `the called process returned error ${name}`
+    : `the called process ${meaning} (${name})`;
+};
+
+export const describePeerStatus = (status: number): string => describePeerError(statusName(status));
