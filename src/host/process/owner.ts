@@ -3,7 +3,7 @@
  * use.
  */
 import { statSync } from 'node:fs';
-import { withStoreError } from '../../base/errors/errors.ts';
+import { storeError } from '../../base/errors/errors.ts';
 
 /**
  * Irreversibly switches to the uid and gid of `path`. Does nothing unless this process runs as root
@@ -11,11 +11,15 @@ import { withStoreError } from '../../base/errors/errors.ts';
  */
 export const becomeOwnerOf = (path: string): void => {
   if (process.geteuid?.() !== 0) return;
-  withStoreError('switch to the user who owns', path, () => {
+  try {
     const { uid, gid } = statSync(path);
     if (uid === 0) return;
     process.setgroups?.([gid]);
     process.setgid?.(gid);
     process.setuid?.(uid);
-  });
+  } catch (error) {
+    const failure = storeError('switch to the user who owns', path, error);
+    failure.message = `cannot ${failure.message}; run flockstep as that user instead of root`;
+    throw failure;
+  }
 };

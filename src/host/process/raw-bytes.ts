@@ -62,8 +62,7 @@ export const workingDirectory = (): string => {
 /** Throws E_USAGE if `text` has raw bytes. `what` introduces the text in the message. */
 export const requireUtf8 = (what: string, text: string): void => {
   if (!hasRawBytes(text)) return;
-  const why =
-    'is not UTF-8; only a command, its values and its environment may contain non-UTF-8 bytes';
+  const why = 'is not valid UTF-8; rename it or use a different one';
   refuseUsage(`${what} ${escapeRawBytes(text)} ${why}`);
 };
 
@@ -77,7 +76,7 @@ export const requireUtf8RealPath = (what: string, path: string): void => {
   let existing = resolve(path);
   while (!existsSync(existing)) existing = dirname(existing);
   requireUtf8(
-    `${what} contains a symbolic link, and the resolved path`,
+    `${what} leads through a symbolic link whose target`,
     textOfBytes(realpathSync.native(existing, 'buffer')),
   );
 };

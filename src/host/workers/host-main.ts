@@ -270,15 +270,16 @@ class Host {
     if (line === null)
       return this.sendNotice(
         'quarantined',
-        'the process that runs the commands discarded an oversized message from its master; ' +
-          "if the message assigned an item, that item's command was not started",
+        "internal error: flockstep's helper process discarded an oversized message from the " +
+          'master, so an item may never start. If the run stalls, stop it and run it again',
       );
     const parsed = parseToHost(line);
     if (parsed.ok) return this.handle(parsed.message);
     this.sendNotice(
       'quarantined',
-      'the process that runs the commands rejected an invalid message from its master ' +
-        `(${parsed.schema ?? 'unknown type'}: ${parsed.reason})`,
+      "internal error: flockstep's helper process rejected an invalid message from the master " +
+        `(${parsed.schema ?? 'unknown type'}: ${parsed.reason}). ` +
+        'An item may fail or never start; please report this bug',
     );
     const answer = resultForMalformedAssignment(line, parsed.reason);
     if (answer === null) return;
@@ -321,7 +322,8 @@ class Host {
     if (worker === undefined || worker.phase !== 'idle')
       return this.sendNotice(
         'quarantined',
-        `worker ${number} ignored its master's request to stop, because it is not idle`,
+        `internal error: worker ${number} was told to shut down while it was not idle, ` +
+          'and ignored the request; please report this bug',
       );
     worker.phase = 'stopped';
     worker.stdout.close();
@@ -354,7 +356,11 @@ class Host {
       // the command finishes.
       if (worker?.lease !== lease)
         this.outbox.send(refusedResult({ worker: message.worker, item, token }, reason));
-      return this.sendNotice('quarantined', reason);
+      return this.sendNotice(
+        'quarantined',
+        `internal error: worker ${message.worker} was given item ${message.name ?? item} while ` +
+          'it was not idle, and did not start it; please report this bug',
+      );
     }
     worker.phase = 'running';
     worker.lease = lease;
@@ -469,7 +475,7 @@ class Host {
   ): Promise<void> {
     const { item, token, name } = message;
     this.memoryWarnings.checkPeak(message, end);
-    if (!end.isOutputClosed) this.drainPipes(worker, item);
+    if (!end.isOutputClosed) this.drainPipes(worker, name ?? item);
     if (end.leftoversKilled)
       this.sendNotice('leftovers-killed', leftoversWarning(name ?? item, end));
     worker.run = null;
@@ -543,7 +549,8 @@ class Host {
     if (held.length > 0)
       this.sendNotice(
         'escaped-process',
-        `item ${item}: a background process detached from the command and still has ${held.join(' and ')} open`,
+        `the command for item ${item} left a detached process running with its ` +
+          `${held.join(' and ')} open; further output from that process is not recorded`,
       );
   }
 

@@ -88,7 +88,7 @@ export const createPrivateDirectory = (path: string): void => {
     mkdirSync(path, { recursive: true, mode: 0o700 });
   } catch (error) {
     const failure = storeError('make', path, error);
-    failure.message += '; set TMPDIR to a writable local directory';
+    failure.message = `cannot ${failure.message}; set TMPDIR to a writable local directory`;
     throw failure;
   }
 };
@@ -375,7 +375,8 @@ export class HostResources {
     const failureText = isDone
       ? ''
       : boundedText(
-          `--setup failed on ${hostname()} (${describeExit(result)}): ${lastLines(result)}`,
+          `--setup failed on ${hostname()} (${describeExit(result)}); ` +
+            `its last output was: ${lastLines(result) || '(none)'}`,
         );
     neighbours.change((_, own) => ({
       ...own,

@@ -181,6 +181,9 @@ export class LogWriter {
     const errno = errnoOf(error) ?? 'unknown';
     if (this.reportedErrnos.has(errno)) return;
     this.reportedErrnos.add(errno);
-    this.onFailure(`cannot write the log of command output: ${messageOf(error)}`);
+    this.onFailure(
+      `cannot write the log of command output, ${this.path} (${messageOf(error)}); ` +
+        '`flockstep logs` may be incomplete, but results are stored separately',
+    );
   }
 }

@@ -63,7 +63,7 @@ import { TIMER_MS_MAX } from '../process/clock.ts';
 import { outages } from '../fs/hangs/outages.ts';
 
 /** How messages refer to the worker host. */
-const HOST_DESCRIPTION = 'the process that runs the commands';
+const HOST_DESCRIPTION = "flockstep's helper process for running commands";
 const START_MS_MAX = 30_000;
 /** How long the host may take to exit after a shutdown, in addition to the kill grace. */
 const EXIT_MS_MAX = 5000;
@@ -227,7 +227,10 @@ export class HostedWorkerPool implements WorkerPool {
     const started = this.starting.promise;
     this.expectReplyWithin(START_MS_MAX, () => {
       if (this.starting !== null)
-        this.fail(`${HOST_DESCRIPTION} was not ready within ${START_MS_MAX} ms`);
+        this.fail(
+          `cannot run any items, because ${HOST_DESCRIPTION} was not ready within ` +
+            `${START_MS_MAX / 1000} s; this host may be overloaded`,
+        );
     });
     this.spawnHost();
     this.resources?.open(this.hostPid);
@@ -322,7 +325,8 @@ export class HostedWorkerPool implements WorkerPool {
         .join(', ');
       if (workers === '') return;
       this.fail(
-        `the commands running on worker ${workers} could not be killed within ${boundMs / 1000} s`,
+        `the commands on ${workers.includes(',') ? 'workers' : 'worker'} ${workers} could not be ` +
+          `killed within ${boundMs / 1000} s and may still be running; check this host with ps`,
       );
     });
   }
@@ -448,17 +452,28 @@ export class HostedWorkerPool implements WorkerPool {
     if (parsed?.ok === true) return this.handle(parsed.message);
     this.quarantinedMessages++;
     const reason = parsed === null ? 'the message is too long' : parsed.reason;
-    this.options.onNotice('quarantined', `invalid message from ${HOST_DESCRIPTION}: ${reason}`);
+    this.options.onNotice(
+      'quarantined',
+      `internal error: ${HOST_DESCRIPTION} sent an invalid message (${reason}); ` +
+        'please report this bug',
+    );
     if (parsed?.schema === 'flockstep-worker-stop-ack-v1')
       this.advanceShutdown({ kind: 'ack', source: parsed.worker ?? 0, ack: null });
-    else this.fail(`${HOST_DESCRIPTION} sent a malformed message (${reason})`);
+    else
+      this.fail(
+        `this master stopped after an internal error: ${HOST_DESCRIPTION} sent ` +
+          `a malformed message (${reason})`,
+      );
   }
 
   private handle(message: FromHost): void {
     switch (message.schema) {
       case 'flockstep-worker-ready-v1':
         if (message.worker > this.size)
-          return this.fail(`${HOST_DESCRIPTION} sent a message about an unknown worker`);
+          return this.fail(
+            `this master stopped after an internal error: ${HOST_DESCRIPTION} referred to ` +
+              'an unknown worker',
+          );
         // Ignore a stale READY: an assignment was sent while it was in transit, so the worker is
         // busy again.
         if (this.assigned[message.worker - 1]?.length !== 0) return;
@@ -574,7 +589,11 @@ export class HostedWorkerPool implements WorkerPool {
     const { timedOut, signal } = await host.ended;
     const { cause } = parseCrashOutput(host.stderrTail);
     if ((timedOut || signal === 'SIGKILL') && cause !== '')
-      this.options.onNotice('log-failed', `the log of command output may be incomplete: ${cause}`);
+      this.options.onNotice(
+        'log-failed',
+        `\`flockstep logs\` may lack the last output of this master's commands (${cause}); ` +
+          'results are stored separately',
+      );
   }
 
   /** Kills the host, if it still runs, and every process that it started. */

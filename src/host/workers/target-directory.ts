@@ -65,7 +65,12 @@ const linkEntries = (source: string, names: readonly string[], directory: string
     try {
       symlinkSync(joinRawPath(source, name), joinRawPath(directory, name));
     } catch (error) {
-      if (errnoOf(error) !== 'EEXIST') throw storeError('create a link in', directory, error);
+      if (errnoOf(error) === 'EEXIST') continue;
+      const failure = storeError('create a link in', directory, error);
+      failure.message =
+        `cannot ${failure.message}; the target's temporary working directory needs ` +
+        'a writable TMPDIR with free space';
+      throw failure;
     }
   // Zero the mtime, so that a nonzero mtime later shows that the target has changed the entries.
   utimesSync(directory, 0, 0);

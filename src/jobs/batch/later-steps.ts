@@ -95,7 +95,10 @@ const reconcileEach = async (
       if (trouble !== null) throw trouble;
     } catch (error) {
       ignoreFailure(error);
-      report(`could not submit or cancel its batch jobs: ${messageOf(error)}`);
+      report(
+        `its batch jobs could not be updated (${messageOf(error)}); ` +
+          'run `flockstep status` on that step to see what is queued',
+      );
     }
   }
   return lines;

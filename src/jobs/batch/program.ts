@@ -101,7 +101,8 @@ export const runProgram = async (
   const stderrCause = summarizeStderr(child.stderrTail, program);
   if (timedOut)
     throw failure(
-      `no answer in ${timeoutMs / 1000} s${stderrCause === '' ? '' : `; ${stderrCause}`}`,
+      `no answer in ${timeoutMs / 1000} s` +
+        (stderrCause === '' ? '' : `, so flockstep gave up. Its last message was: ${stderrCause}`),
     );
   throw failure(stderrCause === '' ? `ended with ${signal ?? `status ${status}`}` : stderrCause);
 };
@@ -152,7 +153,10 @@ export const runSubmit = async <Id>(
   });
   const id = idIn(lines);
   if (id === undefined)
-    throw batchError(`${command[0]} printed no job id (output: ${lines.join('; ') || 'none'})`);
+    throw batchError(
+      `${command[0]} printed no job id, so check the queue to see whether the batch job was ` +
+        `submitted (${command[0]} printed ${lines.join('; ') || 'nothing'})`,
+    );
   return id;
 };
 

@@ -91,10 +91,14 @@ export const summaryOf = (system: string, jobs: readonly BatchJob[]): Allocation
 const refusalText = ({ system }: StoredSubmission, cause: string): string => {
   const remedy =
     system.refusalKind(cause) === 'job-limit'
-      ? 'run `flockstep resume` to retry. Keep --nodes below your batch job limit, because each ' +
-        'batch job queues its replacement while it is still running'
-      : 'run `flockstep resume` on a login node to retry';
-  return `the last batch job was refused: ${printable(cause).slice(0, CAUSE_CHARACTERS_MAX)}; ${remedy}`;
+      ? 'Each batch job queues its replacement while still running, so keep --nodes below your ' +
+        'batch job limit. To retry, run `flockstep resume`'
+      : 'Compute nodes may not be allowed to submit; to retry, run `flockstep resume` on a ' +
+        'login node';
+  return (
+    `${system.name} refused the next batch job ` +
+    `(${printable(cause).slice(0, CAUSE_CHARACTERS_MAX)}). ${remedy}`
+  );
 };
 
 /**
@@ -119,9 +123,9 @@ const explainEmptyQueue = async (submission: StoredSubmission): Promise<string> 
   if (end !== null) return printable(`batch job ${end.batchJob}: ${end.text}`);
   return (
     (await outOfMemoryText(submission)) ??
-    'the batch jobs were cancelled, or ended before a master could record why; ' +
-      `see the logs in ${ALLOCATION_LOGS}/ in the output directory, and check that the nodes ` +
-      'can access that directory'
+    'the batch jobs were cancelled or ended unexpectedly. ' +
+      `See their logs in ${ALLOCATION_LOGS}/ in the output directory; if there are none, check ` +
+      'that the nodes can access that directory'
   );
 };
 

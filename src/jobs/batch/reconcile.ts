@@ -272,7 +272,9 @@ class Reconciler implements ReconcileProgress {
         this.revokedOwnCount > RESUBMISSIONS_MAX ||
         this.own.size >= situation.nodes + RESUBMISSIONS_MAX
       ) {
-        const text = 'the submitted batch jobs keep disappearing from the queue';
+        const text =
+          'gave up submitting, because new batch jobs keep disappearing from the queue; ' +
+          "the batch system's accounting records may show why";
         this.refusal = this.unanswered ?? new FlockstepError('E_BATCH', text);
         break;
       }

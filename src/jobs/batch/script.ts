@@ -82,7 +82,7 @@ ${SIZE_POOL_IN_SHELL}
 ${master.join(' \\\n  ')} </dev/null &
 master=$!
 
-# Forward stop signals to the master as USR2, which it ignores if it was already signalled directly.
+# On TERM or USR2, send USR2 to stop the master. An already signalled master ignores USR2.
 warned=
 trap 'warned=yes; sleep 1; kill -USR2 "$master" 2>/dev/null' TERM USR2
 trap : USR1
@@ -90,7 +90,7 @@ while kill -0 "$master" 2>/dev/null; do wait "$master"; done
 wait "$master"
 status=$?
 
-# A master that was killed cannot request a replacement batch job, so restart it here.
+# A killed master cannot request its own replacement, so this script restarts the batch job.
 if [ "$status" -gt 128 ] && [ -z "$warned" ]; then
   ${system.script.requeueLine(parts.replacementsMax)}
 fi

@@ -229,7 +229,11 @@ export class StoredSubmission implements Reconcilable {
     const found = readRecordOnce(this.directory, this.path('record'), SUBMISSION);
     if (found.ok) return found.value.digest !== this.record.digest;
     if (deviceAt(this.directory.root) === this.device) return true;
-    throw new FlockstepError('E_STORE', `${this.directory.root} is no longer mounted`);
+    throw new FlockstepError(
+      'E_STORE',
+      `cannot access the job in ${this.directory.root}, because its file system is no longer ` +
+        'mounted on this host',
+    );
   }
 
   /**

@@ -41,8 +41,8 @@ import type { ResultsDirs } from '../reader/locate.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
 const FAILED_ITEM_REASON =
-  'it failed, and the export directory still holds files from its last successful attempt; ' +
-  'to export the failed attempt, move those files elsewhere';
+  'its latest attempt failed, so the files exported from an earlier, successful attempt were ' +
+  'kept. To export the failed attempt, move those files elsewhere';
 const PATH_TOO_LONG_REASON =
   'the path of a file in {out} would be too long; use a shorter export path';
 

@@ -17,9 +17,10 @@ export const whyItemsAreMissing = async ({
   directory,
   view,
 }: JobReader): Promise<string | null> => {
-  if ((await readRefusal(directory, view.epoch)) !== null) return 'refused some inputs';
+  if ((await readRefusal(directory, view.epoch)) !== null)
+    return 'skipped some inputs that it could not use';
   const problems = (await readStep(directory))?.end?.problems ?? [];
-  return problems.length === 0 ? null : 'was missing some results from an earlier step';
+  return problems.length === 0 ? null : 'skipped items that lack a result in an earlier step';
 };
 
 /**
@@ -54,8 +55,12 @@ export const leftoverText = async (
   if (kind === 'older')
     return 'these directories still hold older results, because their items are unfinished or were not exported';
   if (kind === 'foreign')
-    return 'these directories hold results of another job, or of one that was retired or removed';
-  const text = 'these directories hold results that are not current';
+    return (
+      'these directories were left in place, because they hold results of another job ' +
+      '(possibly a retired or deleted one)'
+    );
+  const text =
+    'these directories were left in place, though their items are not in the latest selection';
   if (job === null || (await hasUnlistedInputs(job)) || (await whyItemsAreMissing(job)) !== null)
     return text;
   const relativeOutput = relative('.', output);

@@ -98,7 +98,8 @@ export class ExportLosses {
   async adviceForUnread(action: 'export' | 'print' = 'export'): Promise<string> {
     const liveness = await (await this.job())?.members();
     return liveness?.members.some(({ alive }) => alive) === false
-      ? `, and no master is alive: repeat the command that ran the job, then ${action} again`
+      ? ', and no master is alive: repeat the command that ran the job so that it finishes ' +
+          `saving its results, then ${action} again`
       : '; try again';
   }
 
@@ -178,7 +179,8 @@ export class ExportLosses {
       );
     if (this.hasSkippableLoss)
       lines.push(
-        'use --done --current to skip failed items and items that the last run did not select',
+        'some of these results belong to failed items, or to items outside the latest selection; ' +
+          'add --done --current to leave those out',
       );
     if (!this.hasCurrentLoss) return lines;
     const state = found.some(({ loss }) => loss.state === 'freed') ? 'freed' : 'lost';

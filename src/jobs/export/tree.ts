@@ -88,7 +88,8 @@ export const validateExportPath = (path: string): string => {
   if (isSafeRelativePath(path)) return path;
   throw new FlockstepError(
     'E_RECORD',
-    `a result contains the invalid path ${JSON.stringify(path)}`,
+    `a stored result is corrupt: it lists a file with the invalid path ${JSON.stringify(path)}, ` +
+      'which flockstep will not write',
   );
 };
 

@@ -54,7 +54,10 @@ export interface StorePorts extends JobPorts, Pick<CollectionPorts, 'removeTree'
 const FILES_PER_BIN_CHECK = 256;
 
 const concurrentRunError = (): FlockstepError =>
-  inUseError('gc stopped removing results because a run or another gc started in the meantime');
+  inUseError(
+    'gc did not finish, because a run or another gc started on this job; ' +
+      'repeat gc later to remove the rest',
+  );
 
 /**
  * Step 1. Throws E_IN_USE unless the job is idle. Resolves to the current end of the request log,

@@ -61,7 +61,8 @@ export const checkNoneLive = (root: string, { live }: Survey): void => {
 const noClobberError = (directory: SharedDirectory, path: string): FlockstepError =>
   new FlockstepError(
     'E_NO_CLOBBER',
-    `${directory.hostPath(path)} already exists and will not be replaced`,
+    `cannot retire the job: the destination for its records, ${directory.hostPath(path)}, ` +
+      'already exists',
     { details: { path } },
   );
 
@@ -114,8 +115,8 @@ export const planFence = (
   const held = found.ledger?.held ?? [];
   const leases = held.map(({ item, state }) => ({ item, token: state.grants }));
   const conflictError = inUseError(
-    `cannot retire the job, because a run or another gc changed ${rootOf(directory)} ` +
-      'in the meantime',
+    `cannot retire the job, because another flockstep process changed ${rootOf(directory)} ` +
+      'while gc was checking it; run gc again when the job is idle',
   );
   const entry = ({ view, lastOnItems }: RequestState): RequestEntry => {
     // Give up if a newer view has started or, unless forced, if a request that affects items has

@@ -108,8 +108,8 @@ const planLeasedStages = (
       budget.failures.push({
         path,
         text:
-          'files of unfinished attempts were not removed, because their leases could not be ' +
-          `revoked: ${error.message}`,
+          'the files of unfinished attempts were kept, because gc could not mark those attempts ' +
+          `as abandoned in the ledger (${error.message})`,
       });
     }
   });

@@ -78,7 +78,10 @@ export class StoreCollection {
       );
     if (retire && !isDry)
       await this.recordCurrentResults(found).catch(
-        warnOnFailure('cannot record which results are current'),
+        warnOnFailure(
+          'after retirement, `results --current` will not work, because gc cannot save the list ' +
+            'of current results',
+        ),
       );
   }
 
@@ -123,8 +126,8 @@ export class StoreCollection {
     if (options.replaced && store.unreadable > 0)
       throw new FlockstepError(
         'E_RECORD',
-        `the record of ${plural(store.unreadable, 'current result')} is missing or damaged, so gc cannot tell ` +
-          'which files belong to replaced results: ' +
+        'gc cannot tell which files are still needed, because it found ' +
+          `${plural(store.unreadable, 'current result')} missing or damaged. To repair the job, ` +
           `run \`${shellWords(['flockstep', 'verify', ports.output.root, '--contents'])}\`, ` +
           'then run the job with --rerun changed',
       );

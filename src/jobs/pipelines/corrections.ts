@@ -105,9 +105,9 @@ export class Corrections {
       const [names, columns] = [items.map(({ name }) => name), [...this.columns]];
       warn(
         printable(
-          `this step keeps its results for ${namesText(names)}, because the only changes are in columns that ` +
-            `its command does not use: ${namesText(columns)}; ` +
-            'if the command reads those columns from environment variables, pass --rerun all',
+          `${names.length === 1 ? 'item' : 'items'} ${namesText(names)} will not be rerun, ` +
+            `because the command does not use the columns that changed (${namesText(columns)}). ` +
+            'If it reads them from environment variables, pass --rerun all',
         ),
       );
     }

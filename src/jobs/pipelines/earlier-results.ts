@@ -174,7 +174,8 @@ export class EarlierResults {
     } catch (error) {
       ignoreFailure(error);
       const gone = isFlockstepError(error) ? error.details.job : undefined;
-      if (gone === 'replaced') throw goneError(name, 'was replaced by another job');
+      if (gone === 'replaced')
+        throw goneError(name, 'was replaced by a new job while this step was reading its results');
       throw gone === 'removed' || !isCoordination(directory.root) ? goneError(name) : error;
     }
   }
@@ -204,7 +205,8 @@ export class EarlierResults {
     this.hasEnded =
       this.idleSinceMs !== null &&
       this.isEndCertain(activity, performance.now() - this.idleSinceMs);
-    if (this.hasEnded && after.kind === 'missing') throw goneError(name, 'holds no job');
+    if (this.hasEnded && after.kind === 'missing')
+      throw goneError(name, 'cannot be read, because its directory holds no job');
   }
 
   /**
@@ -303,7 +305,7 @@ export class EarlierResults {
       this.hasWarnedOfTruncation = true;
       this.warn(
         `the earlier step '${name}' stored only part of the standard output of ${row.name}, ` +
-          `so this step does not receive that output; if it is needed, ${REMEDY_FOR_CUT}`,
+          `so this step receives none of it. If you need that output, ${REMEDY_FOR_CUT}`,
       );
     }
     return outputDigest(record, output, targets);
@@ -344,8 +346,8 @@ export class EarlierResults {
     if (list !== null) return list;
     throw new FlockstepError(
       'E_RECORD',
-      `the earlier step '${name}' has a missing or damaged record of which items lack ` +
-        'results; run that step again',
+      `the records of the earlier step '${name}' are damaged (its list of skipped items is ` +
+        'unreadable); run that step again',
     );
   }
 
@@ -360,8 +362,8 @@ export class EarlierResults {
     const names = [...new Map(others.map(({ origin, name }) => [origin, name])).values()];
     if (names.length > 0)
       this.warn(
-        `this step ignores ${plural(names.length, 'done item')} of '${this.job.name}' that ` +
-          `the last run of that job did not select: ${namesText(names)}`,
+        `ignoring ${plural(names.length, 'done item')} of the earlier step '${this.job.name}' ` +
+          `from outside its latest selection: ${namesText(names)}`,
       );
   }
 

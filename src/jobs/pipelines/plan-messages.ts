@@ -42,8 +42,8 @@ const messageWithoutRemedy = (kind: PlanMessage['kind'], text: string): PlanMess
 
 const INPUTS_NOT_COMPARED = messageWithoutRemedy(
   'not compared',
-  'large input files have new timestamps, but their contents were not checked; ' +
-    '`flockstep why` shows whether results are outdated',
+  'some large input files have new timestamps, so results may be outdated; ' +
+    'run `flockstep why` to check their contents',
 );
 
 export const messageLines = ({ text, remedies }: PlanMessage): string =>
@@ -100,8 +100,8 @@ const ownMessages = async (plan: JobPlan, isEarlier: boolean): Promise<PlanMessa
     ...(needsNewSelection
       ? [
           outdatedMessage(
-            'the inputs have changed since the last run. The job already has results for these ' +
-              'inputs, but must be run again to select them',
+            'the inputs have changed since the last run. Matching results are already stored; ' +
+              'run the job again to make those results current',
           ),
         ]
       : []),
@@ -136,7 +136,7 @@ const messagesOfEarlier = async (plan: JobPlan): Promise<PlanMessage[]> => {
     ...describeDoubts(
       { doubted, unlisted: [], gone: [] },
       `the command line that ran '${name}'`,
-    ).map((text) => messageWithoutRemedy('doubt', `in ${step}, some results are ${text}`)),
+    ).map((text) => messageWithoutRemedy('doubt', `in ${step}, ${text}`)),
     ...describeDoubts({ doubted: [], unlisted: [], gone }).map((text) =>
       messageWithoutRemedy('doubt', `in ${step}, flockstep ${text}`),
     ),

@@ -49,8 +49,10 @@ const joinedValues = (earlier: Parameters, row: Parameters): Parameters => {
   const characters = values.reduce((sum, { value }) => sum + value.length, 0);
   if (values.length >= PARAMETERS_MAX || characters > VALUES_BYTES_MAX)
     refuseUsage(
-      `a combined item has more than ${PARAMETERS_MAX - 1} values or ${VALUES_BYTES_MAX} characters ` +
-        "(counting both the earlier job's columns and this step's); use fewer or shorter values",
+      "an item's columns from --from and from this step add up to " +
+        (values.length >= PARAMETERS_MAX
+          ? `${values.length} values, but the limit is ${PARAMETERS_MAX - 1}; use fewer columns`
+          : `${characters} characters, but the limit is ${VALUES_BYTES_MAX}; use shorter values`),
     );
   return values;
 };

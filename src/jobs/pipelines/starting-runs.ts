@@ -60,7 +60,8 @@ export const awaitStartingRuns = async (
   for (const other of startedTogether())
     await announcing(
       awaitMark(other),
-      `waiting for process ${other.pid}, which may be starting an earlier step`,
+      `waiting up to a minute in case process ${other.pid}, started just before this run, ` +
+        'is an earlier step of the pipeline',
     );
   const upstream = new Set(jobs.map(coordinationOf));
   for (const dir of [...upstream].filter(isCoordination))

@@ -236,7 +236,7 @@ const openShared = async (
     );
   if (job !== null) await checkNoCycle(job, own.directory, option);
   else if (status.isDirectory() && isJobDirectory(path, await listEntries(path)))
-    throw goneError(given, 'has results, but its job records are missing');
+    throw goneError(given, 'has results but cannot be used, because its ledger is missing');
   return { name, given, path, job };
 };
 

@@ -142,8 +142,8 @@ function* auditSteps({ directory, output }: AuditSources): Steps<Audit> {
   if (latest === 0)
     throw new FlockstepError(
       'E_DIRECTORY',
-      `${directory.hostPath(layout.views)} contains no membership records, ` +
-        'so there is no job to verify',
+      'there is no job to verify: no run is recorded in ' +
+        `${directory.hostPath(layout.views)}; check the path`,
     );
   const chain = auditViews(latest, (path) => readRecordOrReason(directory, path, VIEW));
   const findings: InspectionFinding[] = [...chain.findings];
@@ -164,8 +164,8 @@ function* auditSteps({ directory, output }: AuditSources): Steps<Audit> {
   if (epoch === undefined)
     throw new FlockstepError(
       'E_RECORD',
-      `cannot verify the job, because none of its membership records can be read ` +
-        `(the latest is ${directory.hostPath(layout.view(latest))})`,
+      'cannot verify the job, because all the records of its runs are damaged or unreadable; ' +
+        `check ${directory.hostPath(layout.view(latest))}, or restore the job from a backup`,
     );
   const evidence = evidenceOf(directory, epoch);
   findings.push(...evidence.findings, ...evidenceMemberFindings(evidence.records, chain.views));
@@ -212,7 +212,9 @@ const requestFindings = (directory: Readable): InspectionFinding[] => {
     else if (record.position !== position)
       findings.unshift({
         path,
-        text: `contains request number ${record.position} instead of ${position}`,
+        text:
+          `is corrupt: it contains request number ${record.position} instead of ${position}, ` +
+          'so a request such as `add` or `stop` may have been lost',
       });
   }
   return findings;
@@ -244,13 +246,27 @@ const evidenceMemberFindings = (
     const path = `${layout.evidences(epoch)}/${view}.${generation}.json`;
     const provedView = views.get(view);
     if (provedView === undefined)
-      return [{ path, text: `refers to view ${view}, whose record cannot be read` }];
+      return [
+        {
+          path,
+          text:
+            `is a lock proof that cannot be checked, because the record of view ${view} is ` +
+            'unreadable; stored results are not affected',
+        },
+      ];
     const ranks = new Set(provedView.members.map(({ rank }) => rank));
     // A failed proof may list only the members that responded.
     const hasExpectedCount = !clean || members.length === ranks.size;
     return hasExpectedCount && members.every(({ rank }) => ranks.has(rank))
       ? []
-      : [{ path, text: `has a member list that does not match view ${view}` }];
+      : [
+          {
+            path,
+            text:
+              `is an invalid lock proof: its member list does not match view ${view}; ` +
+              'stored results are not affected',
+          },
+        ];
   });
 
 type Shards = readonly ShardState[];
@@ -292,14 +308,25 @@ function* auditLedger(
   if (job === null || typeof job === 'string') {
     // A directory that only `qualify` has used has no job record.
     if (job !== null || shardNames.length > 0)
-      findings.push({ path, text: job ?? 'is missing, though the job has a ledger' });
+      findings.push({
+        path,
+        text:
+          job ??
+          "is missing, and the job's ledger cannot be read without it; restore it from a backup",
+      });
     return { states, findings };
   }
   if (job.epoch !== epoch)
-    findings.push({ path, text: `belongs to a different job (epoch ${job.epoch})` });
+    findings.push({
+      path,
+      text: `belongs to a different job (epoch ${job.epoch}); restore it from a backup`,
+    });
   for (const name of shardNames)
     if (!/^(0|[1-9][0-9]*)$/.test(name) || Number(name) >= job.shards)
-      findings.push({ path: `${layout.ledger(epoch)}/${name}`, text: 'is not a shard of the job' });
+      findings.push({
+        path: `${layout.ledger(epoch)}/${name}`,
+        text: "is not a shard of the job's ledger; it is unused and can be moved away",
+      });
   for (let shard = 0; shard < job.shards; shard++) {
     const empty = emptyShard(epoch, shard, job.shards, job.incarnation);
     const found = yield* auditShard(directory, empty, views);
@@ -497,7 +524,9 @@ function* auditResults(
       else if (!isReplaced({ epoch, item, token: resultState.grants }))
         findings.push({
           path: outputLayout.result(item),
-          text: 'is missing, but the ledger records the item as done',
+          text:
+            'is missing, but the ledger records the item as done. The result is lost; ' +
+            '`verify --contents` shows how to recreate it',
           items: [item],
           isRecordMissing: true,
         });
@@ -506,7 +535,7 @@ function* auditResults(
     if (!exists(sha256))
       findings.push({
         path: outputLayout.file(sha256),
-        text: 'is missing, but the exploration recorded it as a kept input',
+        text: 'is missing, so the corpus has lost an input; restore it from a backup',
       });
   return { count: visible.size + inLedger, findings: [...findings, ...pickles.findings()] };
 }
@@ -548,7 +577,14 @@ const resultFindings = (
   if (result.epoch !== known.epoch)
     return retired.has(result.epoch)
       ? null
-      : [{ path, text: `is a result of a different job (epoch ${result.epoch})` }];
+      : [
+          {
+            path,
+            text:
+              `is a result of a different job (epoch ${result.epoch}); ` +
+              'give each job its own output directory',
+          },
+        ];
   return checkResult(result, bytes, known).map((text) => ({ path, text }));
 };
 

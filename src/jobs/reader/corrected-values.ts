@@ -76,8 +76,8 @@ export const readCorrectedValues = async (store: JobStore): Promise<CorrectedVal
   if (bytes === null || contentDigest(bytes) !== file.digest)
     throw new FlockstepError(
       'E_RECORD',
-      `${store.directory.hostPath(file.path)} is missing or damaged. It holds the corrected ` +
-        'column values of a step; run that step again',
+      `${store.directory.hostPath(file.path)} is missing or damaged, so the job's latest column ` +
+        'values cannot be read; to recreate the file, run the job that contains it again',
     );
   return new Map(JSON.parse(Buffer.from(bytes).toString()) as [string, Parameters][]);
 };

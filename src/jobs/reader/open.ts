@@ -279,7 +279,8 @@ export const requireJob = (job: JobReader | null, dir: string, wanted: string): 
   if (job?.hasLedger() === true) return job;
   const purge = detectPurgeOnce(dir);
   if (purge !== null) throw purgeError(purge);
-  const why = job === null ? '' : ' (masters have started there, but the job record is missing)';
+  const why =
+    job === null ? '' : '; masters have used the directory, but have not created a job in it yet';
   throw new FlockstepError(
     'E_DIRECTORY',
     `${dir} holds no job, so its ${wanted} cannot be read${why}`,

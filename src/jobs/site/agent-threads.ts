@@ -83,6 +83,8 @@ export const agentPoolVariables = (
 /** Throws E_LIMIT if the limit on processes and threads leaves no room for an agent. */
 export const requireRoomForAgent = (limit: TaskLimit | null): void => {
   if (limit === null || limit.free >= TASKS_OF_AGENT) return;
-  const text = `${taskLimitText(limit)}, but a member needs ${TASKS_OF_AGENT}`;
+  const text =
+    `the process limit is too low to start a member, which needs ${TASKS_OF_AGENT} more ` +
+    `processes and threads: ${taskLimitText(limit)}`;
   throw new FlockstepError('E_LIMIT', text);
 };

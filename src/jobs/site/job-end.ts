@@ -36,14 +36,14 @@ export const jobEndIn = (environment: Environment, clock: JobClock): BatchJobDea
   for (const system of ENCLOSING_JOBS) {
     const ms = system.timeLeftMs(environment, clock);
     if (ms !== null)
-      return ms > 0 ? { ms, why: `the end of the ${system.name} job is near` } : null;
+      return ms > 0 ? { ms, why: `the ${system.name} job is about to reach its time limit` } : null;
   }
   for (const [job, variable] of WALLTIMES) {
     const walltime = secondsIn(environment[variable]);
     if (environment[job] === undefined || walltime === null) continue;
     const ms = walltime * 1000 - clock.elapsedMs(job);
     return ms > 0
-      ? { ms, why: `the end of the batch job is near, according to ${variable}` }
+      ? { ms, why: `the batch job is about to reach the time limit in ${variable}` }
       : null;
   }
   return null;

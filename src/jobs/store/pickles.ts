@@ -125,7 +125,10 @@ export class PickleAudit {
       const path = `${PYTHON_DIRECTORY}/${name}`;
       const problem = verifyPickle(join(this.output, path));
       if (problem !== null)
-        findings.push({ path, text: `${problem}; it should hold the ${role} of ${call}` });
+        findings.push({
+          path,
+          text: `${problem}; it should hold the ${role} saved for the Python call ${call}`,
+        });
     };
     const inputs = new InputPickles(this.output);
     for (const needs of this.needs.values()) {

@@ -29,12 +29,12 @@ const findMissingPart = (directory: RealDirectory): string | null => {
   });
   if (epochs.length === 0) return null;
   const latest = latestViewNumber(list(layout.views));
-  if (latest === 0) return 'membership records';
+  if (latest === 0) return 'run history (views/)';
   const view = readRecordOnce(directory, layout.view(latest), VIEW);
   if (!view.ok || view.value.members.length === 0 || !epochs.includes(view.value.epoch))
     return null;
   const { epoch } = view.value;
-  if (!list(layout.state(epoch)).includes('job.json')) return 'job record';
+  if (!list(layout.state(epoch)).includes('job.json')) return 'job.json file';
   // The ledger is expected to have files only once a run has finished listing its inputs.
   if (!list(layout.selections(epoch)).some((name) => name.endsWith('.listed'))) return null;
   const hasFiles = (shard: string): boolean =>
@@ -68,7 +68,10 @@ export const findPurge = async (dir: string): Promise<string | null> => {
 };
 
 export const purgeError = (text: string): FlockstepError =>
-  new FlockstepError('E_DIRECTORY', `${text}; restore it from a backup, or ${PURGE_REMEDY}`);
+  new FlockstepError(
+    'E_DIRECTORY',
+    `${text}, and cannot be resumed. Restore the directory from a backup, or ${PURGE_REMEDY}`,
+  );
 
 export const throwIfPurged = async (dir: string): Promise<void> => {
   const text = await findPurge(dir);

@@ -577,7 +577,7 @@ export class Agent {
     const code = outcome.error?.code ?? 'E_INTERRUPTED';
     const explanation = this.hasLeftDeliberately
       ? 'this member left while the operation was pending'
-      : 'the agent has exited';
+      : "the operation cannot complete, because this member's flockstep agent process has exited";
     const pendingRequestError = new FlockstepError(code, notice?.text ?? `${explanation}${cause}`);
     if (notice !== null) this.world.send(notice);
     for (const id of this.openRequests.removeAll())

@@ -34,11 +34,20 @@ export const failFastNoticeOf = (
   error: MasterOutcome['error'],
   hasOtherFinished: boolean,
 ): AgentMessageOf<'notice'> | null => {
-  const ended = 'this member exited because fail-fast is on';
-  if (hasOtherFinished) return notice(FAIL_FAST.finished, `${ended} and another member finished`);
+  const ended = 'fail-fast ended this member';
+  if (hasOtherFinished)
+    return notice(
+      FAIL_FAST.finished,
+      `${ended}, because another member's program finished first; ` +
+        'with fail-fast, the group ends as soon as any member leaves',
+    );
   if (error?.code === 'E_MEMBER_LOST') return notice(FAIL_FAST.lost, `${ended}: ${error.message}`);
   if (error?.code !== 'E_INTERRUPTED') return null;
-  return notice(FAIL_FAST.lost, `${ended} and another member's program died or was stopped`);
+  return notice(
+    FAIL_FAST.lost,
+    `${ended}, because another member's program died or was stopped; ` +
+      "check the other members' output",
+  );
 };
 
 /**

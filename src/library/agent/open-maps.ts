@@ -71,7 +71,10 @@ export class OpenMaps {
 
   private add({ map, calls }: AgentRequestOf<'map-add'>): void {
     if (!calls.every(({ item }) => isMapCall(item)))
-      refuseUsage(`map ${map} contains an item whose id is not valid for a map call`);
+      refuseUsage(
+        `cannot add the calls to map ${map}: every item id in map-add must end in ` +
+          '666c6f636b6d6170 ("flockmap" in hexadecimal)',
+      );
     const open: OpenMap = this.maps.get(map) ?? {
       calls: [],
       items: new Set(),

@@ -150,7 +150,12 @@ export const openCommandPorts = async (
           deadlineMs: outageTimeoutOf(options) ?? callDeadlineMs(options.memberTtlMs),
         },
         onNotice: (kind, text) => log.warn({ kind }, text),
-        onCrash: (trace) => log.error({ trace }, 'the process that runs the commands crashed'),
+        onCrash: (trace) =>
+          log.error(
+            { trace },
+            "internal error: flockstep's helper process for running commands crashed, " +
+              "which ends this master's running commands",
+          ),
         resources: {
           job: epoch,
           command: options.command,

@@ -108,7 +108,8 @@ const controlPorts = (
     onLate: (what) =>
       log.info(
         { isLateCall: true },
-        `a file lock operation has been blocked for several seconds: ${what}`,
+        `still waiting for a file lock operation in ${dir} (${what}); ` +
+          'the file server may be slow or down',
       ),
   });
   return {

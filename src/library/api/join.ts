@@ -88,8 +88,8 @@ const warnOfSecondMember = (options: JoinOptions<unknown>, { ended }: Cluster): 
   const own = { dir: resolve(options.dir) };
   if ([...joinedDirectories].some(({ dir }) => dir === own.dir))
     process.emitWarning(
-      `this process already has a member in ${own.dir}, and collectives wait for that member too; ` +
-        'call its leave() first, or pass join: true if you want both members in the group',
+      `this process has joined ${own.dir} twice, so collectives may hang waiting for the first ` +
+        'member. Call leave() before joining again, or pass join: true to keep both members',
       'SecondMemberWarning',
     );
   joinedDirectories.add(own);

@@ -23,9 +23,8 @@ import { isExpectedFailure, onFailure } from '../../base/errors/expected-failure
 const SCRIPT_BYTES_MAX = 64 * 1024;
 
 const LITERAL_GROUPS_WARNING =
-  '::: and the values after it are passed to the command literally, ' +
-  'as they were in an earlier run of this job; ' +
-  'to run the command once for each value, use a different --output';
+  'this job was first run with ::: as an ordinary argument of its command, so ::: is still not ' +
+  'expanded. To run the command once for each value, start a new job with a different --output';
 
 /**
  * Whether the job has recorded a version of its command that includes `:::` and the values after

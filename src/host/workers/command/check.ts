@@ -84,7 +84,10 @@ export const checkCommand = (source: CommandSource, path?: string | null): void 
   // --workdir resolves paths against the working directory, in which Node would replace any bytes
   // that are not UTF-8.
   if (source.workdir !== undefined)
-    requireUtf8('cannot use --workdir: the current directory', workingDirectory());
+    requireUtf8(
+      'cannot use --workdir, because the path of the current directory',
+      workingDirectory(),
+    );
   const [program = ''] = command;
   const isQuotedCommandLine =
     command.length === 1 && programVaries(source) && /\S\s+\S/.test(program);

@@ -172,8 +172,10 @@ export class ResidentStarter implements Starter {
     if (command === null) return;
     const { exitCode, signalCode } = resident.child.process;
     this.reportStart(command, resident.pid);
-    const how = exitCode === null ? 'died' : `exited with status ${exitCode}`;
-    if (!isBeingEnded) appendLine(command.request.stderr, () => `the worker process has ${how}`);
+    const how =
+      exitCode === null ? `was killed by ${signalCode}` : `exited with status ${exitCode}`;
+    if (!isBeingEnded)
+      appendLine(command.request.stderr, () => `this attempt failed: the worker process ${how}`);
     command.events.ended(exitCode === null ? null : RESIDENT_EXITED, signalCode, true);
   }
 }

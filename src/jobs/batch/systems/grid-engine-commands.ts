@@ -89,7 +89,8 @@ export const qstat = async (words: readonly string[]): Promise<string> => {
   const xml = (await runGridEngineCommand(['qstat', '-xml', ...words])).join('\n');
   if (/<\/job_info>\s*<\/job_info>|<job_info\/>\s*<\/job_info>/.test(xml)) return xml;
   throw batchError(
-    `qstat returned an incomplete job list: ${xml.trim().slice(0, 200) || 'it printed nothing'}`,
+    'cannot read the Grid Engine queue, because the output of qstat was ' +
+      (xml.trim() === '' ? 'empty' : `incomplete (it began "${xml.trim().slice(0, 200)}")`),
   );
 };
 

@@ -235,7 +235,10 @@ const validateUserSlots = async (
   // cannot be looked up.
   const rule = /^[\w.-]+$/.test(name) && range !== '1' ? await allocationRuleOf(name) : '$pe_slots';
   if (rule !== '$pe_slots' && rule !== range)
-    refuseOption(`${typed} may spread a batch job over several hosts (allocation_rule ${rule})`);
+    refuseOption(
+      `${typed} is not allowed, because its allocation_rule ${rule} may spread a batch job over ` +
+        'several hosts; choose a parallel environment with allocation_rule $pe_slots',
+    );
   return { options: [], min, instances: havingResources(wanted, await instancesOf(wanted, name)) };
 };
 
@@ -268,8 +271,12 @@ const wholeNodeSlots = (
   if (exclusive !== undefined && requestedValue(wanted.options, exclusive) === undefined)
     options.push(resourceOption(exclusive.name, 'true'));
   const isWhole = min === max || (exclusive !== undefined && !isFixed);
-  const slots = isFixed ? plural(min, 'slot') : `all free slots on its host, but at least ${min}`;
-  const notice = `the hosts differ in size, so each batch job requests ${slots} (override with --cpus)`;
+  const slots = isFixed
+    ? plural(min, 'slot')
+    : `all free slots on a host that has at least ${min} free`;
+  const notice =
+    `the hosts differ in size (the smallest has ${plural(min, 'slot')}), so each batch job ` +
+    `requests ${slots}; override with --cpus`;
   return { options, min, instances, isWhole, ...(isWhole ? {} : { notice }) };
 };
 
@@ -311,7 +318,10 @@ const gpuOptions = (wanted: RequestContext, { min, instances }: SlotRequest): Na
   const gpu =
     typed ?? site.find((each) => isGpu(each) && instances.some((one) => offers(each, one)));
   if (gpu === undefined)
-    return refuseUsage('no host in the selected parallel environment has GPUs');
+    return refuseUsage(
+      "GPUs are required, but no host in the batch jobs' parallel environment has any; " +
+        "choose another with --batch-option='-pe NAME SLOTS'",
+    );
   const multiplier = gpu.per === 'slot' ? min : 1;
   if (typed !== undefined) {
     const value = requestedValue(wanted.options, typed);
@@ -378,7 +388,10 @@ const memoryOptions = (wanted: RequestContext, slots: SlotRequest): NativeOption
     const tooSmall = `-l ${each.name}=${typed} is too small`;
     if (given < memoryBytes) refuseOption(`${tooSmall}: an item needs ${sizeText(memoryBytes)}`);
     if (given < nodeJsBytes)
-      refuseOption(`${tooSmall}: Node.js needs ${sizeText(nodeJsBytes)} of address space`);
+      refuseOption(
+        `${tooSmall}: flockstep itself needs ${sizeText(nodeJsBytes)} of address space ` +
+          'per batch job',
+      );
     return [];
   });
 };

@@ -49,8 +49,10 @@ export const parseGridEngineOptions = (texts: readonly string[]): NativeOption[]
     checkValues(option);
     if (new RegExp(`^${UNSUPPORTED.source}( |$)`).test(option.join(' ')))
       refuseOption(
-        `${option.join(' ')} is not supported, because submit queues its own script, ` +
-          'as one batch job per node, and does not wait for it',
+        `${option.join(' ')} is not supported: ` +
+          (/^-tc?$/.test(option[0])
+            ? 'flockstep does not use array jobs; set the number of batch jobs with --nodes'
+            : 'flockstep needs qsub to queue its batch script as written and return at once'),
       );
   }
   const unsupported = findDefaultOption('sge_request', UNSUPPORTED_DEFAULT);

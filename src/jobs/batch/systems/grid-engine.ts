@@ -254,7 +254,8 @@ const requeue = async (jobs: BatchJobSelector): Promise<Requeue> => {
  */
 const requeueLine = (max: number): string =>
   [
-    `log=/proc/$$/fd/1 killed="flockstep: the master of batch job $JOB_ID was killed"`,
+    `log=/proc/$$/fd/1 killed="flockstep: the master of batch job $JOB_ID was killed; ` +
+      'requeuing the batch job if --max-replacements allows"',
     `echo && echo "$killed" && [ -f "$log" ] && count=$(grep -acxF "$killed" "$log") &&`,
     `  [ "$count" -le ${max} ] && status=${REQUEUE_STATUS} &&`,
     `  grep -qsx forbid_reschedule=1 "$SGE_JOB_SPOOL_DIR/config" && qmod -rj "$JOB_ID"`,

@@ -106,8 +106,9 @@ export const wholeNodeRequest = async (
     return {
       options: [['-n', `${slotsMin}`]],
       notice:
-        `warning: LSF reports no host with at least ${plural(slotsMin, 'slot')}, so each batch job ` +
-        `requests ${plural(slotsMin, 'slot')} instead of a whole node; override with --cpus`,
+        'warning: the batch jobs may never start: LSF reports no host with the ' +
+        `${plural(slotsMin, 'slot')} that an item needs. Each requests that many anyway, ` +
+        'instead of a whole node',
     };
   return { options: [['-n', [...new Set([slots[0], slots.at(-1)])].join()], ...exclusive] };
 };

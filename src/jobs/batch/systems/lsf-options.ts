@@ -36,8 +36,8 @@ const checkOption = ([name, ...values]: NativeOption): void => {
   const maySpread = name === '-R' && /span *\[(?! *hosts *= *1 *\])/.test(value);
   if (name === '-t')
     refuseOption(
-      '-t is not supported: flockstep would resubmit any batch job that LSF terminates at the deadline; ' +
-        'use `flockstep stop` to end the job',
+      '-t (termination deadline) is not supported, because flockstep replaces batch jobs that ' +
+        'LSF terminates; use `flockstep stop` to end the job',
     );
   if (UNSUPPORTED.test(name) || isArray || maySpread)
     refuseOption(
@@ -45,7 +45,8 @@ const checkOption = ([name, ...values]: NativeOption): void => {
         'submit creates one single-host batch job per node and does not wait for it',
     );
   const expectedCount = WITHOUT_VALUE.test(name) ? 0 : 1;
-  if (values.length < expectedCount) refuseOption(`${name} needs a value, as a separate argument`);
+  if (values.length < expectedCount)
+    refuseOption(`${name} needs its value as a separate word (write '-q long', not '-qlong')`);
   if (values.length > expectedCount)
     refuseOption(
       `${JSON.stringify(values[expectedCount])} is neither an option nor an option's value`,

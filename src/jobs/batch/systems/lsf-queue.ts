@@ -82,7 +82,7 @@ const requireVisible = async ({ user }: BatchJobSelector): Promise<void> => {
   const lines = await runLsfCommand(['bparams', '-a']).catch(onFailure([]));
   if (!lines.some((line) => /SECURE_JOB_INFO_LEVEL *= *[2-4]/.test(line))) return;
   throw batchError(
-    "cannot list another user's batch jobs, because SECURE_JOB_INFO_LEVEL may hide them",
+    'the batch jobs belong to another user, and the SECURE_JOB_INFO_LEVEL setting may hide them',
   );
 };
 

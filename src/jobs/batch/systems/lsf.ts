@@ -60,7 +60,7 @@ const refusalKind: BatchSystem['refusalKind'] = (message) => {
 
 const PREAMBLE = `# LSF sends INT and XCPU to every process. Trap them, because the batch job ends if this script exits.
 trap 'warned=yes' INT XCPU
-# Do not pass the retry limit that flockstep set for bsub on to the commands.
+# flockstep set LSB_NTRIES only to limit bsub's retries; your commands should not inherit it.
 unset LSB_NTRIES
 `;
 

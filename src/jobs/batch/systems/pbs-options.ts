@@ -100,7 +100,10 @@ export const planPbsAllocation: BatchSystem['plan'] = async (request) => {
   const userOptions = request.more.flatMap(parseQsubOptions);
   for (const option of userOptions.filter((each) => UNSUPPORTED_OPTION.test(each)))
     refuseOption(
-      `${option} is not supported: submit creates one batch job per node, as your user, and does not wait`,
+      `${option} is not supported: ` +
+        (/^-(J|l)/.test(option)
+          ? 'flockstep submits a separate batch job for each node; set their number with --nodes'
+          : 'flockstep needs qsub to queue an ordinary batch job as you, and return at once'),
     );
   await refuseTorque();
   const [queue = '', queueServer] = (valueOf(userOptions, '-q') ?? partition).split('@');

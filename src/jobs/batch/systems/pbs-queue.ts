@@ -114,7 +114,7 @@ const requireVisible = async ({ user, cluster }: BatchJobSelector): Promise<void
   const [server] = parsePbsObjects(lines).values();
   if (server?.get('query_other_jobs') === 'True') return;
   throw batchError(
-    "cannot list another user's batch jobs, because query_other_jobs is not enabled",
+    'the batch jobs belong to another user, and are hidden because query_other_jobs is off',
   );
 };
 

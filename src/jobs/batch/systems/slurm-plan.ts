@@ -16,7 +16,12 @@ import {
 } from './slurm-options.ts';
 
 const REFUSED: readonly (readonly [names: RegExp, why: string])[] = [
-  [/^(nodes|array|wrap|wait)$/, 'submit creates one batch job per node and does not wait for it'],
+  [
+    /^(nodes|array)$/,
+    'flockstep submits a separate batch job for each node; ' +
+      'set their number with `flockstep submit --nodes`',
+  ],
+  [/^(wrap|wait)$/, 'flockstep needs sbatch to queue its batch script and return at once'],
   [
     /^(test-only|help|usage|version|autocomplete|external)$/,
     'with this option, sbatch does not queue the batch script',
@@ -50,7 +55,10 @@ export const planSlurmAllocation = async (request: AllocationRequest): Promise<A
   }
   const cluster = chosenCluster(userOptions);
   if (cluster !== undefined && !/^(?=.{1,256}$)[\w.-]{1,40}(,[\w.-]{1,40})*$/.test(cluster))
-    refuseUsage(`${JSON.stringify(cluster)} is not a valid comma-separated list of cluster names`);
+    refuseUsage(
+      `invalid list of cluster names ${JSON.stringify(cluster)} in --clusters, SLURM_CLUSTERS or ` +
+        'SBATCH_CLUSTERS; separate the names with commas, as in east,west',
+    );
   // In an sbatch file name pattern, a backslash cannot be escaped and disables %j. For such a path,
   // the script opens the log itself.
   const scriptOpensLog = logs.includes('\\');

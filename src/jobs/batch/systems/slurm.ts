@@ -253,8 +253,8 @@ const checkVisible = async (
   for (const cluster of clusters)
     if ((await settingOf('PrivateData', cluster))?.includes('jobs') !== false)
       throw batchError(
-        `cannot list the batch jobs of user ${user}, ` +
-          'because PrivateData hides them from other users',
+        `the batch jobs belong to another user (UID ${user}), ` +
+          'and the PrivateData setting hides them',
       );
 };
 

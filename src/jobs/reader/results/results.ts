@@ -76,7 +76,7 @@ const readListingFromOutput = async (options: ListOptions): Promise<ResultListin
   const marks = { ...parts.marks, superseded: parts.marks.superseded.filter(isOutsideRetiredJob) };
   const missingReason =
     missingCount > 0
-      ? `the job has lost the record of ${plural(missingCount, 'result')}`
+      ? `the output directory is missing ${plural(missingCount, 'result')} of this retired job`
       : detectPurgeOnce(options.dir ?? coordinationOf(options.output));
   return new ResultListing({
     ...parts,

@@ -47,7 +47,10 @@ export const auditViews = (
     const report = (text: string): void => void findings.push({ path, text });
     const view = read(path);
     if (view === null || typeof view === 'string') {
-      report(view ?? 'is missing, though a later view exists');
+      report(
+        view ??
+          "is missing, leaving a gap in the job's membership history; restore it from a backup",
+      );
       prior = null;
       continue;
     }
@@ -60,14 +63,17 @@ export const auditViews = (
     const problem = validateView(view, number);
     if (problem !== null) report(problem);
     if (number === first && view.previous !== '')
-      report('is the first view, but refers to a previous one');
+      report("is corrupt: it is the first view in the job's history, but refers to a previous one");
     if (prior !== null && view.previous !== prior.digest)
       report(
-        `records the wrong checksum for the previous view, or view ${number - 1} was modified ` +
-          `(recorded checksum: ${view.previous || 'none'})`,
+        `either this file or view ${number - 1} is corrupt: this file records the wrong checksum ` +
+          `for that view (checksum: ${view.previous || 'none'}); restore both from a backup`,
       );
     else if (prior !== null && view.epoch !== prior.epoch)
-      report(`belongs to a different job (epoch ${view.epoch}) than view ${number - 1}`);
+      report(
+        `belongs to a different job than view ${number - 1}, so the files of two jobs have been ` +
+          `mixed (this file has epoch ${view.epoch})`,
+      );
     else if (prior !== null && problem === null) {
       const wrong = validateViewTransition(prior, view);
       if (wrong !== null) report(wrong);
@@ -76,7 +82,10 @@ export const auditViews = (
       const earlier = lastViews.get(incarnation);
       // A dropped master always rejoins with a new incarnation (master ID).
       if (earlier !== undefined && earlier < number - 1)
-        report(`lists master ${incarnation} as a member, though it left after view ${earlier}`);
+        report(
+          `is corrupt: it lists master ${incarnation.slice(0, 12)} as a member, ` +
+            `but that master left for good after view ${earlier}`,
+        );
       lastViews.set(incarnation, number);
     }
     views.set(number, view);
@@ -91,18 +100,24 @@ const checkTransactionView = (
   views: ReadonlyMap<number, View>,
 ): string | null => {
   const view = views.get(transaction.view);
-  if (view === undefined) return `refers to view ${transaction.view}, whose record cannot be read`;
+  if (view === undefined)
+    return (
+      'is a ledger entry that cannot be fully checked, because the record of view ' +
+      `${transaction.view} is unreadable`
+    );
   const members = view.members.map(({ incarnation }) => incarnation);
   if (!members.includes(transaction.incarnation) && !needsNoMember(transaction))
     return (
-      `was written by master ${transaction.incarnation}, ` +
-      `which is not a member of view ${transaction.view}`
+      'is an untrustworthy ledger entry: its writer, master ' +
+      `${transaction.incarnation.slice(0, 12)}, is not a member of view ${transaction.view}`
     );
   const [first] = transaction.operations;
   if (first?.kind !== 'view') return null;
   const isSame =
     first.members.length === members.length && first.members.every((one) => members.includes(one));
-  return isSame ? null : `has a member list that does not match view ${transaction.view}`;
+  return isSame
+    ? null
+    : `is a corrupt ledger entry: its member list does not match view ${transaction.view}`;
 };
 
 /** The files in a shard's directory. */
@@ -167,7 +182,12 @@ export class ShardAudit {
     const path = layout.transaction(this.state.epoch, this.state, this.state.number + 1);
     const transaction = this.files.read(path);
     if (transaction === null || typeof transaction === 'string') {
-      this.report(path, transaction ?? 'is missing, though a later transaction exists');
+      this.report(
+        path,
+        transaction ??
+          'is missing, so later entries in this part of the ledger cannot be replayed; ' +
+            'restore it from a backup',
+      );
       return false;
     }
     const applied = applyTransaction(this.state, transaction);
@@ -199,8 +219,8 @@ export class ShardAudit {
         if (!this.applyNextTransaction()) return;
     while (
       this.skipToSnapshot(
-        'is a snapshot of the ledger, but transactions that precede it are missing, ' +
-          'and there is no later snapshot',
+        "the ledger's history is incomplete: transactions before this snapshot are missing, " +
+          'so the snapshot cannot be checked against them',
       )
     );
     const broken = checkState(this.state);
@@ -219,15 +239,27 @@ export const validateResult = (
   known: { readonly item: string; readonly state: ItemState | undefined; readonly sha256: string },
 ): string | null => {
   const { item, state, sha256 } = known;
-  if (result.item !== item) return `belongs to item ${result.item} instead of item ${item}`;
-  if (state === undefined) return 'is a stored result, but its item is not in the ledger';
+  if (result.item !== item)
+    return (
+      `is the wrong file: it holds the result of item ${result.name ?? result.item}, ` +
+      `not of item ${item}`
+    );
+  if (state === undefined)
+    return `is a stray result: its item, ${result.name ?? item}, is not in this job's ledger`;
   if (state.record === '')
-    return `is a stored result, but the ledger shows its item as '${state.phase}', with no result`;
-  if (state.record !== sha256) return `is not the result recorded in the ledger`;
+    return (
+      `cannot be trusted: the ledger has no stored result for item ${result.name ?? item}, ` +
+      `whose state is '${state.phase}'`
+    );
+  if (state.record !== sha256)
+    return (
+      'is stale or altered: it is not the result recorded in the ledger for item ' +
+      `${result.name ?? item}; \`verify --contents\` shows how to recreate it`
+    );
   if (result.token !== state.grants)
     return (
-      'was written under a different lease than the ledger records ' +
-      `(token ${result.token} instead of ${state.grants})`
+      `cannot be trusted: it comes from a different attempt at item ${result.name ?? item} than ` +
+      `the ledger records (token ${result.token} instead of ${state.grants})`
     );
   return null;
 };

@@ -50,7 +50,8 @@ const checkStateFile = async (
 ): Promise<string | null> => {
   const size = statSync(path, { throwIfNoEntry: false })?.size;
   if (size === undefined) return MISSING.text;
-  if (size !== file.bytes) return `has ${size} bytes instead of ${file.bytes}`;
+  if (size !== file.bytes)
+    return `is damaged (${size} bytes instead of ${file.bytes}), so iterate cannot resume from it`;
   if (!checksContents) return null;
   const found = await hashFile(path, { maxBytes: size, follow: true });
   if (found.kind === 'absent') return MISSING.text;

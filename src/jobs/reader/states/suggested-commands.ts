@@ -123,5 +123,5 @@ export class SuggestedCommands {
  */
 export const remakeAdvice = (job: JobReader | null, name: string, state: Loss['state']): string =>
   job === null
-    ? `rerun ${name} from scratch`
+    ? `repeat the command that ran ${name} (its ledger is gone, so every item will run again)`
     : new SuggestedCommands(job, name).remakeText(state === 'freed' ? 'all' : 'changed');

@@ -99,7 +99,9 @@ class ResultBuffer {
       if (stream === undefined) return Buffer.alloc(0);
       if (stream.file === undefined) return inlineBytesOf(stream);
       return readFile(pathOf(stream.file)).catch((error: unknown) => {
-        throw storeError('read', `the output of ${record?.name ?? ended.item}`, error);
+        const failure = storeError('read', `the output of ${record?.name ?? ended.item}`, error);
+        failure.message = `cannot ${failure.message}; the stored result may be lost`;
+        throw failure;
       });
     };
     const row = this.#rows.of(ended);

@@ -42,7 +42,7 @@ const limitAnswerWait =
   (timeoutMs: number, signal?: AbortSignal): SteeringClient['withinAnswerTimeout'] =>
   async (wait) => {
     const controller = new AbortController();
-    const abort = (): void => controller.abort('before the wait was aborted');
+    const abort = (): void => controller.abort('before your abort signal fired');
     if (signal?.aborted === true) abort();
     signal?.addEventListener('abort', abort);
     void new RealClock()
@@ -118,7 +118,8 @@ export const openJob = async (directory: string, options: OpenJobOptions = {}): 
   const output =
     dirs.output ??
     refuseUsage(
-      `${dir} does not record its output directory: pass the output directory to openJob`,
+      `${dir} is a coordination directory whose output directory is unknown; ` +
+        "pass the job's output directory to openJob instead",
     );
   const key = clusterKey === undefined ? null : readClusterKey(resolve(clusterKey));
   let requestCount = 0;

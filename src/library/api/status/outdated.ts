@@ -49,7 +49,9 @@ const readAdoptionCauses = async (job: JobReader): Promise<Why['causes']> => {
         names.set(ending.item, ending.result.name ?? ending.item);
   if (names.size === 0) return [];
   const shown = listFirstNames([...names.values()].toSorted(compareNames));
-  const text = `--touch adopted ${plural(names.size, 'item')} without running the command: ${shown}.`;
+  const text =
+    `--touch accepted existing output files for ${plural(names.size, 'item')} ` +
+    `without running the command: ${shown}.`;
   return [jobCause('adopted-results', text)];
 };
 
@@ -68,7 +70,8 @@ const remarksOn = (plan: JobPlan): string[] => {
       : []),
     ...(plan.hasAllResults || reusesResults(plan)
       ? [
-          'The job has results for its current inputs, but you must run it again before later steps can use them.',
+          'The inputs have changed, but matching results are already stored. ' +
+            'Run the job again so that later steps use those results.',
         ]
       : []),
   ];

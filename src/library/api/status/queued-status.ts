@@ -74,7 +74,7 @@ export const whyWithQueued = (given: Why, facts: QueuedFacts | null): Why => {
   const remedy =
     missing !== null && isWaiting
       ? 'Restore it before a node starts, or run `flockstep stop`.'
-      : 'Fix the cause and submit again.';
+      : `${missing === null ? 'Fix the cause' : 'Restore it or change --input,'} and submit again.`;
   const kind = isWaiting ? 'never-starts' : 'allocations-ended';
   const cause = jobCause(kind, `${printable(text).replace(/\.$/, '')}.`, remedy);
   const rest = others.filter((each) => each.cause !== 'allocations-ended');

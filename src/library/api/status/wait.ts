@@ -80,7 +80,7 @@ const outcomeOfJob = ({ state, items, abort, epoch, group }: Status): WaitOutcom
   if (abort !== null) return failedOutcome(abort.code, abort.text);
   if (group?.interrupted === true)
     return failedOutcome('E_INTERRUPTED', 'all members stopped before their programs finished');
-  return failedOutcome('E_INTERRUPTED', 'work is left, but no master is alive');
+  return failedOutcome('E_INTERRUPTED', 'the job is unfinished, but no master is alive to run it');
 };
 
 /**
@@ -139,7 +139,8 @@ const outcomeOfExport = async (submission: StoredSubmission): Promise<WaitOutcom
   if (running > 0 || trouble !== undefined) return null;
   return failedOutcome(
     'E_EXPORT',
-    'all items have finished, but the batch job ended during the export',
+    'all items have finished, but the export is incomplete, because the batch job ended ' +
+      'during the export',
   );
 };
 
@@ -179,7 +180,11 @@ const outcomeOfSubmission = async (
   if (areAllStuck(allocations)) return failedOutcome('E_BATCH', stuckText(allocations) ?? '');
   const stuck = stuckStepOf(status);
   if (stuck !== undefined)
-    return failedOutcome('E_BATCH', `the batch jobs of the earlier step ${stuck} cannot start`);
+    return failedOutcome(
+      'E_BATCH',
+      `this step cannot run, because the batch jobs of the earlier step '${stuck}' cannot start; ` +
+        'run `flockstep why` on that step for the reason',
+    );
   // `lastEnd` describes why no batch job is left. It is absent while any is queued or running.
   const { lastEnd } = allocations;
   // All items are done, but the submission has no end record. The root master may be about to write
@@ -201,7 +206,7 @@ const outcomeOfSubmission = async (
     };
   }
   const code = startFailure?.code ?? (view > submission.record.view ? 'E_INTERRUPTED' : 'E_BATCH');
-  const outcome = failedOutcome(code, `no allocation is left: ${lastEnd}`);
+  const outcome = failedOutcome(code, `no allocation is left in the queue: ${lastEnd}`);
   // An open ticket is the record of a batch job that is not yet known to have ended. The batch
   // system may have omitted it from one listing, so allow time for it to reappear.
   const mayHaveUnlistedBatchJobs = (await submission.tickets.read()).open.length > 0;

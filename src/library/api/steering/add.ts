@@ -50,8 +50,8 @@ const checkCanNumberItems = (command: string, areInputsListed: boolean): void =>
   if (!areInputsListed && command.includes('{#}'))
     throw new FlockstepError(
       'E_UNANSWERED',
-      'nothing was added: the command uses {#}, so items cannot be added until the job ' +
-        'has numbered its original inputs',
+      'nothing was added: the command uses the item number, {#}, and new items cannot be ' +
+        'numbered until a run has listed all the original inputs. Try again after that',
     );
 };
 
@@ -148,8 +148,8 @@ const describeWhoWillRun = ({ selector }: TargetJob, { added, open }: ControlAdd
   if (selector === null) return `${NO_MASTER_STARTED}: the queued allocations will run the items`;
   if (added + open === 0) return NO_MASTER;
   return (
-    `${NO_MASTER}: the next run will process the items, ` +
-    'provided that its input options are unchanged or omitted'
+    `${NO_MASTER}: the items will wait for the next run. ` +
+    'A run with different input options may set them aside'
   );
 };
 
