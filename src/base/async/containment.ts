@@ -31,8 +31,8 @@ export const describe = (error: unknown): string =>
     const isPlain = error instanceof FlockstepError || !isError(error);
     const text = isError(error) ? error.message : String(error);
     const name = isPlain || error.name === 'Error' ? '' : `${error.name}: `;
-    return boundedText(`${name}${text}` || 'failed without a reason');
-  }).value ?? 'unknown error (its message could not be read)';
+    return boundedText(`${name}${text}` || 'an unexpected error occurred, with no error message');
+  }).value ?? 'an unexpected error occurred, with an unreadable error message';
 
 /**
  * Runs an operation that may hang, and throws at the deadline. `what` names the operation in the

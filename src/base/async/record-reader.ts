@@ -21,13 +21,13 @@ const RETRY_MS = 20;
 
 /** The advice for a record that has been deleted and has no second copy. */
 export const PURGE_REMEDY =
-  'remove the coordination directory (.flockstep). Removing it makes the next run repeat every ' +
-  'item, so first copy any output that you have edited. `flockstep results` can still read the ' +
-  'remaining results';
+  'remove the coordination directory (.flockstep) to start over. `flockstep results` can ' +
+  'still read existing results, but the next run repeats every item and may overwrite ' +
+  'output that you have edited';
 
 export const anotherReleaseText = (reason: string): string =>
   `written by another release of flockstep (${reason}); ` +
-  'switch to that release, or use another directory';
+  'that release is probably newer, so upgrade flockstep or use another directory';
 
 /**
  * Appends the remedy to the reason. A record from another release is not damaged, so it gets
@@ -38,7 +38,7 @@ export const withRemedy = (reason: string, remedy: string): string =>
 
 const remedyFor = (path: string, reason: string): string => {
   const restore = `restore it from a backup, or ${PURGE_REMEDY}`;
-  if (decodeRecordFault(reason) === 'absent') return `if it was purged, ${restore}`;
+  if (decodeRecordFault(reason) === 'absent') return `it may have been purged, so ${restore}`;
   // Do not suggest moving job.json away: it records where each shard starts, so the ledger cannot
   // be read without it.
   return path.endsWith('/job.json') ? restore : 'move the file away to continue';
@@ -51,7 +51,10 @@ export const damagedRecord = (
 ): FlockstepError =>
   new FlockstepError(
     'E_RECORD',
-    `${directory.hostPath(path)}: ${withRemedy(reason, remedyFor(path, reason))}`,
+    (decodeRecordFault(reason) === 'damaged' && !reason.includes('corrupt')
+      ? 'damaged file '
+      : 'cannot use ') +
+      `${directory.hostPath(path)}: ${withRemedy(reason, remedyFor(path, reason))}`,
     { details: { path, reason } },
   );
 

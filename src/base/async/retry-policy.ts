@@ -204,7 +204,8 @@ export class RetryPolicy {
     this.#loggedAtMs = now;
     log.info(
       { isLateCall: true, path: call.path },
-      `a file system call has not returned for ${Math.floor((now - call.sinceMs) / 1000)} s (${call.method})`,
+      'this master is still waiting for the file system; an operation on this path ' +
+        `has not returned for ${Math.floor((now - call.sinceMs) / 1000)} s (${call.method})`,
     );
   }
 }

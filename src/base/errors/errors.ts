@@ -60,8 +60,12 @@ export const ERRORS = {
   },
   E_NO_CLOBBER: {
     exitCode: 67,
-    cause: '`gc --retire` could not move the job, because its destination already exists.',
-    remedy: 'Run `flockstep gc --yes` first, or move the conflicting file elsewhere.',
+    cause:
+      "`gc --retire` moves a job's files to `retired/` in the coordination directory before " +
+      'deleting them, but the name is already taken there. The error message gives the path.',
+    remedy:
+      'Run `flockstep gc --yes` to clear the leftovers of an earlier removal, or move that path ' +
+      'elsewhere.',
   },
   E_BUDGET: {
     exitCode: 68,
@@ -70,8 +74,10 @@ export const ERRORS = {
   },
   E_DIRECTORY: {
     exitCode: 69,
-    cause: 'The coordination or output directory cannot be used.',
-    remedy: 'Fix the cause, or use another directory.',
+    cause:
+      'The coordination or output directory cannot be used, for example because it is missing, ' +
+      'is not writable or belongs to another user.',
+    remedy: 'Fix the problem that the error message describes, or use another directory.',
   },
   E_IN_USE: {
     exitCode: 69,
@@ -86,8 +92,9 @@ export const ERRORS = {
   E_RECORD: {
     exitCode: 69,
     cause:
-      'A stored record is damaged, or was written by another release of flockstep. The error ' +
-      'message usually says how to recover.',
+      "One of flockstep's own files is damaged, or was written by another release. Restore a " +
+      'damaged file from a backup or move it away, as the error message advises; otherwise use ' +
+      'the release that wrote it.',
     remedy: "Do not edit flockstep's files by hand.",
   },
   E_STORE: {
@@ -110,15 +117,21 @@ export const ERRORS = {
   E_CONTROL: {
     exitCode: 70,
     cause:
-      'The masters could not continue safely: the lock failed, or they disagreed about the job. ' +
-      'A process also kills itself (exit status 137) if the file server is down for longer than --outage-timeout.',
+      'The masters stopped because it was unsafe to continue: the lock failed, or their ' +
+      'messages were inconsistent. This code is also printed when a process kills itself ' +
+      'because the file server was down for longer than --outage-timeout; the exit status is ' +
+      'then 137.',
     remedy:
       'Diagnose the problem with `flockstep why DIR`, fix it, then run the same command again.',
   },
   E_WORKERS: {
     exitCode: 70,
-    cause: "This master's worker process exited, for example because it ran out of memory.",
-    remedy: 'Other masters, or the next run, will take over the unfinished items.',
+    cause:
+      'This master stopped because the helper process that starts its commands exited, for ' +
+      'example after running out of memory.',
+    remedy:
+      'Other masters will take over the unfinished items. If none is running, run the same ' +
+      'command again.',
   },
   E_SETUP: {
     exitCode: 69,
@@ -127,14 +140,19 @@ export const ERRORS = {
   },
   E_FUZZER: {
     exitCode: 69,
-    cause: 'afl-fuzz cannot start on this host. Other masters continue.',
-    remedy: 'Fix the cause, then run the same command again.',
+    cause:
+      'afl-fuzz cannot start on this host; the error message gives the reason. Other masters ' +
+      'continue.',
+    remedy: 'Check that afl-fuzz can run the target on this host, then run the same command again.',
   },
   E_BUILD: {
     exitCode: 69,
-    cause: 'A build of the target program that the job used is missing on this host.',
+    cause:
+      "`findings --minimize` cannot find or run the job's --coverage or --sanitizer-build " +
+      'executable on this host.',
     remedy:
-      'If the build has moved, resume the job with its new path. Otherwise restore it, or use a host that has it.',
+      'If the executable has moved, resume the job with its new path in --coverage or ' +
+      '--sanitizer-build. Otherwise restore it, or use a host that has it.',
   },
   E_RESOURCES: {
     exitCode: 69,
@@ -145,7 +163,9 @@ export const ERRORS = {
   E_BATCH: {
     exitCode: 69,
     cause: 'The batch system rejected a request, did not respond, or could not start a master.',
-    remedy: 'Fix the cause, then submit again.',
+    remedy:
+      "Check the batch system's message, or the batch job's log if it started. Fix the cause, " +
+      'then submit again.',
   },
   E_MEMBER_LOST: {
     exitCode: 75,
@@ -172,8 +192,10 @@ export const ERRORS = {
   },
   E_EXPORT: {
     exitCode: 1,
-    cause: 'The job finished, but its --export is incomplete.',
-    remedy: 'Fix the cause, then run the same command again to resume the export.',
+    cause:
+      'The job finished, but not all results were exported (--export), for example because the ' +
+      'destination is full or not writable.',
+    remedy: 'Fix the reported problem, then run the same command again to resume the export.',
   },
   E_EARLIER_FAILED: {
     exitCode: 1,
@@ -212,10 +234,11 @@ export const ERRORS = {
   E_RELEASE: {
     exitCode: 1,
     cause:
-      '`leases release` could not release an item: no master holds it, or its result is already recorded.',
+      '`leases release` had nothing to release: no master holds the item, or the item has ' +
+      'already finished.',
     remedy:
-      'Run `flockstep leases list` to see the current leases. A result that is already ' +
-      'recorded will appear in the output directory automatically.',
+      'Run `flockstep leases list` to see the current leases. An item that has finished needs ' +
+      'no action.',
   },
   E_UNANSWERED: {
     exitCode: 75,

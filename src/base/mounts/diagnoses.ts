@@ -45,9 +45,10 @@ const MOUNT_DIAGNOSES = {
   ),
   'nfs-v3': entry(
     'remark',
-    'NFSv3 holds the locks of a crashed client until it reconnects, and clients may miss a ' +
-      'second change to a file within one clock tick.',
-    'Mount with vers=4.1 or 4.2 if possible; otherwise keep rpc.statd running on clients and server.',
+    'On NFSv3, a crashed client keeps its locks until it reconnects, which can stall other ' +
+      'hosts, and quick changes to a file may be noticed late.',
+    'Mount with vers=4.1 or 4.2 if possible; otherwise keep rpc.statd running on clients and ' +
+      'server, so that locks are freed after a reboot.',
   ),
   'nfs-soft': entry(
     'remark',
@@ -87,7 +88,11 @@ const MOUNT_DIAGNOSES = {
     'Remount on every client with nolease (or closetimeo=0); otherwise storing results is slow and ' +
       'may make a master exit with status 69 or 70.',
   ),
-  'smb-version': entry('remark', 'This mount uses SMB 1.', 'Mount with vers=3.1.1.'),
+  'smb-version': entry(
+    'remark',
+    'This mount uses the obsolete SMB 1 protocol, on which flockstep has not been tested.',
+    'Mount with vers=3.1.1.',
+  ),
   'lustre-localflock': entry(
     'unfit',
     'Lustre is mounted with localflock: flock and fcntl locks are local to each client.',
@@ -105,10 +110,10 @@ const MOUNT_DIAGNOSES = {
   ),
   'gpfs-locks': entry(
     'remark',
-    'On GPFS (Storage Scale), flock is reportedly local to each node, while fcntl locks span the ' +
-      'cluster.',
-    'Jobs use fcntl locks here by default; to test them, run `flockstep qualify --lock fcntl` ' +
-      'on two nodes.',
+    'On GPFS (Storage Scale), flock may not exclude other nodes, so flockstep uses fcntl ' +
+      'locks here by default.',
+    'No change is needed; to test the fcntl locks, run `flockstep qualify --lock fcntl` on ' +
+      'two nodes.',
   ),
   'beegfs-locks': entry(
     'remark',
@@ -139,7 +144,8 @@ const MOUNT_DIAGNOSES = {
   ),
   'afs-locks': entry(
     'remark',
-    'AFS shows a changed file to others only when it is closed.',
+    'On AFS, other hosts see changes to a file only after it is closed, so masters may miss ' +
+      "each other's heartbeats and fail the lock test.",
     'Prefer another file system for the coordination directory, or test this one with ' +
       '`flockstep qualify`.',
   ),
@@ -187,8 +193,9 @@ const MOUNT_DIAGNOSES = {
   ),
   'mount-unknown': entry(
     'remark',
-    'The kernel provides no mount information for this directory.',
-    'To see the mount options, run this command on Linux with /proc mounted.',
+    'The mount options were not checked, because the kernel reports no mount for this ' +
+      'directory; the other checks still hold.',
+    'To confirm that locking works between hosts, run `flockstep qualify` on two of them.',
   ),
   'mount-read-only': entry(
     'unusable',
@@ -221,8 +228,9 @@ const PROBE_DIAGNOSES = {
   ),
   'directory-refused': entry(
     'remark',
-    'Masters cannot use this directory as their coordination directory.',
-    'Create a directory of your own inside it (mode 700 or 755) and use that.',
+    'This directory is unsuitable as a coordination directory because of its permissions, ' +
+      'owner or type.',
+    'Create a subdirectory of your own (mode 700 or 755) and use that instead.',
   ),
   'owner-mapped': entry(
     'unusable',
@@ -242,7 +250,8 @@ const PROBE_DIAGNOSES = {
   ),
   'exclusive-create': entry(
     'unusable',
-    'Exclusive file creation succeeds even though the file already exists.',
+    'This file system does not enforce exclusive creation: creating a file that already ' +
+      'exists should have failed, but did not.',
     'Use another file system: flockstep depends on exclusive creation.',
   ),
   'no-space': entry(
@@ -264,7 +273,7 @@ const PROBE_DIAGNOSES = {
   'write-back': entry(
     'unusable',
     'A write was accepted, but then failed on sync or close.',
-    'Check the quota and the server’s disk for the cause of the error shown above.',
+    'Check your quota and the health of the server’s disk.',
   ),
   'lock-hangs': entry(
     'unusable',
@@ -285,8 +294,8 @@ const PROBE_DIAGNOSES = {
   ),
   'lock-failed': entry(
     'unusable',
-    'A lock call failed for a reason other than contention.',
-    'Fix the server or mount error shown above, then try again.',
+    'Locking a file failed with an unexpected error.',
+    'Check the kernel log (dmesg) and the server’s lock service, then remount and try again.',
   ),
   'lock-granted-twice': entry(
     'unfit',
@@ -305,8 +314,8 @@ const PROBE_DIAGNOSES = {
   ),
   'lock-not-kept': entry(
     'unfit',
-    'After a second lock request on a file failed, the holder lost its lock or could not write ' +
-      'to the file.',
+    'On this mount, a process that asks again for a lock that it already holds loses the lock ' +
+      'or can no longer write to the file.',
     'Remount; if the problem persists, use another file system, because this one drops locks that are in use.',
   ),
   'lock-asked-once': entry(
@@ -317,7 +326,8 @@ const PROBE_DIAGNOSES = {
   ),
   'lock-kept-here': entry(
     'unfit',
-    'The kernel of this host handles this lock locally and does not pass it to the file system.',
+    "Locks on this mount are handled by this host's kernel alone, so they do not exclude " +
+      'other hosts.',
     'Turn lock forwarding on (bindfs: --multithreaded --enable-lock-forwarding; MooseFS: ' +
       'without mfsnobsdlocks), or mount the underlying file system.',
   ),
@@ -371,7 +381,8 @@ const PROBE_DIAGNOSES = {
   ),
   'register-late': entry(
     'unfit',
-    'Reading a file by name does not return what was just written to it.',
+    'After a file was overwritten, its new contents could not be read back in time, so ' +
+      "masters would miss each other's updates.",
     "Reduce the mount's caching of data and attributes, or use another file system.",
   ),
   'does-not-answer': entry(
@@ -412,7 +423,8 @@ const PEER_DIAGNOSES = {
   ),
   'peer-data-stale': entry(
     'unfit',
-    'One mount read stale data after the other had written, although each held the lock at the time.',
+    'One mount wrote to a file and released the lock, but the other mount then took the lock ' +
+      'and still read the old data.',
     "Reduce the mount's caching of data and attributes, or use another file system.",
   ),
   'peer-blind': entry(
@@ -427,8 +439,9 @@ const PEER_DIAGNOSES = {
   ),
   'peer-listing-late': entry(
     'note',
-    'New files appear late or never on the other mount; files rewritten in place are visible sooner.',
-    'No effect on flockstep; commands that wait for new files should allow for the delay.',
+    'New files are slow to appear on the other mount.',
+    'No effect on flockstep, whose masters can communicate by overwriting existing files; ' +
+      'your own commands may have to wait longer for new files.',
   ),
   'peer-names-cached': entry(
     'note',

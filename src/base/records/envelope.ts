@@ -100,7 +100,7 @@ const unknownVersionReason = (schema: unknown, kind: { readonly schema: string }
       : schema === undefined
         ? 'absent'
         : 'not a string';
-  return `${UNKNOWN_VERSION_PREFIX}: schema is ${found}, this program reads ${kind.schema}`;
+  return `${UNKNOWN_VERSION_PREFIX}: schema is ${found}, but this release reads ${kind.schema}`;
 };
 
 const MISSING_CAPABILITY_PREFIX = `${UNKNOWN_VERSION_PREFIX}: it requires `;
@@ -110,7 +110,8 @@ const MISSING_CAPABILITY_PREFIX = `${UNKNOWN_VERSION_PREFIX}: it requires `;
  * support.
  */
 export const missingCapabilityReason = (capabilities: readonly string[]): string =>
-  `${MISSING_CAPABILITY_PREFIX}${JSON.stringify(capabilities.join(', ').slice(0, 80))}, which this program lacks`;
+  `${MISSING_CAPABILITY_PREFIX}${JSON.stringify(capabilities.join(', ').slice(0, 80))}, ` +
+  'which this release does not support';
 
 type RecordFault = 'absent' | 'empty' | 'missing-capability' | 'unknown-version' | 'damaged';
 
@@ -154,14 +155,15 @@ export const parseSealedRecord = <T extends { digest: string }>(
   const parsed = source ?? parseJson(text);
   if (parsed === undefined)
     return { ok: false, reason: text.length === 0 ? EMPTY : 'invalid JSON' };
-  if (typeof parsed !== 'object' || parsed === null) return { ok: false, reason: 'not an object' };
+  if (typeof parsed !== 'object' || parsed === null)
+    return { ok: false, reason: 'not a JSON object' };
   const schema = (parsed as { schema?: unknown }).schema;
   if (schema !== kind.schema && !readableVersions(kind).includes(schema as string))
     return { ok: false, reason: unknownVersionReason(schema, kind) };
   const reserialized = source === undefined ? tryStringifyJson(parsed) : text;
-  if (reserialized === null) return { ok: false, reason: 'nested too deep' };
+  if (reserialized === null) return { ok: false, reason: 'its JSON is nested too deeply' };
   if (reserialized !== text)
-    return { ok: false, reason: 'not canonical (duplicate key, white space or number format)' };
+    return { ok: false, reason: 'its JSON has been reformatted or has a duplicate key' };
   if (!kind.is(parsed)) {
     const required = requiredBy(parsed, text);
     const reason =
@@ -170,7 +172,7 @@ export const parseSealedRecord = <T extends { digest: string }>(
   }
   const digestKeyOffset = text.lastIndexOf(',"digest":"');
   if (digestKeyOffset < 0 || digestKeyOffset + 11 + 64 + 2 !== text.length)
-    return { ok: false, reason: 'digest is not the last key' };
+    return { ok: false, reason: 'its checksum ("digest") is not the last JSON key' };
   if (digestOf(`${text.slice(0, digestKeyOffset)}}`) !== parsed.digest)
     return { ok: false, reason: 'digest does not match the content' };
   return { ok: true, value: parsed, digest: parsed.digest };

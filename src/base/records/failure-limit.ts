@@ -51,6 +51,9 @@ export class FailureLimit {
         ? failures >= limit.count
         : finished >= FINISHED_MIN && failures * 100 >= limit.percent * finished;
     if (!isReached || failures === 0) return null;
-    return `${failures} of ${finished} items that finished in this run failed permanently`;
+    return (
+      `${failures} of ${finished} items failed permanently in this run, ` +
+      'so --max-failures stopped the job'
+    );
   }
 }

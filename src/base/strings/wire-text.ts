@@ -43,7 +43,8 @@ export const whyUnparsable = (text: string): string | null => {
       if (index < 0) return 'lone surrogate';
     } else if ((code | CURLY_BIT) === OPENING) {
       depth += 1;
-      if (depth > JSON_DEPTH_MAX) return `nested deeper than ${JSON_DEPTH_MAX}`;
+      if (depth > JSON_DEPTH_MAX)
+        return `the request's JSON is nested deeper than ${JSON_DEPTH_MAX} levels`;
     } else if ((code | CURLY_BIT) === CLOSING) depth -= 1;
   }
   // Reject the key `__proto__`, which could pollute a prototype. A substring search is enough:

@@ -377,7 +377,7 @@ const inDirectory = (
   here: string,
 ): Expansion =>
   directory === ''
-    ? { refusal: 'not run: its --workdir is empty' }
+    ? { refusal: 'not run: --workdir expands to an empty string for this item' }
     : {
         argv: [program.includes('/') ? resolveVerbatim(here, program) : program, ...rest],
         directory,
@@ -448,7 +448,8 @@ const refusalOf = (
   { text }: Placeholder,
   { where, remedy = passAsArgumentAdvice }: ShellRestriction,
 ): string =>
-  `not run: ${text} appears ${where}, and this path cannot be quoted there; ${remedy(text)}`;
+  `not run: this path cannot be substituted safely, because ${text} appears ${where}; ` +
+  remedy(text);
 
 /** Matches `day one.txt`, but neither `-o a.out` nor `a.c b.c`. */
 const LIKE_FILE_NAME = /^[^-.][^.]*\.[a-z]\S*$/i;
@@ -498,9 +499,9 @@ export const shellSyntaxWarner = (
           /[ \t]/.test(value);
         if (!(isCode || isSplit) || namesFile(wholeValuesOf(word, values)[at] ?? '')) continue;
         const shown = truncateToJsonBytes(escapeRawBytes(value), VALUE_BYTES_SHOWN, 'beginning');
-        const reading = isCode ? 'code' : 'several words';
+        const reading = isCode ? 'interpret as code' : 'split into several words';
         warn(
-          `the shell reads the value ${shown} of ${text} as ${reading}; ` +
+          `${text} has the value "${shown}", which the shell will ${reading}; ` +
             `to use it literally, ${passAsArgumentAdvice(text)}`,
           { overridesQuiet: isSplit },
         );
@@ -589,6 +590,6 @@ export const whyTooLong = (
   }
   return total <= totalBytesMax
     ? null
-    : `its ${argv.length} words and the environment have ${total} bytes, the limit is ${totalBytesMax} ` +
-        '(a quarter of `ulimit -s`, at most 6 MiB)';
+    : `too long to run: its ${argv.length} arguments and the environment total ${total} bytes, ` +
+        `but the limit is ${totalBytesMax} (a quarter of \`ulimit -s\`, at most 6 MiB)`;
 };

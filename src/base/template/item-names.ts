@@ -35,12 +35,17 @@ export class ItemNames {
       typeof part === 'string' ? part : this.replace(part.word, defaultName, columns),
     );
     const name = escapeRawBytes(texts.join(''));
-    if (name.trim() === '') this.refuse(`${shown(row)} would have an empty name`);
+    if (name.trim() === '') this.refuse(`the item "${shown(row)}" would have an empty name`);
     if (name.length > NAME_CHARACTERS_MAX)
-      this.refuse(`${shown(row)} would have a name longer than ${NAME_CHARACTERS_MAX} characters`);
+      this.refuse(
+        `the item "${shown(row)}" would have a name longer than ${NAME_CHARACTERS_MAX} characters`,
+      );
     const first = this.rows.get(name) ?? row;
     if (first !== row)
-      this.refuse(`${shown(first)} and ${shown(row)} would both be named ${shown(name)}`);
+      this.refuse(
+        `the items "${shown(first)}" and "${shown(row)}" would both be named "${shown(name)}"; ` +
+          'add a column that distinguishes them',
+      );
     this.rows.set(name, row);
     return name;
   }

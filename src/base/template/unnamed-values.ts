@@ -62,15 +62,25 @@ export const noticeOfUnnamed = (
   const isPassed = 'argv' in expansion && expansion.argv.join().includes(markOf(column));
   const isNumbered = /^\d+$/.test(column);
   const missing = others === 'results' && isNumbered ? 'placeholder' : `{${column}}`;
-  const problem = `the command has no ${missing} for the values after :::`;
+  const problem = `the command has no ${missing} for the ::: values`;
   // The `:::` may have been meant for a script that passes its arguments to GNU parallel.
-  const advice = others === 'results' || !isNumbered ? '' : `; ${HOW_TO_PASS}`;
+  const advice = others === 'results' || !isNumbered ? '' : `. Or, ${HOW_TO_PASS}`;
   if (isPassed) {
-    const before = others === 'files' ? 'the path' : 'the other values of the item';
-    return { text: `${problem}, so they are appended after ${before}${advice}`, isPassed };
+    const before = others === 'files' ? 'the input path' : "the item's other columns";
+    return {
+      text:
+        `${problem}, so each is passed as an argument after ${before}. ` +
+        `To choose its position, add the placeholder${advice}`,
+      isPassed,
+    };
   }
   const how = isNumbered
     ? 'does not receive the value'
     : `receives the value only as the environment variable ${column}`;
-  return { text: `${problem}. It runs once per value, but ${how}${advice}`, isPassed };
+  return {
+    text:
+      `${problem}, so it runs once per value but ${how}. ` +
+      `To pass the value as an argument, add the placeholder${advice}`,
+    isPassed,
+  };
 };

@@ -122,7 +122,8 @@ export class Callee {
       return failureReply(
         'unknown',
         '',
-        `procedure "${procedure}" did not return in time, or the called member left`,
+        `the outcome of procedure "${procedure}" is unknown: it did not return in time, ` +
+          'or the called member left while it was running',
       );
     return 'kind' in responseOrResult
       ? this.replyOfResult(responseOrResult)
@@ -160,7 +161,7 @@ export class Callee {
       result,
       packed,
       thrown = false,
-      text = 'the procedure rejected the call',
+      text = 'the procedure rejected the call without giving a reason',
     } = response;
     const hasValue = ok || result !== undefined || packed !== undefined;
     const value = hasValue ? await this.context.store.carry({ json: result ?? {}, packed }) : null;

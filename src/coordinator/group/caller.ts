@@ -12,7 +12,7 @@ import type { GroupContext } from './context.ts';
 type Answer = AgentMessageOf<'answer'>;
 type Call = AgentRequestOf<'call'>;
 
-const USE_ID_ADVICE = 'ranks can change, so call the member by its id instead';
+const USE_ID_ADVICE = 'other ranks may have shifted too, so call the member by its id instead';
 
 const failedAnswer = (id: number, call: Exclude<CallResult, { ok: true }>): Answer => {
   const status = call.kind === 'unknown' ? '' : call.status;
@@ -47,7 +47,12 @@ export class Caller {
     const given = { json: request.arguments, packed: request.packed };
     let member: string;
     try {
-      member = rosters.resolveRecipient(procedure, peer, { notifiedView }, USE_ID_ADVICE);
+      member = rosters.resolveRecipient(
+        `call to "${procedure}"`,
+        peer,
+        { notifiedView },
+        USE_ID_ADVICE,
+      );
     } catch (error) {
       store.discard([given]);
       if (!hasCode(error, 'E_EXCHANGE')) throw error;
@@ -66,7 +71,9 @@ export class Caller {
     if (!isMemberReply(result.result))
       return failedAnswer(id, {
         kind: 'unknown',
-        text: 'the called member sent an invalid reply',
+        text:
+          `the outcome of procedure "${procedure}" is unknown, because the reply was invalid; ` +
+          'check that all members run the same release of flockstep',
         known: null,
       });
     const { outcome, status, text, value } = result.result;

@@ -234,7 +234,10 @@ export class Collectives {
       store.discard(lineValuesOf(request));
       if (stage === 'ready') return this.failWithView(kind, expected, answer);
       return answer.reject(
-        groupFailure('broken', `${kind}: ${RECOVER_ADVICE}, because ${fault.text}`),
+        groupFailure(
+          'broken',
+          `${kind}: an earlier collective failed (${fault.text}), so ${RECOVER_ADVICE}`,
+        ),
       );
     }
     let part: Part;
@@ -369,7 +372,9 @@ export class Collectives {
         `member ${missedByRank.indexOf(true)} missed the result of a collective that member ` +
         `${missedByRank.indexOf(false)} completed`;
       this.apply({ type: 'diverged', fault: { reason: 'broken', text } });
-      const remedy = 'call recover() again, then have all members continue from one member’s state';
+      const remedy =
+        'their data may now differ, so call recover() again, ' +
+        'then broadcast one member’s state to the others';
       return answer.reject(groupFailure('mismatch', `recover: ${text}; ${remedy}`));
     }
     const members = survivors.map((survivor) => survivor.id);

@@ -5,7 +5,7 @@ import type { MemberLink } from './member-link.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import { groupFailure } from '../wire/wait.ts';
 import type { Recoveries } from './recoveries.ts';
-import type { Rosters } from './rosters.ts';
+import { describeRosterMember, type Rosters } from './rosters.ts';
 import type { ValueStore, ClientTraits } from './value-store.ts';
 import type { ServedProcedures } from './served.ts';
 import type { ProgramActivity, ProgramObserver } from './activity.ts';
@@ -73,6 +73,7 @@ export const callMember = async (
   const text = result.kind === 'unknown' ? result.text : `${result.text} (status ${result.status})`;
   throw groupFailure(
     'unknown',
-    `the internal call "${procedure}" to another member failed: ${text}`,
+    `cannot communicate with ${describeRosterMember(rosters.current, id)}; check that it runs ` +
+      `the same release of flockstep. The internal call "${procedure}" failed: ${text}`,
   );
 };

@@ -158,7 +158,8 @@ export class Delivery {
     const packed = 'receipt' in fields && { packed: values.map((each) => each.packed ?? null) };
     answer({ payloads, ...packed, ...fields });
     const receipt = await read;
-    if (!receipt.ok) throw new Error('the program could not read a value that it received');
+    if (!receipt.ok)
+      throw new Error("its program could not load or decode the collective's result");
     return receipt;
   }
 }

@@ -163,9 +163,9 @@ export class MessageInbox {
     if (value === null)
       throw new FlockstepError(
         'E_RECORD',
-        `receive: a message from member ${from} with tag ${tag}, sent before a call to ` +
-          'recover(), was dropped to make room for newer messages; use a new communicator to ' +
-          'skip old messages',
+        `receive: the next message (from member ${from}, tag ${tag}) predates recover() and was ` +
+          'dropped to make room for newer ones. To receive only new messages, create a new ' +
+          'communicator after recover()',
       );
     const { json, ...fields } = await store.deliverOnce(value);
     const data = json as AgentMessageOf<'received'>['data'];

@@ -11,7 +11,7 @@ import { SendQueue } from './send-queue.ts';
 import { recoveringFailure, type SenderLiveness } from './senders.ts';
 
 const FIXED_RANKS_ADVICE =
-  'to keep ranks fixed when members join or leave, send through a communicator()';
+  'other ranks may have shifted too. To keep ranks fixed, send through a communicator()';
 
 export class MessageOutbox {
   private readonly context: GroupContext;

@@ -161,10 +161,10 @@ export class Rosters {
     const changeWithoutLoss = hasJoined ? 'a member has joined' : 'the members have changed';
     const change =
       gone.length === 0 ? changeWithoutLoss : `${names} ${this.describeDeparture(...gone)}`;
-    const newRankText = `this member now has rank ${this.rank} of ${length}`;
+    const newRankText = `Your rank is now ${this.rank} of ${length}`;
     return groupFailure(
       'view',
-      `${operation}: ${change}, and ${newRankText}${remedy && `; ${remedy}`}`,
+      `${operation} failed because ${change}. ${newRankText}${remedy && `; ${remedy}`}`,
     );
   }
 
@@ -180,7 +180,7 @@ export class Rosters {
     how: string,
   ): FlockstepError {
     this.markNotified();
-    const newRankText = `; this member now has rank ${this.rank} of ${this.current.ids.length}`;
+    const newRankText = `; your rank is now ${this.rank} of ${this.current.ids.length}`;
     return groupFailure(
       'view',
       `${operation}: ${describeRosterMember(ranks.roster, id)} ${how}${ranks.isFixed ? '' : newRankText}`,

@@ -91,7 +91,8 @@ export const parseGroupReply = (result: object): GroupReply => {
   if (!isGroupReply(result))
     throw groupFailure(
       'unknown',
-      `another member sent an invalid reply to an internal call (${GROUP_PROCEDURE})`,
+      'the operation failed because another member sent an invalid reply to an internal call ' +
+        `(${GROUP_PROCEDURE}); check that all members run the same release of flockstep`,
     );
   return result;
 };
@@ -121,16 +122,21 @@ const findFault = (
   if (refusing !== undefined) {
     if (parts.every(({ part }) => part.refused !== undefined)) return null;
     const { id, part } = refusing;
-    const text = `${describeRosterMember(roster, id)} could not take part in ${part.kind}: ${part.refused}`;
+    const text =
+      `${describeRosterMember(roster, id)} could not make its ${part.kind} call ` +
+      `(${part.refused})`;
     return { reason: 'broken', text: boundedText(text) };
   }
   const first = parts.find(({ part }) => part.root !== null) ?? parts[0];
   const other = parts.find(({ part }) => !areAlike(first?.part ?? part, part));
   if (first === undefined || other === undefined) return null;
   const [one, another] = [first, other].map(
-    ({ id, part }) => `${describeRosterMember(roster, id)} began ${describeCollective(part)}`,
+    ({ id, part }) => `${describeRosterMember(roster, id)} called ${describeCollective(part)}`,
   );
-  return { reason: 'mismatch', text: boundedText(`${one}, and ${another}`) };
+  return {
+    reason: 'mismatch',
+    text: boundedText(`the collectives do not match: ${one}, but ${another}`),
+  };
 };
 
 export class RoundCoordinator {

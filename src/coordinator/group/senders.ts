@@ -121,8 +121,9 @@ export class SenderLiveness {
     if (owing === undefined) return null;
     return () =>
       this.noSenderError(
-        `${describeRosterMember(roster, owing)} has finished without answering the last message sent to it, ` +
-          `and all other members have been waiting for ${ALL_IDLE_MS / 1000} s`,
+        `${describeRosterMember(roster, owing)} has finished without answering your last ` +
+          `message. All remaining members have been waiting for ${ALL_IDLE_MS / 1000} s, ` +
+          'so this is a deadlock',
       );
   }
 

@@ -70,7 +70,9 @@ export class ServedProcedures {
         type: 'respond',
         id,
         ok: false,
-        text: `the called member is already handling ${REQUESTS_MAX} calls`,
+        text:
+          'the call was rejected because the called member is at its limit of ' +
+          `${REQUESTS_MAX} concurrent calls; try again later`,
       };
     const response = deferred<Response | null>();
     const stop = (): void => response.resolve(null);

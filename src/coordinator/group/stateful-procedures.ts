@@ -137,7 +137,8 @@ export class StatefulProcedures {
     if (response?.ok !== true)
       throw new Error(
         response?.text ??
-          `this member left the group before procedure "${procedure}" had applied its changes`,
+          `the member serving procedure "${procedure}" left the group after recording the call, ` +
+            'but before confirming that its changes were applied',
       );
   }
 }

@@ -331,7 +331,8 @@ export class ValueStore {
       if (waitedMs >= VISIBILITY_TIMEOUT_MS)
         throw new FlockstepError(
           'E_RECORD',
-          `the file that stores a shared value is ${lastByte ? 'truncated' : 'missing'}: ${directory.hostPath(path)}`,
+          'a value sent by a member cannot be read, because its data file ' +
+            `${directory.hostPath(path)} is ${lastByte ? 'truncated' : 'missing'}`,
         );
       await clock.sleep(nextPollMs(waitedMs, POLL));
       // Listing the directory invalidates a cached "file not found" result.

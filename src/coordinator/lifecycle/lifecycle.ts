@@ -222,8 +222,9 @@ export class MasterLifecycle {
       { error: cause.message },
       this.current.mayStart
         ? 'commands keep running, but their results will not be stored until the shared ' +
-            'directory passes the lock test again'
-        : 'no new commands will start until the shared directory passes the lock test again',
+            'directory passes the lock test again. Reason for the pause'
+        : 'no new commands will start until the shared directory passes the lock test again. ' +
+            'Reason for the pause',
     );
     if (outageTimeoutMs !== null)
       this.retries ??= ProofRetries.untilOutageTimeout(outageTimeoutMs, cause);
@@ -253,7 +254,10 @@ export class MasterLifecycle {
     if (retries === null || (this.current.stage !== 'opening' && retries.awaitsMember)) return;
     retries.spend(elapsedMs);
     if (retries.spentMs >= OUTAGE_MS_MIN && this.mayStopWithoutProof)
-      throw new FlockstepError('E_INTERRUPTED', 'stopped while waiting for the file server');
+      throw new FlockstepError(
+        'E_INTERRUPTED',
+        'stopped on request while waiting for the file server to respond',
+      );
   }
 
   /**
@@ -297,7 +301,7 @@ export class MasterLifecycle {
       // master, and it is the end of a suspension that wakes the waiter.
       if (this.hasValidProof) return true;
       if (this.current.stage === 'working' && this.prover?.isProofValid !== true)
-        this.suspend(new FlockstepError('E_CONTROL', 'the lock proof expired'));
+        this.suspend(new FlockstepError('E_CONTROL', 'the periodic lock test is overdue'));
       return false;
     });
   }

@@ -31,7 +31,9 @@ export class ProofRetries {
     // (E_EVICTED). If it reaches the limit, however, it has taken part in later views, and so was
     // not evicted after all. The error for that case therefore has the code E_CONTROL instead.
     const code = cause.code === 'E_EVICTED' ? 'E_CONTROL' : cause.code;
-    const suffix = `; no proof succeeded within --outage-timeout (${formatCompactDuration(timeoutMs)})`;
+    const suffix =
+      '; this master gave up because no lock test succeeded within ' +
+      `--outage-timeout (${formatCompactDuration(timeoutMs)})`;
     const failure = new FlockstepError(code, boundedWithSuffix(cause.message, suffix), { cause });
     return new ProofRetries(timeoutMs, failure);
   }

@@ -178,7 +178,7 @@ class QualificationRun {
       if (control.drain.aborted || control.now.aborted)
         throw new FlockstepError(
           'E_INTERRUPTED',
-          'asked to stop before all renewals of the lock proof were done',
+          'stopped on request before the lock test had been repeated as often as --renew specifies',
         );
       renewal.poll(true);
       // Root waits for the generation that it started; a peer polls for root's next request.

@@ -72,7 +72,10 @@ const hasFinishedItems = ({ summary }: MasterOutcome): boolean =>
 /** The outcome of a dropped master that did not rejoin, for the reason `why`. */
 const notRejoinedOutcome = (dropped: MasterOutcome, why: string): MasterOutcome => ({
   ...dropped,
-  error: { code: 'E_EVICTED', message: `${EVICTED_TEXT}; it did not rejoin because ${why}` },
+  error: {
+    code: 'E_EVICTED',
+    message: `${EVICTED_TEXT}. This master did not rejoin because ${why}`,
+  },
   othersGoOn: true,
 });
 
@@ -96,8 +99,8 @@ const readViewOutcome = (ports: MemberPorts, view: View): LedgerCounts | string 
   // `probe` holds root's ballot on whether the job is finished.
   if (root?.probe?.verdict === 'commit' && root.work?.totals !== undefined) return root.work.totals;
   const failure = frames.find((frame) => frame?.failure && endsJob(frame.failure.code))?.failure;
-  if (failure) return `the job failed in the meantime (${failure.text})`;
-  return frames.some((frame) => frame?.stop) ? 'the job was stopped in the meantime' : null;
+  if (failure) return `the job has since failed (${failure.text})`;
+  return frames.some((frame) => frame?.stop) ? 'the job has since been stopped' : null;
 };
 
 /**
@@ -114,10 +117,10 @@ const rejoin = async (
   /** Throws unless the job still belongs to this master's run and can be continued. */
   const beforeFounding = async (latest: View | null): Promise<void> => {
     const refusal = (why: string): FlockstepError => new FlockstepError('E_RENDEZVOUS', why);
-    if (latest === null) throw refusal('the job was removed in the meantime');
+    if (latest === null) throw refusal('the job has since been removed');
     const isOwnRun = options.join?.anyRun === true || latest.run === options.run;
     if (!isOwnRun || latest.configuration !== configuration)
-      throw refusal('another run took over the job');
+      throw refusal('a different run has since taken over the job');
     const viewOutcome = readViewOutcome(ports, latest);
     if (typeof viewOutcome === 'string') throw refusal(viewOutcome);
     if (viewOutcome !== null && entry.reopensFinishedJob?.() !== true) {
@@ -127,7 +130,10 @@ const rejoin = async (
       throw refusal('the job is finished');
     }
     if ((await entry.lacksInputs?.(latest.epoch)) === true)
-      throw refusal('the other masters exited before all inputs were listed');
+      throw refusal(
+        'the others have since exited without adding all the inputs to the job; ' +
+          'repeat the original command to resume',
+      );
   };
   const outcome = await runIncarnation({
     ...entry,

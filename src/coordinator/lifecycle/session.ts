@@ -150,7 +150,7 @@ export class MasterSession {
     const close = async (): Promise<void> => this.lifecycle.memberCalls?.close(how);
     return shutdownStep(
       this.membership.ports,
-      'closing remote calls',
+      'closing the connections to other members',
       close,
       MEMBER_CALLS_CLOSE_MS,
     );
@@ -158,7 +158,7 @@ export class MasterSession {
 
   private stopWork(): Promise<void> {
     const stopped = async (): Promise<void> => this.lifecycle.work.stopped();
-    return shutdownStep(this.membership.ports, 'waiting for the work in progress', stopped);
+    return shutdownStep(this.membership.ports, 'waiting for the items in progress', stopped);
   }
 
   /**

@@ -153,7 +153,10 @@ export class ViewRun {
     const failedGeneration = String((this.prover.renewal?.generation ?? 0n) + 1n);
     throw new FlockstepError(
       'E_CONTROL',
-      boundedText(`${change.text} (noticed while another master was not responding)`),
+      boundedText(
+        "one of the job's directories was replaced or became unavailable during the run: " +
+          `${change.text} (noticed while another master was not responding)`,
+      ),
       {
         details: { failedGeneration },
       },
@@ -168,11 +171,12 @@ export class ViewRun {
   /** The reason to interrupt waits in this view, or null. */
   private interruptReason(): string | null {
     const { state, failure } = this.lifecycle;
-    if (!this.isCurrent) return 'interrupted by a change in the list of masters';
+    if (!this.isCurrent)
+      return 'this master stopped waiting for the others, because a master joined or left the run';
     if (!state.mayChange) return null;
     if (state.stage === 'finishing')
       return this.isAwaitedMasterLost()
-        ? 'lost contact with another master while the run was finishing'
+        ? 'lost contact with another master while the run was finishing; stored results are safe'
         : null;
     return this.loop === null ? (failure.error?.message ?? null) : null;
   }
@@ -434,7 +438,11 @@ export class ViewRun {
       stopping: () => jobStopOf(lifecycle.state),
       stop: (kind) => lifecycle.dispatch({ kind: 'stop-requested', stopRequest: kind }),
       nextRenewal: () =>
-        prover.renewal?.next() ?? { refusal: 'lock proof renewal is not active in this run' },
+        prover.renewal?.next() ?? {
+          refusal:
+            'the lock proof cannot be renewed: renewals are off (--renew-interval 0), ' +
+            'or this run has not proved the lock across clients',
+        },
       renewedUpTo: () => prover.renewal?.begunOrAsked ?? 0n,
       renew: (generation) => prover.renewal?.ask(generation),
     });
@@ -469,7 +477,7 @@ export class ViewRun {
     const { ports } = this.membership;
     if (this.change === null || isConfirmedEviction(first)) return null;
     let evicted: FlockstepError | null = null;
-    await shutdownStep(ports, 'checking whether this master was dropped', async () => {
+    await shutdownStep(ports, 'checking whether the others had dropped this master', async () => {
       evicted = await this.monitor.checkEviction();
     });
     return evicted;
@@ -489,7 +497,7 @@ export class ViewRun {
         throw exchangeError(collected, 'E_SHUTDOWN');
       ports.log.warn(
         { error: collected.error },
-        'statistics from the other masters are missing from the report',
+        "the final summary omits the other masters' statistics, which could not be collected",
       );
       return null;
     }

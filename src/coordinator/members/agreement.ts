@@ -69,7 +69,11 @@ export const exchangeError = (
 
 const validateBarrierMessage = (payload: unknown, from: number, phase: string): PayloadBarrier => {
   if (!isPayloadBarrier(payload) || payload.rank !== from)
-    throw new FlockstepError('E_CONTROL', `master ${from} sent a malformed "${phase}" message`);
+    throw new FlockstepError(
+      'E_CONTROL',
+      `the run cannot continue, because master ${from} sent a malformed "${phase}" message; ` +
+        'check that all masters run the same release of flockstep',
+    );
   if (payload.code !== '')
     throw new FlockstepError(knownCode(payload.code), `master ${from}: ${payload.error}`);
   return payload;

@@ -79,7 +79,8 @@ export class PastMembers {
       if (why !== null)
         ports.log.warn(
           { view: this.nextView, why },
-          'cannot read the member list of an earlier view; continuing without it',
+          `skipping ${ports.directory.hostPath(layout.view(this.nextView))}, an unreadable list ` +
+            `of earlier masters (${why}); results are not affected`,
         );
       this.tries = 0;
       this.nextView += 1;
@@ -264,7 +265,9 @@ export class Candidates {
     if (before !== undefined && before.logged !== text)
       log.warn(
         { incarnation, error: text },
-        'cannot read the record of a joining master; will retry',
+        'a master that wants to join must wait until its registration file ' +
+          `${this.ports.directory.hostPath(layout.rosterRecord(this.view.run, incarnation))} ` +
+          'can be read',
       );
   }
 }

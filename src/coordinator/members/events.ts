@@ -254,7 +254,7 @@ export interface RunSummary {
  * The error for a master that is asked to stop before it has created a job that could be resumed.
  */
 export const stoppedEarly = (stoppedBefore = 'work began'): FlockstepError =>
-  new FlockstepError('E_INTERRUPTED', `asked to stop before ${stoppedBefore}`, {
+  new FlockstepError('E_INTERRUPTED', `stopped on request before ${stoppedBefore}`, {
     details: { stoppedBefore } satisfies DeclaredDetails,
   });
 

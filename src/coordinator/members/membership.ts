@@ -13,7 +13,7 @@ import {
   isProgrammingError,
   hasCode,
 } from '../../base/errors/errors.ts';
-import { boundedBy } from '../../base/async/containment.ts';
+import { boundedBy, operationTimeoutMessage } from '../../base/async/containment.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { AttemptListener } from '../../base/ports/workers.ts';
@@ -129,8 +129,14 @@ export const shutdownStep = async (
   timeoutMs = SHUTDOWN_STEP_MS,
 ): Promise<void> => {
   const { clock, log } = ports;
-  const report = (error: unknown): void =>
-    log.error({ error: messageOf(error) }, `while stopping: ${what} failed`);
+  const report = (error: unknown): void => {
+    const text = messageOf(error);
+    const isTimeout = text === operationTimeoutMessage(what, true);
+    log.error(
+      { error: isTimeout ? `timed out after ${timeoutMs / 1000} s` : text },
+      `while stopping: gave up on ${what} (stored results are safe)`,
+    );
+  };
   // A step may fail after the master has returned. Log that, because an unhandled rejection would
   // crash the embedding program.
   const onLateError = (error: unknown): void => {
@@ -177,7 +183,7 @@ export const recordAbort = (
     code: cause.code,
     text: boundedText(cause.message),
   });
-  return shutdownStep(ports, 'recording the cause of the error', async () => {
+  return shutdownStep(ports, 'recording why this master failed', async () => {
     try {
       await ports.directory.createOnce(layout.abort(view.view), record, { durable: false });
     } catch (error) {

@@ -296,9 +296,7 @@ export class PeerRegister {
     }
     if (reading.kind !== 'blank')
       this.noteDamage(
-        reading.kind === 'frame'
-          ? 'its content does not match the master ID in its name'
-          : reading.reason,
+        reading.kind === 'frame' ? 'it holds the heartbeat of a different master' : reading.reason,
       );
   }
 
@@ -314,8 +312,8 @@ export class PeerRegister {
     if (this.damage === null) return;
     throw new FlockstepError(
       'E_RECORD',
-      `cannot read the heartbeat file ${this.directory.hostPath(this.path)}: ${this.damage}; ` +
-        'stop the master that writes this file, then move the file away',
+      `damaged heartbeat file ${this.directory.hostPath(this.path)}: ${this.damage}; ` +
+        'stop all masters, then move the file away',
     );
   }
 }
@@ -370,7 +368,7 @@ export class Peers {
   get(rank: number): PeerRegister {
     const register = this.registers.get(rank);
     if (register === undefined)
-      throw new FlockstepError('E_INVARIANT', `no other master has rank ${rank}`);
+      throw new FlockstepError('E_INVARIANT', `internal error: no other master has rank ${rank}`);
     return register;
   }
 

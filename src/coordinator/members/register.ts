@@ -145,7 +145,7 @@ export class OwnRegister {
     // Report each silence once; the listener keeps the master suspended.
     this.writtenAtMs = this.options.clock.now();
     this.silenceListener?.onSilence(
-      new FlockstepError('E_EVICTED', `${text}, so the other masters may continue without it`),
+      new FlockstepError('E_EVICTED', `${text}, so the others may have dropped it`),
     );
   }
 

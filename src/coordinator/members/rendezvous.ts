@@ -78,8 +78,8 @@ const propose = async (
   if (epoch === retirement?.epoch && directory.listFresh(layout.state(epoch))?.includes('job.json'))
     throw new FlockstepError(
       'E_IN_USE',
-      `\`flockstep gc --retire\` has not finished removing job ${epoch}; ` +
-        'run `flockstep gc --yes` to complete the removal',
+      `\`flockstep gc --retire\` has not finished removing the job with epoch ${epoch}; ` +
+        'run `flockstep gc --yes` to complete the removal, then try again',
     );
   await directory.makeContainers([
     layout.litmus(epoch),
@@ -221,7 +221,8 @@ const otherReleaseError = (
   const path = directory.hostPath(layout.marker);
   return new FlockstepError(
     'E_IN_USE',
-    `another release of flockstep is running in ${parentOf(path)} (${otherRelease})`,
+    `another release of flockstep is running in ${parentOf(path)}, and this release ` +
+      `cannot work with it (${otherRelease})`,
   );
 };
 
@@ -232,7 +233,9 @@ const otherReleaseError = (
 const timeoutError = (context: RendezvousContext, waitReason: string): FlockstepError => {
   const { trouble } = context.probation;
   const cause =
-    trouble === null ? '' : `; the lock test with the running masters was inconclusive: ${trouble}`;
+    trouble === null
+      ? ''
+      : `. The lock test with the running masters was inconclusive (${trouble})`;
   const timeoutText =
     'could not join the run within ' +
     `${Math.round(context.options.joinTimeoutMs / 1000)} s: ${waitReason}${cause}`;

@@ -241,7 +241,7 @@ class ScriptAnalyzer {
     const isPath = name.includes('/');
     if (!isPath && (mayBeVariable || first.isPattern || name.includes(EXPANDED)))
       this.state.computedCommands.push({ name: first, rest });
-    const where = 'as the name of a command';
+    const where = 'as the name of a command, where this item would act as a builtin or assignment';
     accept(
       [first],
       refusingValue(where, name.split(PLACEHOLDER_MARK), (value) =>

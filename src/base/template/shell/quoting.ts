@@ -77,41 +77,59 @@ const plainWordsOnly = (where: string): ShellRestriction => ({
 });
 
 const suggestVariable: ShellRestriction['remedy'] = (placeholder) =>
-  `pass it in a variable instead: export f=${placeholder}; eval '… "$f" …'`;
+  `put ${placeholder} in a variable and let that code read it: export f=${placeholder}; ` +
+  `eval '… "$f" …'`;
 const suggestPlainRedirection: ShellRestriction['remedy'] = () =>
   'write >FILE 2>&1 instead of >&FILE';
 const suggestProgram: ShellRestriction['remedy'] = (placeholder) =>
-  `pass it to a program instead: expr ${placeholder} + 1, or $(wc -c <${placeholder})`;
+  `pass it to a program instead, as in expr ${placeholder} + 1 for a number ` +
+  `or $(wc -c <${placeholder}) for a file's size`;
 
 /** The fixed restrictions, each named after the construct to which it applies. */
 export const LIMITS = {
-  aliased: refusing('in a script with an alias', SPECIAL, () => 'define a function instead'),
-  arithmetic: refusing('in arithmetic', SPECIAL, suggestProgram),
+  aliased: refusing(
+    'in a script that defines an alias, which can change how quotes are read',
+    SPECIAL,
+    () => 'replace the alias with a function',
+  ),
+  arithmetic: refusing('in arithmetic, such as $((…))', SPECIAL, suggestProgram),
   backquotes: refusing('in backquotes', /[`\\]/),
   dollarQuotes: plainWordsOnly("in $'…'"),
-  duplicatedLater: refusing('in text that may be used after >&', EXPANDS, suggestPlainRedirection),
+  duplicatedLater: refusing(
+    'in a variable or other value that the script may expand after >&',
+    EXPANDS,
+    suggestPlainRedirection,
+  ),
   // Empty text is rejected too, because the backslash would then escape the next character.
   escaped: refusing('after a backslash or a dollar sign', new RegExp(`^$|${SPECIAL.source}`)),
-  evaluated: refusing('in text that is evaluated a second time', EXECUTES, suggestVariable),
-  evaluatedLater: refusing('in text that is evaluated later', EXECUTES, suggestVariable),
+  evaluated: refusing(
+    'in text that is evaluated a second time as code, such as an argument of eval or trap',
+    EXECUTES,
+    suggestVariable,
+  ),
+  evaluatedLater: refusing(
+    'in a value that the script may later run as code, for example with eval',
+    EXECUTES,
+    suggestVariable,
+  ),
   format: refusing('in the format of printf', /[%\\]/, (text) => `write printf '… %s …' ${text}`),
-  group: refusing('in the parentheses of a pattern', EXECUTES),
+  group: refusing('in the parentheses of a pattern such as @(a|b)', EXECUTES),
   // Control characters are rejected because bash 5.2 corrupts U+0001 in an array element written as
   // `[key]=value`, by inserting an extra byte before it.
-  keyedElement: refusing('in an array element with a subscript', /\p{Cc}/u),
+  keyedElement: refusing('in an array element written as a=([key]=value)', /\p{Cc}/u),
   parameter: plainWordsOnly('in ${…}'),
   subscript: refusing(
-    'in text that may be evaluated as arithmetic',
+    'in text that may be evaluated as arithmetic, as in let, [[ … -eq … ]] or an array index',
     EXECUTES_AS_NUMBER,
     suggestProgram,
   ),
   unknown: refusing('where the quoting is ambiguous', SPECIAL),
   unnamedCommand: refusing(
-    'after a command whose name is computed',
+    'in the arguments of a command whose name comes from a variable or other expansion',
     EXECUTES,
-    (text) => `let env start the program: env "$program" ${text}`,
+    (text) => `run the command through env: env "$program" ${text}`,
   ),
-  unrecognised: refusing('in a word that the shell may interpret', SPECIAL),
+  unrecognised: refusing('in a shell construct that flockstep cannot analyse', SPECIAL),
   variableName: refusing(
     'in the name of a variable',
     SPECIAL,

@@ -148,8 +148,8 @@ export class Computation {
         isOver = yield* this.adoptFinalState(VISIBILITY_TIMEOUT_MS);
         if (!isOver)
           this.leaveAsIncompatible(
-            'started a computation that the others have already finished, ' +
-              'and cannot find its result',
+            'started a computation that they have already finished, ' +
+              'and the stored result is missing',
           );
       } else if (verdict.kind === 'compute') {
         this.program = verdict.program;
@@ -489,10 +489,10 @@ export class Computation {
    */
   private leaveAsIncompatible(difference: string): never {
     this.context.agent.leave();
-    const remedy = 'use the same program as the others, or a separate directory';
+    const remedy = 'Run the same program and release on all members, or use a separate directory';
     throw new FlockstepError(
       'E_IN_USE',
-      `iterate: all members must run the same program, but this one has ${difference}; ${remedy}`,
+      `iterate: this member cannot work with the others, because it has ${difference}. ${remedy}`,
     );
   }
 }
@@ -508,5 +508,9 @@ const validateMessage = <T extends IterationMessage['type']>(
   type: T,
 ): MessageOf<T> => {
   if (isIterationMessage(payload) && payload.type === type) return payload as MessageOf<T>;
-  throw groupFailure('mismatch', 'iterate: another member sent an invalid message');
+  throw groupFailure(
+    'mismatch',
+    'iterate: another member sent an invalid message; check that all members call iterate ' +
+      'at the same point and run the same release of flockstep',
+  );
 };

@@ -97,7 +97,8 @@ export class Iterations {
     if (running === null || type === 'iterate' || type === 'lock') return perform();
     if (type === 'recover')
       refuseUsage(
-        'recover: iterate recovers automatically; let the error propagate from the step function',
+        'do not call recover() inside iterate; if a collective fails in the step function, ' +
+          'let its error propagate, and iterate recovers automatically',
       );
     if (running.action !== 'step')
       return type === 'exchange'

@@ -60,16 +60,18 @@ export const restartNotice = (own: Identity, records: readonly Iteration[]): str
   if (difference === null) return null;
   const parts = differingParts(own, closest);
   const notice =
-    `the computation restarts from scratch because it has ${difference} than the stored one` +
+    `the computation restarts from scratch because it has ${difference} ` +
+    'than the stored computation' +
     (parts.includes('first') ? describeFirstStateChanges(own, closest) : '');
   const { round } = closest.state;
   const isEdit = parts.every((part) => part === 'first' || part === 'step');
   if (!isEdit || round === 0 || own.caller === undefined) return notice;
   const advice = parts.includes('first')
-    ? 'restore the original first state, apply your change inside the step function, ' +
-      `and set ${COMPARE_CODE_OFF}`
-    : `stop this run before it reaches that round, then run it again with ${COMPARE_CODE_OFF}`;
-  return `${notice}; to resume from the state of round ${round} instead, ${advice}`;
+    ? 'restore the original first state, move your change into the step function, ' +
+      `and allow that edit with ${COMPARE_CODE_OFF}`
+    : `rerun with ${COMPARE_CODE_OFF} before the new computation reaches that round ` +
+      'and supersedes the old one';
+  return `${notice}. To resume from round ${round} instead, ${advice}`;
 };
 
 /** Notices about the other computations in `records`, shown when `program` is resumed. */
@@ -89,17 +91,17 @@ export const otherComputationNotices = (
   const longest = Math.max(0, ...rounds);
   const isOptionNew = own.caller?.compareCode === false && chosen.caller?.compareCode !== false;
   if (isOptionNew && longest > 0) {
-    const step = chosen.program.step === own.program.step ? 'this' : 'an earlier';
+    const step = chosen.program.step === own.program.step ? 'the current' : 'an earlier';
     notices.push(
-      `several stored computations match; resuming the one started by ${step} step function ` +
-        `(round ${chosen.state.round}). To resume the one at round ${longest} instead, ` +
-        `restore the step function that started it and remove ${COMPARE_CODE_OFF}`,
+      'several versions of the step function have stored states here; resuming from ' +
+        `round ${chosen.state.round} of ${step} version. To resume from round ${longest} of ` +
+        `another version, restore that version's code and remove ${COMPARE_CODE_OFF}`,
     );
   }
   if (chosen !== records[0])
     notices.push(
-      'another computation has run in this directory since this state was stored; ' +
-        'it may have overwritten files that your step function wrote',
+      `another computation has run in this directory since round ${chosen.state.round} was ` +
+        'stored; check that it has not overwritten files that your step function wrote',
     );
   return notices;
 };

@@ -50,7 +50,8 @@ export const stateValueFile = ({ value }: State): string | undefined =>
 const supersededError = (): FlockstepError =>
   new FlockstepError(
     'E_EVICTED',
-    'this member can no longer store the state of iterate, because another member has taken over',
+    'iterate: this member was dropped from the group, and another member has taken over ' +
+      'storing the state of the computation',
   );
 
 export class StateStore {

@@ -88,19 +88,21 @@ export class UsedValueCheck {
   compareWithStored({ state, used = [] }: Pick<Iteration, 'state' | 'used'>): void {
     if (state.round === 0) return;
     this.compare(used, {
-      withTexts: (other) => `was ${other} when this state was stored`,
-      withoutTexts: 'has changed since this state was stored',
-      purpose: 'to restart from scratch',
+      withTexts: (other) => `now, but was ${other} when round ${state.round} was stored`,
+      withoutTexts: `has changed since round ${state.round} was stored`,
+      purpose: 'the stored state is used anyway. To restart from scratch',
       ofOtherStep: 'the step function was edited; the rounds before the edit are kept',
     });
   }
 
   compareWithMember(member: string, used: UsedValues = []): void {
     this.compare(used, {
-      withTexts: (other) => `${other} on ${member}`,
+      withTexts: (other) => `here, but ${other} on ${member}`,
       withoutTexts: `differs on ${member}`,
       purpose: 'to prevent members with different values from computing together',
-      ofOtherStep: `${member} is running a different step function`,
+      ofOtherStep:
+        `${member} is running a different step function than this member; ` +
+        'both continue, because code comparison is turned off',
     });
   }
 
@@ -123,11 +125,14 @@ export class UsedValueCheck {
       clauses.push(
         text === undefined || other.text === undefined || text === other.text
           ? `${name} ${wording.withoutTexts}`
-          : `${name} is ${text} here, but ${wording.withTexts(other.text)}`,
+          : `${name} is ${text} ${wording.withTexts(other.text)}`,
       );
     }
     if (clauses.length === 0) return;
-    const advice = `include ${clauses.length === 1 ? 'this value' : 'these values'} in \`version\` ${wording.purpose}`;
+    const values = clauses.length === 1 ? 'this value' : 'these values';
+    const isOnlyStep = clauses.every((clause) => clause.startsWith(STEP_ENTRY_NAME));
+    const action = isOnlyStep ? 'change' : `include ${values} in`;
+    const advice = `${wording.purpose}, ${action} \`version\``;
     this.notify(`warning: ${printable(joinClauses(clauses))}; ${advice}`);
   }
 }

@@ -32,7 +32,10 @@ export interface HeldNamedLock {
 export const LEAVE_GRACE_MS = 5_000;
 
 const leavingError = (name: string): FlockstepError =>
-  new FlockstepError('E_INTERRUPTED', `${describeLock(name)}: this member is leaving the group`);
+  new FlockstepError(
+    'E_INTERRUPTED',
+    `${describeLock(name)} was not acquired, because this member is leaving the group`,
+  );
 
 export class NamedLocks {
   /** Answers the lock calls of other members. */
@@ -147,7 +150,8 @@ export class NamedLocks {
     if (refusal === 'exhausted')
       return new FlockstepError(
         'E_BUDGET',
-        `${lock}: the group has run out of fencing tokens; see the limits in docs/reference/groups.md#locks`,
+        `${lock} was not acquired: the group has run out of fencing tokens. Restart a member, ` +
+          'or use a new directory if that does not help (see docs/reference/groups.md#locks)',
       );
     return new FlockstepError(
       'E_USAGE',

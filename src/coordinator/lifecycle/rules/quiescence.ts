@@ -128,8 +128,8 @@ const countCommits = (
   const retracted = peers.find(({ vote }) => vote?.token !== gate.token || !vote.idle);
   if (retracted !== undefined) {
     const text =
-      `master ${retracted.rank} reported more work after all masters had agreed ` +
-      'that the run was finished';
+      `items may be unfinished: master ${retracted.rank} reported more work after all masters ` +
+      'had agreed that the run was finished';
     return { gate: { state: 'conflict', text } };
   }
   if (!peers.every((peer) => peer.vote?.committed === true)) return { gate };

@@ -79,7 +79,11 @@ export const differingOptions = (left: OptionDigests, right: OptionDigests): str
   const names = [
     ...differing(OPTIONS, left.configuration, right.configuration),
     ...differing(TIMING_OPTIONS, left.timing, right.timing),
-  ];
+  ].map((name) =>
+    name === 'the options for retries and memory'
+      ? `${name} (--retry-on, --retry-delay, --enforce-memory, --memory-per-item)`
+      : name,
+  );
   const last = names.pop();
   if (last === undefined) return null;
   return names.length === 0 ? last : `${names.join(', ')} and ${last}`;

@@ -153,7 +153,7 @@ const parsePadded = <T>(line: Uint8Array, open: (text: string) => Opened<T>): Op
   const end = bytes.lastIndexOf(BRACE) + 1;
   if (end === 0 && bytes.every(isPaddingByte)) return null;
   if (!isOnlyPadding(bytes.subarray(end)))
-    return { ok: false, reason: 'unexpected bytes follow the record' };
+    return { ok: false, reason: 'there is stray data after the JSON record' };
   return open(bytes.toString('utf8', 0, end));
 };
 

@@ -96,7 +96,9 @@ const describeCandidate = (roster: Roster): string =>
  */
 const waitForTimeout = ({ member }: PreviousMember, { run }: View): RendezvousDecision => ({
   kind: 'wait',
-  why: `waiting up to --member-ttl to see whether ${describeMember(member)} of run ${run} is alive`,
+  why:
+    `waiting for ${describeMember(member)} to respond or time out (--member-ttl), ` +
+    `in case run ${run} is still alive`,
   untilGone: true,
 });
 
@@ -112,8 +114,9 @@ const checkPreviousView = ({ previous, self }: RendezvousSnapshot): RendezvousDe
   const aliveText = `${describeMember(alive.member)} is still running`;
   const text =
     previous.view.run === self.run
-      ? `run ${self.run} has already started with all of its masters ` +
-        `(${previous.view.members.length}), and ${aliveText}`
+      ? `run ${self.run} has already started without this master (size ` +
+        `${previous.view.members.length}), and ${aliveText}; ` +
+        'to join that run, use `flockstep master --join`'
       : `the directory is in use by run ${previous.view.run}, in which ${aliveText}; ` +
         'to join that run, use `flockstep master --join`';
   return refuse('E_IN_USE', text);
@@ -208,7 +211,7 @@ export const decideJoin = ({
   if (requiresRun && view.run !== self.run)
     return refuse(
       'E_IN_USE',
-      `the directory is in use by run ${view.run}, in which ` +
+      `cannot join run ${self.run}: the directory is in use by run ${view.run}, in which ` +
         `${describeMember(alive.member)} is still running`,
     );
   const { configuration } = view;
@@ -307,6 +310,11 @@ export const decideRendezvous = (snapshot: RendezvousSnapshot): RendezvousDecisi
       ? rosters.toSorted((a, b) => (a.incarnation < b.incarnation ? -1 : 1)).slice(0, self.size)
       : rosters.toSorted((a, b) => (a.rank ?? 0) - (b.rank ?? 0));
   if (!ordered.some((roster) => roster.incarnation === self.incarnation))
-    return { kind: 'wait', why: 'more masters were started than --size allows' };
+    return {
+      kind: 'wait',
+      why:
+        `waiting for a place in run ${self.run}, because more masters were started than ` +
+        `--size ${self.size} allows; use --join for the extra ones`,
+    };
   return { kind: 'propose', members: ordered.map((roster, rank) => memberOf(roster, rank)) };
 };
