@@ -96,7 +96,7 @@ describe(
         'row 1',
         'are never released',
         { locks: 'kept' },
-        /contended|reported as locked|locked by another/,
+        /contended|reported (?:it )?as locked|locked by another/,
       ],
       ['rows 4 and 5', 'are not supported', { locks: 'ENOSYS' }, /ENOSYS/],
       ['row 3', 'hang', { locks: 'hang' }, /did not return|timed out|no answer/],

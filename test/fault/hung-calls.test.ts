@@ -211,7 +211,7 @@ describe('a hung file call', options, () => {
             if (ended === null) return t.diagnostic(`${title}: no such call`);
             t.diagnostic(`${title}: ${Math.round(ended.seconds)} s: ${ended.stderr.slice(-400)}`);
             const [, path, seconds] =
-              /file system call \w+ on (\S+) has not returned(?: for (\d+) s)?/.exec(
+              /(?:file system call \w+|the call '\w+') on (\S+) has not returned(?: for (\d+) s)?/.exec(
                 ended.stderr,
               ) ?? [];
             // A hung lock process is handled differently: the master replaces it after a separate

@@ -146,11 +146,14 @@ describe('lock types across two mounts', { skip: lyingMissing, concurrency: 2 },
       assert.deepEqual(JSON.parse(stdout || 'null'), ['E_CONTROL', 70, failedRenewal], stderr);
       assert.equal((await member.leave()).exitCode, 70);
       const warnings = warn.mock.calls.map((call) => String(call.arguments[0]));
-      assert.match(warnings.join('\n'), /^this member has failed: .*E_CONTROL.*, failures 1$/);
+      assert.match(
+        warnings.join('\n'),
+        /^this member has failed: .*, failures 1\)\. Run `flockstep explain E_CONTROL` for advice$/,
+      );
 
       const why = await command(['why', here]);
       assert.doesNotMatch(why.stdout, /resumes\s(where|at)/);
-      const [qualify = [], inspect = []] = [...why.stdout.matchAll(/^ {2}flockstep (.*)$/gm)].map(
+      const [inspect = [], qualify = []] = [...why.stdout.matchAll(/^ {2}flockstep (.*)$/gm)].map(
         ([, line = '']) => line.split(' '),
       );
       assert.match((await command(inspect)).stdout, /lock type +flock\n[^]*NOT proved/);
@@ -161,7 +164,10 @@ describe('lock types across two mounts', { skip: lyingMissing, concurrency: 2 },
       for (const proof of await Promise.all(proofs)) assert.equal(proof.status, 0, proof.stderr);
 
       const status = await command(['status', here]);
-      assert.match(`${status.status} ${status.stdout}`, /^1 .*: ended by a failure\n/);
+      assert.match(
+        `${status.status} ${status.stdout}`,
+        /^1 .*: ended with an error; `flockstep why` shows the cause\n/,
+      );
       assert.equal((await command(['wait', here])).status, 70);
       const verified = await command(['verify', here]);
       assert.match(

@@ -145,7 +145,7 @@ describe('a mount that stops responding', { skip: lyingMissing, concurrency: 3 }
     cut();
     const { signal, stderr } = await far.ended;
     assert.equal(signal, 'SIGKILL', stderr);
-    assert.match(stderr, /the file system call \w+ on .* has not returned/);
+    assert.match(stderr, /the (?:file system call \w+|call '\w+') on .* has not returned/);
     heal();
     await complete(parted);
   });

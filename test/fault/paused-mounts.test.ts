@@ -112,7 +112,10 @@ describe('a paused mount', { skip: bindfsMissing, concurrency: true, timeout: 30
     await sleep(3_000);
     assert.doesNotMatch(run.words(), /SIGKILL/);
     run.child.kill('SIGINT');
-    await waitUntil(() => run.words().includes('stopped while waiting'), 'the end of the run');
+    await waitUntil(
+      () => run.words().includes('stopped on request while waiting'),
+      'the end of the run',
+    );
     await waitUntil(
       () => !isRunning(Number.parseInt(site.starts().join())),
       'the end of the command',

@@ -41,7 +41,7 @@ test('iterate with compareCode: false resumes the stored rounds, even after an e
     assert.equal(await rerun(trial, addB, 4, { compareCode: false }), 'aaab');
     assert.match(
       trial.notices.join(),
-      /started by an earlier step function \(round 3\).*may have overwritten.*was edited/,
+      /round 3 of an earlier version.*check that it has not overwritten.*was edited/,
     );
     assert.equal(await rerun(trial, addB, 5), 'aaabb');
     assert.deepEqual(warningsOf(trial), []);
@@ -65,7 +65,7 @@ test('iterate with compareCode: false resumes the rounds of an edited step funct
       assert.equal(await rerun(trial, addB, rounds, { compareCode: false }), 'b'.repeat(rounds));
       assert.match(
         trial.notices.splice(0).join(),
-        /this step .*\(round 2\)\. To .* round 1 instead,/,
+        /round 2 of the current version\. To .* round 1 of another version,/,
       );
     }
     await rerun(trial, addB, 4, { compareCode: false });

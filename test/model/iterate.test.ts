@@ -98,7 +98,7 @@ test('iterate rejects a joiner with a different version, and the other members c
     trial.assertWhole(await trial.runAll());
     const { code, message } = errorOf(await other);
     assert.equal(code, 'E_IN_USE');
-    assert.match(message, /this one has a different version; use the same program/);
+    assert.match(message, /it has a different version\. Run the same program/);
   }));
 
 test('a member that joins during the second iterate call gets the final state of the first call', () =>
@@ -161,7 +161,7 @@ for (const [what, onStep, message] of [
   [
     'different collectives on different members',
     (it: Cluster) => it.rank === 1 && it.barrier(),
-    /began barrier/,
+    /called barrier/,
   ],
   ['recover', (it: Cluster) => it.recover(), /iterate recovers automatically/],
   ['map', (it: Cluster) => it.map([1], String), /cannot be called during iterate/],
@@ -304,7 +304,7 @@ test('iterate requires a version if the step is a bound function', () =>
   withTrial({ masters: 1 }, async ({ cluster }) => {
     const member = cluster.members[0] ?? assert.fail();
     const step = ((by: number, state: number) => state + by).bind(null, 1);
-    await assert.rejects(member.iterate(0, step, { until: Boolean }), /needs a `version`/);
+    await assert.rejects(member.iterate(0, step, { until: Boolean }), /pass the `version` option/);
     assert.equal(await member.iterate(0, step, { until: Boolean, version: 1 }), 1);
   }));
 

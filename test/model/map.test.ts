@@ -227,7 +227,7 @@ test("a call that times out rejects the map with an error that carries the call'
   const [member] = cluster.members as [TestMember];
   await assert.rejects(
     member.map([0, 1], (value) => (value === 0 ? value : new Promise(() => {}))),
-    { index: 1, message: /value 1 failed: exceeded its time/ },
+    { index: 1, message: /failed for the value at index 1: exceeded its time/ },
   );
 });
 
@@ -235,7 +235,10 @@ test('map rejects with E_INTERRUPTED and the reason when its member is stopped',
   const [member] = (await start(t, { masters: 1 })).members as [TestMember];
   await assert.rejects(
     member.map(range(10), () => void member.stop()),
-    { code: 'E_INTERRUPTED', message: /^map 1 is unfinished: stopped on request/ },
+    {
+      code: 'E_INTERRUPTED',
+      message: /^map\(\) call number 1 did not finish \(stopped on request/,
+    },
   );
 });
 

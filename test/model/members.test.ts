@@ -396,7 +396,7 @@ test('a call fails and leaves the stored state unchanged if the new state cannot
       for (const least of [Infinity, NaN, 1n])
         assert.match(
           JSON.stringify(await member.call(0, 'keep', { least })),
-          /SERVERFAULT.*stored as JSON.*value\.least cannot be a typed array/,
+          /SERVERFAULT.*stored as JSON.*state\.least cannot be a typed array/,
         );
       assert.deepEqual(await member.call(0, 'keep', {}), { kind: 'replied', ok: true, result: 0 });
     },

@@ -126,7 +126,7 @@ test('P-197: a join error names the faulty mount option and its host, even if th
       const lone = start(0, mounted('lustre', 'rw,localflock'));
       await world.sleep(1_000);
       const message = await refusalOf(start(1, mounted('lustre', 'rw,flock')));
-      assert.match(message, /the mount of host-0 is at fault.*\(localflock; on host-0\)/);
+      assert.match(message, /mount options on host-0 keep locks local.*\(localflock; on host-0\)/);
       golden(t, message);
       assert.equal(outcomeOf(await lone.exit).exitCode, 0);
     },
@@ -145,7 +145,7 @@ test('P-197: a join error blames neither host if both have the same mount type a
       const lone = startMaster(world, { ...plan, client: 0 });
       await world.sleep(1_000);
       const message = await refusalOf(startMaster(world, { ...plan, client: 1 }));
-      assert.match(message, /on either host/);
+      assert.match(message, /; on both hosts\)/);
       golden(t, message);
       assert.equal(outcomeOf(await lone.exit).exitCode, 0);
     },
@@ -159,7 +159,7 @@ const loneAmong = (seed: number, bad: FaultPlan['locks'], joiners: readonly numb
     await job.assertUntouched();
     const warned = job.members[0]?.master.logLines.map(({ message }) => message);
     for (const message of messages) assert.ok(warned?.includes(message), 'both sides agree');
-    return messages.filter((message) => !message.includes("either host's mount may be at fault"));
+    return messages.filter((message) => !message.includes("Either host's mount may be at fault"));
   });
 
 test('P-197: the only member is blamed if two joiners on different clients fail the lock proof against it', async (t) => {
@@ -184,7 +184,7 @@ test('P-197: root is not blamed when joiners fail the lock proof because they mo
     await job.atWork();
     for (const client of [1, 2]) {
       const message = await refusalOf(job.join(client, mounted('nfs', 'vers=3,nolock')));
-      assert.match(message, /; the joining host's mount is at fault;/);
+      assert.match(message, /\. Fix the mount options on host-[12], which keep locks local/);
     }
     await job.assertUntouched();
   });

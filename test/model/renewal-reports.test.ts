@@ -66,7 +66,7 @@ for (const failFast of [false, true])
       assert.ok(root && peer);
       await world.sleep(maxTime.ms - DEADLINE_MS);
       const asked = await (await peer.calls.promise).call(0, 'flockstep.renew', {});
-      assert.match(JSON.stringify(asked), /too close to its time limit to renew the lock proof/);
+      assert.match(JSON.stringify(asked), /not renewed, because .* about to reach its time limit/);
       for (const { outcome, events } of masters) {
         const { error, summary } = await outcome();
         assert.equal(error?.code, 'E_INTERRUPTED', error?.message);
@@ -122,8 +122,8 @@ test('a failed first proof after a view change is reported as generation 0', () 
       assert.deepEqual([exitCode, summary?.view, summary?.renewals?.failures], [70, 2, 1]);
       assert.equal(
         printed(events),
-        'flockstep: lock renewals: 1 attempt, 0 successes, 1 failure (the latest proof is number 0); ' +
-          'in 1 earlier view: 1 attempt, 1 success, 0 failures\n',
+        'flockstep: lock renewals: 1 attempt, 0 successes, 1 failure (the latest proof is number 0), ' +
+          'plus 1 attempt, 1 success, 0 failures under 1 earlier list of masters\n',
       );
       const { attempts, lastFailure = '' } = (await counters.promise)().renewals ?? {};
       assert.equal(attempts, 2);

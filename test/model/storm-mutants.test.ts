@@ -51,7 +51,8 @@ const CASES: readonly Case[] = [
     faults: ['create-once-replaces'],
     command: ['storm-main.js', '--small', '--weather', 'shards'],
     seed: 1,
-    noticed: /read back differs|does not follow its predecessor|began under token/,
+    noticed:
+      /read different contents|does not follow its predecessor|previous one is corrupt|began under token/,
   },
   {
     faults: ['no-probation'],

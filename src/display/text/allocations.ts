@@ -29,7 +29,7 @@ const reasonsText = ({ reasons, startsAt }: Allocations): string => {
 
 export const allocationsText = (allocations: Allocations): string => {
   const { system, running, suspended = 0, waiting, trouble, lastEnd } = allocations;
-  if (trouble !== undefined) return `unknown (${system} is not responding: ${trouble})`;
+  if (trouble !== undefined) return `unknown (cannot read the ${system} queue: ${trouble})`;
   if (allocations.isDeferred === true)
     return 'none yet; an earlier pipeline step will request them';
   if (running + waiting === 0)

@@ -200,7 +200,7 @@ export const BUILT_IN_COLUMNS: readonly BuiltInColumn[] = [
   { name: 'path', value: ({ path }) => path, keepsName: true },
   {
     name: 'current',
-    help: 'whether the item is among the most recently specified inputs',
+    help: 'whether the item was an input of the latest run',
     value: ({ current }) => (current ? 'yes' : 'no'),
     inTable: () => (row) => !row.current,
     inData: 'always',
@@ -223,7 +223,7 @@ export const BUILT_IN_COLUMNS: readonly BuiltInColumn[] = [
   },
   {
     name: 'cause',
-    help: 'how the last attempt failed: exit, signal, timeout or memory; adopted if --touch accepted existing output',
+    help: 'how the last attempt failed: exit, signal, timeout or memory; or "adopted" for output that --touch accepted',
     value: ({ cause }) => cause,
     inTable: () => (row) => row.cause === 'memory' || row.cause === 'timeout',
     inData: 'always',
@@ -244,14 +244,14 @@ export const BUILT_IN_COLUMNS: readonly BuiltInColumn[] = [
   },
   {
     name: 'state',
-    help: 'whether a done item is up-to-date, outdated, lost (missing or edited) or freed',
+    help: 'whether a done item is up-to-date, outdated, lost or freed; edited output counts as lost',
     value: ({ status, state }) => state ?? (status === 'done' ? 'up-to-date' : null),
     inTable: ifNotUpToDate,
     inData: ifNotUpToDate,
   },
   {
     name: 'state-reason',
-    help: 'why',
+    help: 'why the item is not up to date',
     value: ({ stateReason }) => stateReason ?? null,
     inTable: ifNotUpToDate,
     inData: ifNotUpToDate,

@@ -202,7 +202,7 @@ test('SIGTERM to one master that is waiting for peers stops all waiting masters 
   await waitUntil(areMeeting, 'the two to see each other');
   running[1]?.child.kill('SIGTERM');
   const ends = await allEnded(running);
-  for (const ended of ends) assertRefused(ended, 'E_INTERRUPTED', /asked to stop before/);
+  for (const ended of ends) assertRefused(ended, 'E_INTERRUPTED', /stopped on request before/);
   fixture.allow();
   await resumes(t, fixture, 3, 3);
 });

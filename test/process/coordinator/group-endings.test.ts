@@ -80,7 +80,10 @@ describe('programs in Python', { skip: missingCloudpickle, concurrency: 2 }, () 
   test('with fail-fast, a busy member reports that it exited because another member died', async (context) => {
     const [survivor] = await endsOf(startPrograms(context, 'fail_fast', 2).members, [0, 3]);
     for (const text of [survivor?.stdout, survivor?.stderr])
-      assert.match(text ?? '', /exited because fail-fast is on and another member's program died/);
+      assert.match(
+        text ?? '',
+        /fail-fast ended this member, because another member's program died/,
+      );
   });
 
   test("creating a second Master prints a warning and fails the original Master's first collective", async (context) => {
@@ -161,7 +164,7 @@ describe('programs in JavaScript', { concurrency: 2 }, () => {
     );
     const [ended] = await endsOf(members, [1]);
     assert.equal(ended?.stdout, '7\n8\n9\n10\n');
-    assert.match(ended?.stderr ?? '', /SecondMemberWarning: this process already has a member/);
+    assert.match(ended?.stderr ?? '', /SecondMemberWarning: this process has joined .+ twice/);
     const run = (...words: string[]) => startCli(context, [...words, join(root, 'out')]).ended;
     const waited = await run('wait');
     assert.equal(waited.status, 75);

@@ -78,7 +78,7 @@ describe('hung groups', { skip: missingCloudpickle, concurrency: 3 }, () => {
     const ended = await run('status');
     assert.match(
       ended.stdout,
-      /^flockstep: run \S+: interrupted before its programs had finished\n/,
+      /^flockstep: run \S+: interrupted before all group members had finished; see `flockstep why`\n/,
     );
     assert.equal(ended.status, 1);
   });

@@ -149,7 +149,10 @@ describe('--metrics and --notify', { concurrency: 3 }, () => {
     assert.equal(status, 69, stderr);
     assert.equal(fixture.executions().length, 2);
     assert.match(stderr, /^flockstep: write the metrics to \S+job\.prom: ENOENT .*\[E_STORE\]\n$/m);
-    assert.ok(stderr.split('warning: write the metrics').length <= 2, 'at most one warning before');
+    assert.ok(
+      stderr.split('could not be written: write the metrics').length <= 2,
+      'at most one warning before',
+    );
     assert.match(
       stderr,
       /^flockstep: warning: the --notify command exited with status 3: no mail$/m,

@@ -89,7 +89,10 @@ test('the summary counts the current items whose timeout was accepted by --accep
   const { run } = projectOf(t);
   const flags = '--workers 3 --timeout 2 --accept-exit timeout';
   const first = await run(flags, 'a slow1 slow2');
-  assert.match(first.stderr, /all 3 items done, 2 hit the time limit \(/);
+  assert.match(first.stderr, /all 3 items done; of the done items, 2 hit the time limit \(/);
   const second = await run(flags, 'a slow1');
-  assert.match(second.stderr, /all 2 items done already, 1 hit the time limit \(/);
+  assert.match(
+    second.stderr,
+    /all 2 items done already; of the done items, 1 hit the time limit \(/,
+  );
 });

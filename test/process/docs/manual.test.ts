@@ -96,7 +96,7 @@ test('the example in slurm-scripts.md stops before the time limit and resumes af
   const said = readFileSync(join(place, 'said'), 'utf8');
   assert.equal(ran.status, 0, said);
   assert.match(readFileSync(join(place, 'requeued'), 'utf8'), /^(requeue 7\n)+$/, said);
-  assert.match(said, /end of the Slurm job is near/);
+  assert.match(said, /Slurm job is about to reach its time limit/);
   const results = spawnSync(join(place, 'bin/flockstep'), ['results'], {
     cwd: place,
     encoding: 'utf8',

@@ -53,10 +53,10 @@ describe('inspect on RPC journals', () => {
     const file = await lookedAt(context, segment(context, linesOf(changes)));
     assert.equal(file.exitCode, 0);
     assert.equal(file.kind, 'journal');
-    assert.match(file.headline, /commit 4: 1 caller, 1 session/);
+    assert.match(file.headline, /1 caller \(1 session, 4 updates\)/);
     golden(context, file.headline);
     const { session: reported, client, 'state of': states } = factsOf(file);
-    assert.match(reported ?? '', /4 slots \(2 done\), 82 bytes/);
+    assert.match(reported ?? '', /4 calls at a time \(2 done\), 82 bytes/);
     golden(context, reported);
     golden(context, client);
     assert.equal(states, 'sum');
@@ -67,7 +67,7 @@ describe('inspect on RPC journals', () => {
     const { line } = snapshotLine({ ...JOURNAL_START, number: 9 }, table);
     const file = await lookedAt(context, segment(context, [line]));
     assert.equal(file.exitCode, 0);
-    assert.match(file.headline, /commit 10\b/);
+    assert.match(file.headline, /\b10 updates\b/);
     golden(context, file.headline);
     assert.match(factsOf(file)['made so far'] ?? '', /^7 callers/);
   });
@@ -77,7 +77,7 @@ describe('inspect on RPC journals', () => {
     const last = (lines.pop() ?? '').slice(0, 40);
     const file = await lookedAt(context, segment(context, [...lines, last], ''));
     assert.equal(file.exitCode, 0);
-    assert.match(file.headline, /commit 3\b/);
+    assert.match(file.headline, /\b3 updates\b/);
     golden(context, file.headline);
     golden(context, factsOf(file)['last line']);
   });
@@ -88,7 +88,7 @@ describe('inspect on RPC journals', () => {
       lines.map((line, at) => (at === index ? line.replace('"done"', '"free"') : line));
     const lost = await lookedAt(context, segment(context, damage(1)));
     assert.equal(lost.exitCode, 1);
-    assert.match(lost.findings.join(), /line 2\b.*sessions lost.*0{31}1/);
+    assert.match(lost.findings.join(), /line 2\b.*destroyed .* sessions.*0{31}1/);
     golden(context, lost.findings.join('; '));
     const gone = await lookedAt(
       context,
@@ -106,7 +106,10 @@ describe('inspect on RPC journals', () => {
     );
     const file = await lookedAt(context, path);
     golden(context, file.headline);
-    assert.deepEqual([file.exitCode, file.findings], [1, ['its file name indicates generation 4']]);
+    assert.deepEqual(
+      [file.exitCode, file.findings],
+      [1, ['the file is named for opening number 4, but contains number 3']],
+    );
   });
 });
 

@@ -107,7 +107,7 @@ describe('calls and replies', () => {
       [
         'versions',
         { denied: { status: 0, low: 2, high: 2, authentication: 0 } },
-        /RPC_MISMATCH.*version 2, highest 2/,
+        /RPC_MISMATCH.*supports RPC version 2\)/,
       ],
       ['garbage', { accepted: { status: 4, low: 0, high: 0 } }, /refused: GARBAGE_ARGS/],
     ];
@@ -178,7 +178,7 @@ describe('registers', () => {
     writeFileSync(path, registerOf(4, 5));
     const { status, stdout } = await run(context, [path]);
     assert.equal(status, 0);
-    assert.match(stdout, /first copy +update 4\n +second copy +update 5\b.*current/);
+    assert.match(stdout, /copy 1 +update 4\n +heartbeat copy 2 +update 5\b.*latest/);
     golden(context, stdout);
   });
 
@@ -315,7 +315,11 @@ describe('files that inspect cannot interpret', () => {
           200_000_000,
           'is not a flockstep record: too large (200000000 bytes; the limit is 16777216)',
         ],
-        [1, 200_000_000, 'job: too large (200000000 bytes; the limit is 1048576)'],
+        [
+          1,
+          200_000_000,
+          'damaged job: the file is too large (200000000 bytes; the limit is 1048576)',
+        ],
       ],
     );
     const beginning = Buffer.from('{"schema":"flockstep-log-v1",');

@@ -129,7 +129,7 @@ test("status, why and wait report another user's batch jobs as unknown when Slur
   const untilSaid = 'until grep -qs PrivateData waited; do sleep 0.1; done';
   for (const command of ['status', 'why']) {
     const said = run(`${asOther} ${command}`, 1).replaceAll(/\s+/g, ' ');
-    assert.match(said, /unknown \(Slurm is not responding: .*PrivateData/);
+    assert.match(said, /unknown \(cannot read the Slurm queue: .*PrivateData/);
     assert.doesNotMatch(
       said,
       /cancelled|no master is working|same (command|line)|repeat the submit/i,

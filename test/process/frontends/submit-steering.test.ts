@@ -40,7 +40,7 @@ test('submit warns about a batch job left from a deleted output directory, and t
   );
   assert.match(
     run('SLURM_JOB_ID=2 bash old 1-1').stderr,
-    /no record that this batch job was submitted; exiting/,
+    /exiting without running anything, .* no record of its submission/,
   );
   assert.deepEqual(lines('ran'), []);
   run('begin 3');
@@ -236,7 +236,7 @@ test('options that sbatch rejects leave the queue unchanged, and flockstep why r
   );
   await call(lineOf('--nodes 2'));
   const { stderr } = await call(lineOf('--nodes 2 --partition typo'), 69);
-  assert.match(stderr, /invalid partition; the batch options were not changed/);
+  assert.match(stderr, /invalid partition; the job keeps its previous batch options/);
   assert.deepEqual(queued(fixture), ['1', '2']);
   await call('flockstep pause');
   await call('flockstep resume');
@@ -246,7 +246,10 @@ test('options that sbatch rejects leave the queue unchanged, and flockstep why r
     (await call('flockstep why other', 1)).stdout,
     /before any node started: .*invalid partition/,
   );
-  assert.match((await call('flockstep add other ::: b', 75)).stderr, /submit the job again first/);
+  assert.match(
+    (await call('flockstep add other ::: b', 75)).stderr,
+    /Submit the job again, then repeat this command/,
+  );
 });
 
 test('submitting the next batch job is retried after a failed connection to the Slurm controller', async (context) => {
@@ -295,7 +298,7 @@ test('submitting a different command line for an unstarted job warns that earlie
   await call('flockstep add ::: x');
   await call('flockstep stop');
   const { stderr } = await call(lineOf('', 'b'));
-  assert.match(stderr, /earlier `add` and `cancel` requests no longer apply/);
+  assert.match(stderr, /`add` and `cancel` requests made for that one no longer apply/);
 });
 
 test('a paused job rejects a submit with a different command, and resume requests no nodes after the output directory is renamed', async (context) => {

@@ -136,7 +136,10 @@ test("--max-time covers all allocations together, and each allocation's own time
   run('echo $$ >pid; exec begin 1', 75);
   const squeue = '#!/bin/sh\ncase $* in *%L) echo 1 RUNNING 0:04;; *) cat queue;; esac\n';
   writeFileSync(join(root, 'bin/squeue'), squeue);
-  assert.match(run('SLURMD_NODENAME=n0 begin 1', 75).stderr, /end of the Slurm job is near/);
+  assert.match(
+    run('SLURMD_NODENAME=n0 begin 1', 75).stderr,
+    /Slurm job is about to reach its time limit/,
+  );
   assert.equal(lines('queue').length, 2, 'it is replaced');
   run('touch -d "-2 hours" flockstep-out/.flockstep/submissions/1/views/*; begin 1', 75);
   assert.deepEqual(lines('queue'), []);

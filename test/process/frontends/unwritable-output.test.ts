@@ -261,7 +261,7 @@ test('neither a closed output pipe nor an unwritable notice on stderr makes a co
   assert.equal((await flockstep(t, ['report', 'out'], options).ended).status, 0);
 });
 
-test('a run that cannot write its --print output keeps its results, and the next run warns that --print may have skipped items', async (t) => {
+test('a run that cannot write its --print output keeps its results, and the next run warns that --print may not have printed the output', async (t) => {
   for (const redirection of [TO_FULL_DEVICE, 'exec 2>/dev/full']) {
     const fixture = makeFixture(t, 3);
     const words = ['run', '--input', 'in', '--output', 'out', '--print', fixture.quick];
@@ -271,7 +271,7 @@ test('a run that cannot write its --print output keeps its results, and the next
       assert.match(first.stderr, /all 3 items done \(.*, exit 75\)\n.*\n.*\[E_NO_SPACE\]\n$/);
     const second = await inProcess(words, { cwd: fixture.path });
     assert.equal(second.status, 0);
-    assert.match(second.stderr, /^flockstep: warning: --print may have skipped items/m);
+    assert.match(second.stderr, /^flockstep: warning: --print may not have printed the output/m);
     assert.equal(fixture.executions().length, 3);
   }
 });

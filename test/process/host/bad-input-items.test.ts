@@ -116,7 +116,7 @@ test('an input list ignores duplicate paths and reports missing or invalid ones'
   assertExecutedOnce(fixture, 3);
   assert.match(ended.stderr, /in\/missing\.txt.*does not exist/);
   assert.match(ended.stderr, /\/dev\/null: is not a regular file/);
-  assert.match(ended.stderr, /refused: \/: is the root of the file system/);
+  assert.match(ended.stderr, /refused: \/: the root directory cannot be an item/);
   assert.match(ended.stderr, /in\/\\xff\\xfe: does not exist/);
   for (const line of ended.stderr.split('\n'))
     assert.equal(printable(line), line, 'nothing that moves a terminal');

@@ -60,8 +60,8 @@ test('each row, line or file is combined with every combination of ::: values', 
 test('run prints a notice if the command has no placeholder for a ::: value, or has a placeholder that no value replaces', async (t) => {
   const dryRun = fixture(t);
   const expected: [line: string, first: string, said: RegExp][] = [
-    ['--input in -- echo ::: x', "echo 'in/a b.txt' x", /no \{1\}.* after the path.* sh -c /],
-    ['--each-line lines -- echo {} ::: x', 'echo p x', /no \{2\}.* after the other values/],
+    ['--input in -- echo ::: x', "echo 'in/a b.txt' x", /no \{1\}.* after the input path.* sh -c /],
+    ['--each-line lines -- echo {} ::: x', 'echo p x', /no \{2\}.* after the item's other columns/],
     [
       '--quiet --table grid.csv -- echo {n} ::: x',
       'echo 10',
@@ -103,7 +103,7 @@ test('::: groups with invalid column names or incompatible input options are rej
     '--header 2 --table grid.csv -- echo': /--header-line/,
     '--table grid.csv -- echo :::+ 1': /cannot pair/,
     '--input in --feedback -- echo ::: 1': /with ::: when you use --feedback/,
-    '--input - -- echo :::: -': /only one list/,
+    '--input - -- echo :::: -': /at most one input list/,
   };
   for (const [line, said] of Object.entries(expected)) {
     const { status, stderr } = await dryRun(line);

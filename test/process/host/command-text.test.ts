@@ -83,7 +83,7 @@ test('non-UTF-8 bytes in arguments and environment variables reach commands unch
   const words = ['run', '--output', output, '--masters', '2', '--setup', 'echo @ >../setup'];
   const ended = await flockstep(t, [...words, ...command], { cwd, before }).ended;
   assert.equal(ended.status, 0, ended.stderr);
-  assert.equal(ended.stderr.match(/warning: the shell reads the value \$none/g)?.length, 1);
+  assert.equal(ended.stderr.match(/warning: \S+ has the value "\$none/g)?.length, 1);
   const got = (): string[] => readFileSync(join(cwd, 'got'), 'latin1').split('\n').toSorted();
   const expected = ['', 'aé $none vé dé é Né=n', 'aé bé vé dé é Né=n'];
   assert.deepEqual(got(), expected);

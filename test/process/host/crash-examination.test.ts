@@ -280,7 +280,9 @@ test('examining a batch of crashes fails if it is stopped or the target program 
   const examined = slow.examine(files);
   await waitUntil(() => existsSync(started), 'the start of the program');
   await slow.stop();
-  assert.deepEqual(await examined, { failed: 'a crash could not be run again: it was stopped' });
+  assert.deepEqual(await examined, {
+    failed: 'could not rerun a crashing input to identify its bug: it was stopped',
+  });
   const gone = new BatchExaminer(buildOf([join(root, 'gone')]), fresh(), randomUUID());
   assert.match((await gone.examine(files))?.failed ?? '', /again: .*gone: (?:not found|No such)/);
   assert.ok(!('examination' in (files[0] ?? {})));

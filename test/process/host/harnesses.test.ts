@@ -352,7 +352,7 @@ test('explore warns if the coverage build is replaced during the run', { skip },
 test('explore warns if the fuzzing driver skips an empty input', { skip }, async (t) => {
   const job = prepare(t, ': >"$2/empty"');
   const warnings = await job.explore(built('driver'), '-- ./executor {} {out}');
-  assert.match(warnings.join('\n'), /^[^\n]*an empty input was not tested[^\n]*$/);
+  assert.match(warnings.join('\n'), /^[^\n]*a crash on empty input would go unnoticed[^\n]*$/);
 });
 
 test(
@@ -362,7 +362,11 @@ test(
     const script = 'for n in P C; do printf $n >"$2/$n"; printf "$n%0200d" 0 >"$2/large$n"; done';
     for (const [variables, option, warning] of [
       [{ IS_UNSTABLE: '1' }, '', /unstable: .* differ in \d+ edges?.*AFL_LLVM_DENYLIST/],
-      [{ NEEDED_ENDING: '.img' }, '', /named \*\.img differently.*add --extension img$/],
+      [
+        { NEEDED_ENDING: '.img' },
+        '',
+        /name ends in \.img, .*Add --extension img to explore that code$/,
+      ],
       [{}, '--max-item-bytes 100 ', /larger than 100 bytes.*--max-item-bytes/],
     ] as const) {
       const job = prepare(t, script, variables);

@@ -44,7 +44,7 @@ test('long output is stored only once, and logs does not print a damaged output 
   const { stdout } = await command(['logs', output, 'a']);
   assert.ok(stdout.includes('output file was removed or is damaged') && !stdout.includes('broken'));
   const { stderr } = await command(['logs', output, 'a', '--json']);
-  assert.match(stderr, /the end of 1 output stream is missing/);
+  assert.match(stderr, /incomplete: the stored copy of 1 stream /);
 });
 
 test('logs reports missing output if the output directory has been removed', async (t) => {

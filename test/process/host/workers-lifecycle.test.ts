@@ -83,7 +83,7 @@ test('when the worker host is killed, the pool reports it once and kills all com
   await waitUntil(() => bench.deaths.length > 0, 'the death is told');
   await waitUntil(() => processesWith(mark).length === 0, 'no process of a command is left');
   assert.equal(bench.deaths.length, 1);
-  assert.match(bench.deaths[0] ?? '', /runs the commands exited \(SIGKILL\)/);
+  assert.match(bench.deaths[0] ?? '', /for running commands exited \(SIGKILL\)/);
   const outcome = await bench.pool.shutdown({ seed: SEED, graceMs: 1000 });
   assert.equal(outcome.clean, false);
   assert.deepEqual(outcome.pending, [1, 2]);
@@ -184,7 +184,7 @@ test('start() rejects instead of emitting a died event if the worker host cannot
   });
   await assert.rejects(starting, {
     code: 'E_CONTROL',
-    message: /runs the commands.*mkfifo ENOENT/s,
+    message: /for running commands.*mkfifo ENOENT/s,
   });
   assert.deepEqual(deaths, []);
 });

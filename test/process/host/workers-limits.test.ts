@@ -94,7 +94,7 @@ test('a command that the worker host rejects fails its attempt, and the worker s
     [['true', 'a\0b'], {}, /refused by the worker host: .*argv/],
     [['true'], { spool: { directory: 'relative', bytesMax: 1 } }, /spool\/directory/],
     [['true'], { environment: { FLOCKSTEP_INPUT: 'x'.repeat(200_000) } }, /E2BIG.*FLOCKSTEP_INPUT/],
-    [['true', ...grown], {}, /E2BIG.*its 501 words and the environment/],
+    [['true', ...grown], {}, /E2BIG.*its 501 arguments and the environment/],
   ] as const) {
     const result = await bench.run(argv, overrides);
     assert.match(result.startError ?? '', cause);

@@ -75,7 +75,7 @@ test('a resumed job with a new item reports why its workers cannot start', async
   assert.equal(withoutPipes.status, 70);
   assert.match(
     withoutPipes.stderr,
-    /\nflockstep: the process that runs the commands exited .*mkfifo.*E_CONTROL\]\n$/,
+    /\nflockstep: flockstep's helper process for running commands exited .*mkfifo.*E_CONTROL\]\n$/,
   );
   assert.match(withoutPipes.stderr, /crashed\n {2}Error: .*\n +at /, 'the trace has its own lines');
   assert.doesNotMatch(withoutPipes.stderr, /in time/);

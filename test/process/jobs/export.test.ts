@@ -108,7 +108,10 @@ test('an export with --current removes nothing if the last run rejected an input
   await shell.expect(1, ...run);
   const { stderr } = await shell.expect(0, 'results o --current --export e');
   assert.deepEqual(shell.lines('e/b/stdout'), ['b']);
-  assert.match(stderr, /refused some inputs, so no previously exported files will be removed/);
+  assert.match(
+    stderr,
+    /skipped some inputs that it could not use, so no previously exported files will be removed/,
+  );
   shell.remove('in/b');
   await shell.expect(0, ...run);
   await shell.expect(0, 'results o --current --export e');
@@ -211,7 +214,7 @@ test('when two results have the same name, an export adds a suffix to the older 
 
   await shell.expect(0, 'gc o --yes --retire');
   shell.remove('v2/b');
-  assert.match(await exportFrom('v2'), /^[^\n]*one that was retired or removed: e\/b\n$/);
+  assert.match(await exportFrom('v2'), /^[^\n]*a retired or deleted one\): e\/b\n$/);
   shell.remove('e/b');
   assert.equal(await exportFrom('v2'), '');
 });

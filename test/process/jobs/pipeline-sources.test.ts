@@ -31,8 +31,8 @@ test('invalid input sources and item names are rejected before anything is store
     '--with kind=sheet --table sheet': /a column already has that name/,
     '--with kind=sheet --from a': /a column already has that name/,
     '--from a --table sheet': /both have a column named 'sample'/,
-    '--name {kind} --table sheet': /line 2 and line 3 would both be named x/,
-    '--name {kind} --from a': /(ann x.*bob x|bob x.*ann x) would both be named x/,
+    '--name {kind} --table sheet': /"line 2" and "line 3" would both be named "x"/,
+    '--name {kind} --from a': /(ann x.*bob x|bob x.*ann x)" would both be named "x"/,
     '--name {size} --table sheet': /unknown column "size"/,
     '--name {} --input sheet': /named after their files/,
   };

@@ -165,7 +165,10 @@ test('a rejected input counts as failed in every downstream step and in wait unt
     /^.*: incomplete because of an earlier step/,
   );
   await shell.expect(0, 'pause c');
-  assert.match((await shell.expect(0, 'status c')).stdout, /earlier step; paused/);
+  assert.match(
+    (await shell.expect(0, 'status c')).stdout,
+    /earlier step \(see `flockstep why`\); paused/,
+  );
   await shell.expect(0, 'resume c');
   await shell.expect(0, 'results b --current --export e');
   assert.deepEqual([shell.lines('e/bob/stdout'), shell.lines('merged')], [['bob'], []]);

@@ -21,7 +21,10 @@ test("a master stops shortly before its batch job's time limit, and a later mast
   };
   const left = reportIn(await command(words, { environment }));
   assert.equal(left.exitCode, 75);
-  assert.match(left.error?.message ?? '', /in time.*\(the end of the Slurm job is near\)/);
+  assert.match(
+    left.error?.message ?? '',
+    /in time.*\(the Slurm job is about to reach its time limit\)/,
+  );
   fixture.allow();
   const done = reportIn(await command(words));
   assert.deepEqual([done.exitCode, done.published, done.failed], [0, 3, 0]);

@@ -248,7 +248,10 @@ test('after gc --retire, results --export writes the current results and reports
   await expect(0, 'verify o --contents');
   sh('rm $(grep -rl first o/results)');
   await expect(1, 'verify o --contents');
-  assert.match((await expect(1, 'results o --export f')).stderr, /lost the record of 1 result/);
+  assert.match(
+    (await expect(1, 'results o --export f')).stderr,
+    /is missing 1 result of this retired job/,
+  );
 });
 
 test('a purged ledger is reported, the results stay readable, and removing .flockstep allows a new run', async (context) => {

@@ -83,7 +83,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
   [
     'a lock proof record that is marked as verified with only one client',
     ({ state }) => rewrite(state('evidence/1.0.json'), (record) => ({ ...record, verified: true })),
-    /evidence\/1\.0\.json a verified proof requires at least two clients/,
+    /evidence\/1\.0\.json the proof is marked as verified, but lists fewer than two clients/,
   ],
   [
     'a lock proof record for a view that does not exist',
@@ -91,7 +91,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
       renameSync(state('evidence/2.0.json'), state('evidence/9.0.json'));
       rewrite(state('evidence/9.0.json'), (record) => ({ ...record, view: 9 }));
     },
-    /evidence\/9\.0\.json refers to view 9, whose record cannot be read/,
+    /evidence\/9\.0\.json is a lock proof that cannot be checked, .* view 9 is unreadable/,
   ],
   [
     'a truncated view',
@@ -110,7 +110,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
     'a view record with the wrong digest for its predecessor',
     ({ dir }) =>
       rewrite(join(dir, 'views/2.json'), (record) => ({ ...record, previous: 'e'.repeat(64) })),
-    /views\/2\.json records the wrong checksum for the previous view.*checksum: e{64}/,
+    /views\/2\.json either this file or view 1 is corrupt: .*wrong checksum.*checksum: e{64}/,
   ],
   [
     'a new run whose first view includes members of the previous run',
@@ -123,7 +123,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
   [
     'a gap in the ledger',
     (job) => rmSync(join(busyShard(job).folder, '2.json')),
-    /ledger\/\d+\/1-[0-9a-f]+\/2\.json is missing, though a later/,
+    /ledger\/\d+\/1-[0-9a-f]+\/2\.json is missing, so later entries/,
   ],
   [
     'a ledger transaction that was altered after the next one was written',
@@ -190,7 +190,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
       copyFileSync(firstResult(job), path);
       rewrite(path, (record) => ({ ...record, item }));
     },
-    /is a stored result, but its item is not in the ledger/,
+    /is a stray result: its item, .+, is not in this job's ledger/,
   ],
   [
     'a result under the name of another item',
@@ -198,7 +198,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
       const [first = '', second = ''] = resultsIn(job);
       copyFileSync(join(job.output, first), join(job.output, second));
     },
-    /belongs to item [0-9a-f]{64}/,
+    /is the wrong file: it holds the result of item .+, not of item [0-9a-f]{64}/,
   ],
   [
     'a copy of a result in the wrong directory',

@@ -96,6 +96,9 @@ test(
     const printed = (limit: number, command: string): string =>
       printedUnder(context, limit, '/usr/bin/python3', '-B', '-c', inPython(command));
     assert.match(printed(10, CLI), /^E_LIMIT .*only 9 of 10 .*\(ulimit -u\)/);
-    assert.match(printed(100, 'false'), /^E_CONTROL .*the agent exited; .* of 100 .*\(ulimit -u\)/);
+    assert.match(
+      printed(100, 'false'),
+      /^E_CONTROL .*its helper process has exited; .* of 100 .*\(ulimit -u\)/,
+    );
   },
 );

@@ -116,6 +116,6 @@ test(
 try: Master("job", "out", ["sh", "-c", "echo welcome; cat >/dev/null"])
 except FlockstepError as error: print(error.code, error)`;
     const [output] = runWithPreload(context, ...PYTHON, program);
-    assert.match(output, /^E_CONTROL .*invalid message from the agent: welcome/);
+    assert.match(output, /^E_CONTROL .*printed unexpected text: "welcome"/);
   },
 );

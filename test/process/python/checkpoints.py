@@ -52,7 +52,7 @@ class Checkpoints(unittest.TestCase):
         self.assertRegex(command("why", "out").stdout, r"KeyError:\s+'typo'")
         mended = SCRIPT.replace("typo", "counts").replace("code=True", "code=False")
         said = python(mended, "100", "3600").stderr
-        self.assertIn(": `rate` is 100 here, but was 1 when this state was stored; include", said)
+        self.assertRegex(said, r": `rate` is 100 now, but was 1 when round \d+ was .*, include")
         job = flockstep.open("out")
         self.assertEqual(job.state()["counts"].most_common(), [("total", 302), ("rounds", 5)])
 

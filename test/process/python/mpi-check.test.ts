@@ -15,6 +15,7 @@ const REPORTS = new Map([
   ['buffering', /block only because of --check/],
   ['changed', /a buffer changes while a nonblocking operation uses it/],
   ['overlap', /pending receives overlap in memory/],
+  ['parts', /parts of a collective's receive buffer overlap/],
   ['large', /an object is too large for its receive buffer/],
   ['uncommitted', /a datatype is used without Commit/],
   ['types', /sender and receiver disagree on the element type/],
@@ -28,7 +29,7 @@ const REPORTS = new Map([
   ['dropped', /a send request is dropped, and its buffer is freed/],
   ['epoch', /an access epoch of a window is never closed/],
   ['unattached', /a buffered send does not fit the attached buffer/],
-  ['derived', /a predefined operation reduces a derived datatype/],
+  ['derived', /a predefined operation cannot be used with a derived datatype/],
   ['operations', /ranks disagree on the operation of a reduction/],
   ['pkl5', /irecv is called on a communicator of mpi4py.util.pkl5/],
 ]);
@@ -118,7 +119,10 @@ describe('flockstep.mpi --check', { skip: missingNumpy(), concurrency: 2 }, () =
 
   test("--check prints another rank's test failure before its own report", async (context) => {
     const { stderr } = await check(context, 1, PROGRAMS, 'after_failed_test');
-    assert.match(stderr, /rank 0 .* after this test failure:.*the cause.*disagree on the element/s);
+    assert.match(
+      stderr,
+      /rank 0 .* failed a test .*this failure:.*the cause.*disagree on the element/s,
+    );
   });
 
   test('mpiexec --check is rejected with a hint to set FLOCKSTEP_MPI_CHECK=1', async (context) => {

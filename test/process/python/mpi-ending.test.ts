@@ -81,7 +81,7 @@ describe('how MPI ranks exit', { concurrency: true, timeout: 240_000 }, () => {
         const options = runner === 'pytest' ? ['-p', 'no:cacheprovider'] : [];
         const ended = await launch(context, 1, [...words, ...options, 'uneven_tests.py']).ended;
         assert.deepEqual(ended.statuses, [1]);
-        assert.doesNotMatch(ended.stderr, /rank 0 .* after this test failure/);
+        assert.doesNotMatch(ended.stderr, /rank 0 .* failed a test/);
         const reports = ended.stderr.split('flockstep: ');
         for (const [index, when] of [
           'in an earlier test',
@@ -99,7 +99,7 @@ describe('how MPI ranks exit', { concurrency: true, timeout: 240_000 }, () => {
 
   test('no message files remain after the receiving rank is killed @gate', async (context) => {
     const { directory, ended } = launch(context, 2, [ENDINGS, 'loses_receiver']);
-    assert.match((await ended).stderr, /is gone/);
+    assert.match((await ended).stderr, /exited or stopped responding/);
     assert.doesNotMatch(readdirSync(`${directory}/masters/.flockstep/payloads`).join(), /value/);
   });
 

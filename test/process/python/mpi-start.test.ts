@@ -201,7 +201,7 @@ exec(sys.argv[1])`;
       ['mpirun --map-by slot:PE=2 sum.py', 2, /pass -n/],
       ['mpi --lock names sum.py', 2, /set FLOCKSTEP_LOCK instead/],
       ['mpiexec -host localhost,other.invalid sum.py', 2, /-host lists the host other/],
-      ['mpirun -n 2 "$PY" -m flockstep.mpi sum.py', 2, /already runs flockstep.mpi/],
+      ['mpirun -n 2 "$PY" -m flockstep.mpi sum.py', 2, /this mpiexec is a wrapper for/],
       ['mpi --master 2 sum.py', 2, /did you mean --masters\?/],
       ['mpiexec -n2 sum.py', 2, /did you mean -n 2\?/],
       ['mpi -n 100000 sum.py', 78, /100000 ranks cannot be started/],

@@ -108,7 +108,7 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
     ['crash', 1, 137, /rank 3 on \S+ was killed by signal 9/],
     ['SIGINT', 1, 130, /^flockstep: the master on \S+ was stopped by SIGINT\n$/],
     ['SIGTERM', 2, 143, /was stopped by SIGTERM/],
-    ['kill-master', 2, 1, /the master of ranks 2 and 3 on \S+ is gone/],
+    ['kill-master', 2, 1, /the master of ranks 2 and 3 on \S+ exited or stopped responding/],
   ] as const)
     test(`a failure or signal (${how}) terminates all ranks and their child processes with ${masters} masters`, async (context) => {
       const { statuses, stdout, stderr } = await run(context, masters, 'fails', how);

@@ -123,7 +123,10 @@ class Stored(unittest.TestCase):
             if b"getpid" in content or bytes(5000) in content or b"large" in content:
                 os.unlink(each)
         findings = refused("verify")
-        self.assertIn(f"{file}: is damaged; it should hold the result of large(", findings)
+        self.assertIn(
+            f"{file}: is damaged; it should hold the result saved for the Python call large(",
+            findings,
+        )
         for role in ("function", "initializer", "arguments"):
             self.assertIn(f"is missing; it should hold the {role}", findings)
 

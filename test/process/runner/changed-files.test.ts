@@ -191,7 +191,10 @@ test('a run warns about an edited helper file until --with lists it, and detects
   assert.deepEqual(await run(), ['', true]);
   assert.deepEqual(await run('--with', 'code/helper.sh'), ['new\n', false]);
   const { stderr } = await call('run', '--dry-run', '--with', './code/helper.sh', ...words);
-  assert.match(stderr, /compared: code\/main.sh, .\/code\/helper.sh\n[^]*1 done, 0 would run/);
+  assert.match(
+    stderr,
+    /compared between runs to detect changes: code\/main.sh, .\/code\/helper.sh\n[^]*1 done, 0 would run/,
+  );
 });
 
 test('changing --setup, or a program that it provides or rebuilds, makes results outdated', async (t) => {

@@ -177,7 +177,7 @@ test('an item owns its --makes path across runs, unless an edited table row take
   await fit(3, ' --name {sample}');
   assert.match(
     (await fit(4, ' --name {sample}')).stderr,
-    /created for ann with different column values/,
+    /created for ann before its column values changed/,
   );
   assert.doesNotMatch((await fit(4, ' --name {sample} --rerun all')).stderr, /overwriting/);
   assert.match((await fit(3, ' --name {sample} --rerun all')).stderr, /overwriting/);
@@ -194,7 +194,10 @@ test('--clean removes neither the input nor the output of another item', async (
     ['c', 'out/c/x'],
     ['out/c/x', 'c'],
   ])
-    assert.match(await run(2, ...values), /input of item out\/c\/x, .* path of item c/);
+    assert.match(
+      await run(2, ...values),
+      /input of item out\/c\/x when it clears the output of item c/,
+    );
 });
 
 test("a rerun item may take over another item's {#} output path only if that item is also rerun", async (context) => {
@@ -227,7 +230,7 @@ test('messages about a --makes path do not suggest --clean if the path has no pl
   await shell.expect(0, gather, 'cat {}/*/stdout >>total');
   assert.match(
     (await shell.expect(0, gather, 'cat {}/*/stdout >>total')).stderr,
-    /appends to this file, move it aside/,
+    /appends to this file, move total aside/,
   );
   assert.doesNotMatch((await shell.expect(1, gather, 'true {}')).stderr, /--clean/);
 });
@@ -324,7 +327,7 @@ test("--clean preserves the user's own files and the results of upstream steps @
   const line = 'run --output first --each-line items --makes runs/{}';
   const script = 'mkdir -p runs/{}; echo $$ >runs/{}/OUTPUT';
   const { stderr: advice } = await shell.expect(0, line, script);
-  assert.match(advice, /such as INPUT, .* the result\. If you created that file/);
+  assert.match(advice, /such as INPUT, .* the result\. To exclude your own files/);
   assert.doesNotMatch(advice, /--clean/);
   const again = `${line} --clean --rerun all --quiet`;
   const { stderr: plan } = await shell.expect(0, `${again} --dry-run`, script);

@@ -13,7 +13,7 @@ import { flockstep, makeFixture, masterOf, waitUntil } from '../cli-helpers.ts';
 import type { Fixture, Running } from '../cli-helpers.ts';
 import { linesIn } from '../../support/fs.ts';
 
-const PRINT_GAP = /^flockstep: warning: --print may have skipped .*`flockstep (results .*)`/m;
+const PRINT_GAP = /^flockstep: warning: --print may not have printed .*`flockstep (results .*)`/m;
 const JOBLOG_GAP = /^flockstep: warning: --joblog may be missing items/m;
 const ITEMS = ['1', '2', '3', '4'];
 

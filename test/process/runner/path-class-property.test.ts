@@ -21,12 +21,12 @@ test('a run lists the paths that it does not check for changes, and detects edit
   await shell.expect(0, line, ...command);
   const { stderr } = await shell.expect(0, line, ...command);
   assert.match(stderr, /done already/);
-  assert.match(stderr, /not compared: over[^:]*: the directory has more than/);
+  assert.match(stderr, /not compared between runs: over[^:]* \(too large to track/);
   assert.doesNotMatch(stderr, /filled/);
   assert.match(stderr, /not compared: idx\/genome\.\*/);
   shell.write('filled/a', 'edited');
   const afterEdit = await shell.expect(0, line, ...command);
-  assert.match(afterEdit.stderr, /changed since the last command ran: filled[^]*done already/);
+  assert.match(afterEdit.stderr, /changed after the job last ran: filled[^]*done already/);
   shell.write('mixed/a/r', 'edited');
   assert.equal(await toRun(), 1);
   shell.write('mixed/table', 'edited');

@@ -151,7 +151,10 @@ test('--touch adopts existing output unless a failed attempt wrote it @gate', as
   assert.deepEqual(await touch(shell, line, script), [0, 2, 1]);
   const [old] = (await rowsOf(shell, 'results one')).filter(({ input }) => input === 'old');
   assert.deepEqual([old?.['exit'], old?.['duration'], old?.['cause']], [null, null, 'adopted']);
-  assert.match((await shell.expect(1, 'why one')).stdout, /adopted 2 items/);
+  assert.match(
+    (await shell.expect(1, 'why one')).stdout,
+    /accepted existing output files for 2 items/,
+  );
   assert.deepEqual(await ranBy(shell, line, script), ['absent']);
   assert.deepEqual(await ranBy(shell, TWO, COUNT), ['absent', 'old', 'same']);
   await shell.expect(0, 'verify one');
@@ -197,9 +200,12 @@ test('--touch fails without modifying the job if it cannot determine the current
   for (const flag of ['--rerun all', '--watch', '--feedback'])
     assert.match(await refusal(2, `run --touch ${flag}`), /--touch cannot be used with/);
   for (const name of ['explore', 'submit', 'master'])
-    assert.match(await refusal(2, `${name} --touch`), /only by `flockstep run`/);
+    assert.match(
+      await refusal(2, `${name} --touch`),
+      /has no such option; use `flockstep run --touch`/,
+    );
   const { stderr } = await shell.expect(2, 'run --touch --setup >set -- provided-tool {} ::: a');
-  assert.match(stderr, /cannot examine provided-tool, which the setup provides/);
+  assert.match(stderr, /version of 'provided-tool', because that program comes from --setup/);
   assert.ok(!readdirSync(shell.path).includes('set'));
   assert.deepEqual(await touch(shell, 'run --makes ran --makes go', script, ':::', 'a'), [0, 0, 1]);
 });

@@ -33,7 +33,10 @@ test('a sealed record can be read back', () => {
 test('a record nested too deeply for JSON.stringify is rejected', (t) => {
   const depth = 100_000;
   assert.throws(() => JSON.stringify(JSON.parse(nest(depth))), RangeError);
-  assert.equal(reasonOf(`{"schema":"anything-v1","deep":${nest(depth)}}`), 'nested too deep');
+  assert.equal(
+    reasonOf(`{"schema":"anything-v1","deep":${nest(depth)}}`),
+    'its JSON is nested too deeply',
+  );
   golden(t, reasonOf(`{"schema":${nest(depth)}}`));
 });
 

@@ -86,7 +86,7 @@ test('a worker host that cannot start for lack of descriptors is reported with i
   const { stdout, stderr } = spawnSync('sh', ['-c', 'ulimit -n 256; exec "$@"', 'sh', ...words]);
   assert.match(
     String(stdout),
-    /^E_CONTROL cannot start the process that runs the commands: .*EMFILE/,
+    /^E_CONTROL cannot start flockstep's helper process for running commands: .*EMFILE/,
     String(stderr),
   );
 });

@@ -347,8 +347,8 @@ test('item values are substituted into a shell script unquoted, with a single wa
     assert.deepEqual(warningsFor(script, ['a;b']), [], script);
   assert.deepEqual(warningsFor('cat {} >{.}.txt', ['a&b', 'd/day one.txt']), []);
   for (const script of ['cat in/{}', 'cat {}_1.fq', 'date > {}'])
-    assert.match(warningsFor(script, ['day two']).join(), /as several words/, script);
-  assert.match(warningsFor('cd d; cat {}', ['a.c b.c', 'day one.txt']).join(), /value day one/);
+    assert.match(warningsFor(script, ['day two']).join(), /split into several words/, script);
+  assert.match(warningsFor('cd d; cat {}', ['a.c b.c', 'day one.txt']).join(), /value "day one/);
   assert.deepEqual(warningsFor('cat "in/{}"', ['day two']), []);
   const parameters = [{ name: '1', value: '-O2 *.c' }];
   const expander = commandExpander({ command: ['sh', '-c', 'cc {} -o {out}/a'] });

@@ -222,7 +222,7 @@ test('v1 proof evidence still verifies, alone or in a series with the current fo
   const [finding] = verifyEvidence({ ...old, phases });
   assert.equal(
     finding,
-    "phase 1 of the lock proof is recorded as 'prepare'; expected 'root-anchor-open'",
+    "phase 1 of the lock proof should be 'root-anchor-open', but is recorded as 'prepare'",
   );
   const next = { ...(await proved()), epoch: old.epoch, view: 2, generation: '0' };
   const series = [

@@ -319,7 +319,7 @@ test('a lost master is listed with the items that it held', () => {
     [
       [0, 'view', '2 masters on a, b started'],
       [1, 'proof', 'lock: proved between 2 hosts'],
-      [5, 'loss', '1 master on b lost, 1 item claimed on b had to run again'],
+      [5, 'loss', '1 master on b stopped responding; 1 item claimed on b had to run again'],
     ],
   );
   assert.deepEqual(collectJobEvents(records, 0), collectJobEvents(records, BEGAN + 10));

@@ -347,7 +347,7 @@ const textsOf = (more: Partial<JobDiagnosis>): string =>
 test('after exit status 70, flockstep why prints the cause before the suggested commands', () => {
   assert.match(
     textsOf(BROKEN_LOCK),
-    /^The run ended with exit status 70, because the proof of the lock failed in renewal 2: master 1 excluded failed: got the lock \[E_CONTROL].*\nAsk .* to fix locking.*\n  flockstep doctor .*\n.*alpha, beta.*\n  flockstep qualify .*\nWhen it passes, start.*\n  flockstep inspect \/e\/1.2.json$/,
+    /^The run ended with exit status 70, because the proof of the lock failed in renewal 2: master 1 excluded failed: got the lock \[E_CONTROL].*\n\(1\) Ask .* to fix locking.*\n  flockstep inspect \/e\/1.2.json\n  flockstep doctor .*\n.*alpha, beta.*\n  flockstep qualify .*\n\(3\) When the test passes, start.*$/,
   );
   const bug = { rank: 0, code: 'E_INVARIANT', text: 'a check failed' };
   assert.match(

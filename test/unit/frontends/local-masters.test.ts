@@ -91,6 +91,7 @@ test('if no master reports, the error lists how each one exited', () => {
   assert.equal(combinedReport(run), null);
   assert.equal(
     noReportError(run).message,
-    'master 0 was killed by SIGKILL; master 1 exited with status 70',
+    'the run ended before any master reported its outcome: ' +
+      'master 0 was killed by SIGKILL; master 1 exited with status 70',
   );
 });

@@ -19,7 +19,7 @@ test('edited or deleted undeclared output is reported, even beyond the first ten
   assert.equal(await noticesOf(line), '');
   put('.', { 'l.txt': 'edited' });
   rmSync('b.txt');
-  assert.match(await noticesOf(line), /last command ran: b\.txt, l\.txt\. They look like output/);
+  assert.match(await noticesOf(line), /job last ran: b\.txt, l\.txt\. Your command appears/);
 });
 
 test('files matching a path prefix in the command count as output if they are newer than the job', async (t) => {
@@ -28,7 +28,7 @@ test('files matching a path prefix in the command count as output if they are ne
   await line.run(['a']);
   assert.match(await noticesOf(line), /^not compared: reads\/a\.\*: [^\n]*$/);
   put('.', { 'out/a.bam': 'edited' });
-  assert.match(await noticesOf(line), /last command ran: out\/a\.bam\. /);
+  assert.match(await noticesOf(line), /job last ran: out\/a\.bam\. /);
 });
 
 test('a warning is issued if several items overwrite the same file', () => {

@@ -19,7 +19,7 @@ test('row names written by R or pandas become the first value in every export fo
     const { rows, remarks } = await table(text, ['{rate}']);
     assert.deepEqual(rows, ['1|0.25|a b', '2|0.5|c'], how);
     assert.equal(remarks[0], 'columns of f: 1, rate, kind', how);
-    assert.match(remarks.join(), /runs again if its number changes/, how);
+    assert.match(remarks.join(), /renumbering will make finished rows run again/, how);
   }
   const named = await table('count\tlength\ngeneA\t1\t2\ngeneB\t3\t4\n');
   assert.deepEqual(named.rows, ['geneA|1|2', 'geneB|3|4']);
@@ -105,7 +105,7 @@ test("the sample sheet section that contains the command's columns is used", asy
   const either = await table(SHEET, ['{Sample_ID}']);
   assert.deepEqual(either.rows, lanes);
   assert.match(either.remarks.join(), /\[Convert_Data\] is read.*\[Cloud_Data\].*--header-line 13/);
-  await assert.rejects(table('[A]\nx,y\n[B]\nz,w\n'), failsWith('E_USAGE', /which section/));
+  await assert.rejects(table('[A]\nx,y\n[B]\nz,w\n'), failsWith('E_USAGE', /has several sections/));
 });
 
 test('bracketed values or headings do not cause an ordinary table to be read as a sample sheet', async (t) => {

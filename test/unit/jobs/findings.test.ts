@@ -105,7 +105,7 @@ test('bug details list the source lines if there is more than one', () => {
 test('flockstep findings explains its total if it differs from the crash and hang counts in status', () => {
   assert.match(
     list([BUG]),
-    /^count: +51 failures in total; `flockstep status` .*: 100 crashes, 50 hangs$/m,
+    /^count: +includes .*\(51 in total\); `flockstep status` .*\(100 crashes, 50 hangs\)$/m,
   );
   assert.doesNotMatch(list([{ ...BUG, count: 150 }]), /^count:/m);
 });

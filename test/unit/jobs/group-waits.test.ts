@@ -118,8 +118,9 @@ const CASES: Readonly<Record<string, readonly [readonly (Program | null)[], stri
       },
       COMPUTES,
     ],
-    'Rank 0 has waited 4 min for a message with tag 7 from rank 1 (node1), which computes. Rank 0 has ' +
-      'not received a message with tag 8 from rank 1, though the message is in its inbox.',
+    'Rank 0 has waited 4 min for a message with tag 7 from rank 1 (node1), which computes. The inbox ' +
+      'of rank 0 holds a message with tag 8 from rank 1 that its program has not asked for; ' +
+      'check the tag and source.',
   ],
   'a deadlock between a collective and a member waiting for an item': [
     [IN_ALLREDUCE, waits(waitIn('claim'))],

@@ -40,7 +40,7 @@ test('a host too small for even one command fails with a one-line error', (t) =>
   golden(t, refusalOf({ 'memory-per-item': 61 * GIB }));
   assert.match(
     refusalOf({ 'memory-per-item': 31 * GIB }, { ...room, masters: 2 }),
-    /for 2 masters/,
+    /divided among 2 masters/,
   );
   golden(t, refusalOf({ 'gpus-per-item': 1 }, { ...room, devices: 0 }));
   assert.match(refusalOf({ 'gpus-per-item': 8 }), /not enough GPUs \(4 available/);

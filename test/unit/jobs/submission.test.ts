@@ -159,7 +159,10 @@ test('squeue is queried for the end time only if SLURM_JOB_END_TIME is unset', (
   writeFileSync(join(PATH, 'squeue'), '#!/bin/sh\necho 7 RUNNING 1:00\n', { mode: 0o755 });
   const job = { SLURM_JOB_ID: '7', SLURMD_NODENAME: 'n1', PATH };
   const facts = { nowUnixMs: 1000, elapsedMs: () => 0 };
-  assert.deepEqual(jobEndIn(job, facts), { ms: 60_000, why: 'the end of the Slurm job is near' });
+  assert.deepEqual(jobEndIn(job, facts), {
+    ms: 60_000,
+    why: 'the Slurm job is about to reach its time limit',
+  });
   assert.equal(jobEndIn({ ...job, SLURM_JOB_END_TIME: '6' }, facts)?.ms, 5000);
   assert.equal(jobEndIn({}, facts), null);
 });

@@ -39,7 +39,9 @@ test('a member that fails with no operation pending warns once, and leave() stil
   end('E_LOCK');
   assert.equal((await member.leave()).exitCode, 70);
   await member[Symbol.asyncDispose]();
-  assert.deepEqual(warnings, ['this member has failed: the cause [E_LOCK]']);
+  assert.deepEqual(warnings, [
+    'this member has failed: the cause. Run `flockstep explain E_LOCK` for advice',
+  ]);
   await assert.rejects(member.barrier(), { code: 'E_LOCK', message: 'the cause' });
 });
 
@@ -60,5 +62,5 @@ test('disposing of a member warns if its agent has died', async () => {
   const { member, agent, warnings } = await enter();
   agent.exit('SIGKILL');
   await member[Symbol.asyncDispose]();
-  assert.match(warnings.join(), /the agent exited: SIGKILL/);
+  assert.match(warnings.join(), /\(the agent\) has exited \(SIGKILL\)/);
 });

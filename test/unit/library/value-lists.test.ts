@@ -82,7 +82,11 @@ test('masters must agree on retry options and limit lists, but may differ in a s
     { enforceMemory: true },
     { memoryPerItemBytes: [G, 2 * G] },
   ];
-  for (const given of others) assert.equal(differing(given), 'the options for retries and memory');
+  for (const given of others)
+    assert.equal(
+      differing(given),
+      'the options for retries and memory (--retry-on, --retry-delay, --enforce-memory, --memory-per-item)',
+    );
 });
 
 test("with a list of memory limits, the library defaults its memory capacity to the host's", () => {

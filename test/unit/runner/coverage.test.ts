@@ -202,12 +202,12 @@ test('the coverage log audit detects a missing entry, a duplicate feature and a 
     return finding && `${basename(finding.path)} ${finding.text}`;
   };
   assert.equal(faultWith(1, {}), undefined);
-  assert.match(faultWith(7, null) ?? '', /^7.json is missing/);
+  assert.match(faultWith(7, null) ?? '', /^7.json this record is missing/);
   assert.match(
     faultWith(7, { number: 8 }) ?? '',
     /^7.json has a sequence number that does not match/,
   );
-  assert.match(faultWith(7, { features: [0] }) ?? '', /^7.json lists coverage as new/);
+  assert.match(faultWith(7, { features: [0] }) ?? '', /^7.json .*recorded coverage as new/);
   assert.match(
     faultWith(7, { features: [] }) ?? '',
     /^257.json is damaged: its copy of the coverage map/,

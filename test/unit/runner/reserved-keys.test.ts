@@ -177,7 +177,7 @@ test("a record that requires an unknown capability is rejected with the capabili
     const opened = openRecord(Buffer.from(damage(text)), TRANSACTION);
     return opened.ok ? '' : opened.reason;
   };
-  const named = /^unknown version: it requires "one, two", which this program lacks$/;
+  const named = /^unknown version: it requires "one, two", which this release does not support$/;
   const requires = ['one', 'two'];
   assert.equal(reasonOf({}), '');
   assert.match(reasonOf({ requires }), named);

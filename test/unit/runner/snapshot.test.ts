@@ -285,7 +285,10 @@ test('a snapshot with duplicated or truncated packed items is rejected', () => {
   const captured = captureShard(busyShard(), true);
   const cut = captured.packs.map((encode) => () => encode().subarray(0, 70));
   for (const [packs, reason] of [
-    [[...captured.packs, ...captured.packs], 'it lists an item twice'],
+    [
+      [...captured.packs, ...captured.packs],
+      'this ledger snapshot is corrupt, so runs will ignore it: it lists an item twice',
+    ],
     [cut, 'its compressed list of items is truncated or corrupt'],
   ] as const) {
     const bytes = runToCompletion(encodeSnapshot({ ...captured, packs }, incarnationOf(0)));

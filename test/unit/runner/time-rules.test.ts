@@ -102,7 +102,7 @@ test('the error for a master stopped before it joined the run mentions --max-tim
   const early = stoppedEarly('this master had joined the run');
   assert.equal(
     outcomeErrorOf(early, control)?.message,
-    'asked to stop before this master had joined the run',
+    'stopped on request before this master had joined the run',
   );
   await clock.pass(MINUTE);
   assert.deepEqual(outcomeErrorOf(early, control), {

@@ -75,7 +75,7 @@ export const validateItemNeeds = (
 ): string | null => {
   for (const { name, parameters = [] } of items) {
     const found = needs?.of(parameters) ?? NO_RESOURCES;
-    if ('refusal' in found) return `${found.refusal}, in item ${JSON.stringify(name)}`;
+    if ('refusal' in found) return `${found.refusal} (item ${JSON.stringify(name)})`;
   }
   return null;
 };

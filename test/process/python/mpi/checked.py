@@ -221,7 +221,7 @@ def overlap_of_objects():
     return [comm.irecv(room, source) for source in (left, right)]  # here
 
 
-def overlap_in_gather():
+def parts_overlap_in_gather():
     comm.Gatherv(np.ones(2), [data, [2, 2, 2], [0, 1, 4], MPI.DOUBLE])  # here
 
 
@@ -395,13 +395,13 @@ def pkl5_irecv():
 def unportable():
     for _ in range(2):
         comm.sendrecv(1, right, 32768)  # warns: uses a tag above 32767
-        comm.Bcast(np.zeros((2, 3), order="C" if rank else "F"))  # warns: mixes Fortran order
+        comm.Bcast(np.zeros((2, 3), order="C" if rank else "F"))  # warns: transfers data between
         comm.Allreduce(MPI.IN_PLACE, [np.ones(2, "i8"), MPI.INT])  # warns: uses an integer datatype
         comm.Bcast([np.ones(1, "i8"), 1, MPI.INT])  # warns: uses an integer datatype
         comm.Bcast([np.ones(4, complex), 4, MPI.DOUBLE])  # warns: uses the array's length
     comm.Allreduce(MPI.IN_PLACE, [np.arange(3), MPI.DOUBLE])  # warns: reduces integers as
     open_window(np.ones(6)).Put(data, right)  # warns: has no closing Fence
-    persistent = comm.Recv_init(np.empty(6), rank)  # warns: is freed without Wait
+    persistent = comm.Recv_init(np.empty(6), rank)  # warns: creates a persistent request that
     persistent.Start()
     comm.Send(data, rank)
     persistent.Free()
