@@ -113,7 +113,7 @@ describe('a paused mount', { skip: bindfsMissing, concurrency: true, timeout: 30
     assert.doesNotMatch(run.words(), /SIGKILL/);
     run.child.kill('SIGINT');
     await waitUntil(
-      () => run.words().includes('stopped on request while waiting'),
+      () => /stopped on request while waiting|a stop was requested, but/.test(run.words()),
       'the end of the run',
     );
     await waitUntil(

@@ -55,7 +55,6 @@ export const configurationDigest = (configuration: MasterOptions): string => {
     '--shards': configuration.shards,
     '--member-ttl': configuration.memberTtlMs,
     '--cluster-timeout': configuration.clusterTimeoutMs,
-    '--retry-on, --retry-delay, --enforce-memory and any --memory-per-item list':
-      retriesOf(configuration),
+    'the options for retries and memory': retriesOf(configuration),
   });
 };

@@ -20,7 +20,7 @@ const OPTIONS = [
   '--member-ttl',
   '--cluster-timeout',
   '--renew',
-  '--retry-on, --retry-delay, --enforce-memory and any --memory-per-item list',
+  'the options for retries and memory',
 ] as const;
 /** The options that `timingDigest` covers, in the order in which they appear in it. */
 const TIMING_OPTIONS = ['--renew-interval', '--renew-jitter', '--renew-whole'];
@@ -102,10 +102,5 @@ export const qualificationDigest = (configuration: {
     // These options do not apply to a master that only proves the lock. Use the values of a job
     // that sets none of them, so that `differingOptions` does not list them when it compares this
     // digest with such a job's.
-    '--retry-on, --retry-delay, --enforce-memory and any --memory-per-item list': [
-      undefined,
-      [],
-      false,
-      [],
-    ],
+    'the options for retries and memory': [undefined, [], false, []],
   });
