@@ -51,10 +51,7 @@ export const damagedRecord = (
 ): FlockstepError =>
   new FlockstepError(
     'E_RECORD',
-    (decodeRecordFault(reason) === 'damaged' && !reason.includes('corrupt')
-      ? 'damaged file '
-      : 'cannot use ') +
-      `${directory.hostPath(path)}: ${withRemedy(reason, remedyFor(path, reason))}`,
+    `cannot use ${directory.hostPath(path)}: ${withRemedy(reason, remedyFor(path, reason))}`,
     { details: { path, reason } },
   );
 

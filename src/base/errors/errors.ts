@@ -506,6 +506,19 @@ export const storeError = (operation: string, path: string, error: unknown): Flo
   );
 };
 
+/** Like `storeError`, but the message of a failed file operation is a sentence that ends in advice. */
+export const storeErrorWithAdvice = (
+  operation: string,
+  path: string,
+  error: unknown,
+  advice: string,
+): FlockstepError => {
+  const failure = storeError(operation, path, error);
+  if (isFlockstepError(error) || isProgrammingError(error)) return failure;
+  const { code, message, details } = failure;
+  return new FlockstepError(code, `cannot ${message}; ${advice}`, { details, cause: error });
+};
+
 /** Makes a synchronous file call, and throws its failure as a `storeError`. */
 export const withStoreError = <T>(operation: string, path: string, call: () => T): T => {
   try {

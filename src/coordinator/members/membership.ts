@@ -13,7 +13,7 @@ import {
   isProgrammingError,
   hasCode,
 } from '../../base/errors/errors.ts';
-import { boundedBy, operationTimeoutMessage } from '../../base/async/containment.ts';
+import { boundedBy } from '../../base/async/containment.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { AttemptListener } from '../../base/ports/workers.ts';
@@ -129,21 +129,18 @@ export const shutdownStep = async (
   timeoutMs = SHUTDOWN_STEP_MS,
 ): Promise<void> => {
   const { clock, log } = ports;
-  const report = (error: unknown): void => {
-    const text = messageOf(error);
-    const isTimeout = text === operationTimeoutMessage(what, true);
+  const report = (error: unknown): void =>
     log.error(
-      { error: isTimeout ? `timed out after ${timeoutMs / 1000} s` : text },
+      { error: messageOf(error) },
       `while stopping: gave up on ${what} (stored results are safe)`,
     );
-  };
   // A step may fail after the master has returned. Log that, because an unhandled rejection would
   // crash the embedding program.
   const onLateError = (error: unknown): void => {
     if (isProgrammingError(error)) report(error);
   };
   try {
-    await boundedBy(clock, clock.now() + timeoutMs, 0, onLateError)(what, step);
+    await boundedBy(clock, clock.now() + timeoutMs, 0, onLateError)('the operation', step);
   } catch (error) {
     report(error);
   }

@@ -3,7 +3,7 @@
  * use.
  */
 import { statSync } from 'node:fs';
-import { storeError } from '../../base/errors/errors.ts';
+import { storeErrorWithAdvice } from '../../base/errors/errors.ts';
 
 /**
  * Irreversibly switches to the uid and gid of `path`. Does nothing unless this process runs as root
@@ -18,8 +18,11 @@ export const becomeOwnerOf = (path: string): void => {
     process.setgid?.(gid);
     process.setuid?.(uid);
   } catch (error) {
-    const failure = storeError('switch to the user who owns', path, error);
-    failure.message = `cannot ${failure.message}; run flockstep as that user instead of root`;
-    throw failure;
+    throw storeErrorWithAdvice(
+      'switch to the user who owns',
+      path,
+      error,
+      'run flockstep as that user instead of root',
+    );
   }
 };

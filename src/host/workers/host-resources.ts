@@ -12,7 +12,12 @@ import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { delimiter, isAbsolute, join } from 'node:path';
 import { isFraction, loadOf, takeDevices } from '../../runner/scheduler/rules/device-shares.ts';
-import { FlockstepError, boundedText, messageOf, storeError } from '../../base/errors/errors.ts';
+import {
+  FlockstepError,
+  boundedText,
+  messageOf,
+  storeErrorWithAdvice,
+} from '../../base/errors/errors.ts';
 import type { Assignment, CommandResult } from '../../base/ports/workers.ts';
 import { usesScratch } from '../../base/template/expansion.ts';
 import { resolveVerbatim } from '../../base/template/working-directory.ts';
@@ -87,9 +92,7 @@ export const createPrivateDirectory = (path: string): void => {
   try {
     mkdirSync(path, { recursive: true, mode: 0o700 });
   } catch (error) {
-    const failure = storeError('make', path, error);
-    failure.message = `cannot ${failure.message}; set TMPDIR to a writable local directory`;
-    throw failure;
+    throw storeErrorWithAdvice('make', path, error, 'set TMPDIR to a writable local directory');
   }
 };
 

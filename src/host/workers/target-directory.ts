@@ -17,7 +17,7 @@ import {
 import { dirname } from 'node:path';
 import { workingDirectory } from '../process/raw-bytes.ts';
 import { removeGradually } from '../fs/remove-gradually.ts';
-import { errnoOf, storeError, withStoreError } from '../../base/errors/errors.ts';
+import { errnoOf, storeErrorWithAdvice, withStoreError } from '../../base/errors/errors.ts';
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
@@ -66,11 +66,12 @@ const linkEntries = (source: string, names: readonly string[], directory: string
       symlinkSync(joinRawPath(source, name), joinRawPath(directory, name));
     } catch (error) {
       if (errnoOf(error) === 'EEXIST') continue;
-      const failure = storeError('create a link in', directory, error);
-      failure.message =
-        `cannot ${failure.message}; the target's temporary working directory needs ` +
-        'a writable TMPDIR with free space';
-      throw failure;
+      throw storeErrorWithAdvice(
+        'create a link in',
+        directory,
+        error,
+        "the target's temporary working directory needs a writable TMPDIR with free space",
+      );
     }
   // Zero the mtime, so that a nonzero mtime later shows that the target has changed the entries.
   utimesSync(directory, 0, 0);

@@ -193,7 +193,7 @@ const requirePlainJson = (name: string, what: string, value: unknown): unknown =
   if (unsupported !== undefined)
     refuseUsage(
       `the ${what} returned by procedure "${name}" is stored as JSON, so ` +
-        `${describePath(unsupported.path).replace('value', what)} ` +
+        `${describePath(unsupported.path, what)} ` +
         'cannot be a typed array, NaN, an infinity or a bigint',
     );
   return json;

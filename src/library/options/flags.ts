@@ -126,7 +126,7 @@ const INPUTS = {
   ),
   null: toggle('paths and lines end with NUL, as `find -print0` writes them', { short: '0' }),
   feedback: toggle(
-    'files left in {out} become new items; files with identical contents become a single ' + 'item',
+    'files left in {out} become new items; files with identical contents become a single item',
     {
       option: 'feedback',
     },

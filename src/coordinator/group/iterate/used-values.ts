@@ -114,6 +114,7 @@ export class UsedValueCheck {
   private compare(others: UsedValues, wording: Wording): void {
     const byName = new Map(others.map((other) => [other.name, other]));
     const clauses: string[] = [];
+    let isOnlyStep = true;
     for (const { name, digest, text } of this.values) {
       const other = byName.get(name);
       if (other === undefined || other.digest === digest || this.reportedNames.has(name)) continue;
@@ -122,6 +123,7 @@ export class UsedValueCheck {
         this.notify(wording.ofOtherStep);
         continue;
       }
+      if (name !== STEP_ENTRY_NAME) isOnlyStep = false;
       clauses.push(
         text === undefined || other.text === undefined || text === other.text
           ? `${name} ${wording.withoutTexts}`
@@ -130,7 +132,6 @@ export class UsedValueCheck {
     }
     if (clauses.length === 0) return;
     const values = clauses.length === 1 ? 'this value' : 'these values';
-    const isOnlyStep = clauses.every((clause) => clause.startsWith(STEP_ENTRY_NAME));
     const action = isOnlyStep ? 'change' : `include ${values} in`;
     const advice = `${wording.purpose}, ${action} \`version\``;
     this.notify(`warning: ${printable(joinClauses(clauses))}; ${advice}`);

@@ -160,8 +160,9 @@ export const decideProbation = (
     isRootsOwnFailure
   )
     return { kind: 'undecided', why: error };
-  const detail = `${isReportedByRoot ? 'a member reported: ' : ''}${failure.detail
-    .replace(/ \(master \d[^)]*\)/, '')
-    .replace(/^(?=got |acquired )/, 'one master ')}`;
+  const detail = `${isReportedByRoot ? 'a member reported: ' : ''}${failure.detail.replace(
+    / \(master \d[^)]*\)/,
+    '',
+  )}`;
   return { kind: 'refused', text: refusalText(facts, failure, detail) };
 };

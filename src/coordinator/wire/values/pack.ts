@@ -46,8 +46,8 @@ const describeType = (value: unknown): string => {
 };
 
 /** Formats a path within a value for a message, as in `value.sums[0]`. */
-export const describePath = (path: Readonly<Path>): string =>
-  `value${path.map((key) => (typeof key === 'number' ? `[${key}]` : `.${key}`)).join('')}`;
+export const describePath = (path: Readonly<Path>, root = 'value'): string =>
+  `${root}${path.map((key) => (typeof key === 'number' ? `[${key}]` : `.${key}`)).join('')}`;
 
 /** Also true for the plain objects of another realm, such as a `vm` context. */
 export const isPlain = (value: object): boolean => {

@@ -8,7 +8,13 @@
  */
 import { readSync, realpathSync, statSync, type Stats } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import { errnoOf, isFlockstepError, refuseUsage, storeError } from '../../../base/errors/errors.ts';
+import {
+  errnoOf,
+  isFlockstepError,
+  messageOf,
+  refuseUsage,
+  storeError,
+} from '../../../base/errors/errors.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { readClusterKey } from '../../../host/fs/cluster-key.ts';
 import { readRegularFile } from '../../../host/fs/read.ts';
@@ -93,8 +99,7 @@ const readStandardInput = (): Uint8Array | Inspection | string => {
       if (errno === 'EOF') return Buffer.concat(chunks);
       if (errno === 'EISDIR') return 'is a directory';
       // EAGAIN means that another process made the terminal or pipe non-blocking, so retry.
-      if (errno !== 'EAGAIN')
-        return `cannot be read: ${storeError('read', '-', error).message.replace('read -: ', '')}`;
+      if (errno !== 'EAGAIN') return `cannot be read: ${messageOf(error)}`;
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
     }
   }

@@ -155,9 +155,8 @@ const resolveReportPath = (typed: string, mayReplace: boolean): string => {
  * temporary file that was being written.
  */
 const writeFailure = (typed: string, cause: unknown): FlockstepError => {
-  const { code, message } = storeError('write the report to', typed, cause);
-  const text = message.replace(/^write /, 'cannot write ');
-  return new FlockstepError(code === 'E_NO_SPACE' ? code : 'E_DIRECTORY', text, { cause });
+  const { code, message } = storeError('cannot write the report to', typed, cause);
+  return new FlockstepError(code === 'E_NO_SPACE' ? code : 'E_DIRECTORY', message, { cause });
 };
 
 export const report = async (parsed: Parsed): Promise<number> => {

@@ -129,8 +129,7 @@ const showmapErrorOf = (
     : null;
 };
 
-const NOT_MEASURED =
-  'some inputs have no coverage data, ' + `because ${SHOWMAP} failed on the --coverage build: `;
+const NOT_MEASURED = `some inputs have no coverage data, because ${SHOWMAP} failed on the --coverage build: `;
 
 /** Converts an error to an `MeasurementFailure` result. Rethrows programming errors. */
 const toUnmeasured = (error: unknown): MeasurementFailure => {

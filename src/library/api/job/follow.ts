@@ -14,7 +14,7 @@ import { endedResult, ResultRows } from '../../../jobs/reader/results/rows.ts';
 import { LedgerFollower } from '../../../runner/ledger/follower.ts';
 import type { EndedItem, ItemChange } from '../../../runner/ledger/shard/follower.ts';
 import type { Clock } from '../../../base/ports/clock.ts';
-import { FlockstepError, storeError } from '../../../base/errors/errors.ts';
+import { FlockstepError, storeErrorWithAdvice } from '../../../base/errors/errors.ts';
 import { inlineBytesOf, stagedFilesOf, type Result } from '../../../base/records/result.ts';
 import { waitForJob } from '../status/wait.ts';
 import type { EndedResult, FollowOptions } from './types.ts';
@@ -99,9 +99,12 @@ class ResultBuffer {
       if (stream === undefined) return Buffer.alloc(0);
       if (stream.file === undefined) return inlineBytesOf(stream);
       return readFile(pathOf(stream.file)).catch((error: unknown) => {
-        const failure = storeError('read', `the output of ${record?.name ?? ended.item}`, error);
-        failure.message = `cannot ${failure.message}; the stored result may be lost`;
-        throw failure;
+        throw storeErrorWithAdvice(
+          'read',
+          `the output of ${record?.name ?? ended.item}`,
+          error,
+          'the stored result may be lost',
+        );
       });
     };
     const row = this.#rows.of(ended);
