@@ -122,7 +122,11 @@ export const splitCommandLine = (
         return;
       }
       if (globalOptions['all'] === true)
-        warn?.('--all before the command has no effect without --help');
+        warn?.(
+          command.flags.includes('all')
+            ? `--all was ignored, because it must come after '${command.name}'`
+            : `--all was ignored, because '${command.name}' accepts it only with --help`,
+        );
       if (isAll && !command.flags.includes('all'))
         refuseUsage(`${command.name} accepts --all only with --help`);
       const typed = command.flags.filter((name) => options[toCamelCase(name)] !== undefined);

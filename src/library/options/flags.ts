@@ -147,9 +147,10 @@ const INPUTS = {
   ),
   'max-item-bytes': flag(
     bytes(),
-    'refuse inputs and --feedback files larger than this size (default: no limit, but ' +
-      `${ITEM_BYTES_MAX_DEFAULT / 2 ** 20}M for files from --feedback or --watch, and for ` +
-      'listed files that flockstep must copy to share them with other hosts)',
+    'maximum size of an input file; a larger input is rejected, and an item that writes a ' +
+      'larger --feedback file fails (default: no limit for files that are read in place; ' +
+      `${ITEM_BYTES_MAX_DEFAULT / 2 ** 20}M for files that are copied into the job, as with ` +
+      '--watch or --feedback)',
   ),
   rehash: toggle('hash every input file again, even if its size and timestamps are unchanged'),
 };
@@ -182,8 +183,9 @@ const PARAMETERS = {
   ),
   workdir: flag(
     path('DIR'),
-    'start each command in DIR, which is created if missing and may contain placeholders such as {}, {out} or ' +
-      '{scratch}; the program and placeholder paths are still resolved from the current directory',
+    'start each command in DIR, which is created if missing and may contain placeholders ' +
+      'such as {}, {out} or {scratch}. DIR does not affect how flockstep finds the program or ' +
+      'the input files',
     { option: 'workdir', notFromEnvironment: true },
   ),
   makes: flag(
@@ -242,13 +244,15 @@ const EXPLORATION = {
   ),
   coverage: flag(
     path('BINARY'),
-    'the target built with AFL++, which measures the coverage of children; the value may include ' +
-      'arguments, as in "./app-afl -x {}" (default arguments: those of CMD, if it is a SymCC build)',
+    'the AFL++ build of the target, used to measure the coverage of generated inputs. You ' +
+      'can include arguments, as in "./app-afl -x {}". Otherwise, BINARY gets the arguments ' +
+      'of CMD with --engine symcc, and only the input with --engine command',
   ),
   'sanitizer-build': flag(
     path('BINARY'),
-    'the target built with a sanitizer, which runs each kept input and each crash; the value ' +
-      'may include arguments (default arguments: those of --coverage)',
+    'a sanitizer build of the target. flockstep reruns kept and crashing inputs with this ' +
+      'build to detect and report errors. Unless you include arguments, BINARY gets those of ' +
+      'the --coverage build',
   ),
   stdin: toggle('CMD and the --coverage build read the input from standard input'),
   extension: flag(
@@ -262,9 +266,9 @@ const EXPLORATION = {
   ),
   reserve: flag(
     integer('N', 0, 1_000_000),
-    'keep workers busy when new coverage is rare: while fewer than N items are waiting, ' +
-      'also keep generated inputs that only combine known edges in a new way (default: 2 ' +
-      'for each worker, at least 64)',
+    'when fewer than N items are waiting, keep workers busy by also keeping inputs that add ' +
+      'no coverage but reach a new combination of edges (default: twice the number of ' +
+      'workers, or 64 if that is more)',
   ),
   prune: toggle('make SymCC skip branches that the same worker has already tried'),
   'hang-timeout': flag(
@@ -285,8 +289,9 @@ const EXPLORATION = {
   'stop-on-finding': toggle('stop with exit status 77 at a new crash or hang'),
   'afl-sync': flag(
     path('DIR'),
-    'exchange inputs with the AFL++ instances in DIR; the exploration then runs until you ' +
-      'stop it (default with --fuzzers: afl/ in the output directory)',
+    'exchange inputs with the AFL++ instances in DIR. With --fuzzers, DIR defaults to afl/ ' +
+      'in the output directory. With either option, the exploration keeps waiting for new ' +
+      'inputs until it is stopped',
   ),
   fuzzers: flag(
     integer('N', 0, 1024),
@@ -315,9 +320,9 @@ const RESULTS = {
   ),
   'max-output': flag(
     bytes(),
-    'how much of a command’s stdout and stderr to store (for {out}, see --max-out-bytes). ' +
-      'Of a longer stream, flockstep keeps the first BYTES and up to 64 KiB from the end, ' +
-      'and marks the gap. The limit applies to each stream separately',
+    'size limit for each of a command’s stdout and stderr. If the output is longer, ' +
+      'flockstep stores the first BYTES and up to 64 KiB from the end, and marks the gap. For ' +
+      '{out}, see --max-out-bytes',
     {
       option: 'outputBytesMax',
       fallback: `${MASTER_DEFAULTS.outputBytesMax / 2 ** 20}M`,
@@ -358,8 +363,9 @@ const FAILURES = {
   ),
   'accept-exit': flag(
     exitList(),
-    'exit statuses that count as success besides 0; "any" accepts every status, but not death by a signal; ' +
-      'with "timeout" or "memory", an item that reaches that limit also counts as successful',
+    'exit statuses that count as success, in addition to 0. LIST may also contain "any" ' +
+      '(every exit status, but not death by a signal), "timeout" (exceeding --timeout) and ' +
+      '"memory" (exceeding --memory-per-item)',
     { option: 'acceptExit', fallback: String(MASTER_DEFAULTS.acceptExit) },
   ),
   'max-failures': flag(
@@ -427,9 +433,8 @@ const RESOURCES = {
   ),
   'max-interruptions': flag(
     integer('N', 0, 1_000_000),
-    'fail an item after N interruptions by a time limit; an interruption counts only if ' +
-      'the item had the whole batch job (or all of --max-time) and still did not finish; 0 ' +
-      `= never (default: ${MASTER_DEFAULTS.maxInterruptions})`,
+    'fail an item once it has run N times for an entire batch job (or --max-time period) ' +
+      `without finishing; 0 = never (default: ${MASTER_DEFAULTS.maxInterruptions})`,
     { option: 'maxInterruptions', notForAgent },
   ),
   'cpus-per-item': flag(
@@ -474,10 +479,9 @@ const RESOURCES = {
   ),
   'shutdown-grace': flag(
     seconds(0, 3600),
-    'time allowed for shutting down; this has two effects. First, if you set it, commands ' +
-      'get this long instead of 2 s between SIGTERM and SIGKILL, and a SIGTERM to the ' +
-      'master is passed on to them immediately. Second, a stopping master waits this long ' +
-      'for its workers to exit',
+    'time that commands get to exit between SIGTERM and SIGKILL (2 s unless you set this ' +
+      'option). If you set it, a master also forwards SIGTERM to its commands immediately. ' +
+      'Separately, S limits how long the master’s own shutdown may take',
     {
       option: 'shutdownGraceMs',
       fallback: String(MASTER_DEFAULTS.shutdownGraceMs / 1000),
@@ -561,9 +565,8 @@ const FILE_SYSTEM = {
   ),
   shards: flag(
     integer('N', 1, SHARDS_MAX),
-    'number of parts into which the record of the items (the ledger) is split, so that masters can ' +
-      'write at once; can be set only on a job’s first run (default: twice the number of masters, rounded up to a ' +
-      'power of two, at least 4; 64 with --join)',
+    'number of ledger shards; more shards let more masters write concurrently. It can be ' +
+      'set only on a job’s first run (default: two to four per master, or 64 with --join)',
     { option: 'shards' },
   ),
   'snapshot-every': flag(
@@ -578,9 +581,9 @@ const FILE_SYSTEM = {
   ),
   'call-journal': flag(
     path('state|DIR'),
-    'where a master records the remote calls that it has answered; "state" keeps the ' +
-      'record with the job. A local DIR is faster, but the record is then lost if the ' +
-      'master moves to another host',
+    'where a master records the remote calls that it has answered, so that they do not run ' +
+      'twice; "state" means the coordination directory. A local DIR is faster, but a master ' +
+      'that restarts on another host cannot read its records',
     { fallback: 'state' },
   ),
 };
@@ -661,9 +664,9 @@ const ALLOCATIONS = {
   account: flag(text('NAME'), 'the account to charge for the batch jobs'),
   cpus: flag(
     integer('N', 1, 4096),
-    'CPUs per batch job (default: the whole node). With --gpus, the default is one CPU ' +
-      'per GPU, or one per command if commands share GPUs. It is never less than one item ' +
-      'needs',
+    'CPUs per batch job; must be at least --cpus-per-item. By default, a batch job gets a ' +
+      'whole node. With --gpus, it gets one CPU per GPU instead, or more if its commands ' +
+      'need them',
   ),
   gpus: flag(integer('N', 1, 64), 'GPUs per batch job'),
   'batch-system': flag(
@@ -706,7 +709,10 @@ const OTHERS = {
   done: toggle('only items that are done'),
   current: toggle('only items that were inputs of the latest run'),
   findings: toggle('list an exploration’s crashes and hangs'),
-  minimize: toggle('minimize the smallest input that triggers bug ID (default: every open bug)'),
+  minimize: toggle(
+    'shrink the input that reproduces the specified bug; if no bug is specified, do so for ' +
+      'every open bug',
+  ),
   'report-file': flag(path('FILE'), 'write the report to FILE; - is standard output', {
     fallback: 'report.html',
     short: 'o',

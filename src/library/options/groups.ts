@@ -64,8 +64,8 @@ export const checkGroups = (parsed: Parsed, combinations: readonly string[]): vo
     );
   if (values.input !== undefined && (values.feedback === true || isExploring(parsed)))
     refuseUsage(
-      '--input cannot be combined with ::: when you use --feedback or run an exploration, ' +
-        'because the files that the command generates would have no ::: values',
+      '::: is not supported for input files in an exploration or with --feedback. Remove ::: ' +
+        'and run a separate job for each value',
     );
 };
 

@@ -30,8 +30,8 @@ export const limitOptionsOf = (
     isExploring(parsed) || (values.feedback && parsed.command.name !== 'agent');
   if (laterTimeoutsMs.length > 0 && generatesItems === true)
     refuseUsage(
-      '--timeout takes one value in an exploration or with --feedback, ' +
-        'because an item that times out does not count as failed and is not retried',
+      '--timeout accepts only one value in an exploration or with --feedback, because items ' +
+        'that time out there are never retried with a longer limit',
     );
   return {
     ...(laterTimeoutsMs.length > 0 && { laterTimeoutsMs }),

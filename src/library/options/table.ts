@@ -80,12 +80,16 @@ const PLACEHOLDERS: Topic = {
   subject: 'placeholders',
   title: 'Placeholders',
   paragraphs: paragraphs(`
-    In CMD, {} is the input’s path, {/} its base name, {//} its directory, {.} the path without its
-    extension, {/.} the base name without it, {#} its position among the inputs, from 1, and {id}
-    its SHA-256. {rel} is its path below the directory of --input, and {rel.} is {rel} without the
-    extension. {out} is an empty directory: the files that the command leaves there become part of
-    its result. {scratch} is an empty directory on the local disk that is removed afterwards. If CMD
-    has no placeholder, the path is appended to it. Other braces are left unchanged.
+    In CMD, {} stands for the input’s path. If CMD has no placeholder, the path is appended.
+    Braces that are not a placeholder are left unchanged.
+
+    For the input cases/a.txt, {/} is a.txt, {//} is cases, {.} is cases/a and {/.} is a. {rel}
+    is the path relative to the --input directory, and {rel.} is the same without the extension.
+
+    {#} is the input’s position, counting from 1. {id} is the input’s SHA-256.
+
+    {out} is an empty directory for result files: whatever the command leaves there is stored.
+    {scratch} is an empty directory on the local disk, which is removed afterwards.
 
     With --each-line, --table or :::, an item consists of values instead of a file. {} is then
     its value; if it has several, each is a separate argument. \`CMD ::: a b ::: 1 2\` runs all
@@ -108,8 +112,8 @@ const PLACEHOLDERS: Topic = {
     replace shell expressions such as \${HOME}.
 
     If CMD needs a literal {}, choose another placeholder: with \`-I %\`, % stands for the input
-    and all braces are left unchanged. {out} is then not replaced either. Use the environment
-    variable instead, as in \`sh -c 'cp % "$FLOCKSTEP_OUT"'\`.`),
+    and all braces are left unchanged. In place of {out}, use the variable FLOCKSTEP_OUT, as in
+    \`sh -c 'cp % "$FLOCKSTEP_OUT"'\`.`),
   reference:
     '[How commands run](running-commands.md#placeholders) lists the placeholders that CMD can contain.',
 };
@@ -118,35 +122,50 @@ const VARIABLES: Topic = {
   subject: 'environment',
   title: 'Environment of a command',
   paragraphs: paragraphs(`
-    A command inherits the environment of its master. It also gets FLOCKSTEP_INPUT (the input’s path,
-    or the item’s text), FLOCKSTEP_NAME (the item’s name), FLOCKSTEP_ITEM (the same as {id}),
-    FLOCKSTEP_ATTEMPT (the number of the attempt, from 1), FLOCKSTEP_WORKER (a number from 1 that no
-    other running command on this host has), FLOCKSTEP_TOKEN (a number that increases each time a master
-    takes the item) and FLOCKSTEP_HOST (a marker that flockstep uses to find the command’s processes, not
-    a host name).
+    A command inherits the environment of its master, and also gets these variables:
 
-    FLOCKSTEP_OUT holds the path of the {out} directory. It is set only if the command line
-    contains {out} or, with -I, the name FLOCKSTEP_OUT. FLOCKSTEP_SCRATCH holds the path of the
-    {scratch} directory. It is set only if the command line contains {scratch} or the name
-    FLOCKSTEP_SCRATCH. With --setup, FLOCKSTEP_HOST_SCRATCH is the directory that the setup
-    command populated.`),
+    FLOCKSTEP_INPUT: the input’s path, or the item’s text.
+
+    FLOCKSTEP_NAME: the item’s name.
+
+    FLOCKSTEP_ITEM: the same value as {id}.
+
+    FLOCKSTEP_ATTEMPT: the attempt number, counting from 1.
+
+    FLOCKSTEP_WORKER: a number from 1 that is unique among the commands running on this host.
+
+    FLOCKSTEP_TOKEN: a number that increases each time a master takes the item.
+
+    FLOCKSTEP_HOST: a marker that flockstep uses to find the command’s processes. It is not a
+    host name.
+
+    FLOCKSTEP_OUT: the {out} directory. Set only if CMD contains {out}. With -I, CMD must
+    mention FLOCKSTEP_OUT instead.
+
+    FLOCKSTEP_SCRATCH: the {scratch} directory. Set only if CMD contains {scratch} or mentions
+    FLOCKSTEP_SCRATCH.
+
+    FLOCKSTEP_HOST_SCRATCH: the directory that the --setup command populated. Set only with
+    --setup.`),
   reference: '[Environment](environment.md) lists the variables that each command gets.',
 };
 
 const JOB_DIRECTORY: Topic = {
   title: 'Naming a job',
   paragraphs: paragraphs(`
-    DIR identifies the job, and may be its output directory or its coordination directory. You
-    can also name these separately, with --output and --dir. Symbolic links are followed. --dir
-    overrides DIR, and DIR overrides the variables FLOCKSTEP_DIR and FLOCKSTEP_OUTPUT. By
-    default, flockstep looks for a job in the current directory and then in flockstep-out.
+    DIR is the job’s output directory or its coordination directory, or a symbolic link to
+    either. Instead of DIR, you can pass --output or --dir, or set FLOCKSTEP_OUTPUT or
+    FLOCKSTEP_DIR. The order of precedence is --dir, then DIR, then the variables. By default,
+    flockstep looks for a job in the current directory and then in flockstep-out.
 
-    Exit status 69 means that DIR is unusable or holds no job, either because none was started or
-    submitted there, or because \`gc --retire\` removed it.
+    Exit status 69 means that DIR is unusable or holds no job, either because none was started
+    or submitted there, or because \`gc --retire\` removed it.
+
+    While the masters of a new job are starting, commands such as \`status\` may also exit with
+    status 69, but \`why\` and \`verify\` already work.
 
     \`results\` and \`report\` still work after \`gc --retire\`, but cannot tell which result is
-    the latest for an input that was edited and rerun. \`why\` and \`verify\` also work while the
-    masters are still starting up.`),
+    the latest for an input that was edited and rerun.`),
 };
 
 /** The fields shared by the subcommands that run the user's command. */
@@ -195,9 +214,9 @@ const STEERS_JOB = {
     {
       title: 'Steering',
       paragraphs: paragraphs(`
-        \`stop\`, \`pause\`, \`resume\`, \`cancel\` and \`add\` first store their request in the
-        job. If masters are running, they then wait until the masters confirm it. If the masters
-        were started with --cluster-key, pass the same key.
+        \`stop\`, \`pause\`, \`resume\`, \`cancel\` and \`add\` each store a request in the job,
+        then wait for any running masters to confirm it. If the masters were started with
+        --cluster-key, pass the same key.
 
         Exit status 0 means that the request took effect. Status 1 means that it was stored, but
         is unconfirmed or was only partly carried out. After status 2 (usage error), 69 (no
@@ -358,7 +377,7 @@ export const COMMANDS: readonly CommandSpec[] = [
     basics: {
       input: 'the seeds: a directory, or a file of paths',
       output: 'where results go (default: flockstep-out)',
-      engine: 'type of CMD: "symcc", or "command" if it writes to {out}',
+      engine: 'how CMD makes inputs: "symcc" or "command" (via {out})',
       coverage: 'the target built with afl-cc, to measure coverage',
       stdin: 'the target reads standard input',
       keep: 'inputs to keep: "new" (new coverage; default) or "all"',
@@ -508,8 +527,8 @@ export const COMMANDS: readonly CommandSpec[] = [
       line; docs/reference/agent.md describes them. If one master of a job is an agent, all must be
       agents with the same options.
 
-      When standard input ends, the agent returns its unfinished items to the job and exits with
-      the status that \`master\` would have.`),
+      When standard input ends, the agent returns its unfinished items to the job and exits. Its
+      exit statuses are the same as those of \`flockstep master\`.`),
     flags: ['size', 'rank', 'join', 'create', ...AGENT_FLAGS],
     meanings: {
       input: 'initial inputs: a directory or a list of paths (default: none)',
@@ -616,7 +635,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       { line: 'flockstep doctor /shared/job', what: 'check a file system before first use' },
       {
         line: 'flockstep doctor /mnt/a --peer-dir /mnt/b --json',
-        what: 'test locking between two mounts (NFS 3: nosharecache; SMB: nosharesock)',
+        what: 'test two mounts; mount with -o nosharecache (NFS 3) or nosharesock (SMB)',
       },
     ],
   },
@@ -628,17 +647,17 @@ export const COMMANDS: readonly CommandSpec[] = [
     wants: 'an item, optionally preceded by a job directory',
     summary: 'print the output of an item, or of the failed items',
     description: paragraphs(`
-      ITEM can be an item’s name or base name ("case-4.txt"), its leading parameter values
-      separated by spaces ("1 fast"), its position among the inputs ("#7"), at least 4 characters
-      of its id, or the path of its input. If the first argument is the directory of a job, it is
-      taken as DIR.
+      Prints the output of every attempt at ITEM, oldest first. With --failed, \`logs\` shows up
+      to 10 failed items instead, with only the last attempt of each.
 
-      Prints the output of every attempt at the item, oldest first. With --failed, it prints the
-      last attempt of at most 10 failed items.
+      ITEM can be a name or base name ("case-4.txt"), a position among the inputs ("#7"), the
+      path of an input, or at least 4 characters of an item id. For an item with parameters, you
+      can also give the first few values ("1 fast"). If the first argument is the directory of a
+      job, it is taken as DIR.
 
-      With --follow, it waits for the item to start, and prints the output of its attempts as it
-      is written. The exit status is then 0 if the item is done, 1 if it failed, was cancelled or is
-      unknown, and 75 if the job stopped before the item was done.`),
+      With --follow, \`logs\` waits for the item to start, then streams the output. The exit
+      status is then 0 if the item is done, 1 if it failed, was cancelled or is unknown, and 75
+      if the job stopped before the item was done.`),
     flags: ['follow', 'failed', 'output', 'dir', 'epoch', 'json'],
     meanings: {
       ...JOB_MEANINGS,
@@ -673,11 +692,12 @@ export const COMMANDS: readonly CommandSpec[] = [
       --table. If the last line of a command’s standard output is a JSON object of up to 1 MiB, its
       fields are also columns. For example, {"loss":1,"stats":{"time":2}} adds loss and stats.time.
 
-      If a parameter or field has the same name as another column, write \`{name}\` for the
-      parameter, \`.name\` for the field, or \`(name)\` for the built-in column. A bare name
-      selects your parameter or field, except that these names always select the built-in column:
-      input, #, status, exit, signal, duration, attempts, host, worker, start, last, reason, out,
-      item and path.
+      If two columns have the same name, write \`{name}\` for the parameter, \`.name\` for the
+      JSON field, or \`(name)\` for the built-in column.
+
+      The following names are reserved for the built-in columns: input, #, status, exit, signal,
+      duration, attempts, host, worker, start, last, reason, out, item and path. For any other
+      name, your parameter or field takes precedence.
 
       With --csv, text that begins with =, +, -, @, a tab or a carriage return is prefixed with
       an apostrophe, because a spreadsheet would run it as a formula. Negative numbers are exempt. --raw
@@ -756,11 +776,12 @@ export const COMMANDS: readonly CommandSpec[] = [
     wants: 'at most one directory',
     summary: 'write an HTML report of a job: progress, failures, hosts, times, items',
     description: paragraphs(`
-      The report contains each item’s name and last line of output, but no other output. If that line is a
-      JSON object, the report also contains its first 24 fields. Results that are not current are listed as
-      "earlier", and not counted. An earlier report of the same name is
-      replaced atomically. Like \`results\`, the command works while the job runs, and after
-      .flockstep was removed.`),
+      The report contains each item’s name and last line of output, but no other output. If that
+      line is a JSON object, the report also contains its first 24 fields. Items that were not
+      inputs of the latest run are labelled "earlier" and left out of the totals.
+
+      An existing report file is overwritten atomically. \`report\` works while the job runs,
+      and also after .flockstep was removed.`),
     flags: ['report-file', 'yes', 'output', 'dir'],
     meanings: { ...JOB_MEANINGS, yes: 'replace FILE even if it is not a report' },
     examples: [{ line: 'flockstep report /shared/out -o night.html', what: 'write night.html' }],
@@ -775,8 +796,9 @@ export const COMMANDS: readonly CommandSpec[] = [
       pass the output directory, it also checks every result. While a job runs, records that are
       still being written can fail a check, so verify again after it ends.
 
-      Stored files are checked by their size, and with --contents by their digest. Only --contents
-      writes anything: it renames a damaged file, so that --rerun changed remakes its results.
+      By default, \`verify\` checks only the size of each stored file, and changes nothing. With
+      --contents, it also checks digests and renames any damaged file. The affected results then
+      count as lost, and \`flockstep run --rerun changed\` regenerates them.
 
       Exit status: 0 all checks pass; 1 a check fails.`),
     flags: ['output', 'dir', 'contents', 'json'],
@@ -815,7 +837,8 @@ export const COMMANDS: readonly CommandSpec[] = [
       alive if it has just written its heartbeat, so one that was killed may seem alive for a few
       seconds.
 
-      It also shows the job’s last command line and its working directory. That command resumes the job.
+      The output includes the job’s last command line and working directory. To resume the job,
+      run that command line in that directory.
 
       Exit status: 0 the job is running, queued or complete; 1 work is left and no master is alive.`),
     flags: ['output', 'dir', 'json', 'follow'],
@@ -886,6 +909,10 @@ export const COMMANDS: readonly CommandSpec[] = [
       Exit status: 0 done; 1 an item has no lease, or its lease could not be taken back; 2 there is
       no such item or master.`),
     flags: ['master', 'all', 'yes', 'output', 'dir', 'json'],
+    meanings: {
+      ...JOB_MEANINGS,
+      yes: 'actually release the leases (default: only show a preview)',
+    },
     schema: 'flockstep-leases-v1',
     examples: [
       { line: 'flockstep leases list /shared/job', what: 'list the claimed items' },
@@ -897,25 +924,28 @@ export const COMMANDS: readonly CommandSpec[] = [
     name: 'gc',
     summary: 'show a job’s disk usage, and reclaim space',
     description: paragraphs(`
-      Shows the bytes and inodes used by current results, replaced results, logs and bookkeeping.
-      --max-files and --max-seconds skip this table. Without --yes, nothing is removed.
+      Prints a table of the bytes and inodes used by current results, replaced results, logs and
+      bookkeeping. The table is omitted with --max-files or --max-seconds. Without --yes,
+      nothing is removed.
 
       With --yes, \`gc\` removes the state files of former masters, old lock files, temporary
-      files and the remains of retired jobs. If you pass the output directory, it also removes
-      the files of unfinished attempts, whose items will run again.
+      files and anything left by an unfinished --retire. If you pass the output directory, it
+      also removes the files of unfinished attempts, whose items will run again.
 
       \`gc\` never touches a running job. If a master did not exit cleanly, \`gc\` first waits to
       make sure that the master is dead. The wait lasts for --member-ttl, which defaults to the
       job’s own setting.
 
-      Only two options remove results. --replaced removes earlier attempts and the results for
-      old versions of an input. It also removes stored files and pickles that no result uses, and
-      the states that \`iterate\` saved for programs that have since been replaced.
+      Only --replaced and --files remove results. If a run starts while they are doing so,
+      \`gc\` stops with status 69.
+
+      --replaced removes earlier attempts and the results for old versions of an input. It also
+      removes stored files and pickles that no result uses, and the saved \`iterate\` states of
+      programs that ran in the directory before the current one.
 
       --files removes the {out} files, and any stdout or stderr above 64 KiB. The affected items
-      still count as done, as do those of later pipeline steps; --rerun all regenerates the
-      files. If a run starts while either option is removing results, \`gc\` stops with status
-      69.
+      still count as done, as do those of later pipeline steps. To regenerate the files, run the
+      job with --rerun all.
 
       --retire removes the job’s ledger and logs, but keeps the result files. The next run then
       starts a new job, which runs all items again. An item that left neither output nor files
@@ -957,7 +987,10 @@ export const COMMANDS: readonly CommandSpec[] = [
     examples: [
       { line: 'flockstep gc out', what: 'show disk usage' },
       { line: 'flockstep gc out --yes --replaced', what: 'keep only the newest results' },
-      { line: 'flockstep gc out --yes --retire --max-seconds 600', what: 'remove a finished job' },
+      {
+        line: 'flockstep gc out --yes --retire --max-seconds 600',
+        what: 'remove a finished job’s ledger and logs, stopping after 10 minutes',
+      },
     ],
   },
   {

@@ -76,8 +76,8 @@ const describeOutdatedResults = async (
   if (!isSmall && !mayBeStep(job.directory) && !(await mayBeOutdated(job))) return [];
   if (items.items > QUICK_PLAN_LIMITS.itemsMax)
     return [
-      'not compared: The job is too large to check quickly for outdated results. ' +
-        'Run `flockstep why` for a full check.',
+      'Results were not checked for being outdated, because the job is too large for a quick ' +
+        'check. Run `flockstep why` to check them.',
     ];
   const { readOutdatedTexts } = await import('./outdated.ts');
   return readOutdatedTexts(job, output, QUICK_PLAN_LIMITS);

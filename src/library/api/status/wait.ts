@@ -38,6 +38,8 @@ const POLL_MS = 500;
  */
 const CONFIRM_MS = 3_000;
 
+const RESUBMIT_HINT = 'Once the cause is fixed, you can submit the job again to resume it.';
+
 interface WaitOutcome {
   readonly exitCode: number;
   readonly error: FlockstepError | null;
@@ -65,22 +67,33 @@ const failedOutcome = (code: string, text: string, isFinal = false): WaitOutcome
   return { exitCode: error.exitCode, error, isFinal };
 };
 
-const addedWorkOutcome = (): WaitOutcome => {
-  const error = new FlockstepError(
-    'E_INTERRUPTED',
-    'work was added after the last allocation ended; run `flockstep resume` to request new nodes',
-    { details: { remedy: null } },
-  );
+const advisedOutcome = (code: string, text: string, remedy: string | null): WaitOutcome => {
+  const error = new FlockstepError(knownCode(code), text, { details: { remedy } });
   return { exitCode: error.exitCode, error, isFinal: false };
 };
+
+const addedWorkOutcome = (): WaitOutcome =>
+  advisedOutcome(
+    'E_INTERRUPTED',
+    'work was added after the last allocation ended; run `flockstep resume` to request new nodes',
+    null,
+  );
 
 const outcomeOfJob = ({ state, items, abort, epoch, group }: Status): WaitOutcome => {
   if (state === 'done') return { exitCode: items.failed > 0 ? 1 : 0, error: null, isFinal: true };
   if (epoch === null) return failedOutcome('E_DIRECTORY', 'no job has started in this directory');
   if (abort !== null) return failedOutcome(abort.code, abort.text);
   if (group?.interrupted === true)
-    return failedOutcome('E_INTERRUPTED', 'all members stopped before their programs finished');
-  return failedOutcome('E_INTERRUPTED', 'the job is unfinished, but no master is alive to run it');
+    return advisedOutcome(
+      'E_INTERRUPTED',
+      'all members stopped before their programs finished',
+      'Start the programs again to resume.',
+    );
+  return advisedOutcome(
+    'E_INTERRUPTED',
+    'the job is unfinished, but no master is alive to run it',
+    'To resume the job, repeat the command that started it.',
+  );
 };
 
 /**
@@ -137,10 +150,10 @@ const stuckStepOf = ({ from }: Status): string | undefined =>
 const outcomeOfExport = async (submission: StoredSubmission): Promise<WaitOutcome | null> => {
   const { running, trouble } = await allocationsOf(submission);
   if (running > 0 || trouble !== undefined) return null;
-  return failedOutcome(
+  return advisedOutcome(
     'E_EXPORT',
-    'all items have finished, but the export is incomplete, because the batch job ended ' +
-      'during the export',
+    'all items have finished, but the batch job ended during the export',
+    'Repeat the `flockstep submit` command to finish the export.',
   );
 };
 
@@ -180,10 +193,10 @@ const outcomeOfSubmission = async (
   if (areAllStuck(allocations)) return failedOutcome('E_BATCH', stuckText(allocations) ?? '');
   const stuck = stuckStepOf(status);
   if (stuck !== undefined)
-    return failedOutcome(
+    return advisedOutcome(
       'E_BATCH',
-      `this step cannot run, because the batch jobs of the earlier step '${stuck}' cannot start; ` +
-        'run `flockstep why` on that step for the reason',
+      `this step cannot run, because the batch jobs of the earlier step '${stuck}' cannot start`,
+      'Run `flockstep why` on the earlier step to see how to fix it.',
     );
   // `lastEnd` describes why no batch job is left. It is absent while any is queued or running.
   const { lastEnd } = allocations;
@@ -198,15 +211,18 @@ const outcomeOfSubmission = async (
   if (allocations.isDeferred === true) {
     if (status.from?.steps.some(({ state }) => isJobActive({ kind: state })) === true) return null;
     return {
-      ...failedOutcome(
+      ...advisedOutcome(
         'E_EARLIER_UNFINISHED',
-        `this step is not queued or running, because ${lastEnd}`,
+        'this step is not queued or running, because its batch jobs were never submitted',
+        'Run `flockstep resume` on this step to submit them.',
       ),
       confirmMs: MISSING_MS,
     };
   }
   const code = startFailure?.code ?? (view > submission.record.view ? 'E_INTERRUPTED' : 'E_BATCH');
-  const outcome = failedOutcome(code, `no allocation is left in the queue: ${lastEnd}`);
+  const text = `no allocation is left in the queue: ${lastEnd}`;
+  const outcome =
+    startFailure === null ? advisedOutcome(code, text, RESUBMIT_HINT) : failedOutcome(code, text);
   // An open ticket is the record of a batch job that is not yet known to have ended. The batch
   // system may have omitted it from one listing, so allow time for it to reappear.
   const mayHaveUnlistedBatchJobs = (await submission.tickets.read()).open.length > 0;

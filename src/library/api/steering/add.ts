@@ -50,8 +50,9 @@ const checkCanNumberItems = (command: string, areInputsListed: boolean): void =>
   if (!areInputsListed && command.includes('{#}'))
     throw new FlockstepError(
       'E_UNANSWERED',
-      'nothing was added: the command uses the item number, {#}, and new items cannot be ' +
-        'numbered until a run has listed all the original inputs. Try again after that',
+      'nothing was added: the command uses {#}, and new items cannot be numbered yet. Try again ' +
+        'once the job has started and listed all its inputs',
+      { details: { remedy: null } },
     );
 };
 
@@ -146,10 +147,10 @@ const countsLine = ({ added, open, done, failed }: ControlAdded, refused: number
 
 const describeWhoWillRun = ({ selector }: TargetJob, { added, open }: ControlAdded): string => {
   if (selector === null) return `${NO_MASTER_STARTED}: the queued allocations will run the items`;
-  if (added + open === 0) return NO_MASTER;
+  if (added + open === 0) return 'there is nothing new to run';
   return (
-    `${NO_MASTER}: the items will wait for the next run. ` +
-    'A run with different input options may set them aside'
+    `${NO_MASTER}, so the added items will run when you resume the job. ` +
+    'Resume with the same input options, or they may be skipped'
   );
 };
 

@@ -33,10 +33,10 @@ import { sha256OfFile } from '../../../host/fs/content.ts';
 import { decodeAttemptFailure } from '../../../base/records/items/failure-reasons.ts';
 
 const MASTER_STARTED_MEANWHILE =
-  'a master was just starting and may have missed it. Repeat this command to be sure';
+  'a master started at the same time and may not see it. Repeat this command';
 
 const OUTCOME_TEXTS: Readonly<Record<CancelOutcome | 'requested', string>> = {
-  requested: 'will be cancelled, unless it finishes first',
+  requested: 'is marked for cancellation, but may still finish',
   'cancelled-running': 'was cancelled, and its command is being terminated',
   'cancelled-waiting': 'was cancelled while waiting to run',
   'cancelled-before': 'was already cancelled',
@@ -123,9 +123,10 @@ const checkNamesAreUnique = (names: ReadonlySet<string>, results: Iterable<ItemR
     const other = seen.get(name);
     if (other !== undefined)
       refuseUsage(
-        'nothing was cancelled: a queued job cancels items by name, and ' +
+        'nothing was cancelled: ' +
           [other, result].map(({ origin }) => printable(origin ?? name)).join(' and ') +
-          ` are both named ${JSON.stringify(printable(name))}. Try again once the job has started`,
+          ` are both named ${JSON.stringify(printable(name))}, and cannot be told apart while ` +
+          'the job is queued. Try again once it has started',
       );
     seen.set(name, result);
   }

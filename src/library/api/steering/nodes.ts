@@ -12,7 +12,7 @@ import { StoredSubmission } from '../../../jobs/batch/submission.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import { findJob } from '../../../jobs/reader/open.ts';
 import { readState } from '../../../jobs/reader/state.ts';
-import { messageOf } from '../../../base/errors/errors.ts';
+import { FlockstepError, errnoOf, messageOf } from '../../../base/errors/errors.ts';
 import type { Parameters } from '../../../base/records/items/item.ts';
 import { raisedNeeds, type ItemNeeds } from '../../../base/records/items/needs.ts';
 import { plural, printable } from '../../../base/strings/words.ts';
@@ -28,13 +28,35 @@ export interface NodeChange {
   readonly fields: { readonly batchJobsSubmitted?: number; readonly batchJobsCancelled?: number };
 }
 
-const RETRY_HINT = 'run `flockstep resume` to try again, or submit again with different options';
+const RETRY_HINT = 'Run `flockstep resume` to try again, or submit again with different options';
+const IF_MISSING_HINT = 'If any are missing from the queue, run `flockstep resume`';
+
+const OTHER_USER_TEXTS = {
+  paused:
+    'the job is paused, but only the user who submitted it can cancel its queued batch jobs. ' +
+    'They will exit as soon as they start',
+  active:
+    'your request is stored, but no batch jobs were submitted. If the job needs more, ask the ' +
+    'user who submitted it to run `flockstep resume`',
+};
 
 const failure = (text: string): NodeChange => ({
   lines: [printable(text)],
   isPartial: true,
   fields: {},
 });
+
+const checkSubmitDirectory = (path: string): void => {
+  try {
+    accessSync(path, constants.X_OK);
+  } catch (error) {
+    throw new FlockstepError(
+      'E_DIRECTORY',
+      `the job's working directory ${path} is missing or inaccessible (${errnoOf(error)})`,
+      { cause: error },
+    );
+  }
+};
 
 /**
  * Submits or cancels batch jobs to match what the job now needs. Downstream pipeline steps follow
@@ -45,22 +67,19 @@ const updateBatchJobs = async (
   options: ReconcileOptions,
 ): Promise<NodeChange> => {
   if (submission.record.user !== process.getuid?.())
-    return failure(
-      'your request is stored, but the batch jobs are unchanged: only the user who ran ' +
-        '`flockstep submit` can submit or cancel them',
-    );
+    return failure(OTHER_USER_TEXTS[(await submission.isPaused()) ? 'paused' : 'active']);
   // Batch jobs are submitted from the original working directory of `submit`, so it must still
   // exist.
-  if (!(await submission.isPaused()))
-    accessSync(submission.environment?.['PWD'] ?? '.', constants.X_OK);
+  if (!(await submission.isPaused())) checkSubmitDirectory(submission.environment?.['PWD'] ?? '.');
   const heldStepLines = (await submission.isPaused())
     ? await holdLaterSteps(submission.directory)
     : null;
   const { submitted, cancelled, trouble } = await reconcile(submission, options);
   await invalidateQueueCache(submission);
+  const hint = trouble?.details.isRefusal === true ? RETRY_HINT : IF_MISSING_HINT;
   const troubleText = (await submission.isPaused())
     ? `some queued batch jobs may not have been cancelled (they will exit as soon as they start): ${trouble?.message}`
-    : `could not submit all batch jobs: ${trouble?.message}; ${RETRY_HINT}`;
+    : `could not submit all batch jobs: ${trouble?.message}. ${hint}`;
   const lines = [
     ...(cancelled === 0 ? [] : [`${plural(cancelled, 'waiting batch job')} cancelled`]),
     ...(submitted.length === 0 ? [] : [`${plural(submitted.length, 'batch job')} submitted`]),
@@ -165,11 +184,11 @@ const requestNodesOrThrow = async (
  * Converts an error from updating the batch jobs into a partial success. The user's `pause`,
  * `resume` or `add` is already stored, and still takes effect.
  */
-const toPartialFailure = (error: unknown): NodeChange => {
+const toPartialFailure = (action: 'submitted' | 'cancelled', error: unknown): NodeChange => {
   ignoreFailure(error);
   return failure(
-    'your request is stored, but batch jobs could not be submitted or cancelled ' +
-      `(${messageOf(error)}). Fix this error, then repeat the command`,
+    `your request is stored, but batch jobs could not be ${action}: ${messageOf(error)}. ` +
+      'Fix this, then repeat the command',
   );
 };
 
@@ -181,10 +200,13 @@ const toPartialFailure = (error: unknown): NodeChange => {
 export const requestNodesForWork = (
   directory: RealDirectory,
   isLive: boolean,
-): Promise<NodeChange | null> => requestNodesOrThrow(directory, isLive).catch(toPartialFailure);
+): Promise<NodeChange | null> =>
+  requestNodesOrThrow(directory, isLive).catch((error: unknown) =>
+    toPartialFailure('submitted', error),
+  );
 
 /** Releases nodes after `pause`. Returns null if there is no active submission. */
 export const releaseNodesForPause = (directory: RealDirectory): Promise<NodeChange | null> =>
   openSteerableSubmission(directory)
     .then((submission) => (submission?.isClosed === false ? updateBatchJobs(submission, {}) : null))
-    .catch(toPartialFailure);
+    .catch((error: unknown) => toPartialFailure('cancelled', error));

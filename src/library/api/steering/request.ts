@@ -26,6 +26,7 @@ export const NO_MASTER = 'no master is alive';
 
 const UNCONFIRMED =
   'the request is stored and should take effect when a master reads it. It is not confirmed yet';
+const UNCONFIRMED_CANCEL = 'the cancellation is not confirmed';
 
 /** The CLI or program that sends a request. */
 export interface SteeringClient {
@@ -71,8 +72,9 @@ export const jobNotStartedError = ({ dirs, directory }: Steerable): FlockstepErr
   const text = hasEnded
     ? `the request had no effect, because all batch jobs for ${where} ended before doing ` +
       'any work. Submit the job again, then repeat this command'
-    : `the job in ${where} has not started yet, so the request had no effect`;
-  return new FlockstepError('E_UNANSWERED', text);
+    : `the request had no effect, because the job in ${where} has not started yet. ` +
+      'Repeat this command once it has started';
+  return new FlockstepError('E_UNANSWERED', text, { details: { remedy: null } });
 };
 
 /**
@@ -88,8 +90,9 @@ export const rejectLegacyMasters = async ({
     throw new FlockstepError(
       'E_IN_USE',
       'the request had no effect, because the job is running under an earlier release of ' +
-        'flockstep. Send it with that release, or run `flockstep stop` and restart the job ' +
-        'with this release',
+        'flockstep. Send the request with that release, or run `flockstep stop` and restart ' +
+        'the job with this release',
+      { details: { remedy: null } },
     );
 };
 
@@ -154,5 +157,6 @@ export const buildSteeringAnswer = (
   };
   assertValid(record, STEERING);
   if (confirmed) return { record, lines };
-  return { record, lines: [`${UNCONFIRMED}: ${printable(trouble)}`, ...lines] };
+  const heading = command === 'cancel' ? UNCONFIRMED_CANCEL : UNCONFIRMED;
+  return { record, lines: [`${heading}: ${printable(trouble)}`, ...lines] };
 };

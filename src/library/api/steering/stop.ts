@@ -59,9 +59,9 @@ const stopLegacyMasters = (
     }
     const text =
       'the job may still be running: its masters use an earlier release of flockstep and ' +
-      'did not confirm the stop. Check `flockstep status`, and if necessary stop the job ' +
-      'with that release';
-    throw new FlockstepError('E_OUTCOME_UNKNOWN', text);
+      'did not confirm the stop. If `flockstep status` shows it running, stop it with ' +
+      'that release';
+    throw new FlockstepError('E_OUTCOME_UNKNOWN', text, { details: { remedy: null } });
   });
 
 /**

@@ -177,8 +177,8 @@ export class TouchDecisions {
       predecessor?.result ?? (await (this.attempts ??= this.readAttempts(job))).get(item);
     if (result === undefined)
       return leave(
-        'the result cannot be accepted because the record of its attempt is missing; remake ' +
-          'it with --rerun changed',
+        'the stored result is incomplete and cannot be accepted; run the item again with ' +
+          '--rerun changed',
       );
     this.results ??= new ResultRecords(this.output);
     const attempt = { epoch: job.epoch, item, token: state.grants };
@@ -190,8 +190,8 @@ export class TouchDecisions {
     const loss = state.record === '' ? null : this.losses.checkRecord(record);
     if (loss !== null)
       return leave(
-        `the result cannot be accepted because ${loss.reason}; ` +
-          `remake it with --rerun ${loss.state === 'freed' ? 'all' : 'changed'}`,
+        `the stored result is no longer intact (${loss.reason}); ` +
+          `run the item again with --rerun ${loss.state === 'freed' ? 'all' : 'changed'}`,
       );
     const { content = own.item, parameters } = predecessor ? own.state : result;
     const values = { ...own.values, id: content, ...(parameters && { parameters }) };

@@ -197,10 +197,10 @@ export class Maps {
       const isEnd = hasCode(refusal, 'E_INTERRUPTED');
       if (!isEnd || !this.activeMaps.has(map)) throw refusal;
       const { error } = await this.ended;
-      const { code, message } = error ?? { code: 'E_INTERRUPTED', message: 'the job has ended' };
+      const { code, message } = error ?? { code: 'E_INTERRUPTED', message: 'this member stopped' };
       throw new FlockstepError(
         knownCode(code),
-        `map() call number ${map.number} did not finish (${message}). Completed results are ` +
+        `this program's map #${map.number} did not finish (${message}). Completed results are ` +
           'kept; run the program again to resume',
       );
     }
