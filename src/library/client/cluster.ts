@@ -668,7 +668,10 @@ export class Cluster<P = any> {
         return void serve(message, this.options.procedures ?? {}, this.lines, this.transfer);
       case 'locks-lost':
         return this.locks.loseAll(
-          new FlockstepError('E_INTERRUPTED', 'this member left the group'),
+          new FlockstepError(
+            'E_INTERRUPTED',
+            'this member left the group, so it can no longer hold locks',
+          ),
         );
       case 'open':
         this.transfer.prefix = message.valuePrefix;
