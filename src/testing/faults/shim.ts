@@ -34,10 +34,10 @@ export interface Shim {
 /** Why the shim cannot be built on this machine, or false if it can. */
 export const shimMissing = (): string | false =>
   process.platform !== 'linux'
-    ? 'the fault shim needs Linux'
+    ? 'this test injects faults with a preloaded library, which works only on Linux'
     : hasCompiler()
       ? false
-      : 'the fault shim needs a C compiler: install cc or set CC';
+      : 'this test needs a C compiler to build a fault-injection library; install cc or set CC';
 
 const linesOf = (path: string): string[] => {
   try {
@@ -52,7 +52,7 @@ const linesOf = (path: string): string[] => {
 export const buildShim = (directory: string): Shim => {
   const library = join(directory, 'shim.so');
   const rulesFile = join(directory, 'shim-rules');
-  compile('the fault shim', 'shim.c', ['-shared', '-fPIC', '-o', library, '-ldl']);
+  compile('the fault-injection library', 'shim.c', ['-shared', '-fPIC', '-o', library, '-ldl']);
   writeLines(rulesFile, []);
   return {
     environment: { LD_PRELOAD: library, FLOCKSTEP_SHIM: rulesFile },

@@ -371,7 +371,10 @@ export class SimulatedFiles {
       const dropped = history.dropUnsynced(client, (count) => this.random.below(count + 1));
       const lost = dropped[0];
       if (lost === undefined) continue;
-      this.faults.note('lost at crash', `${dropped.length} changes`);
+      this.faults.note(
+        'lost at crash',
+        `(client ${client} crashed; unsynced changes lost: ${dropped.length})`,
+      );
       if (lost.value instanceof Uint8Array)
         this.keepPrefix(history as VersionHistory<Uint8Array>, lost.value);
     }

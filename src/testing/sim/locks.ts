@@ -65,11 +65,16 @@ export class LockTable {
     const holders = this.unexpiredHolders(inode);
     const isHeld = holders.some((other) => other.description === holder.description);
     const conflicting = holders.filter((other) => other.description !== holder.description);
-    const detail = `inode ${inode} ${holder.process}`;
+    const detail = `${holder.process} the lock on inode ${inode}`;
     const granted = this.decide(mode, { inode, isHeld, conflicting, client: holder.client });
     if (mode === 'mandatory' && isHeld) return false;
-    if (granted && conflicting.length > 0) this.faults.note('lock granted twice', detail);
-    if (!granted && conflicting.length === 0) this.faults.note('lock denied though free', detail);
+    if (granted && conflicting.length > 0)
+      this.faults.note('lock granted twice', `(a fault gave ${detail}, which was already held)`);
+    if (!granted && conflicting.length === 0)
+      this.faults.note(
+        'lock denied though free',
+        `(a fault denied ${detail}, which nobody else held)`,
+      );
     if (granted && !isHeld)
       this.holders.set(inode, [...holders, { ...holder, untilMs: Number.POSITIVE_INFINITY }]);
     return granted;
@@ -305,7 +310,10 @@ class SimulatedLockDescriptor implements LockDescriptor {
     const { client, faults, scheduler } = this.context;
     const isMandatory = faults.lockMode(client, path, kind) === 'mandatory';
     if (isMandatory && table.isHeldByOther(node.inode, this)) {
-      faults.note('read refused by a lock', `${this.context.name} ${path}`);
+      faults.note(
+        'read refused by a lock',
+        `(${this.context.name} cannot read ${path}, because the file is locked)`,
+      );
       throw this.context.storeFailure('EACCES', 'read', path);
     }
     const seen = node.content.view(client, scheduler.now)?.value ?? new Uint8Array(0);

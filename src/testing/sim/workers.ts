@@ -134,7 +134,9 @@ export class SimulatedWorkers implements WorkerPool {
     worker.startedMs = scheduler.now;
     const detail = `worker ${index} item ${assignment.item.slice(0, 8)}`;
     if (faults.strikes('workerCrashes', faults.plan.workers.crashes, detail)) {
-      this.after(1, 'worker host died', () => this.die('simulated crash of the worker host'));
+      this.after(1, 'lost the helper process that runs its commands', () =>
+        this.die('simulated crash of the helper process that runs commands'),
+      );
       return;
     }
     if (faults.strikes('workerHangs', faults.plan.workers.hangs, detail)) return;

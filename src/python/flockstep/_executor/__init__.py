@@ -39,23 +39,22 @@ T = TypeVar("T")
 
 DOUBTS = {
     "code": (
-        "stored results of {}() were computed with another version of the function, its "
-        'dependencies or its globals, or in another working directory; rerun="changed" runs '
-        "those calls again"
+        "stored results of {}() are outdated: the function, a dependency, a global variable or "
+        'the working directory has changed; rerun="changed" runs those calls again'
     ),
-    "file": "stored results of {}() were computed from an older version of a file; "
+    "file": "stored results of {}() are outdated: a file that the function reads has changed; "
     'rerun="changed" runs those calls again',
     "sharing": (
-        "stored results of {}() were computed from equal arguments with different aliasing, like "
-        "[[0]] * 2 and [[0], [0]]. If the function modifies its arguments or depends on object "
-        'identity, pass rerun="changed" to run those calls again'
+        "stored results of {}() were reused for arguments that are equal but share objects "
+        "differently, like [[0]] * 2 and [[0], [0]]. If the function modifies its arguments or "
+        'depends on object identity, pass rerun="changed" to run those calls again'
     ),
     "argv": "stored results of {}() were computed with different command-line arguments; "
     'rerun="changed" runs those calls again',
     "failure": 'calls to {}() failed in an earlier run; rerun="failed" runs them again',
 }
 CAUSES = {
-    "sharing": "the aliasing in the arguments (whether equal values are copies or the same object)",
+    "sharing": "the way the arguments share objects (such as [[0]] * 2 versus [[0], [0]])",
     "argv": "the command line",
 }
 CAUTIONS = {
@@ -68,9 +67,9 @@ CAUTIONS = {
         "results outdated; declare the files that a call needs with flockstep.reads(path)"
     ),
     "changed": (
-        "files in {} changed while a call ran. flockstep assumes that the call wrote them, and "
-        'keeps its result. If you edited an input, pass rerun="all" and declare that file with '
-        "flockstep.reads(path)"
+        "files in {} changed during a call to {function}(), so flockstep assumes that the call "
+        'wrote them. If you edited one, the result may be stale: pass rerun="all", and declare '
+        "the file with flockstep.reads(path)"
     ),
     "failure": (
         "a file that a call uses could not be tracked ({}), so changes to it may go unnoticed; if "
@@ -463,7 +462,7 @@ class Executor(concurrent.futures.Executor):
             )
         for kind, name in outcome.get("cautions", ()):
             if kind in CAUTIONS and (kind != "changed" or "isNew" in ended):
-                self._notices.say(CAUTIONS[kind].format(name), once_for=kind)
+                self._notices.say(CAUTIONS[kind].format(name, function=function), once_for=kind)
         if (doubt := ended.get("doubt")) is None:
             return
         if doubt == "code":

@@ -195,9 +195,9 @@ class Assignments:
             messages.seek(0)
             lines = messages.read().decode(errors="replace").splitlines()
         self._notices.say(
-            "the workers will not see the script's assignments to variables in "
-            f"{', '.join(modules)}. flockstep detects them by repeating the import in a new "
-            f"process, which failed ({lines[-1] if lines else f'exit status {status}'}). "
-            "Assign the variables in the initializer instead"
+            f"a test import of the module{'' if len(modules) == 1 else 's'} {', '.join(modules)} "
+            f"in a new process failed ({lines[-1] if lines else f'exit status {status}'}), so the "
+            "workers will not see the script's changes to module variables. "
+            "Set those variables in the initializer instead"
         )
         return None

@@ -58,7 +58,7 @@ def report_to_worker(name: str) -> None:
     pid, number, identity = worker
     path = OwnPath(f"/proc/{pid}/fd/{number}")
     if identity_of(os.stat(path)) != identity:
-        raise ProcessLookupError("the worker that ran the call has exited")
+        raise ProcessLookupError("the worker has already exited")
     # The first line break ends a line that a killed process has left incomplete.
     line = f"\n{json.dumps(observe(directory, name))}\n".encode()
     with open(path, "ab") as file:

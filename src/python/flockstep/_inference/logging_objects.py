@@ -46,8 +46,13 @@ def copy_of(value: object, notices: Notices, effect: str) -> Copy:
 
 
 def copy_filters(owner: logging.Filterer, logger: logging.Logger, notices: Notices) -> list[Copy]:
+    handler = "" if owner is logger else f"the {type(owner).__name__} of "
+    effect = (
+        f"the workers drop all log records sent to {handler}the logger {logger.name!r}. "
+        "To keep them, make the filter picklable"
+    )
     return [
-        copy_of(each, notices, "the workers drop all log records that this filter would check")
+        copy_of(each, notices, effect)
         for each in owner.filters if not belongs_to_library(each, logger)
     ]
 

@@ -41,8 +41,9 @@ def reads(path: Path) -> Path:
         report_to_worker(name)
     except OSError as error:
         text = (
-            f"flockstep.reads failed in a child process ({error}), so changes to the file will "
-            "not be detected; call flockstep.reads in the submitted function instead"
+            "changes to the paths declared here will not be detected, because this child process "
+            f"cannot report them to its worker ({error}). Call flockstep.reads in the submitted "
+            "function instead"
         )
         warnings.warn(text, RuntimeWarning, stacklevel=2)
     return path

@@ -169,7 +169,7 @@ def changed_settings(also: Container[str], say: Callable[[str], None]) -> dict[s
                     say(
                         f"cannot read {name} in this version of "
                         f"{'Python' if is_standard else 'the library'}, so the workers use the "
-                        "defaults; configure the workers in the initializer instead"
+                        "default setting. If you need a different one, set it in the initializer"
                     )
     return changed
 

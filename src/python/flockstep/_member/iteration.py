@@ -124,7 +124,7 @@ class Iterations:
             return {}, b""
         if following is None:
             raise FlockstepError(
-                "E_USAGE", "`step` returned None on rank 0, where it must return the next state"
+                "E_USAGE", "`step` must return the next state on rank 0, but returned None"
             )
         parts = self._encode(following)
         if instruction.get("hold"):

@@ -149,7 +149,8 @@ class Lines:
         rest, cause, has_started = b"", None, False
         end = {
             "code": "E_CONTROL",
-            "message": "this master can no longer be used, because its helper process has exited",
+            "message": "this master can no longer be used and must be recreated, because its "
+            "agent (a background flockstep process) has exited",
         }
         is_valid = True
         while is_valid and (chunk := self._output.read(64 * 1024)):

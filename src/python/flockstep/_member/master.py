@@ -767,6 +767,6 @@ def _warn_of_open_master(directory: str) -> None:
     if any(each._dir == directory and each._lines.gone is None for each in list(_open_masters)):
         text = (
             f"this process already has an open Master in {directory}, perhaps because a notebook "
-            "cell ran twice. Collectives wait for that member too, so close() it first."
+            "cell ran twice. Call close() on the earlier Master, or collectives will wait for it."
         )
         warnings.warn(text, RuntimeWarning, stacklevel=3)

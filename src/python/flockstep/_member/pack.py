@@ -127,7 +127,10 @@ class Parts:
         if not value.isascii() and _SURROGATE.search(value):
             self._is_refused = True
             if _SURROGATE_PAIR.search(value):
-                self._refuse("a string with a surrogate pair", "send it as bytes")
+                self._refuse(
+                    "an invalid Unicode string (it contains surrogate code points)",
+                    'send it as bytes, using .encode(errors="surrogatepass")',
+                )
         return value
 
     def _visit_container(self, value: list[Any] | tuple[Any, ...] | dict[Any, Any]) -> Any:

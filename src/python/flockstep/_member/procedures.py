@@ -101,8 +101,8 @@ def _stored(value: object) -> Any:
     if not parts.is_json(_STORED_BYTES_MAX):
         raise FlockstepError(
             "E_USAGE",
-            "cannot store the procedure's state or effect as JSON. Keep it within 1 MB, and use "
-            "only dicts with string keys, lists, strings, booleans, None, finite floats and "
-            "integers up to 2**53",
+            "the Journal state or Marked effect of this procedure must be plain JSON of at most "
+            "1 MB. Use only dicts with string keys, lists, strings, booleans, None, finite floats "
+            "and integers up to 2**53",
         )
     return parts.json

@@ -141,7 +141,11 @@ def value_of(inline: object, packed: Json | None) -> Any:
         with FileCall("read", packed["path"], packed["bytes"]), open(packed["path"], "rb") as file:
             return unpack(file, packed["bytes"], packed)
     except OSError as error:
-        text = f"cannot read the value stored in {packed['path']}: {error.strerror}"
+        text = (
+            f"cannot read the data file of a message or saved state ({packed['path']}: "
+            f"{error.strerror}). Check that the shared directory is accessible and that nothing "
+            "deletes its files"
+        )
         raise FlockstepError("E_RECORD", text) from error
 
 

@@ -74,9 +74,9 @@ def _command_folder() -> str:
     problem = "is writable by other users" if is_executable else "lacks execute permission"
     raise FlockstepError(
         "E_COMMAND",
-        f"cannot install mpiexec in a cache directory ({'; '.join(causes)}); set XDG_CACHE_HOME "
-        "to a private directory that allows executables. The bundled mpiexec in "
-        f"{_COMMANDS} cannot be used, because it {problem}",
+        f"no usable mpiexec: flockstep's own copy in {_COMMANDS} {problem}, and a replacement "
+        f"cannot be installed in a cache directory ({'; '.join(causes)}). Set XDG_CACHE_HOME to a "
+        "private directory that allows executables",
     )
 
 

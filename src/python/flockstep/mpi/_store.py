@@ -156,7 +156,7 @@ class Store:
     def _describe(self, error: OSError) -> str:
         return (
             f"cannot store pending messages in {self._directory}: {error.strerror}; set TMPDIR to "
-            "a directory on a disk with free space"
+            "a directory on a working disk with free space"
         )
 
 

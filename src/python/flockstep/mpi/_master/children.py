@@ -111,7 +111,7 @@ def _require_room(count: int) -> None:
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
     processes = resource.getrlimit(resource.RLIMIT_NPROC)[0]
     limits = {
-        "one master": _RANKS_HERE_MAX,
+        "flockstep": _RANKS_HERE_MAX,
         "the memory of this host": memory // _RANK_BYTES_MIN,
         "ulimit -n": resource.getrlimit(resource.RLIMIT_NOFILE)[0] // len(Pipes._fields),
     }
@@ -119,7 +119,10 @@ def _require_room(count: int) -> None:
         limits["ulimit -u"] = processes
     most, name = min((most, name) for name, most in limits.items())
     if count > most:
-        text = f"{count} ranks cannot be started here: {name} allows at most {most}"
+        text = (
+            f"cannot start {count} ranks under a single master: {name} allows at most {most}. "
+            "Lower -n, or use more hosts"
+        )
         raise FlockstepError("E_LIMIT", text)
 
 

@@ -11,9 +11,10 @@ from .._notices import (
 from .waits import activity_lines, ranks_text
 
 _CHECK_EXPLANATION = f"""\
-  The calls marked {CHECK_MARK} block only because of --check: the program relies on buffering.
+  The calls marked {CHECK_MARK} block only because of --check, but may hang or fail in a real MPI.
   Why: MPI may block a send until it is received, and a collective until all ranks have called it.
-  Fix: use Sendrecv or Isend, receive every message, and call collectives in one order on all ranks.
+  Fix: unless a hint above applies, use Sendrecv or Isend, receive every message, and call
+  collectives in the same order on all ranks.
 """
 
 
@@ -88,7 +89,8 @@ class Decisions:
             return ""
         return (
             f"flockstep: warning: {ranks_text(others)} did not call the same collectives on "
-            f"COMM_WORLD as rank {known[0][0]}, or used other roots, so the results may be wrong"
+            f"COMM_WORLD as rank {known[0][0]} (a call or its `root` argument differed), "
+            "so the results may be wrong"
         )
 
     def _fail(self, failure: Failure | None) -> Failure:

@@ -76,9 +76,9 @@ def watch_file_calls(deadline: float) -> None:
 
 def _kill_for(call: FileCall, seconds: float) -> None:
     line = (
-        f"flockstep: the file system call {call.name} on {printable(call.path)} "
-        f"has not returned for {int(seconds)} s, "
-        "so this master is killing itself with SIGKILL (exit 137)\n"
+        f"flockstep: the file system appears to be hung: the call '{call.name}' on "
+        f"{printable(call.path)} has not returned for {int(seconds)} s. This master is killing "
+        "itself (SIGKILL, exit status 137). To wait longer, raise --outage-timeout\n"
     )
     try:
         # Standard error may be a file on the server that hangs.

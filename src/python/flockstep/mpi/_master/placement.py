@@ -64,7 +64,10 @@ def placement_of(options: Options) -> Placement:
     if directory is not None:
         return Placement(masters, os.path.abspath(directory), is_launched=True, is_named=is_named)
     if run is None:
-        raise usage_error("the launcher provides no job id; pass a new directory with --dir")
+        raise usage_error(
+            "flockstep names the masters' shared directory after the job id, but the launcher "
+            "provides none; pass a new directory with --dir"
+        )
     if not is_named:
         line = json.dumps([masters, options.ranks or masters, options.words])
         run = f"{run}-{hashlib.sha256(line.encode()).hexdigest()[:12]}"

@@ -128,7 +128,7 @@ class _Step:
                 if os.fork() == 0:
                     os.write(status_out, bytes([self._supervise(command, signals_in)]))
             except OSError as error:
-                print(f"flockstep: srun failed: {error.strerror}", file=sys.stderr)
+                print(f"flockstep: cannot run the srun command: {error.strerror}", file=sys.stderr)
             finally:
                 os._exit(0)
         # Slurm's own signals are passed on too, because `scancel --full` reaches only this node.

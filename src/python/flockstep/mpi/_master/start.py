@@ -83,7 +83,8 @@ def _blocks_of(options: Options, placement: Placement) -> Blocks:
     blocks = Blocks(ranks or placement.masters, placement.masters, options.block_ends)
     if blocks.ranks < blocks.masters:
         raise usage_error(
-            f"-n {blocks.ranks} is too small: each of the {blocks.masters} masters needs a rank"
+            f"-n {blocks.ranks} is too small for {blocks.masters} masters, because each master "
+            f"runs at least one MPI process; pass -n {blocks.masters} or more"
         )
     if blocks.ends and len(blocks.ends) != blocks.masters:
         raise usage_error(

@@ -213,8 +213,8 @@ class Supervisor:
     def _attach(self, endpoint: Endpoint, pid: int) -> None:
         if endpoint.is_in_program:
             what = (
-                "started a second MPI program before its first had exited cleanly. A rank can "
-                "run only one at a time, so the run was aborted"
+                "imported MPI in a second Python process while the first was still running or had "
+                "crashed, so the run was aborted. Use MPI in only one process per rank at a time"
             )
             return self._fail(Failure(1, f"{endpoint.name} {what}"))
         endpoint.attach(pid)

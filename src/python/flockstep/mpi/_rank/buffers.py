@@ -212,11 +212,11 @@ def _inferred(exporter: object, exported: memoryview) -> Datatype:
 def _datatype_of(named: object) -> Datatype:
     if isinstance(named, Datatype):
         if not named:
-            raise ValueError("message: the datatype is DATATYPE_NULL")
+            raise ValueError("the datatype in a buffer specification cannot be MPI.DATATYPE_NULL")
         return named
     if not isinstance(named, str):
         raise TypeError(
             "the datatype in a buffer specification must be an MPI datatype such as MPI.DOUBLE, "
-            f"not {type(named).__name__}"
+            f"but got {named!r:.80}"
         )
     return BY_CODE[named]

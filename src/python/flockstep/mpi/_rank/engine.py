@@ -121,8 +121,8 @@ class Engine:
             if lost.context == receive.context and receive.fits(lost):
                 raise Unsupported(
                     "recovery from an interrupted receive",
-                    "this message is lost, because an exception interrupted an earlier attempt "
-                    "to receive it",
+                    "the incoming message was lost when an exception interrupted an earlier "
+                    "receive. Do not raise exceptions in signal handlers",
                 )
         return self._matcher.find(receive, takes)
 
@@ -252,8 +252,8 @@ class Engine:
         if self._is_reading:
             raise Unsupported(
                 "recovery from an interrupted receive",
-                "a signal handler ran while a message was arriving, so this rank cannot receive. "
-                "Do not receive messages or raise exceptions in signal handlers",
+                "a signal handler interrupted an incoming message. Handlers must not receive "
+                "messages or raise exceptions. After an exception, this rank can no longer receive",
             )
         # After an exception it stays set, because messages may be lost.
         self._is_reading = True

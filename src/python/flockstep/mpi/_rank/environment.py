@@ -79,7 +79,7 @@ def Get_library_version() -> str:
 
     It avoids the spelling "Open MPI", by which programs decide to use that library's features.
     """
-    return f"{_VENDOR}.mpi, which needs no MPI library (mpiexec syntax: openmpi)"
+    return f"{_VENDOR}.mpi, which needs no MPI library; its mpiexec takes openmpi-style options"
 
 
 def get_vendor() -> tuple[str, tuple[int, int, int]]:

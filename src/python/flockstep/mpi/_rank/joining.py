@@ -26,9 +26,9 @@ def join() -> None:
         pipe = handover.take()
     except OSError:
         _refuse(
-            f"rank {world.rank} cannot reach its master, because the command that started it "
-            "closed the inherited pipes. Make that command keep inherited file descriptors open "
-            "[E_USAGE]"
+            f"rank {world.rank} cannot reach its master, because a wrapper around Python closed "
+            "the file descriptors that connect them. Make the wrapper keep descriptors open "
+            "(with subprocess, pass close_fds=False) [E_USAGE]"
         )
     if pipe is None:
         return
@@ -52,7 +52,10 @@ def _require_single_task() -> None:
     try:
         tasks = ask_launcher().tasks
     except FlockstepError as error:
-        _refuse(f"MPI cannot start without knowing how many tasks the launcher started: {error}")
+        _refuse(
+            "cannot start MPI, because running `flockstep` to count the launcher's tasks failed: "
+            f"{error}"
+        )
     if tasks > 1:
         _refuse(
             f"a launcher started {tasks} tasks, but each would run alone as rank 0 of 1. "

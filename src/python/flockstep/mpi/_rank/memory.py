@@ -80,7 +80,10 @@ class buffer(Exporter):  # type: ignore[misc]
     def fromaddress(address: int, nbytes: int, readonly: bool = False) -> buffer:
         address, nbytes = integer_of(address), integer_of(nbytes)
         if nbytes < 0 or (nbytes > 0 and address == 0):
-            raise ValueError(f"invalid buffer of {nbytes} bytes at address {address}")
+            raise ValueError(
+                f"a buffer cannot have a negative size ({nbytes} bytes)" if nbytes < 0
+                else f"a non-empty buffer ({nbytes} bytes) cannot start at address 0"
+            )
         made = buffer.frombuffer(memory_at(address, nbytes), readonly)
         made.obj, made.address, made._is_unbounded = None, address, address != 0
         return made

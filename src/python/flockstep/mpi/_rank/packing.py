@@ -31,7 +31,10 @@ def located(
     if found is not None:
         return found
     if exporter is BOTTOM:
-        raise ValueError("message: with BOTTOM, the displacements must come from Get_address")
+        raise ValueError(
+            "when the buffer is MPI.BOTTOM, the datatype's displacements must be absolute "
+            "addresses from MPI.Get_address"
+        )
     raise ValueError(
         f"the count and datatype describe data from byte {low} to byte {high}, "
         f"but the buffer holds only {len(memory)} bytes"
@@ -44,7 +47,9 @@ def _elements(
     memory = bytes_of(exporter, is_written)
     count = len(memory) // element.extent if element.extent else 0
     if count < 0:
-        raise ValueError(f"message: negative count {count}")
+        raise ValueError(
+            f"cannot infer the count, because the datatype's extent is negative ({element.extent})"
+        )
     layout = element.repeated(count)
     return (layout, *located(exporter, memory, 0, layout))
 

@@ -63,7 +63,8 @@ class Pipe:
                     return
                 self._early.append(frame)
             self.tell(Waiting(
-                "waiting in Init of a new MPI program, which some ranks have not started yet",
+                "waiting in Init of the next MPI script, having finished the previous one; "
+                "some ranks have not reached that script yet",
                 True, self.bytes_read,
             ))
             frames = self._parser.feed(self._read_bytes())

@@ -39,7 +39,8 @@ def reserve(size: int, site: str) -> None:
             del _stored[operation]
         return sum(_stored.values()) + size < capacity
 
-    space = Operation(awaited=f"space in the attached buffer (attach a larger one) {CHECK_MARK}")
+    hint = "hint: it is full, so pass a larger one to MPI.Attach_buffer"
+    space = Operation(awaited=f"space in the attached buffer ({hint}) {CHECK_MARK}")
     space.held_for = [rank for each in list(_stored) for rank in each.peers]
     world.engine().wait_until(has_space, [space])
 

@@ -79,8 +79,9 @@ def begin_collective(context: Context, root: int = 0) -> None:
 
     with within(None):
         call.held = world.engine().start(steps(call, Round(context, "check")))
-    started = f" the pending collective ({call.site})" if call.is_nonblocking else " it"
-    call.held._awaited = f"all ranks to call{started} {CHECK_MARK}"
+    started = f"the {call.site}, which some ranks have not called yet"
+    awaited = started if call.is_nonblocking else "all ranks to call it"
+    call.held._awaited = f"{awaited} {CHECK_MARK}"
     call.held.held_for = ()
     call.held.terms = labels.get(context, "")
 

@@ -28,7 +28,7 @@ _ABANDONED = Mistake(
     "keep the request, and call Wait on it",
 )
 _FREED_UNSEEN = Mistake(
-    "creates a persistent request that receives a message but is then freed without Wait",
+    "creates a request that is freed without a Wait after Start",
     _NEVER_COMPLETED.why,
     "call Wait or Waitall after each Start",
 )

@@ -46,7 +46,8 @@ def _name_other_tag(describe: Any, receive: Receive) -> Any:
         any_tag = Receive(receive.context, receive.source, ANY_TAG, receive.source)
         other = engine._matcher.find(any_tag, takes=False)
     return describe(receive) + (
-        "" if other is None else f" (a message with tag {other.tag} has arrived instead)"
+        "" if other is None
+        else f" (hint: check the tags; the pending message has tag {other.tag})"
     )
 
 

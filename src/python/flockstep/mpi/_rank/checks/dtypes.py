@@ -10,9 +10,9 @@ from .arrays import Element, array_in, element_of
 from .reports import Mistake, fail, warn, with_rank
 
 DTYPE_DIFFERS = Mistake(
-    "a datatype differs from the dtype of its array",
+    "an array's values are misread as a different type",
     "MPI reinterprets the bytes without converting them, so values are garbled or missing",
-    "use the same dtype on all ranks and in windows, and pass only datatypes based on that dtype",
+    "pass a datatype that matches the array's dtype, or omit it so that mpi4py infers it",
 )
 WIDTH_DIFFERS = Mistake(
     "uses an integer datatype of the wrong width",
@@ -23,9 +23,9 @@ _FIELD_SPLIT = DTYPE_DIFFERS._replace(
     fix="use mpi4py.util.dtlib.from_numpy_dtype, which takes the offsets and extent from the dtype"
 )
 _COUNT_IN_ELEMENTS = Mistake(
-    "uses the array's length as the count, with a datatype smaller than the array's elements",
-    "MPI transfers only the first part of the array",
-    "omit the count and the datatype, or pass a slice to transfer only part of the array",
+    "transfers only the first part of its array",
+    "the count is the array's length, but the datatype is smaller than an array element",
+    "omit the count and the datatype so that mpi4py infers them",
 )
 
 

@@ -36,7 +36,7 @@ def program_lines() -> Iterator[tuple[str, str]]:
 
 def call_site() -> str:
     """For example "Isend at halo.py:12"."""
-    unknown = "an MPI call made while Python was exiting"
+    unknown = "an MPI call at an unknown line (it ran during Python's shutdown)"
     return next((f"{name} at {line}" for name, line in program_lines()), unknown)
 
 

@@ -98,8 +98,10 @@ def compare(sent: Signature, wanted: Signature, site: str) -> None:
         if all(each.is_integer and sent.size <= each.size for each in elements):
             warn(site, WIDTH_DIFFERS, f"{source.element} into {target.element}")
         else:
-            sender = f"{sent.side} sends {source.element} as MPI.{sent.pattern[0][0]}"
-            fail(DTYPE_DIFFERS, sender, f"{wanted.side} receives it into {target.element}")
+            sender = f"{sent.side} sends {source.element} values as MPI.{sent.pattern[0][0]}"
+            receiver = f"{wanted.side} stores them in an array of {target.element}"
+            fix = "give both arrays the same dtype, for example by converting one with astype()"
+            fail(DTYPE_DIFFERS._replace(fix=fix), sender, receiver)
     if is_reordered(source, target) and not (sent.has_layout or wanted.has_layout):
         orders = ("Fortran", "C") if source.is_fortran else ("C", "Fortran")
         sender = sent.side.replace(": ", " in ", 1)

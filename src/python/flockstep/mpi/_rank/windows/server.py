@@ -36,7 +36,7 @@ def _ending_run_on_error() -> Iterator[None]:
     except Exception as error:
         world.report_failure(
             1,
-            "could not serve a one-sided operation (such as Put or Get) on its window, so the run "
+            "was the target of a one-sided operation (such as Put or Get) that failed, so the run "
             f"was aborted: {str(error) or repr(error)}",
         )
         os._exit(1)

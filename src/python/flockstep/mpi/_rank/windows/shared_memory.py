@@ -32,7 +32,11 @@ def _map(context: Context, size: int) -> mmap.mmap:
 
     def attach() -> None:
         nonlocal descriptor
-        with _reported_as(ERR_RMA_SHARED, f"rank {context.rank} cannot open {path}"):
+        text = (
+            f"the ranks can share memory only if they all see the same {os.path.dirname(path)}, "
+            f"but rank {context.rank} cannot open {path}"
+        )
+        with _reported_as(ERR_RMA_SHARED, text):
             descriptor = os.open(path, os.O_RDWR)
 
     def reserve() -> None:

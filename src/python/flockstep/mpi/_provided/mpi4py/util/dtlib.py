@@ -26,7 +26,10 @@ def from_numpy_dtype(dtype: Any) -> Any:
     if dtype.hasobject:
         raise ValueError(f"the dtype '{dtype}' holds Python objects, so it has no MPI datatype")
     if not dtype.isnative:
-        raise ValueError(f"the dtype {dtype} does not have this machine's byte order")
+        raise ValueError(
+            f"the dtype '{dtype}' has no MPI datatype, because its byte order is not native; "
+            "convert the array with astype(dtype.newbyteorder('='))"
+        )
     if dtype.names is not None:
         fields = [dtype.fields[name] for name in dtype.names]
         types = [from_numpy_dtype(field[0]) for field in fields]
@@ -52,7 +55,10 @@ def to_numpy_dtype(datatype: Any) -> Any:
     itemsize = datatype.extent if datatype.true_ub <= datatype.extent else datatype.ub
     dtype = _converted(datatype, itemsize)
     if dtype.itemsize != itemsize:
-        raise ValueError(f"cannot convert a datatype with extent {itemsize} to the dtype '{dtype}'")
+        raise ValueError(
+            f"this datatype has no NumPy dtype, because its extent ({itemsize} bytes) differs from "
+            f"the size of its contents ({dtype}, {dtype.itemsize} bytes)"
+        )
     return dtype
 
 
