@@ -64,8 +64,7 @@ const describe = (request: AgentRequest): string | null => {
   if (request.type === 'exchange')
     return request.root === undefined ? request.kind : `${request.kind} with root ${request.root}`;
   if (request.type === 'send') return `send to ${request.to} with tag ${request.tag}`;
-  if (request.type === 'call')
-    return `a call to procedure '${request.procedure}' on peer ${request.peer}`;
+  if (request.type === 'call') return `its call of '${request.procedure}' on rank ${request.peer}`;
   if (request.type === 'lock') return describeLock(request.name);
   if (request.type !== 'receive') return null;
   const { from = 'anybody', tag } = request;
@@ -82,7 +81,7 @@ const describeMember = (index: number, { open, held }: WatchedMember): string =>
   if (held.size > 0) clauses.push(`holds ${listOf(held.values())}`);
   if (open.size > 0)
     clauses.push(`waits in ${listOf(Array.from(open.values(), ({ text }) => text))}`);
-  return `member ${index} ${clauses.length === 0 ? 'has not started an operation' : clauses.join(' and ')}`;
+  return `member ${index} ${clauses.join(' and ') || 'is idle, with no operation in progress'}`;
 };
 
 export class DeadlockWatch {

@@ -79,7 +79,7 @@ const RULES: readonly Rule[] = [
   },
   {
     flags: ['accept-exit'],
-    why: 'for the value "memory" unless you also pass --enforce-memory',
+    why: 'on commands that run out of memory unless you also pass --enforce-memory',
     isUnused: (values) =>
       accepts(values['accept-exit'] ?? [], 'memory') && values['enforce-memory'] !== true,
   },

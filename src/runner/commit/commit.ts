@@ -324,9 +324,9 @@ export class CommitPath {
     if (publishOutcome === 'missing')
       throw new FlockstepError(
         'E_CONTROL',
-        `cannot store the result of item ${lease.name ?? item}: the result's temporary file is ` +
-          'missing. Check whether another program deletes files from .flockstep-stage in the ' +
-          'output directory',
+        `cannot store the result of item ${lease.name ?? item}, because its temporary file is ` +
+          "missing. Another program may be deleting files from flockstep's staging directory " +
+          '(.flockstep-stage in the output directory)',
       );
     await adopt?.();
     const key = `${item}-${token}`;
@@ -344,7 +344,7 @@ export class CommitPath {
     const { item, token } = attempt.lease;
     const { spoolErrno } = attempt.result;
     try {
-      if (spoolErrno !== undefined) throw lostSpool(item, spoolErrno);
+      if (spoolErrno !== undefined) throw lostSpool(attempt.lease.name ?? item, spoolErrno);
       const sealed = sealChecked(await this.#partsOf(attempt, { files }), attempt.hasStage);
       const { record, value, inline, hasStage } = sealed;
       if (hasStage) {
@@ -478,8 +478,8 @@ export class CommitPath {
         throw new FlockstepError(
           'E_CONTROL',
           `item ${known.name ?? item} succeeded, but its result is missing from the output ` +
-            'directory. Check that all hosts share that directory. If files were deleted, ' +
-            'restore them or start again in a new output directory',
+            'directory. Either the hosts do not all share that directory, or files were deleted ' +
+            'from it. If they cannot be restored, the job needs a new output directory',
         );
     }
   }

@@ -66,8 +66,8 @@ export class ContentStore {
     if (found !== 'durable')
       throw new FlockstepError(
         'E_STORE',
-        `${this.#files.hostPath(target)}: the file was written, but cannot be read back. ` +
-          'The file system may be faulty; check it with `flockstep doctor`, then run the job again',
+        `${this.#files.hostPath(target)} was just written, but cannot be read back, ` +
+          'so the file system may be faulty (`flockstep doctor` can test it)',
       );
     this.#directories.noteName(target);
   }
@@ -129,7 +129,8 @@ export class ContentStore {
     if (found.kind === 'unreadable') throw this.#unreadableError(target, found);
     throw new FlockstepError(
       'E_RECORD',
-      `${this.#files.hostPath(target)} ${found.text}; move it away`,
+      `cannot store a file in the output directory, because ${this.#files.hostPath(target)} ` +
+        `${found.text}; move it away, then run the job again`,
     );
   }
 

@@ -129,7 +129,10 @@ export class ResultFiles {
     if (opened?.ok === true) return opened.value.item === item ? opened.value : null;
     if (opened === null || !isUnknownFormat(opened.reason)) return null;
     const hostPath = this.#files.hostPath(path);
-    throw new FlockstepError('E_RECORD', `${hostPath}: ${opened.reason}; move it away to proceed`, {
+    const text =
+      `cannot read ${hostPath}, because another release of flockstep wrote it ` +
+      `(${opened.reason}). Upgrade flockstep, or move the file away so that it can be replaced`;
+    throw new FlockstepError('E_RECORD', text, {
       details: { path: hostPath, reason: opened.reason },
     });
   }

@@ -25,9 +25,13 @@ export const lostOutput = (failedSync: FlockstepError): FlockstepError =>
  * other copy of that output.
  */
 export const lostSpool = (item: string, errno: string): FlockstepError =>
-  new FlockstepError('E_STORE', `cannot write the output of item ${item} to disk: ${errno}`, {
-    details: { syncErrno: errno } satisfies DeclaredDetails,
-  });
+  new FlockstepError(
+    'E_STORE',
+    `cannot write the stdout or stderr of item ${item} to the output directory: ${errno}`,
+    {
+      details: { syncErrno: errno } satisfies DeclaredDetails,
+    },
+  );
 
 /** Returns the errno of a `lostOutput` or `lostSpool`, or null for any other error. */
 export const lostOutputErrno = (error: unknown): string | null =>

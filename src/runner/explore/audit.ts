@@ -36,20 +36,23 @@ export interface CoverageAudit {
 /** Returns the entry, the reason why it is invalid, or null if it is absent. */
 type EntryReader = (path: string) => CoverageEntry | string | null;
 
+/** Adds the consequence and the remedy to the problem that stopped the replay. */
+const brokenRecordText = (problem: string): string =>
+  `this coverage record ${problem}, so later records were not checked. Restore it from a ` +
+  'backup, or explore in a new output directory with corpus/ as the input';
+
 /**
  * Returns why `entry` cannot follow the entries already applied to `map`, or null if it is valid.
  */
 const validateEntry = (entry: CoverageEntry, map: CoverageMap, epoch: string): string | null => {
   const { number, before, program, features } = entry;
   if (entry.epoch !== epoch) return `belongs to a different job (epoch ${entry.epoch})`;
-  if (number !== map.number + 1) return 'has a sequence number that does not match its file name';
+  if (number !== map.number + 1)
+    return 'is corrupt (its sequence number does not match its file name)';
   if (startsSegment(number) && (before === undefined || !map.isCapturedBy(before)))
-    return 'is damaged: its copy of the coverage map is missing or does not match earlier records';
+    return 'is corrupt (its coverage map is missing or does not match earlier records)';
   const isRepeated = program === map.program && features.some((feature) => map.has(feature));
-  return isRepeated
-    ? 'this coverage record is corrupt: it reports previously recorded coverage as new. ' +
-        'Later records were not checked'
-    : null;
+  return isRepeated ? 'is corrupt (it reports known coverage as new)' : null;
 };
 
 const noteKeptFiles = (contents: Map<string, Set<string>>, input: KeptInput): void => {
@@ -80,13 +83,10 @@ export const auditCoverage = (
   });
   while (map.number < last) {
     const path = entryPath(epoch, map.number + 1);
-    const entry =
-      open(path) ??
-      "this record is missing from the exploration's coverage history, " +
-        'so later records were not checked';
+    const entry = open(path) ?? brokenRecordText('no longer exists');
     if (typeof entry === 'string') return finishAudit({ path, text: entry });
     const problem = validateEntry(entry, map, epoch);
-    if (problem !== null) return finishAudit({ path, text: problem });
+    if (problem !== null) return finishAudit({ path, text: brokenRecordText(problem) });
     map.apply(entry);
     for (const input of entry.inputs) noteKeptFiles(contents, input);
   }

@@ -301,8 +301,8 @@ export class CorpusWriter {
     const why = 'refused' in kept ? kept.refused : 'has changed since its coverage was measured';
     throw new FlockstepError(
       'E_STORE',
-      `cannot add the input ${path} to the corpus: the file ${why}. ` +
-        'Check that neither the coverage build nor a leftover executor process modifies it',
+      `cannot add the input ${path} to the corpus, because the file ${why}. ` +
+        'The coverage build or a leftover executor process may be modifying it',
     );
   }
 

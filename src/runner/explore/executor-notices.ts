@@ -42,9 +42,9 @@ export class ExecutorNotices {
   noteUnmeasured(name: string): void {
     this.warnOnce(
       'unmeasured',
-      `the run had to stop before measuring the coverage of the children of ${printable(name)}, ` +
-        'so that input will run again. To leave more time for measuring, ' +
-        'raise --shutdown-grace or lower --timeout',
+      `the shutdown grace period expired before all children of ${printable(name)} were ` +
+        'measured, so that input will run again. Raise --shutdown-grace, or lower --timeout so ' +
+        'that each input has fewer children',
     );
   }
 

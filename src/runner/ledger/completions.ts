@@ -152,7 +152,7 @@ const readBytes = (directory: Readable, path: string, bytesMax: number): Buffer 
       : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   } catch (error) {
     if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;
-    return 'this ledger file is invalid (oversized, or not a regular file)';
+    return 'this ledger file is too large or is not a regular file';
   }
 };
 
@@ -274,12 +274,10 @@ const lastCovered = (directory: Readable, { epoch, shard }: Shard): number =>
   Math.max(0, ...(directory.listFresh(layout.shard(epoch, shard)) ?? []).map(snapshotNumber));
 
 const damageError = (directory: Readable, { path, text }: InspectionFinding): FlockstepError => {
-  const whatToMove = isCompletionsFileName(baseName(path))
-    ? 'it'
-    : 'the directory that contains it';
+  const whatToMove = isCompletionsFileName(baseName(path)) ? 'it' : 'its whole directory';
   const remedy =
-    `restore it from a backup, or move ${whatToMove} away. ` +
-    'Moving it loses the exit statuses and times of some finished items, but not their output';
+    `restore it from a backup. Failing that, move ${whatToMove} elsewhere; some finished items ` +
+    'will lose their exit statuses and times, but not their output';
   return new FlockstepError(
     'E_RECORD',
     `${directory.hostPath(path)}: ${withRemedy(text, remedy)}`,

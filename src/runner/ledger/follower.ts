@@ -251,7 +251,10 @@ export class LedgerFollower {
     const directoryPath = this.#ports.directory
       .hostPath(layout.marker)
       .slice(0, -layout.marker.length - 1);
-    const what = job === 'removed' ? 'was removed' : 'was replaced by another job';
+    const what =
+      job === 'removed'
+        ? 'was removed'
+        : 'was replaced by another job, so the outcome of the original job is unknown';
     return new FlockstepError('E_DIRECTORY', `the job in ${directoryPath} ${what}`, {
       details: { job },
     });

@@ -576,8 +576,8 @@ export class Ledger {
     this.abandon(
       new FlockstepError(
         'E_INTERRUPTED',
-        'this master is shutting down, so its latest change to the job was not recorded; ' +
-          'run the job again to finish any remaining items',
+        'this master is shutting down and did not record its latest progress, ' +
+          'so the affected items may run again',
       ),
     );
     await Promise.all(this.#logs.map((log) => log.settled()));

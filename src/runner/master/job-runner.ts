@@ -192,8 +192,8 @@ export class JobRunner implements MemberWork {
     await ledger?.stop();
     if (clean) return this.exitStatus(kind);
     const text =
-      `master ${rank}: a command or helper process did not stop in time during shutdown. ` +
-      'Stored results are safe; run the job again to finish any remaining items';
+      `master ${rank}: a command or helper process did not stop in time during shutdown, ` +
+      "and may still be running; check this master's host for leftover processes";
     throw new FlockstepError('E_SHUTDOWN', text);
   }
 
@@ -214,10 +214,11 @@ export class JobRunner implements MemberWork {
     const error = this.job.opened?.work.failures.reached ?? this.job.opened?.explorer?.end;
     if (error) return failedMasterOutcome(error, control);
     const unfinished = items - done - failed;
+    const itemsText = `${this.isIncomplete ? 'at least ' : ''}${plural(unfinished, 'item')}`;
     const remainderText =
       this.isIncomplete && unfinished === 0
         ? 'before all inputs were listed'
-        : `with ${this.isIncomplete ? 'at least ' : ''}${plural(unfinished, 'item')} left`;
+        : `with ${itemsText} ${kind === 'left' ? 'unfinished' : 'left'}`;
     const timeUp = timeLimitReason(control);
     const requestText = control.touch === undefined ? 'on request' : AFTER_TOUCH;
     const cause = timeUp === null ? requestText : `in time (${timeUp})`;
@@ -227,7 +228,7 @@ export class JobRunner implements MemberWork {
     const othersSuffix = timeUp === null ? '; the others continue' : '';
     const message =
       kind === 'left'
-        ? `left ${cause}${othersSuffix}${remainderSuffix}`
+        ? `this master left ${cause}${remainderSuffix}${othersSuffix}`
         : `stopped ${cause} ${remainderText}`;
     return { exitCode: ERRORS.E_INTERRUPTED.exitCode, error: { code: 'E_INTERRUPTED', message } };
   }

@@ -15,6 +15,7 @@ import type { MasterPorts } from '../../base/ports/master.ts';
 import { inputOf, type ItemInput } from '../../base/records/items/item-input.ts';
 import type { AttemptResult } from '../../base/records/items/item.ts';
 import { listFirstNames } from '../../base/strings/words.ts';
+import { shellLine } from '../../base/template/expansion.ts';
 import { visitFinishedItems } from '../ledger/finished-items.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
@@ -90,11 +91,12 @@ export class LateWrites {
   /** Call this if the master exits before it has checked the items. */
   warnOfUnchecked(): void {
     if (!this.isPending) return;
-    const names = listFirstNames([...this.suspects.values()].map(nameOf));
+    const names = [...this.suspects.values()].map(nameOf);
+    const only = shellLine(names.map((name) => `--only=${name}`));
     this.ports.log.warn(
       DESPITE_QUIET,
-      `a write delayed by the file system outage may have changed the output of ${names}. ` +
-        `To be safe, repeat the run with --rerun all, naming each of these items with --only`,
+      `a write delayed by the file system outage may have changed the output of ` +
+        `${listFirstNames(names)}. To be safe, repeat the run with --rerun all ${only}`,
     );
   }
 

@@ -126,7 +126,8 @@ export class OverviewWriter {
       this.isDisabled = true;
       ports.log.warn(
         { error: messageOf(error) },
-        'the run is unaffected, but cannot write the summary file that `flockstep status` reads',
+        'the run continues, but `flockstep status` may be slower, ' +
+          'because writing its summary file failed with this error',
       );
     }
   }

@@ -166,8 +166,8 @@ const storeAndApply = async (
   const result = counts ?? (outcomes && { outcomes });
   if (result === undefined)
     throw new Error(
-      'the request is stored but not applied yet; ' +
-        'the next root master will apply it, so you need not send it again',
+      'the request is stored but not applied yet. Do not send it again; ' +
+        'it will take effect when another master takes over or the job resumes',
     );
   return { ok: true, result };
 };

@@ -91,7 +91,7 @@ export class Sweep {
         if (isProgrammingError(error)) return this.context.fatal(error);
         log.warn(
           { error: messageOf(error) },
-          'cannot clean up after masters that left the run; will retry',
+          'the files of masters that left the run will be cleaned up later, because of this error',
         );
       })
       .finally(() => (this.running = null));

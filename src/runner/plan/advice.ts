@@ -9,8 +9,10 @@ import { hasReason } from './reasons.ts';
 export const purposeText = ({ purpose, first }: Advice, count: number): string => {
   if (first !== undefined)
     return purpose === 'rerun'
-      ? `to rerun the first ${first} (or, without --only, everything that has changed)`
-      : `to ${purpose} the first ${first} (then do the same for the rest)`;
+      ? `to rerun the first ${first} (as many as fit in one command; omit --only to rerun ` +
+          'everything that has changed)'
+      : `to ${purpose} the first ${first} (as many as fit in one command; the rest are ` +
+          'listed afterwards)';
   return `to ${purpose} ${count === 1 ? 'it' : 'them'}`;
 };
 
@@ -40,10 +42,8 @@ export const repeatText = ({ purpose, options }: Advice, commandLine: TypedComma
     ...(commandLine.hasOnly === true ? ['your current --only'] : []),
   ];
   return (
-    (mustUseRun ? 'change `submit` to `run`' : 'repeat the command') +
-    (omitted.length === 0
-      ? ' with '
-      : `, ${mustUseRun ? '' : 'but '}remove ${omitted.join(' and ')}, and add `) +
+    `repeat the command${mustUseRun ? ' as `flockstep run`' : ''}` +
+    (omitted.length === 0 ? ' with ' : ` without ${omitted.join(' or ')}, adding `) +
     shellLine(options)
   );
 };
@@ -62,8 +62,7 @@ export const warningsOfRun = (
     // result.
     const stopFirstText =
       state === 'waiting' && commandLine.isRunning
-        ? "stop the job now. If an item's rerun has already failed, " +
-          'delete the files that the rerun wrote. Then '
+        ? 'stop the job now, delete any output files that a failed rerun wrote, and then '
         : '';
     const remedies = advice
       .filter(({ purpose }) => state !== 'waiting' || purpose === 'keep')

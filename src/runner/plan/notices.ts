@@ -123,7 +123,7 @@ function* plansOfSelection(facts: PlanFacts, { isRunning }: NoticeOptions): Gene
 /** Such as "2 results are lost" or "1 result was edited". */
 export const countedResults = (count: number, state: ItemPlan['state']): string => {
   if (state === 'waiting') return `${plural(count, 'result')} will be recomputed`;
-  if (state === 'failed') return `${plural(count, 'item')} failed before the latest change`;
+  if (state === 'failed') return `${plural(count, 'item')} failed earlier but may now succeed`;
   const [one, many] = state === 'edited' ? ['was', 'were'] : ['is', 'are'];
   return `${plural(count, 'result')} ${count === 1 ? one : many} ${state}`;
 };

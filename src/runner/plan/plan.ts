@@ -197,7 +197,7 @@ const changesSincePredecessor = (
   }
   if (shared.length > 0) reasons.push(changedFiles('shared', shared));
   else if (hasOtherWith || reasons.length === 0)
-    reasons.push({ kind: 'shared', text: 'a --with path has changed' });
+    reasons.push({ kind: 'shared', text: 'a file or directory passed to --with has changed' });
   return reasons;
 };
 

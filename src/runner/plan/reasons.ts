@@ -56,9 +56,12 @@ export interface Reason {
 }
 
 export const NEW: Reason = { kind: 'new', text: 'it has not run yet' };
-export const FAILED: Reason = { kind: 'failed', text: 'it has failed' };
+export const FAILED: Reason = { kind: 'failed', text: 'it failed in an earlier run' };
 export const CANCELLED_BY_USER: Reason = { kind: 'cancelled', text: 'it was cancelled' };
-export const INTERRUPTED_ATTEMPT: Reason = { kind: 'interrupted', text: 'it is not done' };
+export const INTERRUPTED_ATTEMPT: Reason = {
+  kind: 'interrupted',
+  text: 'an earlier run left it unfinished',
+};
 
 const changedText = (names: readonly string[], subject = listFirstNames(names)): string =>
   `${subject} ${names.length === 1 ? 'has' : 'have'} changed`;

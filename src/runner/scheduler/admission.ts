@@ -127,12 +127,14 @@ export class ResourceAdmission implements ClaimLimits {
     // so that not every master prints the same warning.
     if (!this.hasWarned && this.exceeds(item, this.capacities) && ledger.owners.ownsItem(key)) {
       this.hasWarned = true;
+      const { needed, offered } = this.shortfallOf(item);
+      const demand =
+        item.exhausted?.memory === undefined
+          ? `needs ${needed}`
+          : `ran out of memory. With the next --memory-per-item value, it needs ${needed}`;
       warn?.(
-        `${item.name} ${this.describeTooLarge(item)}. ` +
-          (item.exhausted?.memory === undefined
-            ? 'The item '
-            : 'Its retry asks for the next --memory-per-item value, and ') +
-          'will fail unless a larger host joins',
+        `${item.name} ${demand}, but the hosts offer at most ${offered}. ` +
+          'The item will fail unless a larger host joins',
       );
     }
     return false;
@@ -143,15 +145,20 @@ export class ResourceAdmission implements ClaimLimits {
     return this.exceeds(item, this.capacities) && this.exceeds(item, this.seenCapacities);
   }
 
-  private describeTooLarge(item: Item): string {
+  /** Describes what the item needs and what the members offer, for the resources that they lack. */
+  private shortfallOf(item: Item): { needed: string; offered: string } {
     const needs = this.needsOf(item);
     const capacities = this.capacities ?? [this.capacity];
     const lacking = RESOURCES.filter((key) => capacities.some((each) => each[key] < needs[key]));
     const offers = capacities.map((each) => amountsText(each, lacking));
+    return { needed: amountsText(needs, lacking), offered: [...new Set(offers)].join(', or ') };
+  }
+
+  private describeTooLarge(item: Item): string {
+    const { needed, offered } = this.shortfallOf(item);
     return (
       (item.exhausted?.memory === undefined ? '' : 'ran out of memory, and now ') +
-      `fits no host: it needs ${amountsText(needs, lacking)}, ` +
-      `and a master has at most ${[...new Set(offers)].join(', or ')}`
+      `fits no host: it needs ${needed}, and a master has at most ${offered}`
     );
   }
 
@@ -237,7 +244,8 @@ export class ResourceAdmission implements ClaimLimits {
     }
     if (strandedCount < pending) return true;
     warn?.(
-      `stopping: all hosts with enough resources for the remaining ${plural(strandedCount, 'item')} have left the run`,
+      `the run is stopping, because no remaining host has enough CPUs, GPUs or memory for the ` +
+        `last ${plural(strandedCount, 'item')}; resume the job on a larger host`,
     );
     stop();
     return false;

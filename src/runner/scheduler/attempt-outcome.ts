@@ -215,7 +215,10 @@ export class AttemptOutcome {
     if (this.lostStages.has(lease.item) || ledger.wasRevoked(lease))
       return this.fail(lease, STAGE_LOST, { final: false, result, files: [] });
     this.lostStages.add(lease.item);
-    warn?.(`${lease.name ?? lease.item} will run again: ${STAGE_LOST}`);
+    warn?.(
+      `${lease.name ?? lease.item} will run again, because its temporary {out} directory was ` +
+        `removed while the command ran; check what deletes files from ${STAGE_DIRECTORY}`,
+    );
     return this.releaseAttempt(lease, result);
   }
 
@@ -240,13 +243,12 @@ export class AttemptOutcome {
       return this.stopForSpace(
         lease,
         result,
-        `failed (${reason}), probably because the disk is full: ${noSpaceText}. ` +
-          'Free some space and run the job again',
+        `failed (${reason}), probably because ${noSpaceText}`,
       );
     const line = this.parts.needsOut ? await fullDiskLineOf(result, this.context.corpus) : null;
     if (line === null) return;
-    const advice = 'if this item still fails after you free space, skip it with `flockstep cancel`';
-    return this.stopForSpace(lease, result, `failed (${reason}): ${line}; ${advice}`);
+    const advice = 'If freeing space does not help, skip this item with `flockstep cancel`';
+    return this.stopForSpace(lease, result, `failed (${reason}) with "${line}". ${advice}`);
   }
 
   /**
@@ -309,8 +311,8 @@ export class AttemptOutcome {
     if (result.hasLostChildren === true) return this.releaseAttempt(lease, result, 'overrun');
     const name = printable(lease.name ?? lease.item);
     const next = isLast
-      ? `${name} will not run again, having been interrupted as often as --max-interruptions allows`
-      : `${name} will run again; allow the run more time, or set a --timeout shorter than the run`;
+      ? 'That input has reached --max-interruptions, so it counts as done and will not run again'
+      : 'That input will run again; to let it finish, raise the time limit or lower --timeout';
     this.warnOnce(
       'overrun',
       `the run reached its time limit (--max-time or the end of the batch job) while ` +

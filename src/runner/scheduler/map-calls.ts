@@ -80,7 +80,7 @@ export class MapCalls {
     const stored = corpus.stored?.() ?? null;
     if (stored === null)
       refuseUsage(
-        'map cannot be used with --results table, because it needs a file for each result',
+        'map needs a file for each result, so set the `results` option to "files", not "table"',
       );
     await ledger.recoverSkippedShards();
     const items = calls.map(itemOf);

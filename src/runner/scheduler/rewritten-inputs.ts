@@ -130,8 +130,8 @@ export class RewrittenInputs {
     const more =
       this.warnedNames.size === FILES_NAMED_MAX ? ' (further such warnings are suppressed)' : '';
     this.context.warn?.(
-      `${name ?? item} changes whenever its command runs, so its latest content is not processed; ` +
-        `under --watch, a command should not write to its input${more}`,
+      `${name ?? item} changes whenever its command runs, so --watch ignores the latest change ` +
+        `to avoid an endless loop; make the command write to {out}, not to its input${more}`,
     );
   }
 

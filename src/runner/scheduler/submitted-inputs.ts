@@ -61,6 +61,7 @@ export const createInputSubmitter = (
     const inOrder = (): Promise<SubmitInputOutcome> =>
       input.name === null ? add(input) : byName.run(() => add(input), input.name);
     const submitted = work.runIf((gate) => !isDraining(gate), inOrder);
-    return submitted ?? { kind: 'refused', text: 'the job is being stopped' };
+    const text = 'not added, because the job is being stopped; try again after resuming the job';
+    return submitted ?? { kind: 'refused', text };
   };
 };

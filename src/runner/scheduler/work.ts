@@ -628,7 +628,7 @@ export class Scheduler {
         new FlockstepError(
           'E_CONTROL',
           `internal error: worker ${result.worker} returned a result for an item that it was not ` +
-            'running. The result was discarded; please report this bug',
+            'running, so the result was discarded. Please report this bug in flockstep',
         ),
       );
       return;

@@ -38,7 +38,8 @@ export const storeAddition = async (
 ): Promise<string> => {
   const tooMany = new FlockstepError(
     'E_USAGE',
-    `too many inputs to add at once (${items.length}); add them in smaller batches`,
+    `too many inputs to add at once (${items.length}): their list exceeds ` +
+      `${SIZE_LIMIT.maxBytes / 2 ** 20} MiB, so add them in smaller batches`,
   );
   if (items.reduce((sum, item) => sum + JSON.stringify(item).length, 0) > SIZE_LIMIT.maxBytes)
     throw tooMany;
@@ -95,7 +96,7 @@ export const readAddedList = async (
     throw damagedRecord(
       ports.directory,
       path,
-      'this list of added inputs is corrupt or belongs to a different job',
+      'this list of inputs is corrupt or belongs to a different job, so they cannot be added',
     );
   if (!fitsLedger(record))
     throw damagedRecord(ports.directory, path, `malformed: ${TRANSACTION.why()}`);

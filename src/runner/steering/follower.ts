@@ -103,8 +103,7 @@ export class RequestFollower {
       this.damagedPosition = position;
       ports.log.warn(
         { error: error.message },
-        'the job keeps running, but cannot accept more requests (such as `add` or `cancel`) ' +
-          'because of a damaged request file',
+        'the job keeps running, but new requests (such as `add` or `cancel`) are blocked',
       );
       await this.readUntil(ports, position - 1);
     }

@@ -59,7 +59,8 @@ export const readRequest = async (ports: LogPorts, position: number): Promise<St
   throw damagedRecord(
     ports.directory,
     path,
-    `its sequence number (${record.position}) does not match its file name`,
+    `this stored request is corrupt (its sequence number, ${record.position}, ` +
+      'does not match its file name)',
   );
 };
 
@@ -204,9 +205,12 @@ const create = async (
     if (!isForUser || (REFUSALS.has(storeErrnoOf(error)) && !mayBeOwn(directory, path, bytes)))
       throw error;
     const text =
-      'the request may or may not have been stored, but it is safe to send it again: ' +
-      messageOf(error);
-    throw new FlockstepError('E_OUTCOME_UNKNOWN', text, { cause: error });
+      'the request may or may not have been stored, because of this error: ' +
+      `${messageOf(error)}. It is safe to send it again`;
+    throw new FlockstepError('E_OUTCOME_UNKNOWN', text, {
+      details: { remedy: null },
+      cause: error,
+    });
   }
 };
 

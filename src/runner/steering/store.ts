@@ -27,6 +27,7 @@ const store = (
     throw new FlockstepError(
       'E_UNANSWERED',
       '`flockstep gc` is retiring the job, so the request had no effect',
+      { details: { remedy: 'Let `gc` finish, start a new job, then send the request again.' } },
     );
   };
   return appendRequest(ports, { epoch, entry: unlessRetired, applied, isForUser: true });

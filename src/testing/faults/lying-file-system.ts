@@ -176,7 +176,7 @@ const mountLying = async (
     daemon.kill('SIGKILL');
     throw new FlockstepError(
       'E_STORE',
-      `cannot mount the lying file system at ${point}: ${errorText}`,
+      `cannot mount the lying file system (a FUSE fault injector) at ${point}: ${errorText}`,
     );
   }
   return {
@@ -194,7 +194,11 @@ const mountLying = async (
 /** Compiles the file system into `directory`, which the caller removes after the last unmount. */
 export const buildLyingFileSystem = (directory: string): LyingFileSystem => {
   const program = join(directory, 'lying-fs');
-  compile('the lying file system', 'lying-fs.c', ['-o', program, ...(flagsOfFuse() ?? [])]);
+  compile('the lying file system (a FUSE fault injector that needs libfuse3-dev)', 'lying-fs.c', [
+    '-o',
+    program,
+    ...(flagsOfFuse() ?? []),
+  ]);
   let mounts = 0;
   return {
     mount: (options) => {

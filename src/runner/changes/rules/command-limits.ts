@@ -98,6 +98,7 @@ export const findLimitMismatch = (
   const { exitStatus } = result;
   const isAccepted = exitStatus !== null && accepts(current.acceptExit, exitStatus);
   return isAccepted && failure === 'exit'
-    ? `--accept-exit now includes its exit status ${exitStatus}`
+    ? `it failed earlier with exit status ${exitStatus}, which --accept-exit now accepts, ` +
+        'but must run again to store a result'
     : null;
 };

@@ -19,14 +19,14 @@ export const describeDoubts = (
 ): string[] =>
   [
     doubted.length > 0 &&
-      `some results are in doubt: ${listFirstNames(doubted)} changed while a command ran, ` +
-        `so they may be outdated. ` +
+      `${listFirstNames(doubted)} changed while the command ran, so the results that depend on ` +
+        `${doubted.length === 1 ? 'it' : 'them'} are in doubt and may be outdated. ` +
         `If the command made the change, declare its output with --makes. ` +
         `If you made the change yourself, repeat ${commandPhrase} with --rerun all`,
     unlisted.length > 0 &&
-      `not compared between runs: ${listFirstNames(unlisted)} (too large to track: over ` +
-        `${DIRECTORY_NAMES_MAX} entries, or too many changes). Changes there will not cause a ` +
-        `rerun. Declare input directories with --with, and output directories with --makes`,
+      `changes in ${listFirstNames(unlisted)} will not cause a rerun, because a directory with ` +
+        `over ${DIRECTORY_NAMES_MAX} entries or many changed files is too large to track. ` +
+        `Declare input directories with --with, and output directories with --makes`,
     gone.length > 0 &&
       `cannot find ${listFirstNames(gone)} (missing or a dangling link); ` +
         `existing results that depend on a missing path are still reused`,

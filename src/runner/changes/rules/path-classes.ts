@@ -6,52 +6,54 @@ import { listFirstNames } from '../../../base/strings/words.ts';
 
 const NOT_COMPARED = {
   'working-directory':
-    'it is or contains the working directory; to detect changes to the files that the command reads, ' +
-    'list them in the command or pass them to --with',
+    'flockstep does not track the working directory or its parents; to detect changes to the ' +
+    'files that the command reads, list them in the command or pass them to --with',
   'job-directory':
-    'it belongs to a flockstep job; to detect changes in it, pass it to --with or --from',
+    'the path belongs to a flockstep job; to detect changes, pass it to --with or --from',
   'public-directory':
     'the directory is world-writable; to detect changes to the files that the command reads, list them in the command',
   'large-directory':
     'the directory has too many entries; to detect changes in it, pass it to --with',
-  'special-file': 'it is a pipe, a device or a virtual file such as those in /proc',
+  'special-file': 'flockstep cannot detect changes to pipes, devices or virtual files',
   prefix:
     'the command line contains only a prefix of these file names; ' +
     'to detect changes, pass the files, or their directory, to --with',
   wildcard:
-    'it has a wildcard; to detect changes to the matching files, pass their directory to --with',
+    'the path has a wildcard; to detect changes to the matching files, ' +
+    'pass their directory to --with',
   expanded: 'the script builds this path at run time; to detect changes, pass the file to --with',
   searched:
-    'each item names its own program, which is looked up in PATH; ' +
+    'the program name comes from a placeholder and is looked up in PATH; ' +
     'to detect changes, specify each program by its path',
   'like-output':
-    'it is named like the files that the command writes, so it may be output; ' +
+    'the name matches the pattern of the output files, so flockstep treats it as output; ' +
     'to detect changes, keep input and output in separate directories',
   unrecorded:
-    'the results have no record of its earlier contents; to detect future changes, run once with --rerun all',
+    'the path was not tracked when the results were computed, so they may be outdated; ' +
+    'run once with --rerun all to update them',
 } as const;
 
 const SETUP_NOT_COMPARED =
-  'not compared: the programs that --setup provides. Changes to them go unnoticed, because ' +
-  'results are checked before --setup runs; to detect such changes, pass --rerun changed';
+  'programs that --setup builds or adds to PATH are not compared between runs; ' +
+  'to rerun items when those programs change, pass --rerun changed';
 
 const COMPARED = {
   input: "it is the item's input",
   program: 'it is a program',
   shared: 'it was passed to --with',
-  file: 'it is a file',
+  file: 'it is a file that the command refers to',
   edited: 'it counts as input, because something other than the command appears to have edited it',
-  directory: 'it is a directory',
+  directory: 'it is a directory that the command refers to',
   absent: 'it does not exist; creating it will count as a change',
 } as const;
 
 const OUTPUT = {
   declared: '--makes declares it',
   common:
-    '--makes declares it without a placeholder, so all items share it; ' +
-    'deleting it does not make any item run again',
+    'all items share this output, because its --makes path has no placeholder; ' +
+    'deleting it does not cause a rerun',
   written: 'the script writes it',
-  created: 'a command created or filled it',
+  created: "the job's command created it or wrote files into it",
 } as const;
 
 const REASONS = {
@@ -100,7 +102,9 @@ export const notComparedTexts = (
 ): string[] => [
   ...Object.entries(NOT_COMPARED).flatMap(([reason, text]) => {
     const names = namesWith(all, (each) => each === reason);
-    return names.length === 0 ? [] : [`not compared: ${shown(names)}: ${text}`];
+    if (names.length === 0) return [];
+    const verb = names.length === 1 ? 'is' : 'are';
+    return [`${shown(names)} ${verb} not compared between runs, because ${text}`];
   }),
   ...(skipsSetup ? [SETUP_NOT_COMPARED] : []),
 ];

@@ -18,9 +18,10 @@ export const plateauText = (
     const time = plateauMs === null ? '' : ` for ${formatCompactDuration(plateauMs)}`;
     return `stopped after finding no new coverage${time} (--plateau)`;
   }
-  const added = edges > 0 ? plural(edges, 'new edge') : plural(features, 'new hit count');
+  const added =
+    edges > 0 ? plural(edges, 'new edge') : `${plural(features, 'new hit count')} for known edges`;
   return (
-    `stopped by --plateau, but more coverage (${added}) was found during shutdown; ` +
-    'use a longer --plateau to keep searching'
+    'stopped by --plateau because coverage had stalled, but the last executions then added ' +
+    `${added}; a longer --plateau may find more`
   );
 };

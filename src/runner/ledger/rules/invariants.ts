@@ -7,34 +7,36 @@ import { phaseIndexOf, shardOf, type ShardState } from './ledger.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import { isEarlierResult } from './selection.ts';
 
+const corrupt = (detail: string): string =>
+  `the ledger is corrupt (${detail}), so the job may skip, repeat or miscount items`;
+
+const internalError = (detail: string): string =>
+  `internal error while checking the ledger (${detail}). ` +
+  'This is a bug in flockstep, not a sign of damage to this file; please report it';
+
 const checkItem = (state: ShardState, id: string, item: ItemState): string | null => {
-  if (shardOf(id, state.shards) !== state.shard)
-    return `the ledger is corrupt: item ${id} is in the wrong shard`;
+  const corruptItem = (detail: string): string => corrupt(`item ${item.name ?? id} ${detail}`);
+  if (shardOf(id, state.shards) !== state.shard) return corruptItem('is in the wrong shard');
   if (item.attempts > item.grants)
-    return `the ledger is corrupt: item ${id} was attempted more often than it was claimed`;
+    return corruptItem('was attempted more often than it was claimed');
   const owned = item.phase !== 'pending';
   // A done item does not keep its owner.
   if (item.phase !== 'done' && owned !== (item.owner !== ''))
-    return (
-      `the ledger is corrupt: item ${id} is in state '${item.phase}', ` +
-      `so its owner cannot be '${item.owner}'`
+    return corruptItem(
+      owned
+        ? `is marked '${item.phase}', but no master is recorded for it`
+        : `is both waiting to run and claimed by master ${item.owner}`,
     );
   if (owned && item.grants === 0)
-    return `the ledger is corrupt: item ${id} is in state '${item.phase}' but was never claimed`;
+    return corruptItem(`is marked '${item.phase}' but was never claimed`);
   if (item.phase === 'committing' && item.record === '')
-    return `the ledger is corrupt: item ${id} is in state 'committing' but has no result`;
+    return corruptItem('is marked as storing its result, but has no result');
   if (item.record !== '' && item.phase !== 'committing' && item.phase !== 'done')
-    return `the ledger is corrupt: item ${id} is in state '${item.phase}' but already has a result`;
+    return corruptItem(`is marked '${item.phase}' but already has a result`);
   if (item.retains === true && state.items.lastResult(id) === undefined)
-    return (
-      `the ledger is corrupt: item ${id} is marked as having an earlier result, ` +
-      `but never produced one`
-    );
+    return corruptItem('refers to an earlier result that does not exist');
   if (item.phase === 'leased' && !state.members.has(item.owner))
-    return (
-      `the ledger is corrupt: item ${id} is claimed by master ${item.owner}, ` +
-      `which is not a member of view ${state.view}`
-    );
+    return corruptItem(`is claimed by master ${item.owner}, which is not a member of the run`);
   return null;
 };
 
@@ -49,32 +51,26 @@ export const checkState = (state: ShardState): string | null => {
     const index = phaseIndexOf(state, item);
     counted.set(index, (counted.get(index) ?? 0) + 1);
     if (index?.has(id) === false)
-      return (
-        `internal error (please report this bug): while reading the ledger, flockstep left ` +
-        `item ${id} out of its in-memory list of '${item.phase}' items`
-      );
+      return internalError(`item ${id} was left out of the '${item.phase}' items`);
     if (isEarlierResult(item, state.selection)) resultsOutsideSelection++;
   }
   for (const name of INDEXES) {
     const count = counted.get(state[name]) ?? 0;
     if (state[name].size !== count)
-      return (
-        `internal error (please report this bug): while reading the ledger, flockstep counted ` +
-        `${state[name].size} '${name}' items instead of ${count}`
-      );
+      return internalError(`counted ${state[name].size} '${name}' items instead of ${count}`);
   }
   if (resultsOutsideSelection !== state.earlier)
-    return (
-      `the ledger is corrupt: it gives the number of results outside the selection ` +
-      `as ${state.earlier}, but the actual number is ${resultsOutsideSelection}`
+    return corrupt(
+      `it counts ${state.earlier} results outside the selection ` +
+        `instead of ${resultsOutsideSelection}`,
     );
   if ((state.number === 0) !== (state.last === ''))
     return state.number === 0
-      ? 'the ledger is corrupt: this shard records a checksum but has no transactions'
-      : 'the ledger is corrupt: the checksum of the last transaction in this shard is missing';
+      ? corrupt(`shard ${state.shard} has a checksum but no transactions`)
+      : corrupt(`the last transaction of shard ${state.shard} has no checksum`);
   if ((state.number === 0) !== (state.view === 0))
     return state.number === 0
-      ? 'the ledger is corrupt: this shard records a list of members but has no transactions'
-      : 'the ledger is corrupt: this shard has transactions but no list of members';
+      ? corrupt(`shard ${state.shard} has a list of members but no transactions`)
+      : corrupt(`shard ${state.shard} has transactions but no list of members`);
   return null;
 };

@@ -360,6 +360,8 @@ export type Applied = { readonly ok: true } | { readonly ok: false; readonly inv
 
 const invalid = (reason: string): Applied => ({ ok: false, invalid: reason });
 
+const corrupt = (detail: string): Applied => invalid(`the file is corrupt (${detail})`);
+
 /**
  * The operations allowed in a transaction marked `outside`, which a process that is not a member
  * writes to apply user requests.
@@ -399,34 +401,34 @@ export const applyTransaction = (
   if (transaction.number !== state.number + 1) return invalid('its number is out of sequence');
   if (transaction.previous !== state.last)
     return invalid(
-      'it does not follow its predecessor (the checksum of the previous transaction differs)',
+      'either this file or the previous transaction is corrupt (their checksums disagree)',
     );
   if (transaction.view < state.view)
-    return invalid('its view (member list) is older than that of the previous transaction');
+    return corrupt('its list of members is older than that of the previous transaction');
   const [first, ...others] = transaction.operations;
   const opensView = transaction.view > state.view;
   if (opensView !== (first?.kind === 'view'))
-    return invalid(
+    return corrupt(
       opensView
-        ? 'it starts a new view but does not begin by listing the members'
-        : 'it lists new members but does not start a new view',
+        ? 'it records a membership change without listing the members'
+        : 'it lists members although the membership did not change',
     );
   if (others.some((operation) => operation.kind === 'view'))
-    return invalid('the file is corrupt (it has a list of members in the wrong place)');
+    return corrupt('it has a list of members in the wrong place');
   const last = transaction.operations.at(-1);
   if (transaction.operations.slice(0, -1).some((operation) => operation.kind === 'roll'))
-    return invalid('the file is corrupt (it has entries after its closing entry)');
+    return corrupt('it has entries after its closing entry');
   if (last?.kind === 'roll' && segmentStart(last.segment) !== transaction.number + 1)
-    return invalid('it names the wrong directory for the next transaction');
+    return corrupt('its link to the next ledger directory is wrong');
   const isPrepared = prepared?.base === state;
   const draft = isPrepared ? prepared : new Draft(state, transaction.incarnation);
   if (!isPrepared && first?.kind === 'view') draft.enterView(first);
   if (!needsNoMember(transaction) && !draft.actor.members.has(transaction.incarnation))
-    return invalid('it was written by a master that was not a member of the view');
+    return corrupt('it names a writer that was not a member of the run');
   for (const [index, operation] of transaction.operations.entries()) {
     if (operation.kind === 'view' || operation.kind === 'roll') continue;
     if (isOnItem(operation) && shardOf(operation.item, state.shards) !== state.shard)
-      return invalid(`operation ${index} refers to an item in a different shard`);
+      return corrupt(`entry ${index} refers to an item in a different shard`);
     const refusal = isPrepared ? null : draft.apply(operation);
     if (refusal !== null) return invalid(`operation ${index} (${operation.kind}): ${refusal}`);
   }

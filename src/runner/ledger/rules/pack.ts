@@ -106,8 +106,8 @@ const basenameHashOf = ({ name, origin }: ItemState): number => {
 const malformedItemError = (reason: string): FlockstepError =>
   new FlockstepError(
     'E_RECORD',
-    `internal error: a saved copy of the ledger has an invalid entry for an item (${reason}); ` +
-      'please report this bug',
+    'internal error: cannot load the job, because flockstep wrote an invalid item to a ledger ' +
+      `snapshot (schema violation: ${reason}); please report this bug`,
     {
       details: { reason },
     },

@@ -74,13 +74,13 @@ export function* encodeLines(captured: CapturedLines): Generator<SnapshotLine> {
 }
 
 export const corruptSnapshotText = (detail: string): string =>
-  `this ledger snapshot is corrupt, so runs will ignore it: ${detail}`;
+  `this ledger snapshot is corrupt (${detail}), so runs ignore it and rely on older records`;
 
 const parseItem = ({ items }: ParsedLines, text: string): string | null => {
   const line = parseJson(text);
-  if (line === undefined) return 'a line is invalid JSON';
+  if (line === undefined) return corruptSnapshotText('a line is invalid JSON');
   if (!SNAPSHOT_ITEM.is(line))
-    return corruptSnapshotText(`a line is malformed (${SNAPSHOT_ITEM.why()})`);
+    return corruptSnapshotText(`a line is malformed: ${SNAPSHOT_ITEM.why()}`);
   const { item, ...state } = line;
   if (items.has(item)) return corruptSnapshotText(`it lists item ${item} twice`);
   items.set(item, state);
@@ -90,7 +90,7 @@ const parseItem = ({ items }: ParsedLines, text: string): string | null => {
 const parseDone = (parsed: ParsedLines, { rows, hasRecords }: DoneRows): string | null => {
   const count = (rows?.length ?? 0) / rowBytesOf(hasRecords);
   if (rows === null || count === 0 || !Number.isInteger(count))
-    return 'its list of done items is truncated';
+    return corruptSnapshotText('its list of done items is truncated');
   parsed.done.push({ rows, hasRecords });
   parsed.doneRows += count;
   return null;
@@ -104,7 +104,7 @@ export const parseLine = (parsed: ParsedLines, { tag, bytes }: SnapshotLine): st
   }
   if (tag !== 'p') return parseDone(parsed, { rows: bytes, hasRecords: tag === 't' });
   const pack = Pack.decode(bytes);
-  if (pack === null) return 'its compressed list of items is truncated or corrupt';
+  if (pack === null) return corruptSnapshotText('its list of items cannot be decompressed');
   parsed.packs.push(pack);
   return null;
 };

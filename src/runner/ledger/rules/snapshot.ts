@@ -163,27 +163,32 @@ export function* parseSnapshot(
 ): Generator<void, ParsedSnapshot | string> {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const end = buffer.indexOf(NEWLINE);
-  if (end < 0) return buffer.length === 0 ? 'empty' : 'truncated (incomplete header)';
+  if (end < 0)
+    return buffer.length === 0 ? 'empty' : corruptSnapshotText('its header is truncated');
   const opened = parseSealedRecord(buffer.toString('utf8', 0, end), SNAPSHOT);
   if (!opened.ok) return opened.reason;
   const header = opened.value;
-  if (header.epoch !== epoch) return 'it belongs to a different job';
-  if (header.shard !== shard || header.shards !== shards) return 'it belongs to a different shard';
+  if (header.epoch !== epoch) return corruptSnapshotText('its header names a different job');
+  if (header.shard !== shard || header.shards !== shards)
+    return corruptSnapshotText('its header names a different shard');
   const body = buffer.subarray(end + 1);
   if (body.length !== header.bytes)
-    return `truncated: ${body.length} bytes follow the header, expected ${header.bytes}`;
+    return corruptSnapshotText(`it has ${body.length} bytes of data instead of ${header.bytes}`);
   const bodyHash = createHash('sha256');
   const lines: ParsedLines = { items: new Map(), packs: [], done: [], doneRows: 0 };
   let reason: string | null = null;
   for (let start = 0; start < body.length;) {
     const line = encoding.read(body, start, bodyHash);
     if (line === null)
-      return encoding === TEXT ? 'its last line is incomplete' : 'a line is damaged';
+      return corruptSnapshotText(
+        encoding === TEXT ? 'its last line is incomplete' : 'a line is damaged',
+      );
     reason ??= parseLine(lines, line);
     start = line.end;
     yield;
   }
-  if (bodyHash.digest('hex') !== header.sha256) return 'its checksum does not match';
+  if (bodyHash.digest('hex') !== header.sha256)
+    return corruptSnapshotText('its checksum does not match');
   return reason ?? { ...lines, header };
 }
 
@@ -221,7 +226,7 @@ export function* decodeSnapshot(
   if (header.since !== undefined)
     return refuse(corruptSnapshotText('it holds only recent changes instead of all items'));
   if (encoding === TEXT && segmentStart(header.segment) !== header.number + 1)
-    return refuse(corruptSnapshotText('it names the wrong directory for the next transaction'));
+    return refuse(corruptSnapshotText('its link to the next ledger directory is wrong'));
   const state = emptyShard(shardId.epoch, shardId.shard, shardId.shards);
   yield* applySnapshot(state, parsed);
   const kept = packs.reduce((sum, { count }) => sum + count, items.size);
@@ -229,9 +234,13 @@ export function* decodeSnapshot(
   if (state.items.done.count !== doneRows)
     return refuse(corruptSnapshotText('it lists a done item twice'));
   if (kept !== header.kept || doneRows !== header.done)
-    return refuse('its item count does not match its header');
+    return refuse(corruptSnapshotText('its item count does not match its header'));
   return { ok: true, state, header };
 }
+
+const mismatchText = (detail: string): string =>
+  `this snapshot does not match the ledger that it summarizes (${detail}). ` +
+  'Runs may still load it, so stop the job and move the file away';
 
 /**
  * Describes the first way in which the shard state `actualState` differs from `expectedState`.
@@ -243,34 +252,27 @@ export const describeDifference = (
 ): string | null => {
   for (const key of ['epoch', 'shard', 'shards', 'number', 'last', 'segment', 'rolled'] as const)
     if (expectedState[key] !== actualState[key])
-      return (
-        `this snapshot does not match the ledger: field '${key}' is ${actualState[key]} ` +
-        `instead of ${expectedState[key]}`
-      );
+      return mismatchText(`field '${key}' is ${actualState[key]} instead of ${expectedState[key]}`);
   for (const key of ['view', 'selection', 'earlier', 'failedBefore', 'applied'] as const)
     if (expectedState[key] !== actualState[key])
-      return (
-        `this snapshot does not match the ledger: field '${key}' is ${actualState[key]} ` +
-        `instead of ${expectedState[key]}`
-      );
+      return mismatchText(`field '${key}' is ${actualState[key]} instead of ${expectedState[key]}`);
   if ([...expectedState.members].toSorted().join() !== [...actualState.members].toSorted().join())
-    return 'this snapshot does not match the ledger: it lists different members';
+    return mismatchText('they list different members');
   for (const [item, state] of expectedState.items) {
     const found = actualState.items.get(item);
-    if (found === undefined) return `item ${item} is missing from this snapshot`;
+    if (found === undefined) return mismatchText(`item ${state.name ?? item} is missing`);
     for (const key of ITEM_KEYS) {
       if (found[key] === state[key]) continue;
       const [actual, expected] = [found[key], state[key]].map((value) => JSON.stringify(value));
       if (actual !== expected)
-        return (
-          `this snapshot does not match the ledger: field '${key}' of item ${item} ` +
-          `is ${actual} instead of ${expected}`
+        return mismatchText(
+          `field '${key}' of item ${state.name ?? item} is ${actual} instead of ${expected}`,
         );
     }
   }
   return expectedState.items.size === actualState.items.size
     ? null
-    : 'this snapshot lists items that are not in the ledger';
+    : mismatchText('the snapshot has extra items');
 };
 
 /** The fields of an item's state that `describeDifference` compares. */

@@ -113,7 +113,8 @@ export const ensureJobRecord = async (
     throw new FlockstepError(
       'E_RENDEZVOUS',
       `${directory.hostPath(path)}: this job uses --shards ${job.shards}, ` +
-        `but this master was started with --shards ${shards}`,
+        `but this master was started with --shards ${shards}; ` +
+        `pass --shards ${job.shards}, or use a new output directory`,
       { details: { path, field: 'shards', expected: job.shards, received: shards } },
     );
   return job;

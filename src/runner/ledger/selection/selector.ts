@@ -436,9 +436,10 @@ export class Selector {
    */
   private async selectAllProduced(missing: string): Promise<void> {
     this.ledger.log.warn(
-      { error: `item ${this.stateOf(missing)?.name ?? missing}` },
-      'this run includes all unfinished --feedback items, because it cannot tell which ones ' +
-        'came from an item whose result is missing',
+      { item: missing },
+      `the result of item ${this.stateOf(missing)?.name ?? missing} is missing, so flockstep ` +
+        'cannot tell which items it generated with --feedback; all unfinished generated items ' +
+        'will run, even if some are no longer needed',
     );
     const items = this.states.flatMap(({ setAside, items: table }) =>
       [...setAside].flatMap((item) => {

@@ -150,7 +150,7 @@ export class Compaction {
     if (!isLarge || !isDue || number === last.number || this.isBusy) return;
     this.#image = { number, bytes: 0, inherited: 0, keeps: 0, hasImported: isImporting };
     this.#runInBackground(
-      'results are unaffected, but the cache that speeds up loading the job was not updated',
+      'the job may load more slowly, because updating its cache failed with this error',
       () => writeImage(this.#context, state, this.#snapshots),
     );
   }
@@ -183,7 +183,7 @@ export class Compaction {
     const captured = captureShard(state, this.#isPacked(state));
     this.#wantsRoll = false;
     this.#runInBackground(
-      'cannot write a ledger snapshot, so the job may load more slowly; the run continues',
+      'the job may load more slowly, because saving a ledger snapshot failed with this error',
       async () => {
         await this.#snapshots.write(captured, this.#context.incarnation);
         this.#context.counters.snapshots++;
@@ -198,8 +198,9 @@ export class Compaction {
     const number = this.#coveredUntil;
     if (number === 0 || this.#working !== null) return;
     this.#coveredUntil = 0;
-    this.#runInBackground('the run continues, but cannot remove old ledger records yet', () =>
-      this.#snapshots.retire(number),
+    this.#runInBackground(
+      'old ledger records are kept until the next cleanup, because of this error',
+      () => this.#snapshots.retire(number),
     );
   }
 

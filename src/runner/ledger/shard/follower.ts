@@ -230,8 +230,9 @@ export class ShardFollower {
     const path = layout.shard(this.state.epoch, this.state.shard);
     return new FlockstepError(
       'E_RECORD',
-      `${this.#context.ports.directory.hostPath(path)}: ledger records that were read earlier have disappeared; ` +
-        'if the job was restored from a backup, run this command again',
+      `ledger records have disappeared from ${this.#context.ports.directory.hostPath(path)}. ` +
+        'If the job was restored from a backup, run this command again; ' +
+        'otherwise, check the job with `flockstep verify`',
       { details: { path } },
     );
   }

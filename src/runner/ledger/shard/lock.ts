@@ -34,7 +34,7 @@ export const releaseShardLock = async (
     ignoreFailure(error);
     ports.log.warn(
       { shard, error: messageOf(error) },
-      'cannot close a ledger lock file; the run continues, and results are not at risk',
+      'results are not at risk, but closing a ledger lock file failed with this error',
     );
   }
 };
@@ -87,8 +87,8 @@ export const acquireShardLock = async (
       const seconds = lockTimeoutMs / 1000;
       ports.log.info(
         { isLockHeld: true, path },
-        `the job is slowed but not blocked; this master safely went ahead after waiting ` +
-          `${seconds} s for another process to release a ledger lock`,
+        `after waiting ${seconds} s, the master continued safely but more slowly ` +
+          `without the ledger lock`,
       );
       break;
     }

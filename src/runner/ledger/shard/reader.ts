@@ -27,12 +27,11 @@ import { doublingPauses } from '../../../base/async/waiting.ts';
 import { listWithRetry, PURGE_REMEDY, withRemedy } from '../../../base/async/record-reader.ts';
 import { cacheTransactions, type TransactionFiles } from './prefetch.ts';
 
-const MISSING_TRANSACTION =
-  'it is missing, although a later transaction or another master refers to it';
+const MISSING_TRANSACTION = 'the file is missing, and may have been purged';
 /** A transaction has no second copy, so the message tells the user how to recover. */
 const RESTORE_REMEDY =
-  'restore the correct file from a backup. If it is the highest-numbered transaction in its ' +
-  'shard (ledger/N/), you can move it away instead; the work that it recorded will run again';
+  'restore the transaction from a backup. Failing that, if it is the last one in its shard, ' +
+  'move it away; the work that it recorded will run again';
 
 const READ_PAUSE_MS_MAX = 100;
 /** The maximum number of transactions read in parallel. */
@@ -277,7 +276,7 @@ export class ShardReader {
       }
       if (ports.clock.now() >= startedMs + timeoutMs) {
         const remedy =
-          bytes === null ? `if old files were purged, ${PURGE_REMEDY}` : RESTORE_REMEDY;
+          bytes === null ? `restore it from a backup, or ${PURGE_REMEDY}` : RESTORE_REMEDY;
         throw this.damaged(path, reason, remedy);
       }
       await ports.clock.sleep(nextPauseMs());

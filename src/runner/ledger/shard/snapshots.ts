@@ -48,7 +48,8 @@ export class Snapshots {
   /** Describes the damaged snapshots for a message; null if there are none. */
   get damage(): string | null {
     return (
-      [...this.#damaged].map(([name, reason]) => `${name} is damaged: ${reason}`).join('; ') || null
+      [...this.#damaged].map(([name, reason]) => `${name} is unusable too: ${reason}`).join('; ') ||
+      null
     );
   }
 
@@ -100,7 +101,10 @@ export class Snapshots {
       throw damagedRecord(ports.directory, path, reason);
     this.#damaged.set(name, reason);
     const fields = { path: ports.directory.hostPath(path), reason };
-    ports.log.warn(fields, 'a snapshot of the job is damaged; falling back to an older one');
+    ports.log.warn(
+      fields,
+      'loading the job from older ledger records, because this snapshot is damaged',
+    );
     return null;
   }
 
@@ -113,7 +117,7 @@ export class Snapshots {
         'E_BUDGET',
         `${ports.directory.hostPath(path)} would take ${Math.ceil(bytes.length / 2 ** 20)} MiB, ` +
           `but a snapshot is limited to ${SNAPSHOT_BYTES_MAX / 2 ** 20} MiB. ` +
-          'Create jobs of this size with more --shards',
+          `For future jobs this large, set --shards higher than ${this.#context.shards}`,
       );
     for (const capability of captured.header.requires ?? [])
       await ports.directory.makeDirectory(capabilityMark(capability));
