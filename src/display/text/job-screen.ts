@@ -126,8 +126,8 @@ const endLines = ({ status, results }: JobScreen): ScreenLine[] => {
       : [
           {
             text:
-              'the lock proof failed; check the mount with `flockstep doctor` ' +
-              `(${proof.error})`,
+              'the lock proof failed; check the mount with `flockstep doctor`. ' +
+              `Details: ${proof.error}`,
             how: 'red',
           },
         ];

@@ -123,7 +123,7 @@ const metricsOf = (facts: MetricsFacts): readonly Metric[] => {
     },
     {
       name: 'flockstep_ended',
-      help: 'Whether this process has finished its part of the job: 0 or 1.',
+      help: '1 once this process has stopped working on the job, for any reason; otherwise 0.',
       samples: singleSample(exitStatus === null ? 0 : 1),
     },
     {
@@ -142,7 +142,9 @@ const renewalMetrics = ({ figures: { renewals } }: MetricsFacts): readonly Metri
   return [
     {
       name: 'flockstep_proof_generation',
-      help: 'Sequence number of the last completed lock proof, even if it failed. Resets to 0 when the masters change.',
+      help:
+        'Sequence number of the most recent lock proof, passed or failed. ' +
+        'Restarts from 0 in each new view, such as when a master joins or leaves.',
       samples: singleSample(generation),
     },
     {

@@ -4,8 +4,10 @@ import { listFirstNames, printable } from '../../base/strings/words.ts';
 import type { JobOutage } from '../../jobs/reader/rules/outages.ts';
 
 export const describeOutage = ({ beganAt, endedAt, hosts, call }: JobOutage): string => {
-  const length = endedAt === null ? 'unknown length' : outageDurationText(endedAt - beganAt);
+  const length =
+    endedAt === null ? 'with no recorded end' : `of ${outageDurationText(endedAt - beganAt)}`;
   return printable(
-    `file server outage of ${length} on ${listFirstNames(hosts)} (first call to hang: ${call})`,
+    `file server outage ${length} on ${listFirstNames(hosts)} ` +
+      `(first blocked operation: ${call})`,
   );
 };

@@ -116,13 +116,12 @@ const renewalsText = (event: Extract<MasterEvent, { kind: 'renewals' }>): string
   const before =
     earlier.views === 0
       ? ''
-      : `, plus ${renewalCounts(earlier)} ` +
-        `under ${plural(earlier.views, 'earlier list')} of masters`;
+      : `; earlier in this run, before ${plural(earlier.views, 'membership change')}: ` +
+        renewalCounts(earlier);
   const ignoredText =
     event.quarantined === 0
       ? ''
-      : `; safely ignored ${plural(event.quarantined, 'malformed message')} ` +
-        'from the root master asking for a renewal';
+      : `; safely ignored ${plural(event.quarantined, 'malformed renewal request')}`;
   return (
     `lock renewals: ${renewalCounts(event.metrics)} ` +
     `(the latest proof is number ${generation})${before}${ignoredText}`
@@ -143,7 +142,10 @@ export const formatEventLine = (event: MasterEvent): string | null => {
         ...left.map((name) => `${name} left`),
         ...evicted.map((name) => `${name} was lost`),
       ];
-      const why = parts.length === 0 ? 'repeating the lock proof' : printable(parts.join(', '));
+      const why =
+        parts.length === 0
+          ? 'repeating the lock proof after an interruption; no master joined or left'
+          : printable(parts.join(', '));
       return `${plural(event.size, 'master')} at work: ${why}`;
     }
     case 'qualified':
@@ -154,9 +156,8 @@ export const formatEventLine = (event: MasterEvent): string | null => {
     case 'renewed':
       return event.verified
         ? null
-        : 'the periodic lock proof on the shared directory failed ' +
-            `after running for ${duration(event.elapsedMs / 1000)}; ` +
-            'the run cannot continue until a new proof passes';
+        : `the periodic lock proof failed after ${duration(event.elapsedMs / 1000)}; ` +
+            'flockstep will either recover automatically with a new proof, or exit and say why';
     case 'renewals':
       return renewalsText(event);
     case 'refused-input':
@@ -177,7 +178,10 @@ export const formatEventLine = (event: MasterEvent): string | null => {
         failures > 1
           ? `the last ${failures} commands on ${printable(host)} all failed immediately`
           : `a command on ${printable(host)} failed`;
-      return `${what} (${cause}). This host will retry periodically while other hosts continue`;
+      return (
+        `${what} (${cause}). In case ${printable(host)} is at fault, it will leave the items ` +
+        'to other hosts and only try one occasionally'
+      );
     }
     case 'outage':
       return outageText(event);

@@ -84,15 +84,15 @@ export const qualificationOf = (
 
 const formatConclusion = (record: Qualification, colour: boolean): string => {
   const synthetic = record.syntheticTopology
-    ? ' on simulated hosts; locking between real hosts was not tested'
+    ? ', but the hosts were simulated, so locking between real hosts was not tested'
     : '';
   const time = duration(record.elapsedMs / 1000);
   const suffix = `(${time}, exit ${record.exitCode})`;
   const masters = plural(record.masters, 'master');
   if (record.exitCode === 0) {
     const clients = plural(record.clients, 'client');
-    const text = `lock verified across ${clients}, ${masters}${withKind(record.lock)}${synthetic}`;
-    return `${paint(text, 'green', colour)} ${suffix}`;
+    const text = `lock verified across ${clients}${withKind(record.lock)}${synthetic}`;
+    return `${paint(text, 'green', colour)} (${masters}, ${time}, exit ${record.exitCode})`;
   }
   if (record.exitCode === 1) {
     const text = `unverified: ${masters} on one client, so locking between hosts was not tested`;
@@ -127,13 +127,15 @@ const visibilityRows = ({ visibility }: Qualification): string[] => {
     const seen = delayMs === null ? `> ${deadlineMs / 1000} s` : milliseconds(delayMs);
     return `    ${kind.padEnd(16)}  ${writer} -> ${reader}  ${why === '' ? seen : printable(why)}`;
   });
-  const remark = error === '' ? '' : `: ${printable(error)}`;
+  const remark = error === '' ? '' : `. Details: ${printable(error)}`;
   const outcome = {
     seen: 'every test write reached the other clients',
-    late: 'some test writes did not reach the other clients in time',
-    failed: 'write delays could not be measured',
+    late:
+      `some test writes took over ${deadlineMs / 1000} s to reach other clients, ` +
+      'so jobs may be slow',
+    failed: 'write delays could not be measured; run the test again',
   }[how];
-  return [`  visibility  ${outcome}${remark} (delays do not affect the lock result)`, ...rows];
+  return [`  visibility  ${outcome} (delays do not affect the lock result)${remark}`, ...rows];
 };
 
 /** Summarizes the lock proofs (generations), if more than one was run. */
@@ -173,11 +175,16 @@ export const qualificationText = (
       : [
           `  proof       generation ${record.generation}, transcript ${record.transcript.slice(0, 12)}, ` +
             `scope ${record.scope}`,
-          `  counts      ${counts.rounds} rounds, ${counts.contentionChecks} contention checks, ` +
+          `  counts      ${record.verified ? 'all passed: ' : ''}${counts.rounds} rounds, ` +
+            `${counts.contentionChecks} contention checks, ` +
             `${counts.releaseChecks} release checks, ${counts.visibilityChecks} reads under the lock, ` +
             `${counts.identityChecks} checks for replaced lock files` +
             record.ways
-              .map((way) => `; ${way === 'reopen' ? 'reopened' : 'new'} files were up to date`)
+              .map(
+                (way) =>
+                  '; lock holders read current data from ' +
+                  `${way === 'reopen' ? 'existing' : 'new'} files`,
+              )
               .join(''),
         ];
   return [

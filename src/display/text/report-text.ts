@@ -197,7 +197,7 @@ const failedRows = (report: Report, context: TextContext): string[] => {
     ...(hasLogs ? [`logs:             ${logs}`] : []),
     ...[...remedies].map(
       (advice) =>
-        "before retrying, recreate the earlier step's results that these items need: " +
+        'the failed items need results that an earlier step has lost. Before retrying, ' +
         printable(advice),
     ),
     'run them again:   the same command with --retry-failed',
@@ -232,7 +232,8 @@ const errorRows = (report: Report, context: TextContext): string[] => {
 
 const proofText = (report: Report): string => {
   const masters = plural(report.masters, 'master');
-  if (report.clients === 0) return `${masters}; this master exited before completing a lock proof`;
+  if (report.clients === 0)
+    return `${masters}; lock unverified (this master exited before completing a lock proof)`;
   if (!report.verified && report.clients === 1)
     return `${masters} on one client; lock unverified (not tested between hosts)`;
   const state = report.verified ? 'verified' : 'NOT verified';
@@ -260,14 +261,16 @@ const masterRows = (report: Report): string[] => {
 
 const detailRows = (report: Report): string[] => {
   const { staleRefused, duplicatesRefused, epoch } = report;
-  const refused = `${staleRefused} late and ${duplicatesRefused} duplicate results`;
+  const refused =
+    `${plural(duplicatesRefused, 'duplicate result')} and ` +
+    `${plural(staleRefused, 'result')} whose lease had ended`;
   const facts: [string, string][] = [
-    ['attempts', `${report.attempts} in this run; ${refused} safely discarded`],
+    ['attempts', `${report.attempts} in this run; safely discarded ${refused}`],
     ['masters', proofText(report)],
     [
       'end',
       report.quiescence === null
-        ? 'this master exited before the job was confirmed finished; work may remain'
+        ? 'work may have remained when this master exited; check with `flockstep status`'
         : 'all masters agreed that no work remains',
     ],
     ['epoch', epoch === null ? '' : `${epoch}${report.resumed ? ' (resumed)' : ''}`],

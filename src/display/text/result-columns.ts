@@ -206,7 +206,11 @@ export const BUILT_IN_COLUMNS: readonly BuiltInColumn[] = [
     inData: 'always',
     follows: 'status',
   },
-  { name: 'origin', help: 'input directory and path', value: ({ origin }) => origin },
+  {
+    name: 'origin',
+    help: "the input file's path, starting with the name of its input directory",
+    value: ({ origin }) => origin,
+  },
   {
     name: 'cpu-time',
     help: 'seconds',
@@ -223,7 +227,9 @@ export const BUILT_IN_COLUMNS: readonly BuiltInColumn[] = [
   },
   {
     name: 'cause',
-    help: 'how the last attempt failed: exit, signal, timeout or memory; or "adopted" for output that --touch accepted',
+    help:
+      'exit, signal, timeout or memory if the last attempt failed; ' +
+      'adopted if --touch marked the item as done',
     value: ({ cause }) => cause,
     inTable: () => (row) => row.cause === 'memory' || row.cause === 'timeout',
     inData: 'always',

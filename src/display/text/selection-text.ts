@@ -13,7 +13,7 @@ export const outsideSelectionLines = (
   isIncomplete = false,
 ): string[] => {
   const unlisted = isIncomplete
-    ? 'from earlier runs; the scan for current inputs has not finished'
+    ? 'from earlier runs, not yet known to match the current inputs'
     : null;
   const [items, results] = [
     plural(setAside, 'unfinished or failed item'),
@@ -22,8 +22,9 @@ export const outsideSelectionLines = (
   return compact([
     setAside !== 0 &&
       `set aside: ${items} that the ` +
-        (isIncomplete ? 'unfinished input scan may still select' : 'inputs no longer include'),
-    earlier !== 0 && `kept: ${results} ${unlisted ?? 'for inputs that changed or were dropped'}`,
+        (isIncomplete ? 'input scan has not found so far' : 'inputs no longer include'),
+    earlier !== 0 &&
+      `kept: ${results} ${unlisted ?? 'for inputs that have changed or are no longer selected'}`,
   ]);
 };
 

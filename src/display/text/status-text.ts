@@ -57,11 +57,14 @@ const stateText = (status: Status): string => {
     return 'ended with an error; `flockstep why` shows the cause';
   const isIncomplete = state === 'done' && (status.from?.problems.length ?? 0) > 0;
   const text = isIncomplete
-    ? 'incomplete because of an earlier step (see `flockstep why`)'
+    ? 'incomplete because of an earlier step; `flockstep why` names it and the problem'
     : STATE_TEXTS[state];
   if (paused !== true) return text;
   if (state === 'resumable')
-    return 'paused until you run `flockstep resume`; after that, repeat the original command';
+    return (
+      'paused, and no master is running; ' +
+      'run `flockstep resume`, then repeat the original command'
+    );
   return state === 'running'
     ? 'paused; no command starts until `flockstep resume`'
     : `${text}; paused until \`flockstep resume\``;
@@ -123,8 +126,8 @@ export const lockText = (
   if (proof === null) return 'not proved yet';
   if (proof.error !== '')
     return (
-      `the proof failed (${printable(proof.error)}); ` +
-      'check the file system with `flockstep doctor`'
+      'the proof failed; check the file system with `flockstep doctor`. ' +
+      `Details: ${printable(proof.error)}`
     );
   return proof.verified
     ? `proved between ${plural(proof.clients, 'host')}${withKind(proof.lock)}`
@@ -218,10 +221,7 @@ const commandLines = ({ commandLine, command, moved }: Status): string[] => {
     `  line   ${truncateCommandLine(text)}`,
     ...(inputsFrom === undefined
       ? []
-      : [
-          '  inputs the line above has no input options, so it reuses those of: ' +
-            truncateCommandLine(inputsFrom),
-        ]),
+      : [`  inputs taken from an earlier command: ${truncateCommandLine(inputsFrom)}`]),
     ...(moved === true
       ? [`         the job has moved from ${job}, so the paths above may be out of date`]
       : []),

@@ -12,7 +12,7 @@ export type UpstreamStatus = NonNullable<Status['from']>;
 type Steps = UpstreamStatus['steps'];
 
 const STATE_TEXTS: Partial<Record<Steps[number]['state'], string>> = {
-  stuck: 'its batch jobs cannot start',
+  stuck: "that step's batch jobs cannot start",
   missing: 'this earlier step cannot be found: its directory was removed or renamed',
 };
 

@@ -59,9 +59,9 @@ export const hangingRecord = (step: string, waitedMs: number): Why => ({
   causes: [
     jobCause(
       'hanging-files',
-      `The file system does not answer: ${printable(step)} timed out after ` +
-        `${waitedMs / 1000} s.`,
-      'Check that its server is up and reachable from this host.',
+      `The file system does not answer: flockstep gave up after ${waitedMs / 1000} s ` +
+        `while ${printable(step)}.`,
+      'Check that the file server is up and reachable from this host.',
     ),
   ],
 });

@@ -58,9 +58,12 @@ const describeSilence = ({
     held === 0
       ? 'It holds no items.'
       : `It has ${plural(held, 'item')}, which other masters will take over ${whenReassigned(backMs)}.`;
-  const lock = locks === null ? '' : `It holds a lock that others are waiting for (${locks}).`;
+  const lock =
+    locks === null
+      ? ''
+      : `A lock taken by this master is still held, which may delay the others (${locks}).`;
   const silence = `Its last heartbeat was ${durationText(silentMs)} ago.`;
-  return [silence, lock, items].filter((part) => part !== '').join(' ');
+  return [silence, items, lock].filter((part) => part !== '').join(' ');
 };
 
 /** Quotes a note: a problem that a master has recorded, such as a hanging file operation. */
@@ -87,12 +90,13 @@ const hostList = (hosts: readonly AbsentHost[]): string =>
 
 /** Advice on how to run the items that a `--touch` or `--only` run left unfinished. */
 export const resumeText = (restriction: '--touch' | '--only'): string =>
-  `Run the same command without ${restriction === '--only' ? '--only and --rerun' : restriction}.`;
+  'To run the remaining items, repeat the command without ' +
+  `${restriction === '--only' ? '--only or --rerun' : restriction}.`;
 
 const lastMessage = (reported: string, code: string): string =>
   reported === ''
     ? 'No master recorded a reason.'
-    : `The last message was: ${reported}${code === '' ? '' : ` [${code}]`}.`;
+    : `The last run ended with this message: ${reported}${code === '' ? '' : ` [${code}]`}.`;
 
 /** The arguments that identify the job in suggested commands. */
 export interface JobArguments {
@@ -129,7 +133,7 @@ const proofRemedy = (
       : 'two hosts or through two mounts';
   const isLockLocalOrMissing = isLocalOrMissing(decodeProofFailure(reported));
   return [
-    '(1) Ask your administrator to fix locking on this file system. For details to give them, run:',
+    '(1) Ask your administrator to investigate the failure. For details to give them, run:',
     commandOnOwnLine('inspect', evidence).trimEnd(),
     isLockLocalOrMissing ? '\n' : commandOnOwnLine('doctor', dir),
     `(2) Test the lock by running this at the same time on ${where}:`,
@@ -138,7 +142,7 @@ const proofRemedy = (
     ...(isLockLocalOrMissing && lock !== 'names'
       ? [
           'If locking cannot be fixed, try --lock names, which needs no kernel locks. ',
-          "Use it in the test, and then for all masters (lock: 'names' in a program).",
+          "Test it as in (2), then give every master that option (lock: 'names' in a program).",
         ]
       : []),
   ]
@@ -167,12 +171,12 @@ const describeFailure = (
   if (failedProof === undefined)
     return { text: `A master exited with status ${exitCode}: ${said} [${code}].`, remedy };
   const { generation } = failedProof;
-  const when = generation === '0' ? 'at startup' : `in renewal ${generation}`;
+  const when = generation === '0' ? 'at startup' : `during the run (renewal ${generation})`;
   const cause = causeOfRenewalFailure(said);
   return {
     text:
-      `The run ended with exit status ${exitCode}, because the proof of the lock failed ${when}: ` +
-      `${cause} [${code}].`,
+      `The run ended with exit status ${exitCode}, because the proof of the lock failed ` +
+      `${when}, so locks in this directory cannot be trusted. Details: ${cause} [${code}].`,
     remedy: proofRemedy(failedProof, said, dir),
   };
 };
@@ -185,8 +189,8 @@ const slowClientText = ({
 }: CauseOfKind<'slow-client'>): CauseText => {
   const hostOf = (rank: number): string => masters[rank]?.host ?? '?';
   const each = clients.map(({ rank, ms, beforeMs }) => {
-    const before = beforeMs === null ? '' : `, previously ${beforeMs} ms`;
-    return `${ms} ms on ${hostOf(rank)} (master ${rank}${before})`;
+    const before = beforeMs === null ? '' : ` (up from ${beforeMs} ms)`;
+    return `${ms} ms for master ${rank} on ${hostOf(rank)}${before}`;
   });
   // If all other clients appear slow (`areAll`), also suspect the host of master 0, which took the
   // measurements.
@@ -195,12 +199,13 @@ const slowClientText = ({
   ];
   return {
     text: compact([
-      `${clients.length === 1 ? 'A client is' : 'Some clients are'} ` +
+      `${clients.length === 1 ? 'One client is' : 'Some clients are'} ` +
         'slow to see files that others write.',
-      `In the last proof of the lock, confirming a write took ${shortList(each)}.`,
+      `In the last lock proof, confirming a write took ${shortList(each)}.`,
       areAll &&
-        `Master 0 on ${hostOf(0)} took these measurements, so the delay may be on that host or the file server.`,
-      `If renewing the proof takes more than ${durationText(deadlineMs)}, results are saved late.`,
+        `The cause may instead be the file server, or ${hostOf(0)}, which took the measurements.`,
+      'A proof waits for several writes in turn, and delays results ' +
+        `if it takes more than ${durationText(deadlineMs)} in total.`,
     ]).join(' '),
     remedy: `Check the load, the network and the mount on ${shortList(hosts)}.`,
   };
@@ -220,7 +225,7 @@ const heldUpRemedy = ({ group }: CauseOfKind<'held-up-group'>): string => {
   if (stopped !== undefined)
     return (
       `Resume the program of rank ${stopped.rank} with \`fg\` or \`kill -CONT\`. ` +
-      `The program is the parent of process ${stopped.pid} on ${stopped.host}.`
+      `To find its pid, run \`ps -o ppid= -p ${stopped.pid}\` on ${stopped.host}.`
     );
   const hosts = group.members.filter(({ state }) => state === 'silent').map(({ host }) => host);
   const waits = group.members.flatMap((member) => member.waits);
@@ -240,8 +245,8 @@ const workingRemedy = ({ group: { members } }: CauseOfKind<'working-group'>): st
     );
   return member === undefined
     ? ''
-    : `If rank ${member.rank} should be done by now, check its program, ` +
-        `which is the parent of process ${member.pid} on ${member.host}.`;
+    : `If rank ${member.rank} should be done by now, check its program. ` +
+        `To find its pid, run \`ps -o ppid= -p ${member.pid}\` on ${member.host}.`;
 };
 
 type Describe<K extends WhyCause['kind']> = (cause: CauseOfKind<K>, job: JobArguments) => CauseText;
@@ -298,10 +303,10 @@ const DESCRIBERS: { readonly [K in WhyCause['kind']]: Describe<K> } = {
           ? 'No master is working on the job.'
           : `No master is working on the job; ${plural(left, 'item')} left.`,
         storedRound !== undefined &&
-          `Its computation has not finished, and will resume at round ${storedRound + 1} ` +
+          `When you run the program again, it will resume at round ${storedRound + 1} ` +
             `from the state saved after round ${storedRound}.`,
-        isCutShort && 'It stopped while looking for inputs; the next run picks up any new ones.',
         gone.length !== 0 && vanishedMastersText(gone),
+        isCutShort && 'The job was still looking for inputs, so the next run may find more.',
         !isMessageIrrelevant && failure === null && lastMessage(said, code),
       ]).join(' '),
       remedy: failure?.remedy ?? resume,
@@ -315,7 +320,9 @@ const DESCRIBERS: { readonly [K in WhyCause['kind']]: Describe<K> } = {
     text:
       `The new run (${plural(arrived, 'master')}) is waiting to confirm ` +
       "that the previous run's masters have exited.",
-    remedy: 'Wait until --member-ttl has elapsed.',
+    remedy:
+      'Wait. The new run starts automatically once the previous masters ' +
+      'have been silent for --member-ttl.',
   }),
   'dead-master': (cause) => ({
     text: `${nameOf(cause.master)} is dead: there is no such process. ${describeSilence(cause)}`,
@@ -334,8 +341,8 @@ const DESCRIBERS: { readonly [K in WhyCause['kind']]: Describe<K> } = {
             `${nameOf(cause.master)} is not sending heartbeats, though its process is running. ` +
             describeSilence(cause),
           remedy:
-            `Check whether ${cause.master.host} is overloaded. If you ran this command on a copy ` +
-            "of the job's directory, run it on the original, which receives the heartbeats.",
+            `Check whether ${cause.master.host} is overloaded. If this directory is a copy of a ` +
+            'running job, check the original instead: a copy receives no heartbeats.',
         },
   'sleeping-master': (cause) => ({
     text: `${nameOf(cause.master)} is suspended: its process was stopped by a signal. ${describeSilence(cause)}`,
@@ -355,11 +362,12 @@ const DESCRIBERS: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   }),
   'lock-held': ({ note }, { dir }) => ({
     text:
-      'Some masters are blocked, because the holder of a lock has not released it. ' +
+      'A process is holding a lock for too long, which delays the masters. ' +
       `${describeNote(note)}.`,
     remedy:
       `Use ${inlineCommand('status', dir)} to find a master with no heartbeat. ` +
-      `Then run ${inlineCommand('why', dir)} on its host to see whether it is the holder.`,
+      `Then run ${inlineCommand('why', dir)} on its host to see whether it is the holder ` +
+      'and what to do.',
   }),
   'slow-proof': ({ proof, forMs }, { dir }) =>
     proof === null
@@ -373,8 +381,11 @@ const DESCRIBERS: { readonly [K in WhyCause['kind']]: Describe<K> } = {
       : {
           text:
             `The lock proof is slow: the last one took ` +
-            `${durationText(proof.elapsedMs)} across ${plural(proof.clients, 'host')}.`,
-          remedy: 'Raise --renew-interval to repeat the proof less often.',
+            `${durationText(proof.elapsedMs)} across ${plural(proof.clients, 'host')}. ` +
+            'Commands keep running during a proof.',
+          remedy:
+            `Run ${inlineCommand('doctor', dir)} to look for the cause, ` +
+            'or raise --renew-interval to repeat the proof less often.',
         },
   'slow-client': slowClientText,
   'failing-host': ({ master, isOnly }) => ({
@@ -386,10 +397,12 @@ const DESCRIBERS: { readonly [K in WhyCause['kind']]: Describe<K> } = {
     remedy: `Check that the program and its dependencies are installed on ${master.host}.`,
   }),
   'lost-hosts': ({ hosts }) => ({
-    text: `The job has lost ${plural(hosts.length, 'master')}: ${hostList(hosts)}.`,
+    text:
+      `The job has lost ${plural(hosts.length, 'master')}: ${hostList(hosts)}. ` +
+      "Other masters take over a lost master's items.",
     remedy:
-      'If a lost master is dead, replace it by running `flockstep master --join` with ' +
-      "the job's options and command. If it is still alive, it will rejoin automatically.",
+      'If its process is still running, a lost master rejoins automatically. Otherwise, ' +
+      "replace it by running `flockstep master --join` with the job's options and command.",
   }),
   'refused-hosts': ({ hosts }) => ({
     text: [
@@ -430,20 +443,22 @@ const DESCRIBERS: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   }),
   outage: ({ latest, count }) => ({
     text: `There was a ${describeOutage(latest)}, starting ${durationText(latest.agoMs)} ago.`,
-    remedy: count > 1 ? `\`flockstep report\` lists all ${count} outages.` : '',
+    remedy:
+      count > 1 ? `This was the most recent; \`flockstep report\` lists all ${count} outages.` : '',
   }),
   'slow-files': ({ readMs }, { dir }) => ({
     text: `The file system is slow: a small read took ${readMs.toFixed(0)} ms on this host.`,
     remedy: `Run ${inlineCommand('doctor', dir)} for detailed measurements and suggested fixes.`,
   }),
-  'no-new-files': ({ done }) => ({
+  'no-new-files': ({ done }, { typed }) => ({
     text:
       `The job is waiting for new files (--watch): ` +
       (done === 0
         ? 'none have arrived yet.'
         : `the ${plural(done, 'item')} found so far ${done === 1 ? 'has' : 'have'} finished.`),
     remedy:
-      'Add files to the input directory, or stop the job with SIGTERM. ' +
+      'Add files to the input directory, or stop the job with ' +
+      `${inlineCommand('stop', ...typed)}. ` +
       'To make a job stop when no new files arrive, use --watch-idle.',
   }),
   'waits-for-inputs': ({ items }) => ({
@@ -465,8 +480,8 @@ const DESCRIBERS: { readonly [K in WhyCause['kind']]: Describe<K> } = {
     stop === undefined
       ? {
           text:
-            'All items have finished, and the masters are about to exit. ' +
-            '(In an exploration with AFL++, they wait for more inputs instead.)',
+            'All items have finished. Unless the job is waiting for more inputs from AFL++, ' +
+            'the masters are about to exit.',
           remedy: '',
         }
       : {

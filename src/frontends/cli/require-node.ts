@@ -11,7 +11,7 @@ const STATUS = 69;
 if (!('getBuiltinModule' in (process as object))) {
   console.error(
     `flockstep: ${process.execPath} is Node ${process.version}, but flockstep requires ` +
-      'Node 20.19 or a later 20.x, or 22.3 or newer. Put a newer Node first in PATH. [E_PLATFORM]',
+      'Node 20.x (20.19 or later) or 22.3+. Put a newer Node first in PATH. [E_PLATFORM]',
   );
   process.exit(STATUS);
 }

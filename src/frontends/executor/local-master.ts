@@ -63,7 +63,7 @@ export class LocalMaster implements Runner {
     const onOutcome = ({ error }: MasterOutcome): void => {
       const text =
         error?.message ??
-        "the executor's job ended before the script had finished with it; " +
+        "the executor's job stopped early, while the script was still running; " +
           'run the script again to complete the remaining calls';
       if (this.isHeld) onFailure(new FlockstepError(error?.code ?? 'E_INTERRUPTED', text));
     };

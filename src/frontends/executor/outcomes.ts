@@ -285,7 +285,7 @@ export class Outcomes {
     if (fields === null)
       return reported.failure
         ? reported
-        : { ...reported, loss: 'its output was truncated, so max_output must be raised first' };
+        : { ...reported, loss: 'its output was truncated (raise max_output to prevent this)' };
     const outputs = this.files.changedOutputs(ended.item, differences);
     this.files.noteOutputs(fields);
     const stored = pythonCallOf(record ?? {});

@@ -128,8 +128,8 @@ export class SubmittedNodes implements Runner {
     signal.throwIfAborted();
     throw new FlockstepError(
       'E_INTERRUPTED',
-      'the pending calls will not run, because another run in this directory replaced them; ' +
-        'run the script again, or give each script its own directory',
+      'the pending calls will not run, because another run took over the job in ' +
+        `${this.configuration.output}; run the script again, or give each script its own directory`,
     );
   }
 

@@ -88,11 +88,11 @@ export const pathLines = (
   const tooLargeDirectories = job?.doubts.unlisted ?? [];
   return [
     ...line(
-      'compared between runs to detect changes',
+      'these paths are compared between runs to detect changes',
       (reason) => classOf(reason) === 'compared' && reason !== 'input' && reason !== 'absent',
     ),
     ...line(
-      'missing paths whose creation would count as a change',
+      'results will become outdated if these missing paths are created',
       (reason) => reason === 'absent',
     ),
     ...line('output', (reason) => classOf(reason) === 'output'),

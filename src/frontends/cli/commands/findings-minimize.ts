@@ -47,7 +47,7 @@ interface Options {
 const REFUSAL_BY_STATE: Partial<Record<ListedBug['state'], string>> = {
   hang: 'hangs have no stack trace, so a smaller input cannot be checked for the same bug',
   unreproduced: 'the crash cannot be reproduced',
-  moved: 'its inputs now trigger a different bug',
+  moved: 'its inputs now trigger a different bug; `flockstep findings` shows which',
   fixed: 'it is fixed',
 };
 

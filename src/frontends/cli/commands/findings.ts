@@ -122,7 +122,8 @@ const warnIfBuildIsMissing = (build: CoverageBuild | null): void => {
   if (path !== undefined)
     printWarning(
       `${path} does not exist on this host, so the command that reproduces the bug may fail. ` +
-        'If it has moved, resume the job with its new path',
+        "If the build has moved, resume the job by running `flockstep explore` with the build's " +
+        'new path',
     );
 };
 

@@ -51,8 +51,9 @@ const collectOnFullDisk = async (
     throw new FlockstepError(
       'E_NO_SPACE',
       'the disk or quota is full, and gc needs room for up to five small files. ' +
-        `You can make room by removing the logs in ${logs}`,
-      { cause: error },
+        `Free some space, for example by deleting the logs in ${logs} ` +
+        'if you no longer need them, then run gc again',
+      { cause: error, details: { remedy: null } },
     );
   });
 };

@@ -89,7 +89,8 @@ const selectLeases = (
   const [firstMatch] = found;
   if (firstMatch === undefined)
     refuseUsage(
-      `the job has no item ${quoted}: specify its name, its id, or at least ${ID_CHARACTERS_MIN} characters of the id`,
+      `the job has no item ${quoted}. \`flockstep leases list\` shows the leased items; ` +
+        `specify one by name or by at least ${ID_CHARACTERS_MIN} characters of its id`,
     );
   const keys = new Set(found.map((one) => one.item));
   held = held.filter((lease) => keys.has(lease.item));
@@ -98,15 +99,23 @@ const selectLeases = (
   if (first === undefined)
     throw new FlockstepError(
       'E_RELEASE',
-      `item ${firstMatch.item} has no lease to release: its state is "${firstMatch.state.phase}"`,
+      `item ${quoted} has no lease to release: its state is "${firstMatch.state.phase}"`,
+      { details: { remedy: 'Run `flockstep leases list` to see the current leases.' } },
     );
   if (held.length > 1)
-    refuseUsage(`${plural(held.length, 'leased item')} match ${quoted}; use a longer name or id`);
+    refuseUsage(
+      `${plural(held.length, 'leased item')} match ${quoted}; ` +
+        'specify one by its id, which `flockstep leases list` shows',
+    );
   if (first.state.phase === 'committing')
     throw new FlockstepError(
       'E_RELEASE',
-      `item ${first.item} has already finished, so its lease cannot be released; ` +
-        'a running master or the next run will publish its result',
+      `item ${quoted} has already finished, so its lease cannot be released`,
+      {
+        details: {
+          remedy: 'No action is needed: a running master or the next run will save its result.',
+        },
+      },
     );
   return held;
 };
@@ -174,43 +183,40 @@ const livenessText = ({ lifecycle, alive }: Lease): string => {
 };
 
 const formatLease = (lease: Lease): string => {
-  const { item, name, token, attempts, phase, master, incarnation, since, outcome } = lease;
+  const { item, name, token, attempts, phase, master, incarnation, outcome } = lease;
   const holder =
     master === null
-      ? 'a master that is no longer in the run ' +
-        `(id ${incarnation.slice(0, 8)}; the item will be taken over automatically)`
+      ? `a master that is no longer in the run (id ${incarnation.slice(0, 8)})`
       : `master ${master.rank} (host ${master.host}, pid ${master.pid}, ${livenessText(lease)})`;
-  const granted =
-    since === null
-      ? ''
-      : ` (recorded in ledger transaction ${since.transaction} of view ${since.view})`;
+  const takeover =
+    master === null && outcome === null ? '; the item will be taken over automatically' : '';
   const state =
     outcome === null
       ? `${phase === 'committing' ? 'result committed' : phase} by`
-      : `${OUTCOME_TEXTS[outcome]}. Holder:`;
+      : OUTCOME_TEXTS[outcome];
   return (
     `  ${item.slice(0, 12)} ${name ?? '(unnamed)'}: ${state} ${holder}, ` +
-    `token ${token}, attempt ${attempts}${granted}`
+    `token ${token}, attempt ${attempts}${takeover}`
   );
 };
 
 const OUTCOME_TEXTS: Readonly<Record<NonNullable<Lease['outcome']>, string>> = {
-  releasable: 'would be released',
-  released: 'released',
-  decided: 'not released, because the item has already finished',
-  moved: 'not released, because the lease had already ended',
+  releasable: 'would be released with --yes. Leased by',
+  released: 'released. It was leased by',
+  decided: 'not released, because the item has already finished. It was leased by',
+  moved: 'not released, because the lease had already ended. It was leased by',
 };
 
 const formatLeases = (record: Leases): string => {
-  const { action, dryRun, leases, leasesCount, epoch, view } = record;
+  const { action, dryRun, leases, leasesCount, epoch } = record;
   const count = (outcome: Lease['outcome']): number =>
     leases.filter((lease) => lease.outcome === outcome).length;
-  const job = `job ${epoch.slice(0, 12)} (view ${view})`;
+  const job = `job ${epoch.slice(0, 12)}`;
   const head =
     action === 'list'
       ? `${plural(leasesCount, 'lease')} in ${job}`
       : dryRun
-        ? `${plural(count('releasable'), 'lease')} to release in ${job}; pass --yes to proceed`
+        ? `would release ${plural(count('releasable'), 'lease')} in ${job}; pass --yes to proceed`
         : `released ${count('released')} of ${plural(leasesCount, 'lease')} in ${job}`;
   const more = leasesCount - LEASES_SHOWN;
   const shown = leases.slice(0, LEASES_SHOWN).map(formatLease);

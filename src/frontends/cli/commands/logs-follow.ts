@@ -161,8 +161,8 @@ export class ItemFollower {
         return this.conclude(state, isOutsideSelection);
       if (this.job.isSuspended)
         await this.printNoticeOnce(
-          "waiting for the job's masters, which are silent and may be suspended; " +
-            'see `flockstep why`',
+          "the job's masters have stopped sending heartbeats and may have been suspended; " +
+            'waiting for them to resume (see `flockstep why`)',
         );
       if (startedMs === undefined) {
         if (isUnfinished(state)) await this.printNoticeOnce('waiting for the item to start');

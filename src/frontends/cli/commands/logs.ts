@@ -81,11 +81,9 @@ const lastLoggedEpoch = (dir: string): string | undefined => {
 const epochOf = async (dir: string, wanted: string | undefined): Promise<string> => {
   if (wanted !== undefined) {
     if (listSortedNames(join(dir, layout.epochs)).includes(wanted)) return wanted;
-    throw new FlockstepError(
-      'E_EPOCH',
-      `no job with epoch ${wanted.slice(0, 12)}… exists in ${dir}`,
-      { details: { remedy: 'Omit --epoch to see the logs of the current job.' } },
-    );
+    throw new FlockstepError('E_EPOCH', `${dir} has no logs for epoch ${wanted.slice(0, 12)}…`, {
+      details: { remedy: 'Correct the job ID given to --epoch, or omit the option.' },
+    });
   }
   try {
     return (await openJob(dir, 'logs')).view.epoch;
@@ -491,9 +489,8 @@ const queryQueued = async (
   // A submitted item that is not yet in the ledger has an empty key.
   if (queued.job !== null && !found.some(({ item }) => item === '')) return null;
   const quoted = JSON.stringify(printable(query));
-  const rest =
-    found.length === 0 ? `no item ${quoted} was submitted` : `no command ran for ${quoted}`;
-  return { ...empty, nothing: `${NO_MASTER_STARTED}, and ${rest}` };
+  const rest = found.length === 0 ? '. Check the name too: it matches no submitted item' : '';
+  return { ...empty, nothing: `${quoted} has no logs, because ${NO_MASTER_STARTED}${rest}` };
 };
 
 /**
@@ -522,7 +519,8 @@ export const logs = async (parsed: Parsed): Promise<number> => {
   if (isFailures === (query !== undefined))
     refuseUsage(
       isFailures
-        ? `${JSON.stringify(query)} does not contain a job: --failed takes a job directory, not an item`
+        ? `--failed takes a job directory, but ${JSON.stringify(query)} is not one; ` +
+            'to see the logs of a single item, omit --failed'
         : `specify an item of the job in ${dirs.output ?? dirs.dir}, ` +
             'or use --failed to see the logs of failed items',
     );

@@ -57,7 +57,8 @@ export const openExplorationReader = async ({
     throw new FlockstepError(
       'E_DIRECTORY',
       `cannot list the findings, because the ledger of the job in ${output} is missing or ` +
-        "inaccessible; the inputs that it found are in that directory's crashes/ and hangs/",
+        `inaccessible. Look for the saved inputs in ${join(output, 'crashes')} ` +
+        `and ${join(output, 'hangs')}`,
     );
   if ((await QueuedJob.open(openCoordinationForReading(dir)))?.job === null) return null;
   const job = await openJob(dir, 'findings');

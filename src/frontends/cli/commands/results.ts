@@ -118,7 +118,8 @@ const reportUnplanned = async (
       names.push(`${name ?? item} (${stateReason})`);
   }
   if (names.length === 0) return;
-  const run = state === 'lost' ? 'repeat the original command' : 'repeat the last run';
+  const run =
+    state === 'lost' ? 'repeat the original command' : 'repeat the last run with the same options';
   const caveat = state === 'lost' ? " (this reruns every item, as the job's ledger is gone)" : '';
   await printNotice(
     `${countedResults(names.length, state)}: ${listFirstNames(names)}; ` +
@@ -157,7 +158,10 @@ const warnOfMissingLedger = (
     );
   for (const name of knowsCurrent ? (['all'] as const) : (['current', 'all'] as const))
     if (typed.has(name))
-      printWarning(`--${name} has no effect because the job's ledger is missing`);
+      printWarning(
+        `--${name} has no effect because the job's ledger is missing (retired or deleted), so ` +
+          (name === 'all' ? 'unfinished items cannot be listed' : 'old results may be listed too'),
+      );
   if (!knowsCurrent && marks.superseded.length > 0)
     printWarning(
       "the job's ledger is missing, so it is not known which results are current; " +
@@ -182,7 +186,7 @@ const reportUnfinished = async (listing: ResultListing, job: JobReader | null): 
   if (left === 0 && !isIncomplete) return;
   const why =
     left === 0
-      ? 'it has not listed all its inputs'
+      ? 'its input scan is not complete, so more items may appear'
       : `${isIncomplete ? 'at least ' : ''}${plural(left, 'item')} left; ` +
         'use --all to list them too';
   await printNotice(`the job is unfinished: ${why}`);
@@ -196,8 +200,8 @@ const mayPrune = async (job: JobReader | null): Promise<boolean> => {
   const why = job === null ? null : await whyItemsAreMissing(job);
   if (why !== null)
     printWarning(
-      `the last run ${why}, so no previously exported files will be removed; ` +
-        'the export may include results that are no longer current',
+      `the last run ${why}, so all previously exported files are kept in case you need them. ` +
+        'Some may no longer be current',
     );
   return why === null;
 };
@@ -213,7 +217,8 @@ const reportQueued = async (queued: QueuedJob, shown: SelectedRows | null): Prom
     listed === null
       ? '; --all lists them'
       : listed < pending
-        ? `; the list above includes only ${listed} of them`
+        ? `; the list above includes only ${listed} of them. ` +
+          'The full list is available once a master starts'
         : '';
   await printNotice(`${NO_MASTER_STARTED}: ${plural(pending, 'item')} waiting${rest}`);
 };

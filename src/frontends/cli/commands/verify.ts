@@ -81,7 +81,7 @@ const formatVerification = (
     ...(lastProofError === undefined
       ? []
       : [
-          '  the last lock proof failed, which does not affect stored results: ' +
+          '  the last lock proof failed, which does not affect stored results. Details: ' +
             printable(lastProofError),
         ]),
     ...shown.map(({ root, path, text }) => `  ${roots[root] ?? root}/${path}: ${text}`),
@@ -90,6 +90,12 @@ const formatVerification = (
       (results === null
         ? '; to check the results too, specify the job by its output directory'
         : ''),
+    ...(record.findingsCount === 0
+      ? []
+      : [
+          'If the job was running, verify again after it stops. Otherwise, restore the listed ' +
+            'files from a backup, unless another remedy is shown.',
+        ]),
     '',
   ].join('\n');
 };
@@ -163,8 +169,9 @@ const evaluateLosses = async (
     );
   if (earlier.some((item) => replaced.has(item)))
     advice.push(
-      'some lost results have been replaced by newer ones. To remove what is left of them, ' +
-        `run: ${shellWords(['flockstep', 'gc', output.root, '--replaced', '--yes'])}`,
+      'some lost results are no longer needed, because newer results have replaced them. ' +
+        'To delete the leftover files, run: ' +
+        shellWords(['flockstep', 'gc', output.root, '--replaced', '--yes']),
     );
   return { findings, advice };
 };

@@ -59,23 +59,23 @@ type ChildMessage =
  * called with a description of it, so that the parent can report where the child hangs.
  */
 const diagnose = async (parsed: Parsed, announceStage: (what: string) => void): Promise<Why> => {
-  announceStage('looking for the job');
+  announceStage("locating the job's directory");
   const dirs = jobDirsOf(parsed);
   let job: JobReader | undefined;
   const gathered = await gatherFacts(dirs, announceStage, (reader) => (job = reader));
-  announceStage('checking the programs and files of the job');
+  announceStage("checking the job's programs and input files for changes");
   // Skip the check for outdated results while masters are running. They report changes themselves,
   // and a rerun may be in progress.
   const isRunning = gathered.facts.job?.masters.some(({ isAlive }) => isAlive) === true;
   const directory = openCoordinationForReading(dirs.dir);
   let record = whyWithRanks(buildWhyRecord(gathered, typedDirs(parsed)), readRanks(directory));
   if (job !== undefined && !isRunning) record = await addPlanCauses(record, job, dirs.output);
-  announceStage('checking the state of the batch jobs');
+  announceStage(`checking the batch jobs recorded in ${dirs.dir}`);
   const allocations = await readAllocations(directory);
   record = whyWithEarlyEnd(record, await readEarlyEnd(directory));
   record = whyWithAllocations(record, allocations, excludeHostAdviceOf);
   record = whyWithQueued(record, await readQueuedFacts(directory));
-  announceStage('checking the earlier steps');
+  announceStage("reading the directories of the pipeline's earlier steps");
   return whyWithSteps(record, await readEarlierSteps(directory), allocations);
 };
 
@@ -99,10 +99,11 @@ const gatherInChild = async (parsed: Parsed): Promise<Why> => {
   const child = spawnSelf(['why', `--parent=${process.pid}`, ...words], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  let what = "loading flockstep's own code";
+  let what = 'loading program files from the installation directory';
   let answer: ChildMessage | undefined;
   const notice = setTimeout(() => {
-    if (process.stderr.isTTY) writeSync(2, `flockstep: still ${printable(what)}\n`);
+    if (process.stderr.isTTY)
+      writeSync(2, `flockstep: this is taking longer than usual; still ${printable(what)}\n`);
   }, NOTICE_MS);
   child.setDeadline(SILENCE_MS);
   // On a busy host, a silent child may just be computing or waiting for a CPU, so extend the
@@ -137,7 +138,9 @@ const shownLine = (line: string): string => printable(line).slice(0, LINE_CHARAC
 
 const indentedLines = (lines: readonly string[]): string => {
   const more =
-    lines.length > RANK_LINES_MAX ? [`and ${lines.length - RANK_LINES_MAX} more lines`] : [];
+    lines.length > RANK_LINES_MAX
+      ? [`(${lines.length - RANK_LINES_MAX} more lines not shown)`]
+      : [];
   return [...lines.slice(0, RANK_LINES_MAX), ...more]
     .map((line) => `\n  ${shownLine(line)}`)
     .join('');
@@ -166,7 +169,9 @@ export const whyWithRanks = (why: Why, records: readonly MpiRanks[]): Why => {
   // because the masters detect it and abort the program.
   const problems = why.exitCode === 0 ? [] : why.causes.filter(({ cause }) => cause !== 'deadlock');
   const exitCode = problems.length === 0 ? 0 : why.exitCode;
-  const text = `The ranks of the MPI program:${ranks}`;
+  const text =
+    'The MPI program has not reported a failure or deadlock. ' +
+    `Last known state of its ranks:${ranks}`;
   return { ...why, exitCode, causes: [...problems, { ...common, cause: 'working-group', text }] };
 };
 
