@@ -21,13 +21,13 @@ const RETRY_MS = 20;
 
 /** The advice for a record that has been deleted and has no second copy. */
 export const PURGE_REMEDY =
-  'remove the coordination directory (.flockstep) to start over. `flockstep results` can ' +
-  'still read existing results, but the next run repeats every item and may overwrite ' +
-  'output that you have edited';
+  'remove the coordination directory (.flockstep) to start over. If you remove it, ' +
+  '`flockstep results` can still read existing results, but the next run repeats ' +
+  'every item and may overwrite output that you have edited';
 
 export const anotherReleaseText = (reason: string): string =>
-  `written by another release of flockstep (${reason}); ` +
-  'that release is probably newer, so upgrade flockstep or use another directory';
+  'it was written by another release of flockstep, probably a newer one. Upgrade ' +
+  `flockstep, or use another directory (${reason})`;
 
 /**
  * Appends the remedy to the reason. A record from another release is not damaged, so it gets
@@ -37,11 +37,13 @@ export const withRemedy = (reason: string, remedy: string): string =>
   isUnknownFormat(reason) ? anotherReleaseText(reason) : `${reason}; ${remedy}`;
 
 const remedyFor = (path: string, reason: string): string => {
-  const restore = `restore it from a backup, or ${PURGE_REMEDY}`;
-  if (decodeRecordFault(reason) === 'absent') return `it may have been purged, so ${restore}`;
+  if (decodeRecordFault(reason) === 'absent')
+    return `it may have been purged. Restore it from a backup, or ${PURGE_REMEDY}`;
   // Do not suggest moving job.json away: it records where each shard starts, so the ledger cannot
   // be read without it.
-  return path.endsWith('/job.json') ? restore : 'move the file away to continue';
+  return path.endsWith('/job.json')
+    ? `restore it from a backup, or ${PURGE_REMEDY}`
+    : 'move the file away, then run the same command again';
 };
 
 export const damagedRecord = (

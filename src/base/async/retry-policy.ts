@@ -203,9 +203,9 @@ export class RetryPolicy {
     if (call === undefined || now - Math.max(call.sinceMs, this.#loggedAtMs) < SLOW_CALL_MS) return;
     this.#loggedAtMs = now;
     log.info(
-      { isLateCall: true, path: call.path },
-      'this master is still waiting for the file system; an operation on this path ' +
-        `has not returned for ${Math.floor((now - call.sinceMs) / 1000)} s (${call.method})`,
+      { isLateCall: true, path: call.path, method: call.method },
+      `this master has been waiting ${Math.floor((now - call.sinceMs) / 1000)} s for ` +
+        'the file system to complete an operation on the following path',
     );
   }
 }

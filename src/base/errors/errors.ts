@@ -31,10 +31,10 @@ export const ERRORS = {
   },
   E_COMMAND: {
     exitCode: 2,
-    cause: 'The command cannot be started on this host.',
-    remedy:
-      'Check that the program exists and is executable on every host. If the command line is ' +
-      'too long, pass the arguments in a file instead.',
+    cause:
+      'The command cannot be started on this host, for example because its program is ' +
+      'missing or not executable, or its arguments are too long.',
+    remedy: 'Fix the command or its environment, then try again.',
   },
   E_LIMIT: {
     exitCode: 78,
@@ -61,8 +61,9 @@ export const ERRORS = {
   E_NO_CLOBBER: {
     exitCode: 67,
     cause:
-      "`gc --retire` moves a job's files to `retired/` in the coordination directory before " +
-      'deleting them, but the name is already taken there. The error message gives the path.',
+      '`gc --retire` could not remove the job, because a path that it needs under ' +
+      '`retired/` in the coordination directory already exists. The error message ' +
+      'gives the path.',
     remedy:
       'Run `flockstep gc --yes` to clear the leftovers of an earlier removal, or move that path ' +
       'elsewhere.',
@@ -92,9 +93,9 @@ export const ERRORS = {
   E_RECORD: {
     exitCode: 69,
     cause:
-      "One of flockstep's own files is damaged, or was written by another release. Restore a " +
-      'damaged file from a backup or move it away, as the error message advises; otherwise use ' +
-      'the release that wrote it.',
+      "One of flockstep's own files is damaged, or was written by another release. If " +
+      'the file is damaged, restore it from a backup or move it away, as the error ' +
+      'message advises. If another release wrote it, use that release.',
     remedy: "Do not edit flockstep's files by hand.",
   },
   E_STORE: {
@@ -175,10 +176,12 @@ export const ERRORS = {
   },
   E_EVICTED: {
     exitCode: 75,
-    cause: 'This master was silent for so long that the others continued without it.',
+    cause:
+      'This master was silent for so long that the others continued without it and ' +
+      'took over its unfinished items.',
     remedy:
-      "If the job is still running, the other masters rerun this master's unfinished items, and " +
-      'you can restart it to rejoin them.',
+      'To continue, repeat the original command, or use `flockstep master --join` if ' +
+      'other masters are still working on the job.',
   },
   E_INTERRUPTED: {
     exitCode: 75,
@@ -255,9 +258,12 @@ export const ERRORS = {
   E_EXCHANGE: {
     exitCode: 75,
     cause:
-      'A collective, message or lock request failed because the membership changed, ' +
-      'the members disagree, or a deadline expired.',
-    remedy: 'If a collective failed, call `recover` on all members and retry.',
+      'A collective, message or lock request failed, for example because a member ' +
+      'joined or left, the members called different collectives, or a deadline expired.',
+    remedy:
+      'After a failed collective, call `recover` on all members, then repeat the same ' +
+      'collective on each. After a failed message or lock request, check which members ' +
+      'remain before you retry.',
   },
   E_SHUTDOWN: {
     exitCode: 71,
@@ -293,8 +299,8 @@ export type ErrorCode = keyof typeof ERRORS;
  * command whose help a usage error refers to.
  */
 export const remedyOf = (code: ErrorCode, command?: string): string | null => {
-  // The causes of this error vary too much for general advice to add anything to its message.
-  if (code === 'E_DIRECTORY') return null;
+  // The causes of these errors vary too much for general advice to add anything to their messages.
+  if (code === 'E_DIRECTORY' || code === 'E_RECORD') return null;
   if (code === 'E_USAGE' && command !== undefined) return `See \`flockstep ${command} --help\`.`;
   return ERRORS[code].remedy;
 };

@@ -45,15 +45,16 @@ const MOUNT_DIAGNOSES = {
   ),
   'nfs-v3': entry(
     'remark',
-    'On NFSv3, a crashed client keeps its locks until it reconnects, which can stall other ' +
-      'hosts, and quick changes to a file may be noticed late.',
+    "NFSv3 can delay a job: other hosts must wait for a crashed client's locks until " +
+      'it reconnects, and may briefly see the old contents of a rewritten file.',
     'Mount with vers=4.1 or 4.2 if possible; otherwise keep rpc.statd running on clients and ' +
       'server, so that locks are freed after a reboot.',
   ),
   'nfs-soft': entry(
     'remark',
     'NFS is mounted with the soft option: if the server is slow, calls fail with EIO instead of waiting.',
-    'Mount with the hard option (the default); a master that loses the server still times out and stops.',
+    'Mount with the hard option (the default), which is safe because a master gives ' +
+      'up on an unresponsive server after --outage-timeout.',
   ),
   'nfs-nocto': entry(
     'remark',
@@ -183,8 +184,9 @@ const MOUNT_DIAGNOSES = {
   ),
   'fuse-locks': entry(
     'unfit',
-    'FUSE file systems of this kind keep flock local to each mount by default.',
-    'Turn lock forwarding on (bindfs: --multithreaded --enable-lock-forwarding), or mount the underlying file system.',
+    'This FUSE file system keeps flock local to each mount by default.',
+    'Turn lock forwarding on (for bindfs, with --multithreaded ' +
+      '--enable-lock-forwarding), or mount the underlying file system.',
   ),
   'unknown-file-system': entry(
     'remark',
@@ -228,9 +230,9 @@ const PROBE_DIAGNOSES = {
   ),
   'directory-refused': entry(
     'remark',
-    'This directory is unsuitable as a coordination directory because of its permissions, ' +
-      'owner or type.',
-    'Create a subdirectory of your own (mode 700 or 755) and use that instead.',
+    'This directory cannot serve as a coordination directory.',
+    'Follow the advice in brackets, or choose another directory that you own (mode ' +
+      '700 or 755).',
   ),
   'owner-mapped': entry(
     'unusable',
@@ -250,8 +252,8 @@ const PROBE_DIAGNOSES = {
   ),
   'exclusive-create': entry(
     'unusable',
-    'This file system does not enforce exclusive creation: creating a file that already ' +
-      'exists should have failed, but did not.',
+    'This file system does not enforce exclusive creation: link() or O_EXCL did not ' +
+      'refuse a file that already existed.',
     'Use another file system: flockstep depends on exclusive creation.',
   ),
   'no-space': entry(
@@ -290,7 +292,9 @@ const PROBE_DIAGNOSES = {
   'lock-unsupported': entry(
     'unusable',
     'This mount does not support flock (ENOSYS, EOPNOTSUPP).',
-    'Lustre: mount with -o flock; FUSE: enable locking; 9p: mount the shared file system directly.',
+    'Enable flock in the mount options (on Lustre, with -o flock), or use --lock ' +
+      'names; in a virtual machine, mount the shared file system itself instead of a ' +
+      '9p share.',
   ),
   'lock-failed': entry(
     'unusable',
@@ -304,7 +308,7 @@ const PROBE_DIAGNOSES = {
   ),
   'lock-refused-free': entry(
     'unfit',
-    'A lock request was refused, although no process on this host holds the lock.',
+    'A test file could not be locked, although no process on this host holds its lock.',
     'Remount, or restart the lock service: either all locks are refused, or a crashed client holds this one.',
   ),
   'lock-not-released': entry(
@@ -314,8 +318,8 @@ const PROBE_DIAGNOSES = {
   ),
   'lock-not-kept': entry(
     'unfit',
-    'On this mount, a process that asks again for a lock that it already holds loses the lock ' +
-      'or can no longer write to the file.',
+    'When a process locked the same file a second time, it lost the lock or could no ' +
+      'longer write to the file.',
     'Remount; if the problem persists, use another file system, because this one drops locks that are in use.',
   ),
   'lock-asked-once': entry(
@@ -413,8 +417,9 @@ const PEER_DIAGNOSES = {
   'peer-lock-not-exclusive': entry(
     'unfit',
     'Both mounts held the same lock at the same time.',
-    'Remount on every client so that locks reach the server; see the rest of this report for ' +
-      'the mount option to change.',
+    'Remount on every client without options that keep locks local (such as nolock, ' +
+      'local_lock, nobrl or localflock); if none is set, use --lock names or another ' +
+      'file system.',
   ),
   'peer-lock-not-released': entry(
     'unfit',
@@ -429,12 +434,12 @@ const PEER_DIAGNOSES = {
   ),
   'peer-blind': entry(
     'unfit',
-    'Data written through one mount did not appear on the other in time, with any of the write methods tested.',
+    'Neither a new file nor a change to an existing file reached the other mount in time.',
     "Reduce the mount's caching of data, attributes and directory entries, or use another file system.",
   ),
   'peer-in-place-late': entry(
     'remark',
-    'A file that is rewritten in place takes longer to become visible on the other mount than a new file.',
+    'Changes to an existing file are slow to reach the other mount.',
     "Reduce the mount's caching of data and attributes, because the delay slows communication between masters.",
   ),
   'peer-listing-late': entry(

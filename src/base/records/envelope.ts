@@ -172,9 +172,9 @@ export const parseSealedRecord = <T extends { digest: string }>(
   }
   const digestKeyOffset = text.lastIndexOf(',"digest":"');
   if (digestKeyOffset < 0 || digestKeyOffset + 11 + 64 + 2 !== text.length)
-    return { ok: false, reason: 'its checksum ("digest") is not the last JSON key' };
+    return { ok: false, reason: 'its JSON keys have been reordered' };
   if (digestOf(`${text.slice(0, digestKeyOffset)}}`) !== parsed.digest)
-    return { ok: false, reason: 'digest does not match the content' };
+    return { ok: false, reason: 'its checksum does not match the content' };
   return { ok: true, value: parsed, digest: parsed.digest };
 };
 

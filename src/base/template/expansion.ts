@@ -150,7 +150,10 @@ const parameterOf = (values: CommandValues, wanted: string): string | undefined 
 export const checkSharedNames = (shared: readonly string[], columns: readonly string[]): void => {
   const name = shared.find((each) => columns.includes(each));
   if (name !== undefined)
-    refuseUsage(`--with ${name}: a column already has that name; choose another`);
+    refuseUsage(
+      `--with cannot use the name "${name}", because a column already has that name; ` +
+        'choose a different NAME in --with NAME=PATH',
+    );
 };
 
 /** The replacement of `{rel}`, or undefined for an item that consists only of values. */
@@ -196,8 +199,9 @@ export const replacementOf = (
 
 /** Returns null if `command` can be expanded, and otherwise a message for the user. */
 export const whyInvalidCommand = (command: readonly string[]): string | null => {
-  if (command.length === 0) return 'no command given: put it after `--`';
-  if (command[0] === '') return 'the first word of the command is empty; it must name a program';
+  if (command.length === 0) return 'none was given; put the command to run after `--`';
+  if (command[0] === '')
+    return 'the program name is empty, perhaps because a shell variable is unset';
   const withNul = command.findIndex((argument) => argument.includes('\0'));
   return withNul < 0 ? null : `argument ${withNul} of the command contains a NUL character`;
 };
@@ -580,7 +584,8 @@ export const whyTooLong = (
     return bytes > textBytesMax;
   };
   const describe = (what: string, text: string): string =>
-    `${what} has ${bytesOfText(text).length} bytes, the limit is ${textBytesMax - NUL_BYTES}`;
+    `${what} is too long (${bytesOfText(text).length} bytes; the limit is ` +
+    `${textBytesMax - NUL_BYTES}); shorten it, or pass the data in a file`;
   for (const [index, argument] of argv.entries())
     if (isTooLong(argument))
       return describe(index === 0 ? 'its name' : `argument ${index}`, argument);
@@ -591,5 +596,6 @@ export const whyTooLong = (
   return total <= totalBytesMax
     ? null
     : `too long to run: its ${argv.length} arguments and the environment total ${total} bytes, ` +
-        `but the limit is ${totalBytesMax} (a quarter of \`ulimit -s\`, at most 6 MiB)`;
+        `but the limit is ${totalBytesMax} (a quarter of \`ulimit -s\`, at most 6 MiB). ` +
+        'Pass the arguments in a file instead';
 };

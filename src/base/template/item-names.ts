@@ -57,7 +57,11 @@ export class ItemNames {
     const values = forBaseName(word, given);
     const [text] = word === 'id' || word === 'out' ? [] : (replacementOf(word, values) ?? []);
     const columns = parameters.map(({ name }) => name).join(', ');
-    return text ?? this.refuse(`unknown column "${word}"; available columns: ${columns || 'none'}`);
+    const hint =
+      columns === ''
+        ? 'these inputs have no columns, so use {} or take the inputs from --table'
+        : `available columns: ${columns}`;
+    return text ?? this.refuse(`unknown column "${word}"; ${hint}`);
   }
 
   private refuse(why: string): never {

@@ -62,15 +62,16 @@ export const noticeOfUnnamed = (
   const isPassed = 'argv' in expansion && expansion.argv.join().includes(markOf(column));
   const isNumbered = /^\d+$/.test(column);
   const missing = others === 'results' && isNumbered ? 'placeholder' : `{${column}}`;
+  const toAdd = others === 'results' && isNumbered ? 'a placeholder' : missing;
   const problem = `the command has no ${missing} for the ::: values`;
   // The `:::` may have been meant for a script that passes its arguments to GNU parallel.
-  const advice = others === 'results' || !isNumbered ? '' : `. Or, ${HOW_TO_PASS}`;
+  const advice = others === 'results' || !isNumbered ? '' : `. If you meant ${HOW_TO_PASS}`;
   if (isPassed) {
-    const before = others === 'files' ? 'the input path' : "the item's other columns";
+    const before = others === 'files' ? 'the input path' : "the item's other values";
     return {
       text:
-        `${problem}, so each is passed as an argument after ${before}. ` +
-        `To choose its position, add the placeholder${advice}`,
+        `${problem}, so it receives each value as an argument after ${before}. To place ` +
+        `the value elsewhere, add ${toAdd} to the command${advice}`,
       isPassed,
     };
   }

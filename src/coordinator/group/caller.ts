@@ -12,7 +12,7 @@ import type { GroupContext } from './context.ts';
 type Answer = AgentMessageOf<'answer'>;
 type Call = AgentRequestOf<'call'>;
 
-const USE_ID_ADVICE = 'other ranks may have shifted too, so call the member by its id instead';
+const USE_ID_ADVICE = 'other ranks may have changed too, so call the current members by id';
 
 const failedAnswer = (id: number, call: Exclude<CallResult, { ok: true }>): Answer => {
   const status = call.kind === 'unknown' ? '' : call.status;
@@ -84,7 +84,9 @@ export class Caller {
       return { ...answer, result: json as Answer['result'], ...fields };
     } catch (error) {
       ignoreFailure(error);
-      const text = `the procedure ran, but its result was lost: ${messageOf(error)}`;
+      const text =
+        `procedure "${procedure}" ran, and a retry would run it again. Its result could ` +
+        `not be read: ${messageOf(error)}`;
       return failedAnswer(id, { kind: 'unknown', text, known: null });
     }
   }

@@ -73,7 +73,8 @@ export const callMember = async (
   const text = result.kind === 'unknown' ? result.text : `${result.text} (status ${result.status})`;
   throw groupFailure(
     'unknown',
-    `cannot communicate with ${describeRosterMember(rosters.current, id)}; check that it runs ` +
-      `the same release of flockstep. The internal call "${procedure}" failed: ${text}`,
+    'the operation failed because this member cannot communicate with ' +
+      `${describeRosterMember(rosters.current, id)}, which may be running a different ` +
+      `release of flockstep. Details: ${text}`,
   );
 };

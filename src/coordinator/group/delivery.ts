@@ -158,8 +158,7 @@ export class Delivery {
     const packed = 'receipt' in fields && { packed: values.map((each) => each.packed ?? null) };
     answer({ payloads, ...packed, ...fields });
     const receipt = await read;
-    if (!receipt.ok)
-      throw new Error("its program could not load or decode the collective's result");
+    if (!receipt.ok) throw new Error("it could not read the collective's result");
     return receipt;
   }
 }

@@ -163,9 +163,9 @@ export class MessageInbox {
     if (value === null)
       throw new FlockstepError(
         'E_RECORD',
-        `receive: the next message (from member ${from}, tag ${tag}) predates recover() and was ` +
-          'dropped to make room for newer ones. To receive only new messages, create a new ' +
-          'communicator after recover()',
+        `receive: an unread message from member ${from} (tag ${tag}), sent before ` +
+          "recover(), was discarded because this member's message queue was full. To skip " +
+          'such old messages, create a new communicator after recover()',
       );
     const { json, ...fields } = await store.deliverOnce(value);
     const data = json as AgentMessageOf<'received'>['data'];

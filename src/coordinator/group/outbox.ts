@@ -11,7 +11,8 @@ import { SendQueue } from './send-queue.ts';
 import { recoveringFailure, type SenderLiveness } from './senders.ts';
 
 const FIXED_RANKS_ADVICE =
-  'other ranks may have shifted too. To keep ranks fixed, send through a communicator()';
+  'other ranks may have changed too. Nothing was sent, so check the new ranks ' +
+  'before you send again, or keep ranks fixed with communicator()';
 
 export class MessageOutbox {
   private readonly context: GroupContext;
@@ -60,6 +61,7 @@ export class MessageOutbox {
     if (outcome === 'recovering') throw recoveringFailure(operation, rosters.current, id);
     signal.throwIfAborted();
     const ranks = { roster: known, isFixed: view !== undefined };
-    throw rosters.lossFailure(operation, ranks, id, rosters.describeDeparture(id));
+    const how = `${rosters.describeDeparture(id)} and may not have received the message`;
+    throw rosters.lossFailure(operation, ranks, id, how);
   }
 }

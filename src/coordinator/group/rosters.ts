@@ -161,7 +161,7 @@ export class Rosters {
     const changeWithoutLoss = hasJoined ? 'a member has joined' : 'the members have changed';
     const change =
       gone.length === 0 ? changeWithoutLoss : `${names} ${this.describeDeparture(...gone)}`;
-    const newRankText = `Your rank is now ${this.rank} of ${length}`;
+    const newRankText = `You are now rank ${this.rank} in a group of ${length}`;
     return groupFailure(
       'view',
       `${operation} failed because ${change}. ${newRankText}${remedy && `; ${remedy}`}`,
@@ -180,10 +180,13 @@ export class Rosters {
     how: string,
   ): FlockstepError {
     this.markNotified();
-    const newRankText = `; your rank is now ${this.rank} of ${this.current.ids.length}`;
+    const newRankText =
+      '. Ranks may have changed: ' +
+      `you are now rank ${this.rank} in a group of ${this.current.ids.length}`;
     return groupFailure(
       'view',
-      `${operation}: ${describeRosterMember(ranks.roster, id)} ${how}${ranks.isFixed ? '' : newRankText}`,
+      `${operation} failed because ${describeRosterMember(ranks.roster, id)} ${how}` +
+        (ranks.isFixed ? '' : newRankText),
     );
   }
 

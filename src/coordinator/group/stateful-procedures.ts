@@ -120,7 +120,8 @@ export class StatefulProcedures {
     if (bytes > STATE_BYTES_MAX)
       throw new FlockstepError(
         'E_BUDGET',
-        `the ${kind} of procedure "${call.procedure}" is too large to store ` +
+        `the call to "${call.procedure}" was not applied, because the \`${kind}\` value ` +
+          'that the procedure produced is too large to store ' +
           `(${bytes} bytes; the limit is ${STATE_BYTES_MAX})`,
       );
     const result = await state.commit(kind, { ...call, json });
@@ -137,8 +138,8 @@ export class StatefulProcedures {
     if (response?.ok !== true)
       throw new Error(
         response?.text ??
-          `the member serving procedure "${procedure}" left the group after recording the call, ` +
-            'but before confirming that its changes were applied',
+          `the member serving procedure "${procedure}" left the group while applying a ` +
+            'call. That call is recorded and may still take effect, so check before you retry',
       );
   }
 }

@@ -331,8 +331,9 @@ export class ValueStore {
       if (waitedMs >= VISIBILITY_TIMEOUT_MS)
         throw new FlockstepError(
           'E_RECORD',
-          'a value sent by a member cannot be read, because its data file ' +
-            `${directory.hostPath(path)} is ${lastByte ? 'truncated' : 'missing'}`,
+          'the data sent to this member is lost, because its file ' +
+            `${directory.hostPath(path)} is ${lastByte ? 'truncated' : 'missing'}; check ` +
+            'that no other program deletes or changes files there',
         );
       await clock.sleep(nextPollMs(waitedMs, POLL));
       // Listing the directory invalidates a cached "file not found" result.

@@ -222,9 +222,9 @@ export class MasterLifecycle {
       { error: cause.message },
       this.current.mayStart
         ? 'commands keep running, but their results will not be stored until the shared ' +
-            'directory passes the lock test again. Reason for the pause'
-        : 'no new commands will start until the shared directory passes the lock test again. ' +
-            'Reason for the pause',
+            'directory passes the lock test again. Last error'
+        : 'no new commands will start until the shared directory passes the lock test ' +
+            'again. Last error',
     );
     if (outageTimeoutMs !== null)
       this.retries ??= ProofRetries.untilOutageTimeout(outageTimeoutMs, cause);

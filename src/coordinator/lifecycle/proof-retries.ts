@@ -32,7 +32,7 @@ export class ProofRetries {
     // not evicted after all. The error for that case therefore has the code E_CONTROL instead.
     const code = cause.code === 'E_EVICTED' ? 'E_CONTROL' : cause.code;
     const suffix =
-      '; this master gave up because no lock test succeeded within ' +
+      '. This master gave up because no lock test succeeded within ' +
       `--outage-timeout (${formatCompactDuration(timeoutMs)})`;
     const failure = new FlockstepError(code, boundedWithSuffix(cause.message, suffix), { cause });
     return new ProofRetries(timeoutMs, failure);

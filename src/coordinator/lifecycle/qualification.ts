@@ -178,7 +178,8 @@ class QualificationRun {
       if (control.drain.aborted || control.now.aborted)
         throw new FlockstepError(
           'E_INTERRUPTED',
-          'stopped on request before the lock test had been repeated as often as --renew specifies',
+          'stopped on request before all the repeats of the lock test ' +
+            `(--renew ${this.renewals}) had finished`,
         );
       renewal.poll(true);
       // Root waits for the generation that it started; a peer polls for root's next request.
@@ -214,7 +215,9 @@ class QualificationRun {
     await prover.settled();
     if (isFlockstepError(failure.error)) prover.concede(failure.error);
     prover.reportRenewals();
-    await shutdownStep(ports, 'removing the temporary lock test files', () => prover.close());
+    await shutdownStep(ports, 'removing temporary lock test files, which are harmless', () =>
+      prover.close(),
+    );
     await prover.storeConceded(error);
     await recordAbort(membership, error, failedGeneration);
     own.publish({ lifecycle: 'failed' });

@@ -74,7 +74,9 @@ const notRejoinedOutcome = (dropped: MasterOutcome, why: string): MasterOutcome 
   ...dropped,
   error: {
     code: 'E_EVICTED',
-    message: `${EVICTED_TEXT}. This master did not rejoin because ${why}`,
+    message:
+      'this master was dropped from the run for missing heartbeats, and did not rejoin ' +
+      `because ${why}`,
   },
   othersGoOn: true,
 });
@@ -131,8 +133,7 @@ const rejoin = async (
     }
     if ((await entry.lacksInputs?.(latest.epoch)) === true)
       throw refusal(
-        'the others have since exited without adding all the inputs to the job; ' +
-          'repeat the original command to resume',
+        "the other masters have since exited, before all of the job's inputs were added",
       );
   };
   const outcome = await runIncarnation({

@@ -150,7 +150,7 @@ export class MasterSession {
     const close = async (): Promise<void> => this.lifecycle.memberCalls?.close(how);
     return shutdownStep(
       this.membership.ports,
-      'closing the connections to other members',
+      'ending its communication with the other members; no action is needed',
       close,
       MEMBER_CALLS_CLOSE_MS,
     );
@@ -158,7 +158,11 @@ export class MasterSession {
 
   private stopWork(): Promise<void> {
     const stopped = async (): Promise<void> => this.lifecycle.work.stopped();
-    return shutdownStep(this.membership.ports, 'waiting for the items in progress', stopped);
+    return shutdownStep(
+      this.membership.ports,
+      'waiting for its items in progress; any unfinished ones will be run again',
+      stopped,
+    );
   }
 
   /**
@@ -190,7 +194,12 @@ export class MasterSession {
     prover.concede(error);
     prover.reportRenewals();
     const graceMs = options.shutdownGraceMs + KILL_MARGIN_MS;
-    await shutdownStep(ports, 'stopping the workers', () => lifecycle.work.stopWorkers(), graceMs);
+    await shutdownStep(
+      ports,
+      'stopping its workers, so commands may still be running on this host',
+      () => lifecycle.work.stopWorkers(),
+      graceMs,
+    );
     await prover.storeConceded(error);
     // An abort record terminates all masters, so none is written for a failure that affects only
     // this one [P-182].

@@ -138,8 +138,10 @@ export class ViewRun {
     this.loop?.release();
     await this.viewWork?.settled();
     await this.prover.settled();
-    await shutdownStep(this.membership.ports, 'removing the temporary lock test files', () =>
-      this.prover.close(),
+    await shutdownStep(
+      this.membership.ports,
+      'removing temporary lock test files, which are harmless',
+      () => this.prover.close(),
     );
   }
 
@@ -154,8 +156,8 @@ export class ViewRun {
     throw new FlockstepError(
       'E_CONTROL',
       boundedText(
-        "one of the job's directories was replaced or became unavailable during the run: " +
-          `${change.text} (noticed while another master was not responding)`,
+        "the job's coordination or output directory was replaced, remounted or removed " +
+          `during the run (${change.text})`,
       ),
       {
         details: { failedGeneration },
@@ -172,7 +174,7 @@ export class ViewRun {
   private interruptReason(): string | null {
     const { state, failure } = this.lifecycle;
     if (!this.isCurrent)
-      return 'this master stopped waiting for the others, because a master joined or left the run';
+      return 'a step that needs all masters was interrupted when a master joined or left the run';
     if (!state.mayChange) return null;
     if (state.stage === 'finishing')
       return this.isAwaitedMasterLost()
@@ -375,7 +377,7 @@ export class ViewRun {
     } finally {
       await shutdownStep(
         membership.ports,
-        'removing temporary status and notification files',
+        'removing temporary status and notification files, which are harmless',
         close,
       );
     }
@@ -389,8 +391,10 @@ export class ViewRun {
 
   /** Settles the outstanding calls, within the time allowed for a shutdown step. */
   async endCalls(): Promise<void> {
-    await shutdownStep(this.membership.ports, 'closing remote calls', async () =>
-      this.calls?.close(),
+    await shutdownStep(
+      this.membership.ports,
+      'handling requests to and from other processes, so some may go unanswered',
+      async () => this.calls?.close(),
     );
   }
 
@@ -440,8 +444,10 @@ export class ViewRun {
       nextRenewal: () =>
         prover.renewal?.next() ?? {
           refusal:
-            'the lock proof cannot be renewed: renewals are off (--renew-interval 0), ' +
-            'or this run has not proved the lock across clients',
+            this.membership.options.renewIntervalMs === 0
+              ? 'the lock proof cannot be renewed, because renewals are off (--renew-interval 0)'
+              : 'there is no lock proof to renew, because this run has not verified the lock ' +
+                'between hosts, for example because it uses only one',
         },
       renewedUpTo: () => prover.renewal?.begunOrAsked ?? 0n,
       renew: (generation) => prover.renewal?.ask(generation),
@@ -477,9 +483,14 @@ export class ViewRun {
     const { ports } = this.membership;
     if (this.change === null || isConfirmedEviction(first)) return null;
     let evicted: FlockstepError | null = null;
-    await shutdownStep(ports, 'checking whether the others had dropped this master', async () => {
-      evicted = await this.monitor.checkEviction();
-    });
+    await shutdownStep(
+      ports,
+      'checking whether the others had dropped it, so the error that it reports may ' +
+        'not be the root cause',
+      async () => {
+        evicted = await this.monitor.checkEviction();
+      },
+    );
     return evicted;
   }
 
@@ -497,7 +508,7 @@ export class ViewRun {
         throw exchangeError(collected, 'E_SHUTDOWN');
       ports.log.warn(
         { error: collected.error },
-        "the final summary omits the other masters' statistics, which could not be collected",
+        "the final summary omits the other masters' statistics; results are unaffected. Cause",
       );
       return null;
     }

@@ -203,7 +203,7 @@ export class Candidates {
       // too, and report the error.
       return this.ports.log.warn(
         { error: messageOf(error) },
-        'cannot list the masters that are waiting to join; will retry',
+        'cannot check for masters that are waiting to join, and will try again. Cause',
       );
     }
     if (takeWakeupFiles(this.ports.directory, this.view.run, names)) this.newsAtMs = now;
@@ -265,9 +265,9 @@ export class Candidates {
     if (before !== undefined && before.logged !== text)
       log.warn(
         { incarnation, error: text },
-        'a master that wants to join must wait until its registration file ' +
+        'a master cannot join yet, because its registration file ' +
           `${this.ports.directory.hostPath(layout.rosterRecord(this.view.run, incarnation))} ` +
-          'can be read',
+          'is unreadable. If this persists, restart that master. Cause',
       );
   }
 }

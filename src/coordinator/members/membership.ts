@@ -132,7 +132,7 @@ export const shutdownStep = async (
   const report = (error: unknown): void =>
     log.error(
       { error: messageOf(error) },
-      `while stopping: gave up on ${what} (stored results are safe)`,
+      `during shutdown, this master did not finish ${what}. Stored results are safe. Cause`,
     );
   // A step may fail after the master has returned. Log that, because an unhandled rejection would
   // crash the embedding program.
@@ -180,7 +180,7 @@ export const recordAbort = (
     code: cause.code,
     text: boundedText(cause.message),
   });
-  return shutdownStep(ports, 'recording why this master failed', async () => {
+  return shutdownStep(ports, 'recording its failure for `flockstep why`', async () => {
     try {
       await ports.directory.createOnce(layout.abort(view.view), record, { durable: false });
     } catch (error) {

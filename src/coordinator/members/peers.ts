@@ -313,7 +313,7 @@ export class PeerRegister {
     throw new FlockstepError(
       'E_RECORD',
       `damaged heartbeat file ${this.directory.hostPath(this.path)}: ${this.damage}; ` +
-        'stop all masters, then move the file away',
+        'stop all masters, move the file away, then start them again',
     );
   }
 }

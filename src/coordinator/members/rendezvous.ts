@@ -78,8 +78,9 @@ const propose = async (
   if (epoch === retirement?.epoch && directory.listFresh(layout.state(epoch))?.includes('job.json'))
     throw new FlockstepError(
       'E_IN_USE',
-      `\`flockstep gc --retire\` has not finished removing the job with epoch ${epoch}; ` +
-        'run `flockstep gc --yes` to complete the removal, then try again',
+      "a run of `flockstep gc --retire` has not finished removing this directory's job " +
+        `(epoch ${epoch.slice(0, 12)}). If that run was interrupted, complete it with ` +
+        '`flockstep gc --yes`',
     );
   await directory.makeContainers([
     layout.litmus(epoch),
@@ -235,16 +236,19 @@ const timeoutError = (context: RendezvousContext, waitReason: string): Flockstep
   const cause =
     trouble === null
       ? ''
-      : `. The lock test with the running masters was inconclusive (${trouble})`;
+      : `. The lock test with the running masters was inconclusive (${trouble}), so ` +
+        'check that they are responding';
   const timeoutText =
     'could not join the run within ' +
-    `${Math.round(context.options.joinTimeoutMs / 1000)} s: ${waitReason}${cause}`;
+    `${Math.round(context.options.joinTimeoutMs / 1000)} s (last status: ${waitReason})${cause}`;
   const diskFullText = context.lacksRoom?.() ?? '';
   if (diskFullText !== '')
     return new FlockstepError('E_NO_SPACE', `${timeoutText}, and ${diskFullText}`);
   const roster = context.directory.hostPath(layout.roster(context.roster.run));
   return new FlockstepError(
     'E_RENDEZVOUS',
-    `${timeoutText}. To see which masters have registered, look in ${roster}`,
+    trouble === null
+      ? `${timeoutText}. To see which masters have registered, look in ${roster}`
+      : timeoutText,
   );
 };

@@ -514,7 +514,7 @@ export class RosterReader {
         throw damagedRecord(
           directory,
           path,
-          'this file is corrupt (it describes a different master or run than its path indicates)',
+          'it is corrupt, because its contents belong to a different master or run',
         );
       this.rosters.set(incarnation, record);
       this.watch(incarnation);

@@ -241,7 +241,9 @@ class ScriptAnalyzer {
     const isPath = name.includes('/');
     if (!isPath && (mayBeVariable || first.isPattern || name.includes(EXPANDED)))
       this.state.computedCommands.push({ name: first, rest });
-    const where = 'as the name of a command, where this item would act as a builtin or assignment';
+    const where =
+      'as the name of a command, and the shell would treat this value as a builtin or ' +
+      'a variable assignment, not as a program';
     accept(
       [first],
       refusingValue(where, name.split(PLACEHOLDER_MARK), (value) =>

@@ -77,8 +77,8 @@ const plainWordsOnly = (where: string): ShellRestriction => ({
 });
 
 const suggestVariable: ShellRestriction['remedy'] = (placeholder) =>
-  `put ${placeholder} in a variable and let that code read it: export f=${placeholder}; ` +
-  `eval '… "$f" …'`;
+  'single-quote the evaluated code, and let it read a variable: ' +
+  `export f=${placeholder}; eval '… "$f" …'`;
 const suggestPlainRedirection: ShellRestriction['remedy'] = () =>
   'write >FILE 2>&1 instead of >&FILE';
 const suggestProgram: ShellRestriction['remedy'] = (placeholder) =>
@@ -88,7 +88,7 @@ const suggestProgram: ShellRestriction['remedy'] = (placeholder) =>
 /** The fixed restrictions, each named after the construct to which it applies. */
 export const LIMITS = {
   aliased: refusing(
-    'in a script that defines an alias, which can change how quotes are read',
+    'in shell code that defines an alias, and an alias could undo the quoting of the path',
     SPECIAL,
     () => 'replace the alias with a function',
   ),
@@ -96,7 +96,7 @@ export const LIMITS = {
   backquotes: refusing('in backquotes', /[`\\]/),
   dollarQuotes: plainWordsOnly("in $'…'"),
   duplicatedLater: refusing(
-    'in a variable or other value that the script may expand after >&',
+    'in a value that may be used after >&, where the shell would expand the path a second time',
     EXPANDS,
     suggestPlainRedirection,
   ),
@@ -108,7 +108,7 @@ export const LIMITS = {
     suggestVariable,
   ),
   evaluatedLater: refusing(
-    'in a value that the script may later run as code, for example with eval',
+    'in a value that may reach eval or a similar command, which would run the path as code',
     EXECUTES,
     suggestVariable,
   ),
@@ -123,7 +123,11 @@ export const LIMITS = {
     EXECUTES_AS_NUMBER,
     suggestProgram,
   ),
-  unknown: refusing('where the quoting is ambiguous', SPECIAL),
+  unknown: refusing(
+    'in or after shell code whose quoting is ambiguous, such as an unclosed quote or ' +
+      'a backslash in backquotes',
+    SPECIAL,
+  ),
   unnamedCommand: refusing(
     'in the arguments of a command whose name comes from a variable or other expansion',
     EXECUTES,

@@ -148,8 +148,8 @@ export class Computation {
         isOver = yield* this.adoptFinalState(VISIBILITY_TIMEOUT_MS);
         if (!isOver)
           this.leaveAsIncompatible(
-            'started a computation that they have already finished, ' +
-              'and the stored result is missing',
+            'fallen behind: they have finished this computation, and its stored result is missing',
+            'Check that all members run the same code, then restart them together',
           );
       } else if (verdict.kind === 'compute') {
         this.program = verdict.program;
@@ -271,7 +271,10 @@ export class Computation {
     if (isFounder || this.iterateCall.caller === undefined || this.state.round > 0) return;
     const [newest] = this.records();
     if (newest !== undefined && newest.caller === undefined && ids.includes(newest.incarnation))
-      this.leaveAsIncompatible('a newer release of flockstep');
+      this.leaveAsIncompatible(
+        'a newer release of flockstep',
+        'Install the same release for all members',
+      );
   }
 
   /** The most recent record for this `iterate` call, if it holds this computation's final state. */
@@ -487,9 +490,11 @@ export class Computation {
    * completes the phrase "this one has". If this member stayed and its program caught the error,
    * the others would wait for it forever.
    */
-  private leaveAsIncompatible(difference: string): never {
+  private leaveAsIncompatible(
+    difference: string,
+    remedy = 'Start all members with the same code and data, or use separate directories',
+  ): never {
     this.context.agent.leave();
-    const remedy = 'Run the same program and release on all members, or use a separate directory';
     throw new FlockstepError(
       'E_IN_USE',
       `iterate: this member cannot work with the others, because it has ${difference}. ${remedy}`,

@@ -14,7 +14,7 @@ export type Identity = Pick<Iteration, 'program' | 'caller'>;
  * call in its program; the other parts are digests.
  */
 const PART_NAMES = {
-  position: 'number of preceding `iterate` calls',
+  position: "position in the program's sequence of `iterate` calls",
   first: 'first state',
   step: 'step function',
   version: 'version',

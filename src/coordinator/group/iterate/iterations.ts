@@ -57,7 +57,8 @@ export class Iterations {
     const running = program ? this.begin(program, request, wait) : this.running;
     if (running === null || (program === undefined && running.action === null))
       return refuseUsage(
-        'iterate: the request needs a `program` field, unless it replies to an `iterated` message',
+        'iterate: no computation is waiting for this request; to start one, include the ' +
+          '`program` field, which identifies the computation',
       );
     running.action = null;
     running.computation.wait = wait;
@@ -124,9 +125,9 @@ export class Iterations {
     if (!isRunning || this.callCount > this.finished.count) throw error;
     throw new FlockstepError(
       error.code,
-      'this member started a collective before iterate, but the other members are ' +
-        'already in iterate; have each member load its own data, or move the collective into ' +
-        'the step function',
+      'this member joined while the others were already in iterate, so it cannot run a ' +
+        'collective that comes before iterate. Move the collective into the step ' +
+        'function, or have each member compute that data itself',
       { details: error.details },
     );
   }

@@ -67,10 +67,9 @@ export const restartNotice = (own: Identity, records: readonly Iteration[]): str
   const isEdit = parts.every((part) => part === 'first' || part === 'step');
   if (!isEdit || round === 0 || own.caller === undefined) return notice;
   const advice = parts.includes('first')
-    ? 'restore the original first state, move your change into the step function, ' +
-      `and allow that edit with ${COMPARE_CODE_OFF}`
-    : `rerun with ${COMPARE_CODE_OFF} before the new computation reaches that round ` +
-      'and supersedes the old one';
+    ? 'restore the original first state, set the new values inside the step function, ' +
+      `and pass ${COMPARE_CODE_OFF}`
+    : `stop the program before it reaches that round again, and rerun it with ${COMPARE_CODE_OFF}`;
   return `${notice}. To resume from round ${round} instead, ${advice}`;
 };
 
@@ -93,9 +92,10 @@ export const otherComputationNotices = (
   if (isOptionNew && longest > 0) {
     const step = chosen.program.step === own.program.step ? 'the current' : 'an earlier';
     notices.push(
-      'several versions of the step function have stored states here; resuming from ' +
-        `round ${chosen.state.round} of ${step} version. To resume from round ${longest} of ` +
-        `another version, restore that version's code and remove ${COMPARE_CODE_OFF}`,
+      'this directory holds several computations with different step functions. ' +
+        `Resuming from round ${chosen.state.round} of the one started with ${step} step ` +
+        `function; to resume the one at round ${longest} instead, restore its step ` +
+        `function and remove ${COMPARE_CODE_OFF}`,
     );
   }
   if (chosen !== records[0])

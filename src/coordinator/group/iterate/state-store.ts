@@ -50,8 +50,8 @@ export const stateValueFile = ({ value }: State): string | undefined =>
 const supersededError = (): FlockstepError =>
   new FlockstepError(
     'E_EVICTED',
-    'iterate: this member was dropped from the group, and another member has taken over ' +
-      'storing the state of the computation',
+    'iterate: this member was dropped from the group, and the others have continued ' +
+      'the computation without it; restart this member to rejoin them',
   );
 
 export class StateStore {

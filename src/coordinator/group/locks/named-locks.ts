@@ -150,8 +150,10 @@ export class NamedLocks {
     if (refusal === 'exhausted')
       return new FlockstepError(
         'E_BUDGET',
-        `${lock} was not acquired: the group has run out of fencing tokens. Restart a member, ` +
-          'or use a new directory if that does not help (see docs/reference/groups.md#locks)',
+        `${lock} was not acquired, because the group has reached its limit on lock ` +
+          'requests. Restart any member to reset the limit. If the error persists, use a ' +
+          'new directory, but note that fencing tokens start over there (see ' +
+          'docs/reference/groups.md#locks)',
       );
     return new FlockstepError(
       'E_USAGE',

@@ -81,7 +81,7 @@ export const differingOptions = (left: OptionDigests, right: OptionDigests): str
     ...differing(TIMING_OPTIONS, left.timing, right.timing),
   ].map((name) =>
     name === 'the options for retries and memory'
-      ? `${name} (--retry-on, --retry-delay, --enforce-memory, --memory-per-item)`
+      ? 'at least one of --retry-on, --retry-delay, --enforce-memory or --memory-per-item'
       : name,
   );
   const last = names.pop();

@@ -97,8 +97,8 @@ const describeCandidate = (roster: Roster): string =>
 const waitForTimeout = ({ member }: PreviousMember, { run }: View): RendezvousDecision => ({
   kind: 'wait',
   why:
-    `waiting for ${describeMember(member)} to respond or time out (--member-ttl), ` +
-    `in case run ${run} is still alive`,
+    `an earlier run (${run}) may still be using this directory; waiting for its ` +
+    `${describeMember(member)} to respond or time out (--member-ttl)`,
   untilGone: true,
 });
 
@@ -111,14 +111,14 @@ const checkPreviousView = ({ previous, self }: RendezvousSnapshot): RendezvousDe
     return refuse('E_EPOCH', describeEpochMismatch(previous.view.epoch, self.epoch));
   const alive = previous.members.find((entry) => entry.state === 'alive');
   if (alive === undefined) return null;
-  const aliveText = `${describeMember(alive.member)} is still running`;
+  const aliveText = `its ${describeMember(alive.member)} is still running`;
   const text =
     previous.view.run === self.run
-      ? `run ${self.run} has already started without this master (size ` +
-        `${previous.view.members.length}), and ${aliveText}; ` +
-        'to join that run, use `flockstep master --join`'
-      : `the directory is in use by run ${previous.view.run}, in which ${aliveText}; ` +
-        'to join that run, use `flockstep master --join`';
+      ? `another run with this id (${self.run}, size ${previous.view.members.length}) ` +
+        `has already started, and ${aliveText}. Only \`flockstep master --join\` can add a ` +
+        'master to that run'
+      : `the directory is in use by another run (${previous.view.run}), and ` +
+        `${aliveText}. Only \`flockstep master --join\` can add a master to that run`;
   return refuse('E_IN_USE', text);
 };
 
@@ -133,7 +133,7 @@ const describeKeyMismatch = (roster: WithClusterKey, self: WithClusterKey): stri
 };
 
 const describeOptionsMismatch = (options: string): string =>
-  `was started with different options than this master: ${options} must be the same`;
+  `was started with different options than this master; they differ in ${options}`;
 
 const describeLockMismatch = (theirs: LockOption = 'flock', own: LockOption = 'flock'): string =>
   `uses --lock ${theirs}, but this master uses --lock ${own}; give all masters the same --lock`;
@@ -173,8 +173,10 @@ const checkAgreement = (
     if ((roster.rank === null) !== (self.rank === null))
       return refuse(
         'E_RENDEZVOUS',
-        `either ${describeCandidate(roster)} or this master was started without a rank; ` +
-          'give a rank to all masters or to none',
+        (self.rank === null
+          ? `this master was started without a rank, unlike ${describeCandidate(roster)}`
+          : `${describeCandidate(roster)} was started without a rank, unlike this master`) +
+          '; give --rank to all masters or to none',
       );
   }
   return null;
@@ -265,8 +267,9 @@ const checkRanks = (
     if (other !== undefined)
       return refuse(
         'E_IN_USE',
-        `two live masters claim rank ${roster.rank} of run ${self.run}: ` +
-          `pid ${other.pid} on ${other.host} and pid ${roster.pid} on ${roster.host}`,
+        `two live masters claim rank ${roster.rank} of run ${self.run}: pid ${other.pid} ` +
+          `on ${other.host} and pid ${roster.pid} on ${roster.host}. Either they were ` +
+          'given the same --rank, or another run has the same run id',
       );
     byRank.set(roster.rank, roster);
   }
