@@ -60,9 +60,13 @@ export const workingDirectory = (): string => {
 };
 
 /** Throws E_USAGE if `text` has raw bytes. `what` introduces the text in the message. */
-export const requireUtf8 = (what: string, text: string): void => {
+export const requireUtf8 = (
+  what: string,
+  text: string,
+  advice = 'rename it or use a different one',
+): void => {
   if (!hasRawBytes(text)) return;
-  const why = 'is not valid UTF-8; rename it or use a different one';
+  const why = `is not valid UTF-8; ${advice}`;
   refuseUsage(`${what} ${escapeRawBytes(text)} ${why}`);
 };
 
@@ -76,8 +80,9 @@ export const requireUtf8RealPath = (what: string, path: string): void => {
   let existing = resolve(path);
   while (!existsSync(existing)) existing = dirname(existing);
   requireUtf8(
-    `${what} leads through a symbolic link whose target`,
+    `${what} ${path} goes through a symbolic link, and the real path`,
     textOfBytes(realpathSync.native(existing, 'buffer')),
+    "rename the link's target or choose another location",
   );
 };
 

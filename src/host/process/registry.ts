@@ -35,7 +35,7 @@ export const openRegistry = (parents: readonly string[] = defaultParents()): str
       mkdirSync(path, { recursive: true, mode: 0o700 });
       accessSync(path, constants.W_OK);
       if (isPrivate(path)) return path;
-      cause = `${path} is not a private directory of this user`;
+      cause = `${path} exists, but is not a private directory that you own`;
     } catch (error) {
       ignoreFailure(error);
       cause = messageOf(error);
@@ -43,6 +43,8 @@ export const openRegistry = (parents: readonly string[] = defaultParents()): str
   }
   throw new FlockstepError(
     'E_STORE',
-    `cannot create the directory that tracks this host's masters: ${cause}; set TMPDIR to a writable directory`,
+    `cannot create the directory that tracks this host's masters: ${cause}. ` +
+      'Set TMPDIR to another location that you can write to',
+    { details: { remedy: null } },
   );
 };

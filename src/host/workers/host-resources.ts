@@ -54,7 +54,8 @@ const SETUP_ITEM = createHash('sha256').update('--setup').digest('hex');
 /** How many output lines of a failed `--setup` its error quotes. */
 const QUOTED_LINES = 3;
 const ENVIRONMENT_LOST_WARNING =
-  'could not read the environment after --setup; commands will not inherit its variables';
+  '--setup succeeded, but the variables that it exported could not be captured, so commands ' +
+  'will run without them; check whether the setup calls exec or sets an EXIT trap';
 
 export interface ResourceOptions extends CommandSource {
   /** Identifies the job, so that its masters on this machine can share `--setup` and `--delay`. */
@@ -92,7 +93,12 @@ export const createPrivateDirectory = (path: string): void => {
   try {
     mkdirSync(path, { recursive: true, mode: 0o700 });
   } catch (error) {
-    throw storeErrorWithAdvice('make', path, error, 'set TMPDIR to a writable local directory');
+    throw storeErrorWithAdvice(
+      'make',
+      path,
+      error,
+      'flockstep needs this scratch directory, so set TMPDIR to a writable local directory',
+    );
   }
 };
 

@@ -42,7 +42,11 @@ export const allowedCpus = (isOneEach: boolean, read = textOrEmpty): number[] =>
 export const locateTaskset = (searchPath: string | undefined): string => {
   const file = locateProgram('taskset', searchPath).file ?? locateProgram('taskset').file;
   if (file !== null) return file;
-  throw new FlockstepError('E_RESOURCES', '--pin needs taskset (util-linux), which is not in PATH');
+  throw new FlockstepError(
+    'E_RESOURCES',
+    '--pin needs taskset (util-linux), which is not in PATH',
+    { details: { remedy: 'Install util-linux on this host, or omit --pin.' } },
+  );
 };
 
 export class Pinning {

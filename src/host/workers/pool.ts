@@ -591,8 +591,8 @@ export class HostedWorkerPool implements WorkerPool {
     if ((timedOut || signal === 'SIGKILL') && cause !== '')
       this.options.onNotice(
         'log-failed',
-        `\`flockstep logs\` may lack the last output of this master's commands (${cause}); ` +
-          'results are stored separately',
+        `the flockstep process that writes this master's log did not exit cleanly (${cause}), ` +
+          'so `flockstep logs` may lack the last output; results are stored separately',
       );
   }
 

@@ -70,7 +70,8 @@ const linkEntries = (source: string, names: readonly string[], directory: string
         'create a link in',
         directory,
         error,
-        "the target's temporary working directory needs a writable TMPDIR with free space",
+        'flockstep needs a writable TMPDIR with free space to set up a working directory for ' +
+          'the program under test',
       );
     }
   // Zero the mtime, so that a nonzero mtime later shows that the target has changed the entries.

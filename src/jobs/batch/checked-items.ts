@@ -12,7 +12,7 @@ import type { StoredSubmission } from './submission.ts';
  * memory on a login node.
  */
 const CHARACTERS_MAX = 64 * 2 ** 20;
-const NAME = 'the item list that `flockstep submit` made';
+const NAME = 'the submitted item list';
 
 /** Accumulates the list, as one line of JSON per item. */
 export class CheckedItems {

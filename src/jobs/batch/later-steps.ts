@@ -81,10 +81,8 @@ const reconcileEach = async (
   const lines: string[] = [];
   for (const step of steps) {
     const { submission } = step;
-    const report = (text: string): void =>
-      void lines.push(
-        printable(`later step ${submission.directory.root.replace(/\/\.flockstep$/, '')}: ${text}`),
-      );
+    const name = `later step ${submission.directory.root.replace(/\/\.flockstep$/, '')}`;
+    const report = (text: string): void => void lines.push(printable(`${name}: ${text}`));
     try {
       const options = await prepare(step);
       if (options === null) continue;
@@ -95,9 +93,11 @@ const reconcileEach = async (
       if (trouble !== null) throw trouble;
     } catch (error) {
       ignoreFailure(error);
-      report(
-        `its batch jobs could not be updated (${messageOf(error)}); ` +
-          'run `flockstep status` on that step to see what is queued',
+      lines.push(
+        printable(
+          `could not cancel or submit batch jobs for the ${name} (${messageOf(error)}); ` +
+            'run `flockstep status` on that step to see what is still queued',
+        ),
       );
     }
   }

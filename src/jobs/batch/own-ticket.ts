@@ -24,7 +24,9 @@ export class OwnTicket {
     const { submission } = this;
     const { ticket, log } = this.leaving;
     if (submission.isClosed) {
-      log('the job has ended or was stopped, so this batch job is not needed; exiting');
+      log(
+        'this batch job is not needed, because its flockstep job has ended or was stopped; exiting',
+      );
       // Cancel any batch jobs that are still waiting. An earlier attempt to do so, when the job
       // finished or was stopped, may have failed because the batch system was unresponsive.
       await reconcile(submission);
@@ -44,8 +46,11 @@ export class OwnTicket {
 
   /** The reason why this batch job must exit, or null if it may continue. */
   get whyUnwanted(): string | null {
-    if (this.submission.isClosed) return 'the submission was stopped';
-    return this.isVoid ? 'this batch job is no longer wanted' : null;
+    if (this.submission.isClosed)
+      return 'the flockstep job has ended or was stopped, so this batch job is no longer needed';
+    return this.isVoid
+      ? 'flockstep has replaced this batch job or now needs fewer nodes; no action is needed'
+      : null;
   }
 
   /**

@@ -86,7 +86,7 @@ export const runProgram = async (
   if (status === 0) return lines;
   const lacksDirectory = startError !== null && directory !== undefined && !existsSync(directory);
   const isNotInPath = !lacksDirectory && errnoOf(startError) === 'ENOENT';
-  const failure = (cause: string): FlockstepError =>
+  const failure = (cause: string, remedy?: string): FlockstepError =>
     batchError(`${program}: ${cause}`, {
       lines,
       stderr: child.stderrTail,
@@ -95,14 +95,27 @@ export const runProgram = async (
       isRefusal: startError !== null,
       isTimedOut: timedOut,
       isNotInPath,
+      ...(remedy !== undefined && { remedy }),
     });
-  if (lacksDirectory) throw failure(`the working directory ${directory} does not exist`);
-  if (startError !== null) throw failure(isNotInPath ? 'not found in PATH' : messageOf(startError));
+  if (lacksDirectory)
+    throw failure(
+      `cannot be run, because the job's working directory ${directory} does not exist`,
+      'Restore that directory, then try again.',
+    );
+  if (isNotInPath)
+    throw failure(
+      'not found in PATH',
+      "Add the batch system's commands to PATH, or run flockstep on a login node.",
+    );
+  if (startError !== null) throw failure(messageOf(startError));
   const stderrCause = summarizeStderr(child.stderrTail, program);
   if (timedOut)
     throw failure(
       `no answer in ${timeoutMs / 1000} s` +
-        (stderrCause === '' ? '' : `, so flockstep gave up. Its last message was: ${stderrCause}`),
+        (stderrCause === '' ? '' : ` (${program} last printed "${stderrCause}")`),
+      timeoutMs === REQUEST_TIMEOUT_MS
+        ? 'The request may still take effect, so check the queue before you try again.'
+        : 'Try again when the batch system is responding.',
     );
   throw failure(stderrCause === '' ? `ended with ${signal ?? `status ${status}`}` : stderrCause);
 };
@@ -155,7 +168,8 @@ export const runSubmit = async <Id>(
   if (id === undefined)
     throw batchError(
       `${command[0]} printed no job id, so check the queue to see whether the batch job was ` +
-        `submitted (${command[0]} printed ${lines.join('; ') || 'nothing'})`,
+        `submitted${lines.length === 0 ? '' : ` (the output was "${lines.join('; ')}")`}`,
+      { remedy: null },
     );
   return id;
 };

@@ -91,12 +91,12 @@ export const summaryOf = (system: string, jobs: readonly BatchJob[]): Allocation
 const refusalText = ({ system }: StoredSubmission, cause: string): string => {
   const remedy =
     system.refusalKind(cause) === 'job-limit'
-      ? 'Each batch job queues its replacement while still running, so keep --nodes below your ' +
-        'batch job limit. To retry, run `flockstep resume`'
+      ? 'Replacements count towards your batch job limit, so keep --nodes below it. ' +
+        'To retry, run `flockstep resume`'
       : 'Compute nodes may not be allowed to submit; to retry, run `flockstep resume` on a ' +
         'login node';
   return (
-    `${system.name} refused the next batch job ` +
+    `the next batch job could not be submitted to ${system.name} ` +
     `(${printable(cause).slice(0, CAUSE_CHARACTERS_MAX)}). ${remedy}`
   );
 };
@@ -124,8 +124,8 @@ const explainEmptyQueue = async (submission: StoredSubmission): Promise<string> 
   return (
     (await outOfMemoryText(submission)) ??
     'the batch jobs were cancelled or ended unexpectedly. ' +
-      `See their logs in ${ALLOCATION_LOGS}/ in the output directory; if there are none, check ` +
-      'that the nodes can access that directory'
+      `Their logs are in the output directory, under ${ALLOCATION_LOGS}/; if there are no logs, ` +
+      'check that the compute nodes can access the output directory'
   );
 };
 

@@ -274,8 +274,9 @@ class Reconciler implements ReconcileProgress {
       ) {
         const text =
           'gave up submitting, because new batch jobs keep disappearing from the queue; ' +
-          "the batch system's accounting records may show why";
-        this.refusal = this.unanswered ?? new FlockstepError('E_BATCH', text);
+          "look for the cause in the batch system's accounting records (sacct on Slurm)";
+        const details = { remedy: null };
+        this.refusal = this.unanswered ?? new FlockstepError('E_BATCH', text, { details });
         break;
       }
       const replaced = next === 'new' ? null : next;

@@ -82,7 +82,8 @@ ${SIZE_POOL_IN_SHELL}
 ${master.join(' \\\n  ')} </dev/null &
 master=$!
 
-# On TERM or USR2, send USR2 to stop the master. An already signalled master ignores USR2.
+# This script forwards TERM and USR2 to the master as USR2, which tells the master to stop.
+# That is harmless if the master has already received the signal itself.
 warned=
 trap 'warned=yes; sleep 1; kill -USR2 "$master" 2>/dev/null' TERM USR2
 trap : USR1

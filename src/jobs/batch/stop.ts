@@ -53,7 +53,10 @@ export const stopAllocations = async (
 
 export const stoppedText = ({ cancelled, running, trouble }: StoppedAllocations): string => {
   if (trouble !== null)
-    return `no batch job could be cancelled (${trouble}); any that start later will exit immediately`;
+    return (
+      `no batch job could be cancelled (${trouble}), but the stop still applies: running batch ` +
+      'jobs will exit when the job stops, and queued ones as soon as they start'
+    );
   const rest = running === 0 ? '' : `, ${running} left running until the job stops`;
   return `${plural(cancelled, 'batch job')} cancelled${rest}; none will be replaced`;
 };

@@ -233,6 +233,7 @@ export class StoredSubmission implements Reconcilable {
       'E_STORE',
       `cannot access the job in ${this.directory.root}, because its file system is no longer ` +
         'mounted on this host',
+      { details: { remedy: 'Remount the file system, then run the same command again.' } },
     );
   }
 

@@ -41,8 +41,8 @@ import type { ResultsDirs } from '../reader/locate.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
 const FAILED_ITEM_REASON =
-  'its latest attempt failed, so the files exported from an earlier, successful attempt were ' +
-  'kept. To export the failed attempt, move those files elsewhere';
+  'its latest attempt failed, and would replace the files of an earlier successful attempt. ' +
+  'To export it anyway, move those files out of the export directory';
 const PATH_TOO_LONG_REASON =
   'the path of a file in {out} would be too long; use a shorter export path';
 

@@ -20,7 +20,9 @@ export const whyItemsAreMissing = async ({
   if ((await readRefusal(directory, view.epoch)) !== null)
     return 'skipped some inputs that it could not use';
   const problems = (await readStep(directory))?.end?.problems ?? [];
-  return problems.length === 0 ? null : 'skipped items that lack a result in an earlier step';
+  return problems.length === 0
+    ? null
+    : 'skipped items that an earlier step (--from) had not completed';
 };
 
 /**

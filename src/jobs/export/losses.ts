@@ -98,8 +98,8 @@ export class ExportLosses {
   async adviceForUnread(action: 'export' | 'print' = 'export'): Promise<string> {
     const liveness = await (await this.job())?.members();
     return liveness?.members.some(({ alive }) => alive) === false
-      ? ', and no master is alive: repeat the command that ran the job so that it finishes ' +
-          `saving its results, then ${action} again`
+      ? ', and no master is alive: repeat the command that ran the job to finish saving the ' +
+          `results, then ${action} them again`
       : '; try again';
   }
 
@@ -179,12 +179,15 @@ export class ExportLosses {
       );
     if (this.hasSkippableLoss)
       lines.push(
-        'some of these results belong to failed items, or to items outside the latest selection; ' +
-          'add --done --current to leave those out',
+        `some results that could not be ${verb} belong to failed items or to items outside the ` +
+          'latest selection; add --done --current to skip those items',
       );
     if (!this.hasCurrentLoss) return lines;
     const state = found.some(({ loss }) => loss.state === 'freed') ? 'freed' : 'lost';
     const advice = remakeAdvice(job, 'the job', state);
-    return [...lines, `to remake ${found.length === 1 ? 'it' : 'them'}, ${advice}`];
+    return [
+      ...lines,
+      `to remake the missing ${found.length === 1 ? 'result' : 'results'}, ${advice}`,
+    ];
   }
 }

@@ -120,7 +120,7 @@ export const readManifest = (root: string): Map<string, ManifestEntry> => {
   }
   if (!names.includes(MANIFEST) && holdsFiles(root))
     refuseUsage(
-      `--export: ${root} is not empty and has no ${MANIFEST}; ` +
+      `--export: ${root} is not empty and does not hold an earlier export; ` +
         `choose an empty directory or a new one`,
     );
   const written = new Map<string, ManifestEntry>();

@@ -54,10 +54,7 @@ export interface StorePorts extends JobPorts, Pick<CollectionPorts, 'removeTree'
 const FILES_PER_BIN_CHECK = 256;
 
 const concurrentRunError = (): FlockstepError =>
-  inUseError(
-    'gc did not finish, because a run or another gc started on this job; ' +
-      'repeat gc later to remove the rest',
-  );
+  inUseError('gc did not finish, because a run or another gc started on this job');
 
 /**
  * Step 1. Throws E_IN_USE unless the job is idle. Resolves to the current end of the request log,
@@ -70,6 +67,7 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
     throw inUseError(
       'gc cannot remove results from a submitted job until it finishes ' +
         'or is stopped with `flockstep stop`',
+      null,
     );
   const states = found.ledger?.states ?? [];
   if (hasWaitingRequest(found))
@@ -111,8 +109,9 @@ export const checkNoDownstreamReader = async (directory: RealDirectory): Promise
   const reader = olderReaders(realpathSync(directory.root))[0]?.dir ?? submitted[0];
   if (reader !== undefined)
     throw inUseError(
-      `the later step ${reader.replace(/\/\.flockstep$/, '')} has not finished, ` +
-        'and may need the files that gc would remove',
+      'gc cannot remove result files, because the later step ' +
+        `${reader.replace(/\/\.flockstep$/, '')} has not finished and may still need them`,
+      'Run gc again when that step has finished.',
     );
 };
 

@@ -47,7 +47,10 @@ export const countUnfinishedItems = (states: readonly ShardState[]): number => {
 const rootOf = (directory: SharedDirectory): string =>
   directory.hostPath(layout.marker).slice(0, -layout.marker.length - 1);
 
-export const inUseError = (text: string): FlockstepError => new FlockstepError('E_IN_USE', text);
+export const inUseError = (
+  text: string,
+  remedy: string | null = 'Run gc again when the job is idle.',
+): FlockstepError => new FlockstepError('E_IN_USE', text, { details: { remedy } });
 
 /** For a job that is idle but still needed, where the advice to wait for a run would mislead. */
 export const stillNeededError = (text: string): FlockstepError =>
@@ -55,7 +58,10 @@ export const stillNeededError = (text: string): FlockstepError =>
 
 export const checkNoneLive = (root: string, { live }: Survey): void => {
   if (live.length > 0)
-    throw inUseError(`${root} is in use by ${plural(live.length, 'live master')}`);
+    throw inUseError(
+      `gc cannot continue, because ${root} is in use by ${plural(live.length, 'live master')}`,
+      'Wait for the job to finish, or stop it with `flockstep stop`.',
+    );
 };
 
 const noClobberError = (directory: SharedDirectory, path: string): FlockstepError =>
@@ -78,10 +84,14 @@ const checkRetirable = (directory: SharedDirectory, found: Survey, isForced: boo
   const { pending, leased, committing } = countsOf(states);
   const setAsideCount = open - pending - leased - committing;
   const refuseUnlessForced = (reason: string): void => {
-    if (!isForced) throw stillNeededError(`${reason}; pass --unfinished to retire the job anyway`);
+    if (!isForced)
+      throw stillNeededError(
+        `the job was not retired, because ${reason}; pass --unfinished to retire the job anyway`,
+      );
   };
-  const left = `${plural(open, 'item')} left${setAsideCount > 0 ? ` (${setAsideCount} set aside)` : ''}`;
-  if (open > 0) refuseUnlessForced(`the job has ${left} and can be resumed`);
+  const setAside = setAsideCount > 0 ? ` (including ${setAsideCount} set aside)` : '';
+  const left = `${plural(open, 'item')} left${setAside}`;
+  if (open > 0) refuseUnlessForced(`it has ${left} and can be resumed`);
   if (hasWaitingRequest(found))
     refuseUnlessForced('a request (such as add or cancel) has not been applied yet');
   const iteration = found.job?.iterations().find(({ isLast, state }) => !isLast && state.round > 0);
@@ -116,7 +126,7 @@ export const planFence = (
   const leases = held.map(({ item, state }) => ({ item, token: state.grants }));
   const conflictError = inUseError(
     `cannot retire the job, because another flockstep process changed ${rootOf(directory)} ` +
-      'while gc was checking it; run gc again when the job is idle',
+      'while gc was checking it',
   );
   const entry = ({ view, lastOnItems }: RequestState): RequestEntry => {
     // Give up if a newer view has started or, unless forced, if a request that affects items has

@@ -108,8 +108,8 @@ const planLeasedStages = (
       budget.failures.push({
         path,
         text:
-          'the files of unfinished attempts were kept, because gc could not mark those attempts ' +
-          `as abandoned in the ledger (${error.message})`,
+          'gc could not update the ledger, so it kept the files of unfinished attempts. ' +
+          `Fix this error, then run gc again: ${error.message}`,
       });
     }
   });

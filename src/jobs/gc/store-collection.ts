@@ -126,8 +126,8 @@ export class StoreCollection {
     if (options.replaced && store.unreadable > 0)
       throw new FlockstepError(
         'E_RECORD',
-        'gc cannot tell which files are still needed, because it found ' +
-          `${plural(store.unreadable, 'current result')} missing or damaged. To repair the job, ` +
+        'gc cannot tell which files are still needed, because the job has ' +
+          `${plural(store.unreadable, 'missing or damaged result')}. To repair the job, ` +
           `run \`${shellWords(['flockstep', 'verify', ports.output.root, '--contents'])}\`, ` +
           'then run the job with --rerun changed',
       );
@@ -179,7 +179,9 @@ export class StoreCollection {
     if (stage !== undefined)
       throw inUseError(
         `gc cannot remove results, because another job may be running in ${output.root}. ` +
-          `If that job has finished, remove ${output.hostPath(STAGE_DIRECTORY)} and try again`,
+          'Once that job has ended, remove its temporary files in ' +
+          `${output.hostPath(STAGE_DIRECTORY)} and run gc again`,
+        null,
       );
     // Whether `--dir` has placed a coordination directory outside this output directory: either
     // this job's, or that of the last run here, which then left a file that points to it.

@@ -175,7 +175,11 @@ export class EarlierResults {
       ignoreFailure(error);
       const gone = isFlockstepError(error) ? error.details.job : undefined;
       if (gone === 'replaced')
-        throw goneError(name, 'was replaced by a new job while this step was reading its results');
+        throw goneError(
+          name,
+          'was replaced by a new job while this step was reading its results',
+          'Run this step again to use the new results.',
+        );
       throw gone === 'removed' || !isCoordination(directory.root) ? goneError(name) : error;
     }
   }
@@ -304,8 +308,8 @@ export class EarlierResults {
     if (isCut(record.stdout) && !this.hasWarnedOfTruncation) {
       this.hasWarnedOfTruncation = true;
       this.warn(
-        `the earlier step '${name}' stored only part of the standard output of ${row.name}, ` +
-          `so this step receives none of it. If you need that output, ${REMEDY_FOR_CUT}`,
+        `--max-output truncated the standard output of ${row.name} in the earlier step ` +
+          `'${name}', and truncated output is not passed on. If you need it, ${REMEDY_FOR_CUT}`,
       );
     }
     return outputDigest(record, output, targets);
@@ -362,8 +366,8 @@ export class EarlierResults {
     const names = [...new Map(others.map(({ origin, name }) => [origin, name])).values()];
     if (names.length > 0)
       this.warn(
-        `ignoring ${plural(names.length, 'done item')} of the earlier step '${this.job.name}' ` +
-          `from outside its latest selection: ${namesText(names)}`,
+        `ignoring ${plural(names.length, 'done item')} that the earlier step '${this.job.name}' ` +
+          `did not include in its last run: ${namesText(names)}`,
       );
   }
 

@@ -247,7 +247,11 @@ export class InputDirectories {
       if (record !== null && targets !== null) return { record, targets };
       if (!isCoordination(directory.root)) throw goneError(name);
       if ((await findJob(directory))?.view.epoch !== epoch)
-        throw goneError(name, 'was replaced by a new job while this step was reading its results');
+        throw goneError(
+          name,
+          'was replaced by a new job while this step was reading its results',
+          'Run this step again to use the new results.',
+        );
       const loss = record && lossOf(job, record, !isLast);
       if (loss !== null) throw new LostInput(record?.name ?? 'a result', job, loss);
       return null;

@@ -75,10 +75,11 @@ const ownMessages = async (plan: JobPlan, isEarlier: boolean): Promise<PlanMessa
     unseen: plan.isComplete ? 'new-inputs' : 'changed-inputs',
   });
   const isRunning = notices.length > 0 && (await isAnyMasterAlive(job));
+  const subject = isEarlier ? 'that step' : 'the job';
   const outdatedMessage = (text: string): PlanMessage => ({
     kind: 'outdated',
     text,
-    remedies: [`to update the job: ${commands.commandFor({ purpose: 'rerun', options: [] })}`],
+    remedies: [`to update ${subject}: ${commands.commandFor({ purpose: 'rerun', options: [] })}`],
   });
   return [
     ...notices
@@ -94,14 +95,14 @@ const ownMessages = async (plan: JobPlan, isEarlier: boolean): Promise<PlanMessa
     ...otherLists.map((list) =>
       outdatedMessage(
         `${list} has changed since the last run, ` +
-          'so the job may lack new items or still include removed ones',
+          `so ${subject} may lack new items or still include removed ones`,
       ),
     ),
     ...(needsNewSelection
       ? [
           outdatedMessage(
-            'the inputs have changed since the last run. Matching results are already stored; ' +
-              'run the job again to make those results current',
+            'the inputs have changed since the last run. Results for the new inputs exist from ' +
+              `an earlier run, but will not be current until you run ${subject} again`,
           ),
         ]
       : []),

@@ -49,10 +49,11 @@ const joinedValues = (earlier: Parameters, row: Parameters): Parameters => {
   const characters = values.reduce((sum, { value }) => sum + value.length, 0);
   if (values.length >= PARAMETERS_MAX || characters > VALUES_BYTES_MAX)
     refuseUsage(
-      "an item's columns from --from and from this step add up to " +
-        (values.length >= PARAMETERS_MAX
-          ? `${values.length} values, but the limit is ${PARAMETERS_MAX - 1}; use fewer columns`
-          : `${characters} characters, but the limit is ${VALUES_BYTES_MAX}; use shorter values`),
+      values.length >= PARAMETERS_MAX
+        ? `an item would have ${values.length} columns, including those inherited through ` +
+            `--from, but the limit is ${PARAMETERS_MAX - 1}; use fewer columns`
+        : `an item's values, including those inherited through --from, total ${characters} ` +
+            `characters, but the limit is ${VALUES_BYTES_MAX}; use shorter values`,
     );
   return values;
 };

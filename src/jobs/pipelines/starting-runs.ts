@@ -60,8 +60,8 @@ export const awaitStartingRuns = async (
   for (const other of startedTogether())
     await announcing(
       awaitMark(other),
-      `waiting up to a minute in case process ${other.pid}, started just before this run, ` +
-        'is an earlier step of the pipeline',
+      `waiting up to a minute for process ${other.pid} to finish starting, in case it is a ` +
+        "flockstep run that produces this step's inputs",
     );
   const upstream = new Set(jobs.map(coordinationOf));
   for (const dir of [...upstream].filter(isCoordination))

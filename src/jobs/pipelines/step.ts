@@ -91,8 +91,14 @@ export const itemSourcesOf = (record: StepRecord | null): Link[] => {
 const START_TIMEOUT_MS = 3_000;
 const POLL_INTERVAL_MS = 100;
 
-export const goneError = (name: string, what = 'was removed or renamed'): FlockstepError =>
-  new FlockstepError('E_EARLIER_GONE', `the earlier step '${name}' ${what}`);
+export const goneError = (
+  name: string,
+  what = 'was removed or renamed',
+  remedy?: string,
+): FlockstepError =>
+  new FlockstepError('E_EARLIER_GONE', `the earlier step '${name}' ${what}`, {
+    details: remedy === undefined ? {} : { remedy },
+  });
 
 /**
  * Reads the record of what the step depends on. It comes from `flockstep submit` while the job is
@@ -232,11 +238,16 @@ const openShared = async (
   const job = status.isDirectory() && holdsJob(given) ? earlierJobAt(given, given) : null;
   if (job !== null && isUnnamed(name))
     refuseUsage(
-      `${option}: this path is a job, so it needs a placeholder name, as in --with ref=${given}`,
+      `${option}: this is a job's output directory, whose results a command can read only ` +
+        `through a named placeholder; pass --with ref=${given} and use {ref}`,
     );
   if (job !== null) await checkNoCycle(job, own.directory, option);
   else if (status.isDirectory() && isJobDirectory(path, await listEntries(path)))
-    throw goneError(given, 'has results but cannot be used, because its ledger is missing');
+    throw goneError(
+      given,
+      'has results but cannot be used, because its ledger is missing',
+      'Run that step again first; all of its items will be repeated.',
+    );
   return { name, given, path, job };
 };
 
@@ -295,8 +306,8 @@ export const findStepToResume = async (dir: string): Promise<ResolvedStep | null
   if (record === null) return null;
   if ((record.with ?? record.multiplies) !== undefined)
     refuseUsage(
-      'input options are required because the last run either used --with or combined --from ' +
-        'with other inputs; pass the same input options as last time',
+      'pass the same input options as last time; flockstep cannot reuse them automatically ' +
+        'for a job that uses --with, or that combines --from with other inputs',
     );
   return record.from.length === 0 ? null : stepOfRecord(directory, record);
 };

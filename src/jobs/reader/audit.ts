@@ -151,13 +151,12 @@ function* auditSteps({ directory, output }: AuditSources): Steps<Audit> {
   if (epoch === undefined && findings.length === 0)
     throw new FlockstepError(
       'E_DIRECTORY',
-      'cannot verify the job, because it was retired ' +
-        `(as recorded in ${directory.hostPath(layout.view(latest))})`,
+      "cannot verify the job's history, because the job was retired",
       {
         details: {
           remedy:
-            'Its records are gone. To check any remaining results, run ' +
-            '`flockstep verify --contents` on its output directory.',
+            'To check any remaining results, run `flockstep verify --contents` on its output ' +
+            'directory.',
         },
       },
     );
@@ -213,8 +212,8 @@ const requestFindings = (directory: Readable): InspectionFinding[] => {
       findings.unshift({
         path,
         text:
-          `is corrupt: it contains request number ${record.position} instead of ${position}, ` +
-          'so a request such as `add` or `stop` may have been lost',
+          `is corrupt (it contains request number ${record.position} instead of ${position}); ` +
+          'check that your requests, such as `add` or `stop`, took effect',
       });
   }
   return findings;
@@ -250,8 +249,8 @@ const evidenceMemberFindings = (
         {
           path,
           text:
-            `is a lock proof that cannot be checked, because the record of view ${view} is ` +
-            'unreadable; stored results are not affected',
+            `this record of a past lock proof cannot be checked, because ${layout.view(view)} ` +
+            'is missing or damaged; stored results are not affected',
         },
       ];
     const ranks = new Set(provedView.members.map(({ rank }) => rank));
@@ -263,8 +262,8 @@ const evidenceMemberFindings = (
           {
             path,
             text:
-              `is an invalid lock proof: its member list does not match view ${view}; ` +
-              'stored results are not affected',
+              'this record of a past lock proof is corrupt (it lists different masters than ' +
+              `${layout.view(view)}); stored results are not affected`,
           },
         ];
   });
@@ -353,7 +352,7 @@ function* auditShard(
     else if (segmentStart(name.replace(/^retired-/, '')) === 0 && !isCompletionsFileName(name))
       strayEntries.push({
         path: `${subdirectory}/${name}`,
-        text: 'is an unexpected entry in the ledger directory',
+        text: 'is not part of the ledger; move it out of this directory',
       });
   }
   const readAhead = new ReadAhead(directory);
@@ -372,7 +371,7 @@ function* auditShard(
       else
         strayEntries.push({
           path: `${path}/${name}`,
-          text: 'is not a transaction file of the ledger',
+          text: 'is not part of the ledger; move it out of this directory',
         });
     highest.set(segment, known);
     return known;
@@ -508,7 +507,11 @@ function* auditResults(
   }
   yield* visitDirectories(readAhead, subdirectoriesIn(outputLayout.results), (path) => {
     const item = itemOfRecord(path);
-    if (item === null) return void findings.push({ path, text: 'is not a result file' });
+    if (item === null)
+      return void findings.push({
+        path,
+        text: 'is not a result file; move it out of this directory',
+      });
     const found = resultFindings(path, readAhead, { ...known, item });
     if (found !== null) visible.add(item);
     for (const finding of found ?? []) findings.push({ ...finding, items: [item] });
@@ -525,8 +528,8 @@ function* auditResults(
         findings.push({
           path: outputLayout.result(item),
           text:
-            'is missing, but the ledger records the item as done. The result is lost; ' +
-            '`verify --contents` shows how to recreate it',
+            `is missing, so the result of ${state.name ?? 'a done item'} is lost; to recreate ` +
+            'it, run `verify --contents`, then run the job with --rerun changed',
           items: [item],
           isRecordMissing: true,
         });
@@ -598,7 +601,9 @@ const checkResult = (result: Result, bytes: Uint8Array | null, known: ResultCont
     return file === undefined ? [] : [{ ...file, name }];
   });
   const damaged = [...result.files, ...streams].flatMap((file) => {
-    const which = `its file ${JSON.stringify(file.name)} (${file.sha256})`;
+    const which =
+      `the result of ${result.name ?? result.item} is damaged: ` +
+      `its file ${JSON.stringify(file.name)} (${file.sha256})`;
     if (!known.exists(file.sha256)) return known.isFreed(result) ? [] : [`${which} is missing`];
     const size = known.output.sizeOf?.(outputLayout.file(file.sha256)) ?? file.bytes;
     return size === file.bytes ? [] : [`${which} has ${size} bytes instead of ${file.bytes}`];

@@ -76,8 +76,8 @@ export const readCorrectedValues = async (store: JobStore): Promise<CorrectedVal
   if (bytes === null || contentDigest(bytes) !== file.digest)
     throw new FlockstepError(
       'E_RECORD',
-      `${store.directory.hostPath(file.path)} is missing or damaged, so the job's latest column ` +
-        'values cannot be read; to recreate the file, run the job that contains it again',
+      `cannot read the column values of the job in ${store.directory.root}, because ` +
+        `${file.path} is missing or damaged; run that job again to recreate the file`,
     );
   return new Map(JSON.parse(Buffer.from(bytes).toString()) as [string, Parameters][]);
 };

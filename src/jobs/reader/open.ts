@@ -206,7 +206,7 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
    * Which members are alive. Takes several seconds if a member has died without recording its exit.
    */
   members(): Promise<ViewLiveness> {
-    this.#step('watching for heartbeats', layout.registers);
+    this.#step('checking which masters are alive by watching their heartbeats', layout.registers);
     let leadMs: number | null | undefined;
     const lead = (): number | null => (leadMs ??= this.ports.clockLeadMs());
     const ports = { ...this.ports, clockLeadMs: lead };
@@ -280,7 +280,7 @@ export const requireJob = (job: JobReader | null, dir: string, wanted: string): 
   const purge = detectPurgeOnce(dir);
   if (purge !== null) throw purgeError(purge);
   const why =
-    job === null ? '' : '; masters have used the directory, but have not created a job in it yet';
+    job === null ? '' : '; a run is still starting there, or ended before it created the job';
   throw new FlockstepError(
     'E_DIRECTORY',
     `${dir} holds no job, so its ${wanted} cannot be read${why}`,

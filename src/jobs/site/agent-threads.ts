@@ -84,7 +84,7 @@ export const agentPoolVariables = (
 export const requireRoomForAgent = (limit: TaskLimit | null): void => {
   if (limit === null || limit.free >= TASKS_OF_AGENT) return;
   const text =
-    `the process limit is too low to start a member, which needs ${TASKS_OF_AGENT} more ` +
-    `processes and threads: ${taskLimitText(limit)}`;
+    `the process limit is too low to start a member: ${taskLimitText(limit)}, ` +
+    `but ${TASKS_OF_AGENT} are needed. Raise the limit, or end other processes`;
   throw new FlockstepError('E_LIMIT', text);
 };

@@ -279,7 +279,13 @@ const readLauncher = (launcher: Launcher, environment: Environment): LauncherRea
   const size = parseCount(environment[sizeName]);
   if (rank === null)
     return refuse(launcher, `${launcher.rank}=${rankText.slice(0, 40)} is not a rank`);
-  if (size === null || size < 1 || size > MASTERS_MAX)
+  if (size !== null && size > MASTERS_MAX)
+    return {
+      refusal: (flag) =>
+        `${name} started ${size} tasks (${sizeName}), but flockstep supports at most ` +
+        `${MASTERS_MAX}; start fewer tasks, or pass ${flag}`,
+    };
+  if (size === null || size < 1)
     return refuse(
       launcher,
       `${sizeName}=${environment[sizeName]?.slice(0, 40) ?? ''} is not a number from 1 to ${MASTERS_MAX}`,
@@ -357,6 +363,7 @@ export const placementOf = (inherited: Environment): Launched => {
   const environment = isSlurmStep(given) ? given : { ...given, SLURM_STEP_ID: undefined };
   const job = batchJobRunId(environment);
   let chosen: Placement | null = null;
+  let chosenVariable = '';
   let hasSrunDividedCpus = false;
   for (const launcher of LAUNCHERS) {
     const answer = readLauncher(launcher, environment);
@@ -366,14 +373,16 @@ export const placementOf = (inherited: Environment): Launched => {
       if (chosen === null) return { kind: 'refused', reason: answer.refusal, run };
       continue;
     }
-    if (chosen === null) chosen = answer;
-    else if (contradicts(chosen, answer, launcher.isBatchSystem === true)) {
+    if (chosen === null) {
+      chosen = answer;
+      chosenVariable = launcher.rank;
+    } else if (contradicts(chosen, answer, launcher.isBatchSystem === true)) {
       const what = `${describe(chosen)}, but ${describe(answer)}`;
       return {
         kind: 'refused',
         reason: (flag) =>
-          `${what}. One launcher's environment variables were inherited from an enclosing job; ` +
-          `unset them, or pass ${flag}`,
+          `${what}. Either ${chosenVariable} or ${launcher.rank} was inherited from an ` +
+          `enclosing job; unset that launcher's variables, or pass ${flag}`,
         run: job,
       };
     } else hasSrunDividedCpus ||= isStartedBySrun(chosen, answer, environment);

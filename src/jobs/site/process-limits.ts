@@ -47,8 +47,8 @@ export const validateProcessLimits = (
   const files = Math.max(FILES_OF_MASTER, FILES_OF_WORKER_HOST + workers * FILES_OF_WORKER);
   if (limits.files < files)
     return (
-      `the limit on open files is ${limits.files}, but ${planText} may need ${files}; ` +
-      `raise it with ulimit -n ${files}`
+      `the limit on open files is ${limits.files}, but ${planText} may need ${files} ` +
+      `(ulimit -n ${files})`
     );
   // Adjust the thread count per master. A lone master runs in this process, whose threads already
   // exist, so they are subtracted. With several masters, each also needs the threads that are added

@@ -61,7 +61,7 @@ const verifyPickle = (path: string): string | null => {
   if (status === null)
     return freshStatus(path + DAMAGED_SUFFIX) === null ? 'is missing' : 'is damaged';
   const digest = digestOfFile(path, Number(status.size));
-  if (digest === null) return 'cannot be read';
+  if (digest === null) return 'cannot be read (check its permissions)';
   return digest === basename(path) ? null : 'is damaged';
 };
 

@@ -49,8 +49,10 @@ export const endRemoval = async (
   }
   throw new FlockstepError(
     'E_IN_USE',
-    `cannot remove ${output.hostPath(bin)}: either gc is still using it, or a program has a ` +
-      'deleted file open in it (to find that program, run `lsof +D` on the directory)',
+    `cannot start while gc's temporary directory ${output.hostPath(bin)} is in use. ` +
+      'If gc is no longer running, use `lsof +D` on that directory to find the program that ' +
+      'has a file open there',
+    { details: { remedy: null } },
   );
 };
 

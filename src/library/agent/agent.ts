@@ -153,7 +153,11 @@ const createWait = (request: OpenRequest, clock: Clock): OperationWait => {
     // A deadline of 0 means "try once". Do not treat it as a time limit, because even a single try
     // must wait for the root master's reply.
     const limitMs = deadlineMs === 0 ? undefined : deadlineMs;
-    return new OperationWait(`the request for ${describeLock(request.name)}`, clock, limitMs);
+    return new OperationWait(
+      `the attempt to acquire ${describeLock(request.name)}`,
+      clock,
+      limitMs,
+    );
   }
   return new OperationWait(
     request.type === 'exchange' ? request.kind : request.type,
@@ -251,14 +255,14 @@ export class Agent {
       this.askedToLeave !== null || this.drain.signal.aborted || this.hasTooManyBadLines;
     const hasItems = this.pool.disconnect();
     const leaveStarted =
-      this.askedToLeave ?? Promise.resolve(this.leaving.abort('the client is gone'));
+      this.askedToLeave ?? Promise.resolve(this.leaving.abort('the program has disconnected'));
     const endItems = (hasDied: boolean): void => {
       // Do not count a failed attempt if the agent also received a stop signal. A batch system
       // signals both processes, so the item did not cause the program's death.
       this.pool.endHeld(hasDied && !leave.aborted ? CLIENT_DIED_REASON : undefined);
       // `now` stops the master without waiting for items. Trigger it only once the master is
       // leaving, because otherwise it would stop the whole job instead of just this member.
-      void leaveStarted.then(() => this.now.abort('the client is gone'));
+      void leaveStarted.then(() => this.now.abort('the program has disconnected'));
     };
     if (hasItems && !wasLeaving && hasClientDied !== undefined) void hasClientDied().then(endItems);
     else endItems(false);
@@ -313,8 +317,8 @@ export class Agent {
         this.askedToLeave ??= this.leave(request);
         return;
       case 'stop':
-        this.drain.abort('asked to stop');
-        if (request.kind === 'now') this.now.abort('asked to stop now');
+        this.drain.abort('the program requested a stop');
+        if (request.kind === 'now') this.now.abort('the program requested an immediate stop');
         return;
       default:
         return this.startRequest(request, lineLength);
@@ -461,7 +465,7 @@ export class Agent {
       if (drainsCalls) this.pool.stopClaims();
       await group.announceDeparture(finished ? 'finished' : 'left', { drainsCalls });
     }
-    this.leaving.abort(this.world.leave.reason ?? 'asked to leave');
+    this.leaving.abort(this.world.leave.reason ?? 'the program sent a leave request');
   }
 
   /**

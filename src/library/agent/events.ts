@@ -34,12 +34,12 @@ export const failFastNoticeOf = (
   error: MasterOutcome['error'],
   hasOtherFinished: boolean,
 ): AgentMessageOf<'notice'> | null => {
-  const ended = 'fail-fast ended this member';
+  const ended = 'fail-fast mode stopped this member';
   if (hasOtherFinished)
     return notice(
       FAIL_FAST.finished,
       `${ended}, because another member's program finished first; ` +
-        'with fail-fast, the group ends as soon as any member leaves',
+        'to let members leave at different times, turn fail-fast off',
     );
   if (error?.code === 'E_MEMBER_LOST') return notice(FAIL_FAST.lost, `${ended}: ${error.message}`);
   if (error?.code !== 'E_INTERRUPTED') return null;

@@ -328,7 +328,8 @@ export class ClientPool implements WorkerPool {
     if (held !== undefined) return held;
     throw new FlockstepError(
       'E_LEASE',
-      `this member holds no lease on item ${item} with token ${token}`,
+      `the request was rejected, because this member does not hold item ${item.slice(0, 12)} ` +
+        `(token ${token}); the item may have been finished or reassigned, so stop working on it`,
     );
   }
 

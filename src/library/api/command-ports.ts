@@ -46,10 +46,11 @@ const killGraceOf = (
 ): { killGraceMs?: number } => {
   if (killGraceMs === undefined) return {};
   const fittingMs = maxTime === undefined ? killGraceMs : graceWithin(maxTime.ms, killGraceMs);
-  if (fittingMs < killGraceMs)
+  if (maxTime !== undefined && fittingMs < killGraceMs)
     log.warn(
       {},
-      `--shutdown-grace is too long for the time limit of the run, ` +
+      `--shutdown-grace (${formatCompactDuration(killGraceMs)}) is too long for a run that must ` +
+        `end within ${formatCompactDuration(maxTime.ms)}, ` +
         `so commands get only ${formatCompactDuration(fittingMs)} to exit after SIGTERM`,
     );
   return { killGraceMs: fittingMs };
@@ -153,8 +154,8 @@ export const openCommandPorts = async (
         onCrash: (trace) =>
           log.error(
             { trace },
-            "internal error: flockstep's helper process for running commands crashed, " +
-              "which ends this master's running commands",
+            "internal error: flockstep's helper process for running commands crashed. This " +
+              "master's unfinished items are left for other masters or the next run",
           ),
         resources: {
           job: epoch,

@@ -230,9 +230,8 @@ export const fileCorpusOptions = async (
   if (host.watch === true && usesDirectory(options))
     log.warn(
       {},
-      'with --watch, {//} and {.} are relative to the input directory; ' +
-        'to refer to a file next to the input, put that directory before the placeholder, ' +
-        'as in DIRECTORY/{.}',
+      'with --watch, {//} and {.} do not include the watched directory, so add it yourself: ' +
+        'for example, with --input cases, write cases/{.}',
     );
   return {
     directory,

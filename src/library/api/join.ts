@@ -88,8 +88,8 @@ const warnOfSecondMember = (options: JoinOptions<unknown>, { ended }: Cluster): 
   const own = { dir: resolve(options.dir) };
   if ([...joinedDirectories].some(({ dir }) => dir === own.dir))
     process.emitWarning(
-      `this process has joined ${own.dir} twice, so collectives may hang waiting for the first ` +
-        'member. Call leave() before joining again, or pass join: true to keep both members',
+      `this process has joined ${own.dir} twice and counts as two members, so collectives will ` +
+        'wait for both. Call leave() before joining again, or pass join: true if this is intended',
       'SecondMemberWarning',
     );
   joinedDirectories.add(own);

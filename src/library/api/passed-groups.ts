@@ -23,8 +23,8 @@ import { isExpectedFailure, onFailure } from '../../base/errors/expected-failure
 const SCRIPT_BYTES_MAX = 64 * 1024;
 
 const LITERAL_GROUPS_WARNING =
-  'this job was first run with ::: as an ordinary argument of its command, so ::: is still not ' +
-  'expanded. To run the command once for each value, start a new job with a different --output';
+  '::: and the values after it are passed to the command literally, as they were when this job ' +
+  'first ran. To run the command once for each value, start a new job with a different --output';
 
 /**
  * Whether the job has recorded a version of its command that includes `:::` and the values after

@@ -87,13 +87,14 @@ export const checkCommand = (source: CommandSource, path?: string | null): void 
     requireUtf8(
       'cannot use --workdir, because the path of the current directory',
       workingDirectory(),
+      'rename that directory, or run flockstep from another one',
     );
   const [program = ''] = command;
   const isQuotedCommandLine =
     command.length === 1 && programVaries(source) && /\S\s+\S/.test(program);
   const shell = program.includes('|') ? 'bash -o pipefail -c' : 'sh -c';
   const refusal = isQuotedCommandLine
-    ? `${JSON.stringify(program)} was passed as a single argument; ` +
+    ? `cannot run ${JSON.stringify(program)}, because it was passed as a single argument; ` +
       `remove the quotes, or write \`${shell}\` before it`
     : whyInvalidCommand(command);
   const shouldLocate = path !== null && !programVaries(source);
@@ -107,17 +108,23 @@ export const checkCommand = (source: CommandSource, path?: string | null): void 
     : null;
   const mayBeInWorkdir = source.workdir !== undefined && /^[^/]+\//.test(program);
   const suggestedPath = join(source.workdir ?? '', program).replace(/^[^/]*$/, './$&');
-  const hint = mayBeInWorkdir ? `; for a program in --workdir, use ${suggestedPath}` : '';
+  const hint = mayBeInWorkdir
+    ? `; its path is relative to the current directory, not to --workdir, so try ${suggestedPath}`
+    : '';
   const isFunction = notFoundMessage && exportedFunction(program, exactEnvironment()) !== undefined;
   const inBash = ['bash', '-c', `${program} "$@"`, 'bash', ...command.slice(1)];
   const functionMessage =
-    isFunction && `${program} is a Bash function; run it as ${shellLine(inBash)}`;
+    isFunction &&
+    `${program} is a Bash function, which only Bash can run; use \`${shellLine(inBash)}\` instead`;
   const why =
     refusal ||
     functionMessage ||
     (notFoundMessage && notFoundMessage + hint) ||
     describeExcessLength(source);
-  if (why !== null) throw new FlockstepError('E_COMMAND', `command: ${escapeRawBytes(why)}`);
+  if (why === null) return;
+  const hasAdvice = isQuotedCommandLine || isFunction || (notFoundMessage && mayBeInWorkdir);
+  const details = hasAdvice ? { remedy: null } : {};
+  throw new FlockstepError('E_COMMAND', `command: ${escapeRawBytes(why)}`, { details });
 };
 
 /**

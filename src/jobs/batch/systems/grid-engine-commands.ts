@@ -91,6 +91,7 @@ export const qstat = async (words: readonly string[]): Promise<string> => {
   throw batchError(
     'cannot read the Grid Engine queue, because the output of qstat was ' +
       (xml.trim() === '' ? 'empty' : `incomplete (it began "${xml.trim().slice(0, 200)}")`),
+    { remedy: 'Check that `qstat -xml` works on this host, then try again.' },
   );
 };
 
@@ -194,7 +195,8 @@ export const requireUnfilteredQstat = (): void => {
   const found = findDefaultOption('sge_qstat', /-(q|l|pe|U|qs|j)/);
   if (found !== null)
     throw batchError(
-      `the default option ${found.option} in ${found.path} may hide batch jobs from qstat; ` +
-        'remove it from that file',
+      `cannot track batch jobs, because the default option ${found.option} in ${found.path} ` +
+        'may hide them from qstat; remove the option from that file',
+      { remedy: null },
     );
 };

@@ -271,12 +271,10 @@ const wholeNodeSlots = (
   if (exclusive !== undefined && requestedValue(wanted.options, exclusive) === undefined)
     options.push(resourceOption(exclusive.name, 'true'));
   const isWhole = min === max || (exclusive !== undefined && !isFixed);
-  const slots = isFixed
-    ? plural(min, 'slot')
-    : `all free slots on a host that has at least ${min} free`;
+  const smallest = `${plural(min, 'slot')} (the size of the smallest host)`;
+  const slots = isFixed ? smallest : `at least ${smallest} and takes every free slot on its host`;
   const notice =
-    `the hosts differ in size (the smallest has ${plural(min, 'slot')}), so each batch job ` +
-    `requests ${slots}; override with --cpus`;
+    `the hosts differ in size, so each batch job requests ${slots}; ` + 'override with --cpus';
   return { options, min, instances, isWhole, ...(isWhole ? {} : { notice }) };
 };
 
@@ -319,8 +317,8 @@ const gpuOptions = (wanted: RequestContext, { min, instances }: SlotRequest): Na
     typed ?? site.find((each) => isGpu(each) && instances.some((one) => offers(each, one)));
   if (gpu === undefined)
     return refuseUsage(
-      "GPUs are required, but no host in the batch jobs' parallel environment has any; " +
-        "choose another with --batch-option='-pe NAME SLOTS'",
+      'the job needs GPUs, but the selected parallel environment has no GPU hosts; ' +
+        "select a different environment with --batch-option='-pe NAME SLOTS'",
     );
   const multiplier = gpu.per === 'slot' ? min : 1;
   if (typed !== undefined) {
@@ -333,8 +331,8 @@ const gpuOptions = (wanted: RequestContext, { min, instances }: SlotRequest): Na
   }
   if (gpus % multiplier !== 0 && gpu.type === 'RSMAP')
     refuseUsage(
-      `this site allocates the resource "${gpu.name}" per slot, and ${plural(gpus, 'GPU')} ` +
-        `cannot be split evenly over ${min} slots; pass --cpus ${gpus}`,
+      `the number of GPUs (${gpus}) must be a multiple of the number of slots (${min}), because ` +
+        `this site allocates "${gpu.name}" per slot; change --gpus, or pass --cpus ${gpus}`,
     );
   // Round the per-slot amount down, so that the total over all slots never exceeds the GPUs that
   // the host has.

@@ -2,6 +2,7 @@
  * Parses and validates Grid Engine's qsub(1) options, both from the user and from a stored
  * submission.
  */
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import {
   groupOptions,
   refuseOption,
@@ -57,9 +58,10 @@ export const parseGridEngineOptions = (texts: readonly string[]): NativeOption[]
   }
   const unsupported = findDefaultOption('sge_request', UNSUPPORTED_DEFAULT);
   if (unsupported !== null && lastOptionValues(options, '-clear') === undefined)
-    refuseOption(
-      `${unsupported.option} in ${unsupported.path} cannot be used with submit; ` +
-        'remove it, or drop all defaults with --batch-option=-clear',
+    refuseUsage(
+      `the default option ${unsupported.option} in ${unsupported.path} is not supported, ` +
+        'because qsub must queue one batch job and return at once; remove the option, or ignore ' +
+        'all defaults with --batch-option=-clear',
     );
   return options;
 };

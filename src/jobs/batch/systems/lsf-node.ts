@@ -106,9 +106,9 @@ export const wholeNodeRequest = async (
     return {
       options: [['-n', `${slotsMin}`]],
       notice:
-        'warning: the batch jobs may never start: LSF reports no host with the ' +
-        `${plural(slotsMin, 'slot')} that an item needs. Each requests that many anyway, ` +
-        'instead of a whole node',
+        'warning: the batch jobs may never start, because each requests the ' +
+        `${plural(slotsMin, 'slot')} that an item needs and LSF reports no host that large; ` +
+        'check --cpus-per-item and the choice of queue',
     };
   return { options: [['-n', [...new Set([slots[0], slots.at(-1)])].join()], ...exclusive] };
 };

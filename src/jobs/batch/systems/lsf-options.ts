@@ -42,7 +42,9 @@ const checkOption = ([name, ...values]: NativeOption): void => {
   if (UNSUPPORTED.test(name) || isArray || maySpread)
     refuseOption(
       `${[name, ...values].join(' ')} is not supported: ` +
-        'submit creates one single-host batch job per node and does not wait for it',
+        (isArray
+          ? 'flockstep does not use job arrays; set the number of batch jobs with --nodes'
+          : 'flockstep needs bsub to queue an ordinary single-host batch job and return at once'),
     );
   const expectedCount = WITHOUT_VALUE.test(name) ? 0 : 1;
   if (values.length < expectedCount)

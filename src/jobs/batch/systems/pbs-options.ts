@@ -84,8 +84,9 @@ const refuseTorque = async (): Promise<void> => {
   const lines = await runPbsCommand(['qsub', '--version'], undefined).catch(onFailure(null));
   if (lines === null || lines.some((line) => line.startsWith('pbs_version'))) return;
   throw batchError(
-    'submit needs the qsub of OpenPBS or PBS Professional, but found a different one; ' +
-      'under Torque, start `flockstep master` from a batch script of your own',
+    'cannot submit, because the qsub in PATH is not from OpenPBS or PBS Professional. ' +
+      'If this cluster runs Torque, start `flockstep master` from your own batch script',
+    { remedy: null },
   );
 };
 
@@ -103,7 +104,8 @@ export const planPbsAllocation: BatchSystem['plan'] = async (request) => {
       `${option} is not supported: ` +
         (/^-(J|l)/.test(option)
           ? 'flockstep submits a separate batch job for each node; set their number with --nodes'
-          : 'flockstep needs qsub to queue an ordinary batch job as you, and return at once'),
+          : 'flockstep needs qsub to queue a non-interactive batch job under your user name ' +
+            'and print its id at once'),
     );
   await refuseTorque();
   const [queue = '', queueServer] = (valueOf(userOptions, '-q') ?? partition).split('@');

@@ -85,7 +85,9 @@ const rejectOversizedChunk = (hosts: readonly Resources[], needs: Resources): ne
     lacking.length > 0 ? lacking : RESOURCES.filter((each) => needs[each]),
   );
   const most = lacking.length > 0 ? ` (the largest has ${text(largest, lacking)})` : '';
-  throw batchError(`no PBS node has ${wanted}${most}`);
+  throw batchError(`no PBS node has ${wanted}${most}`, {
+    remedy: 'Request less per batch job (--cpus, --gpus or memory); `pbsnodes -a` lists the nodes.',
+  });
 };
 
 /**

@@ -79,7 +79,7 @@ const REASONS: readonly (readonly [reason: RegExp, kind: ReasonKind, remedy: str
   [
     /^(JobHoldMaxRequeue$|BurstBufferOperation$|burst_buffer\/)|requeued held$|holding job\.$/,
     'job',
-    `Slurm put a batch job on hold after failing to launch it. Submit again, or use ${RELEASE}.`,
+    `Batch jobs that fail to launch stay on hold. Release them with ${RELEASE}, or submit again.`,
   ],
   [
     /^(JobHeldUser|job requeued in (held|special exit) state)$/,

@@ -216,6 +216,7 @@ const checkCluster = async (
   throw batchError(
     `cancelled batch job ${number}, because sbatch unexpectedly sent it to the cluster ` +
       `"${cluster}"; ${remedy}`,
+    { remedy: null },
   );
 };
 

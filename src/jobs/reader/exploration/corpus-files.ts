@@ -10,7 +10,9 @@ import { outputLayout } from '../../../base/records/output-layout.ts';
 import { shellWords } from '../../../base/strings/words.ts';
 import { verifyContent, type ContentFault } from '../../store/damage.ts';
 
-const NO_COPY = 'rerunning will not recreate this file, so restore it from a backup';
+const NO_COPY =
+  'this file is an input or report that the exploration saved, and rerunning will not recreate ' +
+  'it, so restore it from a backup';
 
 /** Returns the problems found, each with advice on how to repair it. */
 export const auditKeptFiles = async (

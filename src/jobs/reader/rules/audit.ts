@@ -63,16 +63,19 @@ export const auditViews = (
     const problem = validateView(view, number);
     if (problem !== null) report(problem);
     if (number === first && view.previous !== '')
-      report("is corrupt: it is the first view in the job's history, but refers to a previous one");
+      report(
+        "is corrupt (it is the job's first membership record, but refers to an earlier one); " +
+          'restore it from a backup',
+      );
     if (prior !== null && view.previous !== prior.digest)
       report(
-        `either this file or view ${number - 1} is corrupt: this file records the wrong checksum ` +
-          `for that view (checksum: ${view.previous || 'none'}); restore both from a backup`,
+        `has the wrong checksum for ${layout.view(number - 1)}, so one of the two files is ` +
+          'corrupt; restore both from a backup',
       );
     else if (prior !== null && view.epoch !== prior.epoch)
       report(
-        `belongs to a different job than view ${number - 1}, so the files of two jobs have been ` +
-          `mixed (this file has epoch ${view.epoch})`,
+        `this file and ${layout.view(number - 1)} belong to different jobs (this one has epoch ` +
+          `${view.epoch}); restore the coordination directory from a backup`,
       );
     else if (prior !== null && problem === null) {
       const wrong = validateViewTransition(prior, view);
@@ -83,8 +86,8 @@ export const auditViews = (
       // A dropped master always rejoins with a new incarnation (master ID).
       if (earlier !== undefined && earlier < number - 1)
         report(
-          `is corrupt: it lists master ${incarnation.slice(0, 12)} as a member, ` +
-            `but that master left for good after view ${earlier}`,
+          `is corrupt (it lists master ${incarnation.slice(0, 12)}, which had already left the ` +
+            `job after view ${earlier}); restore it from a backup`,
         );
       lastViews.set(incarnation, number);
     }
@@ -102,14 +105,14 @@ const checkTransactionView = (
   const view = views.get(transaction.view);
   if (view === undefined)
     return (
-      'is a ledger entry that cannot be fully checked, because the record of view ' +
-      `${transaction.view} is unreadable`
+      `this ledger entry cannot be fully checked, because ${layout.view(transaction.view)} is ` +
+      'missing or damaged; restore that file from a backup'
     );
   const members = view.members.map(({ incarnation }) => incarnation);
   if (!members.includes(transaction.incarnation) && !needsNoMember(transaction))
     return (
-      'is an untrustworthy ledger entry: its writer, master ' +
-      `${transaction.incarnation.slice(0, 12)}, is not a member of view ${transaction.view}`
+      `this ledger entry may be corrupt: master ${transaction.incarnation.slice(0, 12)} wrote ` +
+      `it, but was not a member of the job at the time (view ${transaction.view})`
     );
   const [first] = transaction.operations;
   if (first?.kind !== 'view') return null;
@@ -117,7 +120,8 @@ const checkTransactionView = (
     first.members.length === members.length && first.members.every((one) => members.includes(one));
   return isSame
     ? null
-    : `is a corrupt ledger entry: its member list does not match view ${transaction.view}`;
+    : 'this ledger entry is corrupt: it lists different masters than ' +
+        layout.view(transaction.view);
 };
 
 /** The files in a shard's directory. */
@@ -219,8 +223,8 @@ export class ShardAudit {
         if (!this.applyNextTransaction()) return;
     while (
       this.skipToSnapshot(
-        "the ledger's history is incomplete: transactions before this snapshot are missing, " +
-          'so the snapshot cannot be checked against them',
+        'this saved summary of the ledger cannot be checked, because some of the transactions ' +
+          'that it summarizes are missing',
       )
     );
     const broken = checkState(this.state);
@@ -241,25 +245,28 @@ export const validateResult = (
   const { item, state, sha256 } = known;
   if (result.item !== item)
     return (
-      `is the wrong file: it holds the result of item ${result.name ?? result.item}, ` +
-      `not of item ${item}`
+      `should hold the result of ${state?.name ?? item}, but holds that of ` +
+      `${result.name ?? result.item} instead; do not rely on this file`
     );
   if (state === undefined)
-    return `is a stray result: its item, ${result.name ?? item}, is not in this job's ledger`;
+    return (
+      `is a stray result for ${result.name ?? item}, which is not an item of this job; ` +
+      'move it out of this directory'
+    );
   if (state.record === '')
     return (
-      `cannot be trusted: the ledger has no stored result for item ${result.name ?? item}, ` +
-      `whose state is '${state.phase}'`
+      `holds a result for ${result.name ?? item} that the job never recorded ` +
+      `(the item's state is '${state.phase}'); do not rely on this file`
     );
   if (state.record !== sha256)
     return (
-      'is stale or altered: it is not the result recorded in the ledger for item ' +
-      `${result.name ?? item}; \`verify --contents\` shows how to recreate it`
+      `the result of ${result.name ?? item} is stale or was altered; to recreate it, run ` +
+      '`verify --contents`, then run the job with --rerun changed'
     );
   if (result.token !== state.grants)
     return (
-      `cannot be trusted: it comes from a different attempt at item ${result.name ?? item} than ` +
-      `the ledger records (token ${result.token} instead of ${state.grants})`
+      `holds the result of the wrong attempt for ${result.name ?? item} ` +
+      `(token ${result.token} instead of ${state.grants}); do not rely on this file`
     );
   return null;
 };

@@ -50,8 +50,7 @@ const checkStateFile = async (
 ): Promise<string | null> => {
   const size = statSync(path, { throwIfNoEntry: false })?.size;
   if (size === undefined) return MISSING.text;
-  if (size !== file.bytes)
-    return `is damaged (${size} bytes instead of ${file.bytes}), so iterate cannot resume from it`;
+  if (size !== file.bytes) return `is damaged (${size} bytes instead of ${file.bytes})`;
   if (!checksContents) return null;
   const found = await hashFile(path, { maxBytes: size, follow: true });
   if (found.kind === 'absent') return MISSING.text;
@@ -75,7 +74,12 @@ export const auditIterations = async (
     // Recheck that the state is still needed, because a running computation removes old states as
     // it stores new ones.
     if (problem !== null && readRecords(directory, epoch).files.some((kept) => kept.path === path))
-      findings.push({ path, text: `the state of round ${round} ${problem}` });
+      findings.push({
+        path,
+        text:
+          `the state of round ${round} ${problem}; iterate keeps its two latest states, and ` +
+          'can resume if the other is intact',
+      });
   }
   return { files: files.length, findings };
 };

@@ -93,7 +93,7 @@ export class SuggestedCommands {
   }
 
   private scriptText(rerun: string): string {
-    return `run the Python script of ${this.name ?? 'the job'} with rerun="${rerun}"`;
+    return `rerun the Python script that created ${this.name ?? 'the job'}, with rerun="${rerun}"`;
   }
 
   private buildShellCommand({ purpose, options }: Advice, charactersMax: number): string | null {

@@ -148,7 +148,8 @@ async function* lateResults(
   const name = endedResult(missing).name ?? missing.item;
   throw new FlockstepError(
     'E_RECORD',
-    `the result of ${name}, or one of its files, is missing from the output directory`,
+    `the stored result of ${name} is missing or incomplete; to recreate it, run ` +
+      '`flockstep verify --contents`, then run the job with --rerun changed',
   );
 }
 

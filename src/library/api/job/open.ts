@@ -150,7 +150,8 @@ export const openJob = async (directory: string, options: OpenJobOptions = {}): 
       if (changeableDirs(dirs).output === null)
         refuseUsage(
           `cannot add items: ${dir} is a copy of a job, but the output directory ${output} ` +
-            'still belongs to the original. Run the copy once, then add the items again',
+            `still belongs to the original. First run the job once with --dir ${dir} and the ` +
+            '--output that the copy should use',
         );
       const host = hostOptionsOf(inputs, { dir, output });
       return sendRequest((job) => addItems(job, host, inputs.retryFailed === true), given);

@@ -70,8 +70,8 @@ const remarksOn = (plan: JobPlan): string[] => {
       : []),
     ...(plan.hasAllResults || reusesResults(plan)
       ? [
-          'The inputs have changed, but matching results are already stored. ' +
-            'Run the job again so that later steps use those results.',
+          'The inputs have changed, and results for the new inputs exist from an earlier run. ' +
+            'Later steps will not use them until you run the job again.',
         ]
       : []),
   ];
