@@ -522,7 +522,10 @@ export const storeErrorWithAdvice = (
   const failure = storeError(operation, path, error);
   if (isFlockstepError(error) || isProgrammingError(error)) return failure;
   const { code, message, details } = failure;
-  return new FlockstepError(code, `cannot ${message}; ${advice}`, { details, cause: error });
+  return new FlockstepError(code, `cannot ${message}; ${advice}`, {
+    details: { ...details, remedy: null },
+    cause: error,
+  });
 };
 
 /** Makes a synchronous file call, and throws its failure as a `storeError`. */
