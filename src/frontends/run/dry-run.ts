@@ -31,7 +31,9 @@ const SHOWN = 10;
 
 const namesLines = (title: string, { count, first }: Names): string[] => [
   ...first.map((name) => `${title}: ${name}`),
-  ...(count > first.length ? [`${title}: ${count - first.length} more (--verbose lists all)`] : []),
+  ...(count > first.length
+    ? [`${plural(count - first.length, 'more item')} already ${title} (--verbose lists all)`]
+    : []),
 ];
 
 /** Notices about results that the run would keep even though they are lost or outdated. */

@@ -45,9 +45,9 @@ const DERIVED_NAME = new RegExp(String.raw`${AFL_INPUT}[\w.~-]`);
 const withStdinPath = (word: string): string => {
   if (DERIVED_NAME.test(word))
     refuseUsage(
-      `with --stdin, {} expands to ${STDIN_PATH}, so the target cannot use ` +
-        `${printable(word.replaceAll(AFL_INPUT, '{}'))}. Use a fixed file name instead, ` +
-        'or omit --stdin',
+      `'${printable(word.replaceAll(AFL_INPUT, '{}'))}' is not a usable path with --stdin, ` +
+        `because it adds a suffix to {}, which is then ${STDIN_PATH}. ` +
+        'Use a fixed file name, or omit --stdin',
     );
   return word.replaceAll(AFL_INPUT, STDIN_PATH);
 };
@@ -138,7 +138,7 @@ const hybridOf = (values: FlagValues, settings: Settings): Pick<ExploreOptions, 
     refuseUsage('--extension and -e in --fuzzer-options are mutually exclusive');
   if ((fuzzers ?? 0) > 0) {
     if (values.coverage === undefined)
-      refuseUsage('--fuzzers needs --coverage, the build for the fuzzers to run');
+      refuseUsage('--fuzzers needs --coverage, which names the instrumented program to fuzz');
     const missing = locateInOwnPath(FUZZER).refusal;
     if (missing !== null) refuseUsage(`--fuzzers: ${missing}; it comes with AFL++`);
   }

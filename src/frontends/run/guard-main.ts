@@ -74,7 +74,10 @@ const reasonToKill = (): string | null => {
   const hang = call && hangText(call.name, call.target.path, blockedMs);
   if (blockedMs >= deadlineMs && guardedCall() !== null) return hang;
   if (blockedMs >= deadlineMs && readSlot('masters') > 0)
-    return `this master has been stuck for ${Math.floor(deadlineMs / 1000)} s`;
+    return (
+      `the main thread has been blocked for ${Math.floor(deadlineMs / 1000)} s, ` +
+      'possibly by a file system that is not responding'
+    );
   const isBlocked = blockedMs >= OUTAGE_MS_MIN;
   const isStopOverdue = stoppingMs >= readSlot('killGraceMs') + STOP_MS_MAX;
   // After a second stop request, kill at once if the event loop is blocked, because it cannot act
@@ -83,7 +86,9 @@ const reasonToKill = (): string | null => {
     return 'a stop was requested, but the file server is not responding';
   if (orphanedMs === 0 || orphanedMs < readSlot('exitWithinMs')) return null;
   const exited = `the program that started this agent exited ${Math.floor(orphanedMs / 1000)} s ago`;
-  return hang === null ? exited : `${exited}, but the agent is stuck because ${hang}`;
+  return hang === null
+    ? `shutdown is taking too long (${exited})`
+    : `${hang}, which prevents a normal shutdown now that the agent's program has exited`;
 };
 
 setInterval(() => {

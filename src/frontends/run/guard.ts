@@ -62,8 +62,9 @@ const startThread = (workerData: GuardData): Worker => {
     });
   } catch (error) {
     if (messageOf(error) !== 'EAGAIN') throw error;
-    const text = withTaskLimit('a thread could not be started');
-    throw new FlockstepError('E_LIMIT', text, { cause: error });
+    const text = withTaskLimit('cannot start a thread, probably because of a limit on processes');
+    const remedy = 'Raise that limit, or run fewer processes on this host.';
+    throw new FlockstepError('E_LIMIT', text, { details: { remedy }, cause: error });
   }
 };
 
@@ -181,11 +182,13 @@ export const exitWith = async (code: number): Promise<never> => {
   while (hasPendingCalls() && performance.now() < untilMs) await sleep(EXIT_POLL_MS);
   if (!hasPendingCalls()) process.exit(code);
   const [call] = pooledCallsInProgress;
-  const what = call ? `the call '${call.name}' on ${printable(call.target.path)}` : 'a call';
+  const what = call
+    ? ` (the call '${call.name}' on ${printable(call.target.path)} has not returned)`
+    : '';
   killWith(
-    `flockstep: the file system is not responding (${what} has not returned), ` +
-      'so this process is killing itself (SIGKILL, exit status 137) ' +
-      `instead of exiting with status ${code}. Stored results are safe.\n`,
+    `flockstep: the file system is not responding${what}, so this process cannot exit normally ` +
+      `with status ${code} and is killing itself (SIGKILL, exit status 137). ` +
+      'Stored results are safe.\n',
   );
   return new Promise<never>(() => undefined);
 };

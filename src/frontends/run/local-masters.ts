@@ -8,7 +8,7 @@
  * missing master.
  */
 import type { Child } from '../../host/process/child.ts';
-import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
+import { errnoOf, FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { filesOf } from '../../host/inputs/values/load.ts';
 import { isReport, type Report } from '../../base/records/generated/report.ts';
 import {
@@ -212,7 +212,8 @@ class LocalMaster {
     const signal = end.timedOut ? 'SIGKILL' : end.signal;
     if (startError === null)
       return endOf(this.rank, { status, signal, asked: this.#asked }, readReport(this.#stdout));
-    const lost = `could not be started: ${messageOf(startError)}`;
+    const hint = errnoOf(startError) === 'EAGAIN' ? ', probably because of a process limit' : '';
+    const lost = `could not be started (${messageOf(startError)})${hint}`;
     return { rank: this.rank, exitCode: 69, lost, report: null };
   }
 }
@@ -328,8 +329,10 @@ export const noReportError = (run: LocalRun): FlockstepError => {
   const ends = run.ends.map(
     (end) => `master ${end.rank} ${end.lost ?? `exited with status ${end.exitCode}`}`,
   );
+  const remedy = 'Fix any problem reported above, then run the same command again to resume.';
   return new FlockstepError(
     'E_MEMBER_LOST',
     `the run ended before any master reported its outcome: ${ends.join('; ')}`,
+    { details: { remedy } },
   );
 };

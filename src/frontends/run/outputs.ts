@@ -11,7 +11,7 @@
 import { resolve } from 'node:path';
 import { writeFileSync } from 'node:fs';
 import { unlink } from 'node:fs/promises';
-import { FlockstepError, storeError, refuseUsage } from '../../base/errors/errors.ts';
+import { FlockstepError, refuseUsage, storeErrorWithAdvice } from '../../base/errors/errors.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { RealDirectory } from '../../host/fs/directory.ts';
 import { LockProcess } from '../../host/fs/locks/lock-process.ts';
@@ -206,7 +206,15 @@ export class Outputs {
     for (const flag of outputFlagsOf(this.requested))
       if (!this.failedFlags.has(flag))
         await this.reportGaps(flag, exitCode <= 1).catch((error: unknown) =>
-          this.fail(flag, storeError('check for missing output in', this.context.dir, error)),
+          this.fail(
+            flag,
+            storeErrorWithAdvice(
+              'check for missing output in',
+              this.context.dir,
+              error,
+              `the output of --${flag} may be incomplete`,
+            ),
+          ),
         );
   }
 
@@ -266,7 +274,11 @@ export class Outputs {
         const path = saveForPrinting(this.context.output, (target) => writeFileSync(target, bytes));
         return { ...stream, base64: '', file: { path, bytes: bytes.length, isOwn: true } };
       } catch (error) {
-        this.fail('print', storeError('buffer output in', this.context.output, error));
+        const advice = 'use `flockstep results --print` to see the output that --print missed';
+        this.fail(
+          'print',
+          storeErrorWithAdvice('buffer output in', this.context.output, error, advice),
+        );
         return { bytes: 0, base64: '', file: null };
       }
     };

@@ -7,7 +7,7 @@ import { FlockstepError } from '../../base/errors/errors.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
 import { commandsOn, isFraction } from '../../runner/scheduler/rules/device-shares.ts';
 import { formatCompactDuration } from '../../base/strings/error-text.ts';
-import { sizeText } from '../../base/strings/words.ts';
+import { plural, sizeText } from '../../base/strings/words.ts';
 import { findLocalDevices, type Devices } from '../../host/workers/devices.ts';
 import { allowedCpus, locateTaskset, type PinOptions } from '../../host/workers/pinning.ts';
 import { WORKERS_MAX, type FlagValues } from '../../library/options/flags.ts';
@@ -20,8 +20,8 @@ import { localTaskCount } from '../../jobs/site/cpus.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import { isResident } from '../../base/template/resident.ts';
 
-const refuse = (message: string): never => {
-  throw new FlockstepError('E_RESOURCES', message);
+const refuse = (message: string, remedy?: string): never => {
+  throw new FlockstepError('E_RESOURCES', message, { details: { remedy } });
 };
 
 /**
@@ -48,7 +48,7 @@ export const workersThatFit = (
     why = cause;
   };
   const sharingSuffix = (masters: number): string =>
-    masters === 1 ? '' : `, divided among ${masters} masters`;
+    masters === 1 ? '' : ` for ${masters} masters to share`;
   if (memory !== undefined) {
     const cause =
       `each command needs ${sizeText(memory)} of memory, ` +
@@ -56,7 +56,8 @@ export const workersThatFit = (
     const count = Math.floor(capacity.memory / memory / capacity.masters);
     if (count === 0)
       refuse(
-        `not enough memory: ${cause}. Lower --memory-per-item, or give each master more memory`,
+        `not enough memory: ${cause}`,
+        'Lower --memory-per-item, or give each master more memory.',
       );
     lowerLimit(count, cause);
   }
@@ -66,7 +67,10 @@ export const workersThatFit = (
       `each command needs ${Number(gpus.toFixed(3))} ` +
       `of the ${capacity.devices} GPUs available here${sharingSuffix(deviceMasters)}`;
     if (capacity.devices === 0)
-      refuse('--gpus-per-item: no GPU is available on this host or in this batch job');
+      refuse(
+        '--gpus-per-item: no GPU is available on this host or in this batch job',
+        'Request a GPU from the batch system, use a host that has one, or omit --gpus-per-item.',
+      );
     if (capacity.devices < gpus)
       refuse(`--gpus-per-item ${gpus}: not enough GPUs (${capacity.devices} available here)`);
     // Round up, so that no device stays idle. A surplus worker is harmless, because a worker
@@ -76,7 +80,8 @@ export const workersThatFit = (
   const notice =
     why === null
       ? null
-      : `running at most ${fit} instead of ${byCpus} commands at once on this host: ${why}`;
+      : `${capacity.masters === 1 ? 'this' : 'each'} master will run at most ` +
+        `${plural(fit, 'command')} at once instead of ${byCpus}: ${why}`;
   return { workers: fit, notice };
 };
 
@@ -132,7 +137,10 @@ const countMastersSharingCpus = (localMasters: number, launched: Launched): numb
 const pinOptionsOf = (cpus: number | undefined, pooled: number): PinOptions => {
   const all = allowedCpus(cpus === 1);
   if (all.length < (cpus ?? 1))
-    refuse(`--pin: each command needs ${cpus ?? 1} CPUs, but this master has ${all.length}`);
+    refuse(
+      `--pin: each command needs ${cpus ?? 1} CPUs, but this master has ${all.length}`,
+      'Lower --cpus-per-item, give the master more CPUs, or omit --pin.',
+    );
   const program = locateTaskset(process.env['PATH']);
   return { program, all, ...(cpus === undefined ? { pooled } : {}) };
 };

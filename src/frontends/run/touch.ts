@@ -116,7 +116,8 @@ const checkJob = async (settings: Settings): Promise<void> => {
   if (program !== null)
     refuseUsage(
       `--touch cannot record the current version of '${printable(program)}', because that ` +
-        'program comes from --setup, which --touch does not run. No results were changed',
+        'program is available only after --setup, which --touch does not run. ' +
+        'No results were changed; omit --touch to run the items instead',
     );
 };
 
@@ -175,10 +176,13 @@ const linesOf = (
   const acceptedItems = withAction(items, 'accept', 'accept-edit');
   const would = isDryRun ? 'would be ' : '';
   const counts = [
-    `${accepted} ${would}accepted${edited > 0 ? ` (${edited} with edited output)` : ''}`,
-    `${adopted} ${would}adopted`,
+    `${accepted} ${would}accepted as up to date` +
+      (edited > 0 ? ` (${edited} with edited output)` : ''),
+    `${adopted} ${would}adopted from existing files`,
     `${untouched} skipped` +
-      (untouched > leftAlone.length ? ` (${untouched - leftAlone.length} already up to date)` : ''),
+      (untouched > leftAlone.length
+        ? ` (${untouched - leftAlone.length} of them already up to date)`
+        : ''),
   ];
   return [
     ...list(

@@ -104,7 +104,10 @@ const awaitSubmission = async (dir: string, number: number): Promise<StoredSubmi
 const findOwnBatchJob = async (dir: string, allocation: string): Promise<OwnBatchJob | null> => {
   const { identity, number, ticket, slot } =
     (ALLOCATION_PATTERN.exec(allocation) ?? ALLOCATION_V1_PATTERN.exec(allocation))?.groups ?? {};
-  if (number === undefined) refuseUsage('this script must be submitted by `flockstep submit`');
+  if (number === undefined)
+    refuseUsage(
+      "flockstep's batch script cannot be run or submitted directly; use `flockstep submit`",
+    );
   // Ticket 0 marks a trial batch job, which `submit` queues only to test whether the batch system
   // accepts its options. It must do no work.
   if (Number(ticket) === 0) return null;
@@ -348,8 +351,8 @@ class Allocation {
     );
     if (trouble !== null)
       return notify(
-        "warning: could not cancel this job's waiting batch jobs, which are no longer needed " +
-          `and may remain in the queue (${trouble.message})`,
+        `warning: could not cancel the waiting batch jobs (${trouble.message}). ` +
+          'They are no longer needed, so you can cancel any that remain in the queue',
       );
     if (isWorkDone && running.some((id) => id !== this.id)) await this.cancelLingeringJobs();
     await detachLaterSteps(submission);

@@ -41,11 +41,11 @@ export const validateFirstNode = async (
   const { host, mount } = node.identity;
   const localLockOption = optionThatKeepsLocal(mount, node.lock);
   if (localLockOption === null || !(await hasOtherNodes(submission, node))) return null;
-  const { cause, remedy } = DIAGNOSES[localLockOption.code];
+  const { remedy } = DIAGNOSES[localLockOption.code];
   const refused = `host ${host} cannot start a multi-node job`;
   return new FlockstepError(
     'E_NOT_QUALIFIED',
-    `${refused}. ${cause.replace(/\.$/, '')} (${localLockOption.detail}). ${remedy} ` +
-      'Alternatively, pass `--lock names`',
+    `${refused}, because its file locks do not exclude other hosts (${localLockOption.detail}). ` +
+      `${remedy} Alternatively, pass \`--lock names\``,
   );
 };

@@ -84,7 +84,10 @@ export const continuesSubmission = async (
     'E_IN_USE',
     `nothing was submitted: the output directory '${order.settings.outputAsTyped}' already has ` +
       `${activeWorkText} from a submission with different inputs, options or command. ` +
-      'Cancel that work with `flockstep stop`, or let it finish',
+      (isPaused
+        ? 'End that submission with `flockstep stop`, or use another directory'
+        : 'Let that submission finish, end it with `flockstep stop`, or use another directory'),
+    { details: { remedy: null } },
   );
 };
 
@@ -108,7 +111,7 @@ const requestNodes = async (
   if (count === 0) throw trouble;
   const situation =
     count < nodes
-      ? `the job continues with ${count} of ${nodes} nodes`
+      ? `the job has only ${count} of ${nodes} nodes, because submitting more batch jobs failed`
       : 'the batch jobs in the queue could not be checked or updated';
   order.warn(`warning: ${situation} (${trouble.message}); run the same command again to retry`);
   return submitted;
@@ -167,7 +170,12 @@ export const tryOptions = async (
     return { isAboveLimit };
   }).catch((error: unknown) => {
     ignoreFailure(error);
-    throw new FlockstepError('E_BATCH', `${messageOf(error)}; ${consequence}`, { cause: error });
+    throw new FlockstepError(
+      'E_BATCH',
+      `a test submission with the requested options failed (${messageOf(error)}), ` +
+        `so ${consequence}`,
+      { details: { remedy: 'Fix the cause, then submit again.' }, cause: error },
+    );
   });
 };
 

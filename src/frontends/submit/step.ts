@@ -32,8 +32,8 @@ export const refreshUpstreamInputs = async (
     const { trouble } = await reconcile(followUp, { atLeast: 1 });
     if (trouble !== null) throw trouble;
     notify(
-      `submitted one extra batch job for the earlier step '${name}', to record that its inputs ` +
-        'have changed before this step reads its results',
+      `submitted one extra batch job for the earlier step '${name}', whose inputs have changed, ` +
+        'so that this step does not use the results of inputs that you removed',
     );
   }
 };
@@ -74,8 +74,8 @@ export const registerWithUpstreamJobs = async (
     await registerDownstreamStep(upstream.directory, directory).catch((error: unknown) => {
       ignoreFailure(error);
       warn(
-        `warning: could not arrange for step ${upstream.name} to start this step ` +
-          `(${messageOf(error)}); you may need to start this step with \`flockstep resume\``,
+        `warning: this step may not start automatically when step '${upstream.name}' finishes. ` +
+          `If it does not, run \`flockstep resume\`. Cause: ${messageOf(error)}`,
       );
     });
 };

@@ -151,9 +151,10 @@ const refuseEmptyRepeat = (
   if (!isEmpty || last?.isClosed !== false) return;
   throw new FlockstepError(
     'E_IN_USE',
-    'standard input is empty, so this command would replace the unfinished submission in ' +
-      `${settings.outputAsTyped} with an empty list of inputs. ` +
-      'To continue that submission, run `flockstep resume`; to end it, run `flockstep stop`',
+    'nothing was submitted: standard input is empty, and an empty list would replace the ' +
+      `unfinished submission in '${settings.outputAsTyped}'. ` +
+      'Continue that submission with `flockstep resume`, or end it with `flockstep stop`',
+    { details: { remedy: null } },
   );
 };
 

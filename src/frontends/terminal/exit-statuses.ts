@@ -10,7 +10,12 @@ export interface ExitStatus {
  * their statuses.
  */
 export const EXIT_STATUSES: readonly ExitStatus[] = [
-  { code: 137, meaning: 'killed by SIGKILL; flockstep kills itself when a file system call hangs' },
+  {
+    code: 137,
+    meaning:
+      'killed by SIGKILL, either from outside (as when memory runs out) or by flockstep itself ' +
+      'after a file system call hung; run the same command again to resume',
+  },
   {
     code: 70,
     meaning:
@@ -20,7 +25,12 @@ export const EXIT_STATUSES: readonly ExitStatus[] = [
   { code: 65, meaning: 'the shared file system failed the locking test at startup' },
   { code: 73, meaning: 'reserved, never returned' },
   { code: 72, meaning: 'reserved, never returned' },
-  { code: 71, meaning: 'a worker or master did not exit in time' },
+  {
+    code: 71,
+    meaning:
+      "one of flockstep's processes was still running when the time allowed for shutdown ran " +
+      'out; stored results are safe',
+  },
   {
     code: 69,
     meaning:
@@ -33,8 +43,8 @@ export const EXIT_STATUSES: readonly ExitStatus[] = [
   {
     code: 67,
     meaning:
-      "`gc --retire` could not set the job's files aside for deletion, because the " +
-      'destination named in the error already exists',
+      '`gc --retire` is blocked by files left over from an earlier removal; ' +
+      '`flockstep gc --yes` clears them',
   },
   { code: 66, meaning: '`gc` could not remove a file or directory' },
   {

@@ -76,8 +76,8 @@ export class ReadingLine implements ReadingListener {
     const nowMs = this.#now();
     if (nowMs < this.#nextDrawMs) return;
     this.#nextDrawMs = nowMs + REDRAW_MS;
-    const what = this.#pass || `reading the job: ${sizeText(this.#bytes)}`;
-    const line = `flockstep: ${what}, ${duration((nowMs - this.#beganMs) / 1000)}`;
+    const what = this.#pass || `reading the job: ${sizeText(this.#bytes)} so far`;
+    const line = `flockstep: ${what}, ${duration((nowMs - this.#beganMs) / 1000)} elapsed`;
     this.#terminal.write(`${ERASE}${line.slice(0, (this.#terminal.columns || Infinity) - 1)}`);
     clearTimeout(this.#eraseTimer);
     this.#eraseTimer = setTimeout(() => this.erase(), IDLE_MS).unref();

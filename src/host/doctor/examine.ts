@@ -141,8 +141,15 @@ export const examineDirectory = async (options: ExamineOptions): Promise<Directo
   if (hasDied)
     throw new FlockstepError(
       'E_INVARIANT',
-      'the directory was not fully checked, because the process running the checks exited early ' +
-        `(${startError?.message ?? signal ?? status})`,
+      'the directory was not fully checked, because the process running the checks ended early ' +
+        `(${startError?.message ?? signal ?? `exit status ${status}`})`,
+      {
+        details: {
+          remedy:
+            'Try again. If this recurs, and the host is not short of memory or processes, ' +
+            'report it as a bug in flockstep.',
+        },
+      },
     );
   return { mount, peerMount, readings, diagnoses };
 };

@@ -157,11 +157,15 @@ const probeCreateOnce = ({ left }: LocalContext): ProbeMeasurement => {
   const openErrno = errnoOfAttempt(() => writeFileSync(first, 'third', { flag: 'wx' }));
   const content = readFileSync(first, 'utf8');
   const figure =
-    `link() and O_EXCL must both refuse an existing file (link: ${linkErrno ?? 'overwrote it'}, ` +
-    `O_EXCL: ${openErrno ?? 'opened it'})`;
+    'exclusive creation does not work: on an existing file, ' +
+    `link() returned ${linkErrno ?? 'success'} and O_EXCL returned ${openErrno ?? 'success'}`;
   if (linkErrno !== 'EEXIST' || openErrno !== 'EEXIST' || content !== 'first')
-    throw new ProbeFailure('exclusive-create', `${figure}, content ${content}`, figure);
-  return { figure };
+    throw new ProbeFailure(
+      'exclusive-create',
+      `${figure}; the file now holds "${content}"`,
+      figure,
+    );
+  return { figure: 'link() and O_EXCL both refuse to replace an existing file' };
 };
 
 /** Checks that a rename can replace a file that is open. A refusal is only diagnosed. */
@@ -283,8 +287,8 @@ const probeListing = async ({ right }: LocalContext): Promise<ProbeMeasurement> 
 const probeRegisters = async ({ left }: LocalContext): Promise<ProbeMeasurement> => {
   const { kept, fresh } = await measureWriteModes(left, left);
   const figure =
-    `time to read back a write to an existing file: ${formatRoundTrips(kept)}; ` +
-    `to a new file: ${formatRoundTrips(fresh)}`;
+    `reading back a write takes ${formatRoundTrips(kept)} for an overwritten file, ` +
+    `and ${formatRoundTrips(fresh)} for a new file`;
   if (!kept.hasTimedOut) return { figure };
   const detail = `written data could not be read back within ${ROUND_DEADLINE_MS / 1000} s`;
   throw new ProbeFailure('register-late', detail, figure);
@@ -359,7 +363,8 @@ const probeReadLatency = ({ left }: LocalContext): ProbeMeasurement => {
     readFileSync(path);
     return performance.now() - startedMs;
   });
-  return { figure: `${formatMilliseconds(medianOf(samples))}, median of ${REREADS} reads` };
+  const median = formatMilliseconds(medianOf(samples));
+  return { figure: `reading a small file takes ${median} (median of ${REREADS} reads)` };
 };
 
 /** These run before the lock probes, and do not use the lock file. */

@@ -174,7 +174,10 @@ const probeDescriptors = async (context: LocalContext): Promise<ProbeMeasurement
         : [
             createDiagnosis(
               'lock-asked-once',
-              `result of a second lock request by the holder: ${readWrite.again}`,
+              'a second request by the holder ' +
+                (readWrite.again === 'contended'
+                  ? 'was refused'
+                  : `failed with ${readWrite.again}`),
             ),
           ]),
     ],
@@ -204,14 +207,18 @@ export const isInProcLocks = (
  */
 const probeLockScope = async ({ lockFile, isFuse }: LocalContext): Promise<ProbeMeasurement> => {
   if (!isFuse)
-    return { figure: 'not checked: only FUSE mounts are tested for locks that stay on this host' };
+    return { figure: 'not applicable: this test for host-local locks is for FUSE mounts only' };
   const listing = await withFlockHeld(lockFile, async () => readFileSync('/proc/locks', 'utf8'));
   const status = withFileSync(lockFile, 'r', (file) => fstatSync(file, { bigint: true }));
   if (!isInProcLocks(listing, fileStatusOf(status)))
-    return { figure: 'locks are handled by the file system' };
+    return { figure: "lock requests reach the file system, not just this host's kernel" };
   const detail =
     "a test lock appears in this host's /proc/locks, so the file system does not handle it";
-  throw new ProbeFailure('lock-kept-here', detail, 'locks are local to this host');
+  throw new ProbeFailure(
+    'lock-kept-here',
+    detail,
+    'locks are local to this host, so they do not exclude other hosts',
+  );
 };
 
 export const LOCK_PROBES: readonly Probe[] = [

@@ -89,10 +89,13 @@ const checkLockAcrossMounts = async (
   const startedMs = performance.now();
   const answerAfterRelease = await askUntilFree(witness, timeoutMs);
   if (answerAfterRelease === 'acquired') return formatMilliseconds(performance.now() - startedMs);
-  const text =
-    answerAfterRelease === 'contended'
-      ? `the released lock was still unavailable after ${timeoutMs} ms`
-      : answerAfterRelease.failed;
+  if (answerAfterRelease === 'contended')
+    throw new ProbeFailure(
+      'peer-lock-not-released',
+      `a file was ${label} and then unlocked, ` +
+        `but the other mount still could not lock it ${timeoutMs} ms later`,
+    );
+  const text = answerAfterRelease.failed;
   throw new ProbeFailure('peer-lock-not-released', text, `${label}: ${text}`);
 };
 
@@ -149,7 +152,11 @@ const probeDataUnderLock = async ({ own, peer }: PeerContext): Promise<ProbeMeas
   ];
   if (ways.length > 0) return { figure: `new data is visible by ${ways.join(' and by ')}` };
   const detail = 'new data was not visible after reopening the file or listing the directory';
-  throw new ProbeFailure('peer-data-stale', detail, 'every read method returned stale data');
+  throw new ProbeFailure(
+    'peer-data-stale',
+    detail,
+    'the second mount still sees old data after a write on this one',
+  );
 };
 
 /**
@@ -162,18 +169,18 @@ const probeWriteModes = async ({ own, peer }: PeerContext): Promise<ProbeMeasure
   // `kept` is the result of overwriting one file, and `fresh` of creating a new file each time.
   const { kept, fresh } = await measureWriteModes(own, peer);
   const figure =
-    `round trip between the mounts by overwriting a file: ${formatRoundTrips(kept)}; ` +
-    `by writing a new file: ${formatRoundTrips(fresh)}`;
+    `a message round trip takes ${formatRoundTrips(kept)} through an overwritten file, ` +
+    `and ${formatRoundTrips(fresh)} through new files`;
   if (kept.hasTimedOut && fresh.hasTimedOut) throw new ProbeFailure('peer-blind', figure);
   const isLate = (writeMode: typeof kept): boolean =>
     writeMode.hasTimedOut || writeMode.medianMs > LATE_MS;
-  const isNewFileFaster =
-    !fresh.hasTimedOut && (kept.hasTimedOut || fresh.medianMs < kept.medianMs);
+  const detailOf = (writeMode: typeof kept): string =>
+    `a round trip between the mounts took ${formatRoundTrips(writeMode)}`;
   return {
-    figure: `${figure}; ${isNewFileFaster ? 'writing a new file' : 'overwriting'} is faster`,
+    figure,
     diagnoses: [
-      ...(isLate(kept) ? [createDiagnosis('peer-in-place-late', formatRoundTrips(kept))] : []),
-      ...(isLate(fresh) ? [createDiagnosis('peer-listing-late', formatRoundTrips(fresh))] : []),
+      ...(isLate(kept) ? [createDiagnosis('peer-in-place-late', detailOf(kept))] : []),
+      ...(isLate(fresh) ? [createDiagnosis('peer-listing-late', detailOf(fresh))] : []),
     ],
   };
 };
@@ -203,9 +210,11 @@ const probeNameCache = async ({ own, peer }: PeerContext): Promise<ProbeMeasurem
     unlessFailing(() => readFileSync(`${peer}/replaced`, 'latin1') === 'new!') ?? false;
   const replacedVisibleMs = await pollUntil(isNew, ROUND_DEADLINE_MS);
   const isLate = createdVisibleMs === null || createdVisibleMs > LATE_MS;
-  const lookupText = `time to see a file created after a failed lookup: ${delayText(createdVisibleMs)}`;
+  const lookupText =
+    'a file that the second mount had found missing appears there ' +
+    `${delayText(createdVisibleMs)} after it is created`;
   return {
-    figure: `${lookupText}; to see a file replaced by a rename: ${delayText(replacedVisibleMs)}`,
+    figure: `${lookupText}; a rename is visible after ${delayText(replacedVisibleMs)}`,
     diagnoses: isLate ? [createDiagnosis('peer-names-cached', lookupText)] : [],
   };
 };

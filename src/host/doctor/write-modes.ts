@@ -134,8 +134,8 @@ export const measureWriteModes = async (here: string, there: string) => {
 
 export const formatRoundTrips = ({ rounds, medianMs, maxMs, hasTimedOut }: RoundTrips): string =>
   hasTimedOut
-    ? `timed out after ${ROUND_DEADLINE_MS / 1000} s (on try ${rounds + 1})`
-    : `median ${formatMilliseconds(medianMs)} (slowest of ${rounds}: ${formatMilliseconds(maxMs)})`;
+    ? `over ${ROUND_DEADLINE_MS / 1000} s (timed out)`
+    : `${formatMilliseconds(medianMs)} (median of ${rounds}, slowest ${formatMilliseconds(maxMs)})`;
 
 /** Creates an empty file. */
 export const touch = (path: string): void => closeSync(openSync(path, 'wx'));

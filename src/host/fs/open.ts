@@ -21,7 +21,13 @@ import {
   type Stats,
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { FlockstepError, errnoOf, storeError, withStoreError } from '../../base/errors/errors.ts';
+import {
+  errnoOf,
+  FlockstepError,
+  storeError,
+  storeErrorWithAdvice,
+  withStoreError,
+} from '../../base/errors/errors.ts';
 import { isDirectory } from '../../base/records/generated/directory.ts';
 import { layout } from '../../base/records/layout.ts';
 import { JOB_LINKS } from './job-links.ts';
@@ -107,7 +113,12 @@ const accessProblem = (path: string): string | null => {
     if (errno === 'EROFS') return 'is on a file system mounted read-only; mount it read-write';
     if (errno === 'EACCES')
       return 'is not fully accessible: you need read, write and execute permission (chmod u+rwx)';
-    throw storeError('check access to', path, error);
+    throw storeErrorWithAdvice(
+      'check access to',
+      path,
+      error,
+      'its file system may be unavailable',
+    );
   }
 };
 
@@ -214,10 +225,11 @@ const readMarker = (path: string): 'ours' | 'absent' => {
   const why =
     typeof schema === 'string' && schema !== MARKER_SCHEMA
       ? `was written by another version of flockstep (its schema is ${JSON.stringify(schema)}, ` +
-        `but this version reads ${MARKER_SCHEMA}); use that version or another directory`
+        `but this version reads ${MARKER_SCHEMA}). ` +
+        'Use the version that created this directory, or choose another directory'
       : `${isDirectory(parsed) ? 'was reformatted by another program' : 'is malformed'}. ` +
         'Move it out of the directory and try again';
-  throw new FlockstepError('E_RECORD', `${path} ${why}`, { details: { path } });
+  throw new FlockstepError('E_RECORD', `${path} ${why}`, { details: { path, remedy: null } });
 };
 
 /**

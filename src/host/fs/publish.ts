@@ -21,7 +21,14 @@ import { randomBytes } from 'node:crypto';
 import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { errnoOf, isFlockstepError, storeError, storeErrnoOf } from '../../base/errors/errors.ts';
+import {
+  boundedText,
+  errnoOf,
+  FlockstepError,
+  isFlockstepError,
+  storeErrnoOf,
+  storeError,
+} from '../../base/errors/errors.ts';
 import type { CreateOnceOutcome } from '../../base/ports/directory.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import {
@@ -151,7 +158,11 @@ const readBackOutcome = async (
       const cause =
         publishError ??
         transientError ??
-        new Error('the file system accepted this file, but it cannot be read back');
+        new FlockstepError(
+          'E_STORE',
+          boundedText(`${target} was written but cannot be read back`),
+          { details: { operation: 'publish', path: target, errno: 'unknown' } },
+        );
       throw storeError('publish', target, cause);
     }
     previousContent = found;

@@ -62,8 +62,8 @@ export const nullUnlessOutage =
   };
 
 export const notRegularError = (path: string, cause?: unknown): FlockstepError =>
-  new FlockstepError('E_RECORD', `${path} is not a regular file; move it away`, {
-    details: { path },
+  new FlockstepError('E_RECORD', `${path} is not a regular file; move it away and try again`, {
+    details: { path, remedy: null },
     cause,
   });
 
@@ -160,9 +160,10 @@ export const closeQuietly = (descriptor: number): void => {
 const tooLargeError = (path: string, maxBytes: number): FlockstepError =>
   new FlockstepError(
     'E_RECORD',
-    `${path} is larger than ${maxBytes} bytes, the limit for this kind of file; move it away`,
+    `${path} is larger than ${maxBytes} bytes, so it is probably corrupt; ` +
+      'move it away and try again',
     {
-      details: { path, maxBytes },
+      details: { path, maxBytes, remedy: null },
     },
   );
 

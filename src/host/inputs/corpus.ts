@@ -11,7 +11,7 @@
  * Host-specific paths are never stored in a record, unless the user named an input by that path.
  */
 import { constants, copyFile } from 'node:fs/promises';
-import { errnoOf, storeError } from '../../base/errors/errors.ts';
+import { errnoOf, storeErrorWithAdvice } from '../../base/errors/errors.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
 import { ResultStore, type ResultStoreOptions } from '../../runner/commit/result-store.ts';
 import { ITEM_BYTES_MAX_DEFAULT, OUTPUT_FILES_MAX_DEFAULT } from '../../base/records/limits.ts';
@@ -292,7 +292,8 @@ export class RealCorpus extends ResultStore implements CorpusPort {
       (error: unknown) => {
         // Ignore ENOENT, and let the command fail on the missing copy. If the cause is that the
         // attempt's staging directory (which holds the copy) was removed, the item is then retried.
-        if (errnoOf(error) !== 'ENOENT') throw storeError('copy an input to', copy, error);
+        if (errnoOf(error) !== 'ENOENT')
+          throw storeErrorWithAdvice('copy an input to', copy, error, 'the item was not run');
       },
     );
     return copy;

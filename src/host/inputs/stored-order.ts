@@ -146,8 +146,9 @@ export const readOrder = async (job: Job): Promise<ReadonlyMap<string | null, nu
     if (bytes === null || contentDigest(bytes) !== digest)
       throw new FlockstepError(
         'E_RECORD',
-        `${directory.hostPath(path)}, which records the order of the inputs, is missing or damaged: ` +
-          'remove it, and repeat the command that ran the job',
+        `${directory.hostPath(path)}, which records the order of the inputs, is missing or ` +
+          'damaged. Delete it if it exists, then repeat the command that ran the job',
+        { details: { remedy: null } },
       );
     lines.push(Buffer.from(bytes));
   }

@@ -41,8 +41,9 @@ export const underAdministrativeLock = async <T>(
       });
     throw new FlockstepError(
       'E_IN_USE',
-      `${lockfilePath} is held by another gc process; ` +
-        `if that process was killed, the lock expires after ${STALE_MS / 1000} s`,
+      `${lockfilePath} is held by another gc process. Wait for that process to finish; ` +
+        `if it was killed, try again in ${STALE_MS / 1000} s`,
+      { details: { remedy: null } },
     );
   }
   try {

@@ -46,9 +46,7 @@ export const loadFlock = (load: () => { flockSync: FlockSync } = loadAddon): Flo
 
 /** What each errno of flock usually means on a shared mount, and which mount option to check. */
 export const FLOCK_ERRNO_EXPLANATIONS: Readonly<Record<string, string>> = {
-  EBADF:
-    'the server may have dropped the lock, as MooseFS does after a lost session. On NFSv4 and ' +
-    'SMB, this error can also mean that the file is not open for writing',
+  EBADF: 'the file server may have dropped the lock after losing contact with this host',
   ENOLCK:
     'no locks available. The lock service is not responding, or its table is full. On NFSv3, ' +
     'run rpc.statd and lockd on both client and server (mounting with nolock only hides the ' +
@@ -60,7 +58,7 @@ export const FLOCK_ERRNO_EXPLANATIONS: Readonly<Record<string, string>> = {
     'this mount does not support flock. On Lustre, mount with -o flock. On a file system ' +
     'without locks, such as 9p, pass --lock names',
   EIO: 'the server or connection failed, or the lock was revoked (as when an NFSv4 lease expires)',
-  EINTR: 'signals kept interrupting the call before the lock server answered; check that server',
+  EINTR: 'every attempt was interrupted, so the lock server may not be responding',
   ESTALE: 'the lock file or the export no longer exists on the server; remount the file system',
   ENOTCONN: 'the file system has lost its connection to its FUSE daemon or server; remount it',
   EROFS: 'the file system is mounted read-only',

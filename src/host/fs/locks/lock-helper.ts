@@ -229,10 +229,10 @@ export class LockHelper {
   }
 
   #goneError({ what, request }: LockProcessCall): FlockstepError {
-    const locksNote = 'handle' in request ? ', and all its locks are lost' : '';
+    const locksNote = 'handle' in request ? '. All its locks are lost' : '';
     return goneFailure(
-      `${what}: the lock process ${this.#endReason ?? 'ended'}. ` +
-        `That process is flockstep's helper for file locks${locksNote}`,
+      `${what}: flockstep takes file locks in a separate process, ` +
+        `but the lock process ${this.#endReason ?? 'ended'}${locksNote}`,
     );
   }
 

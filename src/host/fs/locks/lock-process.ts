@@ -208,7 +208,8 @@ export class LockProcess implements LockPort {
    */
   readonly #dispatch = (call: LockProcessCall): void => {
     const fail = (why: string): void => call.reject(goneFailure(`${call.what}: ${why}`));
-    if (this.#isClosed) return fail('flockstep is shutting down and can no longer take locks');
+    if (this.#isClosed)
+      return fail('flockstep is already exiting for another reason and can no longer take locks');
     if (call.moves > MOVES_MAX)
       return fail(
         `flockstep's helper process for file locks exited ${call.moves} times in a row; ` +

@@ -9,7 +9,7 @@
 import { constants, existsSync, fstatSync, readFileSync, statSync } from 'node:fs';
 import { hostname, release, type } from 'node:os';
 import { invariant } from '../../../base/errors/assert.ts';
-import { withStoreError } from '../../../base/errors/errors.ts';
+import { storeErrorWithAdvice, withStoreError } from '../../../base/errors/errors.ts';
 import type { ClientIdentity, IdentityPort } from '../../../base/ports/identity.ts';
 import { mountWithFuseOptions } from './mount-options.ts';
 import type { FileIdentity } from '../../../base/ports/locks.ts';
@@ -31,8 +31,14 @@ export const deviceText = (device: bigint): string => {
   return `${major}:${minor}`;
 };
 
-const readBootId = (): string =>
-  withStoreError('read the boot id from', BOOT_ID, () => readFileSync(BOOT_ID, 'utf8').trim());
+const readBootId = (): string => {
+  try {
+    return readFileSync(BOOT_ID, 'utf8').trim();
+  } catch (error) {
+    const advice = 'flockstep identifies this host by that file, so /proc must be mounted';
+    throw storeErrorWithAdvice('read the boot id from', BOOT_ID, error, advice);
+  }
+};
 
 const superblockOf = (directory: string): string =>
   withStoreError('look at', directory, () => deviceText(statSync(directory, { bigint: true }).dev));

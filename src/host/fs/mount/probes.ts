@@ -70,14 +70,14 @@ const ERROR_CHARACTERS_MAX = 512;
 const REMEDIES: Readonly<Record<LocalOperation, string>> = {
   file_fsync: 'use a file system that can sync files',
   directory_fsync: 'use a file system that can sync directories',
-  same_directory_replace: 'use a file system that can rename a file over an existing one',
-  cross_directory_replace: 'use a file system that can move files between directories',
+  same_directory_replace: 'use a file system that supports this',
+  cross_directory_replace: 'use a file system that supports this',
   publication_replace: 'put --dir and --output on one file system',
   hard_link: 'use a file system with hard links',
-  durable_unlink: 'check that files in the output directory can be removed',
+  durable_unlink: 'use a file system on which deleted files disappear at once',
   advisory_lock_exclusion:
-    'mount the file system so that locks work across hosts ' +
-    '(without nolock, local_lock or localflocks)',
+    'use a mount whose locks work across hosts (without nolock, local_lock or localflocks), ' +
+    'or pass --lock names',
   advisory_lock_release: 'use a file system that releases locks correctly, or pass --lock names',
 };
 
@@ -102,6 +102,20 @@ export interface ProbeContext {
 
 type ProbeStage = LocalOperation | 'setup';
 
+/** What the failure of each stage means, in plain words. */
+const CONCLUSIONS: Readonly<Record<ProbeStage, string>> = {
+  setup: 'cannot prepare to test the file system',
+  file_fsync: 'cannot write and sync a test file in the coordination directory',
+  directory_fsync: 'cannot sync a test directory',
+  same_directory_replace: 'renaming a file over an existing one does not work',
+  cross_directory_replace: 'moving a file between directories does not work',
+  publication_replace: 'cannot move files from the coordination directory to the output directory',
+  hard_link: 'creating a hard link does not work',
+  durable_unlink: 'deleting a file does not work',
+  advisory_lock_exclusion: 'file locking failed its test',
+  advisory_lock_release: 'releasing a file lock failed its test',
+};
+
 const remedyOf = (stage: ProbeStage, kind: FailureKind): string | null => {
   if (kind === 'lock-process-lost') return null;
   if (kind === 'lock-call-hung')
@@ -121,12 +135,8 @@ const createProbeError = (stage: ProbeStage, error: unknown): FlockstepError => 
   const errno = typeof cause === 'string' ? cause : undefined;
   const isFull = errno !== undefined && NO_SPACE_ERRNOS.has(errno);
   const isAddonError = isFlockstepError(error) && error.code === 'E_NATIVE';
-  const advice = isFull
-    ? 'free up space or inodes on that file system'
-    : isAddonError
-      ? null
-      : remedyOf(stage, kind);
-  const prefix = `file system check '${stage}' failed: `;
+  const advice = isFull || isAddonError ? null : remedyOf(stage, kind);
+  const prefix = `${CONCLUSIONS[stage]} (check '${stage}'): `;
   const suffix = advice === null ? '' : `; ${advice}`;
   // Truncate the cause, which may hold long paths, and never the advice.
   const room = ERROR_CHARACTERS_MAX - prefix.length - suffix.length;
@@ -139,9 +149,13 @@ const createProbeError = (stage: ProbeStage, error: unknown): FlockstepError => 
 
 const expectContent = (path: string, expected: string): void => {
   const bytes = readRegularFile(path, CONTENT_BYTES_MAX);
-  const found = bytes === null ? 'nothing' : JSON.stringify(Buffer.from(bytes).toString('latin1'));
+  if (bytes === null) throw new Error(`the test file ${path} is missing`);
+  const found = JSON.stringify(Buffer.from(bytes).toString('latin1'));
   if (found !== JSON.stringify(expected))
-    throw new Error(`${path} holds ${found} instead of ${JSON.stringify(expected)}`);
+    throw new Error(
+      `the test file ${path} has the wrong content ` +
+        `(${found}, expected ${JSON.stringify(expected)})`,
+    );
 };
 
 const writeSynced = (path: string, content: string): Promise<void> =>
@@ -173,7 +187,7 @@ const checkUnlink = async (path: string, directory: string): Promise<void> => {
   await unlinkIfPresent(path);
   await fsyncDirectory(directory);
   if (readRegularFile(path, CONTENT_BYTES_MAX) !== null)
-    throw new Error(`${path} still exists after being removed`);
+    throw new Error(`the test file ${path} still exists after being removed`);
 };
 
 const expectContended = async ({ witness, timeoutMs }: ProbeContext): Promise<void> => {
@@ -192,10 +206,9 @@ const checkExclusion = async (context: ProbeContext): Promise<void> => {
   const firstAnswer = await witness.ask(timeoutMs);
   if (firstAnswer !== 'acquired')
     throw new Error(
-      'could not lock a new test file: ' +
-        (firstAnswer === 'contended'
-          ? 'the file system wrongly reported it as locked'
-          : answerText(firstAnswer)),
+      firstAnswer === 'contended'
+        ? 'a new test file was wrongly reported as already locked'
+        : `could not lock a new test file (${answerText(firstAnswer)})`,
     );
   if (kind !== 'flock')
     return withLockInHelper(lockFile, { kind, timeoutMs }, () => expectContended(context));

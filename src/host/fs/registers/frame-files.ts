@@ -7,7 +7,13 @@
  * half-written frame; it verifies the digest and reads again.
  */
 import { closeSync, fsyncSync, mkdirSync, unlink } from 'node:fs';
-import { errnoOf, storeError, withStoreError } from '../../../base/errors/errors.ts';
+import {
+  boundedText,
+  errnoOf,
+  FlockstepError,
+  storeError,
+  withStoreError,
+} from '../../../base/errors/errors.ts';
 import type { TrailWriter } from '../../../base/ports/directory.ts';
 import { FRAME_FILES_KEPT } from '../../../base/records/limits.ts';
 import { createOwnFile, DIRECTORY_MODE, WRITE_FLAGS, writeAllAt } from '../durable.ts';
@@ -50,12 +56,13 @@ export const createFrameFiles = (path: string, syncMode: () => SyncMode): TrailW
   const write = (frame: Uint8Array, sequence: number): void => {
     const file = `${path}/${sequence}.json`;
     if (existing.length >= FRAME_FILES_KEPT + REMOVAL_BACKLOG_MAX)
-      throw storeError(
-        'write',
-        file,
-        new Error(
-          "cannot send more messages, because deleting this master's old message files is too slow",
+      throw new FlockstepError(
+        'E_STORE',
+        boundedText(
+          'this master cannot send more messages, because the file system is not deleting ' +
+            `its old ones in ${path} fast enough`,
         ),
+        { details: { operation: 'write', path: file, errno: 'unknown' } },
       );
     const descriptor = createOwnFile(file, WRITE_FLAGS);
     existing.push(file);

@@ -113,8 +113,8 @@ export class Exporter {
     if (this.#unseenRounds > UNSEEN_ROUNDS_MAX)
       throw new FlockstepError(
         'E_STORE',
-        'cannot pass a corpus input to the fuzzers, because its file is missing from the output ' +
-          `directory (SHA-256 ${input.content})`,
+        `cannot pass an input to the fuzzers: its stored copy (SHA-256 ${input.content}) is ` +
+          'missing from the output directory. If it was deleted, restore it from a backup',
       );
     if (path === null || !mayWrite()) return false;
     const temporary = `${this.#temporary}/${randomBytes(8).toString('hex')}`;

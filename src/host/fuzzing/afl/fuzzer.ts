@@ -170,7 +170,7 @@ export class Fuzzer {
       // master too.
       await clock.sleep(POLL_MS, this.#stop.signal);
       if (hasFuzzed && !this.#isStopped)
-        warn(`${name} exited (${end.why}); restarting in ${formatCompactDuration(pauseMs)}`);
+        warn(`fuzzer ${name} exited (${end.why}); restarting in ${formatCompactDuration(pauseMs)}`);
       await clock.sleep(pauseMs - POLL_MS, this.#stop.signal);
     }
   }

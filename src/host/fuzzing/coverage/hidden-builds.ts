@@ -20,9 +20,9 @@ export const checkForScriptBuilds = async (build?: CoverageBuild | null): Promis
     const name = basename(file);
     if (INTERPRETER.test(name) || (await readMagicBytes(file)).startsWith('#!'))
       warnings.push(
-        `${option}: ` +
-          `the binary started by ${printable(name)} is not checked for changes, so a rebuild goes unnoticed; ` +
-          `specify the binary directly, as in ${option} 'env NAME=VALUE ./build {}'`,
+        `${option}: flockstep cannot detect a rebuild of the binary that ` +
+          `${printable(name)} runs. Specify the binary directly; if it needs variables, ` +
+          `write ${option} 'env NAME=VALUE ./binary {}'`,
       );
   }
   return warnings;

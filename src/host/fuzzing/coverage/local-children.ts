@@ -24,7 +24,7 @@ import type {
 import type { Assignment } from '../../../base/ports/workers.ts';
 import type { ExploreOptions, CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { invariant } from '../../../base/errors/assert.ts';
-import { errnoOf, isFlockstepError, storeError } from '../../../base/errors/errors.ts';
+import { errnoOf, isFlockstepError, storeErrorWithAdvice } from '../../../base/errors/errors.ts';
 import { OUTPUT_FILES_MAX } from '../../../base/records/limits.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { printable } from '../../../base/strings/words.ts';
@@ -141,7 +141,8 @@ export class LocalChildren implements ChildrenPort {
       if (errno === 'EISDIR') return {};
       if (errno === 'ENOENT' || errno === 'EACCES')
         return { refusal: `not run: ${printable(path)} cannot be read (${errno})` };
-      throw storeError('copy an input to', copy, error);
+      const advice = "the problem may be this host's temporary directory (TMPDIR)";
+      throw storeErrorWithAdvice('copy an input to', copy, error, advice);
     }
     this.#originals.set(batch, path);
     return { copy };

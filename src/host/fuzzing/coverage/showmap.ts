@@ -326,7 +326,7 @@ export class Showmap {
     const { crashStatuses } = await harnessOf(this.#build);
     const withoutFindings = files.filter(({ finding }) => finding === undefined);
     if (crashStatuses.length === 0 || withoutFindings.length === 0) return null;
-    if (this.#isClosed) return toUnmeasured('it was stopped');
+    if (this.#isClosed) return toUnmeasured('flockstep cancelled the measurement');
     const current = this.#current();
     const { argv, hangMs } = this.#build;
     const words = [
@@ -354,7 +354,10 @@ export class Showmap {
         Object.assign(withoutFindings[at] as MeasuredFile, { finding: { kind: 'crash' } });
     return exitStatuses.length === withoutFindings.length
       ? null
-      : toUnmeasured('the check for crashes ended before every input had been run');
+      : toUnmeasured(
+          `only ${exitStatuses.length} of ${withoutFindings.length} inputs could be rerun ` +
+            "to read the target's exit status",
+        );
   }
 
   /**
@@ -382,7 +385,7 @@ export class Showmap {
   /** Runs `afl-showmap` and returns its messages. Throws if it fails. */
   async #run(words: readonly string[], launch: Launch, count: number): Promise<string> {
     const { mayGrow } = launch;
-    if (this.#isClosed) throw new Error('it was stopped');
+    if (this.#isClosed) throw new Error('flockstep cancelled the measurement');
     const hangMs = Math.max(launch.hangMs ?? this.#build.hangMs, mayGrow ? GROWTH_MS_MAX : 0);
     const pipe = (this.#pipe ??= createCapturePipes(1)[0] as CapturePipe);
     const chunks: Buffer[] = [];

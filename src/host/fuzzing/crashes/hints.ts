@@ -11,7 +11,8 @@ export const HINTS = {
     "this data race may be in AFL++'s own counters and may hide real races; " +
     'build with AFL_LLVM_THREADSAFE_INST=1',
   rethrown:
-    'the exception was caught and thrown again; install gdb to distinguish bugs by where it was first thrown',
+    'the stack trace shows only where the exception was rethrown, so different bugs may look ' +
+    'alike; install gdb to find the original throw',
   noStack:
     'without a stack trace, different bugs look alike; build with -g -fsanitize=address, or install gdb',
   noLines:

@@ -188,7 +188,7 @@ class Minimizer {
 const describeFailureToReproduce = (runs: readonly (CrashCause | null)[]): string => {
   const titles = [...new Set(runs.map((run) => (run === null ? 'no crash' : bugTitleOf(run))))];
   if (titles.length > 1)
-    return `the crash varies between runs of the same input (observed: ${titles.join(', ')}); try again`;
+    return `the crash is not repeatable: one run gave ${titles.join(', but another gave ')}`;
   const now = runs[0] === null ? 'no longer crashes' : `now causes a different crash: ${titles[0]}`;
   const causes = 'either the crash varies between runs, or the build has changed';
   return `the saved input ${now}; ${causes} (if you rebuilt the target, resume the job first)`;

@@ -337,7 +337,8 @@ export class Inputs {
         );
       if (isNewJob && firstBackup !== undefined)
         remarks.push(
-          `skipped files whose names end in .yours, such as ${abbreviateName(firstBackup)}`,
+          `skipped files whose names end in .yours, such as ${abbreviateName(firstBackup)}, ` +
+            'because flockstep uses that suffix for backups of your files',
         );
       this.reportOnce([...remarks, ...skippedJobNotices(jobDirectories)]);
     }
@@ -484,7 +485,11 @@ const skippedJobNotices = (directories: readonly string[]): string[] => {
   if (directories.length === 0) return [];
   const more = directories.length > DIRECTORIES_SHOWN ? ', …' : '';
   const names = directories.slice(0, DIRECTORIES_SHOWN).map(abbreviateName).join(', ');
-  return [`directories of other jobs skipped: ${directories.length} (${names}${more})`];
+  const what =
+    directories.length === 1
+      ? 'a directory that belongs to another flockstep job'
+      : `${directories.length} directories that belong to other flockstep jobs`;
+  return [`skipped ${what}: ${names}${more}`];
 };
 
 /**

@@ -128,6 +128,6 @@ const damagedContent = (path: string, found: ContentFacts | ContentRefusal): Flo
     : new FlockstepError(
         'E_RECORD',
         `${path} is damaged: this is the job's stored copy of an input, and its content has ` +
-          'changed. Restore it from the original input or a backup',
-        { details: { path } },
+          "changed. Replace it with a backup, or with the input whose SHA-256 is this file's name",
+        { details: { path, remedy: null } },
       );

@@ -67,7 +67,11 @@ export const readListText = async (
     if (why !== null) throw notAListError(listName, why);
     bytes += chunk.length;
     if (bytes > LIST_BYTES_MAX)
-      throw new FlockstepError('E_BUDGET', `${listName}: the list exceeds ${LIST_BYTES_MAX} bytes`);
+      throw new FlockstepError(
+        'E_BUDGET',
+        `${listName}: the list exceeds the limit of ${LIST_BYTES_MAX / 2 ** 30} GiB`,
+        { details: { remedy: 'Split it into smaller lists.' } },
+      );
     const firstLineEnd = Math.min(
       ...LINE_ENDS.map((end) => chunk.indexOf(end)).map((at) => (at < 0 ? chunk.length : at)),
     );

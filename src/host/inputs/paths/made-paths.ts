@@ -160,7 +160,7 @@ const describeLeftovers = async (
   // needs.
   const advice = isForeign
     ? 'To exclude your own files, limit --makes to what the command writes. ' +
-      `If you edited any while it ran, also redo the result with ${rerun}`
+      `If you edited them while the command was running, also rerun with ${rerun}`
     : `If the path holds old output, ${cleanAdvice}`;
   if (first !== undefined)
     return (

@@ -108,13 +108,19 @@ export const examineOutput = async (
 export const undeletableFilesIn = ({ tree, own }: OldOutput): string[] =>
   [...tree.files.keys()].filter((name) => !isDeletable(own, name));
 
-export const SKIP_REASON =
-  'backups are limited to 1 GiB per directory and skip unreadable directories, ' +
-  'so the command may overwrite the only copy';
+const SKIP_REASON = 'backups are limited to 1 GiB per directory';
+const UNREADABLE_REASON = 'unreadable directories cannot be backed up';
+
+/** Why the files that `chooseFilesToBackUp` skipped get no backup. */
+export const skipReasonOf = ({ tree }: OldOutput, names: readonly string[]): string => {
+  const reasons = names.map((name) =>
+    tree.files.get(name)?.isDirectory() === true ? UNREADABLE_REASON : SKIP_REASON,
+  );
+  return [...new Set(reasons)].join(', and ');
+};
 
 const PREDATES_JOB_REASON =
-  'files older than the job are overwritten without a backup. To keep this one as the result, ' +
-  'pass --touch';
+  'it existed before this job. Copy it elsewhere first, or pass --touch to keep it as the result';
 
 interface BackupChoice {
   readonly toSave: readonly string[];
@@ -164,7 +170,7 @@ export const planOutputActions = async (
   const shown = (name: string): string => escapeRawBytes(pathIn(path, name));
   const isDeleted = cleans && tree.directories.size + tree.files.size > toSave.length;
   const actions: PlannedAction[] = isDeleted ? [{ path: shown('.'), action: 'delete' }] : [];
-  const reason = 'the job has no record of writing it';
+  const reason = 'the file may be your own, so it gets a backup';
   for (const name of toSave) {
     const keptAs = escapeRawBytes(await findBackupPath(path, name));
     actions.push({ path: shown(name), action: cleans ? 'move' : 'copy', keptAs, reason });
@@ -174,6 +180,10 @@ export const planOutputActions = async (
   if (!cleans && old.isNew && tree.files.size > 0 && toSave.length + skipped.length === 0)
     actions.push({ path: shown('.'), action: 'overwrite', reason: PREDATES_JOB_REASON });
   for (const name of skipped)
-    actions.push({ path: shown(name), action: 'overwrite', reason: SKIP_REASON });
+    actions.push({
+      path: shown(name),
+      action: 'overwrite',
+      reason: `${skipReasonOf(old, [name])}. Copy it elsewhere first`,
+    });
   return actions;
 };

@@ -15,7 +15,7 @@ import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { listFirstNames } from '../../../base/strings/words.ts';
 import { renameWithRetry, unlinkQuietly } from '../../fs/durable.ts';
 import { makeAccessible } from '../../fs/remove-gradually.ts';
-import { chooseFilesToBackUp, SKIP_REASON, type OldOutput } from './old-output.ts';
+import { chooseFilesToBackUp, skipReasonOf, type OldOutput } from './old-output.ts';
 import type { OutputRecords } from './output-records.ts';
 import {
   FILES_AT_ONCE,
@@ -117,7 +117,11 @@ export const startOutputAttempt = async (
       if (cleans) return clean(old, options);
       await copyAside(path, before, toSave);
       const names = skipped.map((name) => pathIn(path, name));
-      if (names.length > 0) warn(`no backup was saved of ${listFirstNames(names)}: ${SKIP_REASON}`);
+      if (names.length > 0)
+        warn(
+          `the command may overwrite ${listFirstNames(names)} without a backup, ` +
+            `because ${skipReasonOf(old, skipped)}`,
+        );
       return true;
     },
     start: async () => void (start.startMs = (await record.timeIn(directory)) ?? Infinity),

@@ -11,7 +11,7 @@ import { hash } from 'node:crypto';
 import type { BigIntStats } from 'node:fs';
 import { mkdir, symlink, utimes } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
-import { storeError } from '../../../base/errors/errors.ts';
+import { messageOf, storeError } from '../../../base/errors/errors.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { pathsUpFrom } from '../../../base/strings/paths.ts';
@@ -145,13 +145,14 @@ export const finalizeBackups = async (
   } catch (error) {
     ignoreFailure(error);
     warn(
-      `the backup of your files could not be moved into place, and remains in ${backupDirectory} ` +
-        `(${storeError('cannot keep a copy of', path, error).message})`,
+      `could not move the backup of ${path} to its usual .yours location (${messageOf(error)}); ` +
+        `look for your earlier files in ${backupDirectory}`,
     );
   }
   if (kept.length > 0)
     warn(
-      `${path} held data that the job has no record of writing; it is kept as ${listFirstNames([...new Set(kept)])}`,
+      `before the command ran, ${path} held data that may be yours; ` +
+        `a backup is kept as ${listFirstNames([...new Set(kept)])}`,
     );
   return intact;
 };

@@ -143,7 +143,7 @@ const checkTitles = ({ above, row, below }: SplitTable): void => {
   refuseLine(
     first.line,
     `the header names one column, but line ${row.line} has ${countValues(row)} values. ` +
-      `Name every column, starting with column ${unnamed + 1}, or quote values that contain ` +
+      `Add the missing names (column ${unnamed + 1} has none), or quote values that contain ` +
       `the separator. If line ${row.line} is the header, pass --header-line ${row.line}`,
   );
 };

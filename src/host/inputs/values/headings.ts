@@ -120,7 +120,8 @@ const checkPositionalPlaceholders = (
   if (position !== undefined && !header.cells.includes(`${position}`))
     refuse(
       header.line,
-      `column ${position} has no name: write {${nameByPosition(position)}} instead of {${position}}`,
+      `the command uses {${position}}, but column ${position} has no name in the header; ` +
+        `refer to it as {${nameByPosition(position)}}`,
     );
 };
 

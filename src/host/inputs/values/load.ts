@@ -129,7 +129,7 @@ const readLines = async (
 const describeInvalidItem = (values: readonly string[]): string | null => {
   const bytes = values.reduce((sum, value) => sum + Buffer.byteLength(value) + 1, -1);
   return bytes > VALUES_BYTES_MAX
-    ? `has ${bytes} bytes, but the limit for an item's values is ${VALUES_BYTES_MAX}`
+    ? `is too long (${bytes} bytes; the limit is ${VALUES_BYTES_MAX}). Pass large values in files`
     : null;
 };
 
@@ -138,7 +138,7 @@ const describeInvalidRow = (
   cells: readonly string[],
 ): string | null => {
   const at = cells.findIndex((cell) => cell.includes('\0'));
-  return at < 0 ? describeInvalidItem(cells) : `has a NUL character in column ${columns[at]}`;
+  return at < 0 ? describeInvalidItem(cells) : `has a NUL character in the column "${columns[at]}"`;
 };
 
 const encodingNotice = (file: string): string =>
@@ -213,7 +213,8 @@ const checkPlaceholders = (placeholders: Placeholders, columns: readonly string[
     const name = columns[Number.parseInt(placeholder, 10) - 1];
     return name === undefined
       ? notice
-      : `${notice}; write {${name}}, or pass --no-header if the first line is data`;
+      : `${notice}. The column in that position is "${name}"; write {${name}}, ` +
+          'or pass --no-header if the first line is data';
   });
 };
 
@@ -322,13 +323,14 @@ const checkLinked = (one: ValueGroup, other: ValueGroup, headerLineCount: number
     const [empty, full] = line > otherLine ? [one, other] : [other, one];
     refuseUsage(
       `${empty.name}: line ${Math.min(line, otherLine)} is empty, but ${full.name}, which is ` +
-        'linked to it, has a value on that line; fill in the empty line or remove it',
+        'paired with it, has a value on that line; fill in the empty line or remove it',
     );
   }
   if (one.lines.length === other.lines.length) return [];
   return [
-    `${one.name} has ${one.lines.length - headerLineCount} values, but ${other.name}, which is linked ` +
-      `to it, has ${other.lines.length - headerLineCount}; the unpaired values are skipped`,
+    `${one.name} has ${one.lines.length - headerLineCount} values, but ${other.name}, ` +
+      `which is paired with it, has ${other.lines.length - headerLineCount}; ` +
+      'the unpaired values are skipped',
   ];
 };
 
@@ -355,7 +357,8 @@ const readGroups = async (
       group = { name: displayNameOf(from.file), lines: [...lines()] };
     } else {
       const lines = from.words.map((text, at) => ({ line: at + 1, text }));
-      group = { name: `source ${groups.length + 1}`, lines };
+      const ordinal = ['first', 'second', 'third', 'fourth'][groups.length];
+      group = { name: ordinal ? `the ${ordinal} list` : `list ${groups.length + 1}`, lines };
     }
     if (access.signal?.aborted === true && group.lines.length === 0)
       return { groups: [], description, remarks };
@@ -385,8 +388,7 @@ const combine = (
     ),
   );
   const why = describeInvalidItem(longest);
-  if (why !== null)
-    refuseUsage(`the longest combination of values ${why}; pass large values in files`);
+  if (why !== null) refuseUsage(`the longest combination of values ${why}`);
   const combinations = new Combinations(loaded);
   const { size } = combinations;
   if (size * tableRowCount > ITEMS_MAX)

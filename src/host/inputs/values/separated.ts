@@ -118,8 +118,8 @@ class Splitter {
     // multi-line value, or the two quotes may be stray ones in different rows, such as ditto marks.
     if (isTyped && /[\r\n]/.test(inside))
       return (
-        'a quote after a space is not closed on this line. If the value spans several lines, ' +
-        'remove the space; otherwise remove the quote'
+        'a quoted value that spans several lines must start directly after the separator. ' +
+        'Remove the space before the opening quote, or remove the quote if it is a mistake'
       );
     return { text: inside.replaceAll('""', '"'), end, isTyped };
   }

@@ -11,7 +11,7 @@ import { refuseUsage } from '../../../base/errors/errors.ts';
 import { BUILT_IN_PLACEHOLDER } from './header.ts';
 
 const REMEDY =
-  'the table was read as one column, since spaces do not separate columns. ' +
+  'the table has only one column, because spaces do not separate columns. ' +
   'Use commas or tabs; to convert the file, run ' +
   String.raw`awk -v OFS='\t' '{$1=$1; print}' FILE`;
 
@@ -38,7 +38,5 @@ export const checkSpaces = (
   const variable = [...command.join(' ').matchAll(/\$\{?(\w+)/g)].find(([, name = '']) =>
     names.includes(name),
   );
-  return variable === undefined
-    ? []
-    : [`$${variable[1]} is not set from the table, because ${REMEDY}`];
+  return variable === undefined ? [] : [`the command uses $${variable[1]}, but ${REMEDY}`];
 };

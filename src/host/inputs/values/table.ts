@@ -75,9 +75,17 @@ const oddRowNotices = (header: RawRow | undefined, rows: readonly RawRow[]): str
     ...(comment
       ? [`line ${comment.line} begins with #, but is treated as data; remove it if it is a comment`]
       : []),
-    ...(repeated ? [`line ${repeated.line} repeats the header, but runs like any other row`] : []),
+    ...(repeated
+      ? [
+          `line ${repeated.line} repeats the header, but is treated as data; ` +
+            'remove it unless it should run as an item',
+        ]
+      : []),
     ...(title
-      ? [`line ${title.line} looks like a section title, but runs like any other row`]
+      ? [
+          `line ${title.line} looks like a section title, but is treated as data; ` +
+            'remove it unless it should run as an item',
+        ]
       : []),
   ];
 };
@@ -114,8 +122,8 @@ const refusePartialColumn = (rows: readonly InputTableRow[], command: readonly s
     if (value !== undefined)
       refuse(
         line,
-        `the command uses the column "${value.name}", which only some rows have; ` +
-          'add a name for it to the header',
+        `the command uses "${value.name}", an extra column that this line has but the header ` +
+          'does not; add the column to the header, so that every row has it',
       );
   }
 };

@@ -72,7 +72,12 @@ export const decode = (bytes: Buffer, what = 'the text'): Decoded => {
   const utf8 = toUtf8(bytes);
   if (isUtf8(utf8)) return { text: utf8.toString(), isGuessed: false };
   const firstInvalid = firstMixedLine(bytes);
-  if (firstInvalid > 0) refuse(what, `line ${firstInvalid} is not UTF-8, but other lines are`);
+  if (firstInvalid > 0)
+    refuse(
+      what,
+      `line ${firstInvalid} is not UTF-8, but other lines are. ` +
+        'Mixed encodings are not supported, so convert that line to UTF-8',
+    );
   return { text: decodeWindows1252(bytes), isGuessed: true };
 };
 
@@ -116,7 +121,8 @@ class LineLimits {
         first = Math.min(first, at);
         last = Math.max(last, at);
       }
-      if (count > ITEMS_MAX) return `the input has more than ${ITEMS_MAX} lines`;
+      if (count > ITEMS_MAX)
+        return `the input exceeds the limit of ${ITEMS_MAX} lines; split it across several jobs`;
       this.counts.set(end, count);
     }
     if (this.lineBytes + first > LINE_BYTES_MAX)
