@@ -268,5 +268,5 @@ test('a message sent inline in a register frame is still checked against its own
   const sealed = (view: number): object => JSON.parse(sealText({ ...frame(null), view })) as object;
   assert.equal(reasonFor(sealed(1)), '');
   assert.match(reasonFor(sealed(-1)), /malformed/);
-  assert.match(reasonFor({ ...sealed(1), view: 2 }), /digest does not match/);
+  assert.match(reasonFor({ ...sealed(1), view: 2 }), /checksum does not match/);
 });

@@ -27,7 +27,7 @@ test('a deadlock fails all pending operations and reports what each member is wa
   };
   const expected = new RegExp(
     'deadlock: member 0 waits in broadcast with root 1; ' +
-      'member 1 waits in receive from 0 with tag 7, send to 2 with tag 3; member 2 has not started an operation',
+      'member 1 waits in receive from 0 with tag 7, send to 2 with tag 3; member 2 is idle, with no operation in progress',
   );
   const operations = [
     first.broadcast(null, 1),
@@ -41,7 +41,7 @@ test('a deadlock fails all pending operations and reports what each member is wa
 
 test('a deadlock is reported if one member never calls recover', async () => {
   const cluster = await startCluster({ masters: 2, options });
-  const expected = /member 0 waits in recover; member 1 has not started an operation/;
+  const expected = /member 0 waits in recover; member 1 is idle, with no operation in progress/;
   await assert.rejects(async () => cluster.members[0]?.recover(), expected);
   await assert.rejects(cluster.close(), expected);
 });

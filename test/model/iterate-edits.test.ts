@@ -41,7 +41,7 @@ test('iterate with compareCode: false resumes the stored rounds, even after an e
     assert.equal(await rerun(trial, addB, 4, { compareCode: false }), 'aaab');
     assert.match(
       trial.notices.join(),
-      /round 3 of an earlier version.*check that it has not overwritten.*was edited/,
+      /round 3 of the one started with an earlier step function.*check that it has not overwritten.*was edited/,
     );
     assert.equal(await rerun(trial, addB, 5), 'aaabb');
     assert.deepEqual(warningsOf(trial), []);
@@ -65,7 +65,7 @@ test('iterate with compareCode: false resumes the rounds of an edited step funct
       assert.equal(await rerun(trial, addB, rounds, { compareCode: false }), 'b'.repeat(rounds));
       assert.match(
         trial.notices.splice(0).join(),
-        /round 2 of the current version\. To .* round 1 of another version,/,
+        /round 2 of the one started with the current step function; to .* at round 1 instead,/,
       );
     }
     await rerun(trial, addB, 4, { compareCode: false });

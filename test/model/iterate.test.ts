@@ -98,7 +98,7 @@ test('iterate rejects a joiner with a different version, and the other members c
     trial.assertWhole(await trial.runAll());
     const { code, message } = errorOf(await other);
     assert.equal(code, 'E_IN_USE');
-    assert.match(message, /it has a different version\. Run the same program/);
+    assert.match(message, /it has a different version\. Start all members with the same code/);
   }));
 
 test('a member that joins during the second iterate call gets the final state of the first call', () =>

@@ -237,7 +237,7 @@ test('map rejects with E_INTERRUPTED and the reason when its member is stopped',
     member.map(range(10), () => void member.stop()),
     {
       code: 'E_INTERRUPTED',
-      message: /^map\(\) call number 1 did not finish \(stopped on request/,
+      message: /^this program's map #1 did not finish \(stopped on request/,
     },
   );
 });

@@ -122,8 +122,8 @@ test('a failed first proof after a view change is reported as generation 0', () 
       assert.deepEqual([exitCode, summary?.view, summary?.renewals?.failures], [70, 2, 1]);
       assert.equal(
         printed(events),
-        'flockstep: lock renewals: 1 attempt, 0 successes, 1 failure (the latest proof is number 0), ' +
-          'plus 1 attempt, 1 success, 0 failures under 1 earlier list of masters\n',
+        'flockstep: lock renewals: 1 attempt, 0 successes, 1 failure (the latest proof is number 0); ' +
+          'earlier in this run, before 1 membership change: 1 attempt, 1 success, 0 failures\n',
       );
       const { attempts, lastFailure = '' } = (await counters.promise)().renewals ?? {};
       assert.equal(attempts, 2);

@@ -313,7 +313,7 @@ test('an item whose next memory limit fits no host is reported immediately and f
     );
     const master = job.start(0, { ...GROWING, memoryCapacityBytes: 30 });
     await job.until(() => job.warnings.length > 0 || world.now > 8000);
-    assert.match(job.warnings.join(), /^0 ran out of memory, and now fits no host: it needs 40 /);
+    assert.match(job.warnings.join(), /^0 ran out of memory\. With the next .* it needs 40 /);
     assert.deepEqual(await endsOf(master), [1]);
     assert.match(reasonsOf(master).join(), /^ran out of memory, and now fits no host/);
   }));

@@ -27,7 +27,7 @@ const CASES: readonly Case[] = [
     faults: ['publish-before-commit', 'older-result-kept'],
     command: ['storm-main.js', '--small', '--weather', 'honest'],
     seed: 1,
-    noticed: /not the result recorded in the ledger|without a valid proof/,
+    noticed: /is stale or was altered|without a valid proof/,
   },
   {
     faults: ['publish-without-proof'],
@@ -52,7 +52,7 @@ const CASES: readonly Case[] = [
     command: ['storm-main.js', '--small', '--weather', 'shards'],
     seed: 1,
     noticed:
-      /read different contents|does not follow its predecessor|previous one is corrupt|began under token/,
+      /read different contents|previous transaction is corrupt|previous one is corrupt|began under token/,
   },
   {
     faults: ['no-probation'],

@@ -22,7 +22,7 @@ test('P-179: a master leaves before its time limit, and the other master complet
     const left = outcomeOf(await leaving.exit);
     assert.ok(world.now < maxTime.ms, `left after ${world.now} ms`);
     assert.equal(left.exitCode, 75);
-    assert.match(left.error?.message ?? '', /^left in time \(the test says so\)/);
+    assert.match(left.error?.message ?? '', /^this master left in time \(the test says so\)/);
     const { exitCode, summary } = outcomeOf(await staying.exit);
     assert.deepEqual([exitCode, summary?.done, summary?.failed], [0, 3, 0]);
   }));

@@ -81,7 +81,7 @@ test('an active run admits masters with the same run ID and rejects all others',
     masterHere(t, fixture, { size: 1, run: 'third', ...patient(fixture) }),
   ]);
   for (const ended of late.flat()) {
-    assertRefused(ended, 'E_IN_USE', /in use by run first/, hostname());
+    assertRefused(ended, 'E_IN_USE', /in use by another run \(first\)/, hostname());
     assert.ok(names(ended.stderr), ended.stderr);
   }
   await waitUntil(() => begun(fixture) === 4, 'those who joined to work');
@@ -102,7 +102,7 @@ test('when two runs start at once, one completes the job and the other fails wit
   await waitUntil(() => begun(fixture) === 2, 'one of the runs to work');
   const losers = await Promise.race(runs);
   for (const ended of losers)
-    assertRefused(ended, 'E_IN_USE', /in use by run (red|blue)|gave up/, hostname());
+    assertRefused(ended, 'E_IN_USE', /in use by another run \((red|blue)\)|gave up/, hostname());
   fixture.allow();
   const ends = await Promise.all(runs);
   const winners = ends.filter(([root]) => root?.status === 0);

@@ -82,7 +82,7 @@ describe('programs in Python', { skip: missingCloudpickle, concurrency: 2 }, () 
     for (const text of [survivor?.stdout, survivor?.stderr])
       assert.match(
         text ?? '',
-        /fail-fast ended this member, because another member's program died/,
+        /fail-fast mode stopped this member, because another member's program died/,
       );
   });
 

@@ -75,7 +75,7 @@ test('qualify on two clients exits with 0 on both, reports the same transcript a
     assert.equal(record.syntheticTopology, true, 'an injected identity is no evidence');
     assert.match(
       ends[rank]?.stderr ?? '',
-      /simulated hosts; locking between real hosts was not tested/,
+      /hosts were simulated, so locking between real hosts was not tested/,
     );
     assert.equal(record.transcript, records[0]?.transcript);
     assert.equal(record.generations.length, 13);

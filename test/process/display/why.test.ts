@@ -211,7 +211,7 @@ describe('under the fault shim', { skip: shimMissing, concurrency: true }, () =>
     await sleep(2_000);
     const asleep = first(await whyOnce(t, dir, 'sleeping-master'));
     assert.deepEqual([asleep.cause, asleep.master], ['sleeping-master', 1]);
-    assert.match(asleep.text, /holds a lock/);
+    assert.match(asleep.text, /lock taken by this master is still held/);
   });
 
   staged('a file call of a master that does not return', async (t) => {

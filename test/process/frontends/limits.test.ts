@@ -17,7 +17,7 @@ test('the required file and process limits grow with the number of masters and w
   assert.equal(validateProcessLimits(one, { files: 256, processes: 100 }), null);
   assert.match(
     validateProcessLimits(one, { ...plenty, files: 64 }) ?? '',
-    /the limit on open files is 64, .* need 96; raise it with ulimit -n 96/,
+    /the limit on open files is 64, .* need 96 \(ulimit -n 96\)/,
   );
   assert.match(
     validateProcessLimits({ masters: 1, workers: 64 }, { ...plenty, files: 256 }) ?? '',

@@ -137,7 +137,7 @@ test('status, results and the other read-only commands work on a job that is sti
   assert.match(await call('flockstep report -o -'), /Queued: 0 done, 2 left/);
   assert.match(
     await call('flockstep logs 2', 1),
-    /no master has started yet, and no command ran for "2"/,
+    /"2" has no logs, because no master has started yet(?!\. Check)/,
   );
   assert.match(await call('flockstep why'), /^The job is waiting for its nodes.*2 left of 2/s);
   await call('flockstep gc');

@@ -360,7 +360,7 @@ test('submit --rerun changed requests a node to check programs that --setup puts
   run(`mkdir tools; printf '#!/bin/sh\\necho old >>ran\\n' >tools/tool; chmod +x tools/tool`);
   run(`flockstep run ${line} && sed -i s/old/new/ tools/tool`);
   const { stderr } = run(`flockstep submit ${line}`);
-  assert.match(stderr, /not compared: the programs that --setup/);
+  assert.match(stderr, /programs that --setup .* are not compared/);
   assert.doesNotMatch(stderr, /has changed/);
   run(`flockstep submit --rerun changed ${line}`);
   assert.equal(lines('queue').length, 1);

@@ -348,7 +348,7 @@ test('a fuzzer that cannot start produces a one-line error', { skip }, async (t)
     assert.match(stderr, /^[^\n]+\n/);
     // On a busy machine, a shutdown step may miss its deadline. Ignore the resulting message.
     const late =
-      /^flockstep: while stopping: .*(?:before the deadline|timed out after [\d.]+ s)\n/gm;
+      /^flockstep: during shutdown, .*(?:before the deadline|timed out after [\d.]+ s)\n/gm;
     return stderr.replaceAll(late, '').replaceAll(job.path(''), '');
   };
   const REFUSAL = "Pipe at the beginning of 'core_pattern'";

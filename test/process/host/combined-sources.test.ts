@@ -61,7 +61,7 @@ test('run prints a notice if the command has no placeholder for a ::: value, or 
   const dryRun = fixture(t);
   const expected: [line: string, first: string, said: RegExp][] = [
     ['--input in -- echo ::: x', "echo 'in/a b.txt' x", /no \{1\}.* after the input path.* sh -c /],
-    ['--each-line lines -- echo {} ::: x', 'echo p x', /no \{2\}.* after the item's other columns/],
+    ['--each-line lines -- echo {} ::: x', 'echo p x', /no \{2\}.* after the item's other values/],
     [
       '--quiet --table grid.csv -- echo {n} ::: x',
       'echo 10',
@@ -102,7 +102,7 @@ test('::: groups with invalid column names or incompatible input options are rej
     '--header : --input in -- echo ::: file 1': /two columns are called "file"/,
     '--header 2 --table grid.csv -- echo': /--header-line/,
     '--table grid.csv -- echo :::+ 1': /cannot pair/,
-    '--input in --feedback -- echo ::: 1': /with ::: when you use --feedback/,
+    '--input in --feedback -- echo ::: 1': /::: is not supported for input files in an exploration or with --feedback/,
     '--input - -- echo :::: -': /at most one input list/,
   };
   for (const [line, said] of Object.entries(expected)) {

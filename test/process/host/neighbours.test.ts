@@ -80,6 +80,6 @@ test('masters refuse to keep per-host state in a directory that is not private t
   const open = join(places[0] ?? '', `flockstep-${process.getuid?.()}`);
   mkdirSync(open, { mode: 0o777 });
   writeFileSync(join(open, 'planted.json'), '{}');
-  assert.throws(() => new Neighbours([places[0] ?? '']), /not a private directory of this user/);
+  assert.throws(() => new Neighbours([places[0] ?? '']), /not a private directory that you own/);
   takeLowest(meet(context, places[1] ?? ''));
 });

@@ -51,7 +51,7 @@ test('commands printed by --dry-run include the change to --workdir', async (t) 
   execFileSync('sh', ['-c', stdout], { cwd: '/' });
   assert.equal(read('ran'), 'a\nb\n');
   const wrong = await command('run --workdir {} -- ./run.sh ::: cases/a/'.split(' '), { cwd });
-  assert.match(wrong.stderr, /does not exist; for a program in --workdir, use \{\}\/run\.sh/);
+  assert.match(wrong.stderr, /does not exist; .* not to --workdir, so try \{\}\/run\.sh/);
   const { stderr } = await run('--dry-run --workdir {} -- sh legacy ::: cases/a/');
   assert.match(stderr, /will look for legacy in its --workdir.*"\$PWD"\/legacy/);
 });

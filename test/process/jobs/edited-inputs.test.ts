@@ -137,7 +137,7 @@ test("changes to files used by a shell function outdate results, but changes to 
   assert.equal((await run(line, ':')).stdout, '');
   assert.match(
     (await run('run -- work ::: a')).stderr,
-    /work is a Bash function; run it as bash -c/,
+    /work is a Bash function, which only Bash can run; use `bash -c/,
   );
 });
 

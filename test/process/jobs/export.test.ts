@@ -110,7 +110,7 @@ test('an export with --current removes nothing if the last run rejected an input
   assert.deepEqual(shell.lines('e/b/stdout'), ['b']);
   assert.match(
     stderr,
-    /skipped some inputs that it could not use, so no previously exported files will be removed/,
+    /skipped some inputs that it could not use, so all previously exported files are kept/,
   );
   shell.remove('in/b');
   await shell.expect(0, ...run);

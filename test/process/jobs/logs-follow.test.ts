@@ -83,7 +83,7 @@ test('logs --follow waits for an item to start and follows it until it ends for 
   const next = await run('stopped');
   next.child.kill('SIGSTOP');
   const stopped = start('logs', '-f', 'stopped');
-  await said(stopped, 'may be suspended');
+  await said(stopped, 'may have been suspended');
   next.child.kill('SIGCONT');
   await said(stopped, 'begin stopped');
   await start('stop', '--now').ended;

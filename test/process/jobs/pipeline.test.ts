@@ -140,7 +140,7 @@ test('if an upstream result is lost, --gather suggests --rerun changed and its e
   assert.doesNotMatch(refused.stderr, /--retry-failed/);
   const { stderr } = await shell.expect(0, 'results b --current --export final');
   assert.deepEqual(shell.lines('final/all/stdout'), ['ann', 'bob']);
-  assert.match(stderr, /no previously exported files will be removed/);
+  assert.match(stderr, /all previously exported files are kept/);
 });
 
 test('a rejected input counts as failed in every downstream step and in wait until it is removed @gate', async (context) => {
@@ -167,7 +167,7 @@ test('a rejected input counts as failed in every downstream step and in wait unt
   await shell.expect(0, 'pause c');
   assert.match(
     (await shell.expect(0, 'status c')).stdout,
-    /earlier step \(see `flockstep why`\); paused/,
+    /earlier step; `flockstep why` names it and the problem; paused/,
   );
   await shell.expect(0, 'resume c');
   await shell.expect(0, 'results b --current --export e');
@@ -231,7 +231,7 @@ test('a step fails if it reads truncated upstream stdout, but not if it reads on
     'run --quiet --from a --output b',
     'cat {}/n >>files; readlink {}/stdout >>placeholders; cp -r {}/. {out}',
   );
-  assert.match(ofFiles.stderr, /'a' stored only part of the standard output of 100000/);
+  assert.match(ofFiles.stderr, /truncated the standard output of 100000 in the earlier step 'a'/);
   assert.deepEqual(shell.lines('files'), ['100000', '3']);
   assert.deepEqual(shell.lines('placeholders').map(existsSync), [false]);
   // The pipe hides any failure of `cat`, so flockstep itself must notice that the command read

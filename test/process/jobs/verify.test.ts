@@ -78,7 +78,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
       const path = state('evidence/1.0.json');
       writeFileSync(path, readFileSync(path, 'utf8').replace('"clients":1', '"clients":2'));
     },
-    /evidence\/1\.0\.json digest does not match/,
+    /evidence\/1\.0\.json its checksum does not match/,
   ],
   [
     'a lock proof record that is marked as verified with only one client',
@@ -91,7 +91,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
       renameSync(state('evidence/2.0.json'), state('evidence/9.0.json'));
       rewrite(state('evidence/9.0.json'), (record) => ({ ...record, view: 9 }));
     },
-    /evidence\/9\.0\.json is a lock proof that cannot be checked, .* view 9 is unreadable/,
+    /evidence\/9\.0\.json this record of a past lock proof cannot be checked, .* views\/9\.json is missing/,
   ],
   [
     'a truncated view',
@@ -110,7 +110,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
     'a view record with the wrong digest for its predecessor',
     ({ dir }) =>
       rewrite(join(dir, 'views/2.json'), (record) => ({ ...record, previous: 'e'.repeat(64) })),
-    /views\/2\.json either this file or view 1 is corrupt: .*wrong checksum.*checksum: e{64}/,
+    /views\/2\.json has the wrong checksum for views\/1\.json, so one of the two files is corrupt/,
   ],
   [
     'a new run whose first view includes members of the previous run',
@@ -132,7 +132,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
         ...record,
         nonce: '0'.repeat(32),
       })),
-    /ledger\/\d+\/1-[0-9a-f]+\/3\.json it does not follow its predecessor/,
+    /ledger\/\d+\/1-[0-9a-f]+\/3\.json either this file or the previous transaction is corrupt/,
   ],
   [
     'a claim whose lease token is out of sequence',
@@ -153,7 +153,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
   [
     'an unrelated file in a ledger shard',
     (job) => writeFileSync(join(busyShard(job).folder, 'notes.txt'), 'x'),
-    /notes\.txt is not a transaction/,
+    /notes\.txt is not part of the ledger/,
   ],
   [
     'a ledger with more shards than job.json declares',
@@ -164,12 +164,12 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
   [
     'a missing result of a done item',
     (job) => rmSync(firstResult(job)),
-    /is missing, but the ledger records the item as done/,
+    /is missing, so the result of .+ is lost/,
   ],
   [
     'a result that differs from the one recorded in the ledger',
     (job) => rewrite(firstResult(job), (record) => ({ ...record, durationMs: 424_242 })),
-    /is not the result recorded in the ledger/,
+    /the result of .+ is stale or was altered/,
   ],
   [
     'a damaged result',
@@ -190,7 +190,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
       copyFileSync(firstResult(job), path);
       rewrite(path, (record) => ({ ...record, item }));
     },
-    /is a stray result: its item, .+, is not in this job's ledger/,
+    /is a stray result for .+, which is not an item of this job/,
   ],
   [
     'a result under the name of another item',
@@ -198,7 +198,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
       const [first = '', second = ''] = resultsIn(job);
       copyFileSync(join(job.output, first), join(job.output, second));
     },
-    /is the wrong file: it holds the result of item .+, not of item [0-9a-f]{64}/,
+    /should hold the result of .+, but holds that of .+ instead/,
   ],
   [
     'a copy of a result in the wrong directory',
@@ -298,9 +298,10 @@ describe('verify', () => {
     const ended = await command(['verify', job.dir, '--output', job.output]);
     assert.equal(ended.status, 1);
     assert.match(ended.stdout, /1 problem found in job/);
+    assert.match(ended.stdout, /\nIf the job was running, verify again .* from a backup.*\n$/);
     assert.match(
       ended.stdout,
-      /out\/results\/.*: is missing, but the ledger records the item as done/,
+      /out\/results\/.*: is missing, so the result of .+ is lost/,
     );
     // Without --output, `verify` does not check the output directory.
     assert.equal((await command(['verify', job.dir])).status, 0);

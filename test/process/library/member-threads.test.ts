@@ -85,7 +85,7 @@ const skip = process.getuid?.() !== 0 && 'needs another user';
 test('join reports E_LIMIT if ulimit -u is too low @gate', { skip }, (context) => {
   assert.match(
     printedUnder(context, 20, process.execPath, '--input-type=module', '-e', IN_TYPESCRIPT),
-    /^E_LIMIT only \d+ of 20 processes and threads are left here \(ulimit -u\)/,
+    /^E_LIMIT .* too low to start a member: only \d+ of 20 processes and threads are left here \(ulimit -u\)/,
   );
 });
 
@@ -98,7 +98,7 @@ test(
     assert.match(printed(10, CLI), /^E_LIMIT .*only 9 of 10 .*\(ulimit -u\)/);
     assert.match(
       printed(100, 'false'),
-      /^E_CONTROL .*its helper process has exited; .* of 100 .*\(ulimit -u\)/,
+      /^E_CONTROL .*its agent \(a background flockstep process\) has exited; .* of 100 .*\(ulimit -u\)/,
     );
   },
 );

@@ -97,7 +97,7 @@ EDITED = """
 class Calls(unittest.TestCase):
     def test_definitions_of_the_script_work_in_this_run_and_the_next(self):
         self.assertEqual(python(MAIN).stderr, "")
-        self.assertNotIn("another version", python(MAIN).stderr)
+        self.assertNotIn("the function, a dependency", python(MAIN).stderr)
         self.assertEqual(len(lines("started")), 1)
 
     def test_a_stale_outcome_has_a_warning_until_it_is_run_again(self):
@@ -144,7 +144,7 @@ class Calls(unittest.TestCase):
                 if not os.path.exists("edited"):
                     until(lambda: lines("begun"))
                     write("during", "newer")
-                    with self.assertWarnsRegex(flockstep.ResumeWarning, "older version of a file"):
+                    with self.assertWarnsRegex(flockstep.ResumeWarning, "a file that the function"):
                         note("edited")
                         read.result()
             return [read.result()[0], *(call.result() for call in calls)]
@@ -184,7 +184,7 @@ class Calls(unittest.TestCase):
         with flockstep.Executor(workers=1) as pool, releasing_held():
             pool.submit(held, "a")
             until(lambda: lines("begun"))
-            with self.assertWarnsRegex(flockstep.ResumeWarning, "another version"):
+            with self.assertWarnsRegex(flockstep.ResumeWarning, "the function, a dependency"):
                 waiting = pool.submit(edited.get)
                 write("edited.py", "def get(): return 22")
                 note("a")

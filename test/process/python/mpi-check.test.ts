@@ -23,7 +23,7 @@ const REPORTS = new Map([
   ['aliased', /the send buffer and the receive buffer of a call overlap/],
   ['unlike', /ranks disagree on a collective or its root\n.* with root \d/],
   ['counts', /ranks disagree on the amount of data in a collective/],
-  ['dtype', /a datatype differs from the dtype of its array/],
+  ['dtype', /an array's values are misread as a different type/],
   ['misaligned', /a transfer begins in the middle of an element of a window's array/],
   ['pickle', /a pickled object is received as an array of numbers/],
   ['dropped', /a send request is dropped, and its buffer is freed/],
@@ -114,7 +114,7 @@ describe('flockstep.mpi --check', { skip: missingNumpy(), concurrency: 2 }, () =
   test('a --check deadlock report names the communicator and an unmatched tag', async (context) => {
     const { stderr } = await check(context, 1, PROGRAMS, 'near_misses');
     assert.match(stderr, /rank 0: waiting in Barrier \(communicator from Dup at checked\.py/);
-    assert.match(stderr, /rank 1: .* with tag 2 \(a message with tag 1 has arrived instead\)/);
+    assert.match(stderr, /rank 1: .* with tag 2 \(hint: check the tags; the pending message has tag 1\)/);
   });
 
   test("--check prints another rank's test failure before its own report", async (context) => {

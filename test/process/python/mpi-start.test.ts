@@ -204,7 +204,7 @@ exec(sys.argv[1])`;
       ['mpirun -n 2 "$PY" -m flockstep.mpi sum.py', 2, /this mpiexec is a wrapper for/],
       ['mpi --master 2 sum.py', 2, /did you mean --masters\?/],
       ['mpiexec -n2 sum.py', 2, /did you mean -n 2\?/],
-      ['mpi -n 100000 sum.py', 78, /100000 ranks cannot be started/],
+      ['mpi -n 100000 sum.py', 78, /cannot start 100000 ranks/],
       [`mpi -n ${'9'.repeat(5000)} sum.py`, 2, /-n needs an integer/],
       ['cc -o solver solver.c && mpiexec -n 2 env ./solver', 2, /linked with a real MPI/],
       [`${STEP} "$PY" sum.py`, 2, /2 tasks.*python -m flockstep\.mpi sum\.py/],
@@ -280,6 +280,6 @@ os.chmod(".", 0o777)
 show()'`;
     const { stdout, stderr } = await shell(context, `umask 077; ${script}`);
     assert.equal(stdout, `cache\n${'temporary\n'.repeat(4)}cache\n`, stderr);
-    assert.match(stderr, /another user can change it\); set XDG_CACHE_HOME/);
+    assert.match(stderr, /another user can change it\)\. Set XDG_CACHE_HOME/);
   });
 });

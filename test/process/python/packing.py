@@ -96,7 +96,7 @@ class Plain(Case):
         kept = [2**53, 10**20, 1700000000123456800]
         self.assertEqual(repr(_stored(kept)), repr(kept))
         for value in [float("inf"), float("nan"), 2**53 + 1, 10**700, (1700000000123456800,)]:
-            self.assert_raises("E_USAGE", "state or effect as JSON", _stored, [value])
+            self.assert_raises("E_USAGE", "must be plain JSON", _stored, [value])
 
     def test_more_than_two_gibibytes_are_refused(self):
         quarter = bytes(2**29)

@@ -140,7 +140,7 @@ describe('members in Python', SUITE, () => {
       ).size;
     assert.deepEqual(await both(3, 1, 2), ['1 KeyError False\n', '1 KeyError True\n']);
     assert.match(await said('status'), /the state of round 2 was stored/);
-    assert.match(await said('why'), /has not finished,\s+and will resume at round 3/);
+    assert.match(await said('why'), /program\s+again,\s+it\s+will\s+resume\s+at\s+round\s+3/);
     await both(1, 7, null);
     await said('gc', '--yes', '--retire');
     assert.deepEqual([await both(3, 1, null), programs()], [['3\n', '3\n'], 2]);

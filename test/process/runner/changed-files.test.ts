@@ -151,7 +151,7 @@ test('a file that changed while its command ran causes warnings until --makes or
   write('edit.sh', 'echo $1 >>ran; [ -e calm ] || echo more >>$1');
   const run = (...more: string[]) =>
     call('run', '--quiet', ...more, '--', 'sh', 'edit.sh', ':::', 'data');
-  const doubt = /in doubt: data changed .* --makes.* --rerun all/;
+  const doubt = /data changed while .* in doubt .* --makes.* --rerun all/;
   assert.match((await run()).stderr, doubt);
   const again = await run('--rerun', 'changed');
   assert.deepEqual([again.ran, doubt.test(again.stderr)], ['', true]);
@@ -232,7 +232,7 @@ test('a run that skips --setup warns that its programs were not checked, but sti
       ...values.split(' '),
     );
   const install = (version: string) => write('in/tool', `#!/bin/sh\necho $1-${version} >>ran\n`);
-  const notCompared = /not compared: the programs that --setup provides/;
+  const notCompared = /programs that --setup .* are not compared/;
   const changed = /1 result is outdated: .*tool \(from --setup\) has changed/;
   install('old');
   assert.doesNotMatch((await run('a')).stderr, notCompared);
@@ -313,5 +313,5 @@ test('--watch warns about skipped file names and about placeholders that omit th
     '{.}',
   );
   assert.equal(stderr.match(/--watch skips files .* such as wing\.part/g)?.length, 1, stderr);
-  assert.match(stderr, /\{\.\} are relative to the input directory/);
+  assert.match(stderr, /\{\.\} do not include the watched directory/);
 });

@@ -386,7 +386,7 @@ test('verify checks the coverage log, and the files that it names', async (t) =>
   const [epoch = ''] = readdirSync(job.path('out/.flockstep/epochs'));
   const entry = job.path(`out/.flockstep/epochs/${epoch}/coverage/0/2.json`);
   writeFileSync(entry, readFileSync(entry, 'utf8').replace('"kept":1', '"kept":2'));
-  assert.match((await job.call(1, 'verify out')).stdout, /coverage\/0\/2\.json: .*digest/);
+  assert.match((await job.call(1, 'verify out')).stdout, /coverage\/0\/2\.json: .*checksum/);
 });
 
 test('explore warns about a missing --coverage, and suggests --stdin if the executor generates no children', async (t) => {
@@ -439,7 +439,7 @@ test(
     assert.ok(said.includes(` on ${hostname()} `), said);
     assert.match(
       said,
-      /the executor did not start \(exit status 127\): .*libruntime.*other hosts continue/,
+      /the executor did not start \(exit status 127\): .*libruntime.*leave the items to other hosts/,
     );
   },
 );
@@ -484,7 +484,7 @@ test('a program that rewrites its input changes neither a seed nor a stored file
   await job.call(0, 'verify out --contents');
   for (const path of [stored, job.path(`out/corpus/${b}`)]) rmSync(path);
   const lost = await job.call(1, 'verify out --contents');
-  assert.match(lost.stdout, /is missing; rerunning will not recreate this file/);
+  assert.match(lost.stdout, /is missing; .* rerunning will not recreate it/);
   assert.doesNotMatch(lost.stderr, /--rerun/);
 });
 

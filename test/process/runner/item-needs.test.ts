@@ -64,7 +64,7 @@ test('P-168: an item that fits no host fails after the others, and a larger host
   assert.deepEqual([report.exitCode, report.failed, report.remaining], [1, 1, 0]);
   assert.equal(log().length, 4);
   golden(t, report.failedItems[0]?.reason ?? '');
-  assert.match(ended.stderr, /warning: huge 2G fits no host/);
+  assert.match(ended.stderr, /warning: huge 2G needs .*, but the hosts offer at most /);
   assert.equal((await call(['run', '--retry-failed'])).status, 0);
 });
 
@@ -101,7 +101,7 @@ test('P-168: when the only large host leaves, large items stay unfinished and th
   allow();
   const report = reportIn(ended);
   assert.deepEqual([report.exitCode, report.failed, report.remaining], [75, 0, 2]);
-  assert.match(ended.stderr, /hosts with enough resources for the remaining 2 items have left/);
+  assert.match(ended.stderr, /no remaining host has enough .* for the last 2 items/);
 });
 
 test('each command gets exclusive use of the number of GPUs that its row requests', async (t) => {

@@ -71,7 +71,7 @@ test("releasing a lease in a running job reruns the item and rejects the previou
   assert.deepEqual(one.leases, [target]);
   const dry = await flockstep(t, ['leases', 'release', dir, target.name ?? '']).ended;
   assert.equal(dry.status, 0, dry.stderr);
-  assert.match(dry.stdout, /1 lease to release in job .*\); pass --yes/);
+  assert.match(dry.stdout, /would release 1 lease in job \w+; pass --yes/);
   const unchanged = recordIn(await leases('list', dir, '--json'));
   assert.deepEqual(unchanged.leases, listed.leases, 'and nothing was changed');
   const done = recordIn(await leases('release', dir, target.item.slice(0, 8), '--yes', '--json'));

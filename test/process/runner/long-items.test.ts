@@ -37,5 +37,5 @@ test('--max-time leaves the job resumable and shortens a --shutdown-grace that e
   const { exitCode, failed, error } = reportIn(ended);
   assert.deepEqual([exitCode, failed], [75, 0], ended.stderr);
   assert.match(error?.message ?? '', /--max-time 6s/);
-  assert.match(ended.stderr, /--shutdown-grace is too long for the time limit/);
+  assert.match(ended.stderr, /--shutdown-grace \(.+\) is too long for a run that must end/);
 });

@@ -21,7 +21,7 @@ test('a job that originally passed ::: to its command as an argument still does 
   assert.equal((await runMaster(options, await openHost(host, options))).exitCode, 0);
   const line = (output: string) => ['run', '--input', 'in', '--output', output, '--dry-run'];
   const kept = await command([...line('out'), '--', ...words], { cwd });
-  assert.match(kept.stderr, /first run with ::: as an ordinary argument/);
+  assert.match(kept.stderr, /::: and the values after it are passed to the command literally/);
   assert.match(kept.stderr, /1 done, 0 would run/);
   const fresh = await command([...line('other'), '--', ...words], { cwd });
   assert.equal(fresh.stdout, 'echo p\necho p\n');

@@ -21,9 +21,9 @@ test('a run lists the paths that it does not check for changes, and detects edit
   await shell.expect(0, line, ...command);
   const { stderr } = await shell.expect(0, line, ...command);
   assert.match(stderr, /done already/);
-  assert.match(stderr, /not compared between runs: over[^:]* \(too large to track/);
+  assert.match(stderr, /changes in over[^:]* will not cause a rerun, .* too large to track/);
   assert.doesNotMatch(stderr, /filled/);
-  assert.match(stderr, /not compared: idx\/genome\.\*/);
+  assert.match(stderr, /idx\/genome\.\* is not compared/);
   shell.write('filled/a', 'edited');
   const afterEdit = await shell.expect(0, line, ...command);
   assert.match(afterEdit.stderr, /changed after the job last ran: filled[^]*done already/);

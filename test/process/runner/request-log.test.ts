@@ -49,7 +49,7 @@ test('a truncated last request file does not stop a running job', async (t) => {
   const run = job.work('run --input in');
   await job.untilBegun(1);
   writeFileSync(join(job.path, RECORDS, 'requests/2.json'), '{"schema":');
-  await waitUntil(() => run.words().includes('cannot accept more requests'), 'the warning');
+  await waitUntil(() => run.words().includes('`cancel`) are blocked'), 'the warning');
   job.allow();
   assert.equal((await run.ended).status, 0);
 });

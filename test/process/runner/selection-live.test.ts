@@ -69,7 +69,7 @@ for (const results of ['table', ...inLongForm('files')])
     rmSync(project.at('flockstep-out/results'), { recursive: true });
     const blind = await project.run(`${options} --retry-failed`, grow);
     assert.deepEqual(outcomeOf(blind), [0, 'bxxx'], 'deleted results lose no open item');
-    assert.match(blind.stderr, /an item whose result is missing/);
+    assert.match(blind.stderr, /the result of item .+ is missing, so/);
   });
 
 test('an agent receives only items published by programs or named by its own input options', async (t) => {

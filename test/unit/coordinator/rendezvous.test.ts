@@ -186,7 +186,7 @@ test('P-24: a mismatch error lists only the differing options that masters must 
       assert.match(
         text,
         new RegExp(
-          `^E_RENDEZVOUS .* different options than this master: ${names} must be the same$`,
+          `^E_RENDEZVOUS .* different options than this master; they differ in ${names}$`,
         ),
       );
   const proving = (renewals: number) => qualificationDigest({ ...limits, renewals });

@@ -347,7 +347,7 @@ const textsOf = (more: Partial<JobDiagnosis>): string =>
 test('after exit status 70, flockstep why prints the cause before the suggested commands', () => {
   assert.match(
     textsOf(BROKEN_LOCK),
-    /^The run ended with exit status 70, because the proof of the lock failed in renewal 2: master 1 excluded failed: got the lock \[E_CONTROL].*\n\(1\) Ask .* to fix locking.*\n  flockstep inspect \/e\/1.2.json\n  flockstep doctor .*\n.*alpha, beta.*\n  flockstep qualify .*\n\(3\) When the test passes, start.*$/,
+    /^The run ended with exit status 70, because the proof of the lock failed during the run \(renewal 2\), so .*\. Details: master 1 excluded failed: got the lock \[E_CONTROL].*\n\(1\) Ask .* to investigate the failure.*\n  flockstep inspect \/e\/1.2.json\n  flockstep doctor .*\n.*alpha, beta.*\n  flockstep qualify .*\n\(3\) When the test passes, start.*$/,
   );
   const bug = { rank: 0, code: 'E_INVARIANT', text: 'a check failed' };
   assert.match(
@@ -360,7 +360,7 @@ test('after exit status 70, flockstep why prints the cause before the suggested 
 
 test('flockstep why suggests rerunning without --touch if --touch left items unfinished', () => {
   const abort = { rank: 0, code: 'E_INTERRUPTED', text: 'stopped after --touch with 2 items left' };
-  assert.match(textsOf({ masters: FAILED, abort }), /\nRun the same command without --touch\.$/);
+  assert.match(textsOf({ masters: FAILED, abort }), /\nTo run the remaining items, repeat the command without --touch\.$/);
 });
 
 test('--lock names is suggested only if kernel locks are host-local or unavailable', () => {
@@ -394,12 +394,12 @@ test('flockstep why singles out a slow client only if another client is fast', (
     masters: THREE,
     delays: delaysOf([1, 100, 900], [1, 90, 800], [1, 90, 110]),
   });
-  assert.match(one, /900 ms on gamma \(master 2, previously 110 ms\)\..*\n.* mount on gamma\.$/);
+  assert.match(one, /900 ms for master 2 on gamma \(up from 110 ms\)\..*\n.* mount on gamma\.$/);
   assert.doesNotMatch(one, /alpha|beta/);
   const all = textsOf({ masters: THREE, delays: delaysOf([1, 800, 900]) });
   assert.match(
     all,
-    /Master 0 on alpha took these measurements.*\n.* mount on gamma, beta, alpha\.$/,
+    /or alpha, which took the measurements.*\n.* mount on gamma, beta, alpha\.$/,
   );
 });
 

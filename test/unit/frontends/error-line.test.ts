@@ -10,6 +10,11 @@ test('an error line adds a period only if the message has no final punctuation',
   assert.equal(lineOf('is out mounted?'), 'flockstep: is out mounted? [E_DIRECTORY]');
 });
 
+test('an error about a damaged record gets no general advice, which would contradict its own', () => {
+  const error = new FlockstepError('E_RECORD', 'invalid JSON; move the file away');
+  assert.equal(errorLine(error), 'flockstep: invalid JSON; move the file away. [E_RECORD]');
+});
+
 test("an error's own advice replaces or suppresses the general advice of its code", () => {
   const lineOf = (details: ErrorDetails) =>
     errorLine(new FlockstepError('E_IN_USE', 'out is busy', { details }));

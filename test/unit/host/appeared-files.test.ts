@@ -34,6 +34,6 @@ test('with -I, the warning about files that appeared among the inputs suggests -
   const appeared = { first: 'a.log', count: 1, declaration: '{.}.log' };
   assert.match(
     describeAppearedFiles(appeared, { placeholder: '%' }),
-    /add --makes to the command line$/,
+    /with --makes PATH$/,
   );
 });

@@ -26,7 +26,7 @@ test('files matching a path prefix in the command count as output if they are ne
   put(enterNewDirectory(t), { 'reads/a.fq': '', 'out/README': '', tool: 'touch "$2.bam"' });
   const line = new Line({ command: ['sh', 'tool', 'reads/{}', 'out/{}'] });
   await line.run(['a']);
-  assert.match(await noticesOf(line), /^not compared: reads\/a\.\*: [^\n]*$/);
+  assert.match(await noticesOf(line), /^reads\/a\.\* is not compared [^\n]*$/);
   put('.', { 'out/a.bam': 'edited' });
   assert.match(await noticesOf(line), /job last ran: out\/a\.bam\. /);
 });
@@ -62,5 +62,5 @@ test('a wildcard path in a script, even with brace expansion, gets a notice that
   put(enterNewDirectory(t), { 'a/1.fq': '', 'b/1.fq': '' });
   const line = new Line({ command: ['bash', '-c', 'sed s/[0-9]/x/ {a,b}/*.fq; : {}'] });
   await line.run(['item']);
-  assert.match(await noticesOf(line), /^not compared: \{a,b\}\/\*\.fq: it has a wildcard[^\n]*$/);
+  assert.match(await noticesOf(line), /^\{a,b\}\/\*\.fq is not compared .* has a wildcard[^\n]*$/);
 });

@@ -87,7 +87,7 @@ describe('Grid Engine resource requests', () => {
   it('requests whole nodes of mixed sizes only if the site has an exclusive resource', async (t) => {
     const exclusive = 'exclusive excl BOOL EXCL YES YES 0 1000\n';
     const recorded = site(t, cluster(instanceOf(4) + instanceOf(16), exclusive));
-    assert.match((await planOf({})).notice ?? '', /free slots on a host that has at least 4 free/);
+    assert.match((await planOf({})).notice ?? '', /at least 4 slots .* takes every free slot/);
     assert.equal(await optionsFor({ least: { cpus: 5 } }), '-pe node 16 -R y');
     const has = { exclusive: '1.000000' };
     recorded.answer(cluster(instanceOf(4, has) + instanceOf(16, has), exclusive));
@@ -264,7 +264,7 @@ describe('Grid Engine queue listing', () => {
     }
     recorded.answer({ 'qstat *': listOf('') });
     recorded.write('default/common/sge_qstat', '-u * -q all.q\n');
-    await assert.rejects(gridEngine.queue(JOBS), /option -q in .*sge_qstat may hide .*remove it/);
+    await assert.rejects(gridEngine.queue(JOBS), /option -q in .*sge_qstat may hide .*remove the option/);
   });
 
   it('cancelling ignores batch jobs that no longer exist', async (t) => {

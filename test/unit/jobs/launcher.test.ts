@@ -232,9 +232,11 @@ for (const [name, environment, expected] of CONTRADICTIONS)
   test(`rejects conflicting launcher variables: ${name}`, () => {
     const answer = placementOf(environment);
     assert.equal(answer.kind, 'refused');
+    const [, first = '', second = ''] = /Either (\w+) or (\w+)/.exec(answer.reason('--size')) ?? [];
+    assert.ok(first !== second && first in environment && second in environment);
     assert.equal(
       answer.reason('--size'),
-      `${expected}. One launcher's environment variables were inherited from an enclosing job; unset them, or pass --size`,
+      `${expected}. Either ${first} or ${second} was inherited from an enclosing job; unset that launcher's variables, or pass --size`,
     );
     assert.equal(answer.run, 'SLURM_JOB_ID' in environment ? environment.SLURM_JOB_ID : null);
   });

@@ -92,7 +92,7 @@ test("a whole-node LSF request uses the slot counts of the queue's hosts, within
   assert.equal(await slotsOf({ least: { ...NO_NEEDS, cpus: 9 } }), '-n 32');
   standIns(t, { bparams: DOWN, bhosts: DOWN });
   assert.equal(await slotsOf({ least: { ...NO_NEEDS, cpus: 3 } }), '-n 3');
-  assert.match((await plan({})).notice ?? '', /instead of a whole node/);
+  assert.match((await plan({})).notice ?? '', /may never start, because each requests/);
 });
 
 test('a partial-node LSF request combines flockstep options with native bsub options', async (t) => {

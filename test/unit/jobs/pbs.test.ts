@@ -140,7 +140,7 @@ test('Torque and qsub options incompatible with one batch job per node are rejec
   for (const text of [...chunks, '-J 1-3', '-VI', '-z', '-W umask=0,block=true', '-C #', 'a', '-q'])
     await assert.rejects(plan({ more: [text] }), { code: 'E_USAGE' }, text);
   standIns(t, { qsub: 'echo Version: 6.1.3 >&2' });
-  await assert.rejects(plan({}), /under Torque/);
+  await assert.rejects(plan({}), /If this cluster runs Torque/);
 });
 
 test('qsub gets merged variables and dependencies, and replacement jobs omit start delays', async (t) => {

@@ -111,5 +111,5 @@ test('a large completion record file is decoded in chunks, and a corrupted byte 
   assert.deepEqual(read(), endings);
   assert.deepEqual(read(['": <899>']), [endings[500], endings[899]]);
   bytes.write('8', bytes.indexOf('<7>') + 1);
-  assert.deepEqual(read([]), ['digest does not match the content']);
+  assert.deepEqual(read([]), ['its checksum does not match the content']);
 });

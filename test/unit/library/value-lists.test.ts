@@ -47,8 +47,8 @@ test('--retry-on accepts exit statuses and causes, and --retry-delay accepts dur
 test('time and memory limits that would have no effect are rejected', () => {
   const refusals = {
     'run --enforce-memory': /needs --memory-per-item/,
-    'run --feedback --timeout 1h,2h': /--timeout takes one value/,
-    'explore --timeout 1h,2h': /--timeout takes one value/,
+    'run --feedback --timeout 1h,2h': /--timeout accepts only one value/,
+    'explore --timeout 1h,2h': /--timeout accepts only one value/,
     'explore --memory-per-item 1G --enforce-memory': /--memory-limit/,
     'explore --memory-per-item 1G,2G': /--memory-limit/,
   };
@@ -85,7 +85,7 @@ test('masters must agree on retry options and limit lists, but may differ in a s
   for (const given of others)
     assert.equal(
       differing(given),
-      'the options for retries and memory (--retry-on, --retry-delay, --enforce-memory, --memory-per-item)',
+      'at least one of --retry-on, --retry-delay, --enforce-memory or --memory-per-item',
     );
 });
 

@@ -202,14 +202,14 @@ test('the coverage log audit detects a missing entry, a duplicate feature and a 
     return finding && `${basename(finding.path)} ${finding.text}`;
   };
   assert.equal(faultWith(1, {}), undefined);
-  assert.match(faultWith(7, null) ?? '', /^7.json this record is missing/);
+  assert.match(faultWith(7, null) ?? '', /^7.json this coverage record no longer exists/);
   assert.match(
     faultWith(7, { number: 8 }) ?? '',
-    /^7.json has a sequence number that does not match/,
+    /^7.json .*its sequence number does not match/,
   );
-  assert.match(faultWith(7, { features: [0] }) ?? '', /^7.json .*recorded coverage as new/);
+  assert.match(faultWith(7, { features: [0] }) ?? '', /^7.json .*known coverage as new/);
   assert.match(
     faultWith(7, { features: [] }) ?? '',
-    /^257.json is damaged: its copy of the coverage map/,
+    /^257.json .* is corrupt \(its coverage map/,
   );
 });

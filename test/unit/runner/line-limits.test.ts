@@ -44,7 +44,7 @@ const ROWS: Readonly<Record<string, Row>> = {
     { exitStatus: 3 },
     'exit status 3',
     { acceptExit: [3] },
-    /now includes/,
+    /status 3, which --accept-exit now accepts/,
   ],
   'did not create its --makes file': [{}, 'did not make x (--makes)', {}, null],
   'ran longer than a newly set --timeout': [

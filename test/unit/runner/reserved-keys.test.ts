@@ -198,6 +198,6 @@ test('a snapshot that requires an unknown capability is rejected rather than ski
   const snapshots = new Snapshots({ ports, epoch: EPOCH, shards: 1, ended: () => null }, 0);
   await assert.rejects(snapshots.newest(0), {
     code: 'E_RECORD',
-    message: /snapshot-9\.jsonl: written by another release .* requires "rows"/,
+    message: /snapshot-9\.jsonl: it was written by another release .* requires "rows"/,
   });
 });

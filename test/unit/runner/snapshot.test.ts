@@ -287,9 +287,9 @@ test('a snapshot with duplicated or truncated packed items is rejected', () => {
   for (const [packs, reason] of [
     [
       [...captured.packs, ...captured.packs],
-      'this ledger snapshot is corrupt, so runs will ignore it: it lists an item twice',
+      'this ledger snapshot is corrupt (it lists an item twice), so runs ignore it and rely on older records',
     ],
-    [cut, 'its compressed list of items is truncated or corrupt'],
+    [cut, 'this ledger snapshot is corrupt (its list of items cannot be decompressed), so runs ignore it and rely on older records'],
   ] as const) {
     const bytes = runToCompletion(encodeSnapshot({ ...captured, packs }, incarnationOf(0)));
     assert.deepEqual(restored(bytes), { ok: false, reason });

@@ -398,10 +398,10 @@ def unportable():
         comm.Bcast(np.zeros((2, 3), order="C" if rank else "F"))  # warns: transfers data between
         comm.Allreduce(MPI.IN_PLACE, [np.ones(2, "i8"), MPI.INT])  # warns: uses an integer datatype
         comm.Bcast([np.ones(1, "i8"), 1, MPI.INT])  # warns: uses an integer datatype
-        comm.Bcast([np.ones(4, complex), 4, MPI.DOUBLE])  # warns: uses the array's length
+        comm.Bcast([np.ones(4, complex), 4, MPI.DOUBLE])  # warns: transfers only the first
     comm.Allreduce(MPI.IN_PLACE, [np.arange(3), MPI.DOUBLE])  # warns: reduces integers as
     open_window(np.ones(6)).Put(data, right)  # warns: has no closing Fence
-    persistent = comm.Recv_init(np.empty(6), rank)  # warns: creates a persistent request that
+    persistent = comm.Recv_init(np.empty(6), rank)  # warns: creates a request that is freed
     persistent.Start()
     comm.Send(data, rank)
     persistent.Free()
