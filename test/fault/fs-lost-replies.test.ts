@@ -59,7 +59,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     const rules = ['link grant - 1 views/', 'open delay 1 * views/1.json'];
     const answer = drive([create(root)], shim.alone(rulesFile, rules))[0]!;
     assert.ok(!answer.ok && answer.code === 'E_STORE');
-    assert.match(answer.message, /publish .*views\/1\.json.*cannot be read back/);
+    assert.match(answer.message, /views\/1\.json was written but cannot be read back/);
     // A master waits only briefly for a name that it created itself to become visible, because it
     // may be shutting down. Measure the wait by counting the master's polls, which are 100 ms
     // apart: a busy machine can only lower that count.

@@ -46,7 +46,7 @@ describe('a full file system', () => {
     register.close();
     await assert.rejects(
       probe({ stateRoot: path, publicationRoot: path }),
-      failsWith('E_NO_SPACE', /file system check '\w+' failed: .*ENOSPC/),
+      failsWith('E_NO_SPACE', / \(check '\w+'\): .*ENOSPC/),
     );
     assert.deepEqual(
       readdirSync(path).filter((name) => name.startsWith('.')),

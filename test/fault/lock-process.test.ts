@@ -84,7 +84,7 @@ describe('a lock process', () => {
     assert.deepEqual(await held.tryExclusive(), { kind: 'acquired' });
     const pid = onlyPid(locks);
     process.kill(pid, 'SIGKILL');
-    const lost = /lock process ended with SIGKILL\. That process .*, and all its locks are lost/;
+    const lost = /lock process ended with SIGKILL\. All its locks are lost/;
     assertFailed(await held.tryExclusive(), 'ELOCKGONE', lost);
     await assert.rejects(held.read(), failsWith('E_LOCK', lost));
     await assert.rejects(held.close(), failsWith('E_LOCK', lost));
@@ -217,7 +217,7 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
     assertFailed(await hung, 'ELOCKHANG', /^flock did not return within 8000 ms/);
     assert.ok(performance.now() - startMs >= boundMs - 1);
     // All locks served by the killed process are lost, and the errors give the reason.
-    const lost = /was killed because flock did not return .* all its locks are lost/;
+    const lost = /was killed because flock did not return .* All its locks are lost/;
     assertFailed(await behind, 'ELOCKGONE', lost);
     assertFailed(await hanging.tryExclusive(), 'ELOCKGONE', lost);
     await assert.rejects(companion.close(), failsWith('E_LOCK', lost));

@@ -70,7 +70,7 @@ describe('a hung call', { concurrency: true, timeout: 120_000 }, () => {
     assert.equal(end, 'SIGKILL');
     assert.match(
       stderr,
-      /'open' on .*input.fifo has not returned\), .* instead of exiting with status 70/,
+      /'open' on .*input.fifo has not returned\), .* cannot exit normally with status 70/,
     );
   });
 

@@ -236,7 +236,7 @@ test('options that sbatch rejects leave the queue unchanged, and flockstep why r
   );
   await call(lineOf('--nodes 2'));
   const { stderr } = await call(lineOf('--nodes 2 --partition typo'), 69);
-  assert.match(stderr, /invalid partition; the job keeps its previous batch options/);
+  assert.match(stderr, /invalid partition\), so the job keeps its previous batch options/);
   assert.deepEqual(queued(fixture), ['1', '2']);
   await call('flockstep pause');
   await call('flockstep resume');

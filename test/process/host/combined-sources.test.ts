@@ -94,7 +94,7 @@ test('placeholders that the Python executor fills in are not reported as unrepla
 test('::: groups with invalid column names or incompatible input options are rejected', async (t) => {
   const dryRun = fixture(t);
   const expected = {
-    '--header : -- echo ::: 0.1 0.5': /"0.1" in source 1 is not a valid/,
+    '--header : -- echo ::: 0.1 0.5': /"0.1" in the first list is not a valid/,
     '--header : -- echo ::: rate': /no values follow it/,
     '--header : -- echo :::: grid.csv': /--table/,
     '--header : -- echo {1} :::: pairs.tsv': /uses \{1\}, but the columns are called x, y/,

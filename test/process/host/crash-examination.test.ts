@@ -281,7 +281,7 @@ test('examining a batch of crashes fails if it is stopped or the target program 
   await waitUntil(() => existsSync(started), 'the start of the program');
   await slow.stop();
   assert.deepEqual(await examined, {
-    failed: 'could not rerun a crashing input to identify its bug: it was stopped',
+    failed: 'could not rerun a crashing input to identify its bug: flockstep cancelled the check',
   });
   const gone = new BatchExaminer(buildOf([join(root, 'gone')]), fresh(), randomUUID());
   assert.match((await gone.examine(files))?.failed ?? '', /again: .*gone: (?:not found|No such)/);
@@ -444,7 +444,7 @@ test('minimizing retries a nondeterministic crash and reports that it varies bet
   assert.deepEqual(await outcomeOf('SIGSEGV'), {
     outcome: 'impossible',
     reason:
-      'the crash varies between runs of the same input (observed: SIGKILL, exit-3); try again',
+      'the crash is not repeatable: one run gave SIGKILL, but another gave exit-3',
   });
 });
 

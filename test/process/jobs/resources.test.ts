@@ -51,7 +51,7 @@ test('masters on one host run --setup once and share its GPUs @gate', async (con
     report.perMaster.map(({ workers }) => workers),
     [2, 2],
   );
-  assert.match(stderr, /at most 2 instead of 4 commands at once on this host/);
+  assert.match(stderr, /master will run at most 2 commands at once instead of 4/);
   assert.equal(readFileSync(place('setups'), 'utf8'), '.\n');
 });
 

@@ -33,7 +33,7 @@ test('a slow job load shows a one-line progress indicator and erases it afterwar
   clock.nowMs = 3000;
   line.onItems('reading the job', 4096, 8192);
   line.erase();
-  assert.match(written[0] ?? '', /flockstep: reading the job: 100 MiB, 2/);
+  assert.match(written[0] ?? '', /flockstep: reading the job: 100 MiB so far, 2/);
   assert.deepEqual(written.slice(1), [
     `${ERASE}flockstep: reading the job: 4096 items (50%),`,
     ERASE,

@@ -50,7 +50,7 @@ test('filling in a table cell under an empty heading changes the item ID of that
     assert.deepEqual(rows, ['1|2', '3|4|check']);
     assert.deepEqual(items[0], plain.items[0]);
     assert.notEqual(items[1]?.id, plain.items[1]?.id);
-    await assert.rejects(table(content, ['{column_3}']), failsWith('E_USAGE', /only some rows/));
+    await assert.rejects(table(content, ['{column_3}']), failsWith('E_USAGE', /an extra column/));
   }
 });
 

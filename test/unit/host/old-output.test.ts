@@ -233,7 +233,7 @@ test("a user's file too large to back up produces a warning, but --clean still p
   fs.truncateSync('out/a/large', 2 ** 31);
   const warnings: string[] = [];
   await attempt('a', () => {}, { cleans: false, warn: (text) => warnings.push(text) });
-  assert.match(warnings.join(), /^no backup was saved of out\/a\/large:/);
+  assert.match(warnings.join(), /^the command may overwrite out\/a\/large without a backup,/);
   await attempt('a', () => {});
   assert.deepEqual(names(), ['.a.yours', '.a.yours/large']);
 });

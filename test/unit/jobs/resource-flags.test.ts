@@ -22,7 +22,7 @@ test('the number of workers is limited by CPUs, memory, GPUs and --workers', () 
 test('a notice explains when memory reduces the number of workers', () => {
   assert.equal(
     workersThatFit({ 'memory-per-item': 7 * GIB }, 16, room).notice,
-    'running at most 8 instead of 16 commands at once on this host: each command needs 7.0 GiB of memory, but only 60.0 GiB are available here',
+    'this master will run at most 8 commands at once instead of 16: each command needs 7.0 GiB of memory, but only 60.0 GiB are available here',
   );
   assert.equal(workersThatFit({ 'memory-per-item': GIB }, 16, room).notice, null);
 });
@@ -40,7 +40,7 @@ test('a host too small for even one command fails with a one-line error', (t) =>
   golden(t, refusalOf({ 'memory-per-item': 61 * GIB }));
   assert.match(
     refusalOf({ 'memory-per-item': 31 * GIB }, { ...room, masters: 2 }),
-    /divided among 2 masters/,
+    /for 2 masters to share/,
   );
   golden(t, refusalOf({ 'gpus-per-item': 1 }, { ...room, devices: 0 }));
   assert.match(refusalOf({ 'gpus-per-item': 8 }), /not enough GPUs \(4 available/);

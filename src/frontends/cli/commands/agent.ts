@@ -144,7 +144,7 @@ class Program {
     await sleep(DEATH_CHECK_DELAY_MS);
     if (performance.now() - this.signalledAtMs < STOP_SIGNAL_WINDOW_MS) return false;
     if (process.ppid !== this.parent) return true;
-    const probe: AgentMessage = { type: 'stopping', why: 'the client is gone' };
+    const probe: AgentMessage = { type: 'stopping', why: 'the program has disconnected' };
     await withinRealTime(DEATH_CHECK_DELAY_MS, printJson(probe).catch(ignoreFailure));
     return DATA.stdout.isClosed;
   }

@@ -698,7 +698,9 @@ class Master(Messages):
             with contextlib.suppress(OSError, ValueError):
                 print(f"flockstep: {message['text']}", file=sys.stderr, flush=True)
         elif kind == "locks-lost":
-            self._locks.lose_all(FlockstepError("E_INTERRUPTED", "this member left the group"))
+            self._locks.lose_all(FlockstepError(
+                "E_INTERRUPTED", "this member left the group, so it can no longer hold locks"
+            ))
         elif kind == "open":
             self._transfer.prefix = message["valuePrefix"]
         elif kind in ("settled", "revoked"):
