@@ -170,8 +170,8 @@ export class ProbationExaminer implements ProbationReviewer {
     else
       log.info(
         { error: result.why },
-        `host ${roster.host} cannot join yet and will be tested again, because its lock ` +
-          'test was inconclusive',
+        `the lock test of host ${roster.host} was inconclusive, and will be repeated ` +
+          'before the host can join',
       );
     const pauseMs = result.kind === 'refused' ? Number.POSITIVE_INFINITY : RETRY_MS;
     this.notBeforeMs.set(roster.incarnation, clock.now() + pauseMs);

@@ -25,8 +25,8 @@ const PEER_REPORT_MS = 2 * HEARTBEAT_MS;
 const slowProofError = (result: ProofResult, clusterTimeoutMs: number): FlockstepError => {
   const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
   const why =
-    `(--cluster-timeout is ${seconds(clusterTimeoutMs)}). Raise that limit if the file ` +
-    `system or a host is slow. Last error: ${result.error}`;
+    `(--cluster-timeout is ${seconds(clusterTimeoutMs)}), probably because the ` +
+    `file system or a host is slow. Last error: ${result.error}`;
   const text = `the lock proof had not finished after ${seconds(result.elapsedMs)} ${why}`;
   return new FlockstepError('E_SLOW', boundedText(text));
 };

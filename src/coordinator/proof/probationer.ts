@@ -86,10 +86,6 @@ export class Probationer implements CandidateProbation {
     const { running } = this;
     if (running === null) return;
     running.stop.abort();
-    await shutdownStep(
-      this.context.ports,
-      "the cleanup of this master's unfinished lock test",
-      () => running.ended,
-    );
+    await shutdownStep(this.context.ports, 'cancelling its lock test', () => running.ended);
   }
 }

@@ -329,8 +329,8 @@ export class Prover {
       if (mustPropagate(error)) throw error;
       ports.log.warn(
         { error: describe(error) },
-        'the record of the lock proof will omit host and mount details (used only for ' +
-          'diagnosis), because the masters could not exchange them',
+        'could not collect host and mount details from every master (they are needed ' +
+          'only for diagnosis)',
       );
     }
     this.evidence = new EvidenceStore(ports.directory, {
@@ -367,9 +367,11 @@ export class Prover {
       outageTimeoutOf(options) ??
       (result.generation === 0n ? options.clusterTimeoutMs : this.renewalTimeoutMs);
     const bounded = boundedBy(ports.clock, ports.clock.now() + storeMs);
-    await bounded('the file system is too slow: saving the result of the lock proof', () =>
-      evidence.store(result, visibility),
-    );
+    const what =
+      'could not save the result of the lock proof within ' +
+      `${(storeMs / 1000).toFixed(1)} s, because a write to the coordination ` +
+      'directory';
+    await bounded(what, () => evidence.store(result, visibility));
   }
 
   /**

@@ -77,6 +77,17 @@ export interface RenewalContext {
 
 const controlError = (text: string): FlockstepError => new FlockstepError('E_CONTROL', text);
 
+const rootChangeText = (
+  { kind, text }: NonNullable<Awaited<ReturnType<typeof detectRootChange>>>,
+  symptom: FlockstepError,
+): string => {
+  const cause =
+    kind === 'changed'
+      ? `a directory of the job was removed, replaced or remounted (${text})`
+      : text;
+  return boundedText(`${cause}. That probably caused this error: ${symptom.message}`);
+};
+
 export class Renewal {
   /** The number of invalid renewal requests that were ignored [P-92]. */
   quarantined = 0;
@@ -188,7 +199,11 @@ export class Renewal {
     if (error === null) this.lastAccepted = text;
     else {
       this.quarantined += 1;
-      ports.log.warn({ error }, 'ignoring a request from the root master to renew the lock proof');
+      ports.log.warn(
+        { error },
+        'work will stop unless the root master sends a valid request to renew the lock ' +
+          'proof. Its latest request was ignored',
+      );
     }
     return error === null;
   }
@@ -291,9 +306,7 @@ export class Renewal {
     if (onTimeout === null) return failure;
     const change = await detectRootChange(membership, proved);
     if (change?.kind !== 'changed') return null;
-    return controlError(
-      boundedText(`${change.text} (noticed after this error: ${failure.message})`),
-    );
+    return controlError(rootChangeText(change, failure));
   }
 
   /** Ends the job with `fatalError`. If that is null, reports `failure` as a mere timeout. */
@@ -317,13 +330,9 @@ export class Renewal {
     const isCheckInconclusive = error.code === 'E_EVICTED' && change?.kind === 'unreadable';
     if (change === null || isCheckInconclusive) return error;
     this.countAsFailed(this.state.generation + 1n, change.text);
-    return new FlockstepError(
-      'E_CONTROL',
-      boundedText(`${change.text} (noticed after this error: ${error.message})`),
-      {
-        cause: error,
-      },
-    );
+    return new FlockstepError('E_CONTROL', rootChangeText(change, error), {
+      cause: error,
+    });
   }
 
   /**

@@ -312,8 +312,8 @@ export class CallInbox {
       ignoreFailure(error);
       log.warn(
         { from, name, error: messageOf(error) },
-        `ignoring an invalid call file from ${from}, which stays in place because it could ` +
-          'not be moved aside',
+        `ignoring an invalid call file from ${from}. You can delete the file; an ` +
+          'attempt to move it aside failed',
       );
     });
     this.pendingMoves.add(moving);

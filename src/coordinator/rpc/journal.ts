@@ -144,9 +144,9 @@ export class Journal implements JournalPort {
     const segments = this.#files.segments();
     if (generations.length === 0 && segments.length > 0)
       throw this.#recordError(
-        'is incomplete: its lives/ subdirectory is empty. Restore lives/ from a backup. ' +
-          'Moving the journal away also works, but discards its saved replies and procedure ' +
-          'state',
+        'is incomplete (its lives/ subdirectory is empty). Restore the journal from a ' +
+          'backup, or move it away to discard its saved replies and state; then restart ' +
+          'this master',
       );
     const generation = Math.max(generations.at(-1) ?? 0, segments.at(-1)?.life ?? 0) + 1;
     if (generation > JOURNAL_GENERATION_MAX)
@@ -177,8 +177,8 @@ export class Journal implements JournalPort {
     if (newest > generation) throw this.#evictedError(newest);
     if (newest < generation)
       throw this.#recordError(
-        `is incomplete: lives/${generation}.json was deleted while this process was using ` +
-          'it. Restart this process',
+        `is incomplete, because its file lives/${generation}.json was deleted while in ` +
+          'use. Restart this master',
       );
   }
 
@@ -359,14 +359,16 @@ export class Journal implements JournalPort {
   }
 
   #recordError(what: string): FlockstepError {
-    return new FlockstepError('E_RECORD', `${this.path} ${what}`, { details: { path: this.path } });
+    return new FlockstepError('E_RECORD', `the call journal ${this.path} ${what}`, {
+      details: { path: this.path },
+    });
   }
 
   #evictedError(life: number): FlockstepError {
     return new FlockstepError(
       'E_EVICTED',
-      `another process has taken over ${this.path}, this process's record of calls. Check ` +
-        'whether this process was replaced or started twice',
+      `another process has taken over the call journal ${this.path}. This master was ` +
+        'probably replaced or started twice; if so, stop this copy',
       { details: { path: this.path, life } },
     );
   }

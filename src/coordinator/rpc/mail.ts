@@ -416,8 +416,9 @@ export class RegisterMail implements ReplierMail {
     if (this.isStopped)
       throw new FlockstepError(
         'E_EVICTED',
-        'this master has stopped making and answering calls, because it is shutting down or ' +
-          'may have been dropped from the run',
+        this.isMemberEndpoint
+          ? 'this member is shutting down'
+          : 'this master is not currently an active member of the run',
       );
   }
 
@@ -472,7 +473,7 @@ export class RegisterMail implements ReplierMail {
       if (outcome === 'conflict')
         throw new FlockstepError(
           'E_RECORD',
-          `a different message already has the file name '${name}'`,
+          `the file '${name}' already holds a different message`,
         );
       mail.hasFile = true;
       mail.isStuck = false;
@@ -486,7 +487,8 @@ export class RegisterMail implements ReplierMail {
       mail.staysInline = true;
       this.context.log.warn(
         { peer, kind, name, error: messageOf(error) },
-        `a message to ${peer} may arrive late, because it could not be written to a file`,
+        `a message to ${peer} is delayed until it fits in this master's heartbeat, ` +
+          'because sending it as a separate file failed',
       );
     });
     this.pendingFileWrites.add(running);
@@ -604,8 +606,8 @@ export class RegisterMail implements ReplierMail {
       ignoreFailure(error);
       this.context.log.warn(
         { error: messageOf(error) },
-        'calls from outside the run may be delayed until the next check, because this ' +
-          'master could not list them',
+        'calls from programs outside the job may be delayed. This master will keep ' +
+          'looking for them, but its latest attempt failed',
       );
     }
   }

@@ -164,7 +164,7 @@ export class MemberCallService {
     this.replying = this.runReplier().catch((error: unknown) => {
       this.context.ports.log.error(
         { error: messageOf(error) },
-        'this member is still running, but has stopped answering calls',
+        'this member can no longer answer calls',
       );
     });
   }

@@ -181,8 +181,10 @@ export class ProcedureState {
     if (table === undefined)
       throw new FlockstepError(
         'E_STORE',
-        `cannot read the saved state of procedure '${procedure}', because its storage was ` +
-          'closed by a shutdown or a write error',
+        `cannot read the saved state of procedure '${procedure}', because ` +
+          (this.stopping.signal.aborted
+            ? 'this member has stopped serving the procedure'
+            : 'the call journal was closed after an earlier error'),
       );
     const states = (table.states.get(STATE_PROCEDURE) ?? {}) as States;
     return Object.hasOwn(states, procedure) ? (states[procedure] ?? null) : null;

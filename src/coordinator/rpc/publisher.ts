@@ -206,12 +206,15 @@ export class Publisher {
         this.scheduleRetry(answer);
       }
     } catch (error) {
+      const isEvicted = isFlockstepError(error) && error.code === 'E_EVICTED';
+      const isFinal = isEvicted || isProgrammingError(error);
       log.warn(
         { to, kind, name, error: messageOf(error) },
-        `a call from ${to} is still unanswered, because its reply could not be written`,
+        isFinal
+          ? `a call from ${to} was left unanswered`
+          : `the reply to a call from ${to} will be sent again, because this attempt failed`,
       );
-      const isEvicted = isFlockstepError(error) && error.code === 'E_EVICTED';
-      if (isEvicted || isProgrammingError(error)) failed(error);
+      if (isFinal) failed(error);
       else this.scheduleRetry(answer);
     }
     onPoint('publish.end');

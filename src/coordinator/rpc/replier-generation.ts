@@ -155,8 +155,9 @@ const readJournal = async (context: ReplierContext, rules: ReplierRules): Promis
   if (outcome.kind === 'refused')
     throw new FlockstepError(
       'E_RECORD',
-      `${journal.path} cannot be recovered (${outcome.reason}). Restore it from a backup. ` +
-        'Moving it away also works, but discards its saved replies and procedure state',
+      `the call journal ${journal.path} is unusable, because ${outcome.reason}. ` +
+        'Restore the journal from a backup, or move it away to discard its saved ' +
+        'replies and state; then restart this master',
       { details: { path: journal.path, damaged: outcome.damaged.map(({ line }) => line) } },
     );
   const { table, position, report } = outcome;
@@ -169,8 +170,8 @@ const readJournal = async (context: ReplierContext, rules: ReplierRules): Promis
         lostSessions,
         lostClients,
       },
-      'some calls may have an unknown outcome, because their saved replies were on damaged ' +
-        "lines of this master's call journal",
+      'unanswered calls to this master may end with an unknown outcome, so check ' +
+        'whether they ran before you repeat them. Its call journal has damaged lines',
     );
     await journal.setAside(damaged.map(({ text }) => text));
   }

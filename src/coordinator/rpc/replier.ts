@@ -268,7 +268,7 @@ export class Replier {
       ignoreFailure(error);
       log.warn(
         { error: messageOf(error) },
-        'leaving old replies from before a restart in place, because they could not be removed',
+        'continuing without deleting old reply files, because a file operation failed',
       );
     }
   }
@@ -282,7 +282,10 @@ export class Replier {
     if (this.generation === null) return;
     this.context.log.error(
       { error: messageOf(error) },
-      'incoming calls are on hold, because a write to the call journal failed',
+      isTransient(error)
+        ? 'incoming calls are on hold until they can be recorded on disk. Retrying ' +
+            'automatically after a file system error'
+        : 'cannot record incoming calls',
     );
     this.generation.end();
     this.generation = null;

@@ -229,8 +229,8 @@ export const applyPending = async (
     } catch (error) {
       log.warn(
         { mark, procedure: name, error: messageOf(error) },
-        `a call to procedure '${name}' is delayed until its changes can be applied; the ` +
-          'latest attempt failed',
+        `retrying the 'apply' phase of a call to procedure '${name}' until it ` +
+          'succeeds; the latest attempt failed',
       );
       await clock.sleep(nextPauseMs(), generation.signal);
     }

@@ -217,7 +217,7 @@ export class CallService implements Calls {
       // The master keeps running. Calls to it go unanswered, and get the outcome `unknown`.
       this.context.ports.log.error(
         { error: messageOf(error) },
-        'this master is still running, but has stopped answering calls',
+        'this master can no longer answer calls',
       );
     });
   }
@@ -238,8 +238,8 @@ export class CallService implements Calls {
         kind: 'refused',
         status: 'CLOSED',
         text:
-          'the call was not sent, because the membership has changed or this master has shut ' +
-          'down; if the master is still running, call again',
+          'the call was not sent, so it is safe to repeat. Calls were interrupted by a ' +
+          'membership change or a shutdown',
       };
     try {
       const steps = [{ step: procedure, arguments: args }];
@@ -285,8 +285,7 @@ export class CallService implements Calls {
     const { rank, peers } = this.context;
     const isMember = (other: number): boolean => other === rank || peers.ranks.includes(other);
     if (typeof peer === 'number') {
-      if (!isMember(peer))
-        refuseUsage(`cannot call master ${peer}: no current member has that rank`);
+      if (!isMember(peer)) refuseUsage(`cannot call rank ${peer}: no current member has that rank`);
       return endpointOfRank(peer);
     }
     const rankMatch = /^rank-(0|[1-9][0-9]{0,5})$/.exec(peer);
@@ -350,8 +349,8 @@ export class CallService implements Calls {
       ignoreFailure(error);
       ports.log.error(
         { error: messageOf(error) },
-        'calls that this master sent before it restarted may stay unanswered, because it ' +
-          'could not list them',
+        'calls that were pending when this master restarted will not be resent until its next ' +
+          'call to the same rank. Its record of those calls could not be read',
       );
     }
   }

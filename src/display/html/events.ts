@@ -73,7 +73,7 @@ export const collectJobEvents = (records: JobRecords, endedAt: number): JobEvent
       .filter(({ record }) => record.verified || record.error !== '')
       .map(({ record, at }) => ({ at, kind: 'proof', text: `lock: ${lockText(record)}` }) as const),
     ...records.aborts.map(({ record: { rank, code, text }, at }) => {
-      const words = `ended by master ${rank} with error ${code}: ${printable(text)}`;
+      const words = `master ${rank} ended the run with error ${code}: ${printable(text)}`;
       return { at, kind: 'end', text: words } as const;
     }),
   ];

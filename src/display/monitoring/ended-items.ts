@@ -10,7 +10,7 @@ import { randomBytes } from 'node:crypto';
 import { constants, copyFileSync, existsSync, linkSync, mkdirSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
-import { withStoreError } from '../../base/errors/errors.ts';
+import { storeErrorWithAdvice } from '../../base/errors/errors.ts';
 import { handledElsewhere, ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { shellWords } from '../../base/strings/words.ts';
 import type {
@@ -54,10 +54,13 @@ type Stream = EndedCommand['stdout'];
  */
 export const saveForPrinting = (output: string, write: (path: string) => void): string => {
   const path = join(output, PRINT_DIRECTORY, `${randomBytes(32).toString('hex')}-0`);
-  withStoreError('save the output for --print to', dirname(path), () => {
+  try {
     mkdirSync(dirname(path), { recursive: true });
     write(path);
-  });
+  } catch (error) {
+    const advice = 'use `flockstep results --print` to see the stored output';
+    throw storeErrorWithAdvice('save the output for --print to', dirname(path), error, advice);
+  }
   return path;
 };
 

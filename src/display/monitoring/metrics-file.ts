@@ -6,7 +6,7 @@
  * stop the job. The file is never removed, and its final version records how the job ended.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { FlockstepError, storeError } from '../../base/errors/errors.ts';
+import { FlockstepError, storeErrorWithAdvice } from '../../base/errors/errors.ts';
 import { replaceFile } from '../../host/fs/user-files.ts';
 import type { JobProgress } from '../../jobs/reader/state.ts';
 import { formatMetrics, NO_FIGURES, type Figures } from '../text/metrics.ts';
@@ -180,7 +180,8 @@ export class MetricsFile {
     });
     return replaceFile(this.path, Buffer.from(text)).then(
       () => null,
-      (error: unknown) => storeError('write the metrics to', this.path, error),
+      (error: unknown) =>
+        storeErrorWithAdvice('write the metrics to', this.path, error, 'check the --metrics path'),
     );
   }
 

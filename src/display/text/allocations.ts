@@ -20,7 +20,7 @@ export type Allocations = NonNullable<Status['allocations']>;
 
 const REASONS_SHOWN = 5;
 
-const reasonsText = ({ reasons, startsAt }: Allocations): string => {
+const reasonsText = ({ reasons, startsAt }: Pick<Allocations, 'reasons' | 'startsAt'>): string => {
   const named = reasons
     .slice(0, REASONS_SHOWN)
     .map(({ reason, count }) => (reasons.length === 1 ? reason : `${count} ${reason}`));
@@ -31,7 +31,7 @@ export const allocationsText = (allocations: Allocations): string => {
   const { system, running, suspended = 0, waiting, trouble, lastEnd } = allocations;
   if (trouble !== undefined) return `unknown (cannot read the ${system} queue: ${trouble})`;
   if (allocations.isDeferred === true)
-    return 'none yet; an earlier pipeline step will request them';
+    return 'none yet; waiting for an earlier pipeline step to submit this one';
   if (running + waiting === 0)
     return `none running or queued${lastEnd === undefined ? '' : `: ${lastEnd}`}`;
   const queued =
@@ -68,13 +68,18 @@ const remedyOf = ({ reasons }: Allocations): string => {
  * intervention, or null if there are none.
  */
 export const stuckText = (allocations: Allocations): string | null => {
-  const { running, reasons } = allocations;
+  const { system, running, waiting, reasons } = allocations;
   const blocked = reasons.filter(needsAction);
   if (blocked.length === 0) return null;
-  const who = running === 0 && blocked.length === reasons.length ? 'the' : 'some';
-  const how = blocked.every(({ isStuck }) => isStuck) ? 'can never start' : 'are blocked';
-  const state = allocationsText(allocations);
-  return `${who} batch jobs ${how}: ${state}. ${remedyOf(allocations)}`;
+  const areAllBlocked = running === 0 && blocked.length === reasons.length;
+  const count = blocked.reduce((sum, reason) => sum + reason.count, 0);
+  const areBlocked = areAllBlocked || count > 1 ? 'are blocked' : 'is blocked';
+  const how = blocked.every(({ isStuck }) => isStuck) ? 'can never start' : areBlocked;
+  const state = areAllBlocked
+    ? `the batch jobs ${how}: ${allocationsText(allocations)}`
+    : `${count} of the ${running + waiting} batch jobs ${how} ` +
+      `(${system}: ${reasonsText({ reasons: blocked })})`;
+  return `${state}. ${remedyOf(allocations)}`;
 };
 
 /** The status of a submitted job before its first master has started. */
@@ -110,13 +115,10 @@ type ExcludeHostAdvice = (system: string) => string | undefined;
 /** Advice on what to do about a host that was not allowed to join the job. */
 const refusalAdvice = ({ system }: Allocations, adviceOf: ExcludeHostAdvice): string => {
   const option = adviceOf(system);
-  const how =
-    option === undefined
-      ? 'a --partition or --batch-option that excludes the faulty host'
-      : `${option}, where HOST is the faulty host`;
+  const how = option ?? 'a suitable --partition or --batch-option';
   return (
-    `The batch job on that host will not be replaced. Submit again with ${how}. ` +
-    'If the fault is on a host that is already running the job, stop the job first.'
+    "The rejected host's batch job will not be replaced. To exclude a host, submit " +
+    `again with ${how} (stop the job first if it is running there).`
   );
 };
 
@@ -217,7 +219,8 @@ const withRemedy = (
 /** Adds a cause for a node that was rejected, unless `causes` already has one. */
 const withRefusal = (causes: ReportedCause[], { refusal }: Allocations): ReportedCause[] => {
   if (refusal === undefined || causes.some(({ cause }) => cause === 'refused-hosts')) return causes;
-  return [...causes, jobCause('refused-hosts', `A node was rejected: ${refusal}`)];
+  const capitalized = refusal.charAt(0).toUpperCase() + refusal.slice(1);
+  return [...causes, jobCause('refused-hosts', `A node was rejected. ${capitalized}`)];
 };
 
 /**
@@ -226,8 +229,8 @@ const withRefusal = (causes: ReportedCause[], { refusal }: Allocations): Reporte
  */
 export const whyWithEarlyEnd = (why: Why, end: string | null): Why => {
   if (end === null) return why;
-  const text = `The submission ended before any node started: ${end.replace(/\.$/, '')}.`;
-  const cause = jobCause('allocations-ended', text, 'Submit it again.');
+  const text = `The job did not start on any node: ${end.replace(/\.$/, '')}.`;
+  const cause = jobCause('allocations-ended', text, 'Fix any reported problem, then submit again.');
   const others = why.causes.filter((each) => each.cause !== 'nobody-works');
   return { ...why, exitCode: 1, causes: [cause, ...others] };
 };

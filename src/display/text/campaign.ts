@@ -52,8 +52,8 @@ export const findingsText = (campaign: Campaign): string => {
 export const limitTexts = ({ discardedFindings = 0, unexamined = 0 }: Campaign): string[] =>
   compact([
     discardedFindings !== 0 &&
-      `${plural(discardedFindings, 'finding')} discarded as redundant (known code path, or ` +
-        'enough saved for that bug)',
+      `${plural(discardedFindings, 'redundant finding')} discarded (known code path, ` +
+        'or enough examples of the same bug)',
     unexamined !== 0 &&
       `${crashesText(unexamined)} skipped as likely repeats (same coverage as a frequent bug)`,
   ]);

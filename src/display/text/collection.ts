@@ -25,7 +25,7 @@ const spaceLines = ({ space, committing }: Collection): string[] => {
   if (space === undefined) return [];
   const freedBy = (key: string, option: string | null): string | null =>
     key === 'attempts' && committing !== undefined
-      ? `--yes (resume the job first: ${plural(committing, 'result')} not yet stored)`
+      ? `--yes (keeps ${plural(committing, 'result')} that a resumed run will store)`
       : option;
   const line = (title: string, size: string, inodes: string, option: string | null): string =>
     `${title.padEnd(24)}${size.padStart(11)}${inodes.padStart(10)}  ${option ?? ''}`.trimEnd();
@@ -69,7 +69,7 @@ export const formatGcReport = (record: Collection): string => {
     ...freed,
     ...failures.map(({ path, text }) => `  cannot remove ${path}: ${text}`),
     ...(record.budgetEnded
-      ? ['  stopped at the file or time limit for one cleanup; repeat the command to continue']
+      ? ['  cleanup is incomplete: it reached --max-files or --max-seconds; run it again']
       : []),
     ...spaceLines(record),
     '',

@@ -189,8 +189,8 @@ const mountRows = (label: string, mount: Doctor['mount']): string[] => {
 const LOCK_ADVICE: Readonly<Record<LockKind, string>> = {
   flock: 'flock, which jobs use by default',
   fcntl:
-    'use fcntl here; jobs switch to it if flock is host-local or unsupported, but ' +
-    '`flockstep qualify` needs `--lock fcntl`',
+    'fcntl (flock is unsuitable here); pass `--lock fcntl` to `flockstep qualify`, ' +
+    'and to any job that does not switch automatically',
   names:
     'flock and fcntl are unusable here; enable locking on the mount, or pass `--lock names` ' +
     'to every job and to `flockstep qualify`',

@@ -85,7 +85,8 @@ const distinctTitle = (bug: ListedBug, sameTitled: readonly ListedBug[]): string
  */
 const otherLinesText = ({ type, lines, frames: [top] }: ListedBug): string => {
   const others = lines.filter((line) => line !== top?.line);
-  return type === STACK_OVERFLOW || lines.length < 2 ? '' : `, also at line ${others.join(', ')}`;
+  if (type === STACK_OVERFLOW || lines.length < 2) return '';
+  return ` (also crashes at ${others.length === 1 ? 'line' : 'lines'} ${others.join(', ')})`;
 };
 
 /**
@@ -125,8 +126,9 @@ const countLines = (bugs: readonly ListedBug[], { totals }: FindingsView): strin
   return seen === crashes + hangs
     ? []
     : [
-        `count:      includes repeats and fixed inputs (${seen} in total); \`flockstep ` +
-          `status\` counts only saved inputs that still fail (${kept})`,
+        `count:      ${plural(seen, 'failure')} in all, including repeats and inputs ` +
+          'that no longer fail; `flockstep status` counts only saved inputs that still ' +
+          `fail (${kept})`,
       ];
 };
 

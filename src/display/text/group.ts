@@ -114,7 +114,9 @@ class Explanation {
       sentences.push(toSentence(this.describeLargestSet()));
     if (this.remaining.size > 0)
       sentences.push(
-        `Run \`flockstep status\` to see the ${plural(this.remaining.size, 'other member')}.`,
+        `${plural(this.remaining.size, 'more member')} ` +
+          `${this.remaining.size === 1 ? 'is' : 'are'} not shown; run \`flockstep status\` ` +
+          'to see all members.',
       );
     return sentences;
   }
@@ -160,8 +162,10 @@ class Explanation {
     if (ranks.length > 1 || others.length > 0 || depth > CHAIN_MAX) return name;
     this.remaining.delete(member);
     const wait = mainWaitOf(member);
-    if (wait === undefined) return `${name}, which ${describeState(member)}`;
-    const meanwhile = member.state === 'computes' ? 'computes and ' : '';
+    const isComputing = member.state === 'computes';
+    if (wait === undefined)
+      return `${name}, which ${isComputing ? 'is busy computing' : describeState(member)}`;
+    const meanwhile = isComputing ? 'is computing and also ' : '';
     const target = describeWaitTarget(wait, this.describeAwaited(wait, depth + 1));
     return `${name}, which ${meanwhile}${wait.type === 'probe' ? 'polls' : 'waits'} ${target}`;
   }
@@ -206,7 +210,8 @@ const holderSentences = ({ members }: GroupStatus): string[] => {
 
 const describeCycle = (cycle: readonly number[]): string => {
   const [first] = cycle;
-  if (cycle.length === 1) return `rank ${first} is waiting for something that only it can provide`;
+  if (cycle.length === 1)
+    return `rank ${first} is waiting for a message, reply or lock from itself`;
   const ranks = ranksText(cycle.toSorted((a, b) => a - b));
   return `${ranks} wait for each other${cycle.length > 2 ? ' in a cycle' : ''}`;
 };
@@ -279,7 +284,8 @@ export const iterationText = (iteration: NonNullable<Status['iteration']>): stri
     storedSecondsAgo === undefined
       ? 'no state is stored yet'
       : `${which} was stored ${formatRoughDuration(storedSecondsAgo)} ago`;
-  if (round !== undefined) return `round ${round} with ${plural(members, 'member')}; ${stored}`;
+  if (round !== undefined)
+    return `running round ${round} with ${plural(members, 'member')}; ${stored}`;
   return storedSecondsAgo === undefined
     ? stored
     : `${stored} by a group of ${plural(members, 'member')}`;

@@ -94,8 +94,8 @@ export const validateViewTransition = (previous: View, view: View): string | nul
   if (problem !== null) return problem;
   if (view.previous !== previous.digest)
     return (
-      'this file or the previous one is corrupt (the checksum that this view records for the ' +
-      'previous view does not match it)'
+      `this file or views/${previous.view}.json is corrupt (the checksum of that ` +
+      'file differs from the one recorded here)'
     );
   if (view.epoch !== previous.epoch)
     return 'this file is corrupt (it belongs to a different job than the previous view)';

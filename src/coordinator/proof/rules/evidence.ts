@@ -23,6 +23,7 @@ import {
   phaseNamesOf,
   READ_METHODS,
   areHoldersOf,
+  locksOf,
   expectedCounts,
   topologyOf,
   type Counts,
@@ -181,8 +182,11 @@ const topologyFindings = (record: Evidence, topology: Topology): string[] => {
   const synthetic = topology.members.some((member) => member.synthetic);
   if (record.syntheticTopology !== synthetic)
     found.push(
-      `the field 'syntheticTopology' is ${record.syntheticTopology}, ` +
-        `but ${synthetic ? 'a' : 'no'} member has a simulated client id`,
+      synthetic
+        ? 'the record claims that all hosts were real, but lists a simulated one ' +
+            "('syntheticTopology' is false)"
+        : 'the record claims that some hosts were simulated, but lists only real ones ' +
+            "('syntheticTopology' is true)",
     );
   const kernels = new Map<string, string>();
   for (const { rank, client, kernel, synthetic: isSynthetic } of members) {
@@ -265,27 +269,29 @@ const verifiedFindings = (record: Evidence, topology: Topology): string[] => {
     );
   if (topology.representatives.length < 2)
     found.push('the proof is marked as verified, but lists fewer than two clients');
-  if (!areHoldersOf(holders, topology.representatives, BigInt(record.generation)))
+  if (!areHoldersOf(holders, topology.representatives, BigInt(record.generation))) {
+    const locks = locksOf(topology.representatives, BigInt(record.generation), true);
+    const scheduled = locks.map(({ holder }) => holder);
     found.push(
-      `the proof records that ranks ${formatList(holders)} held the lock, ` +
-        'which does not match the ranks scheduled to test it',
+      `the record names the wrong lock holders: ranks ${formatList(holders)}, ` +
+        `whereas a full test uses ranks ${formatList(scheduled)}`,
     );
+  }
   if (!record.members.every(({ client }) => isClientId(client)))
     found.push('the proof is marked as verified, but one of its members has no valid client ID');
   if (record.ways.length === 0 || new Set(record.ways).size !== record.ways.length)
     found.push(
       record.ways.length === 0
-        ? 'the proof is marked as verified, but lists no method of reading files that passed ' +
-            "the test (field 'ways')"
-        : "the record lists the same method of reading files twice (field 'ways': " +
+        ? 'the proof is marked as verified, but records no successful read test (its ' +
+            "'ways' field is empty)"
+        : "the record lists the same read test twice (field 'ways': " +
             `${formatList(record.ways)})`,
     );
   const missing = operationsFor(record.lock).filter((name) => !record.operations.includes(name));
   if (missing.length > 0)
     found.push(
-      'the proof is marked as verified, but does not record that these required file ' +
-        'system checks passed: ' +
-        formatList(missing),
+      'the proof is marked as verified, but records no pass for the required ' +
+        `${missing.length === 1 ? 'check' : 'checks'} '${missing.join("', '")}'`,
     );
   if (record.error !== '') found.push('the proof is marked as verified, but records an error');
   found.push(...phaseFindings(record, phases));
@@ -317,12 +323,13 @@ const unverifiedFindings = (record: Evidence, topology: Topology): string[] => {
     );
   if (topology.representatives.length !== 1)
     found.push(
-      `a proof with ${topology.representatives.length} clients must be marked as verified or failed`,
+      'the proof is marked as neither verified nor failed, which is valid only for ' +
+        `one client, but it lists ${topology.representatives.length}`,
     );
   if (record.ways.length > 0)
     found.push(
-      'the record contradicts itself: the proof is not marked as verified, yet some ' +
-        `methods of reading files are (field 'ways': ${formatList(record.ways)})`,
+      "the proof is not marked as verified, so its 'ways' field (successful read " +
+        `tests) must be empty, but the field contains ${formatList(record.ways)}`,
     );
   if (record.transcript !== '')
     found.push(
@@ -433,7 +440,10 @@ export const verifySeries = (
     const prior = series[index - 1];
     if (prior === undefined) continue;
     if (compareKeys(prior.key, key) >= 0)
-      found.push(`lock proof ${name} is listed after ${evidenceName(prior.key)}, but is not newer`);
+      found.push(
+        'internal error: flockstep checked the lock proofs out of order ' +
+          `(${evidenceName(prior.key)} before ${name})`,
+      );
     if (prior.key.view !== key.view) continue;
     if (!prior.record.clean)
       found.push(

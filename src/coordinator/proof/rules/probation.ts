@@ -108,14 +108,15 @@ const describeSuspectMount = (facts: ProbationFacts, failure: ProofFailure): str
   const remedy = `stop the job and restart it without ${root}`;
   if (hasLocalOnlyLocks(facts, CANDIDATE))
     return hasLocalOnlyLocks(facts, EXAMINER)
-      ? 'Fix the mount options on both hosts, which keep locks local to each host'
-      : `Fix the mount options on ${hostOf(facts, CANDIDATE)}, which keep locks local to that host`;
+      ? 'The mount options on both hosts keep locks local, and must be changed'
+      : `The mount options on ${hostOf(facts, CANDIDATE)} keep locks local, and must be changed`;
   if (hasLocalOnlyLocks(facts, EXAMINER))
     return `The mount options on ${root} keep locks local to that host, so ${remedy}`;
   if (mayBeRootsFault(facts, failure) && facts.failedClients > 1)
     return (
-      `${facts.failedClients} clients have failed the lock test with ${root}. If all hosts ` +
-      `use the same mount options, fix those options; otherwise, ${remedy}`
+      `${facts.failedClients} different mounts have now failed this test with ` +
+      `${root}. Run \`flockstep doctor\` on each host; if only ${root} is at fault, ` +
+      `${remedy}`
     );
   return "Either host's mount may be at fault, so check both with `flockstep doctor`";
 };

@@ -35,14 +35,15 @@ export const describeJournalGeneration = (
   const generationInName = /^([1-9][0-9]{0,9})\.json$/.exec(context.name)?.[1];
   return {
     headline:
-      'records that a process opened this log of remote calls (opening number ' +
-      `${generationRecord.life})`,
+      `the call journal had been opened ${plural(generationRecord.life, 'time')} ` +
+      'when this file was written',
     facts: [fact('begun by', generationRecord.incarnation)],
     findings:
       generationInName === undefined || Number(generationInName) === generationRecord.life
         ? []
         : [
-            `the file is named for opening number ${generationInName}, but contains number ` +
+            'the file name says that the journal was opened ' +
+              `${plural(Number(generationInName), 'time')}, but the contents say ` +
               `${generationRecord.life}`,
           ],
   };
@@ -84,8 +85,8 @@ const tableFacts = (table: CallTable): OptionalFact[] => {
     table.pending.size > 0 &&
       fact(
         'to be applied',
-        `the changes of ${plural(table.pending.size, 'call')}, which the called process has ` +
-          'saved but not yet carried out',
+        `${plural(table.pending.size, 'call')} to 'marked' procedures, accepted but ` +
+          'not yet applied (a restarted callee resumes this work)',
       ),
   ];
 };
@@ -93,8 +94,8 @@ const tableFacts = (table: CallTable): OptionalFact[] => {
 const recoveryFindings = (recovery: JournalRecovery): string[] => {
   if (recovery.kind === 'refused')
     return [
-      `this record of past calls cannot be recovered: ${recovery.reason}. Restore it from a ` +
-        'backup, or move it away to start afresh',
+      `this call journal is unusable, because ${recovery.reason}. Restore the ` +
+        'journal from a backup, or move it away to start afresh',
     ];
   const { damaged, lostSessions, lostClients } = recovery.report;
   return [
@@ -102,14 +103,16 @@ const recoveryFindings = (recovery: JournalRecovery): string[] => {
     ...(lostSessions.length === 0
       ? []
       : [
-          'the damage has destroyed the saved replies of these sessions, so their unanswered ' +
-            `calls will have an unknown outcome: ${lostSessions.join(', ')}`,
+          'this call journal is damaged and has lost the saved replies of ' +
+            `${lostSessions.length === 1 ? 'session' : 'sessions'} ` +
+            `${lostSessions.join(', ')}, so unanswered calls will have an unknown outcome`,
         ]),
     ...(lostClients.length === 0
       ? []
       : [
-          'the damage has destroyed the records of these callers, which will reconnect ' +
-            `automatically: ${lostClients.join(', ')}`,
+          'this call journal is damaged and has lost track of ' +
+            `${lostClients.length === 1 ? 'the caller with ID' : 'the callers with IDs'} ` +
+            `${lostClients.join(', ')}. Callers reconnect automatically`,
         ]),
   ];
 };
@@ -133,7 +136,8 @@ export const describeJournal = (bytes: Uint8Array): Description => {
   return {
     headline:
       `records the calls received from ${plural(table.clients.size, 'caller')} ` +
-      `(${plural(table.sessions.size, 'session')}, ${plural(position.number, 'update')})`,
+      `(${plural(table.sessions.size, 'session')}, ${position.number} journal ` +
+      `${position.number === 1 ? 'entry' : 'entries'} so far)`,
     facts: [...facts, ...tableFacts(table)],
     findings,
   };
@@ -144,25 +148,26 @@ export const describeOutbox = (bytes: Uint8Array, context: InspectContext): Desc
   // Damaged lines are skipped here, because `recoverOutbox` reports them.
   const sessionRecord = lines.map(parseJson).findLast((line) => isCallOutboxSession(line));
   const { epoch = '', from: endpoint = '', to: peer = '' } = sessionRecord ?? {};
-  const subject =
-    sessionRecord === undefined ? 'outgoing calls' : `calls from ${endpoint} to ${peer}`;
   const facts = linesFacts(lines, isCut);
   const recovered = recoverOutbox({ epoch, endpoint, peer }, lines, isCut);
   if (recovered.kind === 'fresh')
     return {
-      headline: `there are no ${subject} to resume after a restart`,
+      headline:
+        sessionRecord === undefined
+          ? 'there are no calls to resume'
+          : `no calls from ${endpoint} to ${peer} would be resent after a restart`,
       facts,
       findings:
         recovered.reason === ''
           ? []
           : [
-              `this file is unusable (${recovered.reason}). If the caller restarts, check ` +
-                'whether its unanswered calls ran before you repeat them',
+              'the calls in this file cannot be resumed after a restart, because ' +
+                `${recovered.reason}. Check whether they ran before you repeat them`,
             ],
     };
   const { record, out } = recovered;
   return {
-    headline: `${subject}: ${plural(out.length, 'call')} without a known outcome`,
+    headline: `${record.from} has ${plural(out.length, 'pending call')} to ${record.to}`,
     facts: [
       ...facts,
       fact('session', `${record.session}, ${plural(record.limits.slots, 'slot')}`),

@@ -44,6 +44,7 @@ import {
   type Description,
   type OptionalFact,
 } from '../../../base/records/inspection.ts';
+import { plural } from '../../../base/strings/words.ts';
 
 /** The call's session, slot and sequence number, or null for a call outside a session. */
 const headerOf = (call: Call): StepSequence | null => {
@@ -66,9 +67,12 @@ const STEP_DESCRIPTIONS: Readonly<Record<string, string>> = {
 
 const stepFact = (step: CallStep, index: number): Fact => {
   const what = STEP_DESCRIPTIONS[step.step];
+  const isHeader = index === 0 && step.step === 'sequence' && isStepSequence(step.arguments);
   return fact(
     `step ${index}`,
-    `${step.step}${what === undefined ? '' : ` (${what})`} ${jsonLine(step.arguments)}`,
+    isHeader
+      ? `header, which ${what}`
+      : `${step.step}${what === undefined ? '' : ` (${what})`} ${jsonLine(step.arguments)}`,
   );
 };
 
@@ -148,10 +152,10 @@ export const describeCall = (call: Call, context: InspectContext): Description =
       header &&
         fact(
           'slots in use',
-          `0 to ${header.highest} (one per concurrent call); ` +
+          `the caller has at most ${plural(header.highest + 1, 'call')} in flight, and ` +
             (header.cacheThis
-              ? 'the reply must be saved in case the call is retried'
-              : 'the reply need not be saved for retries'),
+              ? 'asks the callee to save this reply for retries'
+              : 'does not require the callee to save this reply'),
         ),
       fact('xid', String(call.xid)),
       programFact(call),
@@ -196,7 +200,7 @@ const describeOutcome = (reply: Reply): string => {
   if (header !== null && header.status !== STATUS.OK)
     return `refused: ${statusName(header.status)}`;
   const body = validBodyOf(reply);
-  if (body === null) return 'answered, but with no result';
+  if (body === null) return "answered without a valid result, so the call's outcome is unknown";
   return body.status === STATUS.OK ? 'answered: OK' : `answered: ${statusName(body.status)}`;
 };
 
@@ -205,7 +209,9 @@ const resultFact = (result: ReplyBody['results'][number], index: number): Fact =
     `result ${index}`,
     (result.status === STATUS.OK
       ? `${result.step}: OK`
-      : `the '${result.step}' request failed with ${statusName(result.status)}`) +
+      : `'${result.step}' failed` +
+        (result.status === STATUS.BADXDR ? ' because its arguments are invalid' : '') +
+        ` (${statusName(result.status)})`) +
       `${result.text === '' ? '' : `: ${result.text}`}` +
       `${result.result === null ? '' : ` ${jsonLine(result.result)}`}`,
   );

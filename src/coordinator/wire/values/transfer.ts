@@ -3,7 +3,12 @@
  * request, and a large one in a separate file.
  */
 import { createHash } from 'node:crypto';
-import { messageOf, storeError } from '../../../base/errors/errors.ts';
+import {
+  FlockstepError,
+  hasCode,
+  storeError,
+  storeErrorWithAdvice,
+} from '../../../base/errors/errors.ts';
 import type { Packed } from '../../../base/records/generated/agent-request.ts';
 import { whyUnparsable } from '../../../base/strings/wire-text.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
@@ -11,7 +16,6 @@ import type { ItemFiles } from '../channel.ts';
 import { createVerifier, extendCrc32 } from './checksum.ts';
 import {
   assemble,
-  damagedValue,
   pack,
   packParts,
   parseHeader,
@@ -185,7 +189,10 @@ export class Transfer {
       }
     } catch (error) {
       ignoreFailure(error);
-      throw damagedValue(`${path} cannot be read: ${messageOf(error)}`);
+      if (hasCode(error, 'E_RECORD')) throw error;
+      const advice = 'check the file system, then run the program again';
+      const { message } = storeErrorWithAdvice('read', path, error, advice);
+      throw new FlockstepError('E_RECORD', message);
     }
     verifier.finish();
     return unpacker.finish();

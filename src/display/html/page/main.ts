@@ -42,7 +42,9 @@ const header = (data: ReportData, totals: Totals): HTMLElement[] => {
     running: 'The job is still running: the charts omit commands that have not finished. ',
     stopped:
       'No master was running when this report was written; rerun the original command to resume the job. ',
-    unknown: 'Only the results of this job remain, so its masters are not shown. ',
+    unknown:
+      "Masters are not shown, because the job's coordination records are no longer " +
+      'available. ',
   };
   return [
     el('h1', {}, headlineOf(data, totals)),
@@ -57,7 +59,10 @@ const header = (data: ReportData, totals: Totals): HTMLElement[] => {
       { class: 'figures' },
       figure(countText(done), 'done'),
       figure(countText(failed), 'failed', failed > 0 ? 'bad' : ''),
-      figure(countText(left), running > 0 ? `left, ${countText(running)} in progress` : 'left'),
+      figure(
+        countText(left),
+        running > 0 ? `left, including ${countText(running)} in progress` : 'left',
+      ),
       ...(earlier === 0
         ? []
         : [figure(countText(earlier), 'results outside the current selection')]),

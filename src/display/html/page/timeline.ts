@@ -210,7 +210,7 @@ const legend = (): HTMLElement =>
     { class: 'legend' },
     ...['done', 'failed', 'retried'].flatMap((kind) => [
       el('span', { class: `key ${kind}`, 'aria-hidden': 'true' }),
-      `${kind === 'retried' ? 'failed and retried' : kind} `,
+      `${kind === 'retried' ? 'failed attempt (retried)' : kind} `,
     ]),
   );
 

@@ -20,7 +20,10 @@ export const ALLOCATION_ROWS: readonly InspectorRow[] = [
       `(submission ${submission.number})`,
     facts: [
       fact('options', shellWords(submission.options)),
-      fact('replacements', `up to ${plural(submission.replacementsMax, 'batch job')} per node`),
+      fact(
+        'replacements',
+        `each node's batch job may be replaced up to ${plural(submission.replacementsMax, 'time')}`,
+      ),
     ],
   })),
   sealedRecordRow('end of an allocation', ALLOCATION_END, RECORD_BYTES_MAX, (end) => ({
@@ -32,15 +35,15 @@ export const ALLOCATION_ROWS: readonly InspectorRow[] = [
     TICKET,
     RECORD_BYTES_MAX,
     ({ number, slot, replaces }) => ({
-      headline: `written just before flockstep submits batch job ${number} of this submission`,
+      headline: `records the request for batch job number ${number} of this submission`,
       facts:
         replaces === 0
           ? []
           : [
               fact(
                 'replaces',
-                `the batch job recorded in ${replaces}.json` +
-                  (slot === replaces ? '' : ` (this node's first batch job is in ${slot}.json)`),
+                `batch job number ${replaces} of this submission` +
+                  (slot === replaces ? '' : ` (the original was number ${slot})`),
               ),
             ],
     }),

@@ -363,7 +363,7 @@ const FACT_LABELS: ReadonlyMap<string, string> = new Map([
   ['names', 'caller'],
   ['nonce', 'random value'],
   ['options', 'scheduler options'],
-  ['paused afterwards', 'job is then paused'],
+  ['paused afterwards', 'paused after this entry'],
   ['principal', 'caller identity'],
   ['process', 'process ID'],
   ['program', 'protocol'],
@@ -375,6 +375,7 @@ const FACT_LABELS: ReadonlyMap<string, string> = new Map([
   ['size', 'file size'],
   ['state of', 'stateful procedures'],
   ['stop', 'asked to stop'],
+  ['to be applied', 'pending effects'],
   ['token', 'lease token'],
   ['transcript', 'transcript checksum'],
   ['unfinished', 'problem'],
@@ -387,6 +388,7 @@ const FACT_LABELS: ReadonlyMap<string, string> = new Map([
   ['written by', 'written by master'],
   ['xid', 'call ID'],
   ['abort record/more', 'for help, run'],
+  ['call/slots in use', 'delivery'],
   ['job/options', 'options checksum'],
   ['log/more', 'to read it, run'],
   ['register of a proof/its word', 'progress'],
@@ -397,8 +399,12 @@ const FACT_LABELS: ReadonlyMap<string, string> = new Map([
 
 const labelOf = (kind: string): string => KIND_LABELS.get(kind) ?? kind;
 
-const factLabelOf = (kind: string, name: string): string =>
-  FACT_LABELS.get(`${kind}/${name}`) ?? FACT_LABELS.get(name) ?? name;
+const factLabelOf = (kind: string, name: string): string => {
+  const [word, index] = name.split(' ');
+  if (kind === 'call' && word === 'step') return `operation ${index}`;
+  if (kind === 'reply' && word === 'result' && index !== undefined) return `operation ${index}`;
+  return FACT_LABELS.get(`${kind}/${name}`) ?? FACT_LABELS.get(name) ?? name;
+};
 
 /** The headline, the aligned facts and the findings. Ends with a newline. */
 export const formatInspection = (path: string, inspection: Inspection): string => {

@@ -60,7 +60,10 @@ export const describeMpiRanks = (bytes: Uint8Array): Description | string => {
   const ranks = parseJson(decodeFileText(bytes));
   if (!isMpiRanks(ranks)) return 'it does not match its schema';
   return {
-    headline: `what the ranks on one master are doing (${plural(ranks.masters, 'master')} in all)`,
+    headline:
+      ranks.masters === 1
+        ? 'describes the ranks hosted by the only master'
+        : `describes the ranks hosted by one of the ${ranks.masters} masters`,
     facts: ranks.lines.map((line, index) =>
       fact(ranks.hasFailed && index === 0 ? 'failure' : 'ranks', line),
     ),
@@ -186,7 +189,7 @@ export const describeSchemaless = (
   }
   const [, selection, digestInName] = /^([0-9]+)\.([0-9a-f]{64})$/.exec(context.name) ?? [];
   if (digestInName !== undefined && /^\[[0-9]/.test(decodeFileText(bytes.subarray(0, 2)))) {
-    const headline = `records the sequence in which selection ${selection} listed its inputs`;
+    const headline = `records the input order for version ${selection} of the job's selection`;
     return {
       kind: 'order of the inputs',
       description: { headline, findings: checkName(bytes, digestInName) },
@@ -198,7 +201,7 @@ export const describeSchemaless = (
   const names = value.map((payload: unknown) =>
     typeof payload === 'object' && payload !== null && 'schema' in payload
       ? String(payload.schema).slice(0, 64)
-      : 'untyped',
+      : 'of unspecified format',
   );
   return {
     kind: 'payloads of an exchange',

@@ -90,9 +90,9 @@ const WRITE_MODES = {
 
 const VISIBLE_WRITES = {
   unknown: 'flockstep is still finding out which method suits this file system',
-  either: 'either method works on this host',
-  'in-place': 'overwriting is the method that works on this host',
-  'fresh-name': 'creating files is the method that works on this host',
+  either: 'this host sees both overwritten and new files promptly',
+  'in-place': 'this host sees overwritten files promptly, but not new ones',
+  'fresh-name': 'this host sees new files promptly, but not overwritten ones',
 } as const;
 
 const END_CHECKS = {
@@ -102,9 +102,9 @@ const END_CHECKS = {
 } as const;
 
 const PROOF_OUTCOMES = {
-  proved: 'passed every phase, up to the final',
+  proved: 'passed all phases, including the final',
   refused: 'failed in',
-  attest: 'will count as failed once all masters confirm that they are alive; it stopped in',
+  attest: 'failed (to be confirmed by the other masters) in',
   unheard: 'was inconclusive, because some masters did not respond in',
 } as const;
 
@@ -132,7 +132,7 @@ const OPERATION_EFFECTS = {
   withdraw: 'is obsolete, because its input has changed (the new content is a separate item)',
   miss: 'could not run, because the master did not find its input',
   fail: 'had a failed attempt',
-  release: 'was given up by its master and is pending again',
+  release: 'was released unfinished by its master and is pending again',
   revoke: 'was taken from its master and is pending again',
   select: 'is in the current selection',
   cancel: 'was cancelled and counts as failed',
@@ -154,15 +154,19 @@ const operationText = (operation: Transaction['operations'][number]): string => 
     return `later ledger updates go in a new directory (segment ${operation.segment})`;
   if (operation.kind === 'keep') {
     const { from, share, except } = operation;
-    const part = share === undefined ? '' : ` (the share of master ${share.rank} of ${share.size})`;
-    const phases = operation.pending === true ? 'finished and pending' : 'finished';
+    const part =
+      share === undefined
+        ? ''
+        : ` (applies only to the items assigned to rank ${share.rank} of ${share.size})`;
+    const phases = operation.pending === true ? 'finished or pending' : 'finished';
     return (
-      `the ${phases} items of selection ${from}${part} carry over to the new selection` +
-      (except.length === 0 ? '' : `, except for ${plural(except.length, 'item')}`)
+      `items that were ${phases} in version ${from} of the job's selection remain current` +
+      (except.length === 0 ? '' : `, except for ${except.length} listed in this update`) +
+      part
     );
   }
   if (operation.kind === 'applied')
-    return `all entries in the request log up to entry ${operation.position}`;
+    return `this shard has processed the request log up to entry ${operation.position}`;
   const token = 'token' in operation ? ` (token ${operation.token})` : '';
   return `item ${short(operation.item)} ${OPERATION_EFFECTS[operation.kind]}${token}`;
 };
@@ -175,7 +179,7 @@ const exitText = ({ exitStatus, signal, timedOut }: Result): string => {
 const lineText = (line: LineReading): string => {
   if (line.kind === 'frame') return `update ${line.frame.sequence}`;
   return line.kind === 'blank'
-    ? 'not written yet (normal for a new master)'
+    ? 'not written yet (normal at first, because heartbeats alternate between two copies)'
     : `damaged: ${line.reason}`;
 };
 
@@ -279,7 +283,10 @@ export const describeRegister = (
       ...(matchesName ? [] : ['its file name does not match the ID of the master that wrote it']),
       ...(lines[frame.sequence % 2] === current
         ? []
-        : ['this file is corrupt (its latest heartbeat is stored in the wrong position)']),
+        : [
+            'this file is corrupt (heartbeats alternate between two copies, and the latest ' +
+              'is in the wrong one)',
+          ]),
     ],
   };
 };
@@ -360,7 +367,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
       fact('process', String(roster.pid)),
       fact('job', roster.epoch === '' ? 'not specified (no --epoch)' : roster.epoch),
       fact('options', short(roster.configuration)),
-      fact('register', `${roster.capacity} bytes reserved per update`),
+      fact('register', `each heartbeat can hold up to ${roster.capacity} bytes`),
       roster.clusterKey !== '' && fact('cluster key', `fingerprint ${short(roster.clusterKey)}`),
     ],
   })),
@@ -409,13 +416,15 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     facts: [fact('job', epoch)],
   })),
   sealedRecordRow('input lists', INPUT_LISTS, INSPECT_BYTES_MAX, ({ selection, files }) => ({
-    headline: `selection ${selection} read its inputs from ${plural(files.length, 'file')}`,
+    headline:
+      `version ${selection} of the job's selection was read from ` +
+      `${plural(files.length, 'file')}`,
     facts: files.map(({ given, sha256 }) => fact('file', `${given} (SHA-256 ${sha256})`)),
   })),
   sealedRecordRow('last list', LAST_LIST, RECORD_BYTES_MAX, ({ selection, count, list }) => ({
     headline:
-      `summarizes a list of ${plural(count, 'input value')}, so that the job resumes ` +
-      `faster (selection ${selection})`,
+      `records that version ${selection} of the job's selection includes all ` +
+      `${plural(count, 'listed value')}, so that the job resumes faster`,
     facts: [fact('list', list)],
   })),
   sealedRecordRow('command line', COMMAND_LINE, INSPECT_BYTES_MAX, ({ line }) => ({
@@ -444,8 +453,8 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
         .map(({ origin, path, selection }) =>
           fact(
             'root',
-            `${path} (shown as ${origin}/ in results), last used for input in selection ` +
-              `${selection}`,
+            `${path} (shown as ${origin}/ in results), last read for version ${selection} ` +
+              "of the job's selection",
           ),
         ),
       ...tables.slice(0, ITEMS_SHOWN).map((columns) => fact('columns', columns.join(', '))),
@@ -467,9 +476,9 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
             finding === undefined
               ? rank === undefined
                 ? 'coverage measured'
-                : `becomes an item (priority ${rank})`
+                : `kept and queued with priority ${rank} (lower numbers run first)`
               : `causes a ${finding.kind}`;
-          return fact(source, `${name} (SHA-256 ${short(content)}): ${verdict}`);
+          return fact(source, `input '${name}' (SHA-256 ${short(content)}): ${verdict}`);
         }),
       ],
     };
@@ -493,7 +502,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     headline:
       kept === undefined
         ? `${plural(items.length, 'item')} to add to the job`
-        : 'Python calls that were submitted again and already have results',
+        : 'lists resubmitted Python calls whose stored results are reused',
     facts: [fact('job', epoch)],
   })),
   sealedRecordRow('renewal manifest', RENEWAL_MANIFEST, RECORD_BYTES_MAX, (record) => {
@@ -615,7 +624,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
           left !== undefined
             ? 'has ended'
             : found === undefined
-              ? 'status not recorded in this file'
+              ? 'not recorded here; see `flockstep results`'
               : 'is still running, or was killed',
         ),
       ],

@@ -125,7 +125,11 @@ const exchangeId = (
     return newClient(state, run, step, args, unconfirmed, nowMs);
   if (isSamePrincipal) return withoutChanges(exchangeIdResult(step, confirmed));
   if (hasActiveSessions(state, confirmed, nowMs))
-    return statusOnly(step, STATUS.CLID_INUSE, 'the caller name is in use with other credentials');
+    return statusOnly(
+      step,
+      STATUS.CLID_INUSE,
+      'a caller with a different identity is already connected under this name',
+    );
   return newClient(state, run, step, args, [confirmed, ...unconfirmed], nowMs);
 };
 
@@ -143,7 +147,8 @@ const destroySession = (
     return statusOnly(
       step,
       STATUS.NOT_ONLY_OP,
-      'a call can end its own session only in its last step',
+      'the caller broke the protocol by sending more operations after the one that ' +
+        'closes its session',
     );
   const record = state.table.sessions.get(session)?.record;
   if (record?.requester !== run.from) return statusOnly(step, STATUS.BADSESSION);

@@ -155,7 +155,11 @@ const confirmAndCreate = (
   nowMs: number,
 ): ControlStepOutcome => {
   if (!samePrincipal(client.principal, run.principal))
-    return statusOnly(step, STATUS.CLID_INUSE, 'the caller was registered with other credentials');
+    return statusOnly(
+      step,
+      STATUS.CLID_INUSE,
+      "the caller's identity differs from the one that it first connected with",
+    );
   // Confirming a client removes any previous client with the same owner (the caller's stable name),
   // in the same commit.
   const replacedClients = client.confirmed

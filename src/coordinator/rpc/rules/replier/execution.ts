@@ -198,8 +198,8 @@ export const nextStep = (state: ReplierState, run: RequestRun, nowMs: number): S
           state,
           run,
           STATUS.NOT_ONLY_OP,
-          `procedure '${step.step}' must be sent in a separate call, because it cannot ` +
-            "follow a procedure with effect 'journal'",
+          "one call cannot run a 'journal' procedure and then a procedure of another " +
+            'effect class; send two separate calls',
         );
       else {
         if (shape.effect === 'outside') run.hasStartedOutsideStep = true;

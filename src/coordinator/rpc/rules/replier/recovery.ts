@@ -217,8 +217,8 @@ class JournalReplay {
         const { life } = parsed.value;
         if (life >= this.options.life)
           return (
-            'two processes are using this journal, and the other one wrote line ' +
-            `${parsed.line}; stop one of them first`
+            `a second process is writing to it (see line ${parsed.line}). Stop that ` +
+            'process first'
           );
         this.table = tableOf(parsed.value, this.options.life);
         this.position = { number: parsed.value.number, scope: EMPTY_SCOPE };
@@ -240,17 +240,17 @@ class JournalReplay {
     const expectedNumber = this.position.number + 1;
     if (commit.number < expectedNumber)
       return (
-        `line ${line} has update ${commit.number} after update ${this.position.number}, ` +
-        `so two programs must have written to this journal`
+        `two processes appear to have written to it (entry ${commit.number} on line ` +
+        `${line} comes after entry ${this.position.number})`
       );
     if (commit.previous.number !== commit.number - 1)
-      return `line ${line} is corrupt, because its update numbers are not consecutive`;
-    const where = gap[0] === undefined ? `before line ${line}` : `line ${gap[0].line}`;
+      return `line ${line} is corrupt (its entry numbers are not consecutive)`;
+    const where = gap[0] === undefined ? `before line ${line}` : `at line ${gap[0].line}`;
     if (commit.number === expectedNumber)
       return sameScope(commit.previous.scope, this.position.scope)
         ? null
-        : `line ${line} does not match the previous update, ` +
-            'so two programs must have written to this journal';
+        : `two processes appear to have written to it (line ${line} does not continue ` +
+            'from the entry before it)';
     const scopesByNumber = new Map<number, LineScope>();
     for (const { text } of gap) {
       const read = readLeniently(text);
@@ -259,8 +259,8 @@ class JournalReplay {
     scopesByNumber.set(commit.previous.number, commit.previous.scope);
     for (let number = expectedNumber; number < commit.number; number += 1) {
       const scope = scopesByNumber.get(number);
-      if (scope === undefined) return `update ${number} (${where}) is missing or unreadable`;
-      const refusal = this.markLost(scope, `update ${number} (${where})`);
+      if (scope === undefined) return `entry ${number} ${where} is missing or unreadable`;
+      const refusal = this.markLost(scope, `entry ${number} ${where}`);
       if (refusal !== null) return refusal;
     }
     return null;
@@ -274,8 +274,8 @@ class JournalReplay {
   private markLost(scope: LineScope, where: string): string | null {
     if (scope.procedures.length > 0)
       return (
-        `an update to the saved state of procedure '${scope.procedures.join("', '")}' was lost, ` +
-        `because ${where} is damaged or missing`
+        `the state of procedure '${scope.procedures.join("', '")}' cannot be rebuilt ` +
+        `(${where} is damaged or missing)`
       );
     for (const session of scope.sessions) this.lostSessions.add(session);
     for (const client of scope.clients) this.lostClients.add(client);
@@ -319,7 +319,7 @@ class JournalReplay {
       const read = readLeniently(text);
       if (read === null) this.markAllLost();
       else {
-        const refusal = this.markLost(read.scope, `commit ${read.number} (line ${line})`);
+        const refusal = this.markLost(read.scope, `entry ${read.number} at line ${line}`);
         if (refusal !== null) return refusal;
       }
     }

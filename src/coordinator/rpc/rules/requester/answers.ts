@@ -99,7 +99,8 @@ const handleAcceptedHeader = (
   // that call can never be executed.
   if (answersProbe) refuse(transition, out, 'SEQ_MISORDERED');
   else handleBody(transition, out, body);
-  if (reply.header?.dead === true) drain(transition, 'the called process asked for a new one');
+  if (reply.header?.dead === true)
+    drain(transition, 'the callee restarted or was interrupted in a call');
 };
 
 /** Handles SEQ_MISORDERED by sending one probe. Never guesses another sequence id [P-225]. */
@@ -108,10 +109,11 @@ const handleMisordered = (transition: Transition, out: Outstanding): void => {
   settleUnknown(
     transition,
     out,
-    'the call may or may not have run: the two processes disagree on the order of their calls',
+    'the call may or may not have run, because the caller and the callee disagree ' +
+      'about which calls were delivered. Check its effect before retrying',
   );
   release(transition, out, true);
-  drain(transition, 'the two processes disagree on the order of their calls');
+  drain(transition, 'the caller and the callee disagree about which calls were delivered');
 };
 
 /** Handles SEQ_FALSE_RETRY: a request with different content has used this sequence id. */
@@ -123,7 +125,8 @@ const handleFalseRetry = (transition: Transition, out: Outstanding): void => {
   refuse(transition, out, 'SEQ_FALSE_RETRY');
   drain(
     transition,
-    'the called process received two different calls with the same sequence number',
+    'the callee received conflicting calls from this caller; check that the caller ' +
+      'is not running twice',
   );
 };
 
@@ -152,7 +155,7 @@ const handleHeaderRefusal = (
     case STATUS.DEADSESSION:
       release(transition, out, false);
       refuse(transition, out, 'DEADSESSION');
-      return drain(transition, 'the called process asked for a new one');
+      return drain(transition, 'the callee restarted or was interrupted in a call');
     case STATUS.SEQ_MISORDERED:
       return handleMisordered(transition, out);
     case STATUS.SEQ_FALSE_RETRY:
@@ -195,7 +198,8 @@ const handleRpcRefusal = (
     settleUnknown(
       transition,
       out,
-      `the call may or may not have run: ${describePeerError(errorName)}`,
+      'the call may or may not have run before a restart, and resending it failed ' +
+        `because ${describePeerError(errorName)}`,
     );
   release(transition, out, false);
   // Do not reuse the sequence id, because the callee might still execute the old request after a
@@ -222,7 +226,7 @@ const handleSlotAnswer = (transition: Transition, out: Outstanding, reply: Unsea
   if (match === 'other-call') {
     transition.count('ignored');
     transition.count('flagged');
-    return drain(transition, 'the called process answered a different call instead');
+    return drain(transition, "the callee's reply did not match the call that was sent");
   }
   if (reply.life > transition.state.life) transition.set({ life: reply.life });
   const refusal = rpcRefusal(reply);

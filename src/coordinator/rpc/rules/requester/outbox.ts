@@ -116,15 +116,15 @@ const replayPosted = (replay: ReplayState, line: CallOutboxPosted): string | nul
   if (line.session !== replay.record?.session) return null;
   const text = JSON.stringify(line.call);
   const opened = parseSealedCall(text);
-  if (!opened.ok) return `invalid record of a sent call: ${opened.reason}`;
+  if (!opened.ok) return `damaged call record: ${opened.reason}`;
   const used = replay.sequences[line.slot];
-  if (used === undefined) return 'the call on this line has an invalid slot number';
+  if (used === undefined) return 'its slot number is out of range';
   const outstandingSequence = replay.out.get(line.slot)?.sequence;
   // If this call has the sequence id after that of the slot's outstanding call, the earlier call
   // must have finished, even though its `settled` line is missing.
   if (outstandingSequence !== undefined && line.sequence === successor(outstandingSequence))
     replay.sequences[line.slot] = outstandingSequence;
-  else if (line.sequence !== successor(used)) return 'the call on this line is out of sequence';
+  else if (line.sequence !== successor(used)) return 'its call is out of sequence';
   const { slot, sequence } = line;
   replay.out.set(slot, { slot, sequence, text, call: opened.value });
   return null;
@@ -173,7 +173,7 @@ export const recoverOutbox = (
   for (const [index, line] of lines.entries()) {
     if (isCut && index === lines.length - 1) break;
     const reason = replayLine(replay, line);
-    if (reason !== null) return fresh(`line ${index + 1}: ${reason}`);
+    if (reason !== null) return fresh(`line ${index + 1} is invalid (${reason})`);
   }
   const { record } = replay;
   if (record === null || record.ended) return fresh('');
@@ -183,6 +183,6 @@ export const recoverOutbox = (
     record.to !== config.peer ||
     record.sequences.length !== record.limits.slots
   )
-    return fresh('it records the calls of a different job or pair of processes');
+    return fresh('the file belongs to a different job, caller or callee');
   return { kind: 'session', record, sequences: replay.sequences, out: [...replay.out.values()] };
 };

@@ -122,16 +122,16 @@ const handleConflict = (transition: Transition, name: string): void => {
     return recordFailedAttempt(
       transition,
       'CONFLICT',
-      `another process seems to be sending calls as this one (call file '${name}' already ` +
-        'exists with different content)',
+      "another process seems to be using this caller's identity (it wrote the call " +
+        `file '${name}'); stop the duplicate process`,
     );
   }
   if (outstandingNamed(transition.state, name) === null) return;
   transition.count('flagged');
   drain(
     transition,
-    `another process seems to be sending calls as this one (call file '${name}' already exists ` +
-      'with different content)',
+    "another process seems to be using this caller's identity (it wrote the call " +
+      `file '${name}'); stop the duplicate process`,
   );
 };
 

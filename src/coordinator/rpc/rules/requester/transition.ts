@@ -195,6 +195,9 @@ const PEER_ERRORS: Readonly<Record<string, string>> = {
   PROG_MISMATCH: INCOMPATIBLE,
   PROG_UNAVAIL: 'does not accept this kind of call; check that both run the same release',
   RPC_MISMATCH: INCOMPATIBLE,
+  SEQ_FALSE_RETRY:
+    'has already received a different call with the same number; check that this ' +
+    'caller is not running twice',
   STALE_CLIENTID: FORGOT_CALLER,
 };
 
