@@ -83,7 +83,7 @@ export const formatCompactDuration = (ms: number): string => {
  */
 export const MEMORY_REMEDY =
   'submit again with a --memory-per-item large enough for an item, or ' +
-  'raise the memory request in --batch-option if you passed one';
+  'raise your own memory option if you passed one';
 
 /**
  * The message for a batch job that exceeded its memory limit. It must end with MEMORY_REMEDY: the

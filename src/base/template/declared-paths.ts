@@ -63,10 +63,7 @@ const validateDeclaredPath = (
   const unknown = placeholders.find(({ word }) => replacementOf(word, values) === undefined);
   if (unknown !== undefined) return `${unknown.text} is not a placeholder or a column of this item`;
   if (values.from !== undefined && placeholders.some(({ word }) => word === ''))
-    return (
-      'with --from, {} is a temporary path that is removed after the command, so an output ' +
-      'cannot be based on it; build the path from a column, or write to {out}'
-    );
+    return 'with --from, {} is a temporary path that is removed after the command';
   if (path === '') return 'this expands to an empty path';
   const isShared = Object.values(values.shared ?? {}).some(
     (shared) => here !== undefined && isAtOrBelow(resolve(here, path), shared),

@@ -381,7 +381,7 @@ const inDirectory = (
   here: string,
 ): Expansion =>
   directory === ''
-    ? { refusal: 'not run: --workdir expands to an empty string for this item' }
+    ? { refusal: 'not run: its --workdir is empty' }
     : {
         argv: [program.includes('/') ? resolveVerbatim(here, program) : program, ...rest],
         directory,
@@ -452,8 +452,7 @@ const refusalOf = (
   { text }: Placeholder,
   { where, remedy = passAsArgumentAdvice }: ShellRestriction,
 ): string =>
-  `not run: this path cannot be substituted safely, because ${text} appears ${where}; ` +
-  remedy(text);
+  `not run: ${text} appears ${where}, and this path cannot be quoted there; ${remedy(text)}`;
 
 /** Matches `day one.txt`, but neither `-o a.out` nor `a.c b.c`. */
 const LIKE_FILE_NAME = /^[^-.][^.]*\.[a-z]\S*$/i;
@@ -584,8 +583,7 @@ export const whyTooLong = (
     return bytes > textBytesMax;
   };
   const describe = (what: string, text: string): string =>
-    `${what} is too long (${bytesOfText(text).length} bytes; the limit is ` +
-    `${textBytesMax - NUL_BYTES}); shorten it, or pass the data in a file`;
+    `${what} has ${bytesOfText(text).length} bytes, the limit is ${textBytesMax - NUL_BYTES}`;
   for (const [index, argument] of argv.entries())
     if (isTooLong(argument))
       return describe(index === 0 ? 'its name' : `argument ${index}`, argument);
@@ -595,7 +593,6 @@ export const whyTooLong = (
   }
   return total <= totalBytesMax
     ? null
-    : `too long to run: its ${argv.length} arguments and the environment total ${total} bytes, ` +
-        `but the limit is ${totalBytesMax} (a quarter of \`ulimit -s\`, at most 6 MiB). ` +
-        'Pass the arguments in a file instead';
+    : `its ${argv.length} words and the environment have ${total} bytes, the limit is ${totalBytesMax} ` +
+        '(a quarter of `ulimit -s`, at most 6 MiB)';
 };

@@ -42,10 +42,10 @@ export const validateFirstNode = async (
   const localLockOption = optionThatKeepsLocal(mount, node.lock);
   if (localLockOption === null || !(await hasOtherNodes(submission, node))) return null;
   const { remedy } = DIAGNOSES[localLockOption.code];
-  const refused = `host ${host} cannot start a multi-node job`;
+  const refused = `host ${host} cannot start a multi-node job without \`--lock names\``;
   return new FlockstepError(
     'E_NOT_QUALIFIED',
     `${refused}, because its file locks do not exclude other hosts (${localLockOption.detail}). ` +
-      `${remedy} Alternatively, pass \`--lock names\``,
+      remedy,
   );
 };

@@ -49,7 +49,7 @@ export const endRemoval = async (
   }
   throw new FlockstepError(
     'E_IN_USE',
-    `cannot start while gc's temporary directory ${output.hostPath(bin)} is in use. ` +
+    `cannot remove gc's temporary directory ${output.hostPath(bin)}, which is in use. ` +
       'If gc is no longer running, use `lsof +D` on that directory to find the program that ' +
       'has a file open there',
     { details: { remedy: null } },

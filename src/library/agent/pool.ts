@@ -236,12 +236,7 @@ export class ClientPool implements WorkerPool {
       return this.matchWorkers();
     }
     if (assignment.timeoutMs > 0)
-      void this.revokeAfter(
-        held,
-        assignment.timeoutMs,
-        `timed out after ${assignment.timeoutMs / 1000} s`,
-        { timedOut: true },
-      );
+      void this.revokeAfter(held, assignment.timeoutMs, 'it timed out', { timedOut: true });
     send({
       type: 'item',
       item: assignment.item,

@@ -31,14 +31,14 @@ const protectedPathsOf = (
     ...inputs.map((path) => ({ path, what: 'which is an input' })),
     ...Object.values(shared).map((path) => ({
       path,
-      what: 'a shared input (--with)',
+      what: 'which is passed to --with',
       isWhole: true,
     })),
     ...[output, ...(step?.from ?? [])].map((path) => ({
       path,
       what: 'which is the output directory of a job',
     })),
-    ...stores.map((path) => ({ path, what: "the job's internal storage", isWhole: true })),
+    ...stores.map((path) => ({ path, what: 'where the job keeps its own files', isWhole: true })),
   ];
 };
 

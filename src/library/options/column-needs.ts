@@ -89,8 +89,7 @@ const needsReader =
     for (const { flag, column } of columns) {
       const source = `--${flag} {${column}}`;
       const text = cells.find(({ name }) => name === column)?.value.trim();
-      if (text === undefined)
-        return { refusal: `--${flag} needs a column named "${column}", but there is none` };
+      if (text === undefined) return { refusal: `${source}: there is no such column` };
       const kind = NEED_VALUES[flag].cell;
       invariant(
         kind !== undefined,

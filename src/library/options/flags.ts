@@ -363,9 +363,9 @@ const FAILURES = {
   ),
   'accept-exit': flag(
     exitList(),
-    'exit statuses that count as success, in addition to 0. LIST may also contain "any" ' +
-      '(every exit status, but not death by a signal), "timeout" (exceeding --timeout) and ' +
-      '"memory" (exceeding --memory-per-item)',
+    'exit statuses that count as success, in addition to 0. LIST may also contain "timeout" ' +
+      '(exceeding --timeout) and "memory" (exceeding --memory-per-item). "any" on its own ' +
+      'accepts every exit status, but not death by a signal',
     { option: 'acceptExit', fallback: String(MASTER_DEFAULTS.acceptExit) },
   ),
   'max-failures': flag(

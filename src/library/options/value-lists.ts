@@ -43,8 +43,7 @@ export const orIncreasingList = (
   { example, needsUnits }: { readonly example: string; readonly needsUnits: boolean },
 ): ValueKind<number | readonly number[]> => ({
   ...kind,
-  accepts:
-    `a valid limit: give ${kind.accepts}, ` + `or a list in increasing order (such as ${example})`,
+  accepts: `${kind.accepts}, or a list of increasing values such as ${example}`,
   read: (text) => {
     if (!text.includes(',')) return kind.read(text);
     const values = parseAmounts(text, kind, needsUnits);

@@ -241,9 +241,7 @@ class ScriptAnalyzer {
     const isPath = name.includes('/');
     if (!isPath && (mayBeVariable || first.isPattern || name.includes(EXPANDED)))
       this.state.computedCommands.push({ name: first, rest });
-    const where =
-      'as the name of a command, and the shell would treat this value as a builtin or ' +
-      'a variable assignment, not as a program';
+    const where = 'as the name of a command';
     accept(
       [first],
       refusingValue(where, name.split(PLACEHOLDER_MARK), (value) =>

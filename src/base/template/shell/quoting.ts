@@ -77,63 +77,41 @@ const plainWordsOnly = (where: string): ShellRestriction => ({
 });
 
 const suggestVariable: ShellRestriction['remedy'] = (placeholder) =>
-  'single-quote the evaluated code, and let it read a variable: ' +
-  `export f=${placeholder}; eval '… "$f" …'`;
+  `pass it in a variable instead: export f=${placeholder}; eval '… "$f" …'`;
 const suggestPlainRedirection: ShellRestriction['remedy'] = () =>
   'write >FILE 2>&1 instead of >&FILE';
 const suggestProgram: ShellRestriction['remedy'] = (placeholder) =>
-  `pass it to a program instead, as in expr ${placeholder} + 1 for a number ` +
-  `or $(wc -c <${placeholder}) for a file's size`;
+  `pass it to a program instead: expr ${placeholder} + 1, or $(wc -c <${placeholder})`;
 
 /** The fixed restrictions, each named after the construct to which it applies. */
 export const LIMITS = {
-  aliased: refusing(
-    'in shell code that defines an alias, and an alias could undo the quoting of the path',
-    SPECIAL,
-    () => 'replace the alias with a function',
-  ),
-  arithmetic: refusing('in arithmetic, such as $((…))', SPECIAL, suggestProgram),
+  aliased: refusing('in a script with an alias', SPECIAL, () => 'define a function instead'),
+  arithmetic: refusing('in arithmetic', SPECIAL, suggestProgram),
   backquotes: refusing('in backquotes', /[`\\]/),
   dollarQuotes: plainWordsOnly("in $'…'"),
-  duplicatedLater: refusing(
-    'in a value that may be used after >&, where the shell would expand the path a second time',
-    EXPANDS,
-    suggestPlainRedirection,
-  ),
+  duplicatedLater: refusing('in text that may be used after >&', EXPANDS, suggestPlainRedirection),
   // Empty text is rejected too, because the backslash would then escape the next character.
   escaped: refusing('after a backslash or a dollar sign', new RegExp(`^$|${SPECIAL.source}`)),
-  evaluated: refusing(
-    'in text that is evaluated a second time as code, such as an argument of eval or trap',
-    EXECUTES,
-    suggestVariable,
-  ),
-  evaluatedLater: refusing(
-    'in a value that may reach eval or a similar command, which would run the path as code',
-    EXECUTES,
-    suggestVariable,
-  ),
+  evaluated: refusing('in text that is evaluated a second time', EXECUTES, suggestVariable),
+  evaluatedLater: refusing('in text that is evaluated later', EXECUTES, suggestVariable),
   format: refusing('in the format of printf', /[%\\]/, (text) => `write printf '… %s …' ${text}`),
-  group: refusing('in the parentheses of a pattern such as @(a|b)', EXECUTES),
+  group: refusing('in the parentheses of a pattern', EXECUTES),
   // Control characters are rejected because bash 5.2 corrupts U+0001 in an array element written as
   // `[key]=value`, by inserting an extra byte before it.
-  keyedElement: refusing('in an array element written as a=([key]=value)', /\p{Cc}/u),
+  keyedElement: refusing('in an array element with a subscript', /\p{Cc}/u),
   parameter: plainWordsOnly('in ${…}'),
   subscript: refusing(
-    'in text that may be evaluated as arithmetic, as in let, [[ … -eq … ]] or an array index',
+    'in text that may be evaluated as arithmetic',
     EXECUTES_AS_NUMBER,
     suggestProgram,
   ),
-  unknown: refusing(
-    'in or after shell code whose quoting is ambiguous, such as an unclosed quote or ' +
-      'a backslash in backquotes',
-    SPECIAL,
-  ),
+  unknown: refusing('where the quoting is ambiguous', SPECIAL),
   unnamedCommand: refusing(
-    'in the arguments of a command whose name comes from a variable or other expansion',
+    'after a command whose name is computed',
     EXECUTES,
-    (text) => `run the command through env: env "$program" ${text}`,
+    (text) => `let env start the program: env "$program" ${text}`,
   ),
-  unrecognised: refusing('in a shell construct that flockstep cannot analyse', SPECIAL),
+  unrecognised: refusing('in a word that the shell may interpret', SPECIAL),
   variableName: refusing(
     'in the name of a variable',
     SPECIAL,

@@ -124,12 +124,10 @@ const showmapErrorOf = (
   if (error !== undefined) return error.replace(/^.* : /, '').trim() || null;
   // Statuses up to 3 are not failures, since they may only mean that the last input crashed or
   // hung.
-  return status === null || status > 3
-    ? `${SHOWMAP} ended with ${signal ?? `status ${status}`}`
-    : null;
+  return status === null || status > 3 ? `it ended with ${signal ?? `status ${status}`}` : null;
 };
 
-const NOT_MEASURED = `some inputs have no coverage data, because ${SHOWMAP} failed on the --coverage build: `;
+const NOT_MEASURED = `${SHOWMAP} could not measure with --coverage: `;
 
 /** Converts an error to an `MeasurementFailure` result. Rethrows programming errors. */
 const toUnmeasured = (error: unknown): MeasurementFailure => {
@@ -326,7 +324,7 @@ export class Showmap {
     const { crashStatuses } = await harnessOf(this.#build);
     const withoutFindings = files.filter(({ finding }) => finding === undefined);
     if (crashStatuses.length === 0 || withoutFindings.length === 0) return null;
-    if (this.#isClosed) return toUnmeasured('flockstep cancelled the measurement');
+    if (this.#isClosed) return toUnmeasured('it was stopped');
     const current = this.#current();
     const { argv, hangMs } = this.#build;
     const words = [
@@ -354,10 +352,7 @@ export class Showmap {
         Object.assign(withoutFindings[at] as MeasuredFile, { finding: { kind: 'crash' } });
     return exitStatuses.length === withoutFindings.length
       ? null
-      : toUnmeasured(
-          `only ${exitStatuses.length} of ${withoutFindings.length} inputs could be rerun ` +
-            "to read the target's exit status",
-        );
+      : toUnmeasured('not all exit statuses were read');
   }
 
   /**
@@ -385,7 +380,7 @@ export class Showmap {
   /** Runs `afl-showmap` and returns its messages. Throws if it fails. */
   async #run(words: readonly string[], launch: Launch, count: number): Promise<string> {
     const { mayGrow } = launch;
-    if (this.#isClosed) throw new Error('flockstep cancelled the measurement');
+    if (this.#isClosed) throw new Error('it was stopped');
     const hangMs = Math.max(launch.hangMs ?? this.#build.hangMs, mayGrow ? GROWTH_MS_MAX : 0);
     const pipe = (this.#pipe ??= createCapturePipes(1)[0] as CapturePipe);
     const chunks: Buffer[] = [];

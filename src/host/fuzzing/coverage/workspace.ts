@@ -199,11 +199,7 @@ export class Workspace {
     const measured = await showmap.measure('inputs', files.length);
     if ('failed' in measured) return measured;
     if (!numbers.every((number) => measured.has(number)))
-      return {
-        failed:
-          'the coverage of some inputs is unknown, because afl-showmap skipped them; ' +
-          'check that AFL++ is version 4.00 or later',
-      };
+      return { failed: 'afl-showmap did not measure all children; is it older than AFL++ 4.00?' };
     const hangs = numbers.filter((number) => isHang(measured.get(number)));
     const again = hangs.length === 0 ? null : await this.#runAgain(showmap, hangs);
     if (again !== null && 'failed' in again) return again;

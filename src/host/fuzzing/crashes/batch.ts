@@ -148,30 +148,24 @@ export class BatchExaminer {
   /** Diagnoses the crashing files. Returns null on success. Call `clear` before the next batch. */
   async examine(files: readonly MeasuredFile[]): Promise<MeasurementFailure | null> {
     if (!files.some(needsExamining)) return null;
-    return (this.#running = this.#run(
-      'could not rerun a crashing input to identify its bug',
-      async (examiner) => {
-        await examineBatch(files, examiner);
-        return null;
-      },
-    ));
+    return (this.#running = this.#run('a crash could not be run again', async (examiner) => {
+      await examineBatch(files, examiner);
+      return null;
+    }));
   }
 
   /** Runs each file once with the sanitizer build. Call `clear` before the next batch. */
   sanitize(files: readonly LocalFile[]): Promise<SanitizerCrashes | MeasurementFailure> {
-    return (this.#running = this.#run(
-      'could not check some inputs with the sanitizer build',
-      async (examiner) => {
-        const crashes = new Map<string, SanitizerCrash>();
-        for (const { path } of files) {
-          const examined = await examiner.sanitize(path);
-          if (examined === null) continue;
-          const { diagnosis: examination, signal } = examined;
-          crashes.set(path, { finding: { kind: 'crash', ...(signal && { signal }) }, examination });
-        }
-        return crashes;
-      },
-    ));
+    return (this.#running = this.#run('the sanitizer build cannot be started', async (examiner) => {
+      const crashes = new Map<string, SanitizerCrash>();
+      for (const { path } of files) {
+        const examined = await examiner.sanitize(path);
+        if (examined === null) continue;
+        const { diagnosis: examination, signal } = examined;
+        crashes.set(path, { finding: { kind: 'crash', ...(signal && { signal }) }, examination });
+      }
+      return crashes;
+    }));
   }
 
   async #run<T>(

@@ -39,7 +39,7 @@ export class Processes {
    * Throws if `stop` was called, so that a process killed by `stop` is not mistaken for a crash.
    */
   throwIfStopped(): void {
-    if (this.#isStopped) throw new Error('flockstep cancelled the check');
+    if (this.#isStopped) throw new Error('it was stopped');
   }
 
   start(

@@ -89,15 +89,9 @@ export const reasonToGiveUpSlot = (
   }: { readonly replacementsMax: number; readonly maxInterruptions: number },
 ): string | null => {
   if (maxInterruptions > 0 && fruitless > Math.max(FRUITLESS_MIN, maxInterruptions))
-    return (
-      `no command finished in the last ${fruitless} allocations of its batch job, which will ` +
-      'not be replaced; the items may need a longer --time'
-    );
+    return `no command finished in its last ${fruitless} allocations`;
   if (interrupted <= replacementsMax) return null;
-  return (
-    `its batch job has reached the limit of ${plural(replacementsMax, 'replacement')} ` +
-    '(--max-replacements); unfinished items are left for other batch jobs or a later run'
-  );
+  return `it has had ${plural(replacementsMax, 'replacement')} (--max-replacements)`;
 };
 
 /**

@@ -93,7 +93,7 @@ export class SuggestedCommands {
   }
 
   private scriptText(rerun: string): string {
-    return `rerun the Python script that created ${this.name ?? 'the job'}, with rerun="${rerun}"`;
+    return `run the Python script of ${this.name ?? 'the job'} with rerun="${rerun}"`;
   }
 
   private buildShellCommand({ purpose, options }: Advice, charactersMax: number): string | null {
@@ -123,5 +123,5 @@ export class SuggestedCommands {
  */
 export const remakeAdvice = (job: JobReader | null, name: string, state: Loss['state']): string =>
   job === null
-    ? `repeat the command that ran ${name} (its ledger is gone, so every item will run again)`
+    ? `rerun ${name} from scratch`
     : new SuggestedCommands(job, name).remakeText(state === 'freed' ? 'all' : 'changed');

@@ -24,8 +24,7 @@ import { findJob, portsOf, type JobPorts, type JobReader } from '../../../jobs/r
 
 export const NO_MASTER = 'no master is alive';
 
-const UNCONFIRMED =
-  'the request is stored and should take effect when a master reads it. It is not confirmed yet';
+const UNCONFIRMED = 'the request is stored, but no master has confirmed it yet';
 const UNCONFIRMED_CANCEL = 'the cancellation is not confirmed';
 
 /** The CLI or program that sends a request. */

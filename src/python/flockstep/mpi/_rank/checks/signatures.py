@@ -104,8 +104,7 @@ def compare(sent: Signature, wanted: Signature, site: str) -> None:
             fail(DTYPE_DIFFERS._replace(fix=fix), sender, receiver)
     if is_reordered(source, target) and not (sent.has_layout or wanted.has_layout):
         orders = ("Fortran", "C") if source.is_fortran else ("C", "Fortran")
-        sender = sent.side.replace(": ", " in ", 1)
-        details = f"sent in {orders[0]} order by {sender}, but received in {orders[1]} order"
+        details = f"{sent.side} sends {orders[0]} order, but it is received in {orders[1]} order"
         warn(site, _REORDERED, details)
 
 
