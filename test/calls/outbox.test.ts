@@ -83,7 +83,7 @@ test('outbox recovery ignores a truncated last line and discards the outbox afte
     );
     const outcome = recoverOutbox(WHO, damaged, false);
     assert.equal(outcome.kind, 'fresh', `line ${index + 1}`);
-    assert.match(outcome.kind === 'fresh' ? outcome.reason : '', /^line \d+: /);
+    assert.match(outcome.kind === 'fresh' ? outcome.reason : '', /^line \d+ is invalid \(/);
   }
   await world.close();
 });

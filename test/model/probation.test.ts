@@ -166,7 +166,7 @@ test('P-197: the only member is blamed if two joiners on different clients fail 
   for (let seed = 0; seed < amount('FLOCKSTEP_SEEDS', 1, 20); seed += 1) {
     const blaming = await loneAmong(seed, [{ mode: 'client-local', client: 0 }], [1, 2]);
     assert.equal(blaming.length, 1);
-    assert.match(blaming[0] ?? '', /2 clients have failed the lock test with host-0/);
+    assert.match(blaming[0] ?? '', /2 different mounts have now failed this test with host-0/);
     if (seed === 0) golden(t, blaming[0]?.replace(/host-[12]/, 'host-N') ?? '');
   }
 });
@@ -184,7 +184,10 @@ test('P-197: root is not blamed when joiners fail the lock proof because they mo
     await job.atWork();
     for (const client of [1, 2]) {
       const message = await refusalOf(job.join(client, mounted('nfs', 'vers=3,nolock')));
-      assert.match(message, /\. Fix the mount options on host-[12], which keep locks local/);
+      assert.match(
+        message,
+        /\. The mount options on host-[12] keep locks local, and must be changed/,
+      );
     }
     await job.assertUntouched();
   });

@@ -52,7 +52,7 @@ const CASES: readonly Case[] = [
     command: ['storm-main.js', '--small', '--weather', 'shards'],
     seed: 1,
     noticed:
-      /read different contents|previous transaction is corrupt|previous one is corrupt|began under token/,
+      /read different contents|previous transaction is corrupt|or views\/\d+\.json is corrupt|began under token/,
   },
   {
     faults: ['no-probation'],

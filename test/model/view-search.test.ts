@@ -210,7 +210,7 @@ for (const [variant, says] of [
   ['overwrites', /number \d has two views/],
   ['claims first', /dead creator blocks/],
   ['ledger admits anybody', /acts, and view \d goes on without it/],
-  ['proposes blindly', /this file or the previous one is corrupt/],
+  ['proposes blindly', /this file or views\/\d+\.json is corrupt/],
 ] as const)
   test(`an exhaustive search of view changes finds a violation in the deliberately flawed protocol variant "${variant}"`, () => {
     assert.match(search(variant).fault, says);

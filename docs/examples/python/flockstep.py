@@ -254,7 +254,10 @@ class Parts:
         if not value.isascii() and _SURROGATE.search(value):
             self._is_refused = True
             if _SURROGATE_PAIR.search(value):
-                self._refuse("a string with a surrogate pair", "send it as bytes")
+                self._refuse(
+                    "an invalid Unicode string (it contains surrogate code points)",
+                    'send it as bytes, using .encode(errors="surrogatepass")',
+                )
         return value
 
     def _visit_container(self, value: list[Any] | tuple[Any, ...] | dict[Any, Any]) -> Any:
@@ -482,7 +485,11 @@ def _tightest_limit() -> _TaskLimit | None:
 def require_room_for_agent() -> None:
     limit = _tightest_limit()
     if limit is not None and limit.free < _TASKS_OF_AGENT:
-        raise FlockstepError("E_LIMIT", f"{limit}, but a member needs {_TASKS_OF_AGENT}")
+        raise FlockstepError(
+            "E_LIMIT",
+            f"the process limit is too low: flockstep needs to start {_TASKS_OF_AGENT} threads, "
+            f"but {limit}",
+        )
 
 
 def with_task_limit(reason: str) -> str:
@@ -529,7 +536,8 @@ class Lines:
                 start_new_session=True, env=environment_without_preloads(),
             )
         except BlockingIOError as error:
-            raise FlockstepError("E_LIMIT", with_task_limit("the agent cannot start")) from error
+            text = "cannot start flockstep's helper process, because the process limit was reached"
+            raise FlockstepError("E_LIMIT", with_task_limit(text)) from error
         assert self.agent.stdin is not None and self.agent.stdout is not None
         self._input, self._output = self.agent.stdin, self.agent.stdout
         self._reader = threading.Thread(target=self._read, daemon=True)
@@ -622,7 +630,11 @@ class Lines:
 
     def _read(self) -> None:
         rest, cause, has_started = b"", None, False
-        end = {"code": "E_CONTROL", "message": "the agent exited"}
+        end = {
+            "code": "E_CONTROL",
+            "message": "this master can no longer be used and must be recreated, because its "
+            "agent (a background flockstep process) has exited",
+        }
         is_valid = True
         while is_valid and (chunk := self._output.read(64 * 1024)):
             has_started = True
@@ -631,7 +643,11 @@ class Lines:
                 message = _message_in(line)
                 if message is None:
                     is_valid = False
-                    cause = f"invalid message from the agent: {line.decode(errors='replace'):.200}"
+                    cause = (
+                        "this master can no longer be used, because its helper process printed "
+                        f'unexpected text: "{line.decode(errors="replace"):.200}". Make sure that '
+                        "no wrapper script or shell startup file writes to standard output"
+                    )
                     break
                 if message["type"] == "notice" and message["kind"].startswith("fail-fast-"):
                     cause = message["text"]
@@ -729,7 +745,7 @@ def unpack(stream: io.BufferedIOBase, size: int, expected: Json | None = None) -
 
     def check_digest() -> None:
         if checksums.fields()[name] != wanted:
-            raise ValueError("it does not match its sender's checksum")
+            raise ValueError("its checksum is wrong")
 
     return _read_value(_Source(stream, checksums.update), size, check_digest)
 
@@ -752,7 +768,7 @@ def _read_value(source: _Source, size: int, check_digest: Callable[[], None]) ->
         filled = [mark for mark in header["marks"] if "bytes" in mark]
         sizes = [mark["bytes"] for mark in filled]
         if len(line) + sum(sizes) != size or min(sizes, default=0) < 0:
-            raise ValueError("its size does not match the sizes in its header")
+            raise ValueError("its size differs from the recorded size")
         root = [header["value"]]
         for mark in filled:
             holder, key = _place_of(root, mark)
@@ -764,7 +780,10 @@ def _read_value(source: _Source, size: int, check_digest: Callable[[], None]) ->
             _restore(root, mark)
         return root[0]
     except (ValueError, LookupError, TypeError, AttributeError) as error:
-        text = f"a received or stored value is damaged: {error}"
+        text = (
+            f"a message or saved state in the shared directory is damaged ({error}). "
+            "Check the file system, then run the program again"
+        )
         raise FlockstepError("E_RECORD", text) from None
 
 
@@ -810,7 +829,7 @@ class _Source:
 
     def check_end(self) -> None:
         if self._stream.read(1):
-            raise ValueError("it is too long")
+            raise ValueError("it has extra bytes at the end")
 
     def _count(self, data: bytes | memoryview, is_whole: bool) -> None:
         if not is_whole:
@@ -839,7 +858,7 @@ def _restore(root: list[Any], mark: Json) -> None:
         holder[key] = tuple(holder[key])
     elif mark["type"] == "keys":
         if len(mark["keys"]) != len(holder[key]):
-            raise ValueError("a dict has different numbers of keys and values")
+            raise ValueError("a dict in it has missing or extra entries")
         holder[key] = dict(zip(mark["keys"], holder[key].values()))
 
 
@@ -855,7 +874,7 @@ def _read_numbers(source: _Source, mark: Json) -> Any:
     dtype, shape, kind = mark["dtype"], mark["shape"], mark.get("class", "")
     size, typecode = ELEMENTS[dtype]
     if math.prod(shape) * size != mark["bytes"]:
-        raise ValueError("an array's size does not match its shape")
+        raise ValueError("an array in it has the wrong size for its shape")
     if kind.startswith("array"):
         own = kind[len("array"):]
         return _read_array(source, own if element_type_of(own) == dtype else typecode, shape[0])
@@ -1019,7 +1038,11 @@ def value_of(inline: object, packed: Json | None) -> Any:
         with FileCall("read", packed["path"], packed["bytes"]), open(packed["path"], "rb") as file:
             return unpack(file, packed["bytes"], packed)
     except OSError as error:
-        text = f"cannot read the value stored in {packed['path']}: {error.strerror}"
+        text = (
+            f"cannot read the data file of a message or saved state ({packed['path']}: "
+            f"{error.strerror}). Check that the shared directory is accessible and that nothing "
+            "deletes its files"
+        )
         raise FlockstepError("E_RECORD", text) from error
 
 
@@ -1462,7 +1485,11 @@ def _valid_deadline(deadline: float | None) -> float | None:
 
 def _valid_kind(kind: str) -> str:
     if not _KIND.fullmatch(kind):
-        raise FlockstepError("E_USAGE", f"`kind` must be a short lowercase word, not {kind!r}")
+        raise FlockstepError(
+            "E_USAGE",
+            f"invalid `kind` {kind!r}: use up to 32 lowercase letters, digits, dots and hyphens, "
+            "starting with a letter",
+        )
     return kind
 
 
@@ -1616,7 +1643,9 @@ def base64_of(content: bytes | str) -> str:
     data = content.encode() if isinstance(content, str) else content
     if len(data) > _CONTENT_BYTES_MAX:
         raise FlockstepError(
-            "E_USAGE", f"the content has {len(data)} bytes, but the limit is 1 MiB: use a file"
+            "E_USAGE",
+            f"{len(data)} bytes is over the 1 MiB limit for an item's `content` or `stdout`; "
+            "publish large input with `path`, and write large output to a file in `item.out`",
         )
     return base64.b64encode(data).decode()
 
@@ -2776,9 +2805,10 @@ def encode_state(state: object, warn: Callable[[str], None]) -> Parts:
         if (parts := parts_unless_refused(state)) is None:
             raise FlockstepError("E_USAGE", text) from error
         warn(
-            f"warning: {text}, so subclasses of dict, list and tuple are stored as their base "
-            "types, and shared objects become separate copies; define the state's classes and "
-            "functions at the top level of a module"
+            "warning: the state is saved in a simpler format, because it cannot be pickled "
+            f"({type(error).__name__}: {error}). Subclasses of dict, list and tuple become their "
+            "base types, and repeated references to one object become copies. To avoid this, "
+            "define the state's classes and functions at the top level of a module"
         )
         return parts
     return Parts({_PICKLE_KEY: [file.getvalue(), *pickler.arrays]})
@@ -2825,7 +2855,7 @@ def describe_program(first: object, step: object, version: object) -> Json:
         fingerprint = PortableFingerprint(compared, arrays)
         lasting["=first"] = UpgradeFingerprint(compared, arrays).digest
         definitions = list(fingerprint.definitions.values())
-        of_first = _digest_of_fingerprint("the first state", fingerprint)
+        of_first = _digest_of_fingerprint("the initial state", fingerprint)
         parts = parts_unless_refused(first)
         legacy_first = of_first if parts is None else _digest(parts.packed())
     if (parts := parts_unless_refused(version)) is not None:
@@ -2891,7 +2921,10 @@ def _digest(chunks: Iterable[bytes | memoryview]) -> str:
 
 def _digest_of_fingerprint(name: str, fingerprint: PortableFingerprint) -> str:
     if fingerprint.digest is None:
-        text = f"{name} cannot be compared, because it is nested too deeply or cannot be pickled"
+        text = (
+            f"cannot check {name} for changes between runs, because it contains an object that "
+            "cannot be pickled or is nested too deeply; remove or simplify that object"
+        )
         raise FlockstepError("E_USAGE", text)
     return _digest([fingerprint.digest])
 
@@ -3054,7 +3087,9 @@ class Iterations:
         if rank != 0:
             return {}, b""
         if following is None:
-            raise FlockstepError("E_USAGE", "the step of rank 0 must return the next state")
+            raise FlockstepError(
+                "E_USAGE", "`step` must return the next state on rank 0, but returned None"
+            )
         parts = self._encode(following)
         if instruction.get("hold"):
             return {}, b"".join(parts.packed())
@@ -3341,8 +3376,9 @@ def _stored(value: object) -> Any:
     if not parts.is_json(_STORED_BYTES_MAX):
         raise FlockstepError(
             "E_USAGE",
-            "cannot store the procedure's state or effect: it must be JSON of at most 1 MB, "
-            "with no tuples, arrays, bytes, NaN, infinities or integers beyond 2**53",
+            "the Journal state or Marked effect of this procedure must be plain JSON of at most "
+            "1 MB. Use only dicts with string keys, lists, strings, booleans, None, finite floats "
+            "and integers up to 2**53",
         )
     return parts.json
 
@@ -4016,7 +4052,9 @@ class Master(Messages):
             with contextlib.suppress(OSError, ValueError):
                 print(f"flockstep: {message['text']}", file=sys.stderr, flush=True)
         elif kind == "locks-lost":
-            self._locks.lose_all(FlockstepError("E_INTERRUPTED", "this member left the group"))
+            self._locks.lose_all(FlockstepError(
+                "E_INTERRUPTED", "this member left the group, so it can no longer hold locks"
+            ))
         elif kind == "open":
             self._transfer.prefix = message["valuePrefix"]
         elif kind in ("settled", "revoked"):
@@ -4026,7 +4064,9 @@ class Master(Messages):
         elif kind == "ended":
             self.exit_code, self.error = message["exitCode"], message["error"]
             self.failed_renewal = message.get("failedRenewal")
-            end = self.error or {"code": "E_INTERRUPTED", "message": "the member has ended"}
+            end = self.error or {
+                "code": "E_INTERRUPTED", "message": "this process has left the group"
+            }
             self._locks.lose_all(FlockstepError(end["code"], end["message"]))
 
     def _respond(self, request: Json) -> None:
@@ -4083,6 +4123,6 @@ def _warn_of_open_master(directory: str) -> None:
     if any(each._dir == directory and each._lines.gone is None for each in list(_open_masters)):
         text = (
             f"this process already has an open Master in {directory}, perhaps because a notebook "
-            "cell ran twice. Collectives wait for that member too, so close() it first."
+            "cell ran twice. Call close() on the earlier Master, or collectives will wait for it."
         )
         warnings.warn(text, RuntimeWarning, stacklevel=3)

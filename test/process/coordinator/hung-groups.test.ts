@@ -95,7 +95,7 @@ describe('hung groups', { skip: missingCloudpickle, concurrency: 3 }, () => {
     const { members, whyBecomes, signal } = hang(context, 'slow_rank', 3);
     const slow = members.slice(1, 2);
     const start = 'Ranks 0 and 2 have waited TIME in allreduce for rank 1 (HOST), which ';
-    assert.equal((await whyBecomes('working-group', `${start}computes.`)).exitCode, 0);
+    assert.equal((await whyBecomes('working-group', `${start}is busy computing.`)).exitCode, 0);
     signalEach(
       slow.map(({ pid }) => pid),
       'SIGSTOP',

@@ -125,7 +125,7 @@ describe('--metrics and --notify', { concurrency: 3 }, () => {
     const failing = work('sleep 0.5; echo no licence >&2; exit 3');
     const { status, stderr } = await run(t, fixture, [...failures, ...failing]).ended;
     assert.equal(status, 75, stderr);
-    assert.match(stderr, /failed permanently; .*exit status 3: no licence.*\[E_FAILURES\]/);
+    assert.match(stderr, /failed permanently.*; .*exit status 3: no licence.*\[E_FAILURES\]/);
     const time = ['--max-time', '15', '--workers', '1', '--retry-failed'];
     const late = run(t, fixture, [...time, ...work('sleep 3600')]);
     assert.equal((await late.ended).status, 75);
@@ -148,9 +148,12 @@ describe('--metrics and --notify', { concurrency: 3 }, () => {
     const { status, stderr } = await run(t, fixture, words).ended;
     assert.equal(status, 69, stderr);
     assert.equal(fixture.executions().length, 2);
-    assert.match(stderr, /^flockstep: write the metrics to \S+job\.prom: ENOENT .*\[E_STORE\]\n$/m);
+    assert.match(
+      stderr,
+      /^flockstep: cannot write the metrics to \S+job\.prom: ENOENT .*\[E_STORE\]\n$/m,
+    );
     assert.ok(
-      stderr.split('could not be written: write the metrics').length <= 2,
+      stderr.split('could not be written: cannot write the metrics').length <= 2,
       'at most one warning before',
     );
     assert.match(

@@ -53,7 +53,7 @@ describe('inspect on RPC journals', () => {
     const file = await lookedAt(context, segment(context, linesOf(changes)));
     assert.equal(file.exitCode, 0);
     assert.equal(file.kind, 'journal');
-    assert.match(file.headline, /1 caller \(1 session, 4 updates\)/);
+    assert.match(file.headline, /1 caller \(1 session, 4 journal entries so far\)/);
     golden(context, file.headline);
     const { session: reported, client, 'state of': states } = factsOf(file);
     assert.match(reported ?? '', /4 calls at a time \(2 done\), 82 bytes/);
@@ -67,7 +67,7 @@ describe('inspect on RPC journals', () => {
     const { line } = snapshotLine({ ...JOURNAL_START, number: 9 }, table);
     const file = await lookedAt(context, segment(context, [line]));
     assert.equal(file.exitCode, 0);
-    assert.match(file.headline, /\b10 updates\b/);
+    assert.match(file.headline, /\b10 journal entries\b/);
     golden(context, file.headline);
     assert.match(factsOf(file)['made so far'] ?? '', /^7 callers/);
   });
@@ -77,7 +77,7 @@ describe('inspect on RPC journals', () => {
     const last = (lines.pop() ?? '').slice(0, 40);
     const file = await lookedAt(context, segment(context, [...lines, last], ''));
     assert.equal(file.exitCode, 0);
-    assert.match(file.headline, /\b3 updates\b/);
+    assert.match(file.headline, /\b3 journal entries\b/);
     golden(context, file.headline);
     golden(context, factsOf(file)['last line']);
   });
@@ -88,7 +88,7 @@ describe('inspect on RPC journals', () => {
       lines.map((line, at) => (at === index ? line.replace('"done"', '"free"') : line));
     const lost = await lookedAt(context, segment(context, damage(1)));
     assert.equal(lost.exitCode, 1);
-    assert.match(lost.findings.join(), /line 2\b.*destroyed .* sessions.*0{31}1/);
+    assert.match(lost.findings.join(), /line 2\b.*lost the saved replies of session.*0{31}1/);
     golden(context, lost.findings.join('; '));
     const gone = await lookedAt(
       context,
@@ -108,7 +108,7 @@ describe('inspect on RPC journals', () => {
     golden(context, file.headline);
     assert.deepEqual(
       [file.exitCode, file.findings],
-      [1, ['the file is named for opening number 4, but contains number 3']],
+      [1, ['the file name says that the journal was opened 4 times, but the contents say 3']],
     );
   });
 });
@@ -134,18 +134,18 @@ describe('outboxes', () => {
   it('inspect lists the outstanding calls in an outbox', async (context) => {
     const file = await lookedAt(context, segment(context, [session(false), posted]));
     assert.deepEqual([file.exitCode, file.kind], [0, 'outbox']);
-    assert.equal(file.headline, 'calls from rank-1 to rank-0: 1 call without a known outcome');
+    assert.equal(file.headline, 'rank-1 has 1 pending call to rank-0');
     golden(context, factsOf(file)['slot 3']);
   });
 
   it('inspect lists no outstanding calls once a call has completed or its session has ended', async (context) => {
     const settled = settledLine(SESSION, 3, 7, true);
     const none = await lookedAt(context, segment(context, [session(false), posted, settled]));
-    assert.match(none.headline, /\b0 calls\b/);
+    assert.match(none.headline, /\b0 pending calls\b/);
     golden(context, none.headline);
     const ended = await lookedAt(context, segment(context, [session(true)]));
     assert.deepEqual([ended.exitCode, ended.findings], [0, []]);
-    assert.doesNotMatch(ended.headline, /\d calls?\b/);
+    assert.doesNotMatch(ended.headline, /\d (pending )?calls?\b/);
     golden(context, ended.headline);
   });
 

@@ -35,5 +35,8 @@ test('masters that are stopped together each print a short summary and exit with
   assert.ok(lengths.filter((length) => length === 1).length >= MASTERS - 1, said);
   assert.ok(Math.max(...lengths) <= 4, said);
   for (const { stderr } of ends)
-    assert.match(stderr, /^flockstep: (this master left|stopped)\b.*\b\d+ .*(left|unfinished)|others continue/);
+    assert.match(
+      stderr,
+      /^flockstep: (this master left|stopped)\b.*\b\d+ .*(left|unfinished)|others continue/,
+    );
 });

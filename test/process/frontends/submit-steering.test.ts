@@ -244,7 +244,7 @@ test('options that sbatch rejects leave the queue unchanged, and flockstep why r
   await call(lineOf('--output other --partition typo'), 69);
   assert.match(
     (await call('flockstep why other', 1)).stdout,
-    /before any node started: .*invalid partition/,
+    /did not start on any node: .*invalid partition/,
   );
   assert.match(
     (await call('flockstep add other ::: b', 75)).stderr,

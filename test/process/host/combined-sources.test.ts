@@ -74,7 +74,11 @@ test('run prints a notice if the command has no placeholder for a ::: value, or 
     ],
     ['-- echo {rate} {} ::: x', "echo '{rate}' x", /\{rate\} is not replaced; pass "--header :"/],
     ['--input in -- echo {1} {2} ::: x', "echo x '{2}'", /\{2\} is not replaced/],
-    ['--each-line lines -- echo parallel {} ::: x', 'echo parallel p ::: x', /GNU parallel/],
+    [
+      '--each-line lines -- echo parallel {} ::: x',
+      'echo parallel p ::: x',
+      /appears to run `parallel`/,
+    ],
     ['--input in -- sh wrapper {1} ::: x', 'sh wrapper x', /wrapper seems to start GNU.* sh -c /],
   ];
   for (const [line, first, said] of expected) {
@@ -102,8 +106,9 @@ test('::: groups with invalid column names or incompatible input options are rej
     '--header : --input in -- echo ::: file 1': /two columns are called "file"/,
     '--header 2 --table grid.csv -- echo': /--header-line/,
     '--table grid.csv -- echo :::+ 1': /cannot pair/,
-    '--input in --feedback -- echo ::: 1': /::: is not supported for input files in an exploration or with --feedback/,
-    '--input - -- echo :::: -': /at most one input list/,
+    '--input in --feedback -- echo ::: 1':
+      /::: is not supported for input files in an exploration or with --feedback/,
+    '--input - -- echo :::: -': /only one list/,
   };
   for (const [line, said] of Object.entries(expected)) {
     const { status, stderr } = await dryRun(line);

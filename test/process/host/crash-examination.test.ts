@@ -280,9 +280,7 @@ test('examining a batch of crashes fails if it is stopped or the target program 
   const examined = slow.examine(files);
   await waitUntil(() => existsSync(started), 'the start of the program');
   await slow.stop();
-  assert.deepEqual(await examined, {
-    failed: 'could not rerun a crashing input to identify its bug: flockstep cancelled the check',
-  });
+  assert.deepEqual(await examined, { failed: 'a crash could not be run again: it was stopped' });
   const gone = new BatchExaminer(buildOf([join(root, 'gone')]), fresh(), randomUUID());
   assert.match((await gone.examine(files))?.failed ?? '', /again: .*gone: (?:not found|No such)/);
   assert.ok(!('examination' in (files[0] ?? {})));
@@ -443,8 +441,7 @@ test('minimizing retries a nondeterministic crash and reports that it varies bet
   assert.equal((await outcomeOf('exit-3')).outcome, 'complete');
   assert.deepEqual(await outcomeOf('SIGSEGV'), {
     outcome: 'impossible',
-    reason:
-      'the crash is not repeatable: one run gave SIGKILL, but another gave exit-3',
+    reason: 'the crash is not repeatable: one run gave SIGKILL, but another gave exit-3',
   });
 });
 

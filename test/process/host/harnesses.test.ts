@@ -244,7 +244,10 @@ test(
       mode: 0o755,
     });
     const [warning, ...others] = await job.explore('./cover {}', '-- ./executor {}');
-    assert.match(warning ?? '', /--coverage: flockstep cannot detect a rebuild .* cover runs.*'env /);
+    assert.match(
+      warning ?? '',
+      /--coverage: flockstep cannot detect a rebuild .* cover runs.*'env /,
+    );
     assert.deepEqual(others, []);
     const openBehindEnv = () => openCoverageBuild(['env', 'A=b', job.path('build'), '@@'], 60_000);
     const before = await openBehindEnv();

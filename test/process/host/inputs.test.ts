@@ -70,7 +70,9 @@ test("--input skips hidden files and other jobs' output directories, and reports
     assert.equal(ended.status, 0, ended.stderr);
     assert.equal(reportIn(ended).items, 2, output);
     assert.equal(ended.stderr.match(/hidden files and directories skipped: 1\n/g)?.length, 1);
-    const places = ended.stderr.match(/a directory that belongs to another flockstep job: first\n/g);
+    const places = ended.stderr.match(
+      /a directory that belongs to another flockstep job: first\n/g,
+    );
     assert.equal(places?.length ?? 0, output === 'first' ? 0 : 1, ended.stderr);
   }
   assert.deepEqual(readdirSync(fixture.input).length, 5);

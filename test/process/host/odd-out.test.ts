@@ -143,7 +143,10 @@ for (const [how, rest] of [
     }
     const ended = await running;
     assert.equal(ended.status, 0, ended.stderr);
-    assert.match(ended.stderr, /a will run again, because its temporary \{out\} directory was removed/);
+    assert.match(
+      ended.stderr,
+      /a will run again, because its temporary \{out\} directory was removed/,
+    );
     assert.equal((await exported(fixture)).namesOf('a'), 'first second stderr stdout');
   });
 

@@ -69,7 +69,7 @@ test('a command that is too long for every item is rejected at startup', async (
     const words = runOn(fixture, ['--masters', masters], ['echo', `${long}{id}`]);
     const ended = await flockstep(t, words).ended;
     assert.equal(ended.status, 2, ended.stderr);
-    assert.match(ended.stderr, /^flockstep: command: argument 1 is too long \(\d+ bytes; [^\n]+\n$/);
+    assert.match(ended.stderr, /^flockstep: command: argument 1 has \d+ bytes, [^\n]+\n$/);
   }
   assert.ok(!existsSync(fixture.output), 'nothing was written');
 });
@@ -82,7 +82,7 @@ test('an item whose expanded command is too long fails with E2BIG and an explana
   const { failedItems } = reportIn(ended);
   assert.deepEqual(failedItems.map(({ name }) => name ?? '').toSorted(), ['0.txt', '1.txt']);
   for (const { reason } of failedItems)
-    assert.match(reason, /could not be started: E2BIG .*argument 1 is too long \(\d+ bytes; the limit is/);
+    assert.match(reason, /could not be started: E2BIG .*argument 1 has \d+ bytes, the limit is/);
 });
 
 test('a command that the worker host rejects fails its attempt, and the worker stays usable', async (t) => {
@@ -94,7 +94,7 @@ test('a command that the worker host rejects fails its attempt, and the worker s
     [['true', 'a\0b'], {}, /refused by the worker host: .*argv/],
     [['true'], { spool: { directory: 'relative', bytesMax: 1 } }, /spool\/directory/],
     [['true'], { environment: { FLOCKSTEP_INPUT: 'x'.repeat(200_000) } }, /E2BIG.*FLOCKSTEP_INPUT/],
-    [['true', ...grown], {}, /E2BIG.*its 501 arguments and the environment/],
+    [['true', ...grown], {}, /E2BIG.*its 501 words and the environment/],
   ] as const) {
     const result = await bench.run(argv, overrides);
     assert.match(result.startError ?? '', cause);

@@ -39,7 +39,10 @@ test('wait fails if the export fails or its batch job dies, and resubmitting com
   const line = `flockstep submit --output o --export e -- ${WRITES} ::: a`;
   await call(line);
   run('mkdir e; touch e/foreign; begin-listed 1; true');
-  assert.match((await call('flockstep wait o', 1)).stderr, /is not empty and does not hold an earlier export.*E_EXPORT/s);
+  assert.match(
+    (await call('flockstep wait o', 1)).stderr,
+    /is not empty and does not hold an earlier export.*E_EXPORT/s,
+  );
   // Simulate a master that was killed during the export, before it wrote end.json.
   rmSync(join(root, 'o/.flockstep/submissions/1/end.json'));
   assert.match((await call('flockstep wait o', 1)).stderr, /during the export/);

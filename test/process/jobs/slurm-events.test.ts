@@ -41,7 +41,7 @@ describe("submit and the manual's examples on a real Slurm", together, () => {
     const [id = ''] = await site.submit('--workers 1 --time 1m');
     assert.match(
       (await site.run('flockstep wait', 75)).stderr,
-      /no command finished in the last 4/,
+      /no command finished in its last 4/,
     );
     assert.deepEqual([await site.cluster.restarts(id), await site.cluster.queue()], [3, []]);
   });

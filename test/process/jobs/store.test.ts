@@ -155,7 +155,10 @@ test('a committed but unpublished result can be exported, and verify and gc sugg
   const verified = await expect(1, 'verify o --contents');
   assert.match(verified.stdout, /json: empty; .* the next run/);
   assert.doesNotMatch(verified.stderr, /--rerun/);
-  assert.match((await expect(0, 'gc o --yes')).stdout, /unfinished attempts .* resume the job/);
+  assert.match(
+    (await expect(0, 'gc o --yes')).stdout,
+    /unfinished attempts .* that a resumed run will store/,
+  );
   await expect(0, 'run --output o SCRIPT ::: ann', 'echo {} >{out}/f');
   await expect(0, 'verify o --contents');
   assert.doesNotMatch((await expect(0, 'gc o --yes')).stdout, /unfinished attempts/);

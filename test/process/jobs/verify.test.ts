@@ -299,10 +299,7 @@ describe('verify', () => {
     assert.equal(ended.status, 1);
     assert.match(ended.stdout, /1 problem found in job/);
     assert.match(ended.stdout, /\nIf the job was running, verify again .* from a backup.*\n$/);
-    assert.match(
-      ended.stdout,
-      /out\/results\/.*: is missing, so the result of .+ is lost/,
-    );
+    assert.match(ended.stdout, /out\/results\/.*: is missing, so the result of .+ is lost/);
     // Without --output, `verify` does not check the output directory.
     assert.equal((await command(['verify', job.dir])).status, 0);
   });

@@ -114,7 +114,10 @@ describe('flockstep.mpi --check', { skip: missingNumpy(), concurrency: 2 }, () =
   test('a --check deadlock report names the communicator and an unmatched tag', async (context) => {
     const { stderr } = await check(context, 1, PROGRAMS, 'near_misses');
     assert.match(stderr, /rank 0: waiting in Barrier \(communicator from Dup at checked\.py/);
-    assert.match(stderr, /rank 1: .* with tag 2 \(hint: check the tags; the pending message has tag 1\)/);
+    assert.match(
+      stderr,
+      /rank 1: .* with tag 2 \(hint: check the tags; the pending message has tag 1\)/,
+    );
   });
 
   test("--check prints another rank's test failure before its own report", async (context) => {

@@ -117,7 +117,7 @@ class Stored(unittest.TestCase):
         os.rename(f"{file}.damaged", file)
         said = refused("results", "--export=y")
         self.assertRegex(said, "large.* is lost and was not exported")
-        self.assertIn('rerun the Python script that created the job, with rerun="changed"', said)
+        self.assertIn('run the Python script of the job with rerun="changed"', said)
         for each in inputs:
             content = pathlib.Path(each).read_bytes()
             if b"getpid" in content or bytes(5000) in content or b"large" in content:

@@ -137,7 +137,8 @@ test('a run warns about outputs written to the input directory and suggests a --
   shell.write('dock.sh', 'echo "$1" >>ran; cp "$1" "${1%.pdbqt}_out.pdbqt"');
   const line = 'run --input ligands --include *.pdbqt --rerun changed --quiet';
   const { stderr } = await shell.expect(0, line, 'sh dock.sh {}');
-  const [, remedy] = /a_out.pdbqt and 1 other file appeared .* with --makes '(.*)'/.exec(stderr) ?? [];
+  const [, remedy] =
+    /a_out.pdbqt and 1 other file appeared .* with --makes '(.*)'/.exec(stderr) ?? [];
   assert.equal(remedy, '{.}_out.pdbqt', stderr);
   assert.deepEqual(await ranBy(shell, `${line} --makes ${remedy}`, 'sh dock.sh {}'), []);
   shell.write('ligands/c.pdbqt', 'c');
@@ -310,7 +311,10 @@ test('a run detects changes in a directory added to --makes later, and reports a
   chmodSync(join(shell.path, 'solve'), 0o755);
   for (const name of ['ref.txt', 'a/INPUT', 'a/OUTPUT', 'b/INPUT', 'b/OUTPUT'])
     shell.write(name, 'one');
-  assert.match((await shell.expect(0, line, script)).stderr, /a\/OUTPUT, b\/OUTPUT changed .* in doubt/);
+  assert.match(
+    (await shell.expect(0, line, script)).stderr,
+    /a\/OUTPUT, b\/OUTPUT changed .* in doubt/,
+  );
   shell.write('b/INPUT', 'other');
   assert.deepEqual(await ranBy(shell, `${line} --makes {case}`, script), ['b']);
   shell.remove('ref.txt');

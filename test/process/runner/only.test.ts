@@ -154,7 +154,10 @@ test('a run with --only still reports other outdated results, and a --with chang
   assert.match(restricted.stderr, /1 result is outdated: b /);
   for (const name of ['in/b', 'ref']) shell.write(name, 'new');
   const { stderr } = await shell.expect(0, `${line} --touch --only * --dry-run`, 'cat {} #');
-  assert.match(stderr, /accept: a: a file or directory passed to --with has changed\n.*accept: b: its input has changed/);
+  assert.match(
+    stderr,
+    /accept: a: a file or directory passed to --with has changed\n.*accept: b: its input has changed/,
+  );
 });
 
 test('flockstep results omits a result whose output a failed attempt overwrote, even if the table has an "id" column', async (context) => {

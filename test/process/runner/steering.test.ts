@@ -60,7 +60,10 @@ test('requests made while no master is running are stored for the next run', asy
     golden(t, await job.ask(line));
   golden(t, await job.ask('cancel 0.txt y', 1));
   golden(t, await job.ask('cancel x nothing', 2));
-  assert.match(await job.ask('status', 1), /paused, and no master is running; .*\n.* 1 done, 1 failed, 1 left of 3/);
+  assert.match(
+    await job.ask('status', 1),
+    /paused, and no master is running; .*\n.* 1 done, 1 failed, 1 left of 3/,
+  );
 
   const run = job.work('run --input in');
   await waitUntil(

@@ -205,7 +205,10 @@ test('--touch fails without modifying the job if it cannot determine the current
       /has no such option; use `flockstep run --touch`/,
     );
   const { stderr } = await shell.expect(2, 'run --touch --setup >set -- provided-tool {} ::: a');
-  assert.match(stderr, /version of 'provided-tool', because that program is available only after --setup/);
+  assert.match(
+    stderr,
+    /version of 'provided-tool', because that program is available only after --setup/,
+  );
   assert.ok(!readdirSync(shell.path).includes('set'));
   assert.deepEqual(await touch(shell, 'run --makes ran --makes go', script, ':::', 'a'), [0, 0, 1]);
 });

@@ -185,9 +185,7 @@ test('P-24: a mismatch error lists only the differing options that masters must 
     for (const text of judged(announced(1, change as Partial<typeof options>)))
       assert.match(
         text,
-        new RegExp(
-          `^E_RENDEZVOUS .* different options than this master; they differ in ${names}$`,
-        ),
+        new RegExp(`^E_RENDEZVOUS .* different options than this master; they differ in ${names}$`),
       );
   const proving = (renewals: number) => qualificationDigest({ ...limits, renewals });
   const refusals = judged({ ...self, configuration: proving(0) });

@@ -38,7 +38,7 @@ const MARKUP = '</pre><script>a&b</script><!-- data -->"\\\u001b[2J\u202e';
 test('the exploration summary lists bugs, crashes and discarded findings', () => {
   assert.deepEqual(campaignLines(GROUPED).slice(2), [
     'found  2 bugs, 51 crashes (3 not reproduced), 1 hang; 1 bug fixed',
-    '       120 findings discarded as redundant (known code path, or enough saved for that bug)',
+    '       120 redundant findings discarded (known code path, or enough examples of the same bug)',
     '       4000 crashes skipped as likely repeats (same coverage as a frequent bug)',
     'newest SEGV in parse (app.c:12)',
   ]);

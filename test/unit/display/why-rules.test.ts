@@ -360,7 +360,10 @@ test('after exit status 70, flockstep why prints the cause before the suggested 
 
 test('flockstep why suggests rerunning without --touch if --touch left items unfinished', () => {
   const abort = { rank: 0, code: 'E_INTERRUPTED', text: 'stopped after --touch with 2 items left' };
-  assert.match(textsOf({ masters: FAILED, abort }), /\nTo run the remaining items, repeat the command without --touch\.$/);
+  assert.match(
+    textsOf({ masters: FAILED, abort }),
+    /\nTo run the remaining items, repeat the command without --touch\.$/,
+  );
 });
 
 test('--lock names is suggested only if kernel locks are host-local or unavailable', () => {
@@ -397,10 +400,7 @@ test('flockstep why singles out a slow client only if another client is fast', (
   assert.match(one, /900 ms for master 2 on gamma \(up from 110 ms\)\..*\n.* mount on gamma\.$/);
   assert.doesNotMatch(one, /alpha|beta/);
   const all = textsOf({ masters: THREE, delays: delaysOf([1, 800, 900]) });
-  assert.match(
-    all,
-    /or alpha, which took the measurements.*\n.* mount on gamma, beta, alpha\.$/,
-  );
+  assert.match(all, /or alpha, which took the measurements.*\n.* mount on gamma, beta, alpha\.$/);
 });
 
 test('flockstep why estimates the remaining time from the completion rate', (t) => {

@@ -32,8 +32,5 @@ test("the suggested --makes pattern derives a new file's name from its input", (
 
 test('with -I, the warning about files that appeared among the inputs suggests --makes without a brace placeholder', () => {
   const appeared = { first: 'a.log', count: 1, declaration: '{.}.log' };
-  assert.match(
-    describeAppearedFiles(appeared, { placeholder: '%' }),
-    /with --makes PATH$/,
-  );
+  assert.match(describeAppearedFiles(appeared, { placeholder: '%' }), /with --makes PATH$/);
 });

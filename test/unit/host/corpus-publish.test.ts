@@ -252,7 +252,7 @@ test('a truncated result record in the staging directory is not published', asyn
   const path = join(at.attempt(1), 'result.json');
   await assert.rejects(master().publish(ITEM, 1, digest), {
     code: 'E_RECORD',
-    message: new RegExp(`^${path}: truncated`),
+    message: new RegExp(`^${path}: .*truncated`),
   });
 });
 

@@ -97,7 +97,7 @@ test('open bugs that crash at the same line are listed together as possible dupl
 test('bug details list the source lines if there is more than one', () => {
   assert.match(
     formatBugDetails({ ...BUG, lines: [12, 40] }, VIEW),
-    /^lines: +12, 40; each may be /m,
+    /^lines: .* 12, 40; each may be /m,
   );
   assert.doesNotMatch(formatBugDetails(BUG, VIEW), /^lines:/m);
 });
@@ -105,7 +105,7 @@ test('bug details list the source lines if there is more than one', () => {
 test('flockstep findings explains its total if it differs from the crash and hang counts in status', () => {
   assert.match(
     list([BUG]),
-    /^count: +includes .*\(51 in total\); `flockstep status` .*\(100 crashes, 50 hangs\)$/m,
+    /^count: +51 failures in all, including .*; `flockstep status` .*\(100 crashes, 50 hangs\)$/m,
   );
   assert.doesNotMatch(list([{ ...BUG, count: 150 }]), /^count:/m);
 });

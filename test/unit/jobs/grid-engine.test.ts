@@ -264,7 +264,10 @@ describe('Grid Engine queue listing', () => {
     }
     recorded.answer({ 'qstat *': listOf('') });
     recorded.write('default/common/sge_qstat', '-u * -q all.q\n');
-    await assert.rejects(gridEngine.queue(JOBS), /option -q in .*sge_qstat may hide .*remove the option/);
+    await assert.rejects(
+      gridEngine.queue(JOBS),
+      /option -q in .*sge_qstat may hide .*remove the option/,
+    );
   });
 
   it('cancelling ignores batch jobs that no longer exist', async (t) => {

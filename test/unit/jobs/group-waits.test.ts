@@ -73,7 +73,7 @@ const CASES: Readonly<Record<string, readonly [readonly (Program | null)[], stri
   ],
   'a wait for a lock that its previous holder still reports holding': [
     [holds('a', 2), { ...holds('a', 1), ...awaitsLock('a') }],
-    'Rank 1 has waited 4 min for lock "a", held by rank 0 (node0), which computes. ' +
+    'Rank 1 has waited 4 min for lock "a", held by rank 0 (node0), which is busy computing. ' +
       'Rank 0 has held lock "a" for 5 min.',
   ],
   'a deadlock among three members that also blocks a fourth': [
@@ -85,7 +85,7 @@ const CASES: Readonly<Record<string, readonly [readonly (Program | null)[], stri
   'a chain of waits that ends at a busy member': [
     [IN_ALLREDUCE, receives(2), COMPUTES],
     'Rank 0 has waited 4 min in allreduce for ranks 1 and 2 (node1 and node2). Rank 1 has waited 4 min ' +
-      'for a message from rank 2 (node2), which computes.',
+      'for a message from rank 2 (node2), which is busy computing.',
   ],
   'a wait for a member that entered the collective and then stopped sending heartbeats': [
     [IN_ALLREDUCE, { ...IN_ALLREDUCE, isSilent: true }],
@@ -107,7 +107,7 @@ const CASES: Readonly<Record<string, readonly [readonly (Program | null)[], stri
   ],
   'a wait for a member that is busy while it has a receive pending': [
     [receives(1), { waits: [waitIn('receive', [0])] }],
-    'Rank 0 has waited 4 min for a message from rank 1 (node1), which computes and waits for a message ' +
+    'Rank 0 has waited 4 min for a message from rank 1 (node1), which is computing and also waits for a message ' +
       'from rank 0.',
   ],
   'a wait for one message tag when a message with another tag has arrived': [
@@ -118,7 +118,7 @@ const CASES: Readonly<Record<string, readonly [readonly (Program | null)[], stri
       },
       COMPUTES,
     ],
-    'Rank 0 has waited 4 min for a message with tag 7 from rank 1 (node1), which computes. The inbox ' +
+    'Rank 0 has waited 4 min for a message with tag 7 from rank 1 (node1), which is busy computing. The inbox ' +
       'of rank 0 holds a message with tag 8 from rank 1 that its program has not asked for; ' +
       'check the tag and source.',
   ],
@@ -133,11 +133,11 @@ const CASES: Readonly<Record<string, readonly [readonly (Program | null)[], stri
   ],
   "a wait using the communicator's original ranks after a member has left": [
     [{ ...receives(2), ranks: [0, 1, 2].map(idOf) }, null, COMPUTES],
-    'Rank 0 has waited 4 min for a message from rank 2 (node2), which computes.',
+    'Rank 0 has waited 4 min for a message from rank 2 (node2), which is busy computing.',
   ],
   'a wait in a large group using ranges of ranks': [
     Array.from({ length: 64 }, (_, rank) => (rank === 1 ? COMPUTES : IN_ALLREDUCE)),
-    'Ranks 0 and 2 to 63 have waited 4 min in allreduce for rank 1 (node1), which computes.',
+    'Ranks 0 and 2 to 63 have waited 4 min in allreduce for rank 1 (node1), which is busy computing.',
   ],
 };
 

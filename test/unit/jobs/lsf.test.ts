@@ -229,7 +229,10 @@ test('an unreadable LSF queue is an error rather than an empty queue', async (t)
   }
   // Only IBM's LSF has this setting, so this output is based on its manual.
   standIns(t, { id: 'echo ann', bjobs: '', bparams: 'echo SECURE_JOB_INFO_LEVEL = 2' });
-  await assert.rejects(lsf.queue({ ...JOBS, user: JOBS.user + 1 }), /INFO_LEVEL may hide them/);
+  await assert.rejects(
+    lsf.queue({ ...JOBS, user: JOBS.user + 1 }),
+    /INFO_LEVEL setting may hide them/,
+  );
 });
 
 test('cancelling ignores finished LSF jobs and never runs bkill without an ID', async (t) => {

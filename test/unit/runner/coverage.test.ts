@@ -203,13 +203,7 @@ test('the coverage log audit detects a missing entry, a duplicate feature and a 
   };
   assert.equal(faultWith(1, {}), undefined);
   assert.match(faultWith(7, null) ?? '', /^7.json this coverage record no longer exists/);
-  assert.match(
-    faultWith(7, { number: 8 }) ?? '',
-    /^7.json .*its sequence number does not match/,
-  );
+  assert.match(faultWith(7, { number: 8 }) ?? '', /^7.json .*its sequence number does not match/);
   assert.match(faultWith(7, { features: [0] }) ?? '', /^7.json .*known coverage as new/);
-  assert.match(
-    faultWith(7, { features: [] }) ?? '',
-    /^257.json .* is corrupt \(its coverage map/,
-  );
+  assert.match(faultWith(7, { features: [] }) ?? '', /^257.json .* is corrupt \(its coverage map/);
 });

@@ -289,7 +289,10 @@ test('a snapshot with duplicated or truncated packed items is rejected', () => {
       [...captured.packs, ...captured.packs],
       'this ledger snapshot is corrupt (it lists an item twice), so runs ignore it and rely on older records',
     ],
-    [cut, 'this ledger snapshot is corrupt (its list of items cannot be decompressed), so runs ignore it and rely on older records'],
+    [
+      cut,
+      'this ledger snapshot is corrupt (its list of items cannot be decompressed), so runs ignore it and rely on older records',
+    ],
   ] as const) {
     const bytes = runToCompletion(encodeSnapshot({ ...captured, packs }, incarnationOf(0)));
     assert.deepEqual(restored(bytes), { ok: false, reason });
