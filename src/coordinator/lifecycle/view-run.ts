@@ -155,10 +155,7 @@ export class ViewRun {
     const failedGeneration = String((this.prover.renewal?.generation ?? 0n) + 1n);
     throw new FlockstepError(
       'E_CONTROL',
-      boundedText(
-        "the job's coordination or output directory was replaced, remounted or removed " +
-          `during the run (${change.text})`,
-      ),
+      boundedText(`${change.text} (noticed while another master was not responding)`),
       {
         details: { failedGeneration },
       },
@@ -173,12 +170,11 @@ export class ViewRun {
   /** The reason to interrupt waits in this view, or null. */
   private interruptReason(): string | null {
     const { state, failure } = this.lifecycle;
-    if (!this.isCurrent)
-      return 'a step that needs all masters was interrupted when a master joined or left the run';
+    if (!this.isCurrent) return 'interrupted by a change in the list of masters';
     if (!state.mayChange) return null;
     if (state.stage === 'finishing')
       return this.isAwaitedMasterLost()
-        ? 'lost contact with another master while the run was finishing; stored results are safe'
+        ? 'lost contact with another master while the run was finishing'
         : null;
     return this.loop === null ? (failure.error?.message ?? null) : null;
   }

@@ -65,9 +65,9 @@ const createProbationExchange = (side: ProbationSide, deadlineMs: number): Excha
   const isRoot = rank === EXAMINER;
   const other = new PeerRegister(directory, clock, isRoot ? invitation.candidate : invitation.id);
   const interrupted = (): string | null => {
-    if (signal.aborted) return 'the root master cancelled the test';
+    if (signal.aborted) return 'the lock test was cancelled';
     const isSilent = other.silentForMs(clock.now()) > options.memberTtlMs * SILENCE_TTL_FRACTION;
-    return isRoot && isSilent ? 'that host stopped responding' : null;
+    return isRoot && isSilent ? 'the joining master is not responding' : null;
   };
   // Use a plain sleep between polls. The master's shared `Wakeup` ends a sleep early whenever a
   // command exits, which would cause needless polls.

@@ -77,17 +77,6 @@ export interface RenewalContext {
 
 const controlError = (text: string): FlockstepError => new FlockstepError('E_CONTROL', text);
 
-const rootChangeText = (
-  { kind, text }: NonNullable<Awaited<ReturnType<typeof detectRootChange>>>,
-  symptom: FlockstepError,
-): string => {
-  const cause =
-    kind === 'changed'
-      ? `a directory of the job was removed, replaced or remounted (${text})`
-      : text;
-  return boundedText(`${cause}. That probably caused this error: ${symptom.message}`);
-};
-
 export class Renewal {
   /** The number of invalid renewal requests that were ignored [P-92]. */
   quarantined = 0;
@@ -289,8 +278,7 @@ export class Renewal {
   private async expire(): Promise<void> {
     const next = this.state.generation + 1n;
     const error = controlError(
-      `the lock proof expired because renewal ${next} did not begin in time; the root ` +
-        'master or the file system may have stalled',
+      `the lock proof expired because renewal ${next} did not begin in time`,
     );
     const fatalError = await this.findFatalCause(error);
     if (fatalError !== null) this.countAsFailed(next, fatalError.message);
@@ -306,7 +294,7 @@ export class Renewal {
     if (onTimeout === null) return failure;
     const change = await detectRootChange(membership, proved);
     if (change?.kind !== 'changed') return null;
-    return controlError(rootChangeText(change, failure));
+    return controlError(boundedText(`${change.text} (${failure.message})`));
   }
 
   /** Ends the job with `fatalError`. If that is null, reports `failure` as a mere timeout. */
@@ -330,7 +318,7 @@ export class Renewal {
     const isCheckInconclusive = error.code === 'E_EVICTED' && change?.kind === 'unreadable';
     if (change === null || isCheckInconclusive) return error;
     this.countAsFailed(this.state.generation + 1n, change.text);
-    return new FlockstepError('E_CONTROL', rootChangeText(change, error), {
+    return new FlockstepError('E_CONTROL', boundedText(`${change.text} (${error.message})`), {
       cause: error,
     });
   }
