@@ -178,8 +178,8 @@ export class StoreCollection {
     });
     if (stage !== undefined)
       throw inUseError(
-        `gc cannot remove results, because another job may be running in ${output.root}. ` +
-          'Once that job has ended, remove its temporary files in ' +
+        `gc cannot remove results, because a job with a different --dir may also be writing to ` +
+          `${output.root}. Once that job has ended, remove its temporary files in ` +
           `${output.hostPath(STAGE_DIRECTORY)} and run gc again`,
         null,
       );

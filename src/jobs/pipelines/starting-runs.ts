@@ -60,7 +60,7 @@ export const awaitStartingRuns = async (
   for (const other of startedTogether())
     await announcing(
       awaitMark(other),
-      `waiting up to a minute for process ${other.pid} to finish starting, in case it is a ` +
+      `waiting for process ${other.pid} to finish starting (up to a minute), in case it is a ` +
         "flockstep run that produces this step's inputs",
     );
   const upstream = new Set(jobs.map(coordinationOf));

@@ -229,11 +229,8 @@ export class LockHelper {
   }
 
   #goneError({ what, request }: LockProcessCall): FlockstepError {
-    const locksNote = 'handle' in request ? '. All its locks are lost' : '';
-    return goneFailure(
-      `${what}: flockstep takes file locks in a separate process, ` +
-        `but the lock process ${this.#endReason ?? 'ended'}${locksNote}`,
-    );
+    const locksNote = 'handle' in request ? ', and every lock that it held is lost' : '';
+    return goneFailure(`${what}: the lock process ${this.#endReason ?? 'ended'}${locksNote}`);
   }
 
   #sendNext(): void {
@@ -325,7 +322,7 @@ export class LockHelper {
   #expire(limitMs: number): void {
     const [call] = this.#inFlight;
     if (call === undefined) {
-      this.giveUp(`did not start within ${limitMs} ms; this host may be overloaded`);
+      this.giveUp(`was not ready within ${limitMs} ms`);
       return;
     }
     const text = `${call.what} ${LOCK_TEXTS.notReturned} within ${limitMs} ms: ${LOCK_TEXTS.serviceHangs}`;

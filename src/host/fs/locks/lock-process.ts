@@ -193,7 +193,7 @@ export class LockProcess implements LockPort {
 
   close(): void {
     this.#isClosed = true;
-    this.giveUp('was stopped because flockstep is shutting down');
+    this.giveUp("(flockstep's helper for file locks) was shut down before it could finish");
   }
 
   /** Kills the current processes, including any hanging calls. The next call starts a new one. */
@@ -208,13 +208,9 @@ export class LockProcess implements LockPort {
    */
   readonly #dispatch = (call: LockProcessCall): void => {
     const fail = (why: string): void => call.reject(goneFailure(`${call.what}: ${why}`));
-    if (this.#isClosed)
-      return fail('flockstep is already exiting for another reason and can no longer take locks');
+    if (this.#isClosed) return fail('flockstep is shutting down and can no longer take locks');
     if (call.moves > MOVES_MAX)
-      return fail(
-        `flockstep's helper process for file locks exited ${call.moves} times in a row; ` +
-          'check whether this host is out of memory or the file system is hanging',
-      );
+      return fail(`flockstep's helper process for file locks exited ${call.moves} times in a row`);
     this.#helpers = this.#helpers.filter((helper) => !helper.isGone);
     const unstalled = this.#helpers.filter((each) => !each.isStalled);
     // Prefer a process that is ready, because a busy host may take seconds to start one.
@@ -224,10 +220,7 @@ export class LockProcess implements LockPort {
       this.#start() ??
       this.#helpers.toSorted((a, b) => a.load - b.load)[0];
     if (helper === undefined)
-      fail(
-        `the file system appears to be hung (${this.#processCount} helper processes for file ` +
-          'locks are stuck in system calls)',
-      );
+      fail(`${this.#processCount} helper processes for file locks are stuck in system calls`);
     else helper.submit(call);
   };
 

@@ -24,7 +24,7 @@ import { findJob, portsOf, type JobPorts, type JobReader } from '../../../jobs/r
 
 export const NO_MASTER = 'no master is alive';
 
-const UNCONFIRMED = 'the request is stored, but no master has confirmed it yet';
+const UNCONFIRMED = 'the request is stored, but was not confirmed';
 const UNCONFIRMED_CANCEL = 'the cancellation is not confirmed';
 
 /** The CLI or program that sends a request. */
