@@ -84,7 +84,7 @@ describe('a lock process', () => {
     assert.deepEqual(await held.tryExclusive(), { kind: 'acquired' });
     const pid = onlyPid(locks);
     process.kill(pid, 'SIGKILL');
-    const lost = /lock process ended with SIGKILL\. All its locks are lost/;
+    const lost = /lock process ended with SIGKILL, and every lock that it held is lost/;
     assertFailed(await held.tryExclusive(), 'ELOCKGONE', lost);
     await assert.rejects(held.read(), failsWith('E_LOCK', lost));
     await assert.rejects(held.close(), failsWith('E_LOCK', lost));
@@ -150,11 +150,7 @@ describe('a lock process', () => {
     const lock = await open(locks, 'a.lock');
     const pid = onlyPid(locks);
     locks.close();
-    assertFailed(
-      await lock.tryExclusive(),
-      'ELOCKGONE',
-      /was stopped because flockstep is shutting down/,
-    );
+    assertFailed(await lock.tryExclusive(), 'ELOCKGONE', /was shut down before it could finish/);
     await assert.rejects(open(locks, 'a.lock'), failsWith('E_LOCK', /can no longer take locks/));
     await waitUntil(() => !isRunning(pid), 'the lock process to end');
   });
@@ -217,7 +213,7 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
     assertFailed(await hung, 'ELOCKHANG', /^flock did not return within 8000 ms/);
     assert.ok(performance.now() - startMs >= boundMs - 1);
     // All locks served by the killed process are lost, and the errors give the reason.
-    const lost = /was killed because flock did not return .* All its locks are lost/;
+    const lost = /was killed because flock did not return .* every lock that it held is lost/;
     assertFailed(await behind, 'ELOCKGONE', lost);
     assertFailed(await hanging.tryExclusive(), 'ELOCKGONE', lost);
     await assert.rejects(companion.close(), failsWith('E_LOCK', lost));

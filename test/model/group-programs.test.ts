@@ -231,7 +231,7 @@ test('a communicator created before a recovery reports an error if one of its me
   assert.equal((await a.communicator().receive()).tag, 2);
   await assert.rejects(older.receive({ from: 1, tag: 1 }), {
     code: 'E_RECORD',
-    message: /dropped/,
+    message: /was discarded/,
   });
 });
 

@@ -157,4 +157,4 @@ export const masterOf = (run: ChildProcess, rank: number): number | undefined =>
  * as can happen on a busy machine.
  */
 export const withoutLateShutdown = (stderr: string): string =>
-  stderr.replaceAll(/^flockstep: while stopping: .*: timed out after [\d.]+ s\n/gm, '');
+  stderr.replaceAll(/^flockstep: during shutdown, .* did not return before the deadline\n/gm, '');

@@ -308,7 +308,7 @@ test('a paused job rejects a submit with a different command, and resume request
   await call('flockstep pause');
   assert.match(
     (await call('flockstep submit -- echo ::: a', 69)).stderr,
-    /a paused job with different/,
+    /a paused job from a submission with different/,
   );
   run('mv flockstep-out kept');
   await call('flockstep resume kept');

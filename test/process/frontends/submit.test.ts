@@ -97,7 +97,7 @@ test('submit rejects a different command, options or inputs while the job is que
 test('a submitted hybrid campaign that reaches --plateau exits with 75, and the same submit resumes it', async (context) => {
   const { run, call, lines } = setUp(context);
   const executor = `sh -c 'printf child >"$2/c"' sh {} {out}`;
-  const line = `flockstep submit --input in --engine command --afl-sync sync --plateau 2 -- ${executor}`;
+  const line = `flockstep submit --input in --engine command --afl-sync sync --plateau 10 -- ${executor}`;
   await call(line);
   run('begin 1', 75);
   assert.match((await call('flockstep wait', 75)).stderr, / 0 left[^]*kept +1 child[^]*--plateau/);
@@ -211,7 +211,7 @@ const LOCALFLOCK = `NODE_OPTIONS=--import=${join(import.meta.dirname, '../target
 
 test('a node with host-local locks is rejected and reported, and the other nodes run the job', async (context) => {
   const { run, call, lines } = setUp(context);
-  const refusal = /host \S+ cannot start a multi-node job[^]*\(localflock\)/;
+  const refusal = /[Hh]ost \S+ cannot start a multi-node job[^]*\(localflock\)/;
   await call(`flockstep submit --nodes 2 --input in -- sh -c 'echo {/} >>ran'`);
   assert.match(run(`${LOCALFLOCK} begin 1`, 65).stderr, refusal);
   assert.deepEqual([lines('ran'), lines('queue').length], [[], 1]);

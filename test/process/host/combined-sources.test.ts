@@ -131,6 +131,6 @@ test('a reference to a duplicated column name is rejected, both in the command a
     assert.equal(status, 2, line);
     assert.match(stderr, /id__1.*id__2/, line);
   }
-  assert.match((await withTable('echo {3}')).stderr, /write \{column_3\}.*E_USAGE/);
+  assert.match((await withTable('echo {3}')).stderr, /refer to it as \{column_3\}.*E_USAGE/);
   assert.equal((await withTable('sh -c id={id__2};$id')).status, 0);
 });

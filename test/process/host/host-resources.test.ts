@@ -172,7 +172,7 @@ test('a failed --setup is reported with its exit status and last lines of output
   await waitUntil(() => deaths.length > 0, 'the failure');
   const [error] = deaths;
   assert.ok(isFlockstepError(error) && error.code === 'E_SETUP');
-  assert.match(error.message, /exit status 4\): one \/ no such image$/);
+  assert.match(error.message, /exit status 4\); its last output was: one \/ no such image$/);
   assert.equal(ready.size, 0);
 });
 

@@ -92,5 +92,5 @@ test(
 
 test('explore --stdin rejects a path derived from the input, such as {}.out', async (t) => {
   const { stderr } = await makeCampaign(t).call(2, `${EXPLORE} --stdin -- true -o {}.out`);
-  assert.match(stderr, /--stdin.*cannot use \{\}\.out/);
+  assert.match(stderr, /'\{\}\.out' is not a usable path with --stdin/);
 });

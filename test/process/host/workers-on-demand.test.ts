@@ -77,7 +77,11 @@ test('a resumed job with a new item reports why its workers cannot start', async
     withoutPipes.stderr,
     /\nflockstep: flockstep's helper process for running commands exited .*mkfifo.*E_CONTROL\]\n$/,
   );
-  assert.match(withoutPipes.stderr, /crashed\n {2}Error: .*\n +at /, 'the trace has its own lines');
+  assert.match(
+    withoutPipes.stderr,
+    /crashed\..*\n {2}Error: .*\n +at /,
+    'the trace has its own lines',
+  );
   assert.doesNotMatch(withoutPipes.stderr, /in time/);
 });
 

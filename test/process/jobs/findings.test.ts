@@ -88,7 +88,10 @@ test('findings works on an exploration that has no coverage or sanitizer build',
       );
       mkdirSync(job.path('out/results'), { recursive: true });
       rmSync(job.path('out/.flockstep'), { recursive: true });
-      assert.match((await job.call(69, 'findings out')).stderr, /^flockstep: .* crashes\/ .*\n$/);
+      assert.match(
+        (await job.call(69, 'findings out')).stderr,
+        /^flockstep: .*\/out\/crashes .*\n$/,
+      );
     },
   );
 });

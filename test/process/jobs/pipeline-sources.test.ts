@@ -70,7 +70,7 @@ test('--name applies to results, exports and gathered items, and a corrected row
     'ls {}',
   );
   assert.deepEqual(stdout.split('\n').toSorted(), ['', '%2E.%2Fup', 'ann']);
-  assert.match(stderr, /ignores 1 done item .*: cy\n/);
+  assert.match(stderr, /ignoring 1 done item .*: cy\n/);
   shell.write('sheet', 'sample,value\ndee,3\n');
   const listed = await shell.expect(0, 'results --columns state');
   assert.equal(listed.stdout, 'outdated\n');

@@ -175,7 +175,7 @@ test('gc keeps the files of a committed but unpublished result and removes uncom
   // file.
   const other = 'f'.repeat(12);
   sh(`mkdir -p o/.flockstep-stage/aa/${'a'.repeat(64)}-1.${other}`);
-  assert.match((await expect(69, 'gc o --replaced --yes')).stderr, /another job may be running/);
+  assert.match((await expect(69, 'gc o --replaced --yes')).stderr, /may also be writing to/);
   sh('rm -r o/.flockstep-stage');
   await expect(0, 'gc o --replaced --files --yes');
   assert.equal(sh('cat o/files/*/*'), 'ann');
