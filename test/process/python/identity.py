@@ -134,7 +134,7 @@ class Identity(unittest.TestCase):
             module.__file__ = f"{folder}/mpmath.py"
             with mock.patch.dict(sys.modules, mpmath=module):
                 changed_settings((), said.append)
-            self.assertEqual(["precision of mpmath cannot" in it for it in said], [True] * count)
+            self.assertEqual(["precision of mpmath in" in it for it in said], [True] * count)
 
     def test_a_failure_to_observe_a_file_is_reported_and_a_bad_path_is_not(self):
         with FileWatch(Store(os.path.abspath("out"))) as watch:

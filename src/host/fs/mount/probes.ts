@@ -208,7 +208,7 @@ const checkExclusion = async (context: ProbeContext): Promise<void> => {
     throw new Error(
       firstAnswer === 'contended'
         ? 'a new test file was wrongly reported as already locked'
-        : `could not lock a new test file (${answerText(firstAnswer)})`,
+        : `could not lock a new test file: ${answerText(firstAnswer)}`,
     );
   if (kind !== 'flock')
     return withLockInHelper(lockFile, { kind, timeoutMs }, () => expectContended(context));
