@@ -20,9 +20,7 @@ export const whyItemsAreMissing = async ({
   if ((await readRefusal(directory, view.epoch)) !== null)
     return 'skipped some inputs that it could not use';
   const problems = (await readStep(directory))?.end?.problems ?? [];
-  return problems.length === 0
-    ? null
-    : 'skipped items that an earlier step (--from) had not completed';
+  return problems.length === 0 ? null : 'skipped items that an earlier step had not completed';
 };
 
 /**

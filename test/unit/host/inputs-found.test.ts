@@ -191,7 +191,7 @@ test("the input scan skips other jobs' directories, whatever their names, with a
   ]);
   await scan(master);
   assert.equal(remarks.length, 1, remarks.join('; '));
-  assert.match(remarks[0] ?? '', /: 4 \(.*o1/);
+  assert.match(remarks[0] ?? '', /skipped 4 directories .*o1/);
   assert.equal(namesOf(await scan(corpus(join(inputs, 'o1')))).length, 1, 'named, it is an input');
 });
 

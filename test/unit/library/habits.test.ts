@@ -90,7 +90,10 @@ test('a space-separated table is rejected if the command expects several columns
   await assert.rejects(table('0.1 10\n', ['{1}', '{2}'], { header: 'none' }), refusal);
   await assert.rejects(table('a a.fq\nb b.fq\n', ['{1}', '{2}']), refusal);
   await assert.rejects(table('#name reads\na a.fq\nb b.fq\n', ['{reads}']), refusal);
-  assert.match((await table(text, ['echo $rate'])).remarks.join(), /\$rate is not set/);
+  assert.match(
+    (await table(text, ['echo $rate'])).remarks.join(),
+    /uses \$rate, but .* one column/,
+  );
   const { rows } = await table('sample id\nday one\n', ['{sample id}', '{}', '{id}', '{print}']);
   assert.deepEqual(rows, ['day one']);
 });
