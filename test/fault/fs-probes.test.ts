@@ -39,7 +39,7 @@ const FAULTS: readonly Fault[] = [
     probe: 'advisory_lock_exclusion',
     rule: 'flock hang - * record.lock',
     cause:
-      /could not lock a new test file \(no answer within 1500 ms: flock hangs.*--outage-timeout/,
+      /could not lock a new test file: no answer within 1500 ms: flock hangs.*--outage-timeout/,
   },
   {
     probe: 'advisory_lock_exclusion',
