@@ -273,8 +273,7 @@ const wholeNodeSlots = (
   const isWhole = min === max || (exclusive !== undefined && !isFixed);
   const smallest = `${plural(min, 'slot')} (the size of the smallest host)`;
   const slots = isFixed ? smallest : `at least ${smallest} and takes every free slot on its host`;
-  const notice =
-    `the hosts differ in size, so each batch job requests ${slots}; ` + 'override with --cpus';
+  const notice = `the hosts differ in size, so each batch job requests ${slots}; override with --cpus`;
   return { options, min, instances, isWhole, ...(isWhole ? {} : { notice }) };
 };
 
