@@ -88,7 +88,7 @@ const reasonToKill = (): string | null => {
   const exited = `the program that started this agent exited ${Math.floor(orphanedMs / 1000)} s ago`;
   return hang === null
     ? `shutdown is taking too long (${exited})`
-    : `${hang}, which prevents a normal shutdown now that the agent's program has exited`;
+    : `shutdown is taking too long (${exited}, and ${hang})`;
 };
 
 setInterval(() => {
