@@ -145,10 +145,18 @@ const plainContext = ({ outputAsTyped, commandName, only }: Settings): TextConte
  */
 type ReportPart = 'whole' | 'line' | 'failure';
 
+/** How to present a report. */
+interface Presentation {
+  readonly part: ReportPart;
+  readonly monitoring: MetricsAndNotify | null;
+  /** The exception that ended the run, if any. It may carry advice, which a report cannot hold. */
+  readonly thrown: unknown;
+}
+
 const finalText = (
   settings: Settings,
   report: Report,
-  part: ReportPart,
+  { part, thrown }: Presentation,
   limitEnds: TextContext['limitEnds'],
 ): string => {
   const { error, view, exitCode } = report;
@@ -156,7 +164,9 @@ const finalText = (
   // failed before joining the others and so has nothing else to report.
   if (error !== null && (part === 'failure' || view === null || settings.quiet))
     return errorText(
-      new FlockstepError(error.code as ErrorCode, error.message),
+      new FlockstepError(error.code as ErrorCode, error.message, {
+        details: isFlockstepError(thrown) ? thrown.details : {},
+      }),
       settings.commandName,
     );
   if (part === 'failure' || (settings.quiet && exitCode === 0)) return '';
@@ -182,8 +192,9 @@ const finishJob = async (settings: Settings, report: Report): Promise<ExportFail
 const conclude = async (
   settings: Settings,
   report: Report,
-  { part, monitoring }: { readonly part: ReportPart; readonly monitoring: MetricsAndNotify | null },
+  presentation: Presentation,
 ): Promise<number> => {
+  const { part, monitoring } = presentation;
   if (settings.parent !== null) {
     await printJsonDeferringFailure(report);
     return report.exitCode;
@@ -195,7 +206,8 @@ const conclude = async (
   if (settings.json && part !== 'failure')
     await printJsonDeferringFailure(withWriteFailures(final));
   const limitEnds = part === 'whole' ? await countAcceptedAtLimits(settings, report) : null;
-  if (settings.isEmbedded !== true) await printMessage(finalText(settings, final, part, limitEnds));
+  if (settings.isEmbedded !== true)
+    await printMessage(finalText(settings, final, presentation, limitEnds));
   const last = withWriteFailures(final);
   const plain = { ...plainContext(settings), limitEnds };
   await monitoring?.end(last, part === 'whole' ? textReport(last, plain) : null);
@@ -334,6 +346,7 @@ const runOne = async (
   const releaseGuards = installGuards(settings, stop);
   const notes = new Notes(settings);
   let outcome: MasterOutcome;
+  let thrown: unknown;
   try {
     const host = { ...settings, log: notes.wrap(createTerminalLog(progress, settings)) };
     const ports = await unlessStopped(openHost(host, master), stop.drain);
@@ -359,6 +372,7 @@ const runOne = async (
     if (master.scope?.awaitsEarlierStep !== false)
       outcome = await checkUpstreamOutcome(outcome, settings.dir, master.memberTtlMs);
   } catch (error) {
+    thrown = error;
     outcome = outcomeFromError(error);
   }
   hooks.onOutcome?.(outcome);
@@ -383,7 +397,7 @@ const runOne = async (
   if (part === 'whole') outputs?.reportUnprinted(report);
   const failure = part === 'whole' ? await finishJob(settings, report) : null;
   if (failure !== null) hooks.onOutcome?.({ ...outcome, ...failure });
-  return conclude(settings, { ...report, ...failure }, { part, monitoring });
+  return conclude(settings, { ...report, ...failure }, { part, monitoring, thrown });
 };
 
 /**
@@ -396,6 +410,7 @@ const runMany = async (
 ): Promise<number> => {
   const startedMs = performance.now();
   let report: Report | null;
+  let thrown: unknown;
   const stop = listenForStopRequests(null);
   const terminal = new SharedTerminal();
   const monitoring = createMonitoring(flags, settings, terminal);
@@ -418,6 +433,7 @@ const runMany = async (
     if (report === null) throw noReportError(run);
     outputs?.reportUnprinted(report);
   } catch (error) {
+    thrown = error;
     const outcome = outcomeFromError(error);
     const elapsedMs = performance.now() - startedMs;
     report = reportOf(outcome, { run: settings.master.run, elapsedMs });
@@ -425,7 +441,7 @@ const runMany = async (
     stop.dispose();
   }
   const failure = await finishJob(settings, report);
-  return conclude(settings, { ...report, ...failure }, { part: 'whole', monitoring });
+  return conclude(settings, { ...report, ...failure }, { part: 'whole', monitoring, thrown });
 };
 
 /**

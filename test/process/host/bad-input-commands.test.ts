@@ -17,6 +17,7 @@ import {
 import { masterHere, mastersHere } from '../masters-here.ts';
 import { makeFixture, reportIn, type Fixture } from '../cli-helpers.ts';
 import { command } from '../../support/command.ts';
+import { ERRORS } from '../../../src/base/errors/errors.ts';
 
 const runOn = (fixture: Fixture, more: readonly string[], script: string): string[] => [
   ...['run', '--input', fixture.input, '--output', fixture.output, '--workers', '1'],
@@ -40,6 +41,16 @@ test('a command that is missing, a directory or not executable is rejected with 
     }
   assert.ok(!existsSync(join(directoryOf(fixture), 'flockstep.json')), 'nothing was written');
   assertComplete(await masterHere(t, fixture), fixture.output, 1);
+});
+
+test('a startup error that gives its own advice is not followed by the general advice', async (t) => {
+  const { output } = makeFixture(t, 0);
+  for (const masters of ['1', '2']) {
+    const options = ['--output', output, '--masters', masters, '--workers', '1'];
+    const ended = await command(['run', ...options, '--', 'echo {}', ':::', 'a']);
+    assertRefused(ended, 'E_COMMAND', 'remove the quotes');
+    assert.ok(!ended.stderr.includes(ERRORS.E_COMMAND.remedy), ended.stderr);
+  }
 });
 
 test('an item fails with the cause if its command is killed, exits non-zero or has a missing interpreter', async (t) => {
