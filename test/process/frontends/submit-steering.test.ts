@@ -315,6 +315,20 @@ test('a paused job rejects a submit with a different command, and resume request
   assert.deepEqual(queued(fixture), []);
 });
 
+test("resume submits nothing while submit's working directory is missing, and succeeds once it is restored", async (context) => {
+  const fixture = setUp(context);
+  const { run, call } = fixture;
+  run('mkdir work && cd work && flockstep submit --output ../out -- echo ::: a');
+  await call('flockstep pause out');
+  run('mv work moved');
+  const { stdout } = await call('flockstep resume out', 1);
+  assert.match(stdout, /working directory \S+\/work is missing or inaccessible \(ENOENT\)/);
+  assert.deepEqual(queued(fixture), []);
+  run('mv moved work');
+  await call('flockstep resume out');
+  assert.equal(queued(fixture).length, 1);
+});
+
 test('a submission restarted by add grows to --nodes as items accumulate, and gc keeps its script', async (context) => {
   const fixture = setUp(context);
   const { run, call, lines } = fixture;
