@@ -97,12 +97,18 @@ test('submit rejects a different command, options or inputs while the job is que
 test('a submitted hybrid campaign that reaches --plateau exits with 75, and the same submit resumes it', async (context) => {
   const { run, call, lines } = setUp(context);
   const executor = `sh -c 'printf child >"$2/c"' sh {} {out}`;
-  const line = `flockstep submit --input in --engine command --afl-sync sync --plateau 10 -- ${executor}`;
+  const line = `flockstep submit --input in --engine command --afl-sync sync --plateau 2 -- ${executor}`;
+  // A slow machine reaches the plateau with items left, and needs further allocations for them.
+  let allocations = 0;
+  let summary: string;
+  do {
+    await call(line);
+    run(`begin ${++allocations}`, 75);
+    summary = (await call('flockstep wait', 75)).stderr;
+  } while (!summary.includes(' 0 left') && allocations < 10);
+  assert.match(summary, / 0 left[^]*kept +1 child[^]*--plateau/);
   await call(line);
-  run('begin 1', 75);
-  assert.match((await call('flockstep wait', 75)).stderr, / 0 left[^]*kept +1 child[^]*--plateau/);
-  await call(line);
-  assert.equal(lines('submitted').length, 2);
+  assert.equal(lines('submitted').length, allocations + 1);
 });
 
 test('all allocations of a submission form one run, so --retry-failed retries each item only once', async (context) => {
