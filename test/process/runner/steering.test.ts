@@ -7,13 +7,13 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { golden } from '../../support/golden.ts';
-import { isLong } from '../../support/long.ts';
+import { tagIf } from '../../support/tags.ts';
 import { askUntil, waitUntil } from '../cli-helpers.ts';
 import { steeredJob } from '../steering-helpers.ts';
 import { isRunning } from '../../support/processes.ts';
 
-for (const masters of isLong ? [1, 2] : [2])
-  test(`stop, pause, resume, cancel and add work on a running job with ${masters} masters @gate`, async (t) => {
+for (const masters of [1, 2])
+  test(`stop, pause, resume, cancel and add work on a running job with ${masters} masters${tagIf(masters === 2, '@gate')}`, async (t) => {
     const job = steeredJob(t, masters + 1);
     const line = `run --input in --masters ${masters}`;
     const run = job.work(line);
