@@ -29,12 +29,18 @@ export const anotherReleaseText = (reason: string): string =>
   'it was written by another release of flockstep, probably a newer one. Upgrade ' +
   `flockstep, or use another directory (${reason})`;
 
+/** Words the reason why a record was rejected for an error message. */
+export const describeRecordFault = (reason: string): string =>
+  decodeRecordFault(reason) === 'empty' ? 'the file is empty' : reason;
+
 /**
  * Appends the remedy to the reason. A record from another release is not damaged, so it gets
  * different advice.
  */
 export const withRemedy = (reason: string, remedy: string): string =>
-  isUnknownFormat(reason) ? anotherReleaseText(reason) : `${reason}; ${remedy}`;
+  isUnknownFormat(reason)
+    ? anotherReleaseText(reason)
+    : `${describeRecordFault(reason)}; ${remedy}`;
 
 const remedyFor = (path: string, reason: string): string => {
   if (decodeRecordFault(reason) === 'absent')

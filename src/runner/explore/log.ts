@@ -19,7 +19,7 @@ import {
   type ReadPorts,
 } from '../../base/async/record-reader.ts';
 import { COVERAGE_BYTES_MAX, type CoverageEntry } from '../../base/records/exploration/entry.ts';
-import { decodeRecordFault, sealedDigest, sealRecord } from '../../base/records/envelope.ts';
+import { sealedDigest, sealRecord } from '../../base/records/envelope.ts';
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import { invariant } from '../../base/errors/assert.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -61,13 +61,12 @@ const damagedEntryError = (
   path: string,
   reason: string,
 ): FlockstepError => {
-  const problem = decodeRecordFault(reason) === 'empty' ? 'the file is empty' : reason;
   const remedy =
     'the exploration cannot continue without this coverage record. Restore it from a backup, ' +
     'or explore in a new output directory with corpus/ as the input';
   return new FlockstepError(
     'E_RECORD',
-    `${directory.hostPath(path)}: ${withRemedy(problem, remedy)}`,
+    `${directory.hostPath(path)}: ${withRemedy(reason, remedy)}`,
   );
 };
 

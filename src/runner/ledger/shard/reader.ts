@@ -24,7 +24,12 @@ import { Snapshots } from './snapshots.ts';
 import { applyDelta, listDeltas } from './deltas.ts';
 import { highestNumber, TRANSACTION_NAME } from '../../../base/records/segment.ts';
 import { doublingPauses } from '../../../base/async/waiting.ts';
-import { listWithRetry, PURGE_REMEDY, withRemedy } from '../../../base/async/record-reader.ts';
+import {
+  describeRecordFault,
+  listWithRetry,
+  PURGE_REMEDY,
+  withRemedy,
+} from '../../../base/async/record-reader.ts';
 import { cacheTransactions, type TransactionFiles } from './prefetch.ts';
 
 const MISSING_TRANSACTION = 'the file is missing, and may have been purged';
@@ -313,7 +318,7 @@ export class ShardReader {
 
   damaged(path: string, reason: string, remedy = RESTORE_REMEDY): FlockstepError {
     const place = this.#context.ports.directory.hostPath(path);
-    const problem = decodeRecordFault(reason) === 'empty' ? 'the file is empty' : reason;
+    const problem = describeRecordFault(reason);
     const text = withRemedy(boundedText(problem) + this.#snapshotDamageSuffix(), remedy);
     return new FlockstepError('E_RECORD', `cannot use ledger transaction ${place}: ${text}`, {
       details: { path, reason },
