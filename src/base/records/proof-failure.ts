@@ -124,6 +124,10 @@ export const renewalFailureText = (generation: bigint, cause: string): string =>
 export const causeOfRenewalFailure = (message: string): string =>
   message.replace(/^.*?proving the lock again failed[^:]*: /, '');
 
+/** Removes the name of the failed lock call from the text of a `task-limit` failure. */
+export const causeOfTaskLimit = (text: string): string =>
+  text.replace(/^.*(?=the lock process )/, '');
+
 /**
  * Whether a longer deadline could help. A hung lock call does not count, because it may never
  * return.

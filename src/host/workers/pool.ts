@@ -318,14 +318,13 @@ export class HostedWorkerPool implements WorkerPool {
     const beingKilled = new Set(this.assigned.flat());
     const boundMs = graceMs + KILL_ANSWER_MS_MAX;
     this.expectReplyWithin(boundMs, () => {
-      const workers = this.assigned
-        .flatMap((assigned, index) =>
-          assigned.some((each) => beingKilled.has(each)) ? [index + 1] : [],
-        )
-        .join(', ');
-      if (workers === '') return;
+      const workers = this.assigned.flatMap((assigned, index) =>
+        assigned.some((each) => beingKilled.has(each)) ? [index + 1] : [],
+      );
+      if (workers.length === 0) return;
+      const noun = workers.length === 1 ? 'worker' : 'workers';
       this.fail(
-        `the commands on ${workers.includes(',') ? 'workers' : 'worker'} ${workers} could not be ` +
+        `the commands on ${noun} ${workers.join(', ')} could not be ` +
           `killed within ${boundMs / 1000} s and may still be running; check this host with ps`,
       );
     });

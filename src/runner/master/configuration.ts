@@ -1,6 +1,9 @@
 /** The digests of the options on which all masters of a run must agree. */
 import { commandIdentity } from '../../base/template/template.ts';
-import { sharedOptionsDigest } from '../../coordinator/members/rules/configuration.ts';
+import {
+  RETRY_OPTIONS,
+  sharedOptionsDigest,
+} from '../../coordinator/members/rules/configuration.ts';
 import type { MasterOptions } from './options.ts';
 
 /** Keeps only the last component of an absolute path, because mount points differ between hosts. */
@@ -55,6 +58,6 @@ export const configurationDigest = (configuration: MasterOptions): string => {
     '--shards': configuration.shards,
     '--member-ttl': configuration.memberTtlMs,
     '--cluster-timeout': configuration.clusterTimeoutMs,
-    'the options for retries and memory': retriesOf(configuration),
+    [RETRY_OPTIONS]: retriesOf(configuration),
   });
 };

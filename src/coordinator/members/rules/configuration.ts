@@ -9,6 +9,10 @@
  */
 import { createHash } from 'node:crypto';
 
+/** These options share one hash, so a message cannot tell which of them differs. */
+export const RETRY_OPTIONS =
+  'at least one of --retry-on, --retry-delay, --enforce-memory or --memory-per-item';
+
 /** The user-facing option names, in the order in which they appear in the digest. */
 const OPTIONS = [
   'the command',
@@ -20,7 +24,7 @@ const OPTIONS = [
   '--member-ttl',
   '--cluster-timeout',
   '--renew',
-  'the options for retries and memory',
+  RETRY_OPTIONS,
 ] as const;
 /** The options that `timingDigest` covers, in the order in which they appear in it. */
 const TIMING_OPTIONS = ['--renew-interval', '--renew-jitter', '--renew-whole'];
@@ -79,11 +83,7 @@ export const differingOptions = (left: OptionDigests, right: OptionDigests): str
   const names = [
     ...differing(OPTIONS, left.configuration, right.configuration),
     ...differing(TIMING_OPTIONS, left.timing, right.timing),
-  ].map((name) =>
-    name === 'the options for retries and memory'
-      ? 'at least one of --retry-on, --retry-delay, --enforce-memory or --memory-per-item'
-      : name,
-  );
+  ];
   const last = names.pop();
   if (last === undefined) return null;
   return names.length === 0 ? last : `${names.join(', ')} and ${last}`;
@@ -102,5 +102,5 @@ export const qualificationDigest = (configuration: {
     // These options do not apply to a master that only proves the lock. Use the values of a job
     // that sets none of them, so that `differingOptions` does not list them when it compares this
     // digest with such a job's.
-    'the options for retries and memory': [undefined, [], false, []],
+    [RETRY_OPTIONS]: [undefined, [], false, []],
   });

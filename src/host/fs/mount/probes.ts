@@ -42,7 +42,11 @@ import { operationsFor, type LocalOperation } from '../../../base/ports/identity
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
-import { decodeProofFailure, type FailureKind } from '../../../base/records/proof-failure.ts';
+import {
+  causeOfTaskLimit,
+  decodeProofFailure,
+  type FailureKind,
+} from '../../../base/records/proof-failure.ts';
 
 export interface ProbeOptions {
   /** The job's state directory, inside the coordination directory. Created if missing. */
@@ -127,10 +131,8 @@ const remedyOf = (stage: ProbeStage, kind: FailureKind): string | null => {
 const createProbeError = (stage: ProbeStage, error: unknown): FlockstepError => {
   ignoreFailure(error);
   const { kind } = decodeProofFailure(messageOf(error));
-  if (kind === 'task-limit') {
-    const reason = messageOf(error).replace(/^.*(?=the lock process )/, '');
-    return new FlockstepError('E_LIMIT', reason, { cause: error });
-  }
+  if (kind === 'task-limit')
+    return new FlockstepError('E_LIMIT', causeOfTaskLimit(messageOf(error)), { cause: error });
   const cause = isFlockstepError(error) ? error.details.errno : errnoOf(error);
   const errno = typeof cause === 'string' ? cause : undefined;
   const isFull = errno !== undefined && NO_SPACE_ERRNOS.has(errno);
