@@ -62,18 +62,15 @@ interface WaitOutcome {
   readonly refusal?: string;
 }
 
-const failedOutcome = (code: string, text: string, isFinal = false): WaitOutcome => {
-  const error = new FlockstepError(knownCode(code), text);
-  return { exitCode: error.exitCode, error, isFinal };
-};
-
-const advisedOutcome = (code: string, text: string, remedy: string | null): WaitOutcome => {
-  const error = new FlockstepError(knownCode(code), text, { details: { remedy } });
+/** `remedy` replaces the general advice for `code`. Pass null if `text` already gives advice. */
+const failedOutcome = (code: string, text: string, remedy?: string | null): WaitOutcome => {
+  const details = remedy === undefined ? {} : { remedy };
+  const error = new FlockstepError(knownCode(code), text, { details });
   return { exitCode: error.exitCode, error, isFinal: false };
 };
 
 const addedWorkOutcome = (): WaitOutcome =>
-  advisedOutcome(
+  failedOutcome(
     'E_INTERRUPTED',
     'work was added after the last allocation ended; run `flockstep resume` to request new nodes',
     null,
@@ -84,12 +81,12 @@ const outcomeOfJob = ({ state, items, abort, epoch, group }: Status): WaitOutcom
   if (epoch === null) return failedOutcome('E_DIRECTORY', 'no job has started in this directory');
   if (abort !== null) return failedOutcome(abort.code, abort.text);
   if (group?.interrupted === true)
-    return advisedOutcome(
+    return failedOutcome(
       'E_INTERRUPTED',
       'all members stopped before their programs finished',
       'Start the programs again to resume.',
     );
-  return advisedOutcome(
+  return failedOutcome(
     'E_INTERRUPTED',
     'the job is unfinished, but no master is alive to run it',
     'To resume the job, repeat the command that started it.',
@@ -150,7 +147,7 @@ const stuckStepOf = ({ from }: Status): string | undefined =>
 const outcomeOfExport = async (submission: StoredSubmission): Promise<WaitOutcome | null> => {
   const { running, trouble } = await allocationsOf(submission);
   if (running > 0 || trouble !== undefined) return null;
-  return advisedOutcome(
+  return failedOutcome(
     'E_EXPORT',
     'all items have finished, but the batch job ended during the export',
     'Repeat the `flockstep submit` command to finish the export.',
@@ -176,7 +173,7 @@ const outcomeOfSubmission = async (
     const wasStoppedTooLate =
       isDone && end.code === 'E_INTERRUPTED' && status.campaign === undefined;
     if (hasRunSince || wasStoppedTooLate) return outcomeOfJob(status);
-    if (end.code !== '') return failedOutcome(end.code, end.text, true);
+    if (end.code !== '') return { ...failedOutcome(end.code, end.text), isFinal: true };
     if (usesOnlyOption(submission))
       return { exitCode: end.exitCode, error: null, isFinal: true, isRestricted: true };
     if (await wasWorkAddedAfterEnd(submission, end, status)) return addedWorkOutcome();
@@ -193,7 +190,7 @@ const outcomeOfSubmission = async (
   if (areAllStuck(allocations)) return failedOutcome('E_BATCH', stuckText(allocations) ?? '');
   const stuck = stuckStepOf(status);
   if (stuck !== undefined)
-    return advisedOutcome(
+    return failedOutcome(
       'E_BATCH',
       `this step cannot run, because the batch jobs of the earlier step '${stuck}' cannot start`,
       'Run `flockstep why` on the earlier step to see how to fix it.',
@@ -211,7 +208,7 @@ const outcomeOfSubmission = async (
   if (allocations.isDeferred === true) {
     if (status.from?.steps.some(({ state }) => isJobActive({ kind: state })) === true) return null;
     return {
-      ...advisedOutcome(
+      ...failedOutcome(
         'E_EARLIER_UNFINISHED',
         'this step is not queued or running, because its batch jobs were never submitted',
         'Run `flockstep resume` on this step to submit them.',
@@ -221,8 +218,7 @@ const outcomeOfSubmission = async (
   }
   const code = startFailure?.code ?? (view > submission.record.view ? 'E_INTERRUPTED' : 'E_BATCH');
   const text = `no allocation is left in the queue: ${lastEnd}`;
-  const outcome =
-    startFailure === null ? advisedOutcome(code, text, RESUBMIT_HINT) : failedOutcome(code, text);
+  const outcome = failedOutcome(code, text, startFailure === null ? RESUBMIT_HINT : undefined);
   // An open ticket is the record of a batch job that is not yet known to have ended. The batch
   // system may have omitted it from one listing, so allow time for it to reappear.
   const mayHaveUnlistedBatchJobs = (await submission.tickets.read()).open.length > 0;
