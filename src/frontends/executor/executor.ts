@@ -34,6 +34,7 @@ import type { Runner, RunnerEvents } from './runner.ts';
 import { SubmittedNodes } from './submitted-nodes.ts';
 import { endLatestRemoval } from '../../jobs/store/removal-fence.ts';
 import { CALLS_AT_ONCE, PythonFiles } from '../../jobs/reader/states/python-files.ts';
+import { COORDINATION_DIRECTORY } from '../../host/fs/job-links.ts';
 
 /**
  * The ranges of intervals at which the ledger is polled. With batch jobs (`nodes`), the intervals
@@ -255,7 +256,7 @@ class Session {
 
 const openDirectories = async (configuration: ExecutorConfiguration): Promise<OpenedJob> => {
   const output = await openOutputDirectory(configuration.output, { create: true });
-  const dir = resolve(configuration.values.dir ?? join(output, '.flockstep'));
+  const dir = resolve(configuration.values.dir ?? join(output, COORDINATION_DIRECTORY));
   const directory = await openCoordinationDirectory(dir, { create: true });
   const job = await findJob(directory);
   const command = job?.hasLedger() === true ? await lastCommand(job.ports, job.view.epoch) : '';

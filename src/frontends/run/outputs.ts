@@ -42,8 +42,8 @@ import type { LockKind } from '../../base/records/lock-kinds.ts';
 import { streams } from '../terminal/streams.ts';
 import { NEWLINE, printStream } from '../terminal/item-output.ts';
 import type { Report } from '../../jobs/reader/report-record.ts';
-import { COORDINATION_DIRECTORY } from '../../host/inputs/files/job-directories.ts';
 import { outageTimeoutOf } from '../../coordinator/members/outage-policy.ts';
+import { COORDINATION_DIRECTORY } from '../../host/fs/job-links.ts';
 
 const WAITING_BYTES_MAX = 16 * 1024 * 1024;
 

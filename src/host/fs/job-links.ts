@@ -9,14 +9,23 @@
  */
 import { randomBytes } from 'node:crypto';
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { textOrEmpty } from '../process/small-file.ts';
 import { FILE_MODE } from './durable.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** The name of the link file in each directory. */
 export const JOB_LINKS = { output: '.flockstep-dir', coordination: '.flockstep-output' } as const;
-const DEFAULT_COORDINATION_NAME = '.flockstep';
+
+/** The default coordination directory, inside the output directory. */
+export const COORDINATION_DIRECTORY = '.flockstep';
+
+/**
+ * The path by which messages refer to the job with the coordination directory `dir`. If `dir` is in
+ * its default place, users know the job by its output directory.
+ */
+export const jobDisplayPath = (dir: string): string =>
+  basename(dir) === COORDINATION_DIRECTORY ? dirname(dir) : dir;
 
 /**
  * Given one of a job's two directories, returns the other. `side` says which of the two `directory`
@@ -48,7 +57,7 @@ export const writeHint = (path: string, text: string): void => {
  * be absolute, and both directories must exist.
  */
 export const linkJobDirectories = (coordinationDirectory: string, output: string): void => {
-  if (coordinationDirectory === join(output, DEFAULT_COORDINATION_NAME)) {
+  if (coordinationDirectory === join(output, COORDINATION_DIRECTORY)) {
     // Remove any link left by a previous job that used this output directory with a different
     // coordination directory.
     rmSync(join(output, JOB_LINKS.output), { force: true });

@@ -20,6 +20,7 @@ import { reconcile, type ReconcileOptions } from './reconcile.ts';
 import { validTicketsOf } from './rules/queue-plan.ts';
 import { StoredSubmission } from './submission.ts';
 import { stoppedEnd } from './stop.ts';
+import { jobDisplayPath } from '../../host/fs/job-links.ts';
 
 export const registerDownstreamStep = async (
   upstream: RealDirectory,
@@ -81,7 +82,7 @@ const reconcileEach = async (
   const lines: string[] = [];
   for (const step of steps) {
     const { submission } = step;
-    const name = `later step ${submission.directory.root.replace(/\/\.flockstep$/, '')}`;
+    const name = `later step ${jobDisplayPath(submission.directory.root)}`;
     const report = (text: string): void => void lines.push(printable(`${name}: ${text}`));
     try {
       const options = await prepare(step);

@@ -46,6 +46,7 @@ import { addUsage, noUsage, measureTree } from './usage.ts';
 import { checkNoneLive, inUseError, stillNeededError } from './retirement.ts';
 import { laterSteps } from '../batch/later-steps.ts';
 import { olderReaders } from '../../host/process/start-marks.ts';
+import { jobDisplayPath } from '../../host/fs/job-links.ts';
 
 export interface StorePorts extends JobPorts, Pick<CollectionPorts, 'removeTree'> {
   readonly output: RealDirectory;
@@ -110,7 +111,7 @@ export const checkNoDownstreamReader = async (directory: RealDirectory): Promise
   if (reader !== undefined)
     throw inUseError(
       'gc cannot remove result files, because the later step ' +
-        `${reader.replace(/\/\.flockstep$/, '')} has not finished and may still need them`,
+        `${jobDisplayPath(reader)} has not finished and may still need them`,
       'Run gc again when that step has finished.',
     );
 };

@@ -19,6 +19,7 @@ import {
 } from '../../host/process/start-marks.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { realPathOf } from '../../host/fs/paths.ts';
+import { COORDINATION_DIRECTORY } from '../../host/fs/job-links.ts';
 
 const POLL_INTERVAL_MS = 250;
 /** How long a wait may last before the user is told about it. */
@@ -30,7 +31,7 @@ const ANNOUNCE_AFTER_MS = 2_000;
  */
 const coordinationOf = (output: string): string =>
   unlessFailing(() => realpathSync(locateJob(output).dir)) ??
-  realPathOf(resolve(output, '.flockstep'));
+  realPathOf(resolve(output, COORDINATION_DIRECTORY));
 
 const isStarting = async ({ pid, dir }: MarkedRun): Promise<boolean> => {
   if (!olderRuns().some((run) => run.pid === pid && run.dir === dir)) return false;

@@ -15,7 +15,7 @@ import {
   refuseUsage,
 } from '../../base/errors/errors.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
-import { linkedFrom } from '../../host/fs/job-links.ts';
+import { COORDINATION_DIRECTORY, linkedFrom } from '../../host/fs/job-links.ts';
 import { layout } from '../../base/records/layout.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import { purgeError, detectPurgeOnce } from '../store/purge.ts';
@@ -51,7 +51,6 @@ export interface ResultsDirs {
   readonly dir: string | null;
 }
 
-const COORDINATION_DEFAULT = '.flockstep';
 export const OUTPUT_DEFAULT = 'flockstep-out';
 
 export const isCoordination = (path: string): boolean => existsNow(join(path, layout.marker));
@@ -92,7 +91,7 @@ const readLinkFile = (path: string, side: 'output' | 'coordination'): string | n
 
 const outputOf = (dir: string): string | null => {
   const output =
-    basename(dir) === COORDINATION_DEFAULT ? dirname(dir) : readLinkFile(dir, 'coordination');
+    basename(dir) === COORDINATION_DIRECTORY ? dirname(dir) : readLinkFile(dir, 'coordination');
   return output === null ? null : resolveFinalLink(output);
 };
 
@@ -105,7 +104,7 @@ const locateFromDir = (typed: string): JobDirs => {
 
 const locateFromOutput = (output: string, dir: string): JobDirs => {
   const dirs = { dir, output, isDirNamed: false };
-  if (dir === join(output, COORDINATION_DEFAULT)) return dirs;
+  if (dir === join(output, COORDINATION_DIRECTORY)) return dirs;
   const original = outputOf(dir);
   if (original === null || original === output || isSamePath(original, output)) return dirs;
   // `dir` points back to a different output directory, so `output` was either copied or moved from
@@ -121,21 +120,25 @@ const locateAt = (typed: string): JobDirs | null => {
   // Do this first, to invalidate any negative cache entries for the directory and the links in it.
   if (freshStatus(resolve(typed)) === null) return null;
   const path = resolveFinalLink(typed);
-  for (const dir of [readLinkFile(path, 'output'), join(path, COORDINATION_DEFAULT)])
+  for (const dir of [readLinkFile(path, 'output'), join(path, COORDINATION_DIRECTORY)])
     if (dir !== null && isCoordination(dir)) return locateFromOutput(path, resolveFinalLink(dir));
   return isCoordination(path) ? locateFromDir(typed) : null;
 };
 
 /** The path of an output directory's coordination directory, whether or not it still exists. */
 export const coordinationOf = (output: string): string =>
-  readLinkFile(output, 'output') ?? resolve(output, COORDINATION_DEFAULT);
+  readLinkFile(output, 'output') ?? resolve(output, COORDINATION_DIRECTORY);
 
 const locateHere = (): JobDirs | null => locateAt('.') ?? locateAt(OUTPUT_DEFAULT);
 
 /** The first directory on the path to a job that this user may not search, or null. */
 const findDeniedDirectory = (path: string): string | null => {
   const linked = readLinkFile(path, 'output');
-  for (const dir of [path, join(path, COORDINATION_DEFAULT), ...(linked === null ? [] : [linked])])
+  for (const dir of [
+    path,
+    join(path, COORDINATION_DIRECTORY),
+    ...(linked === null ? [] : [linked]),
+  ])
     try {
       accessSync(join(dir, layout.marker));
     } catch (error) {
@@ -158,7 +161,7 @@ const examplesText = (): string =>
       .filter((entry) => entry.isDirectory())
       .slice(0, SEARCHED_DIRECTORIES_MAX)
       .map(({ name }) => name)
-      .filter((name) => isCoordination(join(name, COORDINATION_DEFAULT)));
+      .filter((name) => isCoordination(join(name, COORDINATION_DIRECTORY)));
     return names.length === 0 ? '' : `, such as ${names.slice(0, EXAMPLE_JOBS_MAX).join(' or ')}`;
   }) ?? '';
 

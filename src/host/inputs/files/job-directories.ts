@@ -11,14 +11,11 @@ import { readdirSync } from 'node:fs';
 import { layout } from '../../../base/records/layout.ts';
 import { STAGE_DIRECTORY, outputLayout } from '../../../base/records/output-layout.ts';
 import { pathBelow } from '../../fs/file-names.ts';
-import { JOB_LINKS } from '../../fs/job-links.ts';
+import { COORDINATION_DIRECTORY, JOB_LINKS } from '../../fs/job-links.ts';
 import type { ListedEntry } from '../../fs/listing.ts';
 import { READ_FLAGS } from '../../fs/read.ts';
 import { readHead } from '../../fs/tail.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
-
-/** The default coordination directory, inside the output directory. */
-export const COORDINATION_DIRECTORY = '.flockstep';
 
 const MARKS: ReadonlySet<string> = new Set([
   layout.marker,
