@@ -344,8 +344,10 @@ export const tasksOnNode = (environment: Environment): number => {
 };
 
 /**
- * Whether srun itself started the task and also set the PMI variables, as on an HPE Cray. By
- * contrast, the Slurm step created by an MPI launcher has only one task per node.
+ * Whether srun started this task directly, and so has already divided the node's CPUs among its
+ * tasks. Such a task may look like an MPI launcher's, because srun can set the PMI variables too,
+ * as on an HPE Cray. The number of Slurm tasks on the node tells them apart: the step that an MPI
+ * launcher creates has only one per node, the launcher's daemon.
  */
 const isStartedBySrun = (chosen: Placement, other: Placement, environment: Environment): boolean =>
   other.launcher === 'Slurm' &&
@@ -396,12 +398,15 @@ export const placementOf = (inherited: Environment): Launched => {
 };
 
 /**
- * Whether the torchrun variables describe an enclosing flockstep master rather than this process.
- * If torchrun started the master, all of its commands inherit the variables, and must ignore them.
+ * Whether this process must ignore torchrun's variables, because they describe an enclosing
+ * flockstep master. A process that runs as part of a job's command can get them in two ways:
  *
- * They do apply if the command itself ran torchrun. To detect that, this examines the ancestors
- * that belong to the command, which have the same FLOCKSTEP_HOST. If any of them lacks these
- * torchrun values, the values were set within the command.
+ * - `torchrun … flockstep run -- CMD`: they describe the master, and CMD merely inherits them.
+ * - `flockstep run -- torchrun …`: the command itself sets them, so they do apply.
+ *
+ * To tell the cases apart, this walks up the ancestors that belong to the command, which are those
+ * with the same FLOCKSTEP_HOST. In the first case, all of them have the same torchrun values as
+ * this process.
  */
 const hasTorchrunOfMaster = (environment: Environment): boolean => {
   if (environment['FLOCKSTEP_HOST'] === undefined) return false;
@@ -416,14 +421,18 @@ const hasTorchrunOfMaster = (environment: Environment): boolean => {
 };
 
 /**
- * Builds a run id for a torchrun launch. torchrun's own id may be just "none", so its port is
- * always added. If all tasks are on one host, torchrun's randomly named log directory is added too.
- * That directory differs between hosts, so a launch on several hosts adds the batch job's id
- * instead, and only if torchrun's id is "none".
+ * Builds a run id for a torchrun launch. It must be the same in all tasks, and should differ
+ * between launches. torchrun's own id is not enough, because it may be just "none", so these are
+ * added:
  *
- * MASTER_ADDR is omitted, because hosts may spell it differently. The restart count is omitted too:
- * each host keeps its own, and a new run id would be rejected while the flockstep agents from
- * before the restart are still exiting.
+ * - Always, torchrun's port.
+ * - If all tasks are on one host, torchrun's randomly named log directory. It is of no use on
+ *   several hosts, because each has a different one.
+ * - On several hosts, the batch job's id, but only if torchrun's id is "none".
+ *
+ * MASTER_ADDR is omitted, because hosts may spell it differently. torchrun's restart count is
+ * omitted too: each host keeps its own, and a new run id would be rejected while the flockstep
+ * agents from before the restart are still exiting.
  */
 const runOfTorchrun = (environment: Environment, task: Placement, job: string | null): string => {
   const { TORCHELASTIC_RUN_ID: id = '', MASTER_PORT: port = '' } = environment;

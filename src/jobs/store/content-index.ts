@@ -112,8 +112,9 @@ export class ContentIndex {
   }
 
   /**
-   * Records that a search found nothing lost. `used` lists the index files that existed when the
-   * search started, so the marker is invalid if `discard` has been called since.
+   * Writes the marker that records that a search found nothing lost. `used` is what `list` returned
+   * when the search started. The marker is computed from that listing rather than a fresh one, so
+   * that it does not count if `discard` deleted the index during the search.
    */
   async markIntact(used: IndexFiles, basis: SearchBasis): Promise<void> {
     const { directory, indexDirectory } = this;

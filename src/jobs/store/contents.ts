@@ -6,8 +6,8 @@ import { outcomeFieldsOf } from './pickles.ts';
 
 export interface StoredContent extends Partial<Result['files'][number]> {
   /**
-   * Relative to the output directory. The file name is the SHA-256 of the content, or the first
-   * half of that digest for a pickle.
+   * Relative to the output directory. The file name is the SHA-256 of the content. A pickle (a
+   * serialized Python value) is named after only the first half of that digest.
    */
   readonly path: string;
   /** Describes the file in messages, for example "its file calls.vcf". */

@@ -18,8 +18,9 @@ type Kind = 'files' | 'replaced';
 export type Freed = Readonly<Record<Kind, ShortKeys>>;
 
 /**
- * The part of a freed output that `results` still needs: the last line as displayed and, if it is a
- * JSON object, the untruncated line.
+ * What is kept of a command's output when `gc` removes it, so that `results` can still list the
+ * item. `shown` is the last line of the output, as displayed. `object` is that line in full if it
+ * is a JSON object, whose fields `results` offers as columns, and null otherwise.
  */
 export type RetainedLine = readonly [shown: string, object: string | null];
 

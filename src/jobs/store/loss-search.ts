@@ -200,8 +200,9 @@ class Search {
     const cutLimit = cutLimitOf(record);
     this.isConfirmed &&= cutLimit === Infinity;
     const isIndexed = this.#intact.has(key) || this.#lacking.has(key);
-    // Do not index a lost result. An index entry must list all of the result's files, and some of
-    // them may be named only inside the file that is missing.
+    // Do not index a lost result, because an index entry must list all of the result's files, and
+    // they may no longer be known. For example, the file that holds a Python call's return value is
+    // named only in the call's standard output, which may be the missing file.
     if (extendsIndex && !isIndexed && loss?.state !== 'lost') await index.note(record, root);
     const found = loss ?? (this.#job.streamBytesMax > cutLimit ? TRUNCATED_OUTPUT : null);
     return found && { token, loss: found, name: record.name };

@@ -19,10 +19,12 @@ const POLL_INTERVAL_MS = 200;
 /** Names the part of the job that has disappeared, or returns null if none has. */
 const findMissingPart = (directory: RealDirectory): string | null => {
   const list = (path: string): string[] => directory.listFresh(path) ?? [];
-  // Find the jobs (epochs) that have a `selections` directory. A run creates it after the first
-  // view and `job.json`, so if either of those is missing, it has been deleted. Skip old jobs that
-  // have their own `views` directory: storage formats 1 to 4 moved the views there deliberately
-  // when a job was retired.
+  // A missing file shows a purge only if the job got far enough to write it. Therefore, consider
+  // only the jobs (epochs) that have a `selections` directory, which a run creates after the first
+  // view and `job.json`.
+  //
+  // Skip a job that has a `views` directory of its own. Storage formats 1 to 4 moved the views
+  // there when a job was retired, so their absence from the usual place is not a loss.
   const epochs = list(layout.epochs).filter((epoch) => {
     const names = isHex256(epoch) ? list(layout.state(epoch)) : [];
     return names.includes('selections') && !names.includes(layout.views);

@@ -42,10 +42,15 @@ const FIELDS_PER_LINE = Object.keys(FIELD).length;
 const BUCKETS = 2 ** 18;
 
 /**
- * To save memory, the index identifies an item by three parts of its hexadecimal key: 18 bits that
- * select the hash bucket, and two stored 32-bit numbers, `high` and `low`. `high` comes from near
- * the start of the key. The end alone would not be enough, because the keys of all calls to one
- * Python function share a suffix.
+ * To save memory, the index does not store an item's 64-digit hexadecimal key. It identifies the
+ * item by three parts of that key:
+ *
+ * - 18 bits of the first 5 digits, which select the hash bucket
+ * - `high`, the next 8 digits
+ * - `low`, the last 8 digits
+ *
+ * The end of the key alone would not be enough, because the keys of all calls to one Python
+ * function share a suffix.
  */
 const highOf = (item: string): number => Number.parseInt(item.slice(5, 13), 16);
 const lowOf = (item: string): number => Number.parseInt(item.slice(-8), 16);

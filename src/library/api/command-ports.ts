@@ -29,9 +29,10 @@ import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { outageTimeoutOf } from '../../coordinator/members/outage-policy.ts';
 
 /**
- * Returns the search path with which `checkCommand` verifies that the program exists. Undefined
- * selects the default path, and null skips the search. It must be skipped with `--setup`, which may
- * be what makes the program available; the worker pool searches once the setup has run.
+ * Returns the argument that tells `checkCommand` where to look for the user's program: undefined
+ * for the default search path, or null to skip the search. It is skipped with `--setup`, because
+ * the program may become available only through the setup. The worker pool then searches once the
+ * setup has run.
  */
 export const searchPathOf = ({ equipment }: HostOptions): null | undefined =>
   equipment?.setup === undefined ? undefined : null;

@@ -25,9 +25,9 @@ export interface ListedCopy {
   /** Gives access to the items in the copy, with all listed inputs selected. */
   readonly selector: Selector;
   /**
-   * The state of each shard in the copy, but with the transaction number of the real ledger.
-   * Readers use that number to load the details of finished attempts from disk, where the
-   * transactions made in the copy do not exist.
+   * The shard states to use for reading the details of finished attempts from disk. They have the
+   * copy's items, but the real ledger's transaction numbers. The copy's own numbers would make a
+   * reader look for transactions that exist only in memory.
    */
   readonly storedStates: readonly ShardState[];
   /** The job's inputs and results, opened for a preview. */

@@ -166,9 +166,10 @@ export const openHost = async (
  *   name: 'tickets.take',
  *   effect: 'journal',
  *   arguments: { type: 'object', additionalProperties: false },
- *   result: { type: 'object', additionalProperties: false, properties: { n: { type: 'integer' } }
- *   }, initialState: { n: 0 }, decide: (state) => ({ outcome: { ok: true, result: state as { n:
- *   number } }, effect: {} }), reduce: (state) => ({ n: (state as { n: number }).n + 1 }),
+ *   result: { type: 'object', additionalProperties: false, properties: { n: { type: 'integer' } } },
+ *   initialState: { n: 0 },
+ *   decide: (state) => ({ outcome: { ok: true, result: state as { n: number } }, effect: {} }),
+ *   reduce: (state) => ({ n: (state as { n: number }).n + 1 }),
  * });
  * ```
  */

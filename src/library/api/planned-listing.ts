@@ -40,8 +40,9 @@ const isKnownUpToDate = async (
   output: string,
   { parts }: ResultListing,
 ): Promise<boolean> => {
-  // The digest of the successful attempts. It is not used if the listing shows old results of items
-  // that are waiting for a rerun (`retained`), because those need the plan.
+  // The mark left by that search is valid only for one set of successful attempts, which `attempts`
+  // identifies by a digest. Give up if the listing shows the old results of items that are waiting
+  // for a rerun (`retained`), because only the plan can determine their state.
   const attempts = parts.retained === undefined ? parts.digests?.attempts : undefined;
   if (attempts === undefined || (await readsOtherJobs(job))) return false;
   const files = new ContentIndex(job.directory, job.view.epoch).list();
@@ -60,7 +61,9 @@ const withoutState = ({ state: _state, stateReason: _reason, ...row }: ItemResul
 
 const withState = (row: ItemResult, plan: JobPlan): ItemResult => {
   const { state, reasons = [] } = (row.status === 'done' ? itemPlanIn(plan, row.item) : null) ?? {};
-  // An `undone` item was marked for a rerun that it no longer needs, so remove that state.
+  // `plan.undone` holds the items whose pending rerun may no longer be needed, for example because
+  // the edit that caused it was reverted. If such an item is up to date, clear the state that the
+  // pending rerun gave its row.
   if (state === 'up-to-date') return plan.undone.has(row.item) ? withoutState(row) : row;
   if (state === undefined || state === 'waiting' || state === 'failed') return row;
   const stateReason = reasonsText(reasons);

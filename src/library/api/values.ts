@@ -55,9 +55,10 @@ export const openCheckedValues = async (
   ): void => {
     const others = combinesWithResults ? 'results' : combinesWithFiles ? 'files' : 'values';
     const notice = noticeOfUnnamed(options, { others, columns, added });
-    // The notice is about a `:::` column that has no placeholder in the command. It is a warning
-    // unless the command receives the values anyway (`isPassed`), for example through `{}`. It is
-    // then only a remark, made when the columns differ from those of the previous run.
+    // The notice is about a `:::` column that has no placeholder in the command:
+    // - If the command does not receive the column's values at all, it is a warning.
+    // - If the command receives them anyway (`isPassed`), for example through `{}`, it is only a
+    //   remark, and is made only if the columns differ from those of the previous run.
     if (notice === null) return;
     if (!notice.isPassed) log.warn(DESPITE_QUIET, notice.text);
     else if (areNew) common.remark(notice.text);

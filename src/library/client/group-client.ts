@@ -101,12 +101,12 @@ export class GroupClient {
   /** Resolves when the newest request has been sent or has failed. Null if no request is queued. */
   private lastRequestSent: Promise<void> | null = null;
   /**
-   * Records which membership changes the program knows about, so that ranks never change meaning
-   * without its knowledge. The program learns of a change when an operation fails with the reason
-   * `view`, or when it recovers. Each field is the view number at that time, and is sent to the
-   * agent as `toldView`:
-   * - `ranks` is sent with calls, and is updated by the failure of any operation.
-   * - `collectives` is sent with collectives, and is updated only by the failure of a collective.
+   * The latest views that the program has been told about. Requests pass them to the agent as
+   * `toldView`, so that ranks never change meaning without the program's knowledge.
+   *
+   * The program is told about a new view when an operation fails with the reason `view`:
+   * - The failure of any operation updates `ranks`, which is sent with calls.
+   * - Only the failure of a collective updates `collectives`, which is sent with collectives.
    *
    * A recovery updates both.
    */
@@ -139,11 +139,13 @@ export class GroupClient {
     const collective = { kind: 'allreduce', value, reducer: reducerDigest(reducer) };
     const answer = await this.runCollective(collective, options);
     const { receipt, reduction } = answer;
-    // Normally, each member reduces the values itself. If `reduction` is `wanted`, the others are
-    // waiting for this member to do so for all. It passes the result to its agent in the request
-    // that confirms that it has read the values.
-    // That is valid only if the reducer uses none of this program's variables, so it runs in
-    // isolation. If that fails, no result is shared and each member reduces the values after all.
+    // Normally, each member reads all values and reduces them itself. To save reads, the agent may
+    // ask this member to reduce them for the whole group, by setting `reduction` to 'wanted'. The
+    // result then goes back to the agent in the `read` request (`readReport`).
+    //
+    // One result can serve all members only if the reducer uses none of this program's variables,
+    // which may differ between members. It is therefore run in isolation from them. If that fails,
+    // no result is shared, and each member reduces the values after all.
     if (reduction !== 'wanted' || receipt === undefined)
       return reduce((await this.read(answer.values, receipt)) as T[], reducer);
     const readReport: AgentRequestOf<'read'> = { type: 'read', receipt, ok: false };

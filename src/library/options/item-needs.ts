@@ -45,9 +45,10 @@ export const noticeOfMemoryFlag = ({ flags }: Parsed): string | null =>
  * Builds the per-item resource settings. Returns null if no flag names a column. Throws E_USAGE if
  * a flag names a column but the items are files, which have no columns.
  *
- * The host's resources are divided evenly among its masters. A master started by `run --masters N`
- * sees the whole host as its own, so its share is further divided by `siblings`, which is N for
- * such a master and 1 otherwise. `allProcessors` is the undivided number of CPUs.
+ * The host's resources are divided evenly among its masters. `HostCapacity` normally accounts for
+ * all of them. The exception is a master started by `run --masters N`, whose `HostCapacity`
+ * describes the whole host as its own. For such a master, pass N as `siblings` to divide the
+ * resources by N; otherwise pass 1. `allProcessors` is the undivided number of CPUs.
  */
 export const itemNeedsOf = (
   values: FlagValues,

@@ -43,11 +43,12 @@ export interface Parsed extends JobSpec {
 export type ParseOutcome = HelpOrVersion | { readonly kind: 'command'; readonly parsed: Parsed };
 
 /**
- * Flags whose environment variable clashes with a variable that flockstep sets for the user's
- * command or for --notify. For example, a command gets its item's path in FLOCKSTEP_INPUT, which a
- * nested flockstep must not read as --input. Each flag maps to another variable whose presence
- * shows that this process was started by flockstep. If that variable is set, the flag is not read
- * from the environment.
+ * Keeps a nested flockstep from mistaking the variables that an outer one has set for options. For
+ * example, a user's command gets its item's path in FLOCKSTEP_INPUT. If that command runs
+ * flockstep, the variable must not be read as --input. Variables set for --notify clash likewise.
+ *
+ * Each key is an affected flag. Its value is a second variable, which the outer flockstep sets
+ * along with the clashing one. If that is present, the flag is not read from the environment.
  */
 const RESERVED_VARIABLES: Partial<Readonly<Record<FlagName, string>>> = {
   input: 'FLOCKSTEP_ITEM',

@@ -15,10 +15,13 @@ const parseList = <T>(text: string, read: (word: string) => T | undefined): T[] 
 };
 
 /**
- * Parses a comma-separated list of amounts, or returns undefined if it is invalid. A list is also
- * rejected if its comma could be a decimal comma: "1,5G" may mean 1.5G. A list with no units at
- * all, such as "1,5", is accepted unless `needsUnits` is set. Table cells require units, because a
- * spreadsheet may write 1.5 that way.
+ * Parses a comma-separated list of amounts, or returns undefined if it is invalid. The units
+ * determine whether the comma is trusted to be a separator rather than a decimal comma:
+ *
+ * - "1G,5G" is accepted, because every amount has a unit.
+ * - "1,5G" is rejected, because it may mean 1.5G.
+ * - "1,5" is accepted unless `needsUnits` is set. It is set for table cells, because a spreadsheet
+ *   may write 1.5 that way.
  */
 const parseAmounts = (
   text: string,

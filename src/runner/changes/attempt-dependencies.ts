@@ -100,9 +100,9 @@ export class DependencyRecorder {
       const inputCheck = corpus.hasChanged?.(opened);
       await this.waitForProgramCheck(mayWait);
       const paths = (await fileTracker?.paths(hasFailed)) ?? [];
-      // A failed attempt stores `paths` even if the list is empty. A record without that field
-      // would be read as the format of version 0.1.0, in which each of a failed item's values
-      // counts as a missing path.
+      // If a failed item has values, store `paths` even if the list is empty. Without that field,
+      // `comparedPathsOf` would take the record for one from version 0.1.0, and treat each value as
+      // the name of a file that did not exist when the command ran.
       const hasPaths =
         paths.length > 0 ||
         (hasFailed && fileTracker !== null && valuesOf(lease.parameters).length > 0);

@@ -105,8 +105,12 @@ class DeclaredPathChecker {
     const paths = declaredBy(result, item)
       .filter((each) => each.template === template && each.kind === 'own')
       .map(({ path }) => path);
-    // Check the paths to which the template expands now. The attempt may not have recorded a path,
-    // or may have recorded it relative to a different working directory.
+    // Before reporting a loss, look for the output where the template points now. It may be there
+    // for one of two reasons:
+    // - The attempt recorded the path relative to a different working directory. Nothing is lost if
+    //   the file matches that record.
+    // - The attempt recorded no path. An existing file counts as its output, unless a later attempt
+    //   had the same path, or the file was modified after `--makes` was added.
     for (const name of new Set(paths)) {
       if (name === made?.name || (await faultOf({ ...made, name })) !== null) continue;
       if (made !== undefined) return null;

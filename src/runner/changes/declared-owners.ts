@@ -192,9 +192,9 @@ export class DeclaredOwners {
     const state = shard?.items.get(item);
     if (state === undefined || !hasResult(state) || state.grants !== token) return null;
     const problem = await this.context.faultOfMade({ ...made, name: path });
-    // Modified output normally still belongs to its owner. The exception is a retry of the item
-    // that wants the path. Its previous attempt passed this check and may then have written to the
-    // path, so assume that the file is that attempt's output rather than the owner's.
+    // Output normally still belongs to its owner even if it has been modified. The exception is
+    // when the item that wants the path is being retried. Its previous attempt was allowed to write
+    // there, so assume that the file comes from that attempt rather than from the owner.
     const isRetry = attempts > 1 || interruptions + losses > 0;
     if (problem === 'missing' || (problem !== null && isRetry)) return null;
     return isSelected(state, shard?.selection ?? 0) ? 'selected' : 'set-aside';

@@ -78,8 +78,9 @@ export const mayBeDoubted = ({ during, directory }: ComparedPath): boolean =>
   during === 'changed' || directory?.unlisted === true;
 
 /**
- * Creates the marker directory for `kind`. Where a record needs a capability that older releases
- * lack, this marks the job as requiring it.
+ * Creates the marker directory for `kind`. Older releases do not understand the records that
+ * `dependencies` and `patterns` stand for, so for these kinds, the job is marked as requiring a
+ * release that does (`capabilityMark`). That is the only marker that `patterns` has.
  */
 export const markDependencies = async (
   { directory }: Pick<Ports, 'directory'>,
@@ -163,10 +164,12 @@ export const hasUnfinished = ({ items }: ShardState): boolean => {
 };
 
 /**
- * Estimates the current programs without running `--setup`. In the revision's program list, those
- * that the setup provides are replaced by the versions that the newest selected results used. If
- * results with different versions overlap in time, the setup may produce a separate build on each
- * host. No single version is then current, so its programs are left out.
+ * Estimates the current versions of the command's programs without running `--setup`, which may
+ * build some of them. It assumes that the setup would provide the versions that the newest selected
+ * results used. All other programs are taken from `revisionPrograms`.
+ *
+ * If commands were using different versions at the same time, the setup may produce a separate
+ * build on each host. No single version is then current, so the setup's programs are left out.
  */
 const withLastSetup = async (
   revisionPrograms: readonly Program[],

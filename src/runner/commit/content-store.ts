@@ -73,10 +73,12 @@ export class ContentStore {
   }
 
   /**
-   * Verifies the file at `target`, waiting up to `timeoutMs` for it to become visible. A correct
-   * file gets the timestamp of `source`, so that a scratch file system does not purge it as old. It
-   * is also synced, because releases that wrote format 2 did not sync the long output of failed
-   * commands.
+   * Checks whether `target` already holds the content, waiting up to `timeoutMs` for it to become
+   * visible. If it does, the file is prepared for reuse:
+   *
+   * - It gets the timestamp of `source`, so that a scratch file system does not purge it as old.
+   * - It is synced, because its writer may not have done so. Releases with storage format 2 did not
+   *   sync the long output of failed commands.
    */
   async #checkExisting(
     source: FilePath,

@@ -312,9 +312,10 @@ export class ResultStore implements ResultPort {
     if (hasContents)
       for (const file of this.#stage.unsealedOf(result))
         await this.#contents.place(file.path, outputLayout.file(file.sha256), file);
-    // Any long output streams in the stage are now in `files/`, so record that they need not be
-    // saved when the stage is discarded. The exception is a failure record that references no
-    // files: it may have omitted streams that are still only in the stage.
+    // Discarding a stage normally saves its long stdout and stderr first (`keepStream`).
+    // `notePublished` turns that off, because they are now in `files/`. Do not call it for a
+    // failure record that references no stored files: that record may have been published without
+    // its streams, whose only copy is then still in the stage.
     if (hasContents || directory === 'results') this.#stage.notePublished(item, token);
     if (this.#tables === null) return this.#records.put(directory, result, record);
     // Remove any record file left by an earlier run that did not use `--results table`.

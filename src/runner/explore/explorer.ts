@@ -32,10 +32,12 @@ import { Seeds, type SeedsContext } from './seeds.ts';
  */
 const POLL_MS = { root: 500, other: 5_000 };
 /**
- * Discarded children are normally counted in a master's next log entry. A master with nothing else
- * to log periodically writes an entry just for these counts. Across all masters, about one such
- * entry is written per interval. The interval is `partOfRun` of the time run so far, clamped
- * between `least` and `most`.
+ * How often the counts of discarded children are written to the coverage log when nothing else is.
+ * A master normally includes them in its next entry, but if it keeps no files, it must write an
+ * entry just for the counts.
+ *
+ * The interval is the elapsed time multiplied by `partOfRun`, clamped between `least` and `most`.
+ * Each of N masters waits for N intervals, so the job gets about one such entry per interval.
  */
 const REPORT_MS = { least: 5_000, most: 60_000, partOfRun: 1 / 20 };
 /** The batch size for reselecting or remeasuring files. */

@@ -77,7 +77,10 @@ export interface ClaimContext extends Omit<LedgerOptions, keyof LedgerView> {
 const NEAR_TRANSACTIONS = 64;
 /** A master counts as working for this long after its last claim. */
 const WORKING_MS = 5_000;
-/** A fruitless search that may be slow is not repeated for this multiple of its duration. */
+/**
+ * Limits the time spent on slow searches for claimable items. If such a search finds nothing, the
+ * next one waits for this multiple of its duration: 200 ms after a search of 10 ms.
+ */
 const SEARCH_PAUSE_FACTOR = 20;
 /** A search for claimable items that takes longer than this counts as slow. */
 const LONG_SEARCH_MS = 5;
@@ -114,8 +117,9 @@ export class Claims {
    */
   private helpedShard: ShardLog | null = null;
   /**
-   * When this master found that it could help with another shard. In a large view, helpers wait for
-   * different lengths of time, so that they do not all read a shard and compete for a few items.
+   * The start of this master's wait before it helps with another master's shard, or null if it is
+   * not waiting. In a large view, helpers wait for different lengths of time, so that they do not
+   * all read a shard and compete for a few items.
    */
   private waitingSinceMs: number | null = null;
   /** How many times this master has switched shards since it last obtained a lease. */

@@ -58,9 +58,10 @@ export const ledgerCopy = (
   const writer = { incarnation: DRY_RUN_ID, view, members: [DRY_RUN_ID], selection };
   for (const state of states) {
     applyRequest(state, writer, { kind: 'fence' });
-    // An interrupted run can leave items in the `committing` state: their results are accepted but
-    // may not be published yet. Like a real run, mark the outdated ones as done, so that `--rerun`
-    // applies to them. Leave the others as they are, because that state holds the only list of
+    // An interrupted run can leave items in the `committing` state: the ledger has accepted their
+    // results, but they may not be published yet. A real run would finish those commits, after
+    // which `--rerun` applies to the items. Imitate that by marking them as done, but only if they
+    // are outdated. The others must stay `committing`, because that state holds the only list of
     // their unpublished files.
     for (const item of Array.from(state.committing)) {
       const known = state.items.get(item);

@@ -62,8 +62,8 @@ import { recoverEach } from './reader.ts';
 export type { AttemptResult, Lease, Moved };
 
 /**
- * A shard counts as large for compaction if this master's shards would together hold this many
- * items, were they all its size.
+ * Large shards are compacted one at a time, to save memory. A shard counts as large if its number
+ * of items, multiplied by the number of shards that this master owns, reaches this value.
  */
 const LARGE_ITEMS = 100_000;
 
@@ -177,9 +177,10 @@ export class Ledger {
       this.#openIfNeeded();
       const isEmpty = this.#unopenedJob !== null;
       const isNew = isEmpty || (this.#members.has(origin) && this.isFounder);
-      // Put off reading the other masters' shards if the job is new, so that they hold nothing yet,
-      // or if this master adds no inputs (`isFollower`), and so reads only the shards in which it
-      // works.
+      // To start faster, put off reading the other masters' shards in two cases:
+      // - The job is new, so they hold nothing yet.
+      // - The view is so large that this master has no share of the inputs to add (`isFollower`).
+      //   It needs only the shards from which it claims items.
       const skipsOtherShards = isNew || isFollower(this.owners.rank);
       await recoverEach(
         this.#ports,
@@ -223,9 +224,11 @@ export class Ledger {
 
   /**
    * Restores the previous results of items that an interrupted `--rerun` made pending but never
-   * started (rules/retained.ts). This happens as a side effect of fencing. Other masters' shards
-   * are fenced too, because this master must check whether those results are outdated and cannot
-   * wait for the owners.
+   * started (rules/retained.ts). Fencing a shard for a new selection restores them as a side
+   * effect, so this fences every shard that has such items.
+   *
+   * That includes other masters' shards. This master cannot wait for their owners to fence them,
+   * because it needs the restored results in order to check whether they are outdated.
    */
   async #restoreRetained(): Promise<void> {
     const { selection } = this.selector;

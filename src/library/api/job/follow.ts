@@ -172,10 +172,12 @@ const resultsReader = ({ dir, output }: Dirs, { fields = false, signal }: Follow
       isLast = stopPolling.aborted;
       let reloadedAtPosition: number | undefined;
       for await (const change of follower.changes()) {
-        // A pipeline step reuses a result if only unused columns have changed, and stores the new
-        // ("corrected") column values outside the ledger. Reload them whenever more of the ledger
-        // has been read. They are written before their items are selected, so this finds all that
-        // apply to the changes just read.
+        // Results must be reported with their current column values, which the ledger may not have.
+        // If only columns that the command does not use have changed, a pipeline step reuses the
+        // result, and stores the new ("corrected") values outside the ledger.
+        //
+        // Reload those values whenever more of the ledger has been read. None can be missed,
+        // because a step writes them before it selects their items in the ledger.
         const position = follower.states().reduce((sum, { number }) => sum + number, 0);
         if (position !== reloadedAtPosition)
           buffer.corrected = await readCorrectedValues({ directory, epoch: follower.epoch ?? '' });

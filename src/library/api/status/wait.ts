@@ -124,9 +124,10 @@ const wasWorkAddedAfterEnd = async (
 ): Promise<boolean> => {
   if (state === 'done' || epoch === null) return false;
   if (batchJob !== '') return true;
-  // No batch job ended this submission, so `submit` found nothing to run and started no masters.
-  // The status then still describes the previous run. Instead, check whether a request that changes
-  // items, such as `add`, was stored after the `submit`.
+  // The end record names no batch job, which means that `submit` found nothing to run and ended the
+  // submission itself. No master has started since, so unfinished work in the status may date from
+  // the previous run. Work is new only if a request that changes items, such as `add`, was stored
+  // after the `submit`.
   const { lastOnItems } = (await readLogEnd(portsOf(directory), epoch)).state;
   return lastOnItems > (record.request ?? Infinity);
 };

@@ -130,8 +130,9 @@ const storeInputs = async (
   const itemWithWarning = items.find(({ parameters = [] }) => needs.noticeOf?.(parameters));
   if (itemWithWarning !== undefined)
     notify(`warning: ${needs.noticeOf?.(itemWithWarning.parameters ?? [])}`);
-  // Queued batch jobs will start a new selection, numbered after the next view. The items must be
-  // added to that selection too, or they would be set aside.
+  // When queued batch jobs start, their masters make a new selection, and set aside unfinished
+  // items that are not in it. The request must therefore add the items to that future selection
+  // too. Its number will be that of the next view.
   const nextSelection = submission === null ? undefined : (job?.view.view ?? 0) + 1;
   return storeAdd(ports, epoch, items, { retryFailed, nextSelection, applied: selector?.applied });
 };

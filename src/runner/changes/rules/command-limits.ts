@@ -72,9 +72,9 @@ const mismatchOfDone = (
   if (exitStatus !== null && !accepts(current.acceptExit, exitStatus))
     return `--accept-exit no longer includes its exit status ${exitStatus}`;
   const { timeout, memory } = current;
-  // A successful command may have slightly overrun its timeout, or exceeded its memory limit
-  // between two samples. That must not make it outdated, so report only limits that changed after
-  // the attempt.
+  // Report an exceeded limit only if it has changed since the attempt. Even under an unchanged
+  // limit, a command can succeed after slightly overrunning its timeout, or after exceeding its
+  // memory limit between two samples. That must not make its result outdated.
   if (timeout && durationMs > timeout && timeout < (limitOf(result, 'timeout') ?? Infinity))
     return `it exceeded the time limit of ${formatCompactDuration(timeout)}`;
   if (memory && (usage?.peakMemoryBytes ?? 0) > memory && startedAt < sinceMs)

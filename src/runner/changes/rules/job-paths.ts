@@ -127,8 +127,9 @@ export class JobPaths {
       if (kind !== 'file' && kind !== 'directory') return toClassifiedPath(shown, kind);
       const newReason = this.reclassified.get(name);
       if (newReason !== undefined) return toClassifiedPath(shown, newReason);
-      // A path without a `place` is the same for all items, so any attempt can have recorded it. An
-      // item's own path was recorded unless `--makes` declared it at the time.
+      // A path cannot be compared if the reused results never recorded it. There are two cases:
+      // - The path is the same for all items (it has no `place`), and no attempt recorded it.
+      // - The path belongs to one item, and `--makes` declared it as output when that item ran.
       const lacksRecord =
         keepsResults &&
         (place === undefined ? !this.rule.isRecorded(name) : isWithinAny(this.undeclared, name));

@@ -27,9 +27,10 @@ export const withDeclared = (
 ): readonly ComparedPath[] =>
   paths.map((path) => {
     const { name, place, directory } = path;
-    // A directory that is common to all items is recorded as a single digest. If a newly declared
-    // path is inside it and was not excluded then, it cannot be removed from that digest now. The
-    // whole directory must then be treated as output.
+    // A directory that is common to all items is recorded as a single digest of its files, other
+    // than those that match `directory.except`. Suppose that an attempt recorded `data/`, and the
+    // user then adds `--makes data/{}.out`. Those files must now be ignored, but cannot be taken
+    // out of the digest, so the whole directory is treated as output.
     const isInDigest = (each: string): boolean =>
       place === undefined &&
       isAtOrBelow(each, absolute(name)) &&
@@ -95,8 +96,9 @@ export class PathRule {
   private readonly created = new Set<string>();
   private readonly createdPlaces = new Set<string>();
   /**
-   * The subset of `createdPlaces` whose paths are inside a directory that the same attempt
-   * recorded. Everything below such a path is also output.
+   * The places of the paths that a command created inside a directory that its attempt also
+   * recorded. For these, rule 4 covers a whole subtree: if one item's command created `build/` in
+   * its directory, then the files below another item's `build/` are output too.
    */
   private readonly createdPlacesInDirectories = new Set<string>();
   /**
@@ -141,9 +143,10 @@ export class PathRule {
         if (paths.some((each) => each.directory && name.startsWith(`${each.name}/`)))
           this.createdPlacesInDirectories.add(place);
       }
-      // Whether the file is still as the commands left it. For a file common to all items, assume
-      // so if any command is still running or was killed, because that command may account for the
-      // difference.
+      // Whether nothing but the job's commands has changed the file. That is so if it still matches
+      // this attempt's record. A file common to all items, such as a log, may also differ because
+      // of a command that is still running or was killed, and so has recorded nothing. If there is
+      // such a command, attribute the difference to it.
       const isAsLeft = (): boolean =>
         !differing.includes(path) || (place === undefined && this.isUnfinished());
       if (during === 'changed' && isAsLeft()) this.unchangedSinceWrite.add(name);

@@ -2,10 +2,13 @@
  * Groups findings into bugs. The table depends only on the coverage log (the shared record of kept
  * inputs), so all masters group them identically.
  *
- * A bug keeps its ID when the target is edited, because it is matched by its family: the crash type
- * and function names, without line numbers. Failed checks (such as assertions) in the same function
- * differ only by line, so after a rebuild they are matched by rerunning their stored inputs. That
- * line is the bug's "site"; other crashes have site 0.
+ * Two properties identify a bug:
+ *
+ * - Its "family" is the crash type and the function names in the stack. It has no line numbers, so
+ *   that a bug keeps its ID when the target's source is edited.
+ * - Its "site" is the source line of a failed check, such as an assertion, and 0 for any other
+ *   crash. Only the site distinguishes two checks in the same function. An edit may move it, so
+ *   after a rebuild, the bug's stored inputs are rerun to find the new line.
  *
  * A bug's `program` is the digest of the coverage build with which it was last seen, and `kept` is
  * the number of stored inputs that still trigger it.

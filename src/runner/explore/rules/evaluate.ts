@@ -169,9 +169,10 @@ const reportOf = ({ examination }: CorpusCandidate): Partial<KeptInput['finding'
 };
 
 /**
- * The key by which duplicate findings are recognized. It includes the bug, because two bugs may
- * cover the same edges. If the crash was not run again to determine its cause, the key uses the
- * signal in place of the bug.
+ * The key by which duplicate findings are recognized. Unlike a file's signature, it is based on the
+ * edges that were reached, without their hit counts, and on the finding's kind and signal. If the
+ * crash was rerun to determine its cause, the key also includes the bug, because two bugs may cover
+ * the same edges.
  */
 const signatureOf = (finding: Finding, candidate: CorpusCandidate, bug: string): string => {
   const pathSignature = findingSignature(finding, candidate);
