@@ -2,10 +2,14 @@
  * Detects deadlocks between the members of an in-memory test cluster. The simulation's scheduler
  * cannot detect them, because the masters' heartbeats keep producing events.
  *
- * A deadlock is reported if some members are waiting, no member has exchanged a message with its
- * agent for longer than every timeout, the test has scheduled nothing further, and no real timer or
- * I/O is pending. Real I/O may be unrelated to the test, such as a listening socket. If it is all
- * that remains, a warning lists the waiting operations instead.
+ * A deadlock is reported if all of these hold:
+ * - Some members are waiting.
+ * - No member has exchanged a message with its agent for longer than every timeout.
+ * - The test has scheduled nothing further.
+ * - No real timer or I/O is pending.
+ *
+ * Pending I/O may be unrelated to the test, such as a listening socket, and could hide a deadlock
+ * forever. So if only the last condition fails, a warning lists the waiting operations.
  */
 import type { AgentMessage, AgentRequest } from '../coordinator/wire/messages.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../base/records/limits.ts';

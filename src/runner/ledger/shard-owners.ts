@@ -50,8 +50,8 @@ export class ShardOwners {
   listing: ListingReport | undefined;
   private readonly scope: ItemScope | undefined;
   /**
-   * A per-shard cache: `size` is 1 if an `--only` item was pending as of transaction `number`, and
-   * otherwise 0.
+   * Caches the result of `pendingInScope` for each shard. `size` is 1 if an item named by `--only`
+   * was pending as of transaction `number`, and otherwise 0.
    */
   private readonly pendingInScopeCache = new Map<
     number,
@@ -214,8 +214,9 @@ export class ShardOwners {
   }
 
   /**
-   * A stand-in for the shard's set of pending items, whose `size` is 0 if this run may claim none
-   * of them. With `--only`, any other size is given as 1.
+   * Tells `isQuiet` whether the shard has a pending item that this run may claim. The result's
+   * `size` is 0 if it has none. Without `--only`, the result is simply the set of pending items.
+   * With `--only`, the search stops at the first item that the option names, so `size` is 0 or 1.
    */
   private pendingInScope(state: ShardState): { readonly size: number } {
     const { shard, number, pending } = state;

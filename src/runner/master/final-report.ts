@@ -34,9 +34,12 @@ export const statisticsOf = (
 const LARGEST_FAILURE = { failedGeneration: '0', code: 'E_INVARIANT', text: '-'.repeat(512) };
 
 /**
- * Adds the names of rejected inputs to the statistics. Every master except the root passes its
- * register as `own`, and the list is shortened to fit there. If `own` is null, all names are
- * included. The root master can do that because its oversized messages go to a separate file.
+ * Adds the names of rejected inputs to the statistics. A master sends its statistics through its
+ * register, `own`, so the list is shortened until they fit there.
+ *
+ * If `own` is null, all names are included. The root master passes null, because its oversized
+ * messages go to a separate file. So does a master that leaves early, because it does not send its
+ * statistics to the others.
  */
 export const withRefusedInputs = (
   statistics: PayloadStatistics,

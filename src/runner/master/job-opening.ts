@@ -27,9 +27,12 @@ import { createLedgerOpener } from '../steering/ledger-opener.ts';
 type Run = Readonly<Record<'revision' | 'selection', number>>;
 
 /**
- * Returns the number of the run's selection. A run with input options starts a new one, numbered
- * after its view. It continues the latest one instead if this master is rejoining the run, or if an
- * earlier master started that selection with the same command line.
+ * Returns the number of the run's selection. A run with input options normally starts a new
+ * selection, which takes the number of the current view. The latest selection is continued instead
+ * if:
+ * - the run has no input options;
+ * - this master is rejoining the run; or
+ * - an earlier master started that selection with the same command line.
  */
 const openSelection = async (membership: Membership): Promise<number> => {
   const { options, ports, view, isReturning = false } = membership;
@@ -81,8 +84,9 @@ export const openAsRoot = async (
   // start.
   if (options.explore !== undefined)
     await ports.directory.makeDirectory(layout.coverage(view.epoch));
-  // The number of shards is fixed for good, so a job that more masters may join gets the maximum.
-  // That is skipped if an in-process program (`feeder`) supplies the items.
+  // The number of shards cannot be changed later, so a new job gets the maximum if more masters may
+  // join it. No extra shards are reserved if the items come from a program in this process
+  // (`feeder`).
   const mayGrow = options.join !== undefined && membership.control.feeder === undefined;
   // An agent (`control.member`) without input options may never add an item, so the shards can be
   // created on demand.

@@ -48,9 +48,12 @@ const RESUMED = 'the job is resumed';
 
 /**
  * A master's progress through the request log, as published in its register. The three numbers are
- * positions in the log. The master has read the log up to `seen`, starts no command that a stop or
- * pause up to `obeyed` forbids, and has caught up with the ledger changes of the item requests up
- * to `applied`.
+ * positions in the log:
+ * - `seen`: the master has read the log up to here.
+ * - `obeyed`: the stops and pauses up to here have taken effect, so the master will start no
+ *   command that they forbid.
+ * - `applied`: the item requests up to here are in the ledger, and the master has caught up with
+ *   their changes.
  */
 type RequestProgress = Required<Omit<NonNullable<Frame['steering']>, 'cancels'>>;
 

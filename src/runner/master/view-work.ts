@@ -84,8 +84,9 @@ export class JobInView implements ViewWork {
   }
 
   /**
-   * True if the job is stopping at its time limit, but may have no items left and so still count as
-   * finished. Only the root master has the totals, so the others assume that it may.
+   * Whether a job that is stopping at its time limit may turn out to be finished, because no items
+   * are left. Only the root master has the totals to check that. The other masters skip the check,
+   * and assume that the job may be finished.
    */
   get mayEndInStop(): boolean {
     const { membership, job } = this.context;

@@ -186,9 +186,12 @@ const adviceFor = (
     return adviceWithOnly(group, 'rerun', ['--rerun', 'changed']);
   };
   const buildKeepAdvice = (): Advice => {
-    // Name the items with `--only`, unless the list would be too long and a shorter form affects
-    // exactly this group. If some inputs are unexamined, the shorter form is a last resort, used
-    // only if the names do not all fit. It is never used if changed inputs may have been missed.
+    // By default, the advice names each item with `--only`. It may use a short form instead,
+    // `--touch` or `--touch --only '*'`, provided that no known item outside this group is
+    // affected. But a short form also covers any inputs that the caller has not examined, so:
+    // - If all inputs were examined, it is used as soon as there are more than a few names.
+    // - If new inputs may have been missed, it is used only if the names do not fit in one command.
+    // - If changed inputs may have been missed, it is never used.
     const byName = adviceWithOnly(group, 'keep', ['--touch']);
     const hasExaminedAll = unseen === undefined || hasReason(reasons, 'columns');
     const isTooLong = hasExaminedAll ? group.length > NAMES_SHOWN : byName.first !== undefined;

@@ -119,9 +119,9 @@ const reasonsOfAttempt = (item: string, state: ItemState, facts: PlanFacts): Rea
  * cannot be carried over.
  */
 const withDeclaredPaths = (reasons: readonly Reason[], { revisions }: PlanFacts): Reason[] => {
-  // Collect the placeholders whose values have changed. The empty name stands for `{}`. It expands
-  // to all cells of a row, and so changes with any column, unless the item's input is a file or an
-  // upstream result.
+  // Collect the names of the placeholders whose values have changed, with '' standing for `{}`. For
+  // a plain table row, `{}` expands to all the cells, so it changes whenever a column does. That
+  // does not apply if the item's input is a file or an upstream result.
   const isRowOnlyChange = !hasReason(reasons, 'input');
   const changedPlaceholders = reasons.flatMap(({ kind, names = [], changesId }) => [
     ...(changesId === true ? ['id'] : []),

@@ -99,8 +99,10 @@ export const findPredecessors = async (
     const successor = { ...input, content: input.content ?? item };
     const version = finishedBefore.has(item) ? undefined : latest.get(inputIdentity(successor));
     if (version?.state.phase !== 'done') return;
-    // If a run uses `--with`, its item keys end in a tag derived from those paths. Otherwise, the
-    // last digits of the keys say nothing about `--with`.
+    // Detect a change to the `--with` paths by comparing the two items' keys. In a run that uses
+    // `--with`, every key ends in a tag derived from those paths. In other runs, the last digits
+    // are just part of a digest. A difference therefore counts only if at least one of the two runs
+    // used `--with`.
     const hasOtherWith =
       !item.endsWith(version.item.slice(-WITH_TAG_DIGITS)) &&
       [version.state.selection ?? 0, selection].some(usedWithOption);

@@ -188,8 +188,10 @@ export class AttemptOutcome {
 
   /**
    * Logs at most one warning per subject, because later items most likely have the same problem.
-   * `overrun` concerns a command that outlasted the master's time limit. `replaced` and `leftover`
-   * concern the `--makes` paths, as found before and after the command respectively.
+   * The subjects are:
+   * - `overrun`: a command outlasted the master's time limit.
+   * - `replaced`: a notice from preparing the `--makes` paths before the command.
+   * - `leftover`: a notice from inspecting those paths after the command.
    */
   warnOnce(subject: 'overrun' | 'leftover' | 'replaced', text: string | undefined): void {
     if (text === undefined || this.warned.has(subject)) return;
@@ -210,8 +212,8 @@ export class AttemptOutcome {
    */
   private runAgain(lease: Lease, result: CommandResult): Promise<void> {
     const { ledger, warn } = this.context;
-    // No warning is needed for a revoked lease, because the next holder normally removes the
-    // earlier stage.
+    // If the lease was revoked, the missing stage is no cause for a warning: the item's next lease
+    // holder normally removes the stage of the previous attempt.
     if (this.lostStages.has(lease.item) || ledger.wasRevoked(lease))
       return this.fail(lease, STAGE_LOST, { final: false, result, files: [] });
     this.lostStages.add(lease.item);
@@ -282,8 +284,12 @@ export class AttemptOutcome {
   }
 
   /**
-   * Ends an attempt that was stopped, rather than having failed. The item is normally released, but
-   * fails once it has used up the overruns that `--max-interruptions` allows (interruptions.ts).
+   * Ends an attempt that was stopped, rather than having failed. The item is normally released, so
+   * that it can run again.
+   *
+   * The attempt is an overrun if the master's time limit stopped it even though it had nearly all
+   * of that time to run (interruptions.ts). Such an item may never finish, so it fails once its
+   * number of overruns reaches `--max-interruptions`.
    */
   private endInterruptedAttempt(lease: Lease, failure: Failure): Promise<void> {
     const { interruptions } = this.parts;

@@ -79,8 +79,11 @@ const FROZEN_POLL_MS = 50;
 const COUNT_MS = 500;
 /**
  * In a job with many masters, some have no share of the inputs. If such a master's listing differs
- * from root's, it waits for several of these intervals (more for higher ranks) before it reads
- * every shard. Root may publish a matching listing meanwhile, which makes the read unnecessary.
+ * from root's, it waits before it reads every shard. Root may publish a matching listing meanwhile,
+ * which makes the read unnecessary.
+ *
+ * The wait is counted in turns of `TURN_MS`. The first master without a share waits for
+ * `TURNS_FOR_ROOT` turns, and each higher rank for one more.
  */
 const TURN_MS = 500;
 const TURNS_FOR_ROOT = 8;
@@ -349,8 +352,9 @@ export class InputImport {
     const { found, added, hasScanned } = this;
     this.hasScanned = true;
     if (hasScanned || rank >= size || this.scanAbort.signal.aborted) return;
-    // If the scan is divided among masters and this one rejected inputs, do not publish its
-    // listing. The others then check for missing inputs, and may be able to read those.
+    // An input that this master rejected may be readable on another host. So if the scan is divided
+    // among masters and this one rejected inputs, it does not publish its listing. The others then
+    // find no listing that matches theirs, and try to add the missing inputs in their second pass.
     if (size === 1 || this.refused.size === 0) this.listing = { names, shares: size, found, added };
   }
 
@@ -491,7 +495,10 @@ export class InputImport {
     return { found: this.found + late.length, added: addedInputs.takeCount() };
   }
 
-  /** Emits the `imported` event if it is due. `known` overrides this master's own counts. */
+  /**
+   * Emits the `imported` event, which tells the user how many inputs were found and added, unless
+   * that has already been reported. `known` overrides this master's own counts.
+   */
   private reportCounts(known?: Counts): void {
     const { report } = this.state;
     this.step({ kind: 'reported' });

@@ -9,9 +9,10 @@ import { plural } from '../../base/strings/words.ts';
 import type { WorkContext } from './context.ts';
 
 /**
- * An attempt had nearly all of the master's time only if it was among the first to start. Its delay
- * after the master's first attempt may be at most this fraction of the master's running time so
- * far.
+ * An attempt had nearly all of the master's time only if it was among the first to start. This
+ * limits how long after the master's first attempt it may have started, as a fraction of the
+ * master's running time. For example, if the master is stopped after 10 hours, the attempt must
+ * have started within an hour of the first one.
  */
 const AFTER_FIRST_MAX = 0.1;
 /**

@@ -37,8 +37,9 @@ export class WorkerSlots {
   /** The worker of each free slot, oldest first. */
   private readonly free: number[] = [];
   /**
-   * The number of slots, free or filled, of each worker in a queuing pool. Each result removes one
-   * slot.
+   * The number of slots, free or filled, of each worker in a queuing pool. A slot is used only
+   * once: it is removed when its result arrives, and `noteReady` then decides whether to add a new
+   * one.
    */
   private readonly slotCounts = new Map<number, number>();
   /**

@@ -61,9 +61,11 @@ export class TooManyFailures {
   /**
    * Whether retries must run before new items in order to enforce the limit.
    *
-   * A percentage limit needs care: retrying a few bad items at the start would make them a large
-   * percentage of the finished items, and stop the job. So once any command has succeeded, retries
-   * get priority only if there are enough of them to reach that percentage of all items.
+   * With a percentage limit, early retries could stop a healthy job. Suppose that the limit is 10%,
+   * and that 50 of 10,000 items are bad, all near the start of the list. Retried at once, they
+   * would make up far more than 10% of the items finished so far. So once any command has
+   * succeeded, retries get priority only if there are enough of them to reach the percentage of all
+   * items, here about 1000.
    */
   private get needsRetries(): boolean {
     const { ledger, limit } = this;

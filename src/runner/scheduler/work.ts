@@ -244,9 +244,11 @@ export class Scheduler {
   }
 
   /**
-   * True if ledger requests should be delayed so that several share a transaction. That applies
-   * while the workers are busy. An exploration claims a new item after each result, so it also
-   * applies while such a claim is in progress: the claim and the result then share a transaction.
+   * True if ledger requests should be delayed so that several share a transaction. There are two
+   * such cases:
+   * - The workers are busy, so none of them is waiting for a claim.
+   * - An exploration has a claim in progress. It claims a new item after each result, and the delay
+   *   lets that result and the claim share a transaction.
    */
   private get mayDelayRequests(): boolean {
     const isResultDue = this.context.workload.claimsPerResult && this.claiming;
@@ -525,9 +527,10 @@ export class Scheduler {
     const { ledger, clock, host = '', emit } = this.context;
     const { trouble } = ledger.claims;
     const isPending = trouble !== null && ledger.counts().pending > 0;
-    // `trouble` describes the recent failures on this host, and whether other masters are working.
-    // It counts a master as working if that has claimed items recently. A master with long
-    // commands rarely claims, so count it as working if it holds a lease, too.
+    // This master backs off only while other masters are working. `trouble`, which describes the
+    // recent failures on this host, sets `othersWork` if another master has claimed items recently.
+    // That overlooks a master with long commands, which rarely claims. So set `othersWork` if
+    // another master holds a lease, too.
     const othersHold = trouble !== null && ledger.counts().leased > this.active;
     const currentTrouble = othersHold ? { ...trouble, othersWork: true } : trouble;
     const state = this.backoff.update(currentTrouble, { nowMs: clock.now(), isPending });

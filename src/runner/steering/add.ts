@@ -90,12 +90,14 @@ export const applyAdd = async (
 ): Promise<ControlAdded | null> => {
   if (!(await belongsTo(ports.directory, run))(selections)) return null;
   const { items, kept } = await readAddedList(ports, run.epoch, addition);
-  // `kept` lists the completed calls whose results a Python executor reuses. Done items are
-  // normally selected only with `selectsDone`, because the items created from their output must be
-  // selected with them. These calls create no items, so they are exempt.
+  // Select the items in `kept`: the completed calls whose results a Python executor reuses.
   //
-  // The exemption does not apply if the request names a second selection, which queued batch jobs
-  // will start later. The calls then belong only to that future selection.
+  // A done item must be selected together with any items created from its output, so this normally
+  // requires a caller that can look those up (`selectsDone`). Python calls create no such items, so
+  // other callers may select them too.
+  //
+  // Those callers skip this step, however, if the request names a second selection. Queued batch
+  // jobs will start that selection later, and the calls belong only to it.
   if (kept !== undefined && (selectsDone || selections.length === 1)) {
     await selector.markApplied(position - 1, selector.states.keys());
     await selectReused(selector, kept);
@@ -105,10 +107,13 @@ export const applyAdd = async (
     position,
     items.map(({ item }) => item),
   );
-  // An item's key is normally the digest of its content. An input that duplicates another item's
-  // content under a different name gets a separate key, called a twin key. Duplicates can be
-  // detected only now that the shards have been read. A twin key may belong to a different shard,
-  // so the call above is repeated for those keys.
+  // `fenceShardsOf` has now read the items' shards to the end, and made them reject earlier
+  // requests. Some items, however, may turn out to belong in other shards.
+  //
+  // An item's key, which determines its shard, is normally the digest of its content. An input that
+  // duplicates another item's content under a different name gets a separate key, called a twin
+  // key. Duplicates can be detected only now that the shards have been read, so repeat the call for
+  // the twin keys.
   const twins = items
     .map((item) => selector.keyOf(item))
     .filter((key, at) => key !== items[at]?.item);

@@ -159,7 +159,8 @@ export const openStoredTarget = async (
     results,
     selectsDone: false,
     // An item cancelled during a rerun still has its previous result in the output directory.
-    // Remove that result, unless the ledger marks it as retained.
+    // Remove that result unless the item has the `retains` flag, which means that the result is
+    // intact and the next selection will restore it (runner/ledger/rules/retained.ts).
     onCancelled: async (item) => {
       const { grants = 0, retains = false } = selector.stateOf(item) ?? {};
       if (!retains) await results.supersede?.(item, grants);

@@ -123,9 +123,14 @@ export class NamedItems {
   }
 
   /**
-   * Builds a `keep` for each earlier selection for which listing the exceptions is shorter than
-   * listing the named items. If `share` is given, a `keep` is restricted to it where that is
-   * shorter.
+   * Builds the `keep` operations that bring the named items into `selection`, at most one for each
+   * earlier selection. A `keep` is built only if it lists fewer keys than selecting the items one
+   * by one would. For example, if the run has named 990 of a selection's 1000 finished items, the
+   * `keep` lists just the other 10, as exceptions.
+   *
+   * A master that scanned only its `share` of the inputs has not named the items of the other
+   * shares, so they would all be exceptions. The `keep` is therefore restricted to `share` if that
+   * saves more keys.
    */
   keeps(items: ItemTable, selection: number, share?: KeptShare): Keep[] {
     const keeps: Keep[] = [];

@@ -93,11 +93,12 @@ export const withdrawItem = (item: ItemState, token: number, actor: Actor): Item
 
 /**
  * Handles a lease holder that cannot find the item's input. The item returns to pending, because
- * the input may exist on another host. Once no member can find it, the item:
- * - leaves the selection, if the input's directory is not among the last holder's input options
- *   (`setAside`);
- * - is withdrawn, if some member found the file with different content;
- * - fails otherwise.
+ * the input may exist on another host. Once every member has tried in vain, the first of these
+ * cases applies:
+ * - The last member to try has set `setAside`, which means that the input's directory is not among
+ *   its own input options. The item leaves the selection.
+ * - Some member found the file, but with different content. The item is withdrawn.
+ * - Otherwise the item fails.
  */
 export const missItem = (
   item: ItemState,

@@ -286,7 +286,7 @@ export class PackedTable {
     const category = this.categoryOf(pack, row);
     pack.used += 1;
     // Special-case 'pending', which applies to nearly all rows, because `counts.pending` is faster
-    // than `counts[group]`.
+    // than `counts[category]`.
     if (category === 'pending') this.counts.pending += 1;
     else this.counts[category] += 1;
     if ((flags & FLAG.input) !== 0) this.byIdentity?.add(pack.identityHash(row), entry);

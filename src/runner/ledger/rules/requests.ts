@@ -93,9 +93,10 @@ export const openedItemOf = (input: Omit<NewItem, 'parent'>): ItemToOpen => {
 };
 
 /**
- * For a ledger request that carries out a user request: the position of the latter in the request
- * log. A shard that has already applied that position ignores the ledger request. Otherwise a
- * stalled writer could, for example, cancel an item again after the user has re-added it.
+ * Links a ledger request to the user request, such as `cancel`, that it carries out. `position` is
+ * the user request's number in the job's request log. A shard that has already applied that
+ * position ignores the ledger request. Otherwise a stalled writer could, for example, cancel an
+ * item again after the user has re-added it.
  */
 interface UserRequestPosition {
   readonly position?: number;
@@ -108,8 +109,9 @@ interface UserRequestPosition {
 export interface HeldCancel {
   readonly position: number;
   /**
-   * The cancellation skips items that have been in a selection after this one, so that they are not
-   * cancelled a second time.
+   * The number of the job's latest selection when the request was stored. The cancellation applies
+   * only the first time that an item enters a later selection. An item whose selection number is
+   * already higher is skipped, so that it is not cancelled a second time.
    */
   readonly selection: number;
   readonly reason: string;
@@ -504,9 +506,12 @@ const selectionOperationFor = (
   if (isUnread && known.phase === 'done') return { kind: 'select', item };
   const named = isUnread ? known : found;
   if (kind === 'again') {
-    // A failed item that is merely retried keeps its `{#}` number. In a rerun, all items are
-    // numbered from the current input list: done items no longer store their old numbers, and a
-    // failed item's old number could collide with their new ones.
+    // Choose the item's `{#}` number. A failed item that is merely retried, as with
+    // `--retry-failed`, keeps its number.
+    //
+    // With `--rerun`, done items are numbered from the current input list, because their state no
+    // longer has their old numbers. Failed items must then be numbered from that list too.
+    // Otherwise a failed item's old number could collide with the new number of a done item.
     const isRetry = known.phase === 'failed' && !isOutdated(item, known, rule);
     return {
       kind,

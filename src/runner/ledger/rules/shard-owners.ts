@@ -3,8 +3,7 @@
  * about them. Each shard has exactly one owner, for any number of members and shards.
  *
  * A position is a transaction number in a shard's log. `knownPositions` holds, for each shard, the
- * highest position that is known to exist. `size` is the number of members in the view, except
- * where it is the size of a set of items.
+ * highest position that is known to exist. As in MPI, a view's `size` is its number of members.
  */
 import { RANKS_NAMED_MAX } from '../../../base/records/limits.ts';
 import type { ShardState } from './ledger.ts';

@@ -94,9 +94,10 @@ export const markReported = async (
 /**
  * Marks a rerun's revision as ended. Call this once all its items have finished.
  *
- * The exception is a `--rerun all` in which some items failed and still have their old results. In
- * that case, this starts a new revision without `--rerun`, so that the rerun counts as abandoned
- * and is not resumed.
+ * There is one exception. An item keeps its old result if its rerun fails before the command
+ * starts, as when it is cancelled while waiting (rules/retained.ts). A `--rerun all` with such
+ * items has not replaced every result, so its revision is not marked as ended. Instead, this starts
+ * a new revision without `--rerun`, so that the rerun counts as abandoned and is not resumed.
  */
 export const endRerun = async (
   ports: ReadPorts,

@@ -143,9 +143,10 @@ export class Selector {
 
   /**
    * Queues finished items that only need reselecting, so that `this.kept` can select them in bulk.
-   * Returns the remaining items, which the caller passes to `add`. Nothing is queued in a small
-   * job, in a job's first selection, or with `--feedback`, where descendants must be selected
-   * first.
+   * Returns the remaining items, which the caller passes to `add`. Nothing is queued:
+   * - in a small job (see `KEPT_ITEMS_MIN`);
+   * - in a job's first selection;
+   * - with `--feedback`, because an item's descendants must be selected before the item itself.
    */
   noteKept(items: readonly NewItem[]): readonly NewItem[] {
     const { filesOf, keptItemsMin = KEPT_ITEMS_MIN } = this.options;
@@ -542,9 +543,13 @@ export class Selector {
   }
 
   /**
-   * Selects an item and applies a cancellation that was requested before the item was listed. If
-   * that leaves a previously finished item cancelled and without a retained result, `onHeldCancel`
-   * is called to remove the old result.
+   * Selects an item and applies a cancellation that was requested before the item was listed.
+   *
+   * The item may have finished in an earlier run, and be due for a rerun. It is then reopened and
+   * cancelled at once, while the outcome of the earlier run is still in the output directory:
+   * - If the ledger has set the item's `retains` flag, the old result stays in place, because the
+   *   next selection will restore it (rules/retained.ts).
+   * - Otherwise the old outcome no longer counts, and `onHeldCancel` is called to remove it.
    */
   private async selectAndCancel(
     item: NewItem,

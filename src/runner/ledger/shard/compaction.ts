@@ -132,10 +132,15 @@ export class Compaction {
   }
 
   /**
-   * Starts writing an image if the job is large and one is due. An image is due after a snapshot,
-   * after many bulk reselections, after many inputs were added, or when the log has grown by the
-   * image's size. In the last two cases, writing waits until all inputs are added (`isImporting` is
-   * false), because the image would otherwise be outdated immediately.
+   * Starts writing an image if the job is large and one is due. An image is due if any of these has
+   * happened since the last one:
+   * - A snapshot was taken.
+   * - Items were reselected in bulk many times (`KEEPS_PER_IMAGE`).
+   * - Many inputs were added.
+   * - The log has grown by the image's size.
+   *
+   * In the last two cases, writing waits until all inputs are added (`isImporting` is false),
+   * because the image would otherwise be outdated immediately.
    */
   writeImageIfDue(state: ShardState, isImporting: boolean): void {
     const { number, rolled, items, shards } = state;

@@ -7,10 +7,12 @@
  * Deltas are only a cache. A reader replays any range whose delta is missing, damaged or from a
  * different log.
  *
- * A range ends when its transactions reach a size limit. The boundaries depend only on the log, so
- * all writers compute the same ranges. A range also ends at a full snapshot, and at a `keep`
- * operation, which brings many existing items into a new run's selection. Such a range gets no
- * delta: the snapshot makes it redundant, or it would have to contain every reselected item.
+ * The boundaries of the ranges depend only on the log, so all writers compute the same ones. A
+ * range normally ends when its transactions reach a size limit. It ends early, and gets no delta,
+ * in two cases:
+ * - A full snapshot is taken, which makes the delta redundant.
+ * - A `keep` operation brings many existing items into a new run's selection. The delta would have
+ *   to contain all of them.
  */
 import { sealedDigest } from '../../../base/records/envelope.ts';
 import { messageOf, isProgrammingError } from '../../../base/errors/errors.ts';

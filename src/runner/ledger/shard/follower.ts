@@ -417,8 +417,10 @@ export class ShardFollower {
     if (!isFinishedState(state))
       return isFinishedState(prior) || wasWithdrawn ? { kind: 'open', item } : null;
     // Report a new outcome if the lease token or the status has changed. Comparing tokens alone is
-    // not enough: restoring an old result also restores its token, so a later attempt can reuse the
-    // token of a failed one.
+    // not enough, because a token can be granted twice:
+    // 1. An item is done under token 1. Its rerun fails under token 2, before the command starts.
+    // 2. The next selection restores the old result, and with it token 1.
+    // 3. Another rerun gets token 2 again, and succeeds.
     if (
       prior?.grants !== state.grants ||
       !isFinishedState(prior) ||
@@ -450,8 +452,9 @@ export class ShardFollower {
       }
     }
     if (failed.size === 0) return;
-    // An item can fail without a completion record, so a failure is treated as new unless an older
-    // record matches it.
+    // The items in `failed` have no new completion record. Each either failed before the saved
+    // position, or has failed since without leaving a record. Search the earlier part of the log to
+    // rule out the old failures, and report the rest as new.
     for (const ending of this.#readStoredEndings({
       after: 0,
       until: this.#position.number,

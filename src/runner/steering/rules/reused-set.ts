@@ -73,12 +73,15 @@ export const splitIntoExplicitSets = (keys: readonly string[]): ReusedSet[] =>
  */
 export interface AppliedSet extends ReusedSet {
   /**
-   * Returns true for a selection that a different script started after the request was stored.
-   * Items with that selection number are excluded from `since`, because they may belong only to the
-   * other script.
+   * Keeps `since` from covering the items of another script that uses the same job. Returns true
+   * for a selection that such a script started after the request was stored.
    *
-   * This would also exclude the items that both scripts use. To preserve those, the other script
-   * stores the set's items as an explicit list before it starts its selection
+   * Suppose that script A stores "all done items since selection 3", and script B then runs as
+   * selection 4. The items with the number 4 may belong only to B, so they are excluded from A's
+   * set.
+   *
+   * That alone would also exclude the items that both scripts use. To preserve those, B stores the
+   * items of A's set as an explicit list before it starts its selection
    * (frontends/executor/earlier-calls.ts).
    */
   readonly isForeign?: (selection: number) => boolean;

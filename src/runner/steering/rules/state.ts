@@ -89,8 +89,9 @@ export const stateOfView = (
   { retired: _, ...state }: RequestState,
   opened: OpenedView,
 ): RequestState | null => {
-  // `creator` is the ID of the master that created the job. If it differs, the state is that of a
-  // retired job with the same epoch, so start afresh.
+  // `creator` is the ID of the master that created the job. If the log names a different creator
+  // than the view being opened, its state is left over from an earlier job that had the same epoch,
+  // and that `gc` has retired. Start afresh in that case.
   if (state.creator !== '' && state.creator !== opened.creator)
     return { ...stateOfNewJob(state, { epoch: state.epoch, paused: false }), ...opened };
   return state.view > opened.view ? null : { ...state, ...opened };
