@@ -41,8 +41,8 @@ export interface MarkedRun extends ProcessState {
   /** The coordination directory of its job. */
   readonly dir: string;
   /**
-   * The kind of mark. `start` means that the run has started. Any other value means that the run
-   * reads the results of an upstream job, and is the digest of that job's path.
+   * The kind of mark. Each run creates one with the tag `start`. It adds another for each upstream
+   * job whose results it reads, and the tag of that mark is the digest of the upstream job's path.
    */
   readonly tag: string;
 }

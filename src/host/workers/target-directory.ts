@@ -26,8 +26,9 @@ import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failure
  */
 const ENTRIES_MAX = 10_000;
 /**
- * The name of every mirror directory. The mirror of `/` is in the scratch directory, and the mirror
- * of each other directory is inside that of its parent.
+ * The name of every mirror directory. Mirrors are nested like the directories that they stand for:
+ * the mirror of `/` is `SCRATCH/.flockstep-target`, that of `/home` is
+ * `SCRATCH/.flockstep-target/.flockstep-target`, and so on.
  */
 const MIRROR_NAME = '.flockstep-target';
 
@@ -186,9 +187,13 @@ const rescueEntry = (scratch: string, userDirectory: string, name: string): void
 };
 
 /**
- * Rescues user files that the target has moved into the mirror, which it can do through the links.
- * Each file is moved to the corresponding place in the user's real directory. Entries that are
- * unreadable or have since been removed are skipped.
+ * Rescues user files that the target has moved into the mirror, where they would be deleted along
+ * with the scratch directory. For example, `data` in the mirror is a link to the user's real
+ * directory, so `mv data/a b` moves the real file `a` into the mirror.
+ *
+ * Each such file is moved to where it would have ended up without the mirror: in this case, to `b`
+ * in the user's working directory. Entries that are unreadable or have since been removed are
+ * skipped.
  */
 export const returnMovedFiles = (scratch: string, source = workingDirectory()): void => {
   unlessFailing(() => {

@@ -187,10 +187,13 @@ export interface EnclosingJob<Name extends SystemName = SystemName> {
 export interface BatchSystem<Name extends SystemName = SystemName> extends EnclosingJob<Name> {
   readonly script: ScriptSyntax;
   /**
-   * A feature name to store in the `requires` field of this system's submissions. A flockstep
-   * release that does not know the name refuses the submission with a clear error. This is needed
-   * for batch systems that were added without changing the storage format (version 5): some
-   * releases before 0.2.0 can open such a job, but do not support its batch system.
+   * Makes flockstep releases that do not support this batch system refuse its submissions with a
+   * clear error. The name is stored in each submission's `requires` field, and a release refuses
+   * any name there that it does not know.
+   *
+   * The job's storage format version is not enough for this, because some batch systems were added
+   * while it stayed at 5. Some releases before 0.2.0 can therefore open a job whose batch system
+   * they do not support.
    */
   readonly capability?: NonNullable<Submission['requires']>[number];
   /** The option of `submit` that keeps batch jobs off the host HOST, if the system has one. */

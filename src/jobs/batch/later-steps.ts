@@ -149,8 +149,11 @@ export const detachLaterSteps = async ({
 /**
  * Cancels the waiting batch jobs of the downstream steps when this job is paused. Call this before
  * cancelling the job's own batch jobs, because that would satisfy the dependencies and let the
- * downstream ones start. The empty request, `{}`, asks for no new nodes: it only makes the queue
- * match what the step may have, which is nothing while an upstream job is paused.
+ * downstream ones start.
+ *
+ * `reconcile` does the cancelling. With empty options, it requests no new nodes, and only makes the
+ * queue match what the step should have. While an upstream job is paused, a step should have no
+ * waiting batch jobs.
  */
 export const holdLaterSteps = async (directory: RealDirectory): Promise<string[]> =>
   reconcileEach((await laterSteps(directory)).toReversed(), () => Promise.resolve({}));

@@ -3,10 +3,16 @@
  * nothing.
  *
  * AFL_AUTORESUME is not enough: it deletes the queue unless `fuzzer_stats` exists, and that file is
- * first written after all seeds have run. With `-i -`, the fuzzer always resumes: it renames
- * `queue` to `_resume`, links each entry into a new `queue`, and then deletes `_resume`. However,
- * if both directories exist at startup, it deletes `queue`. That would lose entries if the previous
- * fuzzer was killed partway through deleting `_resume`, so this file finishes that deletion first.
+ * first written after all seeds have run. flockstep therefore passes `-i -`, with which the fuzzer
+ * always resumes, in three steps:
+ *
+ * 1. It renames `queue` to `_resume`.
+ * 2. It links each entry into a new `queue`.
+ * 3. It deletes `_resume`.
+ *
+ * A fuzzer that is killed during step 3 leaves a complete `queue` and an incomplete `_resume`. On
+ * finding both, the next fuzzer would delete `queue`, and so lose entries. To prevent that, this
+ * file finishes step 3 first.
  */
 import { hash, randomBytes } from 'node:crypto';
 import { readFile, rm, stat } from 'node:fs/promises';

@@ -129,7 +129,7 @@ const showmapErrorOf = (
 
 const NOT_MEASURED = `${SHOWMAP} could not measure with --coverage: `;
 
-/** Converts an error to an `MeasurementFailure` result. Rethrows programming errors. */
+/** Converts an error to a `MeasurementFailure` result. Rethrows programming errors. */
 const toUnmeasured = (error: unknown): MeasurementFailure => {
   ignoreFailure(error);
   return { failed: boundedText(NOT_MEASURED + messageOf(error)) };
@@ -356,9 +356,12 @@ export class Showmap {
   }
 
   /**
-   * Finds the files on which the target runs out of memory, and corrects their measurements. Each
-   * candidate is rerun alone, because a persistent-mode process also holds memory from earlier
-   * inputs, and because the time limit may have been reached before the memory limit.
+   * Finds the files on which the target runs out of memory, and corrects their measurements. Two
+   * kinds of file are rerun alone to find out:
+   * - Those on which the target was killed. A persistent-mode process also holds memory from
+   *   earlier inputs, so the file may not be to blame.
+   * - Those that hung, if the target's memory was growing fast. The target may simply have reached
+   *   the time limit before the memory limit.
    */
   async checkMemory(files: MeasuredFile[]): Promise<MeasurementFailure | null> {
     const hasGrown = this.#hasGrown;

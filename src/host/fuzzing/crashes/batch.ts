@@ -76,10 +76,12 @@ const resemblesGroup = (
   [...edges].every((edge) => group.anyEdges.has(edge));
 
 /**
- * Reruns each file that crashed the target, and stores the outcome in its `examination`. This
- * includes the `suspected` files, which have caused a crash before, for example under a fuzzer. If
- * such a file caused no crash when its coverage was measured but does now, its `finding` is set
- * too.
+ * Reruns each file that crashed the target while its coverage was measured, and stores the outcome
+ * in its `examination`.
+ *
+ * Files marked `suspected` are rerun too. They have caused a crash before, for example under a
+ * fuzzer, but may not have done so during the measurement. If such a file crashes only in the
+ * rerun, that crash becomes its `finding`.
  */
 export const examineBatch = async (
   files: readonly MeasuredFile[],

@@ -99,9 +99,10 @@ export const parseFailedCheck = (messages: string, stack: Stack): SourceLocation
   const location = locationOf(SOURCE_LOCATION.exec(last));
   if (location === undefined || INPUT_FILE.test(location.file)) return undefined;
   const framesInFile = stack.filter(({ file }) => isSameSourceFile(file, location.file));
-  // The last line may mention a location for any reason. Trust it if the stack confirms it.
-  // Otherwise the line must read like a failure, and a stack with source files must include its
-  // file.
+  // The last line may mention a location for any reason. Trust the location if the stack has a
+  // frame on that very line. Otherwise, two conditions must hold:
+  // - The message reads like a failure.
+  // - If the stack shows source files, the location's file is among them.
   if (framesInFile.some(({ line }) => line === location.line)) return location;
   const isContradicted = framesInFile.length === 0 && topFrames(stack)[0]?.file !== undefined;
   const words = last.replace(location.file, '').toLowerCase();

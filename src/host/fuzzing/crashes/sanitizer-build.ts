@@ -44,10 +44,11 @@ const probe = async (build: CoverageBuild, directory: string): Promise<string | 
 };
 
 /**
- * Adds a sanitizer build to `coverage`. If the user gave it no arguments, it gets those of
- * `coverageCommand`, the coverage build's original command line. `coverage.argv` is not always
- * suitable for this, because for a libFuzzer harness it includes a file argument even with --stdin.
- * Throws E_USAGE.
+ * Adds a sanitizer build to `coverage`. Throws E_USAGE if it cannot be run.
+ *
+ * If the user gave the sanitizer build no arguments, it gets those of the coverage build. They are
+ * taken from `coverageCommand`, the original command line, because `coverage.argv` may have been
+ * rewritten: a libFuzzer harness is given a file argument there even with --stdin.
  */
 export const withSanitizerBuild = async (
   coverage: CoverageBuild,

@@ -3,8 +3,9 @@
  * within one tick of the file system's clock leaves the timestamp the same ("racily clean" in Git),
  * so it can be trusted only if the file was read after that tick ended.
  *
- * A file server has its own clock, which is estimated here. Each timestamp seen on a device is a
- * lower bound for that clock, and this host's monotonic clock measures the time elapsed since.
+ * A file server has its own clock, which is estimated here from the timestamps seen on each device.
+ * For example, if this host saw a file stamped 12:00:00 three seconds ago by its own monotonic
+ * clock, the server's clock must now read at least 12:00:03.
  */
 import { cachedStatus, touchedNs, type FileStatus } from '../../fs/file-stamp.ts';
 

@@ -209,9 +209,9 @@ export class Inputs {
     // list. This is needed on a master that has not read the list itself, and so has not registered
     // the directory that the lines are relative to.
     const listed = await this.openAmong(item, name, this.lists.pathsOf(name));
-    // `isOfOthers` tells the caller that the missing file may exist on other masters' hosts. That
-    // is possible for a file from an input directory, but is not assumed for one from an input
-    // list: had a listed file been local to one host, it would have been copied into the job.
+    // `isOfOthers` tells the caller that the missing file may be in an input directory that only
+    // other masters were given. It is not set if this master has input lists, because a listed file
+    // that exists on only one host would have been copied into the job.
     return 'path' in listed
       ? listed
       : { ...found, isOfOthers: !this.isEmpty && this.lists.isEmpty };
@@ -373,8 +373,10 @@ export class Inputs {
     const { bytesRead } = this.reader.identifier;
     yield* readConcurrently(this.inputsInShare(inputs, scan), { read, isLong, bytesRead });
     if (share.signal?.aborted === true) return;
-    // Report each missing file a second time. The masters' listings then differ, which shows that
-    // the directory changed during the scan.
+    // A file that was listed but is now missing shows that the directory changed during the scan.
+    // Masters detect such changes by comparing digests of the names that they pass to
+    // `share.listed`. Pass the missing file's name a second time, so that this master's digest
+    // differs from the others.
     for (const { input } of absent) share.listed?.(listingKeyOf(input));
     const still = new Set(await stillListed(absent.map(({ input }) => input)));
     for (const { input, numbering } of absent)

@@ -8,9 +8,10 @@
  * it is so recent that another write could fall in the same clock tick (file-clocks.ts); such a
  * file is read again next time.
  *
- * A very large file is `unhashed`: it is identified by size and modification time alone. The
- * exception is a file that the job has hashed before. It continues to be identified by its digest,
- * because it would otherwise count as a different item, and rerun.
+ * A very large file is `unhashed`: its content is not read, and it gets a substitute digest based
+ * on its size and modification time. The exception is a file that the job has hashed before. It
+ * keeps being identified by its real digest, because the substitute would make it a different item,
+ * which would run again.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileStatus, hashFile, type ContentOptions } from '../../fs/content.ts';

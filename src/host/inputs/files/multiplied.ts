@@ -127,7 +127,8 @@ export class MultipliedFiles {
       if (flags.includes(true)) wanted.set(origin, flags);
       return flags.includes(true);
     };
-    // With a size of 1, rank 0 scans every file and rank 1 scans none.
+    // Make root scan all the files. A scan divides them into `size` shares, and reads share number
+    // `rank`. With a size of 1, share 0 holds every file and share 1 is empty.
     const rootOnlyShare: ScanShare = {
       ...common,
       ...(only && { only: anyWanted }),

@@ -18,10 +18,16 @@ export interface PlacedRoot {
   /** The path on this host. */
   readonly path: string;
   /**
-   * True if this master's own input options name the root. False if the root is known only from the
-   * job's records. Also false if `path` is a doubtful guess: this master did not find the root at
-   * its recorded path and assumed that it had moved (matching.ts), but another master has already
-   * recorded the root's path for the current selection.
+   * True if this master is sure of `path`, because its own input options name the root. This
+   * matters when an item's file is missing (`openByOrigin` in file-inputs.ts). If the flag is true,
+   * the master has looked in the right place. If it is false, the file may be elsewhere, or visible
+   * only to other masters.
+   *
+   * The flag is false in two cases:
+   * - The root is known only from the job's records.
+   * - This master did not find the root at its recorded path, and guessed that it had moved to
+   *   `path` (matching.ts). The guess is doubtful, because another master has already recorded
+   *   where the root is for the current selection.
    */
   readonly isOwn: boolean;
 }

@@ -15,7 +15,7 @@ const LIST_BYTES_MAX = 1024 * 1024 * 1024;
 export const LINE_BYTES_MAX = 64 * 1024;
 const [NUL, LF, CR] = [0, 10, 13];
 const LINE_ENDS: readonly number[] = [NUL, LF, CR];
-/** Bytes below BLANK are control characters. Only those in TEXT_CONTROLS are expected in text. */
+/** Bytes below SPACE are control characters. Only those in TEXT_CONTROLS are expected in text. */
 const [SPACE, DELETE] = [32, 127];
 const TEXT_CONTROLS: ReadonlySet<number> = new Set([...LINE_ENDS, 9, 12, 27]);
 

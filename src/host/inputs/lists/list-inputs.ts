@@ -148,10 +148,12 @@ export class ListedInputs {
     const isOwn = rankOfName(name, share.size) === share.rank;
     if (share.rank > 0) return isOwn && this.isLongRead(line, bases);
     if (isOwn || !(await this.isLongRead(line, bases))) return true;
-    // Root leaves this file to another master, and must later verify that it was added. Root's
-    // second scan checks every line only if the masters have passed different names to
-    // `share.listed`. Passing this name on root alone creates such a difference, and so forces that
-    // check [P-155].
+    // Root leaves this large file to another master, and must later verify that it was added.
+    //
+    // `share.listed` normally serves to detect that scans have seen different inputs: each scan
+    // passes it the names that it finds, and the digests of those names are compared. If they
+    // differ, a second scan checks every input and adds those that are missing [P-155]. No other
+    // scan passes this name, so passing it here makes the digests differ and forces that check.
     share.listed?.(name);
     return false;
   }

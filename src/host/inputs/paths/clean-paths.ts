@@ -75,14 +75,16 @@ const locationOf = async (protectedPath: ProtectedPath): Promise<Location | null
 };
 
 /**
- * Returns the paths in an item's command that must be protected because they may be inputs.
+ * Returns the paths in an item's command that `--clean` must leave alone, because they may be
+ * inputs. `origin` says who created the old output. For each path, the first rule that applies
+ * decides:
  *
- * Paths that the item certainly reads, such as those after `<`, are always protected. If the job
- * itself created the old output, nothing else is. Otherwise these are protected too:
- * - A path that is one of the item's values, unless it is also a `--makes` path and the creator of
- *   the old output is unknown.
- * - Any other path in the command, unless it is a `--makes` path, the `--workdir`, or a file that
- *   the script writes.
+ * 1. A path that the item certainly reads, such as one after `<`, is protected.
+ * 2. If this job created the old output, no other path is protected.
+ * 3. A path that is one of the item's values, such as a table cell, is protected. The exception is
+ *    a value that is also a `--makes` path, when it is unknown who created the old output.
+ * 4. Any other path is protected, unless it is a `--makes` path, the `--workdir`, or a file that
+ *    the command's script writes.
  */
 const protectedPathsOf = ({ named, paths }: ItemPaths, { origin }: OldOutput): ProtectedPath[] =>
   named

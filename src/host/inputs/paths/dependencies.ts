@@ -49,9 +49,10 @@ const truncateToLimits = (paths: ComparedPath[]): ComparedPath[] => {
 };
 
 /**
- * Returns the paths in `edited` (declared outputs of upstream steps that have since been modified)
- * that the command does not already name. The working directory and its ancestors are omitted,
- * because they are never checked for changes.
+ * Finds additional paths to track for a step of a pipeline. `edited` lists the `--makes` paths of
+ * upstream steps that were modified after those steps wrote them. Two kinds are left out:
+ * - Paths that the command names (`named`), which are handled with its other paths.
+ * - The working directory and its ancestors, which are never checked for changes.
  */
 const unnamedAmong = (edited: readonly string[], named: readonly NamedPath[]): NamedPath[] =>
   edited

@@ -260,8 +260,9 @@ export const watchDeclared = async (
 };
 
 /**
- * Whether the path was modified after both `since.ms` and the modification time of `since.path`.
- * Both are checked because the host's and the file server's clocks may differ.
+ * Whether the path was modified after a given moment. The clocks of the host and the file server
+ * may differ, so the moment is given in two ways: as the time `since.ms`, and as the modification
+ * time of the file `since.path`. The path must be newer than both.
  */
 const isWrittenSince = async (
   path: string,

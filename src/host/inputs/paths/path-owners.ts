@@ -50,7 +50,8 @@ export class PathOwners {
     share: ScanShare,
     scan: (share: ScanShare) => AsyncIterable<ScanEntry>,
   ): AsyncIterable<ScanEntry> {
-    // With a size of 1, rank 0 scans every input and rank 1 scans none.
+    // A scan divides the inputs into `size` shares, and reads share number `rank`. With a size of
+    // 1, share 0 holds every input and share 1 is empty.
     const rootOnlyShare: ScanShare = {
       ...share,
       // This is a getter because, under `--watch`, this master's rank can change between one poll

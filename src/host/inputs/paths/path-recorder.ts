@@ -1,13 +1,15 @@
 /**
  * Records the state of the paths that appear in a command, from one snapshot taken before it starts
  * and another after it ends. A path that differs between them is assumed to have been written by
- * the command. runner/changes/rules/path-rule.ts later uses the resulting entries to decide whether
- * the result is outdated.
+ * the command. The record of one path (`ComparedPath`) is called an entry.
+ * runner/changes/rules/path-rule.ts later uses the entries to decide whether the result is
+ * outdated.
  *
- * Commands that name the same path share one snapshot of it until `expire` is next called. A
- * command's two snapshots may therefore span more time than the command itself. As a result, a
- * command that only read a file may be mistaken for its writer, but a writer is never mistaken for
- * a reader.
+ * Commands that name the same path share one snapshot of it, until the master marks all snapshots
+ * as stale by calling `expire`. A command's two snapshots may therefore span more time than the
+ * command itself, and include a write that happened just before or after it. As a result, a command
+ * that only read a file may be mistaken for its writer, but a writer is never mistaken for a
+ * reader.
  */
 import { readdir } from 'node:fs/promises';
 import type { BigIntStats } from 'node:fs';
@@ -68,10 +70,12 @@ type Snapshot = Promise<PathState | null>;
 type Status = BigIntStats | undefined;
 
 /**
- * Returns entries for the files that this item writes into a directory that all items share. When
- * that directory is compared, all names that match the command's output patterns (`except`) are
- * ignored. These entries let a later run distinguish real outputs from other files that happen to
- * match.
+ * Returns entries for the files that this item writes into a directory that all items share.
+ *
+ * Suppose that every item's command names the directory `data`, and writes its own `data/NAME.log`.
+ * The logs must not count as changes to `data`, so all names that match `*.log` (the patterns in
+ * `except`) are ignored when it is compared. These entries record which logs the items really
+ * wrote, so that a later run can tell them from other files that happen to match.
  */
 const outputEntries = ({ name, outputs, except }: NamedPath): ComparedPath[] =>
   (except === undefined ? [] : outputs)

@@ -187,9 +187,11 @@ export const headDigestOf = (path: string, status: BigIntStats): Promise<string 
 type FileRecord = NonNullable<ComparedPath['file']>;
 
 /**
- * Whether a file differs from its record. Size and modification time normally decide. The digest of
- * the file's beginning overrides them in two cases: they match but the inode or ctime does not, or
- * the file is so small that the digest covers all of it.
+ * Whether a file differs from its record. Size and modification time normally decide. In two cases,
+ * the digest of the file's beginning decides instead, if it is available:
+ * - The size and modification time match, but the inode or ctime does not. The file may have been
+ *   replaced, or merely copied along with the project.
+ * - Only the modification time differs, and the file is so small that the digest covers all of it.
  */
 export const fileDiffers = async (
   path: string,
@@ -259,9 +261,12 @@ export const hasDigests = (files: Files, digests: Digests): boolean => {
 };
 
 /**
- * Returns the files that were recorded as part of a per-item directory (one whose path depends on
- * the item), relative to that directory. A file that the command names directly is recorded
- * separately, and is not included.
+ * Returns the files of a directory that have their own entries in `all`, the recorded paths of one
+ * result. The names are relative to the directory.
+ *
+ * Only a per-item directory, whose path depends on the item, has such entries. Its `place` is the
+ * column or command position that the path comes from, and each of its files has the place
+ * `PLACE/FILE`. A file that the command names directly is recorded separately, and is not included.
  */
 const individualFilesOf = ({ name, place }: ComparedPath, all: readonly ComparedPath[]): string[] =>
   all

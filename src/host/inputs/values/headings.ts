@@ -60,8 +60,9 @@ const isAlignedWithHeader = (header: RawRow, at: number): boolean =>
   header.isOfWorkbook === true || at < header.cells.length;
 
 /**
- * Whether the rows may start with unquoted R row names, for which the header has no cell. If the
- * last column is empty, such rows are indistinguishable from rows with a trailing separator.
+ * Whether the rows may start with unquoted R row names, for which the header has no cell. Such a
+ * table can be ambiguous. Under the header `a,b`, the row `1,x,` may be a row named 1 in which `a`
+ * is x and `b` is empty. It may also hold the values 1 and x, followed by a trailing separator.
  */
 const mayHaveRowNames = (header: RawRow, below: readonly RawRow[]): boolean => {
   const { length } = header.cells;

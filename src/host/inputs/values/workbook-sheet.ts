@@ -132,11 +132,13 @@ class Grid {
   }
 
   /**
-   * Returns the rows, with merged ranges resolved. A merged cell's value is repeated in every row
-   * that it spans, but only in its first column, so that a title across several columns stays one
-   * value. If a cell that the merged cell covers still stores a value, which the spreadsheet does
-   * not show, that value is replaced by the merged cell's. A row of the sheet that has no value of
-   * its own is omitted, even if a merged cell spans it.
+   * Returns the rows, after applying the ranges of merged cells in `merged`. For the range B2:C3,
+   * whose value is stored in B2:
+   * - The value is copied down to B3, so that each row has it.
+   * - It is not copied to the right, so that a title across several columns stays one value.
+   * - However, the file may still store values for C2 and C3, which the spreadsheet does not show.
+   *   Any such value is replaced by that of B2.
+   * - If row 3 has no value of its own in any column, it is omitted.
    */
   rows(merged: readonly string[]): SheetRow[] {
     const rows = [...this.byLine.values()]

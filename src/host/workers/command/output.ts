@@ -1,13 +1,15 @@
 /**
  * Collects the output of one command. All bytes are hashed and counted. The part that --max-output
- * retains (output-limit.ts) goes to the log and the result. A stream that is too large to store
- * inline in the result is written to a spool file, and beyond the inline size the log stores only
- * offsets into that file (jobs/reader/logs/long-output.ts).
+ * retains (output-limit.ts) goes to the log and the result.
  *
- * A log record holds text if its bytes are UTF-8 without NUL. Chunks are split between characters,
- * so that a character divided by a pipe read does not force its neighbours into base64. Consecutive
- * small writes to one stream become one record. The two streams are interleaved in the order in
- * which they were read.
+ * A short stream is stored inline, in the result itself. A longer one is written to a separate
+ * file, its spool file. The log then contains only the start of the stream, up to the inline size.
+ * For the rest, it stores offsets into the spool file (jobs/reader/logs/long-output.ts).
+ *
+ * A log record holds text if its bytes are UTF-8 without NUL, and base64 otherwise. A pipe read may
+ * end in the middle of a character, which would make the whole record invalid UTF-8, so records are
+ * split only between characters. Consecutive small writes to one stream become one record. The two
+ * streams are interleaved in the order in which they were read.
  */
 import { createHash, type Hash } from 'node:crypto';
 import { isUtf8 } from 'node:buffer';

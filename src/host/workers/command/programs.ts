@@ -121,9 +121,10 @@ const findProgramFiles = async (
 /**
  * Maps each word that names a program to its file, or to '' if it is not in PATH.
  *
- * `afterSetup` is the environment as modified by `--setup`, which may change PATH so that a word
- * such as `python` resolves to a different file. The key of such a word gets the FROM_SETUP suffix.
- * This prevents a later check that has not run `--setup` from comparing it with the wrong `python`.
+ * `afterSetup` is the environment as modified by `--setup`, which may change PATH. For example,
+ * `python` may then refer to a virtual environment instead of /usr/bin/python. A process that later
+ * checks for changed programs without running `--setup` would compare the wrong file. To prevent
+ * that, such a word is marked by appending FROM_SETUP to its key in the map.
  */
 export const programFiles = async (
   command: readonly string[],

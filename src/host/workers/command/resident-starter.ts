@@ -1,8 +1,10 @@
 /**
- * Runs one worker's commands in a persistent ("resident") process, for the Python executor. The
- * arguments up to RESIDENT_MARK start the process. For each command, it reads the remaining
- * arguments and the item's variables as a line of JSON from descriptor 3, and replies on the same
- * descriptor:
+ * Runs one worker's commands in a persistent ("resident") process, for the Python executor.
+ *
+ * The argument RESIDENT_MARK divides each command line in two. The first part, including the mark,
+ * is the command that starts the process. The second part is sent to the running process on its
+ * descriptor 3, as a line of JSON that also holds the item's variables. The process replies on the
+ * same descriptor:
  *
  * - `preparing`, `prepared`: the time between these does not count towards the timeout.
  * - `returned STATUS CPU_MS LINE`: the command has finished, and LINE is appended to its stdout.

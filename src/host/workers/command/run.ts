@@ -380,10 +380,10 @@ export class CommandRun {
    */
   noteWarning(signal: string, catchingGroups: ReadonlySet<number>, lastsMs = Infinity): void {
     if (this.pid === null || this.state.phase !== 'running') return this.noteSignal(signal);
-    // A handler may already have run and set the signal to SIG_IGN, in which case it is no longer
-    // visible. So also assume a handler if the command ignores a warning signal that it did not
-    // ignore before. Compare with the second newest sample, because the newest may have been taken
-    // after the handler ran.
+    // `catchingGroups` misses a handler that has already run and set the signal to SIG_IGN. To
+    // detect that case, check whether the command now ignores a warning signal that it did not
+    // ignore before. `ignoredSamples` records what it ignored earlier. Use the second newest
+    // sample, because the newest may have been taken after the handler ran.
     const isNewlyIgnored = (this.ignoredSignals() & ~(this.ignoredSamples.at(-2) ?? 0)) !== 0;
     const isHandled = isNewlyIgnored || catchingGroups.has(this.pid);
     if (isHandled && lastsMs === Infinity) return this.noteSignal(signal);
