@@ -363,8 +363,9 @@ export interface DeclaredDetails {
   /** For E_BATCH, true if the batch command was not found on this host. */
   readonly isNotInPath?: boolean;
   /**
-   * For E_USAGE, a description of what is wrong with an option for the batch system. The text does
-   * not name the flockstep flag through which the option was passed.
+   * For E_USAGE, what is wrong with an option that the user passed through to the batch system. The
+   * text does not say whether it came from `--sbatch` or `--batch-option`, so that the caller can
+   * add the right flag.
    */
   readonly batchOptionFault?: string;
   /** Advice to print instead of the code's general advice. Null if the message needs none. */

@@ -102,10 +102,13 @@ export interface ScanShare extends Share {
   /** Filters the listed inputs by name. Only those that pass are read. */
   readonly only?: (name: string, origin?: string) => boolean;
   /**
-   * Reports each name in the listing, so that the masters can compare digests of what they listed.
-   * It is called for the names of all shares, in a deterministic order. If a file in this share
-   * disappears before it is read, its name is reported a second time, which makes the digests
-   * differ.
+   * Lets the masters check that they all saw the same inputs. The scan calls this with every name
+   * that it lists, including those in other masters' shares, in a deterministic order. The masters
+   * compare digests of these names. If the digests differ, an input may have been missed, so the
+   * inputs are scanned again.
+   *
+   * A scan can force that second scan by making an extra call. For example, if a file in this share
+   * disappears before it is read, the scan reports its name twice.
    */
   readonly listed?: (name: string) => void;
   /** The items that the job already has. New items get positions after them. Default: none. */
@@ -357,10 +360,12 @@ export interface AttemptControl {
 }
 
 /**
- * Checks whether a declared path holds another item's result. `template` is the `--makes` value
- * that expanded to `path`. Returns a refusal if this item must not overwrite the path, or a notice
- * if it may. `wasAttempted` is true if the ledger shows an earlier attempt that declared the path
- * or a directory above it.
+ * Prevents an item from accidentally overwriting another item's result at a declared path.
+ * `template` is the `--makes` value that expanded to `path`. The result may have these fields:
+ * - `refusal`: why this item must not overwrite the path.
+ * - `notice`: a warning, if the path holds another item's result but may be overwritten.
+ * - `wasAttempted`: true if the ledger shows an earlier attempt that declared the path or a
+ *   directory above it.
  */
 export type FindConflict = (declared: {
   readonly template: string;
@@ -445,7 +450,8 @@ export interface RedirectTarget {
   readonly isDeclared: boolean;
   /**
    * True if another word of the command also refers to the file, or if the file appears in every
-   * item's command.
+   * item's command. The user is not warned if such a file has been removed, because the script may
+   * have removed it, as in `cmd > tmp; mv tmp out`.
    */
   readonly isNamedAgain: boolean;
 }
@@ -464,9 +470,11 @@ export interface TimeMarks {
 /** Uses file times to detect changes that were made to a command's output between runs. */
 export interface OutputChanges {
   /**
-   * What happened to the path between the job's last attempt and this run, or null if nothing did.
-   * A path that no longer exists counts as 'removed' if its directory changed during that time, and
-   * otherwise as 'missing'. With `includesContents`, a change to a file below the path also counts.
+   * Returns what happened to the path between the job's last attempt and this run:
+   * - 'changed': it was modified. With `includesContents`, a change to a file below it also counts.
+   * - 'removed': it does not exist, and its parent directory changed during that time.
+   * - 'missing': it does not exist, but its parent directory did not change during that time.
+   * - null: nothing happened to it.
    */
   changeOf(
     name: string,

@@ -122,10 +122,10 @@ export interface OutputFiles {
   /** Creates an empty file unless the name exists. Syncs nothing. */
   touch(path: string): Promise<void>;
   /**
-   * Refreshes the timestamp of the stored file `path`, so that a scratch file system does not purge
-   * it as old. Called when a command has produced the same content again, in the file `source`,
-   * whose timestamp is copied. `stored` holds the current attributes of `path`; if they are already
-   * recent, nothing is changed.
+   * Keeps a scratch file system from purging a stored file as old when a command has just produced
+   * the same content again. Copies the timestamp of the command's new file, `source`, to the stored
+   * file, `path`. `stored` holds the current attributes of `path`; if they are already recent,
+   * nothing is changed.
    */
   renewTime?(path: string, stored: Attributes, source: FilePath): Promise<void>;
   /**

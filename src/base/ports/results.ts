@@ -147,9 +147,13 @@ export interface ResultPort {
    */
   supersede?(item: string, token: number): Promise<void>;
   /**
-   * Whether an earlier result of an item may exist as a line in a result table. Unlike an
-   * individual record, such a line cannot be withdrawn by `supersede`. Pass `wasGrantedBefore` if
-   * the item was leased before in this job, and so may already have finished once.
+   * Whether an earlier result of an item may exist as a line in a result table (`--results table`).
+   * `supersede` can withdraw an individual record, but not such a line. Only a newer record
+   * overrides it, so the new attempt must then get a record even if it would not otherwise need
+   * one.
+   *
+   * Pass `wasGrantedBefore` if the item was leased before in this job, and so may already have
+   * finished once.
    */
   mayHaveTableLine?(wasGrantedBefore: boolean): Promise<boolean>;
   /**

@@ -31,8 +31,9 @@ export interface Wakeup {
   /** Ends the current `wait` or `idle`, or the next one if there is none. */
   nudge(cause?: 'mail'): void;
   /**
-   * Counts the wake-ups that were caused neither by an RPC message (a nudge with 'mail') nor by a
-   * followed register.
+   * Helps the main loop to skip an iteration if only RPC traffic has woken it. Returns the number
+   * of wake-ups so far, excluding those caused by an RPC message (a nudge with 'mail') or by a
+   * change to a followed register.
    */
   otherWakeups?(): number;
   close(): void;

@@ -84,8 +84,10 @@ export const layout = {
   revisionEnd: (epoch: string, revision: number): SharedPath =>
     `epochs/${epoch}/rounds/${revision}.ended`,
   /**
-   * Marks that a run has told the user about `count` old results that it kept, because an
-   * unfinished `--rerun all` had not replaced them.
+   * Prevents a warning from being repeated. If the `--rerun all` of this revision was abandoned,
+   * some items still have their old results, and a later run warns that it keeps them. The marker
+   * records how many results that warning reported. Another run warns only if it keeps more than
+   * `count`.
    */
   revisionKept: (epoch: string, revision: number, count: number): SharedPath =>
     `epochs/${epoch}/rounds/${revision}.kept.${count}`,
@@ -93,12 +95,19 @@ export const layout = {
   revisionScope: (epoch: string, revision: number, digest: string): SharedPath =>
     `epochs/${epoch}/rounds/${revision}.only.${digest}`,
   /**
-   * An empty marker directory, created before any attempt records its own programs or paths. If the
-   * marker is absent, a run need not check individual attempts for changed dependencies
-   * (runner/changes/rerun-decisions.ts).
+   * An empty marker directory that tells a run whether it must check each stored attempt for
+   * changed dependencies (runner/changes/rerun-decisions.ts). Without the marker, the run skips
+   * that check. A master creates it before an attempt records any of the following:
+   * - the state of the paths that its command names
+   * - a program whose content differs from the one recorded in the revision
+   * - a change to its input file while the command ran
    */
   dependenciesMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/versions`,
-  /** Marks that a path changed while a command was running, or was too large to compare. */
+  /**
+   * Marks that change detection may be unreliable for some attempt: a path that it recorded changed
+   * while the command ran, or was too large to compare. The marker tells a run to search for such
+   * paths and report them to the user.
+   */
   doubtsMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/doubts`,
   /**
    * An empty marker directory whose name records a run's `--accept-exit`, time and memory limits
@@ -106,7 +115,9 @@ export const layout = {
    */
   limitsMark: (epoch: string, name: string): SharedPath => `epochs/${epoch}/rounds/limits.${name}`,
   /**
-   * Markers that record when a program added an input whose content the job already had
+   * Holds markers that help to identify the latest version of an input that a program adds
+   * repeatedly under one name. The ledger normally records when each version was added. If the job
+   * already has the content, nothing is written to the ledger, so a marker records the time instead
    * (runner/ledger/selection/published-names.ts).
    */
   republished: (epoch: string): SharedPath => `epochs/${epoch}/republished`,
@@ -148,8 +159,9 @@ export const layout = {
    */
   neededResults: (epoch: string): SharedPath => `epochs/${epoch}/derived/needed`,
   /**
-   * An empty directory for each older version of a Python function whose results a script has used
-   * again.
+   * Protects reused results from `gc --replaced`. If a script goes back to an older version of a
+   * Python function and uses its stored results, an empty directory named after that version is
+   * created here.
    */
   reusedVersions: (epoch: string): SharedPath => `epochs/${epoch}/reused`,
   reusedVersion: (epoch: string, version: string): SharedPath =>

@@ -80,10 +80,11 @@ const countOfParents = (path: string): number => path.split('/').filter((it) => 
  * of `out` for an empty value, and is outside `out` for `../data`.
  */
 const isMisplacedByValue = (parts: Argument, values: CommandValues, template: string): boolean => {
-  // A path component that is empty, `.` or `..` is a problem only if a value produced it. To
-  // recognize such components after expansion, append a NUL to each substituted value. The
-  // exception is `{//}` in a template like `{//}/x.out`: it legitimately expands to `.`, and then
-  // gets no NUL.
+  // A path component that is empty, `.` or `..` is a problem only if a value produced it. To tell
+  // values from the template's own text after expansion, append a NUL to each value.
+  //
+  // A directory placeholder followed by a name, as in `{//}/x.out`, is an exception. It
+  // legitimately expands to `.` for an input in the working directory, so that `.` gets no NUL.
   const marked = parts.map((part, at) => {
     if (typeof part === 'string') return part;
     const text = tidyPath(expandArgument([part], values));

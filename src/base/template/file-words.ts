@@ -24,9 +24,10 @@ const KERNEL_PATH = /^\/(?:proc|sys|dev(?!\/shm\/))\//;
 /** Paths that have no content for a user to edit. */
 const CONTENTLESS_PATH = /^\/(?:$|dev\/(?:null|zero|u?random|tty|std(?:in|out|err)|fd)(?:\/|$))/;
 /**
- * Matches a word with an extension or a slash, such as `a.txt` or `in/a`. A word that starts with
- * `./` must have an extension, because flockstep may have added that prefix itself when resolving a
- * `cd` in the script.
+ * Matches a word that looks like a path, because it has an extension or a slash, as in `a.txt` or
+ * `in/a`. If the word starts with `./`, only an extension counts, because its slashes may not be
+ * the user's. After `cd dir` in a script, flockstep rewrites even a plain argument such as `fast`
+ * to `./dir/fast`.
  */
 const LIKE_PATH = /^(?!.*[\s:*?$\\])(?:.*[^/.]\.[a-z]\w*$|(?!\.\/).*\/)/i;
 /** A dummy for each of an item's values, used to find the words that do not depend on the item. */

@@ -169,10 +169,10 @@ export class Collectives {
   }
 
   /**
-   * Chooses, once, the view that the program's first operation expects. This is the newest view
-   * that differs from this member's first view only by added members, but no later than `view`, the
-   * last one that the program has seen. Members that join before the first operation therefore do
-   * not make it fail.
+   * Chooses, once, the view that the program's first operation expects. Members that joined before
+   * that operation should not make it fail. The choice therefore starts at this member's first
+   * view, and advances through the following views as long as they only add members. It never goes
+   * beyond `view`, the last one that the program has seen.
    */
   private pinFirstView(view?: number): number {
     const { rosters } = this.context;

@@ -200,9 +200,11 @@ export class MessageInbox {
   }
 
   /**
-   * The sender's rank in the member list (roster) that the receive uses, or null if the sender
-   * joined later. A sender that has left and is not in the roster keeps its last rank, or gets -1
-   * if another member now has that rank.
+   * The rank by which a receive knows the sender. This is normally its rank in the member list
+   * (roster) that the receive uses. If the sender is not in that roster, the result is:
+   * - null, if the sender is a current member, and so joined later
+   * - its rank when the message arrived, if it has left and the roster does not use that rank
+   * - -1, if it has left and the roster gives that rank to another member
    */
   private rankOf({ sender, rank }: StoredMessage, { roster }: Filter): number | null {
     const known = roster.ids.indexOf(sender);

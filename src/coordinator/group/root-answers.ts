@@ -33,7 +33,10 @@ export class RootAnswers {
   private readonly context: GroupContext;
   private readonly roundCoordinator: RoundCoordinator;
   private readonly entries = new Map<string, Entry>();
-  /** Notified whenever root is found to be allowed to answer, as after a suspension. */
+  /**
+   * Wakes root's own requests, which wait in `answerOwn` while root is suspended. `collect`
+   * notifies it whenever root may answer.
+   */
   private readonly resumed = new Condition();
   /**
    * The requests whose answers are currently in root's bulletin. Null until this member is root.

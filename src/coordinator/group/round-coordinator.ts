@@ -270,10 +270,14 @@ export class RoundCoordinator {
   }
 
   /**
-   * Called when a member's contribution shows that an earlier round failed for it. The members of
-   * the view in which that member started were present for the failed round, so they are added to
-   * `expected`. Root may already have mistaken one of them for a later joiner and accepted its
-   * first contribution. That contribution is discarded, so that its round fails too.
+   * Ensures that a round that failed for one member also fails for members that were slow to start
+   * it. Called with the position of a member that reports a failed round. The members of its first
+   * view were present for that round, so they are added to `expected`.
+   *
+   * For example, A and B start together, and A's first round fails because C joins. B then makes
+   * its first contribution, which root cannot tell from that of a joiner, and accepts. When A
+   * retries, root learns that B was present, and discards B's contribution so that B's round fails
+   * too.
    */
   private noteExpected({ firstView }: Position): void {
     for (const id of this.context.rosters.at(firstView).ids) {

@@ -88,10 +88,10 @@ export class ServedProcedures {
   }
 
   /**
-   * Cancels the open requests of stateful procedures (those whose effects flockstep stores in a
-   * journal) that are still computing their result, by resolving them to null. These are the
-   * requests for the `decide` and `prepare` steps. Nothing has been committed for those calls, so
-   * they have had no effect.
+   * Cancels the calls to stateful procedures (those whose effects flockstep stores in a journal)
+   * that have had no effect yet. In the `decide` and `prepare` steps, the program is still
+   * computing its result, and nothing has been committed. The open requests for those steps resolve
+   * to null.
    */
   cancelUncommitted(): void {
     for (const { step, response } of this.openRequests.values())

@@ -1,9 +1,9 @@
 /**
- * Converts values between two forms. One is used by the client: the library in the user's program,
- * which talks to the agent in JSON lines. The other is used in envelopes, the JSON messages that
- * masters exchange. These forms are `LineValue` and `Carried`, respectively. A `LineValue` is plain
- * JSON, or is packed: binary data, given as base64 or as a file. Also manages the files of large
- * values.
+ * Converts values between two forms, and manages the files of large values:
+ * - `LineValue` is the form used by the client, the library in the user's program, which talks to
+ *   the agent in JSON lines. It is either plain JSON or packed. A packed value is binary data,
+ *   given as base64 or as a file.
+ * - `Carried` is the form used in envelopes, the JSON messages that masters exchange.
  *
  * A value that is too large for an envelope is stored in `payloads/`, and the envelope carries its
  * file name and checksum. Clients read and write these files directly, so that large arrays never

@@ -17,10 +17,12 @@ import { largeViewBeatMs } from '../members/rules/intervals.ts';
 const SLOW_HEARTBEAT_STATES: ReadonlySet<string> = new Set(['running', 'draining', 'leaving']);
 
 /**
- * Whether the interval between fast heartbeats may grow. This is allowed only during a view's first
- * lock proof, and only if this master rewrites its state file in place instead of creating a new
- * file for each write. It must also have no pending change to the state file's `carrier` field,
- * through which masters agree on that write mode [P-16].
+ * Whether the interval between fast heartbeats may grow. All of the following must hold:
+ * - The view's first lock proof is in progress.
+ * - This master's write mode is `in-place`: it rewrites its state file instead of creating a new
+ *   file for each write.
+ * - It has no news about write modes to announce. Masters agree on a mode through the `carrier`
+ *   field of their state files, and it is the heartbeat that publishes changes to it [P-16].
  */
 const mayBackOff = ({ current, writeModeControl }: OwnRegister): boolean => {
   if (current.lifecycle !== 'qualifying' || current.carrier.uses !== 'in-place') return false;
@@ -57,7 +59,8 @@ export const runHeartbeat = async (
     if (contribution !== previousState.contribution || decision !== previousState.decision)
       messageAtMs = now;
     previousState = own.current;
-    // Waiting as long again as from the message to the last beat is what doubles the interval.
+    // Repeat the message once it is twice as old as it was at the last heartbeat. For example, a
+    // heartbeat 1 s after the message is followed by others at 2 s and 4 s.
     const isRepeatDue = now > messageAtMs && now - beatAtMs >= beatAtMs - messageAtMs;
     const isSlowBeatDue = now + beatMs - beatAtMs > intervals.beatMs;
     if (isRepeatDue || isSlowBeatDue || !mayBackOff(own)) {

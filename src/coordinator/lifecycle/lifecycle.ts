@@ -296,9 +296,9 @@ export class MasterLifecycle {
    */
   awaitValidProof(beforeCheck: () => void): Promise<void> {
     return this.waitUntil(beforeCheck, () => {
-      // Test for a valid proof before testing for expiry. In the opposite order, a proof that
-      // expired between the two tests would leave this waiter blocked without suspending the
-      // master, and it is the end of a suspension that wakes the waiter.
+      // The order of these two tests matters, because the proof can expire between them. If expiry
+      // were tested first, the master could skip the suspension and then find the proof invalid.
+      // This waiter would stay blocked, because it relies on the end of a suspension to wake it.
       if (this.hasValidProof) return true;
       if (this.current.stage === 'working' && this.prover?.isProofValid !== true)
         this.suspend(new FlockstepError('E_CONTROL', 'the periodic lock test is overdue'));

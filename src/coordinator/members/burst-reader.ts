@@ -61,7 +61,9 @@ type Read = (offset: number, length: number) => Promise<Uint8Array | null> | Uin
 type LineOutcome = 'advanced' | 'unchanged' | 'failed';
 
 /**
- * The location and bytes of part of the digest of the old frame that the next write will replace.
+ * A sample of the old frame that the peer's next write will overwrite. `bytes` is part of that
+ * frame's digest, found at `offset` in the file. As long as these bytes are unchanged, no new frame
+ * has arrived.
  */
 interface OldDigest {
   readonly offset: number;

@@ -78,8 +78,8 @@ export class PeerRegister {
   private acceptedFrames = 0;
   private readonly watchedFromMs: number;
   /**
-   * The extra time given after an outage. It ends at `untilMs`, or earlier if the count of accepted
-   * frames reaches the target stored here.
+   * The extra time that the peer gets to reconnect after an outage. It ends at `untilMs`, or as
+   * soon as `acceptedFrames` reaches `moves`, which shows that the peer is writing again.
    */
   private reconnection = { untilMs: Number.NEGATIVE_INFINITY, moves: 0 };
   private damagedSinceMs: number | null = null;

@@ -229,10 +229,13 @@ export class OwnRegister {
   }
 
   /**
-   * Builds the `calls` field, dividing `roomBytes` among the announcers. They are called in
-   * descending order of name. Each may use at most half of the remaining space, except the last,
-   * which may use all of it. This order puts the endpoint named after the member's id, which has
-   * the most traffic, after the endpoint named `rank-N`.
+   * Builds the `calls` field, dividing `roomBytes` among the announcers. They are called in reverse
+   * alphabetical order of their names. Each may use at most half of the remaining space, except the
+   * last, which may use all of it.
+   *
+   * This order favours the busiest endpoint. Every master has an endpoint named after its rank,
+   * such as `rank-2`. An agent has a second one, named after its member id, which carries the most
+   * traffic. That id is hexadecimal, so it sorts before `rank-2` and is called last.
    */
   private announceCalls(roomBytes: number): string {
     const announcers = [...this.announcers].toSorted(([a], [b]) => (a < b ? 1 : -1));
@@ -268,8 +271,10 @@ export class OwnRegister {
     const beganAtMs = this.options.clock.now();
     const goesInPlace = this.goesInPlace(beganAtMs);
     // The file has two lines, and frame n is written to line n mod 2. In-place writes must
-    // alternate between the lines, so that a torn write leaves the previous frame intact [P-10]. If
-    // the frames in between went only to frame files, this may require skipping a sequence number.
+    // alternate between the lines, so that a torn write leaves the previous frame intact [P-10].
+    //
+    // This may require skipping a sequence number. Suppose that frame 4 was written in place, and
+    // frame 5 only to a frame file. Frame 6 would overwrite frame 4, so it is numbered 7 instead.
     const isSameLine = goesInPlace && (this.sequence + 1 - this.lastInPlace.sequence) % 2 === 0;
     const sequence = this.sequence + (isSameLine ? 2 : 1);
     // If the frame does not fit, drop progressively more of its content.

@@ -319,10 +319,13 @@ export class RosterReader {
   }
 
   /**
-   * The registers to poll. If another candidate may be the gatherer, these are its register and the
-   * members'. In a small run, they also include the candidates that have not answered yet, so that
-   * this one can report missing masters and mismatched options. A master joining a large view polls
-   * only root, unless root is silent. In all other cases, every known register is polled.
+   * The registers to poll, which depend on this master's role:
+   * - If another candidate may be the gatherer, this master polls it and the members of the latest
+   *   view. In a small run, it also polls the candidates that have not answered yet, so that it can
+   *   report missing masters and mismatched options.
+   * - A master joining a large view polls only root. If root is silent or has exited, it also polls
+   *   one live member, or every register until it finds one.
+   * - Any other master polls every known register.
    */
   private get registersToPoll(): PeerRegister[] {
     if (this.gatherers.length > 0) {

@@ -25,9 +25,11 @@ const unhashedSuffix = (identity: string): string =>
 
 /**
  * A substitute content digest for a file that is identified by size and mtime instead of being
- * hashed. Its last 24 digits depend only on the identity, so that `isUnhashedContent` can
- * distinguish it from a real digest. That is needed for done items, for which the ledger retains
- * the key but not the details of the input.
+ * hashed.
+ *
+ * A substitute must be recognizable from its value, because the ledger retains the key of a done
+ * item but not the details of its input. Its last 24 digits therefore depend only on the file's
+ * identity. `isUnhashedContent` recomputes those digits to tell a substitute from a real digest.
  */
 export const unhashedContent = (
   identity: string,

@@ -10,10 +10,13 @@ import { ABSENT_PROGRAM, FUNCTION_PREFIX, SETUP_PROGRAM } from '../items/item.ts
 type Programs = NonNullable<Revision['programs']>;
 
 /**
- * Fills in missing programs. A revision with no program list inherits the list of the next revision
- * with the same command line, if any. If the command calls shell functions, individual missing
- * programs are inherited in the same way. `revisions` must be all the job's revisions, oldest
- * first.
+ * Fills in the programs that old records omit, by copying them from the next revision with the same
+ * command line, if there is one:
+ * - A revision with no program list inherits the whole list.
+ * - A revision that has a list inherits the entries that it lacks, but only if the command calls
+ *   shell functions.
+ *
+ * `revisions` must be all the job's revisions, oldest first.
  */
 export const upgradeRevisions = <T extends Pick<Revision, 'sha256' | 'programs'>>(
   revisions: readonly T[],

@@ -230,9 +230,11 @@ class ScriptAnalyzer {
     if (this.state.flow.functions.has(name)) this.analyzeFunctionCall(rest, redirections);
     if (first.text === '[' || (isLiteral(first) && builtins.isBuiltin(name, this.shell)))
       return this.analyzeBuiltin(name, rest, redirections);
-    // What looks like a command name may still be an assignment. bash allows spaces in a subscript,
-    // so `a[1 + 2]=x` spans several words, and a placeholder may supply the variable's name.
-    // Likewise, `{name}` directly before < or > names a variable (`mayBeVariable` below).
+    // What looks like a command name may instead name a variable:
+    // - In `a[1 + 2]=x`, bash reads one assignment, although the scanner sees several words.
+    // - In `{}=x`, the placeholder supplies the name of the assigned variable.
+    // - In `{name}>file` or `{name}<file`, the shell stores a file descriptor in the variable
+    //   `name`. `mayBeVariable` below covers a placeholder in that position.
     if (/^[\w\0]+\[|^[\w\0]+\+?=/.test(first.text)) return this.analyzeVariableNames(words);
     // Inside eval, the variable name of an assignment may come from an expansion.
     if (ASSIGNMENT.test(name.replaceAll(EXPANDED, '_')))

@@ -329,10 +329,11 @@ export abstract class WordScanner {
       }
     });
     this.expect('}');
-    // Emit a synthetic assignment for expansions with side effects, so that the later analysis sees
-    // them. ${name:=…} assigns to `name`. ${name@P} and zsh's ${(e)name} evaluate the value as
-    // code. They are represented as an assignment to PS1, whose value the analysis already treats
-    // as code.
+    // The later analysis examines commands, so represent an expansion's side effect as a synthetic
+    // assignment command:
+    // - ${name:=…} assigns to `name`, and becomes an assignment to that variable.
+    // - ${name@P} and zsh's ${(e)name} evaluate the value as code. They become an assignment to
+    //   PS1, because the analysis already treats that variable's value as code.
     const assigned = /@P$|^\(\w*e/.test(text) ? 'PS1' : /^(\w+)(?:\[.*?\])?:?=/.exec(text)?.[1];
     if (assigned !== undefined)
       this.commands.push(

@@ -23,10 +23,14 @@ const PART_NAMES = {
 type Part = keyof typeof PART_NAMES;
 
 /**
- * Marks special entries in `caller.firstParts`. An ordinary entry holds the digest of one field of
- * the first state. An entry named with this prefix and a key of `PART_NAMES`, such as `=first`,
- * holds an alternative digest of that part of the identity, which is stable across library
- * upgrades. If two identities agree on this digest, the part counts as unchanged.
+ * Marks the digests that let a computation survive a library upgrade, which may change the ordinary
+ * digests in its identity. A program can supply a second digest for a part of the identity,
+ * computed so that it is stable across upgrades. If two identities agree on that digest, the part
+ * counts as unchanged.
+ *
+ * Stable digests are stored in `caller.firstParts`, a list that otherwise holds one digest for each
+ * field of the first state. They are named with this prefix and a key of `PART_NAMES`, such as
+ * `=first`.
  */
 export const STABLE_DIGEST_PREFIX = '=';
 
@@ -34,12 +38,16 @@ const stableDigest = (part: Part, caller: Identity['caller']): string | undefine
   caller?.firstParts?.find(({ name }) => name === `${STABLE_DIGEST_PREFIX}${part}`)?.digest;
 
 /**
- * Whether the first identity matches `other` in one part.
+ * Whether this program's identity matches `other` in one part. Equal stable digests always match.
+ * Otherwise, the two `program` fields are normally compared.
  *
- * The first state and the step function are compared through `caller` if it is set. They match
- * those of either the program that started the other computation or the one that last ran it. If
- * `other` comes from release 0.2.0, which computed these digests differently, `caller.legacy`
- * supplies the digests in that form. With `compareCode: false`, any step function matches.
+ * The first state and the step function have more lenient rules if `caller` is set. Any of the
+ * following counts as a match:
+ * - The digest in `caller` equals that of the program that started the other computation.
+ * - It equals that of the program that last ran the other computation.
+ * - `other` comes from release 0.2.0, which computed digests differently, and its digest equals the
+ *   one in `caller.legacy`, which is computed in that way.
+ * - The part is the step function, and the program passed `compareCode: false`.
  */
 const hasSamePart = (part: Part, { program, caller }: Identity, other: Identity): boolean => {
   const ownStableDigest = stableDigest(part, caller);

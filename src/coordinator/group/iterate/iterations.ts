@@ -120,8 +120,8 @@ export class Iterations {
     const [newest] = unlessFailing(() => readNewestRecords(link.directory, link.epoch)) ?? [];
     const isRunning =
       newest?.isLast === false && newest.failure === undefined && rosters.has(newest.incarnation);
-    // If this member has an unfinished `iterate` call behind it, the collective did not come before
-    // `iterate`, so the message below would be wrong.
+    // The message below says that the collective comes before `iterate`. That would be wrong if
+    // this member has already made an `iterate` call that did not finish.
     if (!isRunning || this.callCount > this.finished.count) throw error;
     throw new FlockstepError(
       error.code,

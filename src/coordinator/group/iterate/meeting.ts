@@ -36,9 +36,11 @@ export const decideAfterMeeting = (
   own: IterationStatus,
 ): MeetingDecision => {
   const failures = statuses.flatMap(({ failure }, rank) => (failure ? { rank, failure } : []));
-  // Prefer an original failure to one that is only a consequence of another member's problem. A
-  // member that cannot read the state makes the others' collective fail. Ignore those secondary
-  // failures altogether, because all members will fall back to an earlier state.
+  // Report an original failure if there is one, and otherwise a secondary failure: one that is only
+  // a consequence of another member's problem.
+  //
+  // If a state file is damaged, ignore secondary failures altogether. The member that could not
+  // read it has made the others' collective fail, but all can continue from an earlier state.
   const isDamaged = statuses.some(({ damaged }) => damaged !== undefined);
   const cause = failures.find(({ failure }) => !failure.isConsequence);
   const failed = isDamaged ? cause : (cause ?? failures[0]);
