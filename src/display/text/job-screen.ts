@@ -227,8 +227,8 @@ export const jobLines = (screen: JobScreen, size: Size): ScreenLine[] => {
       .map((text) => ({ text, how: 'red' as const })),
     { text: '' },
   ];
-  // Besides `top`: the header of the hosts, the line of idle hosts, and a blank line and header for
-  // the failures.
+  // Count the lines that are not available for table rows: the summary built above, the header of
+  // the host table, the list of idle hosts, and the blank line and header above the failures.
   const fixedLines =
     top.length +
     (hosts.length > 0 ? 1 : 0) +

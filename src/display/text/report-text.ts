@@ -287,10 +287,11 @@ const campaignRows = ({ campaign, published }: Report, { output }: TextContext):
 };
 
 /**
- * Describes the items outside the current selection. Items that are set aside are always mentioned.
- * Results that are no longer current are mentioned only in verbose mode or if the run did not
- * finish listing its inputs, because the run that deselected them has already reported them
- * (runner/master/changes.ts).
+ * Describes the items outside the current selection. There are two kinds:
+ * - Unfinished and failed items, which are set aside. These are always mentioned.
+ * - Done items, whose results are kept. These are normally omitted, because the run that deselected
+ *   them has already reported them (runner/master/changes.ts). They are mentioned in verbose mode,
+ *   or if this run did not finish listing its inputs.
  */
 const outsideRows = (report: Report, { isVerbose }: TextContext): string[] => {
   const { incomplete, setAside = 0 } = report;

@@ -29,9 +29,12 @@ export interface BuiltInColumn {
   /** The text in the terminal table, if it differs from `value`. */
   readonly shown?: (row: ItemResult) => string;
   /**
-   * Normally, if a parameter or field has the same name as a built-in column, the built-in column
-   * is renamed to `(name)`. A column with this flag keeps its name instead, because existing
-   * scripts depend on it. Do not set this on new columns.
+   * Decides which column is renamed if the user's data has one with the same name. The user's
+   * columns are the items' parameters, and the fields of a JSON object in a command's last line of
+   * output.
+   *
+   * Normally, the built-in column is renamed, for example from `timeout` to `(timeout)`. With this
+   * flag it keeps its name, because existing scripts depend on it. Do not set this on new columns.
    */
   readonly keepsName?: true;
   /**

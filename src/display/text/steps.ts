@@ -47,7 +47,8 @@ export const statusWithSteps = (given: Status, from: UpstreamStatus | null): Sta
   if (from === null) return given;
   const status = { ...given, from };
   if (status.state === 'running') return status;
-  // An upstream step will submit this job's batch jobs (`isDeferred`), so it counts as queued.
+  // `isDeferred` means that this job's batch jobs are not in the queue yet, because an upstream
+  // step will submit them when it finishes. Report the job as queued in the meantime.
   if (status.allocations?.isDeferred === true && awaitedSteps(from).length > 0)
     return { ...status, state: 'queued', exitCode: 0 };
   const isUpstreamUnfinished =

@@ -122,9 +122,9 @@ const proofRemedy = (
   reported: string,
   dir: string,
 ): string => {
-  // Suggest running `qualify` in a subdirectory. In the job's own directory, it would create a new
-  // view, and the job's failure would no longer be reported, because it is recorded with the
-  // previous view.
+  // Suggest running `qualify` in a subdirectory, so that it does not hide the job's failure. A
+  // failure is recorded with the view in which it occurred, and is no longer reported once a newer
+  // view exists. Running `qualify` in the job's own directory would create such a view.
   const qualifyOptions = ['--create', '--dir', `${dir}/.qualify`];
   const size = String(Math.max(2, hosts.length));
   const where =

@@ -108,16 +108,20 @@ export class CallHistory {
     if (latest === undefined) return { item: callKeyOf(identity, version, 0) };
     const rerunChoice = { item: callKeyOf(identity, version, generationIn(latest) + 1) };
     const rerunsChanged = this.rerun === 'changed';
-    // If an earlier program already added the item for a rerun, that rerun was interrupted.
-    // Continue it even without --rerun, or this program would get a mix of old and new results.
+    // If the job already has an item with the key in `rerunChoice`, an earlier script began to
+    // rerun this call, and was interrupted. Finish that rerun even without --rerun. Otherwise, this
+    // script would get new results for the calls that were rerun in time, and old results for the
+    // rest.
     if (this.rerun === 'all' || this.stored.has(rerunChoice.item)) return rerunChoice;
     if (own === undefined && (rerunsChanged || call.isVariant)) return rerunChoice;
     const kept = this.stored.done(own ?? latest);
     const outcome = this.stored.read(kept, call);
     const isOlder = kept.item !== latest;
-    // A lost result is normally reported to the program. Run the call again instead if failures are
-    // being retried, or if a result from another code version had replaced this one, because
-    // `gc --replaced` routinely removes replaced results.
+    // A lost result is normally reported to the program. The call runs again instead in two cases:
+    // - The user asked to retry failures.
+    // - Another version of the code has a newer result (`isOlder`), for example because the user
+    //   edited the function, ran it, and then undid the edit. The loss is then to be expected,
+    //   because `gc --replaced` routinely removes the older result.
     if (outcome?.loss !== undefined && (isOlder || this.retriesFailed)) return rerunChoice;
     return rerunsChanged && isStale(outcome)
       ? rerunChoice

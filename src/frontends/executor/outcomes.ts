@@ -199,10 +199,12 @@ export class Outcomes {
   }
 
   /**
-   * Reads the result records of these items in bulk, keyed by item. Records that are not at their
-   * usual location are omitted, and `readAll` searches for them individually. Cancelled items are
-   * skipped, as are items with `state.sealed`: a small record that the ledger itself holds while
-   * the result is being committed.
+   * Reads the result records of these items in bulk, keyed by item. The map omits the following
+   * items, which `readAll` then looks up individually:
+   * - Items whose record is not at its usual location.
+   * - Cancelled items.
+   * - Items whose record is already in memory. While a result is being committed, the ledger holds
+   *   its record in `state.sealed`, if it is small.
    */
   private async readRecords(
     items: readonly EndedItem[],

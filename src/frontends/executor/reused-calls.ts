@@ -1,11 +1,12 @@
 /**
- * Batches the Python calls whose stored results a script reuses, so that one compact request can
- * add them all to the current selection. Instead of listing them, the request can say "all done
- * items, except these".
+ * Batches the Python calls whose stored results a script reuses. Such calls do not run again, but
+ * must still be added to this run's selection to count as current. One compact request can add them
+ * all: instead of listing them, it says "all done items, except these".
  *
- * Each reused call removes an exception, so the request is smallest once the script has submitted
- * all its calls. However, `results` and `status` should show the calls as current while the script
- * waits for other work, or after it is killed. The request is therefore stored early if either:
+ * The exceptions are the done items that the script has not asked for so far. Their number falls
+ * with each reused call, so it is best to store the request when the script ends. However,
+ * `results` and `status` should show the calls as current while the script waits for other work, or
+ * after it is killed. The request is therefore stored early if either:
  * - no call has arrived for two seconds, and the request is already small; or
  * - the batch has waited 30 s plus 1 ms per call (WAIT_MS). By then, even a large request adds
  *   little to the elapsed time.

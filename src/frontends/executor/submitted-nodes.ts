@@ -67,9 +67,12 @@ export class SubmittedNodes implements Runner {
       );
     const { view, continues } = submission.record;
     const epoch = (await findJob(directory))?.view.epoch ?? submission.firstEpoch;
-    // Choose the selection to which the calls are added. The first batch job creates a new
-    // selection when it starts, so until then, address that future selection. Afterwards, use the
-    // current one, because any later selection may belong to another program's run.
+    // Choose the selection to which the calls are added. A selection is numbered after the first
+    // view of its run, and `view` is the job's latest view at the time of submission.
+    // - If no batch job has started yet, the first one will create selection `view + 1`, so name
+    //   that selection in advance.
+    // - Otherwise, the selection already exists, so use the current one. Do not name a future
+    //   selection, because it may belong to another program's run.
     const hasStarted =
       continues !== undefined || (await lastSelection(directory, epoch)).selection > view;
     return hasStarted ? { epoch } : { epoch, nextSelection: view + 1 };

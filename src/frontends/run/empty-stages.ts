@@ -10,8 +10,8 @@ import { ignoreFailure, isExpectedFailure } from '../../base/errors/expected-fai
 import { STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
 
 /**
- * This is safe during another run, whose masters recreate any directory that they need
- * (runner/commit/stage.ts).
+ * Removes the empty staging directories under `output`. This is safe even if another run is using
+ * them, because masters recreate any directory that they need (runner/commit/stage.ts).
  */
 export const removeEmptyStages = async (output: string): Promise<void> => {
   const root = join(output, STAGE_DIRECTORY);

@@ -53,9 +53,11 @@ const withStdinPath = (word: string): string => {
 };
 
 /**
- * Builds the command line of the coverage build. If the user gave no arguments, it inherits those
- * of the SymCC target, which is a different build of the same program. With any other executor, it
- * gets only the input.
+ * Builds the command line of the coverage build from `typed`, the value of --coverage. If that
+ * value names only a program, the arguments depend on the engine:
+ * - With SymCC, they are copied from the job's command, which runs a different build of the same
+ *   program.
+ * - With any other engine, the coverage build gets only the input.
  */
 const coverageWords = (
   typed: string,

@@ -36,9 +36,10 @@ let signals: SignalCounter | null = null;
 let hasAcknowledgedStop = false;
 
 /**
- * The synchronous file call in progress, or null if there is none or it is exempt from the
- * deadline. A call is exempt if no master is running and its path is outside the job's directories,
- * as when reading input.
+ * Returns the main thread's current synchronous file call if the deadline applies to it, and null
+ * otherwise. While a master is running, the deadline applies to every call. At other times, it
+ * applies only to calls on the job's directories, because the process may legitimately block
+ * elsewhere, for example while it waits for input.
  */
 const guardedCall = (): BlockingCall['current'] => {
   const call = blockingCall.current;

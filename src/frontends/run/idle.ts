@@ -35,8 +35,9 @@ const isSpare = (progress: ProgressEvent, isRoot: boolean, isWatching: boolean):
   const { active, leased, firstOpen } = progress;
   if (active > 0 || hasBacklog(progress) || (isRoot && leased === 0)) return false;
   if (progress.isLastToStay?.() === true) return false;
-  // `firstOpen` returns 0 while inputs are being listed. More items may then appear, so stay. With
-  // --watch, the listing never ends, so waiting for it would keep an idle master forever.
+  // Stay while the inputs are being listed, because more items may appear. --watch is an exception:
+  // its listing never ends, so an idle master would stay forever. `firstOpen` normally returns the
+  // position of the first unfinished input, and returns 0 until the listing is complete.
   const isListing = firstOpen?.() === 0;
   return isWatching || !isListing;
 };

@@ -267,9 +267,11 @@ const partToPrint = (settings: Settings, outcome: MasterOutcome): ReportPart => 
 };
 
 /**
- * Starts the batch jobs of downstream steps, and resolves to the messages for the user. After an
- * error in a batch job, this is left to submit/in-allocation.ts, which first records how the
- * allocation ended.
+ * Starts the batch jobs of the pipeline's downstream steps, and resolves to messages for the user.
+ *
+ * It does nothing if this master runs in a batch job from `submit` and ended with an error. In that
+ * case, submit/in-allocation.ts first records how the batch job ended, and then starts the
+ * downstream steps itself.
  */
 const handOver = async (
   { dir, master }: Settings,

@@ -184,10 +184,12 @@ class Allocation {
   }
 
   /**
-   * Releases this node if an upstream step is still unfinished, and returns whether it did. The
-   * batch system starts this batch job once the upstream step's batch jobs have ended. However,
-   * they may only have reached their time limit, and their replacements may be waiting for this
-   * node.
+   * If this job is a pipeline step whose upstream step is still unfinished, releases this node and
+   * returns true.
+   *
+   * Suppose that step B reads the results of step A. The batch system starts B's batch job once A's
+   * batch jobs have ended. But they may only have reached their time limit, with work left to do.
+   * If B stayed to wait for A, it could occupy the very node that A's replacement batch jobs need.
    */
   private async yieldToUpstreamStep(): Promise<boolean> {
     const { submission, ticket } = this;
@@ -267,15 +269,18 @@ class Allocation {
   }
 
   /**
-   * Allows a `--notify` event only if no other allocation will replace this one, and only once per
-   * event and submission.
+   * Decides whether this master's exit should trigger `--notify`. It should not if another batch
+   * job will replace this one, because the work then continues. Several masters may end with the
+   * same event, so only the first to create that event's marker file in the submission sends it.
    */
   async mayNotify(outcome: MasterOutcome, event: string): Promise<boolean> {
     const { submission } = this;
     const exitKind = classifyAllocationEnd(outcome, this.wasAskedToLeave);
     const isClosed = unlessFailing(() => submission.isClosed) === true;
-    // A master without a rank never joined the run. If the submission is closed, it arrived too
-    // late to have anything to report. The same goes for one whose directory has been removed.
+    // Once the submission is closed (marked as needing no more batch jobs), two kinds of master
+    // have nothing to report:
+    // - one that started too late to join the run, and so has no rank;
+    // - one whose submission has been removed along with its directory.
     if (isClosed && (outcome.rank === null || submission.isGone)) return false;
     const isGivenUp =
       exitKind === 'interrupted' &&

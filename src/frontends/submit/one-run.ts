@@ -26,8 +26,12 @@ export const asOneRun = async (
   // The selections that earlier batch jobs of this submission started. A selection is identified by
   // the number of the first view of its run.
   const ownSelections = submission.foundedViews;
-  // Whether --retry-failed has already been applied: by the earlier submission that this one
-  // continues or, in a run without input options, by an earlier batch job.
+  // Drop --retry-failed if it has already been applied, so that failed items are not retried yet
+  // again. There are two cases:
+  // - This submission is a follow-up (`continues`), created for work that was added after the
+  //   original submission had ended. The original applied the flag.
+  // - The command line has no input options (`continuesSelection`), and an earlier batch job of
+  //   this submission has already started a run, which applied the flag.
   const hasRetried =
     submission.record.continues !== undefined ||
     (given.continuesSelection === true && ownSelections.length > 0);

@@ -67,9 +67,9 @@ const needsOfItems = async (
   values: FlagValues,
 ): Promise<Pick<AllocationRequest, 'cpus' | 'least' | 'wantedMemoryBytes'>> => {
   const { largest, mean, items, hasFraction } = await amountsInColumns(settings);
-  // Overrides `amounts` with the flags that give one amount for all items. --memory-per-item may
-  // list increasing limits for retries, and `memoryLimitIndex` selects the first (0) or the last
-  // (-1).
+  // Returns an item's needs. A flag with a fixed amount, such as --cpus-per-item 4, applies to all
+  // items; otherwise, the value in `amounts` is used. --memory-per-item may list increasing limits
+  // for retries, as in 4G,16G. A `memoryLimitIndex` of 0 selects the first limit, and -1 the last.
   const withFlagAmounts = (amounts: Resources, memoryLimitIndex: 0 | -1): Resources => ({
     cpus: firstPlainValue(values['cpus-per-item']) ?? amounts.cpus,
     memoryBytes: plainValues(values['memory-per-item']).at(memoryLimitIndex) ?? amounts.memoryBytes,

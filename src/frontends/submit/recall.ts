@@ -70,9 +70,12 @@ export class Recall {
     // A submission in format version 1 has neither a stored node count nor tickets.
     if (wanted === null)
       return (await recallReleasedNodes(submission, recalls)).forEach(logSubmitted);
-    // Each batch job has a ticket, a stored record that authorizes it to run. There is nothing to
-    // recall if every wanted node has been requested, and no ticket is marked for its node to
-    // return.
+    // Avoid querying the batch system if there is no node to request. The answer comes from the
+    // tickets, the stored records that each authorize one batch job to run. A node can be requested
+    // in two cases:
+    // - Fewer nodes have ever been requested (`slots`) than the user wants.
+    // - A batch job has given up its node, and its ticket says that the node may be requested again
+    //   (`returns` is not null).
     const { open, slots } = await submission.tickets.read();
     if (slots >= wanted.nodes && open.every(({ returns }) => returns === null)) return;
     const { submitted, trouble } = await reconcile(submission, { recalls });

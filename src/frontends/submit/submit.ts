@@ -45,9 +45,9 @@ import { toArguments } from '../../library/options/job-spec.ts';
 const IDS_SHOWN = 8;
 
 /**
- * Warns if replacing the last submission discards `add` or `cancel` requests. This happens if no
- * master has started yet: the requests were stored under that submission's epoch, and the new
- * submission gets another.
+ * Warns if replacing the last submission discards `add` or `cancel` requests. Requests are stored
+ * under the job's ID (its epoch). Until the first master starts, that ID is taken from the
+ * submission. A new submission then has a different ID, so its masters never see those requests.
  */
 const warnOfDroppedRequests = async (last: StoredSubmission, order: SubmitOrder): Promise<void> => {
   if ((await latestView(last)) !== null) return;

@@ -35,8 +35,9 @@ export const recordWriteFailure = (failure: FlockstepError): void =>
   void writeFailures.add(failure);
 
 /**
- * Records that a request such as `stop` was stored. A later output error must then not produce exit
- * status 75, which would mean that nothing was stored.
+ * Records that a request such as `stop` has been stored in the job. If printing the confirmation
+ * then fails because the disk is full, `finishOutput` returns status 1 instead of the usual 75.
+ * Status 75 would tell the caller that nothing was stored, and that the command must be repeated.
  */
 export const noteStoredRequest = (): void => void (hasStoredRequest = true);
 

@@ -78,9 +78,12 @@ const CHUNK_BYTES = 256 * 1024;
 const smallFileBuffer = Buffer.allocUnsafeSlow(SMALL_FILE_BYTES);
 
 /**
- * Opens a file for reading. With `follow`, it first refreshes the NFS name cache for the path (see
- * name-cache.ts). A symbolic link makes the first open fail with ELOOP, which shows that the path
- * to its target must be refreshed too.
+ * Opens a file for reading. With `follow`, it first refreshes the NFS client's cached names for the
+ * directories that lead to the file (see name-cache.ts).
+ *
+ * If the file is a symbolic link, the directories that lead to its target must be refreshed too. To
+ * detect a link, the first open uses O_NOFOLLOW, and so fails with ELOOP. The function then
+ * refreshes those directories, and opens the file again, this time following the link.
  */
 const openFile = async (path: string | Buffer, options: ContentOptions): Promise<OpenFile> => {
   const follows = options.follow === true;

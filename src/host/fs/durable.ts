@@ -104,9 +104,9 @@ export const unlinkIfPresent = async (path: string, calls = blockingCalls): Prom
 };
 
 /**
- * Files up to this size are closed synchronously. Even if the close sends their data to a server,
- * it takes about as long as any other file system call, and less than a trip through the thread
- * pool.
+ * The largest write that may block the event loop. Closing a file counts as a write, because it may
+ * send the data to a server. Up to this size, that takes about as long as any other file system
+ * call, and less than a trip through the thread pool.
  */
 export const BLOCKING_WRITE_BYTES_MAX = 64 * 1024;
 

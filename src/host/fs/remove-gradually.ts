@@ -123,9 +123,11 @@ export class TreeRemoval {
   }
 
   /**
-   * On a network file system, tries to unlink a file without calling lstat first, which saves a
-   * server request. `#remove` needs the size to send large files to the thread pool, but here every
-   * unlink runs in the pool. Returns false on failure or on a local disk.
+   * Tries to unlink a file without calling lstat first, which saves a request on a network file
+   * system. Returns false if the caller must use `#remove` instead: on failure, or on a local disk.
+   *
+   * On a local disk, the file's size is needed to choose between a blocking call and the thread
+   * pool. On a network file system, every unlink runs in the pool, so the size does not matter.
    */
   #unlinkUnexamined(path: string): Promise<boolean> | false {
     if (this.#calls.isQuick) return false;

@@ -42,8 +42,9 @@ const collectOnFullDisk = async (
 ): Promise<Collection> => {
   const { store: _, ...optionsWithoutStore } = options;
   const swept = await collectGarbage(ports, { ...optionsWithoutStore, retire: false });
-  // If there is a job and none of its masters is alive, also remove the files that it can do
-  // without.
+  // If the directory holds a job and none of its masters is alive, free more space by removing the
+  // caches and summaries that masters can regenerate. With --retire, also remove the logs and other
+  // files that no run needs.
   if (swept.live === 0 && swept.epoch !== '') await makeRoom(ports, swept.epoch, options.retire);
   return collectGarbage(ports, options).catch((error: unknown) => {
     if (!lacksSpace(error)) throw error;

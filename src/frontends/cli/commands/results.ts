@@ -73,8 +73,9 @@ const selectRows = (
 const wantsOnlyFailed = ({ failed, done }: FlagValues): boolean => failed === true && done !== true;
 
 /**
- * Counts the rows that satisfy `matches`. The samples include a row of every kind that this file
- * counts, so the full scan is skipped if none of them matches.
+ * Counts the rows that satisfy `matches`. To avoid scanning a large job needlessly, it checks the
+ * samples first, and returns 0 if none of them matches. `matches` must therefore test only
+ * properties that the samples represent, such as a row's status or whether it is current.
  */
 const countOf = (
   { rows, samples }: SelectedRows,

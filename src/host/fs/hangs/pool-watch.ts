@@ -26,9 +26,11 @@ import { OUTAGE_MS_MIN } from '../../../base/records/limits.ts';
 /** The lowest throughput expected of a working file system: 1 MiB/s. */
 export const BYTES_PER_MS_MIN = 1024 ** 2 / 1000;
 /**
- * The I/O load that extends a deadline is measured only for slow calls, so that normal operation
- * has no overhead. A call counts as slow after this fraction of its deadline, or of `OUTAGE_MS_MIN`
- * (the delay that is reported as an outage) if that is shorter.
+ * Sets when the I/O load, which extends a call's deadline, starts to be measured. It is measured
+ * only for slow calls, so that normal operation has no overhead.
+ *
+ * A call has two time limits: after `OUTAGE_MS_MIN` it is reported as an outage, and after its
+ * deadline it counts as hung. Measuring starts at this fraction of the shorter limit.
  */
 const SLOW_FRACTION = 1 / 4;
 

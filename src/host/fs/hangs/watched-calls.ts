@@ -70,9 +70,13 @@ const targetOf = (file: unknown, name?: CallName): FileCallTarget => {
 };
 
 /**
- * Chooses the path to which a call is attributed. For a copy this is the source, which may be a
- * slow input. For a link it is the new name, and for a rename the source, unless that is not
- * watched. For a close, it also forgets the descriptor.
+ * Chooses the file to which a call is attributed. That file appears in messages, and determines
+ * whether the call is watched for hangs. Some calls take two paths:
+ * - A copy is attributed to its source, which may be a slow input file.
+ * - A hard or symbolic link is attributed to the new name.
+ * - A rename is attributed to its source if that is watched, and otherwise to its destination.
+ *
+ * For a close, this function also removes the descriptor from `openFiles`.
  */
 const targetOfCall = (name: CallName, [first, second]: readonly unknown[]): FileCallTarget => {
   const target = targetOf(name === 'symlink' || name === 'link' ? second : first, name);

@@ -131,7 +131,10 @@ export class LockHelper {
    */
   #startedAtMs = performance.now();
   #isReady = false;
-  /** The start time of the call that was last reported as late. */
+  /**
+   * The `#startedAtMs` of the last call that was passed to `onLate`. It ensures that each slow call
+   * is reported only once.
+   */
   #reportedStartMs = 0;
   /** Why the process was abandoned, or null while it is in use. */
   #endReason: string | null = null;

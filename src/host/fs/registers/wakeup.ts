@@ -61,8 +61,11 @@ export class DirectoryWakeup implements Wakeup {
    */
   #hasChanged = false;
   /**
-   * Counts the wake-ups caused neither by an RPC message (`nudge('mail')`) nor by a change to a
-   * register that was passed to `follow`.
+   * Counts the wake-ups that are unrelated to remote calls. The master's main loop uses the count
+   * to skip an iteration if only calls have woken it (coordinator/lifecycle/wakeup-filter.ts). Two
+   * kinds of wake-up are therefore not counted:
+   * - `nudge('mail')`, which signals an RPC message.
+   * - A change to the register of a master that was passed to `follow`.
    */
   #otherWakeups = 0;
   #closed = false;
