@@ -31,13 +31,14 @@ import { hasMasterExited } from './rules/register.ts';
 /** Joins or departures within this time of each other are batched into one view change [P-192]. */
 const BATCH_MS = 250;
 /**
- * The longest that candidates that have passed probation wait for others to finish theirs [P-192].
+ * How long a candidate that has passed probation may be kept waiting for the probations of others,
+ * so that one view change can admit them all [P-192].
  */
 const PROBATIONS_MS_MAX = 5_000;
 /**
- * A change is urgent if a member is lost or the lock must be proved again. In a view with many
- * members (a large view), even an urgent change waits for running probations, so that it can also
- * admit their candidates. It waits at most this fraction of the member TTL.
+ * The longest that an urgent change waits for running probations, as a fraction of the member TTL.
+ * A change is urgent if a member is lost or the lock must be proved again. It waits only in a view
+ * with many members (a large view), so that the same change can also admit the candidates.
  */
 const PROBATIONS_TTL_FRACTION = 1 / 3;
 /**
@@ -342,9 +343,10 @@ export class ViewChange {
   }
 
   /**
-   * True if a new view is needed just to prove the lock again: a member is suspended, and every
-   * live member has sent a heartbeat since. A member that stays silent will be evicted, which
-   * changes the view anyway.
+   * True if a new view is needed just to prove the lock again. Two conditions must hold:
+   * - A member is suspended, which means that it may not publish results until the next proof.
+   * - Every live member has sent a heartbeat since this master noticed the suspension. A member
+   *   that stays silent will be evicted instead, which changes the view anyway.
    */
   private needsProof(now: number, members: readonly MemberStatus[]): boolean {
     const { own, peers, view, incarnation } = this.context.membership;

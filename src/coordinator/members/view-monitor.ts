@@ -41,7 +41,10 @@ export class ViewMonitor {
   private readonly membership: ViewMembership;
   private readonly change: ViewChange | null;
   private listedAtMs = Number.NEGATIVE_INFINITY;
-  /** This and `aborts` tolerate errors in listing their directories for a limited time. */
+  /**
+   * `views` and `aborts` wrap the listings of the directories of views and of abort records. Each
+   * tolerates failed listings for a limited time.
+   */
   private readonly views: PolledRead;
   private readonly aborts: PolledRead;
 

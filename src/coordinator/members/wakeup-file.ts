@@ -1,7 +1,8 @@
 /**
  * A wake-up file asks root to poll the members' state immediately [P-189]. It is created in the
- * roster directory, which root already lists to find joiners, so it causes no extra reads. A master
- * creates one only after a long quiet period, when root's polling has backed off.
+ * roster, the directory in which new masters announce themselves. Root already lists that directory
+ * to find joiners, so looking for wake-up files costs no extra reads. A master creates one only
+ * after a long quiet period, when root's polling has backed off.
  *
  * Root may miss a wake-up file. That only causes a delay, because root still polls every member
  * once per heartbeat.

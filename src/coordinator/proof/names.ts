@@ -24,8 +24,9 @@ export interface NameSources {
 }
 
 /**
- * Each master reports which rank won the race to create a name (see `race`). It reuses the `nonce`
- * field of the proof's message for this, so the rank is padded to that field's fixed length.
+ * The number of hex digits in which a master reports the rank that won the race to create a name
+ * (see `race`). The report goes into the `nonce` field of the proof's message. That field normally
+ * holds a random value of this length, so the rank is padded to match.
  */
 const WINNER_DIGITS = 32;
 
@@ -34,7 +35,7 @@ export const lockError = (text: string): FlockstepError => new FlockstepError('E
 export class ProofNames {
   readonly #sources: NameSources;
   readonly #bounded: Bounded;
-  /** The content of each created file, up to its creator's rank. */
+  /** The text with which every created file starts. The creator's rank follows it. */
   readonly #prefix: string;
   readonly #created = new Set<SharedPath>();
   #winner: number | null = null;

@@ -88,10 +88,15 @@ export const prove = (input: ProofInput): Promise<ProofResult> =>
 const holdersIn = ({ locks }: ProofProgress): number[] => locks.map(({ holder }) => holder);
 
 /**
- * Each lock's holder writes a value that the lock's next holder (the reader) must read. This
- * returns how long each reader took to see that write. Root measures it on its own clock, from
- * announcing the writes to receiving the reader's message. A reader cannot measure it, because a
- * stale cache delays the announcement just as much as the write.
+ * Computes how long each lock holder's write took to become visible to the lock's next holder (the
+ * reader).
+ *
+ * Only root measures this, on its own clock. The delay starts when root announces that all holders
+ * have written (`announcedAtMs`). It ends when root receives the message in which the reader
+ * confirms its read (`receivedAtMs`, by rank).
+ *
+ * The reader cannot measure the delay itself, because root's announcement is also a write to a
+ * file. A stale cache hides both writes equally long, so the reader would see them appear together.
  */
 const delaysIn = (
   { locks }: ProofProgress,

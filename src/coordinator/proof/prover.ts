@@ -236,9 +236,12 @@ export class Prover {
     // A proof that overran its time limit by this much was held up by a stall or an outage.
     const wasStalled = outcome.elapsedMs - budgetMs >= OUTAGE_MS_MIN;
     const failure = decodeProofFailure(outcome.error);
-    // Treat an inconclusive proof as a timeout, so that it is repeated in the next view. A failed
-    // local probe is the exception: the probes run only once, and have already waited for the
-    // outage timeout.
+    // A failed proof is inconclusive if it says nothing about the lock, for example because of an
+    // outage. Treat it as a timeout, so that the proof is repeated in the next view.
+    //
+    // The exception is an error from the probes, with which a master tests locking on its own host.
+    // The probes run only once, so the next proof would report the same error. Besides, they have
+    // already waited for the outage timeout.
     if (!outcome.clean && !failure.isFromLockProbe && isInconclusive(failure, options, wasStalled))
       this.hasTimedOut = true;
     const result = this.withCause(outcome);
@@ -359,9 +362,10 @@ export class Prover {
       return;
     }
     if (rank !== 0) return;
-    // Storing may take up to the outage timeout. If there is none, the first record gets more time
-    // than a renewal's, in case the disk syncs slowly. That is safe, because no work starts until
-    // it is stored.
+    // Choose the time limit for storing the record. It is the outage timeout, if one is set.
+    // Otherwise, a renewal's record gets the time limit of a renewal, and the first proof's record
+    // gets the cluster timeout, in case the disk syncs slowly. That extra time is safe, because no
+    // work starts until the first record is stored.
     const { options } = this.context.membership;
     const storeMs =
       outageTimeoutOf(options) ??
@@ -452,9 +456,12 @@ export class Prover {
 
   /**
    * Finds the underlying cause of the error that ends the job, and returns the error to report to
-   * the peers. Also counts the next generation as failed if the peers have already started or
-   * failed it, or if the cause is a replaced job directory. All masters then report the same counts
-   * [P-99].
+   * the peers.
+   *
+   * It also updates this master's renewal counts, so that all masters report the same ones [P-99].
+   * The next generation counts as failed, although this master never started it, in two cases:
+   * - The peers have already started that generation, or report that it failed.
+   * - The cause of the error is that one of the job's directories was replaced.
    */
   async explain(error: FlockstepError): Promise<FlockstepError> {
     if (this.renewal === null) return this.addCauseToError(error);

@@ -333,9 +333,10 @@ export class ProofSteps {
       async () => read(),
       (found) => serverErrnoIn(Object.values(found).join()),
     );
-    // If any read method still returns stale data, retry until `untilMs`. The holder's value may
-    // take as long to become visible as any other write, so the extra time allowed equals the time
-    // that this master waited for the messages of the `released` phase [P-42].
+    // The holder's nonce may take as long to become visible as any other write, so a stale read is
+    // not yet a failure [P-42]. The messages of the `released` phase show how long a write takes:
+    // if this master waited 40 ms for them, `untilMs` allows another 40 ms. Retry until then, or
+    // until both read methods (reopening the file, and finding a new one) return the nonce.
     while (
       currentReadMethods(readings).length < READ_METHODS.length &&
       clock.now() + POLL_MS <= untilMs

@@ -1,8 +1,11 @@
 /**
- * Posts and reads bulletins [P-314]. A bulletin is a value that a member includes in every write
- * (frame) of its register, the state file that its peers poll, until it replaces the value. Unlike
- * a call, it needs no RPC session, and any number of members can read it. A reader may miss a
- * bulletin that is replaced, or see one twice, so callers must number their own requests.
+ * Posts and reads bulletins [P-314]. A bulletin is a value that a member publishes in its register,
+ * the state file that its peers poll. The value is repeated in every write (frame) of the register
+ * until the member replaces it. Collectives use bulletins for their requests and outcomes.
+ *
+ * Unlike a call, a bulletin needs no RPC session, and any number of members can read it. However, a
+ * reader may miss a bulletin that is replaced, or see one twice. Code that sends requests as
+ * bulletins must therefore number the requests itself.
  */
 import { SerialQueue } from '../../base/async/queues.ts';
 import { ignoreFailure, onFailure, unlessFailing } from '../../base/errors/expected-failures.ts';

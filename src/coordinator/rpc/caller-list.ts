@@ -30,8 +30,9 @@ interface Entry {
   /** The ranks of the caller and the callee. */
   readonly pair: CallerCalleePair;
   /**
-   * True if the call is addressed to a rank instead of a member id. Such a callee might not read
-   * root's list.
+   * True if the call is addressed to a rank, such as `rank-2`, instead of a member's unique id.
+   * Such a callee might not read root's list, so its caller is reported in `unpairedCallers`
+   * instead.
    */
   readonly isForRank: boolean;
 }

@@ -4,10 +4,12 @@
  * received the answer: a reply or a refusal.
  *
  * An answered call is not evaluated again while it stays announced, unless its text changes. A
- * refused call therefore cannot be executed later, when the reason for the refusal is gone. A reply
- * is superseded when the caller sends its next call in the same RPC slot. If a call stays announced
- * although it was refused or its reply was superseded, it is quarantined (moved aside and ignored)
- * after LINGER_MS.
+ * refused call therefore cannot be executed later, when the reason for the refusal is gone.
+ *
+ * A caller may fail to withdraw a call that has become obsolete. After LINGER_MS, such a call is
+ * quarantined (moved aside and ignored). A call is obsolete in two cases:
+ * - It was refused.
+ * - Its reply was superseded, because the caller has sent its next call in the same RPC slot.
  *
  * Each poll handles a limited number of calls per sender, so that a busy sender cannot starve the
  * others.
@@ -241,9 +243,13 @@ export class CallInbox {
   }
 
   /**
-   * Schedules the next read after twice the previous delay, or after `leastMs` if that is longer.
-   * `leastMs` also selects the matching maximum delay. The read is due no later than `limitMs`
-   * after the entry's `sinceMs`.
+   * Schedules the next read of a call, with exponential backoff. `leastMs` is the shortest delay,
+   * and also determines the longest:
+   * - With RECHECK_MS_MIN, for an answered call, the delay doubles up to RECHECK_MS_MAX.
+   * - With REREAD_MS_MIN, for any other call, it doubles up to REREAD_MS_MAX.
+   *
+   * `limitMs` keeps the backoff from overshooting a timeout that runs from the entry's `sinceMs`:
+   * the read is due no later than `sinceMs + limitMs`.
    */
   private backOff(entry: Entry, nowMs: number, leastMs: number, limitMs = Infinity): void {
     const mostMs = leastMs === RECHECK_MS_MIN ? RECHECK_MS_MAX : REREAD_MS_MAX;
@@ -292,8 +298,9 @@ export class CallInbox {
       const { from, name } = entry.call;
       if (!entry.isRunning) this.entries.delete(keyOf(from, name));
       else if (entry.state === 'gone') continue;
-      // Invoke `gone` even for a running call. It has no reply yet, but a different call with the
-      // same name may have left a refusal that must be withdrawn.
+      // The `gone` callback withdraws the answers that are published under this name. A running
+      // call has no reply yet, but still needs the callback: a different call may have been sent
+      // under the same name and refused, and that refusal must be withdrawn.
       entry.state = 'gone';
       entry.seen = null;
       this.context.gone(from, name);

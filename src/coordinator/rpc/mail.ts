@@ -274,9 +274,12 @@ export class RegisterMail implements ReplierMail {
     if (this.isMemberEndpoint && !isToSelf && !this.senders.has(to)) return 'posted';
     const fits = this.senders.has(to) && bytes <= this.context.own.capacity / 2;
     // A message can be embedded in a frame only if it is canonical JSON, meaning that parsing and
-    // reserializing it yields the same text. A member endpoint needs no check, because its values
-    // come from JSON that the agent has already parsed. A rank endpoint serializes the program's
-    // own objects, where a Proxy or JSON.rawJSON may produce non-canonical text.
+    // reserializing it yields the same text. Any other text would make the whole frame invalid.
+    // Whether this needs checking depends on where the message's values come from:
+    // - On a member endpoint, they were parsed from the JSON that the program sent to its agent, so
+    //   they always serialize to canonical text.
+    // - On a rank endpoint, they are the program's own objects. A Proxy or JSON.rawJSON among them
+    //   may produce non-canonical text.
     const envelope = fits && (this.isMemberEndpoint || isCanonicalObject(text)) ? text : null;
     const postedAtMs = this.context.clock.now();
     const mail = {
@@ -319,17 +322,20 @@ export class RegisterMail implements ReplierMail {
     if (mail?.kind === 'call')
       this.waiting.answeredAfter(this.context.clock.now() - mail.postedAtMs);
     this.ignored.delete(keyOf({ from: to, kind, name }));
-    // Rewrite the register now only if mail is waiting for space in this master's frame or the
-    // peer's. Otherwise the next heartbeat removes the announcement.
+    // The next heartbeat removes the announcement, which is normally soon enough. Rewrite the
+    // register at once only if that frees space for which other mail may be waiting:
+    // - This master's frame is full.
+    // - The peer's frame may be full. The peer keeps announcing its answer until it sees that this
+    //   call has been withdrawn.
     const isPeerFull = kind === 'call' && isCrowded(this.incoming.get(to)?.frame.calls);
     if (this.isFrameFull || isPeerFull) this.context.own.update({});
     // Remove the message's file if it has one. On a rank endpoint, even a message that this process
     // never posted may have a file, left by a previous process.
     if (!(mail?.hasFile ?? !this.isMemberEndpoint)) return;
     const removed = this.directories.remove(to, kind, name);
-    // For a member's reply, remove the file in the background. The next reply in the same RPC slot
-    // waits for this method, so a delay here would make it miss the upcoming register write and
-    // require an extra one.
+    // A member endpoint removes a reply's file in the background. The next reply in the same RPC
+    // slot is posted only after this method returns. If the method waited for the removal, that
+    // reply would miss the upcoming register write, and need an extra write of its own.
     if (this.isMemberEndpoint && kind === 'reply') removed.catch(ignoreFailure);
     else await removed;
   }

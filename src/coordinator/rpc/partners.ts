@@ -68,9 +68,11 @@ export class Partners {
    */
   private followed = new Map<PeerRegister, number>();
   /**
-   * Registers that changed without a notification, and so must be polled. This can happen even
-   * after earlier notifications: a `chmod` on this host triggers one although the register's writer
-   * is on another host.
+   * Registers that changed without a notification, and so must be polled.
+   *
+   * One notification is normally taken as a sign that a register is written on this host, and that
+   * all its writes will cause notifications. That can be wrong: a `chmod` on this host causes one
+   * even if the register's writer is on another host. This set records such exceptions.
    */
   private readonly changedWithoutNotification = new WeakSet<PeerRegister>();
   /** The ranks that root lists as calling this member, cached for root's latest write. */
@@ -169,9 +171,12 @@ export class Partners {
     return this.reads.run(async () => {
       const due = [...this.dueRegisters(sinceMs), ...this.takeNextToScan()];
       const registers = this.followBursts() ? await this.bursts.poll(due) : due;
-      // Read the files ahead of `poll`, except for those that get change notifications. A
-      // notification that arrived during the read-ahead would be marked as handled, although the
-      // bytes were read before the change.
+      // Prefetch the files, so that `poll` finds their bytes in memory. Registers that get change
+      // notifications must be left out, because of this race:
+      // 1. The prefetch reads the old bytes.
+      // 2. The register is rewritten, and a notification arrives.
+      // 3. `read` uses the old bytes but marks the notification as handled, and so misses the
+      //    write.
       await prefetchRegisters(this.context, this.withoutNotified(registers));
       this.read(registers, poll);
     });
@@ -270,9 +275,11 @@ export class Partners {
   }
 
   /**
-   * The ranks that may be calling this member, according to root's register. Root normally
-   * publishes caller-callee pairs in its frame's `calls`. Callers without a pair appear in
-   * `work.all.calling`, as do all callers if root does not use RPC itself or predates 0.2.0.
+   * The ranks that may be calling this member, according to two fields of root's latest frame:
+   * - `calls` holds caller-callee pairs. Only the callers that are paired with this member count.
+   * - `work.all.calling` lists callers without their callees, so all of them count. It holds the
+   *   callers for which root publishes no pair. If root does not use RPC itself or predates 0.2.0,
+   *   that is every caller.
    */
   private listedCallerRanks(): readonly number[] {
     const { peers } = this;

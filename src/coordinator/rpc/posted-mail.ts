@@ -10,7 +10,8 @@ export interface PostedMessage extends WaitingMail {
   /** True once the message has been written to a file in the mailbox. */
   hasFile: boolean;
   /**
-   * Keeps the message embedded in the register, even if that leaves later messages without space.
+   * Keeps the message embedded in the sender's register instead of moving it to a file, even if
+   * that leaves no space in the register for later messages.
    */
   staysInline?: boolean;
   /** True while the message's file is being written, or if writing it failed. */

@@ -38,10 +38,12 @@ export const REPLIER_SETTINGS: ReplierSettings = {
 };
 
 /**
- * Points in a replier's processing at which a test can stop the process. `pick` is when a call is
- * taken from the inbox. `intent` is the record that a procedure with an external effect is about to
- * run. `apply` performs a committed external effect, and `gone` removes the messages of a session
- * that has ended.
+ * Points in a replier's processing at which a test can stop the process. The first part of a name
+ * identifies the activity. The less obvious ones are:
+ * - `pick`: taking a call from the inbox.
+ * - `intent`: recording that a procedure with an external effect is about to run.
+ * - `apply`: performing an external effect that has been committed.
+ * - `gone`: removing the messages of a session that has ended.
  */
 export type ReplierPoint =
   | PublisherPoint

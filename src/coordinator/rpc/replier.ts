@@ -369,9 +369,11 @@ export class Replier {
   }
 
   /**
-   * Runs an admitted request. `intent` is empty unless the request has a step that must never run
-   * twice. It then holds the change that marks the slot as running, which must be durable before
-   * any step starts, so that crash recovery knows that the step may have run.
+   * Runs an admitted request, which consists of steps (procedure calls).
+   *
+   * If one of the steps must never run twice, crash recovery has to know that it may have started.
+   * For such a request, `intent` holds a change that marks the request's slot as running, and no
+   * step starts until that change is durable. For any other request, `intent` is empty.
    */
   private execute(
     generation: ReplierGeneration,

@@ -200,7 +200,9 @@ class NamedColumns {
   /** Returns the finished columns, each padded to `count` items. */
   all(count: number): Packed<Parameter>[] {
     const headings = headingsOf(ITEM_HEADINGS, this.parameters.keys(), this.fields.keys());
-    // The fields share one size budget, and earlier fields take priority.
+    // So far, each field's column has had a size budget of its own. In the report, all fields must
+    // fit in one, so intern their strings again, column by column. Earlier fields thus take
+    // priority, and a string that no longer fits becomes '…'.
     const store = createBudgetedInterner('…');
     const fields = [...this.fields].map(([name, column]) => {
       const words = new StringTable();

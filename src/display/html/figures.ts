@@ -118,9 +118,10 @@ export const progressOf = (
   const failed = new Float64Array(steps + 1);
   const busy = new Float64Array(steps + 1);
   /**
-   * Avoids visiting every time step of a long execution. The execution adds `step` here at the
-   * first step that it covers completely, and subtracts it after the last. A running sum then gives
-   * the busy time in each step. Partly covered steps are added to `busy` instead.
+   * A difference array, which avoids visiting every interval that a long execution covers. For
+   * example, an execution that completely covers intervals 3 to 7 adds `step` (the length of an
+   * interval) at index 3, and subtracts it at index 8. A running sum over the array then gives the
+   * busy time in each interval. The time in partly covered intervals is added to `busy` instead.
    */
   const changes = new Float64Array(steps + 1);
   const stepIndexOf = (at: number): number => Math.min(steps, Math.max(1, Math.ceil(at / step)));

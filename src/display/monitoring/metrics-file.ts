@@ -170,9 +170,10 @@ export class MetricsFile {
       figures,
       // `figures.done` already includes the items that are being committed.
       items: { items, pending, leased: running, committing: 0, done, failed },
-      // `recent` gives the rate at which items finish. Omit it from the final file, where it would
-      // soon be stale. Also take no sample until the job's item counts are known: the jump from 0
-      // to the number of items that earlier runs finished would inflate the rate.
+      // `recent` gives the rate at which items finish. It is omitted in two cases:
+      // - This is the final file, in which the rate would soon be stale.
+      // - The job's item counts are not known yet. A sample taken now would count 0 finished items,
+      //   so the next one would make the items of all earlier runs appear to have just finished.
       recent: exitStatus === null && items > 0 ? this.sampleRecentProgress(figures) : null,
       ...(figures.campaign === undefined ? {} : { campaign: figures.campaign }),
       proofAgeSeconds: provedAt === 0 ? null : Math.max(0, Date.now() - provedAt) / 1000,

@@ -12,9 +12,11 @@ import {
 import { plural } from '../../base/strings/words.ts';
 
 /**
- * A summary of a job's batch jobs. `running` includes the `suspended` ones, `waiting` counts the
- * queued ones, and `reasons` says why they are queued. `trouble` is set if the batch system did not
- * answer, and `lastEnd`, if no batch job remains, says how the last one ended.
+ * A summary of a job's batch jobs:
+ * - `running` counts those that have started, including the `suspended` ones.
+ * - `waiting` counts the queued ones, and `reasons` says why they are queued.
+ * - `trouble` is set if the batch system did not answer.
+ * - `lastEnd` says how the last batch job ended, if none remains.
  */
 export type Allocations = NonNullable<Status['allocations']>;
 
@@ -246,8 +248,13 @@ const SILENT_MASTER_CAUSES: ReadonlySet<ReportedCause['cause']> = new Set([
 
 /**
  * Adds a cause for the suspended batch jobs, and removes the causes that the suspension explains or
- * contradicts. The new cause comes first, unless the existing main cause still applies and needs
- * the user's attention.
+ * contradicts:
+ * - that no master is running;
+ * - that masters are silent, unless they outnumber the suspended batch jobs;
+ * - that all is well, if every running batch job is suspended.
+ *
+ * The first cause in the list is the main one. The new cause takes that place, unless the existing
+ * main cause still applies and needs the user's attention.
  */
 const whyWithSuspension = (why: Why, allocations: Allocations): Why => {
   const { system, running, suspended = 0 } = allocations;

@@ -97,7 +97,10 @@ interface KnownCause extends GroupedCause {
    * ones removed, and with all removed.
    */
   readonly texts: readonly string[];
-  /** The index of the first entry in `texts` that matches all failures with this cause. */
+  /**
+   * Which entry of `texts` is shown as `text`: the one that has the fewest words removed and still
+   * matches all failures with this cause.
+   */
   form: number;
 }
 

@@ -151,9 +151,10 @@ class Explanation {
   }
 
   /**
-   * Names the ranks being waited for. If there is only one, also describes what that member is
-   * doing, which may be waiting in turn. `depth` is the number of that "which" clause in the
-   * sentence, counted from 1.
+   * Names the ranks being waited for. If there is only one, adds a clause on what that member is
+   * doing. The member may be waiting in turn, so the clauses can form a chain: "rank 1, which waits
+   * for a message from rank 2, which is busy computing". `depth` is the position of this call's
+   * clause in the chain, counted from 1.
    */
   private describeAwaited({ ranks }: GroupWaitStatus, depth: number): string {
     const [member, ...others] = [...this.remaining].filter(({ rank }) => ranks.includes(rank));

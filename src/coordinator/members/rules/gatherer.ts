@@ -41,12 +41,14 @@ export const possibleGatherers = (
 
 /**
  * Finds the silent candidates that belong to this run, rather than being left over from an earlier
- * one [P-21]. Candidates acknowledge each other by listing the other's id in their state files
- * (`hasAnswered`). A silent candidate belongs to this run if it acknowledged a live candidate, or
- * another silent candidate that belongs.
+ * one [P-21]. A candidate acknowledges another by listing the other's id in its own state file
+ * (`hasAnswered`). A silent candidate belongs to this run if it has acknowledged either:
+ * - a live candidate, or
+ * - another silent candidate that belongs to this run.
  *
- * The second case matters if the gatherer has died. A candidate may have acknowledged only that
- * gatherer, and never its replacement.
+ * The second case matters if the gatherer has died. Suppose that A acknowledged only the gatherer
+ * G, that G acknowledged the live candidate B, and that A and G then fell silent. G belongs to the
+ * run through B, and A belongs to it through G.
  */
 export const findSilentCandidatesOfRun = (
   live: readonly string[],

@@ -1,19 +1,22 @@
 /**
  * Decides whether a candidate (a master waiting to enter a view) keeps waiting, proposes the next
- * view or fails. The candidate that is deciding is called the observer. Each candidate is
- * identified by a random id, its incarnation. It announces itself with a file called its roster
- * record, and publishes its state in another, its register, where every write has a sequence
- * number.
+ * view or fails. The candidate that is deciding is called the observer.
+ *
+ * Each candidate is identified by a random id, its incarnation, and writes two files:
+ * - Its roster record announces the candidate and its options.
+ * - Its register publishes its current state. Every write has a sequence number.
  *
  * A roster record does not prove that its process is alive. Neither do advancing sequence numbers,
  * because a dead master's last writes may appear late. A candidate counts as live once its register
  * lists the observer's incarnation, which it can only have learned after the observer started
- * [P-21]. Before a new run starts, all members of the previous view must have left, failed or been
- * silent for the member TTL on the observer's clock [P-23].
+ * [P-21].
  *
- * A joiner never creates a view while a member of the latest view may be alive. It waits to be
- * admitted, and proves that it is alive by echoing a sequence number that root wrote after
- * discovering it [P-177].
+ * Before a new run starts, all members of the previous view must have left, failed or been silent
+ * for the member TTL on the observer's clock [P-23].
+ *
+ * A joiner never creates a view while a member of the latest view may be alive. Instead, it waits
+ * for root to admit it. When root discovers the joiner, root rewrites its own register. The joiner
+ * proves that it is alive by echoing the sequence number of that write, or of a later one [P-177].
  */
 import { differingOptions } from './configuration.ts';
 import { MASTERS_INLINE_MAX } from '../../../base/records/limits.ts';

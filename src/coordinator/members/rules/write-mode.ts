@@ -127,9 +127,11 @@ const markDue = (measurement: ModeDelay, sequence: number, sinceMs: number): Mod
     : { ...measurement, due: sequence, dueSinceMs: sinceMs };
 
 /**
- * Adds a read to the measurements. A writer that uses both modes writes in place first. So if a
- * frame is found in its own file, it has also been written in place. If a frame is found in place,
- * its file may not exist yet, but the previous frame's file must.
+ * Adds a read to the measurements. A frame that is found in one mode tells the reader what it
+ * should already be able to see in the other, because a writer that uses both modes always writes
+ * in place first, and creates the frame file second. For example:
+ * - If frame 8 is found in its frame file, it has also been written in place.
+ * - If frame 8 is found in place, its frame file may not exist yet, but that of frame 7 must.
  */
 export const recordRead = (
   measurement: WriteModeMeasurement,

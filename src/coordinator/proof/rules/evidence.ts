@@ -450,10 +450,10 @@ export const verifySeries = (
         `${name} should not exist, because the preceding lock proof of its view ` +
           `(number ${prior.key.generation}) failed`,
       );
-    // Only the first record and the last `EVIDENCE_KEPT_MAX` are retained, so a long series has a
-    // gap after its first record. Allow that gap in any series of more than half that many records:
-    // a running job may remove records while they are being read, so fewer may be found than were
-    // retained.
+    // Only the first record and the last `EVIDENCE_KEPT_MAX` are retained, so a gap after the first
+    // record is normal once a series has reached that length. However, a running job may remove
+    // records while they are being read, so such a series can appear shorter. The gap is therefore
+    // allowed as soon as the series has more than half that many records.
     const mayFollowGap = index === 1 && series.length > EVIDENCE_KEPT_MAX / 2;
     if (!mayFollowGap && key.generation > prior.key.generation + 1n)
       found.push(`the lock proofs between ${evidenceName(prior.key)} and ${name} are missing`);

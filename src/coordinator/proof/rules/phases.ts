@@ -93,14 +93,17 @@ export interface ProofLock {
 }
 
 /**
- * Assigns the locks for one proof, in holder order. `generation` is the proof's number within the
- * view.
+ * Decides which representative holds which lock file in one proof, and returns the locks in holder
+ * order. `generation` is the proof's number within the view.
  *
  * A faulty client may grant some locks without asking the server, for example those on files that
  * it created. That shows only when the client tries to take such a lock while another client holds
  * it. So no master holds the file that it created, and the assignment rotates with the generation
- * [P-86]. With two clients, each file has only one possible holder. With many clients, the holders
- * take turns across renewals unless `isWhole` is set [P-87].
+ * [P-86]. For example, with clients A, B and C, the file that A created is held by B in generation
+ * 0, by C in generation 1, and then by B again. With only A and B, it is always held by B.
+ *
+ * With more than `LOCK_HOLDERS_MAX` clients, the holders are divided into groups, and each renewal
+ * tests one group's locks. `isWhole` makes it test all locks, as the first proof does [P-87].
  */
 export const locksOf = (
   representatives: readonly number[],
@@ -136,12 +139,14 @@ export const areHoldersOf = (
   });
 
 /**
- * Returns the masters for which the representative `rank` creates a free lock's file and keeps it
- * open. These are all masters on the client of the previous representative in the list.
+ * Returns the masters for which the representative `rank` must prepare a free lock.
  *
- * A free lock is an uncontended lock that a master takes to show that it is not simply refused
- * every lock. Its file must be open on a second client, or the lock might be granted without asking
- * the server [P-85].
+ * Each master has a free lock: a lock that nobody else tries to take. By taking it, the master
+ * shows that it is not simply refused every lock. The lock's file must also be open on a second
+ * client, or the lock might be granted without asking the server [P-85].
+ *
+ * Each representative therefore creates these files, and keeps them open, for all masters on the
+ * previous client in the list. With clients A, B and C, B does so for A, C for B, and A for C.
  */
 export const freeLockOwnersOf = (
   { members, representatives }: Topology,

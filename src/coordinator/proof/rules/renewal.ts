@@ -207,10 +207,12 @@ export const failed = (state: RenewalState, elapsedMs: number): RenewalState => 
 
 /**
  * Counts a generation as failed although this master never started it, so that all masters report
- * the same counts [P-99]. This happens if peers report the failure, or if the proof expires before
- * root's request arrives. Root cannot have completed the generation in that case, because a proof
- * needs every master. Does nothing while a generation is in flight, because it is counted when it
- * ends.
+ * the same counts [P-99]. This happens in two cases:
+ * - The peers report that the generation failed.
+ * - The current proof expires before root's request for the generation arrives. The generation
+ *   cannot have succeeded on root either, because a proof needs every master.
+ *
+ * Does nothing while a generation is in flight, because that generation is counted when it ends.
  */
 export const conceded = (state: RenewalState, generation: Generation): RenewalState =>
   !state.isInFlight && state.failures === 0 && generation === state.generation + 1n

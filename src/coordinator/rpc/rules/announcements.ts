@@ -130,11 +130,12 @@ export const chooseAnnouncements = <M extends WaitingMail>(
   const needsFile: M[] = [];
   const waiting: M[] = [];
   let remainingBytes = roomBytes - LIST_BYTES;
-  // An inline envelope gets at most half the space, so that an answer's announcement fits beside
-  // the oldest call.
+  // An embedded (inline) message may take at most half the space. Otherwise, the oldest call, which
+  // is placed first, could leave no room to announce the oldest answer.
   const inlineBytesMax = Math.floor(remainingBytes / 2);
-  // Reserve enough space for every later message to be announced as a reference to a file. Writing
-  // a file is faster than waiting for another message to be withdrawn.
+  // Embedding one message should not crowd out those after it, so reserve enough space to announce
+  // each of them as a reference to a file. This may force a message into a file, but writing a file
+  // is faster than waiting for space, which is freed only when another message is withdrawn.
   let reservedBytes = mail.reduce((sum, each) => sum + entryBytes(each, NO_ENVELOPE_BYTES), 0);
   for (const each of byPriority(mail)) {
     const { peer, kind, name, envelope } = each;

@@ -96,8 +96,9 @@ export const parseCredential = (credential: Credential): Authenticated => {
 const RANK_ENDPOINT = /^rank-(0|[1-9][0-9]{0,9})$/;
 
 /**
- * Only the master of a rank may use that rank's mailbox, and a principal named after a rank may use
- * no other.
+ * Whether `principal` may send calls under the name `endpoint`. A name such as `rank-2` is reserved
+ * for the master of that rank: only the principal `rank-2` may use the mailbox `rank-2`, and it may
+ * use no other. Any other principal may use any mailbox that is not named after a rank.
  */
 export const mayUseMailbox = (principal: Principal, endpoint: string): boolean =>
   principal.id === endpoint || (!RANK_ENDPOINT.test(endpoint) && !RANK_ENDPOINT.test(principal.id));

@@ -105,9 +105,10 @@ class ValueSplitter {
 
   /**
    * Encodes a bigint. Its exact value goes into the mark's `number` field, in hex. The returned
-   * JSON part is a fallback for readers that ignore that field, and is normally the integer in
-   * decimal. Above DECIMAL_BITS_MAX it is an explanatory string marked as a float, so that such a
-   * reader fails to convert it instead of getting a wrong number.
+   * JSON part is a fallback for receivers that ignore that field:
+   * - Up to DECIMAL_BITS_MAX bits, it is the integer itself, which is written in decimal.
+   * - For a larger integer, it is an explanatory string, and the mark's type is `float`. Such a
+   *   receiver tries to convert the string to a float and fails, instead of getting a wrong number.
    */
   private visitBigInt(value: bigint): bigint | string {
     const digits = (value < 0n ? -value : value).toString(16);

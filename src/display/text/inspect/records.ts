@@ -184,9 +184,10 @@ const lineText = (line: LineReading): string => {
 };
 
 /**
- * Lists what a frame says about its master. `contribution` is the master's message at the current
- * file barrier, and `decision` is the root master's outcome for a phase of it. `probe` and `vote`
- * belong to the check that no work remains.
+ * Lists what a frame says about its master. The less obvious fields are:
+ * - `contribution`: the master's message at the current file barrier.
+ * - `decision`: the outcome of a barrier, which the root master publishes.
+ * - `probe` and `vote`: root's question whether all masters are idle, and a master's answer.
  */
 const frameFacts = (frame: Frame, context: InspectContext): OptionalFact[] => {
   const {

@@ -197,8 +197,8 @@ const evaluateAgainstSlot = (
   const { call, addressee, bytes } = authenticated;
   const { limits, enforcedHighest } = entry.record;
   const run = state.live.get(header.session)?.runs.get(header.slot);
-  // The table does not usually record that a slot is running, so an executing request takes
-  // precedence over the table's entry.
+  // While a request executes, its slot in the session table usually still describes the previous
+  // request. So if a request is executing in this slot, build the slot's record from that request.
   const record: SlotRecord | null = run?.address
     ? { sequence: run.address.sequence, state: 'running', workDigest: run.workDigest, body: '' }
     : (entry.slots[header.slot] ?? null);

@@ -68,8 +68,9 @@ export type JournalRecovery =
 
 export interface RecoveryOptions {
   /**
-   * The number of this opening of the journal. It increases each time, so a snapshot whose `life`
-   * is not lower than this was written by a process that opened the journal later.
+   * How many times the journal has been opened, including this time. Each snapshot records its
+   * writer's `life`, so recovery expects to find only lower numbers. Any other number means that a
+   * second process has opened the journal in the meantime.
    */
   readonly life: number;
   readonly reduce: EffectReducer;
@@ -169,7 +170,10 @@ const numberOf = (text: string): number | null => {
 class JournalReplay {
   private table: CallTable;
   private position: JournalPosition = JOURNAL_START;
-  /** The damaged lines since the last valid commit. The next one shows what they changed. */
+  /**
+   * The damaged lines since the last valid commit. They are handled at the next valid commit, which
+   * repeats the scope of the line before it.
+   */
   private gap: DamagedLine[] = [];
   private readonly damaged: DamagedLine[] = [];
   private readonly lostSessions = new Set<string>();
@@ -267,9 +271,9 @@ class JournalReplay {
   }
 
   /**
-   * Marks the sessions and clients that a damaged line changed as lost. If it changed a procedure's
-   * state, returns the reason why recovery must fail instead. `where` locates the line in that
-   * text.
+   * Marks the sessions and clients that a damaged line changed as lost. If the line changed a
+   * procedure's state, recovery must fail instead, and this returns the error message. `where`
+   * names the line for that message, as in "entry 7 at line 3".
    */
   private markLost(scope: LineScope, where: string): string | null {
     if (scope.procedures.length > 0)

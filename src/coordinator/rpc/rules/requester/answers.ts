@@ -42,7 +42,10 @@ import { handleOpeningAnswer } from './handshake.ts';
 import { drain, loseSession } from './end.ts';
 import { STATUS, statusName } from '../status.ts';
 
-/** Settles the call as not executed, unless the request is header-only or already settled. */
+/**
+ * Settles the request's call as not executed. Does nothing if the request carries no call (it has
+ * only a header), or if the call is already settled.
+ */
 const refuse = (transition: Transition, out: Outstanding, status: string): void => {
   if (out.call === null || out.abandoned) return;
   const { mayHaveRun, results } = out.call;
@@ -131,9 +134,10 @@ const handleFalseRetry = (transition: Transition, out: Outstanding): void => {
 };
 
 /**
- * Retries a refused call while the session drains (finishes its calls before being replaced). A
- * delayed copy could still be executed, so the call keeps its sequence id until it is answered, or
- * becomes `unknown` when the session ends.
+ * Handles a refusal that does not rule out execution, because the callee might still accept a
+ * delayed copy of the call. The call therefore keeps its sequence id and is retried. Meanwhile, the
+ * session drains: it takes no new calls, and is replaced once the outstanding ones have finished or
+ * its time is up. If this call is still unanswered then, its outcome is `unknown`.
  */
 const retryWhileDraining = (transition: Transition, out: Outstanding, status: number): void => {
   backOff(transition, out);

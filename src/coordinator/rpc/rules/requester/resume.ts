@@ -105,9 +105,12 @@ export const resumeRequester = (
 };
 
 /**
- * The names of finished calls whose files may be left over, if the process died after recording a
- * call as settled but before removing its file. Each slot has two candidates: its last sequence id,
- * and the next one, because a refused call may not have used up its id.
+ * The names of the call files that the previous process may have left behind, if it died after
+ * recording a call as settled but before removing its file.
+ *
+ * Each slot has two candidates. If the slot's last used sequence id is 7, the leftover may be call
+ * 7, which was answered, or call 8, which was refused without using up its id. A call that is still
+ * outstanding is excluded.
  */
 export const leftoverNames = ({ session }: RequesterState): readonly string[] =>
   (session?.slots ?? []).flatMap(({ sequence, out }, slot) =>

@@ -155,8 +155,8 @@ export const backOff = (transition: Transition, out: Outstanding): void => {
 };
 
 /**
- * Like `nextRetryAt`, but rebuilds the header first, so that it reports the highest slot now in
- * use. The call and its sequence id are unchanged.
+ * Like `backOff`, but rebuilds the header first, so that it reports the highest slot now in use.
+ * The call and its sequence id are unchanged.
  */
 export const backOffWithNewHeader = (transition: Transition, out: Outstanding): void => {
   const step = headerStep(transition.session, out, out.call?.cacheThis);

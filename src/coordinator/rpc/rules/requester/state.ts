@@ -146,7 +146,10 @@ interface Unanswered extends SealedRequest {
 
 /** A request that occupies a slot. */
 export interface Outstanding extends Unanswered, SlotAddress {
-  /** Null for a header-only request, such as a probe. */
+  /**
+   * The call that occupies the slot. Null if the request was sent only for its header: to probe an
+   * idle session, or to acknowledge new slot limits.
+   */
   readonly call: PendingCall | null;
   /** The call was settled as `unknown`. The slot stays in use until an answer arrives. */
   readonly abandoned: boolean;
@@ -155,7 +158,11 @@ export interface Outstanding extends Unanswered, SlotAddress {
    * first sent. Comparing it with the answer's reveals a restart in between.
    */
   readonly life: number;
-  /** The original request, while a probe has taken its place. */
+  /**
+   * If the peer rejects a call's sequence id, a probe with the same id is sent in the call's place,
+   * to test that id. This field holds the call's own request in the meantime, and is otherwise
+   * null.
+   */
   readonly original: SealedRequest | null;
   /** Whether a probe has already tested this sequence id. A call is probed at most once. */
   readonly wasProbed: boolean;
