@@ -125,10 +125,13 @@ export class Replacement {
   /**
    * Returns the attempt limit for this error.
    *
-   * A successor counts towards the site's job limit while its predecessor is still running. When
-   * several masters hit that limit together, only the master with the newest ticket retries, and
-   * the others exit to make room. That master's successor later requests replacements for the nodes
-   * that the others gave up.
+   * A site may limit the number of batch jobs per user. An exiting batch job still counts towards
+   * that limit, so there may be no room for its successor. If several exiting masters hit the limit
+   * together, they resolve it as follows:
+   *
+   * 1. All but the master with the newest ticket give up at once, and exit to make room.
+   * 2. That master retries, and submits its successor.
+   * 3. The successor later requests replacements for the nodes of the other masters.
    */
   private async attemptLimitFor(error: FlockstepError): Promise<number> {
     const { submission } = this;

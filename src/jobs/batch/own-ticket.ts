@@ -84,9 +84,11 @@ export class OwnTicket {
   }
 
   /**
-   * Releases the node because the job is paused, then checks whether the job is still paused. A
-   * concurrent `resume` may have counted this batch job as running and not replaced it, so this
-   * batch job must then arrange its own replacement.
+   * Releases the node because the job is paused. Normally, `resume` requests the node again later.
+   *
+   * However, a `resume` that runs just before the ticket is revoked still counts this batch job as
+   * running, and submits no replacement. The pause is therefore checked again afterwards. If it has
+   * ended, this batch job arranges its own replacement.
    */
   async leaveForPause(): Promise<void> {
     this.leaving.log(

@@ -106,7 +106,10 @@ class Reconciler implements ReconcileProgress {
   readonly own = new Set<number>();
   /** The tickets of `own` whose batch jobs the batch system has accepted. */
   readonly accepted = new Set<number>();
-  /** How many nodes this call has requested, not counting replacements that were already due. */
+  /**
+   * How many extra nodes this call has requested: new ones, and ones that were released as idle.
+   * Routine replacements, such as for a batch job that reached its time limit, do not count.
+   */
   recalled = 0;
   private readonly submission: Reconcilable;
   private readonly options: ReconcileOptions;
@@ -138,10 +141,12 @@ class Reconciler implements ReconcileProgress {
   }
 
   /**
-   * Returns how long the ticket's batch job has been missing from the queue or terminating. After a
-   * timeout, the caller gives up on it. The time restarts from zero when the whole listing becomes
-   * empty. That may be a transient error of the batch system, and acting on it at once could
-   * overlook a batch job that needs to be cancelled.
+   * Returns how long the ticket's batch job has been missing from the queue or terminating. Once
+   * this reaches a timeout, the ticket is revoked.
+   *
+   * The time restarts from zero when the whole queue listing becomes empty. An empty listing may be
+   * a transient error of the batch system. If the ticket were revoked at that moment, its batch job
+   * could still be in the queue, and would not be cancelled because it is not listed.
    */
   doubtedMs(ticket: number): number {
     const now = this.submission.clock.now();
@@ -198,7 +203,9 @@ class Reconciler implements ReconcileProgress {
     const tickets = await submission.tickets.read();
     this.validTicketCount = validTicketsOf(tickets).length;
     if (this.awaited === undefined && submission.awaited) this.awaited = await submission.awaited();
-    // A step that cannot yet depend on its upstream batch jobs is treated as paused.
+    // A pipeline step's batch jobs must wait for those of its upstream steps. `awaited` is null if
+    // an unfinished upstream step has no batch job to wait for. Nothing may be submitted then, so
+    // treat this step as paused.
     const isPaused = this.awaited === null || (await submission.isPaused());
     const { nodes, options } = wanted;
     return { tickets, wanted, nodes, options: batchOptionsDigest(options), isPaused };

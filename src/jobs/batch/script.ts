@@ -33,8 +33,8 @@ export const RESTARTS_VARIABLE = 'flockstep_restarts';
 
 /**
  * Returns a shell line that re-executes the script within the same allocation, at most `max` times.
- * Batch systems that cannot requeue a batch job use it as their `requeueLine`, to recover from a
- * killed master.
+ * If a master is killed, its script normally recovers by requeueing the batch job. On batch systems
+ * where it cannot do that, it runs this line instead (see `requeueLine` below).
  */
 export const restartLine = (max: number): string => {
   const count = `\${${RESTARTS_VARIABLE}:-0}`;

@@ -116,8 +116,11 @@ const isClosedAt = (directory: SharedDirectory, number: number): boolean =>
   );
 
 /**
- * Returns the numbers of the closed submissions whose files no batch job needs any more. A closed
- * submission is omitted if an open one continues it (follow-up.ts).
+ * Returns the numbers of the closed submissions whose files no batch job needs any more.
+ *
+ * If work is added after a submission has closed, flockstep creates a follow-up: a new submission
+ * that uses the closed one's script (follow-up.ts). A submission with an open follow-up is
+ * therefore omitted.
  */
 export const closedSubmissions = (directory: SharedDirectory): number[] => {
   const all = (directory.listFresh(layout.submissions) ?? []).map(Number).filter((n) => n > 0);

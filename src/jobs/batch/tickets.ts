@@ -26,8 +26,8 @@ type Mark = RecallPolicy | 'void' | 'followed' | `id.${string}`;
 
 const MARK_NAME = /^([1-9][0-9]{0,14})\.(.+)$/;
 /**
- * A ticket that has no batch job id after this long is no longer being submitted. This exceeds the
- * timeout for a submit request in every supported batch system.
+ * If a ticket still has no batch job id after this long, its submit request is assumed to be over.
+ * This exceeds the timeout for a submit request in every supported batch system.
  */
 const SUBMITTING_MS_MAX = 150_000;
 

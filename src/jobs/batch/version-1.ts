@@ -3,8 +3,11 @@
  * and that may still be queued after an upgrade.
  *
  * The current format stores a record, called a ticket, for each batch job. Version 1 does not, so
- * its batch jobs are counted from the queue listing. The `ticket` argument of its batch script is
- * just a random ID for the requested node, stored as `slot`.
+ * its batch jobs are counted from the queue listing.
+ *
+ * `system.submit` still takes a `ticket` option, which it passes to the batch script. Here, its
+ * value is just a random ID for the requested node. The batch job records that ID as its `slot`,
+ * and a replacement for the node gets the same one.
  */
 import { randomBytes } from 'node:crypto';
 import { queryBatchQueue } from './queue.ts';

@@ -68,8 +68,9 @@ export interface ExportSource extends ResultsDirs {
   readonly epoch: string | null;
   readonly records: ResultRecords;
   /**
-   * Contains all finished items, even those not exported, and the unfinished items selected by
-   * `unfinishedItemsOfExport`.
+   * The job's result rows. They must include all finished items, even those that are not exported,
+   * because any item's name can affect the paths of the others. They must also include the
+   * unfinished items that `unfinishedItemsOfExport` (rivals.ts) selects.
    */
   readonly listing: ResultListing;
   /**
@@ -95,8 +96,9 @@ export class Export {
   private readonly source: ExportSource;
   private readonly names: ExportNames;
   /**
-   * The unsuffixed names of current items that share their name only with non-current items, by
-   * item key. Empty unless `isCurrentOnly`.
+   * If several items have the same name, their export directories need distinguishing names. With
+   * `isCurrentOnly`, a current item keeps its plain name as long as none of the others is current.
+   * This maps the keys of such items to their plain names. Empty without `isCurrentOnly`.
    */
   private readonly plainNames: ReadonlyMap<string, string>;
   private readonly appendBegunEntry: ReturnType<typeof createManifestAppender>;
@@ -201,8 +203,9 @@ export class Export {
   }
 
   /**
-   * Whether any file that is hard-linked to the stored result may have been modified since it was
-   * last checked.
+   * Whether the user may have damaged the stored result by editing its export. Large files are
+   * exported as hard links, so an edit changes the stored file too. True if any such link may have
+   * been modified since it was last checked.
    */
   private mayBeEdited(entry: ManifestEntry, { state }: ItemResult): boolean {
     const { paths, sizes = [] } = entry;

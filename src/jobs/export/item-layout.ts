@@ -159,8 +159,9 @@ export const itemLayout = (
 };
 
 /**
- * Returns the file to export for a pickled value. `packed` either contains the pickle in base64 or
- * names the file that stores it. Null if that file is not visible on this host.
+ * Returns the file to export for a Python call's return value, which Python has serialized as a
+ * pickle. `packed` either contains the pickle in base64 or names the file that stores it. Null if
+ * that file is not visible on this host.
  */
 const fileOfPacked = (packed: string, output: string): ItemFile | null => {
   const name = pickleNameIn(packed);

@@ -142,9 +142,9 @@ export class ExportLosses {
 
   private async findProblem(content: StoredContent): Promise<ContentFault | null> {
     const path = join(this.source.output, content.path);
-    // Verify a small file directly, to save a stat call. The stat below decides whether a file will
-    // be hard-linked, which small files never are. If verification fails, fall through and retry,
-    // because the stat also clears a stale "not found" from this client's cache.
+    // A small file is never hard-linked, so it must be read in any case. Verify it at once, which
+    // saves the stat call below. If that fails, this client may just have cached the file as
+    // missing. The stat call clears that cache entry, so continue and verify the file again.
     const isSmall = (content.bytes ?? Infinity) <= SMALL_CONTENT_BYTES_MAX;
     if (isSmall && (await verifyStoredFile(path)) === null) return null;
     const status = await freshStatusAsync(path);

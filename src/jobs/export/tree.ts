@@ -159,7 +159,10 @@ export class ExportTree {
   private supportsLinks: boolean | undefined;
   private readonly verifyFile: FileVerifier | undefined;
 
-  /** `verifyFile` is called if linking a file unexpectedly fails and `put` has to copy it. */
+  /**
+   * A stored file that will be hard-linked need not be read, so the caller may not have verified
+   * its content. If linking unexpectedly fails, `put` calls `verifyFile` before copying it.
+   */
   constructor(root: string, verifyFile?: FileVerifier) {
     this.root = root;
     this.verifyFile = verifyFile;

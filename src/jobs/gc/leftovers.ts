@@ -75,9 +75,9 @@ const planMasters = (plan: CollectionPlan, found: Survey, latest: LatestView): v
   // only a digest and do not identify the sender, so they are removed only when no master is alive.
   const isRemovableLegacyPayload = (name: string): boolean =>
     found.live.length === 0 && stemOf(name).length === 64;
-  // Whether a master's call files and non-JSON payload files can no longer be needed. Even after
-  // that master has left, the other members may read its messages or exit status, so this requires
-  // that no member is alive.
+  // A master also leaves files for the other members to read: its calls to them, and the payload
+  // files whose names do not end in ".json". The others may read its messages or exit status even
+  // after it has left, so these files are unneeded only once no member is alive.
   const areMessagesUnneeded = (id: string): boolean =>
     found.live.length === 0 &&
     (former.has(id) || latest.members.some(({ incarnation }) => incarnation === id));
@@ -129,8 +129,12 @@ const planTemporary = (plan: CollectionPlan): void => {
 };
 
 /**
- * Removing a partially written pickle is always safe: a stalled writer then fails to give it its
- * final name, and writes a new one. Complete pickles may be reused by later calls, so only
+ * Removes partially written pickles. These are the files in which the Python executor stores
+ * serialized Python objects, such as a call's return value. Each is written under a temporary name,
+ * and gets its final name once it is complete.
+ *
+ * Removing a partial pickle is always safe. If its writer was only stalled, it fails to give the
+ * file its final name, and writes a new one. Complete pickles may be reused by later calls, so only
  * removal.ts removes them.
  */
 const planPartialPickles = (plan: CollectionPlan, { partialPickles }: Survey): void => {

@@ -79,8 +79,11 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
   const ended = endedMasters(found);
   const latest = found.views.at(-1)?.view ?? 0;
   // Find the oldest view whose masters could still commit a result. Each shard rejects masters from
-  // views older than the last one that wrote to it. If the ledger was created lazily, a shard may
-  // never have been written, so use the view recorded in the request log for it [P-321].
+  // views older than the last one that wrote to it.
+  //
+  // A shard that was never written has no such view. That is normal in a job that started without
+  // items, because it creates its ledger only when it needs one. The request log then sets the
+  // limit instead: `ledgerSince` is the first view that may write to the ledger [P-321].
   const log = found.ledger?.isDeferred === true ? found.requests : null;
   const viewOfUnwrittenShards = log?.ledgerSince ?? log?.view ?? 0;
   const oldest = Math.min(latest, ...states.map(({ view }) => view || viewOfUnwrittenShards));

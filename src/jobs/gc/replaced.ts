@@ -30,8 +30,9 @@ export const stateIn = (states: readonly ShardState[], item: string): ItemState 
  * key contains the call's identity, the version of its code, and a generation that counts its
  * reruns (unrelated to the generations of the lock proof).
  *
- * There is one exception: if a script has gone back to an earlier version of its code and reused
- * that version's results, each call's last result for that version is not returned.
+ * There is one exception. Suppose that a script runs with version A of its code, then with version
+ * B, and then goes back to A and reuses A's results. Those results are older than B's, but still in
+ * use. Each call's last result for such a reused version is therefore not returned.
  */
 const olderCalls = (job: JobReader, states: readonly ShardState[]): string[] => {
   const reused = new Set(job.directory.listFresh(layout.reusedVersions(job.view.epoch)));
@@ -108,9 +109,10 @@ export const replacedItems = async (
     const upstreamJobsOf = createUpstreamLookup(job);
     for (const [item, successor] of successorsIn(listing)) {
       const [older, newer] = [selectionOf(item), selectionOf(successor)];
-      // Require the successor to come from the same or a later selection. After an input directory
-      // is moved, the results for its old location are not marked as superseded, so they could be
-      // mistaken for successors.
+      // Require the successor to come from the same or a later selection, because `successorsIn`
+      // can also pair an item with an older result. It takes any result for the same input that is
+      // not marked as superseded, and results from before a move of the input directory can lack
+      // that mark.
       if (older <= newer && (await upstreamJobsOf(older)) === (await upstreamJobsOf(newer)))
         replaced.push(item);
     }

@@ -152,9 +152,12 @@ export const planFence = (
 };
 
 /**
- * Whether an epoch other than the current job's can never be used again. `names` lists the epoch's
- * directory, `isRetired` means that it has a view with no members (step 2), and `isFenced` means
- * that this `gc` is about to perform steps 1 and 2 for the current job.
+ * Whether the directory of an epoch can never be used again. Each job that has used this
+ * coordination directory has its own epoch. Do not call this for the current job's.
+ *
+ * - `names`: the entries of the epoch's directory.
+ * - `isRetired`: the epoch has a view with no members, so step 2 was done for it.
+ * - `isFenced`: this `gc` is about to perform steps 1 and 2 for the current job.
  */
 const isEpochAbandoned = (
   names: readonly string[],

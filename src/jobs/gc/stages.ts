@@ -65,9 +65,11 @@ export const revoke = async (
 };
 
 /**
- * The fallback for a full disk, where leases cannot be revoked. Resolves to the items that need no
- * revocation: their holder has exited or died on this host, and a fresh read of the ledger still
- * shows them as leased.
+ * The fallback for a full disk, where leases cannot be revoked. Resolves to the items whose stages
+ * can be removed anyway, because their leases will never commit a result. Two things must hold:
+ *
+ * - The lease's holder has exited, or ran on this host and has died.
+ * - A fresh read of the ledger still shows the lease, so the holder did not commit before it ended.
  */
 const itemsOfExitedHolders = async (
   found: Survey,
@@ -121,9 +123,11 @@ const planLeasedStages = (
 };
 
 /**
- * Removes a master's directory of stages once it contains none. A master that was only stalled may
- * still create another {out} there, so the directory's marker is removed first. That master then
- * sees that the marker is missing and reruns the attempt, instead of silently losing files [P-76].
+ * Removes a master's directory of stages (the legacy layout) once it contains none.
+ *
+ * The master may only be stalled. It could then wake up and create another {out} there just as the
+ * directory is being removed, and silently lose the files in it. To prevent that, the marker file
+ * is removed first. A master that finds its marker missing reruns the attempt [P-76].
  */
 const planMasterDirectory = (plan: CollectionPlan, directory: string): void => {
   const { output, removeTree } = plan.ports;

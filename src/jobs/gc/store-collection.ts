@@ -183,8 +183,9 @@ export class StoreCollection {
           `${output.hostPath(STAGE_DIRECTORY)} and run gc again`,
         null,
       );
-    // Whether `--dir` has placed a coordination directory outside this output directory: either
-    // this job's, or that of the last run here, which then left a file that points to it.
+    // Jobs can share an output directory only if one of them has used `--dir` to put its
+    // coordination directory elsewhere. Check whether this job has, or whether the last run in this
+    // output directory did. Such a run leaves a file that points to its coordination directory.
     const hasExternalCoordination =
       dirname(directory.root) !== output.root || linkedFrom(output.root, 'output') !== null;
     if (hasExternalCoordination && [...store.epochs].some((epoch) => !own.has(stageOwnerOf(epoch))))

@@ -86,8 +86,9 @@ export class StoreSurvey {
   /** The attempts whose records were found and will be kept. */
   private readonly keptAttempts = new ShortKeys();
   /**
-   * The content files that are referred to, grouped by the option that may remove them (`kept` if
-   * none may). A file may be in several groups; `classifyContent` picks the most protective.
+   * The content files that results and items refer to, grouped by the option that may remove them
+   * (`kept` if none may). A file that several results share may be in several groups. `kept` then
+   * takes precedence over `files`, and `files` over `replaced`.
    */
   private readonly referencedFiles = {
     kept: new ShortKeys(),
@@ -96,7 +97,8 @@ export class StoreSurvey {
   };
   private visitedCount = 0;
   /**
-   * Set only if files will really be freed. Finds the last line of a stdout, which is preserved.
+   * Reads the last line of a long stdout, so that it can still be shown after --files has removed
+   * the file. Set only if files will really be removed.
    */
   private lastLines: LastLines | undefined;
 

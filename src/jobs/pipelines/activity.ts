@@ -54,8 +54,9 @@ const hasUnlistedInputs = async (
 };
 
 /**
- * Classifies a submitted job that has no running master, from the batch system's queue. A job that
- * has deferred its request for nodes counts as queued while one of its upstream steps is active.
+ * Classifies a submitted job that has no running master, from the batch system's queue. An empty
+ * queue does not always mean that the job has ended, because a step may be waiting for an upstream
+ * step to submit its batch jobs. It then counts as queued while any upstream step is active.
  */
 const kindInQueue = async (submission: StoredSubmission): Promise<JobActivity['kind']> => {
   if (await submission.isPaused()) return 'paused';

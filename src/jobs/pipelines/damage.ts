@@ -1,14 +1,19 @@
 /**
  * Detects modification of an upstream job's stored files. A command receives large files as hard
  * links, so writing to one would damage the upstream result. Each is therefore checked before and
- * after the command. Reading a large file is slow, so its content is verified only if its size,
- * timestamps or mode have changed.
+ * after the command.
  *
- * A change in the ctime alone is weak evidence, because creating or removing a link also updates
- * it. Such a change is ignored if other attempts have linked or unlinked the file meanwhile.
- * Otherwise the content is verified, but only the first time this happens. A write is therefore
- * missed only if the command restores the size, modification time and mode; `verify --contents`
- * finds such writes.
+ * Reading a large file is slow, so its metadata decides whether it is read after the command:
+ *
+ * - If nothing has changed, the file is assumed to be intact.
+ * - If the size, modification time or mode has changed, the content is verified.
+ * - A change in the ctime alone is weak evidence, because creating or removing a link also updates
+ *   it. It is ignored if other attempts have linked or unlinked the file meanwhile. Otherwise the
+ *   content is verified, unless this master has already found the file intact with its present size
+ *   and modification time.
+ *
+ * A write is therefore missed only if the command restores the size, modification time and mode.
+ * `verify --contents` finds such writes.
  */
 import type { BigIntStats } from 'node:fs';
 import { changeBetween, freshStatusAsync } from '../../host/fs/file-stamp.ts';

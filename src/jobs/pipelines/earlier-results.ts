@@ -94,9 +94,9 @@ export const upstreamRowOf = (ended: EndedItem): UpstreamRow => {
     item,
     token: state.record === '' ? 0 : token,
     name: name ?? item,
-    // Without a stored origin, fall back to the name. Items that were created from a command's
-    // output files, as with --feedback, may share a name, so they use their key instead. They are
-    // recognized by having no item number.
+    // Without a stored origin, use the item's name. That does not work for items that were created
+    // from a command's output files, as with --feedback, because unrelated ones may share a name.
+    // Use the key for those. They have no item number ({#}), so `numberIn` returns Infinity.
     origin: origin ?? (name === null || numberIn(parameters) === Infinity ? item : name),
     parameters,
     watchedNs: state.watchedNs ?? ending?.result.watchedNs ?? '0',
@@ -289,9 +289,10 @@ export class EarlierResults {
   }
 
   /**
-   * The digest of the item's output, or null if its result is not fully visible yet. It is computed
-   * from the digests in the record, so this step's finished items stay finished when `gc` frees the
-   * upstream files.
+   * The digest of the item's output, or null if its result is not fully visible yet. This step
+   * identifies its own items by that digest. It is computed from the digests in the result record,
+   * rather than from the files. It therefore stays the same when `gc` frees the upstream files, and
+   * this step's finished items stay finished.
    */
   private async outputOf(row: UpstreamRow, isRunning: boolean): Promise<string | null> {
     const { name, output } = this.job;

@@ -59,10 +59,13 @@ class LostInput extends Refusal {
 }
 
 /**
- * The input directory, or the reason why the item cannot run (`refusal`). Two checks can be run
- * after a command. `findCutRead` detects whether it read an upstream stdout that --max-output had
- * truncated, and may be called repeatedly. `findDamage` also detects modified upstream files, but
- * cleans up, so the directory must not be used afterwards.
+ * The input directory, or the reason why the item cannot run (`refusal`). The directory comes with
+ * two checks to run after a command. Each returns a reason to fail the attempt, or null.
+ *
+ * - `findCutRead` detects whether the command read an upstream stdout that --max-output had
+ *   truncated. It may be called repeatedly.
+ * - `findDamage` does the same, and also detects modified upstream files. It removes the dummy file
+ *   that stands in for truncated output, so the directory must not be used afterwards.
  */
 type CreatedDirectory =
   | (Exclude<LayoutOutcome, { refusal: string }> & { readonly findCutRead: () => string | null })

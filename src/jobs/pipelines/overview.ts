@@ -18,9 +18,12 @@ type UpstreamStatus = NonNullable<Status['from']>;
 export const QUICK_PLAN_LIMITS = { itemsMax: 10_000, inputBytesMax: 256 * 2 ** 20 };
 
 /**
- * Returns the reasons why the step is incomplete. Normally, one reason is that an upstream job has
- * run again since this step read it. For a small, finished step, nothing is reported if it already
- * has results for all of that run's changes.
+ * Returns the reasons why the step is incomplete.
+ *
+ * A step normally counts as incomplete if an upstream job has run again since the step read it.
+ * That run may have left the step nothing to do, for example if it produced the same output. In
+ * that case, no reason is returned. Finding this out is slow, so it is tried only for a finished
+ * step within `QUICK_PLAN_LIMITS`.
  */
 export const problemsOfResults = async (directory: RealDirectory): Promise<Problem[]> => {
   const problems = await readUpstreamProblems(directory);

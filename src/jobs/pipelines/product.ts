@@ -89,9 +89,11 @@ export class Product {
   }
 
   /**
-   * Returns the items that an upstream item would have expanded to if it had a result. If it has no
-   * column values, it is returned unexpanded: it may stand for a failure further upstream, in which
-   * case its columns are unknown.
+   * Given an upstream item that has no result, returns the items that this step lacks as a
+   * consequence, one per row.
+   *
+   * An upstream item without column values is returned as it is. It may be a dummy that stands for
+   * a failure further upstream, in which case the columns of the missing items are unknown.
    */
   expandMissing({ name, parameters }: NamedItem): NamedItem[] {
     const base = { name, parameters, origin: name, id: '', bytes: 0 };

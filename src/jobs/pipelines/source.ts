@@ -149,7 +149,10 @@ class StepInJob implements EnteredStep {
     });
   }
 
-  /** Lists the step's items. `own` lists the job's own files or values, without `--from`. */
+  /**
+   * Lists the step's items. `own` lists the inputs that do not come from `--from`, such as the
+   * step's input files or `:::` values.
+   */
   async *scan(share: ScanShare, own: Scan): AsyncGenerator<ScanEntry> {
     const { state, job } = this;
     const { persist = (action) => action() } = share;

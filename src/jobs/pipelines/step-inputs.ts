@@ -192,9 +192,12 @@ export class StepScan {
   }
 
   /**
-   * Returns the groups that have all their results, and replaces the items in `missing` with their
-   * groups. A missing item without the grouping column could belong to any group, so it blocks all
-   * of them.
+   * Returns the groups that can run, because they have all their upstream results. A group with a
+   * missing result is blocked. A missing item without the --group-by column could belong to any
+   * group, so it blocks all of them.
+   *
+   * Also updates `this.missing`: it lists upstream items before the call, and the blocked groups
+   * afterwards.
    */
   private completeGroups(matches: MatchedResults[]): ResultGroup[] {
     const { groupBy, allowsFailed } = this.context.step;

@@ -394,9 +394,9 @@ function* auditShard(
     hostPath: (path) => directory.hostPath(path),
   };
   const reportedPaths = new Set(audited.findings.map(({ path }) => path));
-  // The audit above skips the transactions before the snapshot from which it started.
-  // `flockstep results` still reads the summaries of the attempts that finished in that period
-  // (completion records, stored as `endings`), so check those too.
+  // The replay above may have started from a snapshot, and so skipped the shard's earlier history.
+  // `flockstep results` still reads one part of that history: the completion records (stored as
+  // `endings`), each of which summarizes a finished attempt. Check those too.
   const older = findDamagedCompletions(prefetched, { epoch, shard }).filter(
     ({ path }) => !reportedPaths.has(path),
   );
@@ -498,8 +498,8 @@ function* auditResults(
     freed.files.has(attemptKey(attempt)) || isReplaced(attempt);
   const known = { epoch, states, retired, output, exists, pickles, isFreed };
   for (const [item, { result, bytes, path }] of latestInTables(output, epoch)) {
-    // Results may be stored as lines of a shared table file, which retains superseded lines. Skip a
-    // result if the ledger shows that the item has had a later attempt.
+    // Many results can share a table file, one per line. Rerunning an item does not remove its old
+    // line, so skip a result if the ledger shows that the item has had a later attempt.
     if (result.token < (stateFor(states, item, result.token)?.grants ?? 0)) continue;
     visible.add(item);
     for (const text of checkResult(result, bytes, { ...known, item }))

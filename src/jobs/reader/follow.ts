@@ -225,8 +225,10 @@ export class JobFollower {
   }
 
   /**
-   * Returns what each member of a group is doing. These states are first published before the
-   * overview, so if the first read in a view finds none, there is no need to poll again.
+   * Returns what each member of a group is doing, or null if the job is not a group. A group's
+   * members publish their first states before the root master writes an overview, and this is
+   * called only once an overview exists. If the first read in a view finds no states, there is
+   * therefore no need to poll again in that view.
    */
   private memberStates(isSameView: boolean): MemberStates | null {
     const { memberStates = null } = this.latest;

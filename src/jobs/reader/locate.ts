@@ -245,9 +245,12 @@ const epochsIn = (dir: string): string[] =>
   unlessFailing(() => readdirSync(join(dir, layout.epochs))) ?? [];
 
 /**
- * Returns the directories that a command may modify. A copied directory's link file still points to
- * the original job. To protect the original, a copied output directory is rejected, and a copied
- * coordination directory is treated as having no output directory.
+ * Returns the directories that a command may modify. If the user has copied one of a job's two
+ * directories, the link file in the copy still points to the original job. A command that is run on
+ * the copy must not change the original, so:
+ *
+ * - A copied output directory is rejected.
+ * - A copied coordination directory is treated as having no output directory.
  */
 export const changeableDirs = (dirs: JobDirs): JobDirs => {
   const { dir, output, original, isDirNamed } = dirs;

@@ -54,8 +54,9 @@ class CandidateSearch {
     for (const shard of this.#states) this.#addAll(shard, maybeNamed(shard.items, queries), test);
     const rows = [...this.rows.values()];
     const names = new Set(rows.flatMap(({ name }) => name ?? []));
-    // If names are unique, the ledger identifies done items by a digest of the name. A shard that
-    // has none of these digests can then be skipped without reading its completion records.
+    // Finding a done item by name means reading its shard's completion records (the summaries of
+    // finished attempts). If names are unique, there is a shortcut: the shard's state has a digest
+    // of each done item's name, so a shard with none of the wanted digests can be skipped.
     const areNamesUnique = !hasFiles && !rows.some(mayShareName);
     for (const shard of names.size === 0 ? [] : this.#states)
       if (!areNamesUnique || shard.items.mayHaveDone(Array.from(names, nameDigest)))

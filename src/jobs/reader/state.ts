@@ -196,9 +196,10 @@ const withMemberStates = (job: JobReader, state: JobState): JobState => {
   const memberStates = new MemberStateReader().read(job, phase === 'running' ? 'view' : 'all');
   if (memberStates === null) return state;
   if (phase === 'running') return { ...state, memberStates };
-  // Leftover member states mean that some program did not finish cleanly. Without items, that makes
-  // the group interrupted. With items, it does so only if every member was killed: survivors take
-  // over a lost member's items, and a program that only loops over items need not finish cleanly.
+  // No member is alive, so the remaining states belong to programs that did not finish cleanly.
+  // - If the group has no items, that means it was interrupted.
+  // - If it has items, it counts as interrupted only if every member was killed. Survivors take
+  //   over a lost member's items, and a program that only loops over items need not finish cleanly.
   const wasKilled = ({ incarnation, lifecycle }: ObservedMaster): boolean =>
     memberStates.has(incarnation) && lifecycle !== 'left';
   const isInterrupted = items.items === 0 || masters.every(wasKilled);

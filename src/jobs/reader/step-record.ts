@@ -23,9 +23,9 @@ import { isCoordination } from './locate.ts';
 export type StepRecord = Omit<PipelineStep, 'schema' | 'digest'>;
 export type StepEnd = NonNullable<StepRecord['end']>;
 export type Problem = StepEnd['problems'][number];
-/** A reference to an upstream job given with `--from`. */
+/** A reference to an upstream job, given with `--from` or `--with`. */
 export type Link = StepRecord['from'][number];
-/** A reference to an upstream job given with `--with`. */
+/** A reference to a file, directory or upstream job given with `--with`. */
 export type SharedLink = NonNullable<StepRecord['with']>[number];
 
 const lastNumberIn = (directory: RealDirectory, recordsPath: string): number =>
@@ -42,9 +42,13 @@ export const readStepIn = async (
 };
 
 /**
- * Stores a step record under the next free number. With `isFirst`, it is instead stored as number
- * 1, or dropped if that number is taken. That is the default for a record without `end`, so that a
- * master that starts late cannot supersede a record that has `end`.
+ * Stores a step record, in one of two ways:
+ *
+ * - Normally it gets the next free number, and so becomes the current record.
+ * - With `isFirst`, it is stored as number 1, or dropped if that number is taken.
+ *
+ * A record without `end` uses `isFirst` by default. Otherwise a master that starts late could
+ * replace the step's final record with one that lacks `end`.
  */
 export const storeStep = async (
   directory: RealDirectory,

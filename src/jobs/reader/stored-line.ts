@@ -59,8 +59,9 @@ export const readStoredLine = (
 export const workingDirectoryOfJob = ({ directory, view }: JobReader): string | null => {
   const line = readStoredLine(directory, view.epoch)?.line;
   if (line === undefined) return null;
-  // If the job's directory still ends in the path that led to it from the working directory, assume
-  // that the two were moved together.
+  // The user may have moved the working directory with the job inside it. Assume so if the job's
+  // path still ends in the same relative path. For example, a job that ran in /old with its files
+  // in /old/out/.flockstep, and is now at /new/out/.flockstep, has the working directory /new.
   const hasSameRelativePath = directory.root.endsWith(`/${relative(line.directory, line.job)}`);
   const path = hasSameRelativePath
     ? resolve(directory.root, relative(line.job, line.directory))

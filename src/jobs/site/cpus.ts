@@ -100,10 +100,13 @@ const lsfCpus = (environment: Environment, host: string): number | null => {
 };
 
 /**
- * Fills in the number of tasks on this host under LSF's blaunch. blaunch starts one task per slot
- * unless it is given a host list, and the environment does not reveal which case applies. However,
- * if the run expects one master per slot of the batch job, this host must have one master per local
- * slot.
+ * Fills in the number of tasks on this host under LSF's launcher, blaunch.
+ *
+ * By default, blaunch starts one task for each slot (CPU) of the batch job. With a host list, it
+ * may start a different number, and the environment does not show whether it had one. The number of
+ * masters that the run expects (`size`) settles this. If it equals the batch job's total number of
+ * slots, this host must have one master for each of its own slots. Otherwise, or with --join,
+ * `launched` is returned unchanged.
  */
 export const withTasksOfBlaunch = (
   environment: Environment,

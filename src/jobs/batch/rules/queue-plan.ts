@@ -4,6 +4,10 @@
  * A ticket is a stored record that authorizes one batch job to run, until it is revoked ("void"). A
  * slot is one requested node: a ticket and its replacements.
  *
+ * Revoking a ticket releases its node. Whoever revokes it may also store a `RecallPolicy`, which
+ * says when to request the node again. Without a policy, the slot is given up for good. That
+ * happens, for example, when the slot has used up its --max-replacements.
+ *
  * Batch jobs are counted by their valid tickets, never by the batch system's queue listing, which
  * may be wrong. If a listing omits a batch job, its ticket is revoked before a replacement is
  * submitted, and a batch job with a revoked ticket does no work. At worst, the replacement must
@@ -61,21 +65,25 @@ export interface Situation {
 }
 
 /**
- * The nodes that the caller wants, in addition to the released nodes with the policy `due`, which
- * are requested again by default. The total is always capped at `Situation.nodes`.
+ * The caller's request for extra nodes. Released nodes with the policy `due` are requested again
+ * even if no field is set. The total is always capped at `Situation.nodes`.
  */
 export interface NodeDemand {
   /**
-   * The minimum number of batch jobs. New slots are created if necessary, which brings back nodes
-   * that flockstep had decided not to replace. Set this only to carry out a user's request for
-   * nodes.
+   * The minimum number of batch jobs. If requesting the released nodes again is not enough to reach
+   * it, new slots are created, even in place of slots that were given up. A new slot has its own
+   * allowance of --max-replacements, so set this only to carry out a user's request for nodes.
    */
   readonly atLeast?: number;
   /** How many more nodes to request, from those released as idle or never requested. */
   readonly recalls?: number;
   /**
-   * The ticket of the calling master, if that master is exiting. An exiting master has little time,
-   * so it handles only its own slot.
+   * Set if the caller is a master that is exiting. Such a master has little time, so it handles
+   * only its own slot.
+   *
+   * The value is the number of that slot's latest ticket. This is the master's own ticket at first.
+   * If the master is retrying a failed request for a replacement, it is the ticket that the failed
+   * request created.
    */
   readonly leaving?: number;
   /** If true, batch jobs that the batch system will never start are replaced. */
@@ -208,13 +216,15 @@ export const reviewTickets = (
       voidings.push({ ticket, returns: 'due' });
       continue;
     }
-    // An exiting master has no time to investigate other slots. It checks only the ticket in
-    // `demand.leaving`, which may belong to a successor that it tried to submit earlier without
-    // getting a response.
+    // An exiting master has no time to investigate other slots, so it checks only the latest ticket
+    // of its own slot.
     const isInCharge = demand.leaving === undefined || demand.leaving === ticket.number;
     const needsReplacement = isInCharge && recallPolicyOf(ticket) !== null;
-    // A vanished batch job matters only if something would be submitted in its place. For this
-    // caller's own tickets, that is so only if the submit request was never confirmed.
+    // Confirming that a batch job is gone takes time, so do it only if another one would then be
+    // submitted in its place:
+    // - If this caller created the ticket, it submits again only if it never got a batch job id.
+    // - For any other ticket, there must be too few batch jobs, or the node must be one that is to
+    //   be requested again.
     const matters = isOwn ? ticket.id === null : isBelowMinimum || needsReplacement;
     if (isPaused || !matters || !isInDoubt(ticket)) continue;
     const timeoutMs = state === 'ending' ? TERMINATING_WAIT_MS : MISSING_MS;

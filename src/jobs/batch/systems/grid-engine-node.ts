@@ -64,8 +64,8 @@ interface RequestContext {
   /** The options from the user's own sge_request(5) files. */
   readonly defaults: readonly NativeOption[];
   /**
-   * The site's resources. Each `fallback` is the value that a batch job gets if the command line
-   * does not set it.
+   * The resources that the site defines. Here, each resource's `fallback` also reflects qsub's
+   * default option files, so it is the value that a batch job gets if the command line sets none.
    */
   readonly site: readonly Complex[];
   readonly user: string;
@@ -376,8 +376,8 @@ const memoryOptions = (wanted: RequestContext, slots: SlotRequest): NativeOption
     const multiplier = each.per === 'job' ? 1 : slots.min;
     const typed = requestedValue(wanted.options, each);
     const given = (parseGridEngineSize(typed ?? each.fallback) ?? Infinity) * multiplier;
-    // h_vmem must also leave room for Node.js itself, unless it is 0 and the items specify no
-    // memory, in which case it is left alone.
+    // h_vmem limits the address space of every process, so it must be large enough for Node.js
+    // itself. The exception is an h_vmem of 0, which is left alone if the items specify no memory.
     const limitsAddressSpace = each.name === 'h_vmem' && (given > 0 || memoryBytes > 0);
     const nodeJsBytes = limitsAddressSpace ? ADDRESS_SPACE_BYTES_MIN : 0;
     const bytes = Math.max(nodeJsBytes, memoryBytesToRequest(wanted, slots));

@@ -147,8 +147,9 @@ const commandOf = (words: readonly string[]): string[] => {
 };
 
 /**
- * Builds the bsub command line. The script receives the submission's ID (`identity`) and its ticket
- * as arguments. 'IDENTITY' is a placeholder for a submission that has no ID.
+ * Builds the bsub command line. The script receives two arguments: the submission's ID
+ * (`identity`), and the ticket that authorizes this batch job to run (../tickets.ts). If the
+ * submission has no ID, the word 'IDENTITY' stands in for it.
  */
 export const lsfSubmitCommand = (
   { name, options, identity = 'IDENTITY' }: BatchJobSelector,

@@ -1,9 +1,10 @@
 /**
  * Queries about the LSF batch job that this master runs in.
  *
- * Unlike Slurm and PBS, LSF does not implement `EnclosingJob.isEnding`, which detects that KILL
- * will soon follow a TERM. bkill sends INT and then TERM to every process, and a second stop signal
- * already makes the master terminate its commands.
+ * Under Slurm and PBS, a master that receives TERM calls `EnclosingJob.isEnding` to find out
+ * whether KILL will soon follow, so that it can terminate its commands in time. LSF needs no such
+ * function. bkill sends INT and then TERM to every process, and a master always terminates its
+ * commands on a second stop signal.
  */
 import type { Environment } from '../../../base/records/environment.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';

@@ -61,9 +61,11 @@ const withLimits = async (
 const memOption = (megabytes: number): string[] => [`--mem=${megabytes}M`];
 
 /**
- * Returns the largest --mem or --mem-per-cpu request that every node allows, as a list with one
- * alternative. The list is empty if the items specify no memory (`neededMegabytes` is 0) and the
- * site's default gives at least as much.
+ * Returns the largest --mem or --mem-per-cpu request that every node allows, such as
+ * `[['--mem=64000M']]`. The outer list lets the caller append it to other requests to try.
+ *
+ * Returns `[]` if the request would gain nothing: the items specify no memory (`neededMegabytes` is
+ * 0), and the site's default gives at least as much.
  */
 const largestRequest = (groups: readonly LimitedGroup[], neededMegabytes: number): string[][] => {
   const perNode = Math.min(...groups.map((group) => group.allowedMegabytes));
@@ -84,8 +86,8 @@ const largestRequest = (groups: readonly LimitedGroup[], neededMegabytes: number
 };
 
 /**
- * Alternative option lists that request all of a node's memory, on nodes with at least
- * `neededMegabytes` megabytes.
+ * Returns the ways to request all of a node's memory, best first. Each is a list of sbatch options,
+ * and keeps the batch job off nodes that cannot provide `neededMegabytes`.
  */
 const allMemoryRequests = (
   options: readonly string[],

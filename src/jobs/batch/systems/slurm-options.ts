@@ -56,7 +56,7 @@ const KNOWN_OPTIONS: Readonly<Record<string, readonly [shortest: string, letter?
 const GROUP = /^-([hHOQsvVW])([A-Za-z].*)$/s;
 
 export interface SbatchOption {
-  /** The option's full name, or an empty string if it is not in KNOWN. */
+  /** The option's full name, or an empty string if it is not in KNOWN_OPTIONS. */
   readonly name: string;
   readonly value: string;
 }

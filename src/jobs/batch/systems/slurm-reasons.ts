@@ -114,11 +114,15 @@ export interface PendingSlurmJob {
 }
 
 /**
- * Whether the job can start in none of its partitions, according to the limits that sinfo shows. A
- * job may list several partitions, but Slurm's pending reason describes only one of them.
+ * Whether the job can start in none of its partitions, according to the limits that sinfo shows.
+ * This check is needed because a job may list several partitions, but Slurm's pending reason
+ * describes only one of them.
  *
- * If `kind` is 'person', a partition that is not up also counts as unusable. Otherwise it does not,
- * because the job could start there once it reopens.
+ * `kind` is the kind of that reason, and decides how to treat a partition that is not up:
+ *
+ * - For 'person', the question is whether someone must intervene, so the partition is unusable.
+ * - Otherwise, the question is whether the job can ever start. The partition is then usable,
+ *   because it may reopen.
  */
 const fitsNoPartition = async (
   { partitions, cluster, number }: PendingSlurmJob,

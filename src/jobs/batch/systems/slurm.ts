@@ -135,10 +135,13 @@ const UNANSWERED = new RegExp(
 const UNSPECIFIED_CONNECTION_ERROR = /\bslurm_(receive|unpack|send|msg)_[^]*Unspecified error/;
 
 /**
- * Whether it is certain that nothing was queued. This requires the error to come from sbatch
- * itself, and not to be a connection error. sbatch fails either before sending the request, or with
- * "Batch job submission failed" and the cause (sbatch.c). An error in another format may come from
- * a site's wrapper script, after sbatch has succeeded.
+ * Whether it is certain that the failed sbatch queued nothing. Two kinds of error leave that open:
+ *
+ * - A connection error, because the controller may have received the request.
+ * - An error from a site's wrapper script, which may have failed after sbatch succeeded.
+ *
+ * sbatch's own errors are recognized by their format. It fails either before sending the request,
+ * or with "Batch job submission failed" and the cause (sbatch.c).
  */
 const isRefusal = ({ details }: FlockstepError): boolean => {
   const { status, stderr = '', lines = [] } = details;

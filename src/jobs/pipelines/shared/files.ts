@@ -129,8 +129,9 @@ export const digestOfShared = (root: string, files: readonly SharedFile[]): stri
 };
 
 /**
- * Each file's full status when this process last checked it. Comparing it detects a `cp -p` that
- * preserves the size and modification time.
+ * Each file's full status when this process last checked it. Overwriting a file with `cp -p` can
+ * leave its size and modification time unchanged. The full status also has the ctime, which reveals
+ * such a write.
  */
 const lastSeen = new WeakMap<SharedFile, BigIntStats>();
 

@@ -75,13 +75,16 @@ export const withTag = (input: FoundInput, tag: string, job: EnteredJob | null):
 };
 
 /**
- * Wraps the lookup that lets an input scan recognize an unchanged file without reading it, so that
- * the file counts as finished only if its key has the current tag.
+ * Adapts `job` for an input scan with `--with`. To avoid rereading an unchanged file, the scan
+ * calls `versionsOf` to find the items that the job already has for it. The adapter hides finished
+ * items with another tag, because they ran with other `--with` inputs.
  *
- * Files that are too large to hash are identified by a different method, and a tagged key does not
- * show which method was used. The lookup therefore returns nothing for such files, and the scan
- * identifies them again. The exception is a lookup without an inode number, which the scan uses to
- * find the original of a copied file.
+ * Very large files need special care:
+ *
+ * - Such a file may have been identified by its content, or just by its size and time. A tagged key
+ *   does not show which, so the adapter returns no items, and the scan identifies the file again.
+ * - The scan may then look the file up once more, to see whether it is a copy of a known file with
+ *   a truncated timestamp. That lookup has no inode number, and is answered as for a small file.
  */
 export const jobWithTag = (job: EnteredJob, currentTag: () => string | null): EnteredJob => ({
   ...job,

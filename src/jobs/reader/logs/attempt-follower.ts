@@ -195,7 +195,10 @@ export class AttemptFollower {
     return nowMs - attempt.overAtMs >= timeoutMs;
   }
 
-  /** Yields the attempt's new entries. `awaitsPages` is passed to `LogTail.read`. */
+  /**
+   * Yields the attempt's new entries. With `awaitsPages`, it stops at a log line that has only
+   * partly reached the file server, instead of skipping it, and tries that line again next time.
+   */
   private *entriesOf(attempt: Attempt, awaitsPages: boolean): Iterable<FollowedEntry> {
     for (const { record } of attempt.started?.tail.read(awaitsPages) ?? []) {
       if (record.token !== attempt.token) continue;

@@ -65,7 +65,10 @@ interface NamedFile extends Pick<
   readonly file: string;
   /** The last selection that included this version. */
   readonly selection: number;
-  /** False for watched files and for files produced by commands, which are never superseded. */
+  /**
+   * Whether the row takes part in the search for superseded versions. False for watched files and
+   * for files produced by commands, which are never superseded.
+   */
   readonly isVersion: boolean;
   /** When a watched file last changed, by the clock of its file system; 0 for any other file. */
   readonly watchedNs: bigint;
@@ -130,9 +133,12 @@ const rewrittenAmong = (files: readonly NamedFile[], republished: Publications):
 };
 
 /**
- * Finds the superseded results that can still be shown because the command has not started on the
- * input's new version. Among several old versions, only the last on which the command started
- * qualifies, because that attempt may have overwritten the output of earlier ones.
+ * Finds the old results that can still be shown for inputs that have changed. A result qualifies
+ * until the command starts on a later version of its input, because that attempt may overwrite its
+ * output.
+ *
+ * For example, a file has had versions 1, 2 and 3, and version 3 is waiting to run. If version 2 is
+ * done, its result is shown. Version 1's is shown only if the command never started on version 2.
  */
 const awaitingAmong = (
   versions: readonly NamedFile[],

@@ -107,8 +107,8 @@ export class ResultListing {
 export class ListingBuilder {
   count = 0;
   /**
-   * Whether `finish` has found a result for an old version of an input whose new version has not
-   * started running.
+   * Whether some input has changed, and its old result can still be shown because the command has
+   * not started on the new version. Set by `finish`.
    */
   hasAwaiting = false;
   readonly #sorter = new RowSorter();

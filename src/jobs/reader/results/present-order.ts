@@ -5,9 +5,10 @@ import { mergeRuns, RowSorter } from './sorted-rows.ts';
 
 /**
  * Yields the rows in the order of `positions`. A row that is not current or not in `positions`
- * stays where it is, and the others are sorted into the remaining places. The sorter orders by item
- * number, {#}, so each sorted row's `parameters` are replaced by that single value, set to its
- * position. Iterates `rows` twice.
+ * stays where it is, and the others are sorted into the remaining places. Iterates `rows` twice.
+ *
+ * The sorted rows lose their column values. `RowSorter` orders rows by their item number, {#}, so
+ * their `parameters` are replaced with just an item number that holds the wanted position.
  */
 export function* inPresentOrder(
   rows: Iterable<ItemResult>,

@@ -228,10 +228,11 @@ export class ResultRows {
   }
 
   /**
-   * Returns the last line of the item's output. For a failed item, it is read from the record if
-   * possible, because the ledger stores the error message, which is not always the last line. The
-   * message may be the line before a backtrace or, in storage formats 1 and 2, come from the start
-   * of truncated output.
+   * Returns the last line of the item's output. For a failed item, the ledger stores the error
+   * message instead, so the line is read from the result record if possible. The two can differ:
+   *
+   * - If the output ends in a backtrace, the message is the line before it.
+   * - In storage formats 1 and 2, the message may come from the start of truncated output.
    */
   #lastLineOf(ended: EndedItem, { table, read }: RecordSource): string {
     const ledgerLine = ended.ending?.last;

@@ -117,9 +117,10 @@ const isInLog = ({ directory, view }: JobReader, shards: StoredListing['shards']
   shards.every(({ segment, number, last }, shard) => {
     const subdirectory = layout.segment(view.epoch, shard, segment);
     if (directory.listFresh(subdirectory) === null) return false;
-    // A shard's log is divided into subdirectories called segments. If this segment was still empty
-    // when the cache was written, the transaction's file is not in it and cannot be compared.
-    // Segment names are random, so the segment's existence already shows that this is the same log.
+    // A shard's log is divided into subdirectories called segments. The cache may have been written
+    // just after a new segment was started. Its last transaction then belongs to the previous
+    // segment, so there is no file here to compare. None is needed: segment names are random, so
+    // the new segment's existence already shows that this is the same log.
     if (number < segmentStart(segment)) return true;
     const bytes = directory.readFresh(`${subdirectory}/${number}.json`, TRANSACTION_BYTES_MAX);
     return bytes !== null && sealedDigest(bytes) === last;

@@ -160,10 +160,12 @@ export class ShardAudit {
   }
 
   /**
-   * Jumps to the next readable snapshot, or returns false if there is none. Reports `problem` for
-   * the skipped transactions, unless there is an even later snapshot. In that case the gap is
-   * legitimate: a compaction may have removed the transactions, and been interrupted before it
-   * removed the older snapshot.
+   * Continues the replay from the next readable snapshot, when the transactions that lead to it are
+   * missing. Returns false if there is no such snapshot.
+   *
+   * `problem` is the finding to report for this gap, or null for none. It is reported only if the
+   * snapshot is the newest. A gap before an older snapshot is legitimate: a compaction may have
+   * removed the transactions, and been interrupted before it removed that snapshot.
    */
   private skipToSnapshot(problem: string | null): boolean {
     for (const number of this.files.snapshots) {

@@ -27,10 +27,13 @@ export interface SlowClients {
 }
 
 /**
- * A client is slow if its delay reaches this many polling intervals. Polling alone accounts for up
- * to three: one on the client and two on the root master. This leaves room to warn before renewals
- * time out, which happens at a delay of about eleven intervals: by default, a renewal must complete
- * nine message exchanges within 100 intervals.
+ * A client is slow if its delay reaches this many polling intervals. The value lies between two
+ * bounds:
+ *
+ * - A healthy client can show a delay of up to three intervals from polling alone: one on the
+ *   client and two on the root master.
+ * - The warning must come before renewals of the proof time out. By default, a renewal has 100
+ *   intervals for nine message exchanges, so it times out at a delay of about eleven.
  */
 const SLOW_POLL_INTERVALS = 4;
 const SLOW_MS_MIN = 250;

@@ -102,8 +102,8 @@ export class EditedInputs {
     const { isNamed } = identityRuleOf(
       await readRecord(job.ports, layout.job(job.view.epoch), JOB),
     );
-    // With `isNamed`, files with equal content are separate items, so a version includes the
-    // origin.
+    // Builds a key for one version of an input file. `isNamed` means that the job treats two files
+    // with equal content as separate items, so the key must then include the file's origin.
     const versionOf = (origin: string, content: string): string =>
       isNamed ? `${content} ${origin}` : content;
     const workingDirectoryPrefix = `${workingDirectoryOfJob(job) ?? process.cwd()}/`;

@@ -138,9 +138,10 @@ export const editedRows = async (job: JobReader, lists: EditedLists): Promise<Ed
   let hasOtherEdits = added.length > 0;
   for (const { item, input, successor, returnsTo } of mismatches) {
     if (valuesOf(input.parameters).length === 0) continue;
-    // No new row could be matched to this item. Its row may still have been edited rather than
-    // deleted, if some rows could not be read or were skipped, or if a new row could be the edited
-    // one.
+    // If no new row was matched to this item (no `successor`), its row seems to have been deleted.
+    // It may have been edited instead, in two cases:
+    // - Some rows could not be read or were skipped, and its row may be among them.
+    // - Rows were added, and one of them could be this item's row with other values.
     const mayBeEdited =
       rows?.hasSkippedRows !== false ||
       (added.length > 0 && (rows.isCombined || input.origin === undefined));

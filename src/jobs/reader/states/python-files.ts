@@ -130,8 +130,10 @@ const compareFile = async (path: string, file: UsedFile): Promise<Comparison> =>
 };
 
 /**
- * Stricter than `compareFile`: trusts a large file's stamp only if its mtime equals its ctime,
- * which shows that the mtime was not reset after a write.
+ * Whether an output file is still as the call wrote it. `compareFile` trusts the stamp of a large
+ * file, so it misses an edit that kept the size and restored the mtime. Restoring the mtime makes
+ * it differ from the ctime. If the two differ and a digest was recorded, this function therefore
+ * compares the content.
  */
 const isAsWritten = async (path: string, file: UsedFile, status: BigIntStats): Promise<boolean> => {
   const [, , , digest] = file;
@@ -170,8 +172,10 @@ const compareLink = async (path: string, [, digest]: UsedFile): Promise<Comparis
 };
 
 /**
- * A directory's stamp is "absent", "empty", or two space-separated digests of its listing. The
- * digests are computed as for a directory that a command line refers to.
+ * Compares a directory with its recorded stamp, which is "absent", "empty", or two space-separated
+ * digests of its listing. The second, `coarse`, uses timestamps in whole seconds, so that it still
+ * matches after a copy has truncated them. Directories on a command line get the same digests
+ * (host/inputs/paths/path-states.ts).
  */
 const compareDirectory = (now: PathState | null, [, stamp]: UsedFile): Comparison => {
   if (now?.listing === undefined) return 'absent';
@@ -227,9 +231,11 @@ export class PythonFiles {
   private readonly directories = new BoundedMap<Promise<PathState | null>>(COMPARISONS_REMEMBERED);
   private readonly lastSelection: number | undefined;
   /**
-   * An index of the calls that have written each path, by call identity. It has two kinds of keys:
-   * "<selection> <path>" for the calls that wrote the path in the run with that selection number,
-   * and "made <path>" for the calls that created the directory.
+   * Records which calls have written each path. The values are call identities, and there are two
+   * kinds of keys:
+   *
+   * - "<selection> <path>": the calls that wrote the path in the run with that selection number.
+   * - "made <path>": the calls that created the directory at that path.
    */
   private writers: Map<string, Set<string>> | undefined;
   /** The finished calls that have written files. */
