@@ -73,7 +73,8 @@ export class FiguresPublisher {
     switch (event.kind) {
       case 'joined':
         this.update({ rank: event.rank, masters: event.size });
-        this.timer = setInterval(() => this.publishFigures(), PUBLISH_INTERVAL_MS);
+        // A master that is evicted and rejoins reports this event again.
+        this.timer ??= setInterval(() => this.publishFigures(), PUBLISH_INTERVAL_MS);
         this.timer.unref();
         return;
       case 'view':

@@ -183,3 +183,16 @@ test("a master's metric counters do not decrease when it rejoins", () => {
     { ...CALLS, resent: 14, replayed: 12 },
   ]);
 });
+
+test('a master that has rejoined publishes its metrics once per interval, and stops when it exits', (t) => {
+  t.mock.timers.enable({ apis: ['setInterval'] });
+  let published = 0;
+  const publisher = new FiguresPublisher(1, () => void (published += 1));
+  for (const view of [1, 3])
+    publisher.onEvent({ kind: 'joined', rank: 0, size: 2, view, epoch: '', resumed: false });
+  t.mock.timers.tick(5_000);
+  assert.equal(published, 1);
+  publisher.end();
+  t.mock.timers.tick(5_000);
+  assert.equal(published, 2);
+});
