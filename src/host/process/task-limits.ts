@@ -55,7 +55,7 @@ export const userTaskLimit = (): TaskLimit | null => {
 export const tightestTaskLimit = (): TaskLimit | null =>
   [userTaskLimit() ?? [], groupTaskLimits().filter(({ free }) => free < AMPLE_TASKS)]
     .flat()
-    .sort((left, capability) => left.free - capability.free)[0] ?? null;
+    .sort((left, right) => left.free - right.free)[0] ?? null;
 
 /** base/records/proof-failure.ts decodes this text, so it must not change. */
 export const taskLimitText = ({ name, max, free }: TaskLimit): string =>

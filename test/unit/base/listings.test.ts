@@ -20,7 +20,7 @@ test('when masters divide the input scan, it is complete only once all have repo
 
 const withOrigin = (name: string): string => `${name}\0in/${name}`;
 
-test('every master reports the full input listing, which changes if an input disappears mid-scan', async (context) => {
+test('each master lists all input names, not just its share, and lists an input twice if it disappears during the scan', async (context) => {
   const { inputs, corpus } = fixture(context);
   put(inputs, { b: '2', a: '1', 'c/d': '3' });
   for (const rank of [0, 1, 2]) {

@@ -90,7 +90,7 @@ test("Python's Executor adds already finished calls to the selection within seco
   assert.deepEqual(lengths, [1_500, 1]);
 });
 
-test("in a job with only 99 items, Python's Executor does not batch already finished calls into one selection request", () => {
+test("in a job with fewer than 100 items, Python's Executor reuses finished calls one by one instead of in batches", () => {
   const states = [shardWith(repeated(99, 1))];
   assert.equal(new ReusedCalls(() => states, assert.fail).tryAdd(keyOf(0)), false);
 });

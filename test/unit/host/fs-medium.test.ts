@@ -183,7 +183,7 @@ describe('background register sync @mutants', () => {
   });
 });
 
-it('P-9: only a local file system stays classified as fast when its reads slow down', () => {
+it('P-9: slow reads mark a file system as slow, unless it is local and has been fast before', () => {
   const isQuickAfter = (firstMs: number, isLocal: boolean): boolean => {
     const medium = new Medium(() => isLocal);
     medium.noteRead(firstMs);

@@ -134,7 +134,7 @@ test('a file already in the store is synced, and hashed only once', async (t) =>
   assert.deepEqual([hashes.callCount(), synced.content], [1, undefined]);
 });
 
-test('if a staged result record is not kept in the ledger, all of its parent directories are synced', async (t) => {
+test('staging a result record syncs all its parent directories if the ledger will hold no copy of the record', async (t) => {
   const { store, calls, spool } = scene(t);
   const attempt = dirname(spool(1));
   await store.seal(ITEM, 1, [], recordOf(1), false);

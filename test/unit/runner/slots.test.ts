@@ -81,7 +81,7 @@ test('leases are not prefetched for workers that request their own items', () =>
   assert.equal(slotsFor({}, { mayTakeAhead: false }).takesLeasesAhead, false);
 });
 
-test('P-165: a worker pool that implements expectsInputs is assumed to supply inputs unless it sets bringsInputs to false', () => {
+test('P-165: a worker pool that can report whether more inputs are coming counts as a source of inputs, unless it opts out', () => {
   const expectsInputs = (): boolean => false;
   assert.equal(slotsFor({}).bringsInputs, false);
   assert.equal(slotsFor({ bringsInputs: true }).bringsInputs, true);

@@ -32,13 +32,13 @@ export interface StartEvents {
   /** Called instead of `started` if the start fails. `start` never calls it synchronously. */
   failed(error: unknown): void;
   /**
-   * Called when the command's main process has exited. `mayBeLeft` is false if its process group is
-   * known to be empty. `usage` covers that process and the children that it waited for.
+   * Called when the command's main process has exited. `mayHaveLeftovers` is false if its process
+   * group is known to be empty. `usage` covers that process and the children that it waited for.
    */
   ended(
     exitStatus: number | null,
     signal: string | null,
-    mayBeLeft: boolean,
+    mayHaveLeftovers: boolean,
     usage?: AttemptUsage,
   ): void;
   /**
