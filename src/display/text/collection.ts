@@ -25,7 +25,7 @@ const spaceLines = ({ space, committing }: Collection): string[] => {
   if (space === undefined) return [];
   const freedBy = (key: string, option: string | null): string | null =>
     key === 'attempts' && committing !== undefined
-      ? `--yes (keeps ${plural(committing, 'result')} that a resumed run will store)`
+      ? `--yes (except ${committing} whose output a resumed run will store)`
       : option;
   const line = (title: string, size: string, inodes: string, option: string | null): string =>
     `${title.padEnd(24)}${size.padStart(11)}${inodes.padStart(10)}  ${option ?? ''}`.trimEnd();

@@ -157,7 +157,7 @@ test('a committed but unpublished result can be exported, and verify and gc sugg
   assert.doesNotMatch(verified.stderr, /--rerun/);
   assert.match(
     (await expect(0, 'gc o --yes')).stdout,
-    /unfinished attempts .* that a resumed run will store/,
+    /unfinished attempts .* whose output a resumed run will store/,
   );
   await expect(0, 'run --output o SCRIPT ::: ann', 'echo {} >{out}/f');
   await expect(0, 'verify o --contents');

@@ -333,8 +333,8 @@ const unverifiedFindings = (record: Evidence, topology: Topology): string[] => {
     );
   if (record.transcript !== '')
     found.push(
-      'the proof is not marked as verified, but has a transcript checksum, which only a ' +
-        'verified proof can have',
+      'the record is inconsistent: the proof is not marked as verified, but has the checksum ' +
+        'that only a verified proof gets',
     );
   if (record.error !== '') found.push('the proof is marked as error-free, but records an error');
   return [...found, ...phaseFindings(record, [MEMBERSHIP])];
@@ -352,8 +352,8 @@ const failedFindings = (record: Evidence, topology: Topology): string[] => {
     );
   if (record.transcript !== '')
     found.push(
-      'the proof is marked as failed, but has a transcript checksum, which only a verified ' +
-        'proof can have',
+      'the record is inconsistent: the proof is marked as failed, but has the checksum that ' +
+        'only a verified proof gets',
     );
   if (record.error === '') found.push('the proof is marked as failed, but records no error');
   const reached = record.phases.length;

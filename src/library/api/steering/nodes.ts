@@ -36,8 +36,8 @@ const OTHER_USER_TEXTS = {
     'the job is paused, but only the user who submitted it can cancel its queued batch jobs. ' +
     'They will exit as soon as they start',
   active:
-    'your request is stored, but no batch jobs were submitted. If the job needs more, ask the ' +
-    'user who submitted it to run `flockstep resume`',
+    'your request is stored, but only the user who submitted this job can request nodes for it. ' +
+    'If `flockstep status` shows too few, ask that user to run `flockstep resume`',
 };
 
 const failure = (text: string): NodeChange => ({
