@@ -14,7 +14,7 @@ import { ListingMail } from '../support/listing-mail.ts';
 import { EPOCH, randomSession, type MemberPorts } from '../support/mail-world.ts';
 import { heard, MAX, realWorld, small, text } from './mail-subjects.ts';
 
-test('real: a mailbox accepts only correctly named regular files and quarantines a limited number of others', () =>
+test('on a real file system, a mailbox accepts only correctly named regular files and quarantines a limited number of others', () =>
   realWorld(async ({ a, ports }) => {
     const { directory, clock } = ports[1] as MemberPorts;
     const folder = directory.hostPath(`${layout.mailbox(EPOCH, 'rank-0', 'tool')}/calls`);
@@ -62,7 +62,7 @@ test('real: a mailbox accepts only correctly named regular files and quarantines
     );
   }));
 
-test('real: a message is still delivered when other data displaces it from the register frame', () =>
+test('on a real file system, a message is still delivered when other data displaces it from the register frame', () =>
   realWorld(async (subjects) => {
     const { a, b } = subjects;
     const name = `${randomSession()}.0.1`;

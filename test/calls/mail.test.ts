@@ -312,6 +312,6 @@ const CASES: Record<string, (subjects: Subjects) => Promise<void>> = {
 };
 
 for (const [title, body] of Object.entries(CASES)) {
-  test(`simulated: ${title}`, () => simulatedWorld(body));
-  test(`real: ${title}`, () => realWorld(body));
+  test(`in simulation, ${title}`, () => simulatedWorld(body));
+  test(`on a real file system, ${title}`, () => realWorld(body));
 }

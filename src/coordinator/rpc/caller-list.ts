@@ -31,8 +31,8 @@ interface Entry {
   readonly pair: CallerCalleePair;
   /**
    * True if the call is addressed to a rank, such as `rank-2`, instead of a member's unique id.
-   * Such a callee might not read root's list, so its caller is reported in `unpairedCallers`
-   * instead.
+   * Root's list omits such calls [P-305]. Their caller is reported in `unpairedCallers` instead, so
+   * that every member polls its register.
    */
   readonly isForRank: boolean;
 }

@@ -196,8 +196,8 @@ export class StepScan {
    * missing result is blocked. A missing item without the --group-by column could belong to any
    * group, so it blocks all of them.
    *
-   * Also updates `this.missing`: it lists upstream items before the call, and the blocked groups
-   * afterwards.
+   * If any groups are blocked, they replace the upstream items in `this.missing`. With
+   * --allow-failed, no group is blocked.
    */
   private completeGroups(matches: MatchedResults[]): ResultGroup[] {
     const { groupBy, allowsFailed } = this.context.step;

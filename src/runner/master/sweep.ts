@@ -6,8 +6,8 @@
  * records are preserved, so that an evicted master that resumes can detect its eviction. Each pass
  * removes a bounded number of files, and a failed pass is only logged.
  *
- * The cleanup is best effort. Staging directories of leases that expired before this master
- * started, and files of unknown origin, are left to `gc`.
+ * The cleanup is best effort. Staging directories of leases that were taken back before this
+ * master started, and files of unknown origin, are left to `gc`.
  */
 import { messageOf, isProgrammingError } from '../../base/errors/errors.ts';
 import type { ResultPort } from '../../base/ports/results.ts';

@@ -249,6 +249,8 @@ export class Scheduler {
    * - The workers are busy, so none of them is waiting for a claim.
    * - An exploration has a claim in progress. It claims a new item after each result, and the delay
    *   lets that result and the claim share a transaction.
+   *
+   * Neither applies while attempts are waiting for their turn to be stored.
    */
   private get mayDelayRequests(): boolean {
     const isResultDue = this.context.workload.claimsPerResult && this.claiming;

@@ -170,7 +170,7 @@ describe("reading a peer's frames in fresh-name mode (P-15, P-18)", () => {
     assert.equal(poll(10), 12, 'looked at again');
   });
 
-  it('when a peer writes a new file per frame, its in-place register is still checked once per heartbeat and can be used again', () => {
+  it('after a peer switches to writing a new file per update, its register is still checked once per heartbeat, in case it switches back', () => {
     const { names, listed, show, poll, register } = openTrail();
     show(inPlaceOf(1, 'fresh-name'));
     poll(0);

@@ -151,7 +151,7 @@ test('bsub gets merged dependencies and a quoted command, and replacement jobs o
   );
 });
 
-test('bsub runs without blocking or retries, and does not pass on the restart count', async (t) => {
+test('bsub runs without blocking or retries, and a new batch job does not inherit the restart count of the one that submits it', async (t) => {
   const { bin } = standIns(t, {
     bsub: `env >"\${0%/*}/exported"\n${printing('Job <7> is submitted to default queue <normal>.')}`,
   });

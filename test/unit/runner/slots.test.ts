@@ -89,7 +89,7 @@ test('P-165: a worker pool that can report whether more inputs are coming counts
   assert.equal(slotsFor({ expectsInputs, bringsInputs: false }).bringsInputs, false);
 });
 
-test('a master honours queuing and input settings that its worker pool sets only after construction', () => {
+test('a worker pool may declare that it queues assignments or supplies inputs even after the master has started to use it', () => {
   const pool = { size: 2 } as WorkerPool;
   const slots = new WorkerSlots({ pool, mayTakeAhead: true, masters: () => 1 });
   Object.assign(pool, { queuesAssignments: true, expectsInputs: () => true });

@@ -127,7 +127,6 @@ export const tryFlock = (descriptor: number, retries = 0): LockOutcome => {
  * case.
  */
 export const releaseFlock = (descriptor: number): void => {
-  // The close that follows reports the error.
   unlessFailing(() => watchBlocking('flock', descriptor, () => loadFlock()(descriptor, 'un')));
 };
 

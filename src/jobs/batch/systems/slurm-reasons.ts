@@ -121,8 +121,8 @@ export interface PendingSlurmJob {
  * `kind` is the kind of that reason, and decides how to treat a partition that is not up:
  *
  * - For 'person', the question is whether someone must intervene, so the partition is unusable.
- * - Otherwise, the question is whether the job can ever start. The partition is then usable,
- *   because it may reopen.
+ * - Otherwise, the question is whether the job can ever start. Only the partition's limits count
+ *   then, because it may reopen.
  */
 const fitsNoPartition = async (
   { partitions, cluster, number }: PendingSlurmJob,
