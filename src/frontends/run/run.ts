@@ -283,8 +283,8 @@ const handOver = async (
 };
 
 /**
- * Creates the objects that implement --print, --joblog, --metrics and --notify for this process's
- * master.
+ * Creates the objects that implement the progress display, --print, --joblog, --metrics and
+ * --notify for this process's master.
  */
 const createReporters = (
   settings: Settings,
@@ -307,7 +307,11 @@ const createReporters = (
   const figures = wantsMetricsOrNotify(flags)
     ? new FiguresPublisher(settings.master.workers, onMessage)
     : null;
-  return { terminal, outputs, monitoring, endedItems, figures };
+  const progress = createProgressPrinter(terminal, {
+    ...settings,
+    mayLead: (settings.master.rank ?? 0) === 0,
+  });
+  return { progress, outputs, monitoring, endedItems, figures };
 };
 
 /** Guards a master against hangs, and handles Ctrl-Z. Call the result when the master has ended. */
@@ -335,16 +339,12 @@ const runOne = async (
   const startedMs = performance.now();
   const { master } = settings;
   const { flags, onJoined } = wanted;
-  const { terminal, outputs, monitoring, endedItems, figures } = createReporters(
+  const { progress, outputs, monitoring, endedItems, figures } = createReporters(
     settings,
     wanted,
     hooks,
   );
   const stop = listenForStopRequests(settings.parent, master.killGraceMs !== undefined);
-  const progress = createProgressPrinter(terminal, {
-    ...settings,
-    mayLead: (master.rank ?? 0) === 0,
-  });
   const releaseGuards = installGuards(settings, stop);
   const notes = new Notes(settings);
   let outcome: MasterOutcome;
