@@ -317,7 +317,9 @@ test('a paused job rejects a submit with a different command, and resume request
 
 test("resume submits nothing while submit's working directory is missing, and succeeds once it is restored", async (context) => {
   const fixture = setUp(context);
-  const { run, call } = fixture;
+  const { root, run, call } = fixture;
+  // The fake Slurm keeps its queue in the current directory.
+  for (const program of ['sbatch', 'squeue']) wrap(fixture, program, `cd '${root}'`);
   run('mkdir work && cd work && flockstep submit --output ../out -- echo ::: a');
   await call('flockstep pause out');
   run('mv work moved');
