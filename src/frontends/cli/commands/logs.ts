@@ -15,7 +15,7 @@ import {
 import { openCoordinationForReading } from '../../../host/fs/open.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { jsonText } from '../../../display/text/format.ts';
-import { duration, plural, printable } from '../../../base/strings/words.ts';
+import { shellWords, duration, plural, printable } from '../../../base/strings/words.ts';
 import type { CompletionRecord } from '../../../runner/ledger/completions.ts';
 import { shardOf, type ShardState } from '../../../runner/ledger/rules/ledger.ts';
 import { isSelected } from '../../../runner/ledger/rules/selection.ts';
@@ -351,6 +351,7 @@ const queryFailures = (job: Job): QueryResult => {
     failed.map(({ item, state }) => [item, state.grants - (state.cancelled ? 1 : 0)]),
   );
   const [first] = failed;
+  const listCommand = shellWords(['flockstep', 'results', job.output ?? job.directory, '--failed']);
   const isAnySetAside = job.states?.some(({ setAside }) => setAside.size > 0) === true;
   const why =
     first === undefined
@@ -366,7 +367,7 @@ const queryFailures = (job: Job): QueryResult => {
     remark:
       failed.length > FAILURES_SHOWN
         ? `showing the last ${FAILURES_SHOWN} of ${failed.length} failed items; ` +
-          `\`flockstep results --failed\` lists all`
+          `\`${listCommand}\` lists all`
         : '',
   };
 };
