@@ -53,6 +53,14 @@ test('a startup error that gives its own advice is not followed by the general a
   }
 });
 
+test('the advice for a quoted pipeline or redirection is to add a shell, not to remove the quotes', async (t) => {
+  const { output } = makeFixture(t, 0);
+  for (const line of ['echo {} | cat', 'echo {} >copy']) {
+    const ended = await command(['run', '--output', output, '--', line, ':::', 'a']);
+    assertRefused(ended, 'E_COMMAND', /single argument; write `[^`]+ -c` before it/);
+  }
+});
+
 test('an item fails with the cause if its command is killed, exits non-zero or has a missing interpreter', async (t) => {
   const fixture = makeFixture(t, 3);
   const script = 'case $(cat "$1") in *0) kill -SEGV $$;; *1) exit 9;; esac; cat "$1"';

@@ -73,6 +73,14 @@ const describeExcessLength = (source: CommandSource): string | null => {
   });
 };
 
+/** How to run a whole command line that was passed as one argument. */
+const adviseOnQuotedLine = (line: string): string => {
+  const shell = line.includes('|') ? 'bash -o pipefail -c' : 'sh -c';
+  const advice = `write \`${shell}\` before it`;
+  // Without the quotes, the user's own shell would apply these operators to flockstep itself.
+  return /[|&;<>$`\n]/.test(line) ? advice : `remove the quotes, or ${advice}`;
+};
+
 /**
  * Throws E_COMMAND with a one-line reason if the command cannot run. `path` is the search path for
  * its program, by default the PATH of this process. If it is null, the program is not looked for,
@@ -92,10 +100,9 @@ export const checkCommand = (source: CommandSource, path?: string | null): void 
   const [program = ''] = command;
   const isQuotedCommandLine =
     command.length === 1 && programVaries(source) && /\S\s+\S/.test(program);
-  const shell = program.includes('|') ? 'bash -o pipefail -c' : 'sh -c';
   const refusal = isQuotedCommandLine
     ? `cannot run ${JSON.stringify(program)}, because it was passed as a single argument; ` +
-      `remove the quotes, or write \`${shell}\` before it`
+      adviseOnQuotedLine(program)
     : whyInvalidCommand(command);
   const shouldLocate = path !== null && !programVaries(source);
   const directories = (exactEnvironment()['PATH'] ?? PATH_DEFAULT).split(delimiter);
