@@ -16,6 +16,7 @@ import { DAMAGE_TIMEOUT_MS, RECORD_BYTES_MAX, VISIBILITY_TIMEOUT_MS } from '../r
 import type { Clock } from '../ports/clock.ts';
 import type { SharedDirectory } from '../ports/directory.ts';
 import { withRetry } from './retry-policy.ts';
+import { layout } from '../records/layout.ts';
 
 const RETRY_MS = 20;
 
@@ -45,9 +46,9 @@ export const withRemedy = (reason: string, remedy: string): string =>
 const remedyFor = (path: string, reason: string): string => {
   if (decodeRecordFault(reason) === 'absent')
     return `it may have been purged. Restore it from a backup, or ${PURGE_REMEDY}`;
-  // Do not suggest moving job.json away: it records where each shard starts, so the ledger cannot
-  // be read without it.
-  return path.endsWith('/job.json')
+  // A job cannot resume without these files, so do not suggest moving them away. job.json records
+  // where each shard of the ledger starts, and a job without any view counts as purged.
+  return path.endsWith('/job.json') || path === layout.view(1)
     ? `restore it from a backup, or ${PURGE_REMEDY}`
     : 'move the file away, then run the same command again';
 };

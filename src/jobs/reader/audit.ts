@@ -175,8 +175,8 @@ function* auditSteps({ directory, output }: AuditSources): Steps<Audit> {
   );
   findings.push(...(coverage?.findings ?? []));
   const kept = coverage?.contents.keys() ?? [];
-  const results =
-    output && (yield* auditResults(output, { epoch, retired: chain.retired }, ledger.states, kept));
+  const job = { epoch, retired: chain.retired, isLedgerIntact: ledger.findings.length === 0 };
+  const results = output && (yield* auditResults(output, job, ledger.states, kept));
   return {
     epoch,
     views: chain.views.size,
@@ -474,7 +474,7 @@ function* visitDirectories(
  */
 function* auditResults(
   output: Output,
-  { epoch, retired }: Pick<ResultContext, 'epoch' | 'retired'>,
+  { epoch, retired, isLedgerIntact }: Pick<ResultContext, 'epoch' | 'retired' | 'isLedgerIntact'>,
   states: Shards,
   kept: Iterable<string>,
 ): Steps<{ readonly count: number; readonly findings: readonly ResultFinding[] }> {
@@ -496,7 +496,7 @@ function* auditResults(
     !isSelectedIn(states, attempt.item) && freed.replaced.has(attemptKey(attempt));
   const isFreed = (attempt: AttemptIdentity): boolean =>
     freed.files.has(attemptKey(attempt)) || isReplaced(attempt);
-  const known = { epoch, states, retired, output, exists, pickles, isFreed };
+  const known = { epoch, states, isLedgerIntact, retired, output, exists, pickles, isFreed };
   for (const [item, { result, bytes, path }] of latestInTables(output, epoch)) {
     // Many results can share a table file, one per line. Rerunning an item does not remove its old
     // line, so skip a result if the ledger shows that the item has had a later attempt.
@@ -548,6 +548,8 @@ interface ResultContext {
   readonly item: string;
   readonly epoch: string;
   readonly states: Shards;
+  /** If false, `states` may be incomplete, so a result that contradicts it may well be valid. */
+  readonly isLedgerIntact: boolean;
   /** The epochs of the jobs that were retired from this coordination directory. */
   readonly retired: ReadonlySet<string>;
   readonly output: Output;
@@ -591,6 +593,9 @@ const resultFindings = (
   return checkResult(result, bytes, known).map((text) => ({ path, text }));
 };
 
+const UNCONFIRMED_RESULT =
+  "cannot be confirmed until the problems in the job's ledger are fixed; keep this file";
+
 const checkResult = (result: Result, bytes: Uint8Array | null, known: ResultContext): string[] => {
   known.pickles.noteResult(result);
   const sha256 = bytes === null ? '' : contentDigest(bytes);
@@ -608,5 +613,6 @@ const checkResult = (result: Result, bytes: Uint8Array | null, known: ResultCont
     const size = known.output.sizeOf?.(outputLayout.file(file.sha256)) ?? file.bytes;
     return size === file.bytes ? [] : [`${which} has ${size} bytes instead of ${file.bytes}`];
   });
-  return [...(problem === null ? [] : [problem]), ...damaged];
+  if (problem === null) return damaged;
+  return [known.isLedgerIntact ? problem : UNCONFIRMED_RESULT, ...damaged];
 };

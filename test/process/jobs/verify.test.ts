@@ -292,6 +292,28 @@ describe('verify', () => {
       );
     });
 
+  it('verify advises keeping the results that a damaged ledger cannot confirm', (test) => {
+    for (const pathIn of [
+      (job: Job) => job.state('job.json'),
+      (job: Job) => join(busyShard(job).folder, '2.json'),
+    ]) {
+      const job = copyFor(test);
+      writeFileSync(pathIn(job), '');
+      const results = texts(job).filter((text) => text.startsWith('results/'));
+      assert.notEqual(results.length, 0);
+      for (const text of results) assert.match(text, /cannot be confirmed .* keep this file$/);
+    }
+  });
+
+  it("verify does not advise moving a job's only view away if it is damaged", async (test) => {
+    const { dir } = copyFor(test);
+    rmSync(join(dir, 'views/2.json'));
+    writeFileSync(join(dir, 'views/1.json'), '');
+    const { status, stderr } = await command(['verify', dir]);
+    assert.equal(status, 69);
+    assert.match(stderr, /1\.json: the file is empty; restore it from a backup, or remove/);
+  });
+
   it('verify exits with 1 and prints one line per problem', async (test) => {
     const job = copyFor(test);
     rmSync(firstResult(job));
@@ -300,6 +322,7 @@ describe('verify', () => {
     assert.match(ended.stdout, /1 problem found in job/);
     assert.match(ended.stdout, /\nIf the job was running, verify again .* from a backup.*\n$/);
     assert.match(ended.stdout, /out\/results\/.*: is missing, so the result of .+ is lost/);
+    assert.match(ended.stdout, /To remake damaged results instead, verify again with --contents/);
     // Without --output, `verify` does not check the output directory.
     assert.equal((await command(['verify', job.dir])).status, 0);
   });

@@ -51,6 +51,16 @@ const recordOf = (audit: CountedAudit): Verification => {
   return record;
 };
 
+const generalAdviceFor = ({ contents, findings }: Verification): string => {
+  const advice =
+    'If the job was running, verify again after it stops. Otherwise, restore the listed ' +
+    'files from a backup, unless another remedy is shown.';
+  // A run remakes a damaged result only after --contents has marked it as lost.
+  return contents === undefined && findings.every(({ root }) => root === 'output')
+    ? `${advice} To remake damaged results instead, verify again with --contents.`
+    : advice;
+};
+
 const formatVerification = (
   record: Verification,
   roots: Readonly<Record<string, string>>,
@@ -90,12 +100,7 @@ const formatVerification = (
       (results === null
         ? '; to check the results too, specify the job by its output directory'
         : ''),
-    ...(record.findingsCount === 0
-      ? []
-      : [
-          'If the job was running, verify again after it stops. Otherwise, restore the listed ' +
-            'files from a backup, unless another remedy is shown.',
-        ]),
+    ...(record.findingsCount === 0 ? [] : [generalAdviceFor(record)]),
     '',
   ].join('\n');
 };

@@ -36,7 +36,7 @@ const MISSING_TRANSACTION = 'the file is missing, and may have been purged';
 /** A transaction has no second copy, so the message tells the user how to recover. */
 const RESTORE_REMEDY =
   'restore the transaction from a backup. Failing that, if it is the last one in its shard, ' +
-  'move it away; the work that it recorded will run again';
+  'move it away, and the work that it recorded will run again. Otherwise, start a new job';
 
 const READ_PAUSE_MS_MAX = 100;
 /** The maximum number of transactions read in parallel. */
