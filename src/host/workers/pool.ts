@@ -182,6 +182,8 @@ export class HostedWorkerPool implements WorkerPool {
   /** Set while the `--setup` command runs. */
   private onSetupResult: ((result: CommandResult) => void) | null = null;
   private shutdownState: ShutdownState | null = null;
+  /** The latest value that `now` has returned. */
+  private shutdownClockMs = Number.NEGATIVE_INFINITY;
   private readonly shutdownEnded = deferred();
   private shutdownResult: Promise<ShutdownOutcome> | null = null;
   /** Deadlines for replies of the host, cleared when it is gone. */
@@ -350,9 +352,14 @@ export class HostedWorkerPool implements WorkerPool {
   /**
    * The clock for the shutdown deadline. It pauses during a file server outage, which delays the
    * host too.
+   *
+   * It never goes backwards. Subtracting the outages does not ensure that: an outage is detected
+   * seconds after it begins, and its duration comes from a separate reading of the time.
    */
   private now(): number {
-    return performance.now() - (this.permittedUntilMs === null ? 0 : outages.totalMs);
+    const outagesMs = this.permittedUntilMs === null ? 0 : outages.totalMs;
+    this.shutdownClockMs = Math.max(this.shutdownClockMs, performance.now() - outagesMs);
+    return this.shutdownClockMs;
   }
 
   /** Calls `check` after a period of `boundMs` that no outage has interrupted. */

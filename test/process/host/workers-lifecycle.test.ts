@@ -13,6 +13,7 @@ import { itemId, killAllWith, SEED, shell, startPool } from '../workers-helpers.
 import { temporaryDirectory } from '../../support/fs.ts';
 import { waitUntil } from '../../support/wait.ts';
 import { processesWith } from '../../support/processes.ts';
+import { outages } from '../../../src/host/fs/hangs/outages.ts';
 
 const MASTER = fileURLToPath(new URL('../workers-master.js', import.meta.url));
 
@@ -56,6 +57,16 @@ test('killing a master with SIGKILL also terminates its worker host and all comm
   await waitUntil(() => processesWith(mark).length === 0, 'no process of a command is left');
   await waitUntil(() => !isAlive(host), 'the host is gone');
   assert.ok(existsSync(noted), 'the commands got their TERM first');
+});
+
+test('a shutdown completes if it detects an outage that began before it @gate', async (t) => {
+  const { pool } = await startPool(t);
+  const hourMs = 3_600_000;
+  pool.permitRunning(hourMs);
+  const shutdown = pool.shutdown({ seed: SEED, graceMs: hourMs });
+  t.mock.getter(outages, 'totalMs', () => hourMs);
+  const { clean, elapsedMs } = await shutdown;
+  assert.deepEqual({ clean, elapsedMs }, { clean: true, elapsedMs: 0 });
 });
 
 test('the worker host ignores SIGINT, SIGTERM and SIGHUP', async (t) => {
