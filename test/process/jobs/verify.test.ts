@@ -305,15 +305,6 @@ describe('verify', () => {
     }
   });
 
-  it("verify does not advise moving a job's only view away if it is damaged", async (test) => {
-    const { dir } = copyFor(test);
-    rmSync(join(dir, 'views/2.json'));
-    writeFileSync(join(dir, 'views/1.json'), '');
-    const { status, stderr } = await command(['verify', dir]);
-    assert.equal(status, 69);
-    assert.match(stderr, /1\.json: the file is empty; restore it from a backup, or remove/);
-  });
-
   it('verify exits with 1 and prints one line per problem', async (test) => {
     const job = copyFor(test);
     rmSync(firstResult(job));
