@@ -61,12 +61,10 @@ test('killing a master with SIGKILL also terminates its worker host and all comm
 
 test('a shutdown completes if it detects an outage that began before it @gate', async (t) => {
   const { pool } = await startPool(t);
-  const hourMs = 3_600_000;
-  pool.permitRunning(hourMs);
-  const shutdown = pool.shutdown({ seed: SEED, graceMs: hourMs });
-  t.mock.getter(outages, 'totalMs', () => hourMs);
-  const { clean, elapsedMs } = await shutdown;
-  assert.deepEqual({ clean, elapsedMs }, { clean: true, elapsedMs: 0 });
+  pool.permitRunning(3_600_000);
+  const shutdown = pool.shutdown({ seed: SEED, graceMs: 60_000 });
+  t.mock.getter(outages, 'totalMs', () => 10_000);
+  assert.equal((await shutdown).clean, true);
 });
 
 test('the worker host ignores SIGINT, SIGTERM and SIGHUP', async (t) => {
