@@ -2,7 +2,6 @@
 import { setMaxListeners } from 'node:events';
 import type { Clock } from '../ports/clock.ts';
 import { deferred } from './queues.ts';
-import type { OutagePort } from '../ports/outages.ts';
 
 /**
  * Settles like `work`, unless the signal aborts first, in which case it rejects with the signal's
@@ -34,17 +33,15 @@ export const within = async <T>(
   }
 };
 
-/** Like `clock.sleep`, but the time of a file server outage does not count. */
-export const sleepExcludingOutages = async (
-  { clock, outages }: { readonly clock: Clock; readonly outages?: OutagePort | undefined },
-  ms: number,
-  signal?: AbortSignal,
-): Promise<void> => {
-  const now = (): number => clock.now() - (outages?.totalMs ?? 0);
-  const untilMs = now() + ms;
-  await clock.sleep(ms, signal);
-  if (outages === undefined) return;
-  while (signal?.aborted !== true && now() < untilMs) await clock.sleep(untilMs - now(), signal);
+/** Calls `use` with a signal that aborts after `limitMs`. Leaves no timer running. */
+export const withDeadline = <T>(
+  clock: Pick<Clock, 'sleep'>,
+  limitMs: number,
+  use: (signal: AbortSignal) => Promise<T>,
+): Promise<T> => {
+  const limit = new AbortController();
+  void clock.sleep(limitMs, limit.signal).then(() => limit.abort());
+  return use(limit.signal).finally(() => limit.abort('ended'));
 };
 
 /**

@@ -19,7 +19,7 @@ import {
   hasCode,
 } from '../../base/errors/errors.ts';
 import { largeViewBeatMs } from '../members/rules/intervals.ts';
-import { HEARTBEAT_MS, OUTAGE_MS_MIN } from '../../base/records/limits.ts';
+import { HEARTBEAT_MS } from '../../base/records/limits.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import { isLeaving, jobStopOf } from './rules/lifecycle.ts';
 import { endsJob } from '../members/rules/view-change.ts';
@@ -27,6 +27,7 @@ import {
   isPayloadStatistics,
   type PayloadStatistics,
 } from '../../base/records/generated/payload-statistics.ts';
+import { pausingClock } from '../../base/async/pausing-clock.ts';
 import { deferred } from '../../base/async/queues.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import { agree, exchangeError } from '../members/agreement.ts';
@@ -225,19 +226,18 @@ export class ViewRun {
       POLL_MS,
       largeViewBeatMs(view.members.length, memberIntervalsOf(this.membership)),
     );
-    let checkedAtMs = ports.clock.now();
+    // A hung file call has its own deadline, so it does not count as time spent on the proof.
+    const retryClock = pausingClock(ports.clock);
+    let checkedAtMs = retryClock.now();
     while (!signal.aborted && this.isCurrent && this.lifecycle.failure.error === null) {
       try {
         await this.pollUnread(pauseMs);
         this.markSuperseded(
           await this.monitor.check({ opening: this.lifecycle.state.stage === 'opening' }),
         );
-        const elapsedMs = ports.clock.now() - checkedAtMs;
+        const elapsedMs = retryClock.now() - checkedAtMs;
         checkedAtMs += elapsedMs;
-        // Charge the elapsed time against the limit for retrying the proof, but at most
-        // `OUTAGE_MS_MIN` per iteration. A longer gap was not spent on the proof: either a file
-        // operation hung, which has its own deadline, or this process was stopped.
-        this.lifecycle.checkRetries(Math.min(elapsedMs, OUTAGE_MS_MIN));
+        this.lifecycle.checkRetries(elapsedMs);
       } catch (error) {
         this.lifecycle.fatal(error);
       }

@@ -17,7 +17,8 @@ import { attachedPath } from '../run/hold.ts';
 import { writeJobFile, type ExecutorConfiguration } from './configuration.ts';
 import type { Runner, RunnerEvents } from './runner.ts';
 import { outages } from '../../host/fs/hangs/outages.ts';
-import { sleepExcludingOutages } from '../../base/async/waiting.ts';
+import { pausingClock } from '../../base/async/pausing-clock.ts';
+import { withDeadline } from '../../base/async/waiting.ts';
 import { RealClock } from '../../host/process/clock.ts';
 import { guardJob } from '../run/guard.ts';
 
@@ -26,14 +27,10 @@ const ANSWER_TIMEOUT_MS = 120_000;
 /** After a job ends, its last results may take this long to become visible and be read. */
 const LAST_RESULTS_MS = 90_000;
 
-const sleep = (ms: number, signal: AbortSignal): Promise<void> =>
-  sleepExcludingOutages({ clock: new RealClock(), outages }, ms, signal);
+const clock = pausingClock(new RealClock(), outages);
 
-const withinAnswerTimeout = <T>(wait: (signal: AbortSignal) => Promise<T>): Promise<T> => {
-  const timeout = new AbortController();
-  void sleep(ANSWER_TIMEOUT_MS, timeout.signal).then(() => timeout.abort());
-  return wait(timeout.signal).finally(() => timeout.abort());
-};
+const withinAnswerTimeout = <T>(wait: (signal: AbortSignal) => Promise<T>): Promise<T> =>
+  withDeadline(clock, ANSWER_TIMEOUT_MS, wait);
 
 export class SubmittedNodes implements Runner {
   readonly isDetached = true;
@@ -127,7 +124,7 @@ export class SubmittedNodes implements Runner {
   private async failWhenJobEnds(signal: AbortSignal): Promise<never> {
     const { error } = await waitForJob(this.directory.root, { signal });
     if (error !== null) throw error;
-    await sleep(LAST_RESULTS_MS, signal);
+    await clock.sleep(LAST_RESULTS_MS, signal);
     signal.throwIfAborted();
     throw new FlockstepError(
       'E_INTERRUPTED',

@@ -7,7 +7,7 @@ import { within } from '../../base/async/waiting.ts';
 /** The longest delay that `setTimeout` supports. A longer one overflows and fires immediately. */
 export const TIMER_MS_MAX = 2 ** 31 - 1;
 
-const sleepOnce = (ms: number, signal?: AbortSignal): Promise<void> =>
+const sleepOnce = (ms: number, keepsAlive: boolean, signal?: AbortSignal): Promise<void> =>
   new Promise((resolve) => {
     if (signal?.aborted) return resolve();
     const finish = (): void => {
@@ -16,12 +16,20 @@ const sleepOnce = (ms: number, signal?: AbortSignal): Promise<void> =>
       resolve();
     };
     const timer = setTimeout(finish, ms);
+    if (!keepsAlive) timer.unref();
     // Many sleeps may share one signal, so turn off Node's warning about leaked listeners.
     if (signal !== undefined) setMaxListeners(0, signal);
     signal?.addEventListener('abort', finish, { once: true });
   });
 
 export class RealClock implements Clock {
+  private readonly keepsAlive: boolean;
+
+  /** Without `keepsAlive`, a pending sleep does not prevent the process from exiting. */
+  constructor({ keepsAlive = true } = {}) {
+    this.keepsAlive = keepsAlive;
+  }
+
   now(): number {
     return performance.now();
   }
@@ -34,7 +42,7 @@ export class RealClock implements Clock {
     let restMs = ms;
     while (restMs > 0) {
       if (signal?.aborted) return;
-      await sleepOnce(Math.min(restMs, TIMER_MS_MAX), signal);
+      await sleepOnce(Math.min(restMs, TIMER_MS_MAX), this.keepsAlive, signal);
       restMs -= TIMER_MS_MAX;
     }
   }

@@ -59,7 +59,8 @@ import { LineSplitter } from '../../base/strings/lines.ts';
 import { isProgrammingError } from '../../base/errors/expected-failures.ts';
 import { deferred, type Deferred } from '../../base/async/queues.ts';
 import { COMMAND_DEFAULTS, type CommandOptions } from './command/options.ts';
-import { TIMER_MS_MAX } from '../process/clock.ts';
+import { pausingClock } from '../../base/async/pausing-clock.ts';
+import { RealClock, TIMER_MS_MAX } from '../process/clock.ts';
 import { outages } from '../fs/hangs/outages.ts';
 
 /** How messages refer to the worker host. */
@@ -182,12 +183,14 @@ export class HostedWorkerPool implements WorkerPool {
   /** Set while the `--setup` command runs. */
   private onSetupResult: ((result: CommandResult) => void) | null = null;
   private shutdownState: ShutdownState | null = null;
-  /** The latest value that `now` has returned. */
-  private shutdownClockMs = Number.NEGATIVE_INFINITY;
+  /**
+   * The clock for the deadlines of the host, which an outage delays too.
+   */
+  private readonly clock = pausingClock(new RealClock({ keepsAlive: false }), outages);
   private readonly shutdownEnded = deferred();
   private shutdownResult: Promise<ShutdownOutcome> | null = null;
-  /** Deadlines for replies of the host, cleared when it is gone. */
-  private readonly hostTimers: NodeJS.Timeout[] = [];
+  /** Cancels the deadlines for replies of the host when it is gone. */
+  private readonly hostDeadlines = new AbortController();
   /** True once the host has exited or been killed. */
   private isHostGone = false;
   /**
@@ -349,26 +352,10 @@ export class HostedWorkerPool implements WorkerPool {
     this.outbox?.flush();
   }
 
-  /**
-   * The clock for the shutdown deadline. It pauses during a file server outage, which delays the
-   * host too.
-   *
-   * It never goes backwards. Subtracting the outages does not ensure that: an outage is detected
-   * seconds after it begins, and its duration comes from a separate reading of the time.
-   */
-  private now(): number {
-    const outagesMs = this.permittedUntilMs === null ? 0 : outages.totalMs;
-    this.shutdownClockMs = Math.max(this.shutdownClockMs, performance.now() - outagesMs);
-    return this.shutdownClockMs;
-  }
-
-  /** Calls `check` after a period of `boundMs` that no outage has interrupted. */
+  /** Calls `check` after `boundMs`, unless the host is gone by then. */
   private expectReplyWithin(boundMs: number, check: () => void): void {
-    const timer = setTimeout(() => {
-      if (this.permittedUntilMs !== null && outages.sinceLastMs < boundMs) timer.refresh();
-      else check();
-    }, boundMs);
-    this.hostTimers.push(timer.unref());
+    const { signal } = this.hostDeadlines;
+    void this.clock.sleep(boundMs, signal).then(() => signal.aborted || check());
   }
 
   /**
@@ -383,7 +370,7 @@ export class HostedWorkerPool implements WorkerPool {
   private async runShutdown(options: { seed: string; graceMs: number }): Promise<ShutdownOutcome> {
     this.resources?.cancel();
     if (this.onSetupResult !== null) this.killAll();
-    const startedAt = this.now();
+    const startedAt = this.clock.now();
     // If no worker has become ready yet, no command can be running, so there are no workers to
     // stop.
     const workers = this.startsOnDemand && this.unstarted.size === this.size ? 0 : this.size;
@@ -398,7 +385,7 @@ export class HostedWorkerPool implements WorkerPool {
     const timer = this.pollShutdownDeadline(startedAt + options.graceMs);
     await this.shutdownEnded.promise;
     clearInterval(timer);
-    const outcome = shutdownOutcome(this.shutdownState as ShutdownState, this.now());
+    const outcome = shutdownOutcome(this.shutdownState as ShutdownState, this.clock.now());
     await this.endHost(outcome.clean);
     await this.resources?.close();
     return outcome;
@@ -410,10 +397,10 @@ export class HostedWorkerPool implements WorkerPool {
    */
   private pollShutdownDeadline(deadlineMs: number): NodeJS.Timeout {
     const poll = (): void => {
-      if (this.now() >= deadlineMs) this.advanceShutdown({ kind: 'poll' });
+      if (this.clock.now() >= deadlineMs) this.advanceShutdown({ kind: 'poll' });
     };
     poll();
-    return setInterval(poll, Math.min(POLL_MS_MAX, Math.max(1, deadlineMs - this.now())));
+    return setInterval(poll, Math.min(POLL_MS_MAX, Math.max(1, deadlineMs - this.clock.now())));
   }
 
   private spawnHost(): void {
@@ -571,7 +558,7 @@ export class HostedWorkerPool implements WorkerPool {
   /** Passes an event to the shutdown state machine. Does nothing before the shutdown has begun. */
   private advanceShutdown(event: ShutdownEvent): void {
     if (this.shutdownState === null) return;
-    this.applyShutdownStep(stepShutdown(this.shutdownState, event, this.now()));
+    this.applyShutdownStep(stepShutdown(this.shutdownState, event, this.clock.now()));
   }
 
   private applyShutdownStep(step: ShutdownStep): void {
@@ -607,7 +594,7 @@ export class HostedWorkerPool implements WorkerPool {
     if (this.isHostGone) return;
     this.isHostGone = true;
     outages.abandon(this);
-    for (const timer of this.hostTimers) clearTimeout(timer);
+    this.hostDeadlines.abort('gone');
     this.host?.signal('SIGKILL');
     for (const group of this.groups.values()) signalGroup(group, 'SIGKILL');
     // Also kill any commands whose start was never reported. There can be none if every worker has

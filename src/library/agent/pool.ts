@@ -32,7 +32,7 @@ import type {
 import type { AgentMessage, AgentRequestOf } from '../../coordinator/wire/messages.ts';
 import { streamDigestOf, resultOfCompletion, type WriteFile } from './completion.ts';
 import type { OutagePort } from '../../base/ports/outages.ts';
-import { sleepExcludingOutages } from '../../base/async/waiting.ts';
+import { pausingClock } from '../../base/async/pausing-clock.ts';
 
 type Lease = Pick<Assignment, 'item' | 'token'>;
 /** How an attempt ended. */
@@ -357,7 +357,8 @@ export class ClientPool implements WorkerPool {
     why: string,
     attemptOutcome: AttemptOutcome,
   ): Promise<void> {
-    await sleepExcludingOutages(this.options, delayMs, held.timer.signal);
+    const { clock, outages } = this.options;
+    await pausingClock(clock, outages).sleep(delayMs, held.timer.signal);
     if (this.held.has(held)) this.revoke(held, why, attemptOutcome);
   }
 

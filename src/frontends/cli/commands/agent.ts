@@ -46,6 +46,7 @@ import { version } from '../version.ts';
 import { writeWithParents } from '../../../host/fs/user-files.ts';
 import { createFailureLog } from '../../run/agent-failures.ts';
 import { extraMemberNotice } from '../../../library/agent/extra-member.ts';
+import { pausingClock } from '../../../base/async/pausing-clock.ts';
 import { outages } from '../../../host/fs/hangs/outages.ts';
 import { reconnectMsOf, ridesOutOutages } from '../../../coordinator/members/outage-policy.ts';
 
@@ -220,18 +221,20 @@ const createMasterRunner = (
 };
 
 /**
- * Starts a timer that forces an exit if the agent's shutdown takes too long. A clean shutdown needs
- * the file server and the other members, so the deadline is extended during a file server outage
- * and the recovery from it.
+ * Forces an exit if the agent's shutdown takes too long, unless `signal` aborts first. A clean
+ * shutdown needs the file server and the other members, so an outage does not count, and the
+ * members get time to reconnect after it.
  */
-const startShutdownDeadline = (options: Settings['master']): NodeJS.Timeout => {
+const enforceShutdownDeadline = async (
+  options: Settings['master'],
+  signal: AbortSignal,
+): Promise<void> => {
+  const clock = pausingClock(new RealClock(), ridesOutOutages(options) ? outages : undefined);
   const deadlineMs = options.shutdownGraceMs + DISCONNECT_MARGIN_MS;
-  const timer = setTimeout(() => {
-    const isRecovering = outages.sinceLastMs < deadlineMs + reconnectMsOf(options);
-    if (ridesOutOutages(options) && isRecovering) timer.refresh();
-    else void exitWith(70);
-  }, deadlineMs);
-  return timer;
+  await clock.sleep(deadlineMs, signal);
+  if (ridesOutOutages(options))
+    await clock.sleep(deadlineMs + reconnectMsOf(options) - outages.sinceLastMs, signal);
+  if (!signal.aborted) await exitWith(70);
 };
 
 /**
@@ -299,9 +302,10 @@ export const agent = async (parsed: Parsed): Promise<number> => {
   });
   guardStop(stop);
   const releaseEventLoop = guardEventLoop();
-  let shutdownTimer: NodeJS.Timeout | null = null;
+  const ended = new AbortController();
+  let shutdownDeadline: Promise<void> | undefined;
   const gone = (): void => {
-    shutdownTimer ??= startShutdownDeadline(settings.master);
+    shutdownDeadline ??= enforceShutdownDeadline(settings.master, ended.signal);
     agentInstance.clientGone();
   };
   const died = (): void => {
@@ -310,7 +314,7 @@ export const agent = async (parsed: Parsed): Promise<number> => {
   };
   readLines(agentInstance, output, program, { gone, died });
   const exitCode = await agentInstance.ended;
-  if (shutdownTimer !== null) clearTimeout(shutdownTimer);
+  ended.abort();
   stop.dispose();
   releaseEventLoop();
   await withinRealTime(2000, output.flushed());

@@ -29,6 +29,8 @@ import {
 } from './lock-messages.ts';
 import { packageFile } from '../../process/package-files.ts';
 import { withTaskLimit } from '../../process/task-limits.ts';
+import { pausingClock } from '../../../base/async/pausing-clock.ts';
+import { RealClock } from '../../process/clock.ts';
 import { outages } from '../hangs/outages.ts';
 
 /**
@@ -125,11 +127,10 @@ export class LockHelper {
    * The calls that were sent and not yet answered, in the order in which the process performs them.
    */
   #inFlight: LockProcessCall[] = [];
-  /**
-   * When the process started the oldest call in flight. Until the process is ready, the time at
-   * which it was spawned.
-   */
+  /** When the process started the oldest call in flight. */
   #startedAtMs = performance.now();
+  /** Outages do not count towards the startup, because Node may be installed on the server. */
+  readonly #startupClock = pausingClock(new RealClock(), outages);
   #isReady = false;
   /**
    * The `#startedAtMs` of the last call that was passed to `onLate`. It ensures that each slow call
@@ -285,10 +286,7 @@ export class LockHelper {
       return;
     }
     const startedAtMs = this.#startedAtMs;
-    const ageMs = performance.now() - startedAtMs;
-    // Do not time out a start during or just after an outage: Node itself may be installed on the
-    // unresponsive server.
-    if (!this.#isReady && outages.sinceLastMs < START_TIMEOUT_MS) return;
+    const ageMs = this.#isReady ? performance.now() - startedAtMs : this.#startupClock.now();
     const limitMs = this.#isReady ? this.#options.callTimeoutMs : START_TIMEOUT_MS;
     const [oldestCall] = this.#inFlight;
     if (oldestCall !== undefined && ageMs >= LATE_MS && this.#reportedStartMs !== startedAtMs) {

@@ -14,7 +14,8 @@ import { CrashExaminer } from './examine.ts';
 import { Processes } from './processes.ts';
 import { runTmin } from './tmin.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
-import { TIMER_MS_MAX } from '../../process/clock.ts';
+import { withDeadline } from '../../../base/async/waiting.ts';
+import { RealClock } from '../../process/clock.ts';
 
 /**
  * Each of the two afl-tmin runs gets this fraction of the time limit, which leaves time to verify
@@ -42,19 +43,12 @@ export type Minimized =
   | { readonly outcome: 'impossible'; readonly reason: string };
 
 /** Calls `use` with a signal that aborts when `outer` does, or after `limitMs`. */
-const withTimeLimit = async <T>(
+const withTimeLimit = <T>(
   limitMs: number,
   outer: AbortSignal,
   use: (stop: AbortSignal) => Promise<T>,
-): Promise<T> => {
-  const limit = new AbortController();
-  const timer = setTimeout(() => limit.abort(), Math.min(limitMs, TIMER_MS_MAX));
-  try {
-    return await use(AbortSignal.any([outer, limit.signal]));
-  } finally {
-    clearTimeout(timer);
-  }
-};
+): Promise<T> =>
+  withDeadline(new RealClock(), limitMs, (limit) => use(AbortSignal.any([outer, limit])));
 
 /**
  * Shrinks an input by removing blocks. No other mutation is tried, because each test is expensive.
