@@ -23,6 +23,13 @@ export interface ClientIdentity {
   readonly mount: { readonly type: string; readonly source: string; readonly options: string };
 }
 
+/** How the records of a job describe a master's process. */
+export interface MemberProcess {
+  readonly incarnation: string;
+  readonly host: string;
+  readonly pid: number;
+}
+
 export interface IdentityPort {
   /** Rereads the identity on each call, because a remount changes it. Throws on failure. */
   observe(): ClientIdentity;

@@ -11,7 +11,7 @@ import type { HybridContext, HybridPort } from './hybrid.ts';
 import type { Reach } from './reach.ts';
 import type { Wakeup } from './wakeup.ts';
 import type { Random } from './random.ts';
-import type { IdentityPort } from './identity.ts';
+import type { IdentityPort, MemberProcess } from './identity.ts';
 import type { WorkerPool } from './workers.ts';
 import type { JournalFiles } from './journal.ts';
 import type { ClusterKey } from '../records/cluster-key.ts';
@@ -24,7 +24,7 @@ import type { OutagePort } from './outages.ts';
 
 /** The ports that a master needs to enter a view and prove the lock. */
 export interface ControlPorts {
-  /** 16 random bytes as hex that identify this run of the process and are never reused. */
+  /** 32 hex digits that identify this run of the process and are never reused. */
   readonly incarnation: string;
   readonly directory: SharedDirectory;
   readonly locks: LockPort;
@@ -58,8 +58,8 @@ export interface ControlPorts {
   readonly lacksRoom?: () => string;
   /** If this is absent, the master still waits out an outage, but emits no events about it. */
   readonly outages?: OutagePort;
-  /** Whether the member ran on this host and its process no longer exists. */
-  readonly isMissing?: (member: { readonly host: string; readonly pid: number }) => boolean;
+  /** Whether the member's process is known to have ended. */
+  readonly isMissing?: (member: MemberProcess) => boolean;
 }
 
 /** The ports for calls between masters. */

@@ -51,9 +51,7 @@ export const untilLostMs = (silentMs: number, memberTtlMs: number): number =>
 
 /**
  * True if a member counts as lost [P-172]. That normally takes the member TTL. A shorter timeout
- * applies if the member ran on this host and its pid no longer exists (`isMissing`). A missing pid
- * alone is not enough, because the member may be running in another container, where its pid is not
- * visible.
+ * applies if its process is known to have ended (`isMissing`).
  */
 export const isLost = (
   silentMs: number,

@@ -7,7 +7,6 @@
  * stale as soon as it is read.
  */
 import { readLastCoverageEntry } from '../../runner/explore/log.ts';
-import { hostname } from 'node:os';
 import { NO_TOTALS, type CoverageTotals } from '../../base/records/exploration/entry.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { readNewestRecords, type Iteration } from '../../coordinator/group/iterate/records.ts';
@@ -18,7 +17,7 @@ import { silentLog } from '../../base/ports/log.ts';
 import { readRecordOnce } from '../../base/async/record-reader.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { FileLocks } from '../../host/fs/locks/locks.ts';
-import { isDeadOnThisHost } from '../../host/fs/mount/identity.ts';
+import { isKnownDead, sharesPids } from '../../host/process/incarnation.ts';
 import { RealClock } from '../../host/process/clock.ts';
 import { processFacts } from '../../host/process/process-facts.ts';
 import { realRandom } from '../../host/process/random.ts';
@@ -75,8 +74,8 @@ export interface JobPorts<D extends SharedDirectory = RealDirectory> extends Led
  */
 export type OnStep = (description: string) => void;
 
-const isStopped = ({ host, pid }: Member): boolean =>
-  host === hostname() && processFacts(pid).state === 'stopped';
+const isStopped = (member: Member): boolean =>
+  sharesPids(member) && processFacts(member.pid).state === 'stopped';
 
 const followedLedgers = new Map<string, LedgerPorts['knownStates']>();
 
@@ -94,7 +93,7 @@ export const portsOf = (directory: RealDirectory): JobPorts => ({
   locks: new FileLocks(directory.root),
   random: realRandom,
   log: silentLog,
-  isMissing: isDeadOnThisHost,
+  isMissing: isKnownDead,
   isStopped,
   outages,
   clockLeadMs: () => clockLeadMs(directory),

@@ -14,7 +14,8 @@ import { loadFlock } from '../../host/fs/locks/flock.ts';
 import { parseInputSources } from '../../host/inputs/files/source.ts';
 import { COORDINATION_DIRECTORY, linkJobDirectories } from '../../host/fs/job-links.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
-import { directoryIdentity, isDeadOnThisHost, RealIdentity } from '../../host/fs/mount/identity.ts';
+import { directoryIdentity, RealIdentity } from '../../host/fs/mount/identity.ts';
+import { isKnownDead, newIncarnation } from '../../host/process/incarnation.ts';
 import { DirectoryJournalFiles } from '../../host/fs/journal.ts';
 import { LockProcess } from '../../host/fs/locks/lock-process.ts';
 import { mountOf } from '../../host/fs/mount/mount.ts';
@@ -99,7 +100,7 @@ const controlPorts = (
   outageTimeoutMs: number | null,
 ): ControlPorts & Required<Pick<MasterPorts, 'nextIncarnation'>> => {
   const clock = new RealClock();
-  let incarnation = realRandom.hex(16);
+  let incarnation = newIncarnation();
   const { medium } = directory;
   const locks = new LockProcess({
     root: dir,
@@ -116,7 +117,7 @@ const controlPorts = (
     locks,
     clock,
     incarnation,
-    nextIncarnation: () => (incarnation = realRandom.hex(16)),
+    nextIncarnation: () => (incarnation = newIncarnation()),
     wakeup: new DirectoryWakeup({
       clock,
       watched: directory.hostPath(layout.registers),
@@ -130,7 +131,7 @@ const controlPorts = (
     reach: (reach) => medium.setReach(reach),
     readsQuickly: () => medium.isQuick,
     lacksRoom: () => findSpaceShortage(dir) ?? '',
-    isMissing: isDeadOnThisHost,
+    isMissing: isKnownDead,
     ...(outageTimeoutMs !== null && { outages }),
     random: realRandom,
     identity: new RealIdentity(dir),

@@ -6,7 +6,7 @@
  * mounts of a network file system with separate superblocks are two clients. No option, file or
  * environment variable overrides this, and an identity that a test injects is marked as synthetic.
  */
-import { constants, existsSync, fstatSync, readFileSync, statSync } from 'node:fs';
+import { constants, fstatSync, readFileSync, statSync } from 'node:fs';
 import { hostname, release, type } from 'node:os';
 import { invariant } from '../../../base/errors/assert.ts';
 import { storeErrorWithAdvice, withStoreError } from '../../../base/errors/errors.ts';
@@ -15,8 +15,8 @@ import { mountWithFuseOptions } from './mount-options.ts';
 import type { FileIdentity } from '../../../base/ports/locks.ts';
 import { fileIdentityOf } from '../file-stamp.ts';
 import { withOpenedSync } from '../read.ts';
+import { BOOT_ID_PATH } from '../../process/incarnation.ts';
 
-const BOOT_ID = '/proc/sys/kernel/random/boot_id';
 const CLIENT_CHARACTERS_MAX = 255;
 const ROOT_FLAGS = constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW;
 
@@ -33,21 +33,15 @@ export const deviceText = (device: bigint): string => {
 
 const readBootId = (): string => {
   try {
-    return readFileSync(BOOT_ID, 'utf8').trim();
+    return readFileSync(BOOT_ID_PATH, 'utf8').trim();
   } catch (error) {
     const advice = 'flockstep identifies this host by that file, so /proc must be mounted';
-    throw storeErrorWithAdvice('read the boot id from', BOOT_ID, error, advice);
+    throw storeErrorWithAdvice('read the boot id from', BOOT_ID_PATH, error, advice);
   }
 };
 
 const superblockOf = (directory: string): string =>
   withStoreError('look at', directory, () => deviceText(statSync(directory, { bigint: true }).dev));
-
-/**
- * True if the member ran on this host, going by its host name, and its process no longer exists.
- */
-export const isDeadOnThisHost = ({ host, pid }: Pick<ClientIdentity, 'host' | 'pid'>): boolean =>
-  host === hostname() && !existsSync(`/proc/${pid}`);
 
 export class RealIdentity implements IdentityPort {
   readonly #directory: string;

@@ -4,7 +4,7 @@
  * overview (a periodic summary) and this host's process table.
  */
 import { readdirSync, statSync } from 'node:fs';
-import { hostname } from 'node:os';
+import { sharesPids } from '../../../host/process/incarnation.ts';
 import {
   findLockedFile,
   processFacts,
@@ -31,8 +31,6 @@ import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 /** How long to wait for a heartbeat from a master that is trying to join. */
 const JOINER_HEARTBEAT_WAIT_MS = 1_500;
-/** How long to wait for a heartbeat from a member, in heartbeat intervals. */
-const BEATS_WATCHED = 1.5;
 /** The maximum number of registers to read when looking for masters that are waiting to join. */
 const ARRIVED_MAX = 256;
 
@@ -47,20 +45,16 @@ export interface MemberObservations {
 const isDeadOrStopped = (process: ProcessFacts | undefined): boolean =>
   process?.state === 'absent' || process?.state === 'stopped';
 
-const isHere = ({ host }: View['members'][number]): boolean => host === hostname();
-
 /**
  * Whether the member's process is on this host and is dead or stopped. The default check in
  * `JobReader` covers only dead processes.
  */
 export const isGoneHere = (member: View['members'][number]): boolean =>
-  isHere(member) && isDeadOrStopped(processFacts(member.pid));
+  sharesPids(member) && isDeadOrStopped(processFacts(member.pid));
 
 /**
  * Collects the overview, the registers and the state of the masters' processes on this host. The
- * process table reveals a dead master sooner than the overview does. However, a live master in
- * another container with the same host name would also seem to have no process. If no local master
- * appears to be running, this therefore waits for heartbeats, which override the process table.
+ * process table reveals a dead master sooner than the overview does.
  */
 export const watchMembers = async (job: JobReader): Promise<MemberObservations> => {
   const { directory, clock } = job.ports;
@@ -70,12 +64,8 @@ export const watchMembers = async (job: JobReader): Promise<MemberObservations> 
     ({ incarnation }) => new PeerRegister(directory, clock, incarnation),
   );
   for (const register of registers) pollQuietly(register);
-  const here = view.members.filter(isHere);
+  const here = view.members.filter(sharesPids);
   const processes = new Map(here.map(({ rank, pid }) => [rank, processFacts(pid)]));
-  if (overview !== null && ![...processes.values()].some((each) => !isDeadOrStopped(each))) {
-    const unconfirmed = registers.filter((_, rank) => processes.get(rank)?.state === 'absent');
-    await watchForHeartbeats(unconfirmed, clock, BEATS_WATCHED * overview.beatMs);
-  }
   return { registers, overview, processes };
 };
 
