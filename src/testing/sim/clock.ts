@@ -26,6 +26,8 @@ export const NO_SKEW: ClockSkew = { originMs: 0, rate: 1, wallMs: Date.UTC(2027,
  */
 export class SimulatedClock implements Clock {
   readonly skew: ClockSkew;
+  /** The virtual time that the wall clock has missed. */
+  wallLagMs = 0;
   private readonly scheduler: Scheduler;
   private readonly owner: Owner;
 
@@ -38,11 +40,19 @@ export class SimulatedClock implements Clock {
   }
 
   now(): number {
-    return this.skew.originMs + this.scheduler.timeOf(this.owner) * this.skew.rate;
+    const awakeMs = this.scheduler.timeOf(this.owner) - this.owner.sleptMs;
+    return this.skew.originMs + awakeMs * this.skew.rate;
   }
 
   wall(): number {
-    return Math.round(this.skew.wallMs + this.scheduler.timeOf(this.owner) * this.skew.rate);
+    const countedMs = this.scheduler.timeOf(this.owner) - this.wallLagMs;
+    return Math.round(this.skew.wallMs + countedMs * this.skew.rate);
+  }
+
+  /** Stops this clock and its process. See `SimulatedWorld.suspendClient`. */
+  suspend(durationMs: number, stopsWallClock: boolean): void {
+    this.scheduler.suspend(this.owner, durationMs);
+    if (stopsWallClock) this.wallLagMs += durationMs;
   }
 
   /** Virtual milliseconds until this clock reads `localMs`. */

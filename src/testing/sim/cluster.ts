@@ -270,6 +270,17 @@ export class SimulatedWorld {
   }
 
   /**
+   * Puts a host to sleep for `durationMs`. Its processes stop, and so do their monotonic clocks, as
+   * on a suspended laptop. With `stopsWallClock`, nothing on the host shows that time has passed,
+   * as in a paused virtual machine.
+   */
+  suspendClient(index: number, durationMs: number, { stopsWallClock = false } = {}): void {
+    for (const { client, ports } of this.masters)
+      if (client === index && ports.clock instanceof SimulatedClock)
+        ports.clock.suspend(durationMs, stopsWallClock);
+  }
+
+  /**
    * Describes the seed, clocks, fault plan and injected faults, so that the run can be reproduced.
    */
   describe(): string {

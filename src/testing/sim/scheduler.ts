@@ -30,6 +30,8 @@ export interface Owner {
   readonly alive: boolean;
   /** The virtual time until which the owner is paused or blocked in a synchronous call. */
   readonly stoppedUntilMs: number;
+  /** The virtual time that the owner's monotonic clock has missed, because its host slept. */
+  readonly sleptMs: number;
 }
 
 type MutableOwner = { -readonly [Key in keyof Owner]: Owner[Key] };
@@ -46,6 +48,8 @@ export interface Timer {
 interface Event extends HeapEntry {
   readonly owner: MutableOwner;
   readonly label: string;
+  /** The owner's `sleptMs` for which `dueMs` was computed. */
+  sleptMs: number;
   /** Null once the event has run or been cancelled. */
   action: (() => void) | null;
 }
@@ -103,7 +107,7 @@ export class Scheduler {
   }
 
   createOwner(name: string): Owner {
-    const owner: MutableOwner = { name, alive: true, stoppedUntilMs: 0 };
+    const owner: MutableOwner = { name, alive: true, stoppedUntilMs: 0, sleptMs: 0 };
     this.owners.add(owner);
     return owner;
   }
@@ -133,6 +137,7 @@ export class Scheduler {
       order: this.nextOrder++,
       owner: mutable,
       label,
+      sleptMs: owner.sleptMs,
       action,
     };
     if (owner === this.driver) this.scriptEndMs = Math.max(this.scriptEndMs, dueMs);
@@ -160,6 +165,18 @@ export class Scheduler {
     mutable.stoppedUntilMs = Math.max(mutable.stoppedUntilMs, this.time + durationMs);
     this.scriptEndMs = Math.max(this.scriptEndMs, mutable.stoppedUntilMs);
     this.trace.add(this.time, owner.name, `paused ${durationMs}`);
+  }
+
+  /**
+   * Stops the owner together with its monotonic clock, so that each of its timers fires
+   * `durationMs` later and it cannot tell that time has passed.
+   */
+  suspend(owner: Owner, durationMs: number): void {
+    const mutable = this.mutable(owner);
+    this.occupy(owner, durationMs);
+    mutable.sleptMs += durationMs;
+    this.scriptEndMs = Math.max(this.scriptEndMs, mutable.stoppedUntilMs);
+    this.trace.add(this.time, owner.name, `suspended ${durationMs}`);
   }
 
   /** Blocks the owner for `durationMs`, as a synchronous call does. */
@@ -220,8 +237,11 @@ export class Scheduler {
       const event = this.heap.pop();
       if (event === undefined) throw this.deadlockError();
       if (event.action === null || !event.owner.alive) continue;
-      if (event.owner.stoppedUntilMs > event.dueMs) {
-        event.dueMs = event.owner.stoppedUntilMs;
+      const { sleptMs, stoppedUntilMs } = event.owner;
+      const dueMs = Math.max(stoppedUntilMs, event.dueMs + (sleptMs - event.sleptMs));
+      if (dueMs > event.dueMs) {
+        event.dueMs = dueMs;
+        event.sleptMs = sleptMs;
         this.heap.push(event);
         continue;
       }
