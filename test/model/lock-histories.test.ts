@@ -1,7 +1,7 @@
 /**
  * Tests named locks with random programs that contend for two locks on a slow, faulty file system.
- * Meanwhile, members are added, killed, or paused until they are evicted, and sometimes all stall
- * as in an outage. Half of the faults target root. A member is considered current if it is in the
+ * Meanwhile, members are added, killed, or paused until they are evicted, hosts sleep with their
+ * clocks stopped, and sometimes all stall as in an outage. Half of the faults target root. A member is considered current if it is in the
  * newest view on the simulated server.
  */
 import assert from 'node:assert/strict';
@@ -14,8 +14,9 @@ import { amount } from '../support/long.ts';
 import { drawFaultPlan, NO_FAULTS, type FaultPlan } from '../../src/testing/sim/faults.ts';
 
 const TTL_MS = 4_000;
+const CLIENTS = 3;
 const NAMES = ['a', 'b'];
-const FAULTS = ['kill', 'evict', 'leave', 'outage', 'stall'] as const;
+const FAULTS = ['kill', 'evict', 'leave', 'outage', 'stall', 'sleep'] as const;
 
 interface Holder {
   readonly member: TestMember;
@@ -46,7 +47,7 @@ class History {
     for (const { fault } of faults.toSorted((a, b) => a.order - b.order)) {
       await cluster.sleep(random.below(TTL_MS));
       await this.inject(fault);
-      if (this.healthy.size < 3) this.startProgram(await cluster.add());
+      while (this.healthy.size < 3) this.startProgram(await cluster.add());
       if (random.chance(0.5)) await this.awaitProgress();
     }
     this.isOver = true;
@@ -69,9 +70,21 @@ class History {
     const victim = random.pick(random.chance(0.5) ? members.slice(0, 1) : members.slice(1));
     if (fault === 'outage') return this.pause(this.cluster.members, 3 * TTL_MS);
     if (fault === 'stall') return this.pause([victim], random.below(TTL_MS / 2));
+    if (fault === 'sleep') return this.suspendHostOf(victim);
     this.healthy.delete(victim);
     if (fault === 'evict') victim.pause(TTL_MS + random.below(2 * TTL_MS));
     else void victim[fault]();
+  }
+
+  /** The host sleeps for long enough that its members may be evicted, and may not be. */
+  private suspendHostOf(victim: TestMember): void {
+    const { cluster, random } = this;
+    const hostOf = (member: TestMember): number => cluster.members.indexOf(member) % CLIENTS;
+    for (const member of this.healthy)
+      if (hostOf(member) === hostOf(victim)) this.healthy.delete(member);
+    cluster.world?.suspendClient(hostOf(victim), TTL_MS / 2 + random.below(4 * TTL_MS), {
+      stopsWallClock: random.chance(0.5),
+    });
   }
 
   /**
@@ -159,7 +172,7 @@ for (let seed = firstSeed; seed < firstSeed + amount('FLOCKSTEP_SEEDS', 2, 200);
   test(`P-265: no two current members hold the same lock at once, and tokens increase (seed ${seed})`, async (context) => {
     const cluster = await startCluster({
       masters: 4,
-      clients: 3,
+      clients: CLIENTS,
       join: true,
       seed,
       options: { memberTtlMs: TTL_MS, ...(seed % 2 === 0 && { lock: 'names' }) },

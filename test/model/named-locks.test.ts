@@ -211,3 +211,37 @@ test('P-266: with --lock names, lock tokens keep increasing after all members ar
   for (const member of cluster.members) member.kill();
   assert.ok((await take(await cluster.add(), 'a', 0)) > token);
 });
+
+for (const stopsWallClock of [false, true])
+  test(`P-268: a lone holder whose host slept learns of its eviction at the release (wall clock ${stopsWallClock ? 'stopped' : 'running'})`, async (context) => {
+    const cluster = await startCluster({ masters: 1, clients: 2, join: true });
+    context.after(() => cluster.close());
+    const sleeper = cluster.members[0] ?? assert.fail();
+    const first = await hold(sleeper, 'a');
+    const wakesAtMs = cluster.now + 60_000;
+    cluster.world?.suspendClient(0, 60_000, { stopsWallClock });
+    const second = await hold(await cluster.add(), 'a');
+    assert.ok(second.token > first.token && cluster.now < wakesAtMs);
+    await cluster.sleep(wakesAtMs - cluster.now + 2_000);
+    assert.equal(first.signal.aborted, !stopsWallClock);
+    await assert.rejects(first.release(), { code: 'E_EVICTED' });
+    await second.release();
+  });
+
+test('P-268: a replaced root grants itself no lock', async (context) => {
+  const cluster = await startCluster({ masters: 1, clients: 2, join: true });
+  context.after(() => cluster.close());
+  const sleeper = cluster.members[0] ?? assert.fail();
+  cluster.world?.suspendClient(0, 60_000, { stopsWallClock: true });
+  const request = take(sleeper, 'a', 0);
+  await Promise.all([assert.rejects(request, { code: 'E_EVICTED' }), cluster.add()]);
+});
+
+test('a holder whose host slept without being replaced keeps its lock', async (context) => {
+  const cluster = await startCluster({ masters: 1, clients: 2, join: true });
+  context.after(() => cluster.close());
+  const held = await hold(cluster.members[0] ?? assert.fail(), 'a');
+  cluster.world?.suspendClient(0, 600_000);
+  await cluster.sleep(610_000);
+  await held.release();
+});

@@ -35,6 +35,8 @@ class Site {
   readonly starts: { readonly item: string; readonly atMs: number }[] = [];
   readonly permits: Permit[] = [];
   locksHangUntilMs = 0;
+  /** The outage that both hosts report. */
+  reportedOutage = { fromMs: Infinity, untilMs: Infinity };
   /** Called before each write of a master's register (state file) and each synchronous read. */
   onCall = (_host: number, _isWrite: boolean): void => {};
   readonly world: SimulatedWorld;
@@ -62,8 +64,19 @@ class Site {
   private wrap(host: number, ports: MasterPorts): MasterPorts {
     const { directory } = ports;
     const clockOriginMs = ports.clock.now() - this.world.now;
+    const sinceOutageMs = (): number => {
+      const { fromMs, untilMs } = this.reportedOutage;
+      return this.world.now < fromMs ? Infinity : Math.max(0, this.world.now - untilMs);
+    };
     return {
       ...ports,
+      outages: {
+        subscribe: () => () => {},
+        totalMs: 0,
+        get sinceLastMs() {
+          return sinceOutageMs();
+        },
+      },
       readsQuickly: () => false,
       nextIncarnation: () => ports.random.hex(16),
       locks: this.wrapLocks(ports),
@@ -258,6 +271,52 @@ test('P-97: if the lock is broken after an outage, every master exits with 70 an
     assert.ok(world.now - brokenAtMs < memberTtlMs);
     assert.ok(site.permits.every(({ untilMs }) => untilMs < brokenAtMs));
     assert.ok(site.starts.every(({ atMs }) => atMs < brokenAtMs));
+  }));
+
+for (const renewIntervalMs of [60_000, 0])
+  test(`P-339: after a short outage, no result is stored until the lock is proved again (renewal interval ${renewIntervalMs}) @mutants`, () =>
+    onSite(
+      async (site) => {
+        const { world } = site;
+        await site.atWork();
+        site.pause(15_000, 15_000);
+        site.reportedOutage = { fromMs: world.now + 10_000, untilMs: world.now + 15_000 };
+        world.faults.update({ locks: [{ mode: 'client-local' }] });
+        const stored = published(world);
+        assert.deepEqual(await site.exitCodes(), [70, 70]);
+        assert.deepEqual(published(world), stored);
+      },
+      { ...ONCE, renewIntervalMs },
+    ));
+
+test('P-339: an outage that lets proofs succeed costs one proof at its start and one at its end', () =>
+  onSite(async (site) => {
+    await site.atWork();
+    site.reportedOutage = { fromMs: site.world.now, untilMs: site.world.now + 15_000 };
+    await site.assertSurvived();
+    assert.equal(site.hosts[0]?.events.filter(({ kind }) => kind === 'view').length, 2);
+  }, ONCE));
+
+test('P-174: a host that sleeps at a random point, with its clocks stopped, rejoins or carries on', () =>
+  onSite(async (site, seed) => {
+    const { world, random } = site;
+    await site.atWork();
+    await site.atRandomCall(150, () =>
+      world.suspendClient(seed % 2, random.between({ min: 10_000, max: 90_000 }), {
+        stopsWallClock: random.chance(0.5),
+      }),
+    );
+    assert.deepEqual(await site.exitCodes(), [0, 0]);
+    assert.equal(published(world).length, ITEMS);
+  }));
+
+test('P-330: no command is restarted when all hosts sleep with their clocks stopped', () =>
+  onSite(async (site, seed) => {
+    await site.atRandomCall(400, () => {
+      for (const host of [0, 1])
+        site.world.suspendClient(host, 600_000, { stopsWallClock: seed % 2 === 0 });
+    });
+    await site.assertSurvived();
   }));
 
 test('P-333: a host that dies during an outage is dropped after the recovery grace period', () =>

@@ -4,7 +4,8 @@
  * This shares no code with the master's own check. It intercepts the master's I/O to observe
  * publications: records written to the output directory, and ledger transactions that decide an
  * attempt's outcome. It computes when a proof was valid from the reported proofs and the documented
- * time limits, using the simulation's global clock.
+ * time limits, using the simulation's global clock. A sleep in which all the host's clocks stopped
+ * does not count, because nothing can reveal it.
  *
  * Not checked: a publication that starts under a valid proof and completes after the proof has
  * ended.
@@ -14,6 +15,7 @@ import type { MasterOptions } from '../../src/runner/master/options.ts';
 import type { CorpusPort } from '../../src/base/ports/corpus.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
 import { layout } from '../../src/base/records/layout.ts';
+import { SimulatedClock } from '../../src/testing/sim/clock.ts';
 import type { SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { overriding } from './overriding.ts';
 
@@ -38,6 +40,7 @@ export class ProofWitness {
   private readonly world: SimulatedWorld;
   private readonly options: MasterOptions;
   private masters = 1;
+  private clock: MasterPorts['clock'] | null = null;
   /** The last proof, or why there is none. */
   private proof: { readonly atMs: number; readonly expires: boolean } | string = 'before any proof';
   /**
@@ -52,8 +55,12 @@ export class ProofWitness {
     this.options = options;
   }
 
+  private get nowMs(): number {
+    return this.world.now - (this.clock instanceof SimulatedClock ? this.clock.wallLagMs : 0);
+  }
+
   note(event: MasterEvent): void {
-    const atMs = this.world.now;
+    const atMs = this.nowMs;
     if (event.kind === 'joined' || event.kind === 'view')
       this.masters = Math.max(this.masters, event.size);
     if (event.kind === 'qualified') {
@@ -73,6 +80,7 @@ export class ProofWitness {
   watch(ports: MasterPorts): MasterPorts {
     const { world } = this;
     const { directory, clock } = ports;
+    this.clock = clock;
     return {
       ...ports,
       corpus: (epoch) => this.watchCorpus(ports.corpus(epoch)),
@@ -140,7 +148,7 @@ export class ProofWitness {
         `${what} was published without a valid proof, ${why}, at ${world.now} ms`,
       );
     if (typeof proof === 'string') fault(proof);
-    else if (proof.expires && world.now - proof.atMs > this.lifetimeMs)
+    else if (proof.expires && this.nowMs - proof.atMs > this.lifetimeMs)
       fault(`which had expired since ${proof.atMs + this.lifetimeMs} ms`);
   }
 }

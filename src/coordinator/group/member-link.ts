@@ -23,6 +23,8 @@ export interface MemberLink {
   readonly calls: MemberCalls;
   /** True if the loss or departure of any master terminates the whole group. */
   readonly isFailFast: boolean;
+  /** Asks the directory whether this member's view is still the latest. False if unknown. */
+  readonly isViewLatest: () => boolean;
   /** Opens the stored state of the stateful procedures that the given rank serves. */
   readonly openProcedureState: (rank: number, apply: ApplyEffect) => ProcedureState;
 }
@@ -45,7 +47,10 @@ type MasterStart = ViewMembership & {
 /** Sets up the link. Returns null if this master is not an agent. */
 export const linkMember = (
   start: MasterStart,
-  shared: Pick<MemberCallContext, 'mayAct' | 'tally' | 'partners'>,
+  {
+    isViewLatest,
+    ...shared
+  }: Pick<MemberCallContext, 'mayAct' | 'tally' | 'partners'> & Pick<MemberLink, 'isViewLatest'>,
 ): MemberCallService | null => {
   const { control, ports, view, incarnation, own, peers, observation, options } = start;
   if (control.member === undefined) return null;
@@ -67,6 +72,7 @@ export const linkMember = (
     directory: ports.directory,
     calls,
     isFailFast: options.failFast === true,
+    isViewLatest,
     openProcedureState: (rank, apply) => new ProcedureState(context, rank, apply),
   };
   calls.serve(control.member.onJoined(link, view));

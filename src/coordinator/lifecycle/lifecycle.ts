@@ -27,7 +27,7 @@ import type { Prover } from '../proof/prover.ts';
 import type { FirstError } from '../members/membership.ts';
 import { CallTally, Partners, type MemberCallService } from '../rpc/index.ts';
 import { linkMember } from '../group/member-link.ts';
-import { PastMembers } from '../members/candidates.ts';
+import type { ViewMonitor } from '../members/view-monitor.ts';
 import type { MemberContext } from './context.ts';
 import type { MemberWork } from './work.ts';
 import { Condition } from '../../base/async/waiting.ts';
@@ -51,7 +51,8 @@ export class MasterLifecycle {
   readonly work: MemberWork;
   /** True once this master has proved the lock and opened the job in any view. */
   hasBegun = false;
-  readonly pastMembers = new PastMembers();
+  /** Watches for the end of the current view. Set by the `ViewRun` of that view. */
+  monitor: ViewMonitor | null = null;
   readonly callTally = new CallTally();
   /**
    * Tracks the peers with which this master exchanges calls. Null unless its program makes or
@@ -100,6 +101,7 @@ export class MasterLifecycle {
     this.partners = control.calls === undefined ? null : new Partners({ ...ports, own }, peers);
     this.memberCalls = linkMember(firstMembership, {
       mayAct: () => this.mayAct,
+      isViewLatest: () => this.monitor?.isViewLatest() === true,
       tally: this.callTally,
       partners: this.partners,
     });
@@ -282,6 +284,12 @@ export class MasterLifecycle {
     if (isAskedToStop(this.firstMembership.control)) this.dispatch({ kind: 'halted' });
   }
 
+  /** Suspends publication if an outage has invalidated the proof [P-339]. */
+  checkOutage(): void {
+    if (this.current.stage !== 'working' || this.prover?.predatesOutage !== true) return;
+    this.suspend(new FlockstepError('E_CONTROL', 'the lock test predates a file system outage'));
+  }
+
   /** True if a result may be published right now. */
   get hasValidProof(): boolean {
     if (this.firstMembership.own.isSilent) return false;
@@ -300,6 +308,7 @@ export class MasterLifecycle {
       // were tested first, the master could skip the suspension and then find the proof invalid.
       // This waiter would stay blocked, because it relies on the end of a suspension to wake it.
       if (this.hasValidProof) return true;
+      this.checkOutage();
       if (this.current.stage === 'working' && this.prover?.isProofValid !== true)
         this.suspend(new FlockstepError('E_CONTROL', 'the periodic lock test is overdue'));
       return false;

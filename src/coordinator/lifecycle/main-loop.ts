@@ -165,6 +165,7 @@ export class MainLoop {
   private async poll(): Promise<View | null> {
     const { membership, monitor, lifecycle } = this.context;
     lifecycle.dispatch({ kind: 'time', nowMs: membership.ports.clock.now() });
+    lifecycle.checkOutage();
     if (lifecycle.failure.error !== null) throw lifecycle.failure.error;
     await this.pollPeers();
     return monitor.check();

@@ -96,10 +96,10 @@ export class ViewRun {
           mayJoinWithChange: () => this.loop?.mayJoin === true,
           isRenewing: () => this.prover.renewal?.inFlight === true,
           examination: () => this.examiner,
-          past: lifecycle.pastMembers,
           checkRoots: () => this.checkProvedDirectories(),
         });
     this.monitor = new ViewMonitor(membership, this.change, before?.monitor.checkedAtMs);
+    lifecycle.monitor = this.monitor;
     this.prover = new Prover({
       membership,
       proved: lifecycle.proved,

@@ -34,8 +34,9 @@ export class CandidatePolling {
   /** Publishes which masters `reader` has seen, if that has changed or a heartbeat is due. */
   publishSeen(reader: RosterReader): void {
     const { own, clock, probation } = this.context;
-    const { seen, heard } = reader;
-    const payload = { seen, heard, client: probation.client } satisfies RendezvousMessage;
+    const { seen, heard, checkedView } = reader;
+    const { client } = probation;
+    const payload = { seen, heard, client, checkedView } satisfies RendezvousMessage;
     const text = JSON.stringify(payload);
     // One candidate, the gatherer, polls all the others. Once it has seen this one, the normal
     // heartbeat interval is enough.

@@ -9,13 +9,18 @@
  * that write's sequence number or a later one. An unreadable roster record or register blocks
  * nothing: it is logged and retried with backoff.
  *
+ * Guarantee: a dropped incarnation is never admitted again [P-171]. A candidate that stalls can be
+ * admitted and dropped without noticing either. So it reports the view up to which it has checked
+ * that this did not happen, and counts as live only if that is root's view [P-193]. Root thus reads
+ * no earlier view, and admission costs the same however many there are.
+ *
  * A candidate may die before the new view is created, in which case the view changes again.
  */
 import { messageOf } from '../../base/errors/errors.ts';
 import { takeWakeupFiles } from './wakeup-file.ts';
 import { invitationPath, invitationsIn } from './invitation.ts';
 import { layout } from '../../base/records/layout.ts';
-import { ROSTER, type Roster, type View, VIEW } from '../../base/records/record-kinds.ts';
+import { ROSTER, type Roster, type View } from '../../base/records/record-kinds.ts';
 import type { JoinerStatus } from './rules/rendezvous.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 import { PeerRegister } from './peers.ts';
@@ -38,70 +43,16 @@ const QUICK_POLLING_MS = 2_000;
 /** Upper bound of the exponential backoff for unreadable candidates. */
 const RETRY_MS_MAX = 30_000;
 /**
- * The maximum number of views that one `PastMembers.load` call reads. A long history takes several
- * calls.
+ * How long one listing may spend on entries that it has not read before. A roster with thousands of
+ * leftovers takes several listings, so that root keeps writing heartbeats.
  */
-const VIEWS_PER_CALL = 64;
-/** How many times `PastMembers.load` tries an unreadable view before skipping it. */
-const TRIES_MAX = 20;
+const READING_MS_MAX = 250;
 
 interface Candidate {
   readonly roster: Roster;
   readonly register: PeerRegister;
   /** The lowest sequence number of root's register that the candidate must echo. */
   readonly challenge: number;
-}
-
-/**
- * The members of all earlier views. A dropped incarnation must never be admitted again [P-171]. It
- * may still look like a candidate: a master that stalls while asking to join can be admitted and
- * dropped without noticing either.
- *
- * Guarantee: once `load` returns true, every readable earlier view has been read. A view that stays
- * unreadable is logged and skipped.
- */
-export class PastMembers {
-  private readonly incarnations = new Set<string>();
-  /** The first view not yet read. */
-  private nextView = 1;
-  private tries = 0;
-
-  has(incarnation: string): boolean {
-    return this.incarnations.has(incarnation);
-  }
-
-  /** Reads further views without waiting. Returns true once every view before `view` is known. */
-  load(ports: ControlPorts, view: View): boolean {
-    const end = Math.min(view.view, this.nextView + VIEWS_PER_CALL);
-    while (this.nextView < end) {
-      const why = this.readView(ports, this.nextView);
-      if (why !== null && ++this.tries < TRIES_MAX) return false;
-      if (why !== null)
-        ports.log.warn(
-          { view: this.nextView, why },
-          `skipping ${ports.directory.hostPath(layout.view(this.nextView))}, an unreadable list ` +
-            `of earlier masters (${why}); results are not affected`,
-        );
-      this.tries = 0;
-      this.nextView += 1;
-    }
-    return this.nextView >= view.view;
-  }
-
-  /**
-   * Records the members of one view. Returns null on success, or the reason that it is unreadable.
-   */
-  private readView({ directory }: ControlPorts, number: number): string | null {
-    try {
-      const opened = readRecordOnce(directory, layout.view(number), VIEW);
-      if (!opened.ok) return opened.reason;
-      for (const { incarnation } of opened.value.members) this.incarnations.add(incarnation);
-      return null;
-    } catch (error) {
-      ignoreFailure(error);
-      return messageOf(error);
-    }
-  }
 }
 
 export class Candidates {
@@ -118,13 +69,13 @@ export class Candidates {
     string,
     { untilMs: number; nextPauseMs: () => number; logged: string }
   >();
-  private readonly past: PastMembers;
+  /** The incarnations in the last listing of the roster. */
+  private listed: ReadonlySet<string> = new Set();
   private listedAtMs = Number.NEGATIVE_INFINITY;
   /** When a new candidate or a wake-up file was last found. */
   private newsAtMs: number = Number.NEGATIVE_INFINITY;
 
-  constructor(ports: ControlPorts, own: OwnRegister, view: View, past: PastMembers) {
-    this.past = past;
+  constructor(ports: ControlPorts, own: OwnRegister, view: View) {
     this.ports = ports;
     this.own = own;
     this.view = view;
@@ -170,12 +121,16 @@ export class Candidates {
     }
     const { frame } = register;
     if (frame !== null) this.retries.delete(roster.incarnation);
-    if (hasMasterExited(frame)) {
+    const memberOfView = frame?.view ?? 0;
+    if (memberOfView > 0 || hasMasterExited(frame)) {
       this.known.set(roster.incarnation, null);
+      if (memberOfView > 0 && memberOfView < this.view.view) this.removeRosterRecord(roster);
       return null;
     }
-    // `heard` lists the sequence numbers that the candidate echoes, one for each member.
-    const { heard, client }: Record<string, unknown> = rendezvousMessageOf(frame) ?? {};
+    // `heard` lists the sequence numbers that the candidate echoes, one for each member. Releases
+    // up to 0.5.0 check the views too, but do not report `checkedView`.
+    const message: Record<string, unknown> = rendezvousMessageOf(frame) ?? {};
+    const { heard, client, checkedView = this.view.view } = message;
     const echoesChallenge = (answer: Record<string, unknown> | null): boolean =>
       answer?.['incarnation'] === this.own.current.incarnation &&
       typeof answer['sequence'] === 'number' &&
@@ -186,6 +141,7 @@ export class Candidates {
       live:
         frame?.lifecycle === 'joining' &&
         hasWrittenRecently &&
+        checkedView === this.view.view &&
         Array.isArray(heard) &&
         heard.some(echoesChallenge),
       failed: frame?.failure !== null,
@@ -208,15 +164,21 @@ export class Candidates {
     }
     if (takeWakeupFiles(this.ports.directory, this.view.run, names)) this.newsAtMs = now;
     this.removeOldInvitations(names);
-    const unknown = incarnationsInRoster(names).filter(
-      (incarnation) => !this.known.has(incarnation),
-    );
-    if (unknown.length === 0 || !this.past.load(this.ports, this.view)) return;
-    for (const incarnation of unknown) {
-      if (this.past.has(incarnation)) this.known.set(incarnation, null);
-      else if (now >= (this.retries.get(incarnation)?.untilMs ?? now))
-        this.readRosterRecord(incarnation);
+    const listed = incarnationsInRoster(names);
+    // Read the latest arrivals first, because the others are more likely to be leftovers.
+    const unread = listed
+      .filter((each) => !this.known.has(each) && now >= (this.retries.get(each)?.untilMs ?? now))
+      .toSorted((a, b) => Number(this.listed.has(a)) - Number(this.listed.has(b)));
+    this.listed = new Set(listed);
+    for (const incarnation of unread) {
+      this.readRosterRecord(incarnation);
+      if (this.ports.clock.now() - now > READING_MS_MAX) return;
     }
+  }
+
+  /** Removes the record of a former member, which every later root and candidate would read. */
+  private removeRosterRecord({ run, incarnation }: Roster): void {
+    this.ports.directory.remove(layout.rosterRecord(run, incarnation)).catch(ignoreFailure);
   }
 
   /**

@@ -63,7 +63,8 @@ import {
 import type { OwnRegister } from './register.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 import { stoppedEarly } from './events.ts';
-import type { MembershipOptions } from './options.ts';
+import { MEMBERSHIP_DEFAULTS, type MembershipOptions } from './options.ts';
+import { readMemberRoster } from './stored-view.ts';
 import { ridesOutOutages } from './outage-policy.ts';
 
 /**
@@ -138,6 +139,8 @@ export interface RendezvousMessage {
   readonly heard: readonly { readonly incarnation: string; readonly sequence: number }[];
   /** The candidate's file system client; see `CandidateProbation.client`. */
   readonly client: string;
+  /** The candidate has checked that no view up to this one includes it [P-193]. */
+  readonly checkedView: number;
 }
 
 /**
@@ -190,6 +193,8 @@ export class RosterReader {
   private readonly self: Roster;
   private readonly rosters = new Map<string, Roster>();
   private readonly registers = new Map<string, PeerRegister>();
+  /** The roster record of a member of the latest view, once one has been read. */
+  private memberRecord: Roster | null = null;
   private knownLock: { readonly view: View; readonly kind: LockKind } | null = null;
   /** Number of names in this run's roster, including members. */
   private rosterEntries = 0;
@@ -221,6 +226,10 @@ export class RosterReader {
   private get pollsOnlyGatherer(): boolean {
     const { self, gatherers } = this;
     return followsRankZero(self) || (self.size > MASTERS_INLINE_MAX && gatherers.length > 0);
+  }
+
+  get checkedView(): number {
+    return this.notMemberThroughView ?? 0;
   }
 
   /** True once a gatherer has seen this candidate. */
@@ -264,9 +273,20 @@ export class RosterReader {
 
   /** The time until a member of the latest view may next count as lost. */
   get untilLossMs(): number {
-    const { clock, options } = this.context;
+    const { clock } = this.context;
     const silences = this.registersOf(this.members).map((each) => each.silentForMs(clock.now()));
-    return Math.min(...silences.map((silentMs) => untilLostMs(silentMs, options.memberTtlMs)));
+    return Math.min(...silences.map((silentMs) => untilLostMs(silentMs, this.membersTtlMs)));
+  }
+
+  /**
+   * The TTL of the latest view's members, who all have the same. It determines how often they write
+   * and when they stop working, so this candidate's own TTL says nothing about them [P-23].
+   */
+  private get membersTtlMs(): number {
+    const { memberTtlMs } = this.context.options;
+    if (this.memberRecord === null) return Math.max(memberTtlMs, MEMBERSHIP_DEFAULTS.memberTtlMs);
+    // Storage formats 1 to 4 did not record the TTL.
+    return this.memberRecord.memberTtlMs ?? memberTtlMs;
   }
 
   /** The incarnations of the latest view. */
@@ -292,7 +312,7 @@ export class RosterReader {
     const { root } = this;
     const lifecycle = root?.frame?.lifecycle;
     if (this.joinsLargeView && lifecycle === 'qualifying') return true;
-    const isRootAlive = root !== undefined && root.silentForMs(clock.now()) < options.memberTtlMs;
+    const isRootAlive = root !== undefined && root.silentForMs(clock.now()) < this.membersTtlMs;
     const lacksProof = lifecycle === 'qualifying' || lifecycle === 'suspended';
     return ridesOutOutages(options) && isRootAlive && lacksProof;
   }
@@ -335,13 +355,12 @@ export class RosterReader {
       const candidates = new Set([...this.gatherers, ...awaited]);
       return this.registersOf([...this.members, ...candidates]);
     }
-    const { clock, options } = this.context;
+    const { clock } = this.context;
     const { root } = this;
     const all = [...this.registers.values()];
     if (!this.joinsLargeView || root === undefined) return all;
     const isAlive = (register: PeerRegister): boolean =>
-      !hasMasterExited(register.frame) &&
-      register.silentForMs(clock.now()) < options.memberTtlMs / 4;
+      !hasMasterExited(register.frame) && register.silentForMs(clock.now()) < this.membersTtlMs / 4;
     if (isAlive(root)) return [root];
     const other = this.registersOf(this.members).find((each) => each.hasMoved && isAlive(each));
     return other === undefined ? all : [root, other];
@@ -408,12 +427,27 @@ export class RosterReader {
       this.watch(incarnation);
     const { registersToPoll } = this;
     await this.pollRegisters(registersToPoll);
+    this.readMemberRecord();
     // Before proposing or refusing a view, poll the remaining registers too, in case a candidate
     // has failed since it answered.
     if (this.gatherers.length > 0 && this.decide().kind !== 'wait')
       await this.pollRegisters(
         [...this.registers.values()].filter((each) => !registersToPoll.includes(each)),
       );
+  }
+
+  /** Finds out the members' TTL. That is unnecessary if they have all exited. */
+  private readMemberRecord(): void {
+    const { previous: view, members } = this;
+    if (view === null || this.memberRecord !== null) return;
+    if (this.registersOf(members).every(({ frame }) => hasMasterExited(frame))) return;
+    const [known] = members.flatMap((each) => this.rosters.get(each) ?? []);
+    this.memberRecord =
+      known ??
+      readMemberRoster(this.context.directory, {
+        ...view,
+        members: [...this.membersToWatch(view)],
+      });
   }
 
   private async pollRegisters(due: readonly PeerRegister[]): Promise<void> {
@@ -433,6 +467,7 @@ export class RosterReader {
     if (problem !== null) throw damagedRecord(directory, path, problem);
     if (rankIn(view, this.self.incarnation) === null) await this.checkNeverAdmitted(latest);
     [this.previous, this.retirement] = isRetirement(view) ? [null, view] : [view, null];
+    this.memberRecord = null;
   }
 
   /**
@@ -618,7 +653,7 @@ export class RosterReader {
     const frame = register?.frame ?? null;
     if (hasMasterExited(frame)) return { member, state: 'gone' };
     if (register === undefined) return { member, state: 'unknown' };
-    const { memberTtlMs } = this.context.options;
+    const memberTtlMs = this.membersTtlMs;
     const isMissing = (): boolean => this.context.isMissing?.(member) === true;
     const allowedMs = register.allowedSilenceMs(memberTtlMs);
     const countsAsLost = isLost(

@@ -21,7 +21,7 @@ import {
   type MemberState,
 } from './rules/view-change.ts';
 import type { Member } from './rules/view.ts';
-import { Candidates, type PastMembers } from './candidates.ts';
+import { Candidates } from './candidates.ts';
 import type { ViewMembership } from './membership.ts';
 import { isLost, memberIntervalsOf } from './intervals.ts';
 import type { PeerRegister } from './peers.ts';
@@ -95,8 +95,6 @@ export interface ViewChangeContext {
    * this view.
    */
   readonly examination: () => ProbationReviewer | null;
-  /** The ids of former members, which must never be admitted again. */
-  readonly past: PastMembers;
   /**
    * Throws if the job's directories have been replaced or remounted on this host. Called before
    * evicting anyone, because such a change would make live peers appear silent.
@@ -127,7 +125,7 @@ export class ViewChange {
     this.openingBeganMs = ports.clock.now();
     this.context = context;
     this.timing = timingDigest(context.membership.options);
-    this.candidates = new Candidates(ports, own, view, context.past);
+    this.candidates = new Candidates(ports, own, view);
   }
 
   /** True while a needed change or a candidate is waiting. */

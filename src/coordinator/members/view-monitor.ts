@@ -5,18 +5,21 @@
  *
  * Finding views and abort records requires directory listings, which are kept rare [P-186]. A
  * master lists the directories when a peer reports a newer view, and once a second while root is
- * silent or the view is opening. Root also lists them once per member TTL.
+ * silent or the view is opening. Root also lists them once per member TTL, so every master learns
+ * of its eviction even if all its clocks stood still meanwhile.
  *
  * Guarantee: a peer's silence is timed on this master's monotonic clock, and the timers restart if
  * this master itself stalls [P-172].
  */
 import { FlockstepError, knownCode, hasCode } from '../../base/errors/errors.ts';
+import { unlessExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { layout } from '../../base/records/layout.ts';
 import { OWN_NAME_TIMEOUT_MS, OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 import { ABORT, VIEW, type View } from '../../base/records/record-kinds.ts';
 import { endsJob, EVICTED_TEXT } from './rules/view-change.ts';
 import { latestViewNumber, rankIn, validateView, nameOfRank } from './rules/view.ts';
 import type { ViewMembership } from './membership.ts';
+import { hasSleptSince, wallLeadMs } from './host-sleep.ts';
 import { memberIntervalsOf } from './intervals.ts';
 import { PolledRead } from '../../base/async/retry-policy.ts';
 import { damagedRecord, readRecord } from '../../base/async/record-reader.ts';
@@ -41,6 +44,10 @@ export class ViewMonitor {
   private readonly membership: ViewMembership;
   private readonly change: ViewChange | null;
   private listedAtMs = Number.NEGATIVE_INFINITY;
+  /** True if `isViewLatest` has found a newer view. */
+  private isSuperseded = false;
+  /** The wall clock's lead over the monotonic clock, at the last listing. */
+  private wallLeadMs: number;
   /**
    * `views` and `aborts` wrap the listings of the directories of views and of abort records. Each
    * tolerates failed listings for a limited time.
@@ -58,7 +65,8 @@ export class ViewMonitor {
     this.membership = membership;
     this.change = change;
     this.checkedAtMs = checkedAtMs;
-    const { directory } = membership.ports;
+    const { directory, clock } = membership.ports;
+    this.wallLeadMs = wallLeadMs(clock);
     this.views = new PolledRead(directory);
     this.aborts = new PolledRead(directory);
   }
@@ -105,8 +113,11 @@ export class ViewMonitor {
     const isRootLive = !opening && (peers.root?.silentForMs(now) ?? 0) < 2 * beatMs;
     const idleListingMs = peers.root === null ? options.memberTtlMs : Number.POSITIVE_INFINITY;
     const listingMs = isRootLive ? idleListingMs : LISTING_INTERVAL_MS;
-    if (isNewerViewReported || now - this.listedAtMs >= listingMs) {
+    const isListingDue =
+      now - this.listedAtMs >= listingMs || hasSleptSince(ports.clock, this.wallLeadMs);
+    if (isNewerViewReported || this.isSuperseded || isListingDue) {
       this.listedAtMs = now;
+      this.wallLeadMs = wallLeadMs(ports.clock);
       const next = await this.readNewerView();
       if (next !== null) return next;
       if (!opening) await this.checkAborts();
@@ -114,6 +125,21 @@ export class ViewMonitor {
     if (this.isFixed) this.checkLost(now);
     if (this.change === null) return null;
     return (await this.change.step(now)) ? this.readNewerView() : null;
+  }
+
+  /**
+   * Lists the views, and returns true if none is newer than this master's. That proves that it was
+   * a member until this call began, which its own clock cannot do [P-268]. If there is a newer
+   * view, the next `check` acts on it.
+   */
+  isViewLatest(): boolean {
+    const { ports, view } = this.membership;
+    const names = unlessExpectedFailure(() => ports.directory.listFresh(layout.views));
+    if (names === null) return false;
+    if (latestViewNumber(names) <= view.view) return true;
+    this.isSuperseded = true;
+    ports.wakeup.nudge();
+    return false;
   }
 
   /** Returns E_EVICTED if a newer view has dropped this master, otherwise null. */

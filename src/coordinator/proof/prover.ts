@@ -6,6 +6,7 @@
  * Guarantee: each generation is reported once, in order. Once a generation fails, the view's proof
  * stays invalid.
  */
+import { hasSleptSince, wallLeadMs } from '../members/host-sleep.ts';
 import { invariant } from '../../base/errors/assert.ts';
 import { boundedText, FlockstepError } from '../../base/errors/errors.ts';
 import {
@@ -129,6 +130,8 @@ export class Prover {
   private hasFirstProofEndedJob = false;
   private evidence: EvidenceStore | null = null;
   private readonly delays: DelayStore;
+  /** The circumstances in which this view's first proof began. */
+  private began = { atMs: 0, wallLeadMs: 0, isDuringOutage: false };
 
   constructor(context: ProverContext) {
     this.context = context;
@@ -209,6 +212,11 @@ export class Prover {
     const { clock } = ports;
     const { localCode, localError } = observation;
     const beganMs = clock.now();
+    this.began = {
+      atMs: beganMs,
+      wallLeadMs: wallLeadMs(clock),
+      isDuringOutage: ports.outages?.sinceLastMs === 0,
+    };
     await this.exchangeFacts(this.exchange(options.clusterTimeoutMs));
     const budgetMs = this.firstProofMs;
     // The proof's messages have no field for an error code, so publish it in this master's state,
@@ -451,7 +459,23 @@ export class Prover {
 
   /** True while work may rely on the proof [P-96]. */
   get isProofValid(): boolean {
-    return this.renewal === null || this.renewal.isProofValid();
+    return !this.predatesOutage && (this.renewal === null || this.renewal.isProofValid());
+  }
+
+  /**
+   * True if an outage has begun or ended since the lock was verified in this view. A server that
+   * has failed over may lock differently, however short the interruption was [P-339]. A
+   * sleep of this host counts as an outage, because it hides any that occurred meanwhile.
+   */
+  get predatesOutage(): boolean {
+    const { outages, clock } = this.context.membership.ports;
+    if (outages === undefined || this.firstProof?.verified !== true) return false;
+    if (hasSleptSince(clock, this.began.wallLeadMs)) return true;
+    const { sinceLastMs } = outages;
+    // An outage can concern a single slow file, and last for minutes while proofs succeed. Those
+    // proofs stay valid until it ends, or the masters would do nothing but repeat them.
+    if (sinceLastMs === 0) return !this.began.isDuringOutage;
+    return sinceLastMs < clock.now() - this.began.atMs;
   }
 
   /**

@@ -6,7 +6,7 @@ import { storeError } from '../../../src/base/errors/errors.ts';
 import type { View } from '../../../src/base/records/generated/view.ts';
 import { layout } from '../../../src/base/records/layout.ts';
 import type { SharedDirectory } from '../../../src/base/ports/directory.ts';
-import { Candidates, PastMembers } from '../../../src/coordinator/members/candidates.ts';
+import { Candidates } from '../../../src/coordinator/members/candidates.ts';
 import type { OwnRegister } from '../../../src/coordinator/members/register.ts';
 import { encodeLine, newFrameState } from '../../../src/coordinator/members/rules/register.ts';
 
@@ -36,25 +36,6 @@ const roster = sealRecord({
 const viewOf = (view: number) =>
   ({ view, run: RUN, members: [{ incarnation: root }] }) as unknown as View;
 
-/** A record of an older view. */
-const pastView = (view: number, incarnations: readonly string[]): Uint8Array =>
-  sealRecord({
-    schema: 'flockstep-view-v1',
-    epoch: 'e'.repeat(64),
-    view,
-    run: RUN,
-    previous: '',
-    configuration: 'c'.repeat(64),
-    members: incarnations.map((incarnation, rank) => ({
-      rank,
-      incarnation,
-      capacity: CAPACITY,
-      host: 'h',
-      pid: 7,
-    })),
-    cause: { kind: 'founded', joined: [...incarnations], left: [], evicted: [] },
-  });
-
 /**
  * A fake directory as root sees it. Reads of the paths in `failing` fail until the test removes
  * them from that map.
@@ -65,6 +46,9 @@ class Scene {
   readonly failing = new Map<string, () => Uint8Array | null>();
   readonly reported: string[] = [];
   reads = 0;
+  checkedView: number | undefined;
+  /** The view in which the joiner says that it is, or 0. */
+  memberOfView = 0;
   private sequence = 0;
   readonly candidates: Candidates;
 
@@ -78,6 +62,7 @@ class Scene {
         if (path === RECORD) this.reads++;
         return this.failing.get(path)?.() ?? this.files.get(path) ?? null;
       },
+      remove: async (path: string) => void this.files.delete(path),
       hostPath: (path: string) => path,
     } as unknown as SharedDirectory;
     const log = { warn: (facts: { error?: string }) => this.reported.push(String(facts.error)) };
@@ -87,16 +72,17 @@ class Scene {
     const ports = { directory, clock, log } as unknown as ConstructorParameters<
       typeof Candidates
     >[0];
-    this.candidates = new Candidates(ports, own, viewOf(view), new PastMembers());
+    this.candidates = new Candidates(ports, own, viewOf(view));
   }
 
   /** Writes a heartbeat in which the joiner acknowledges root's latest state. */
   private beat(): void {
     const sequence = ++this.sequence;
-    const payload = { seen: [], heard: [{ incarnation: root, sequence: 9 }] };
+    const { checkedView, memberOfView: view } = this;
+    const payload = { seen: [], heard: [{ incarnation: root, sequence: 9 }], checkedView };
     const contribution = { token: '0'.repeat(64), phase: 'rendezvous', payload, ahead: [] };
     const state = newFrameState({ run: RUN, rank: 0, incarnation: joiner });
-    const body = { schema: 'flockstep-frame-v1', ...state, contribution, sequence };
+    const body = { schema: 'flockstep-frame-v1', ...state, view, contribution, sequence };
     const line = encodeLine(body as never, CAPACITY);
     assert.ok(line !== null);
     this.files.set(REGISTER, Buffer.concat([line, line]));
@@ -153,25 +139,21 @@ test("a joiner's truncated record is retried and reported only once", () => {
   assert.equal(scene.pass(35_000), true);
 });
 
-test('P-171 a former member is never readmitted under the same ID, even if it responds', () => {
-  for (const [named, expected] of [
-    [joiner, false],
-    ['0'.repeat(31) + '3', true],
-  ] as const) {
-    const scene = new Scene(4);
-    const lives = [[root], [root, named], [root]];
-    for (const [index, members] of lives.entries())
-      scene.files.set(layout.view(index + 1), pastView(index + 1, members));
-    assert.equal(scene.pass(3_000), expected);
-  }
+test('P-193: a joiner counts as live only once it has checked every view, and root reads none', () => {
+  const scene = new Scene(10_000);
+  scene.checkedView = 9_998;
+  assert.equal(scene.pass(3_000), false);
+  scene.checkedView = 10_000;
+  assert.equal(scene.pass(250), true);
 });
 
-test('P-171 admitting a joiner waits a limited time for earlier view files to become visible', () => {
-  const scene = new Scene(3);
-  scene.files.set(layout.view(2), pastView(2, [root]));
-  assert.equal(scene.pass(10_000), false, 'nobody is taken in before it is known');
-  scene.files.set(layout.view(1), pastView(1, [root]));
-  assert.equal(scene.pass(3_000), true);
-  const lost = new Scene(2);
-  assert.equal(lost.pass(40_000), true);
+test('a joiner of a release that does not report the views that it has checked is admitted', () => {
+  assert.equal(new Scene(4).pass(2_000), true);
+});
+
+test('P-171: a former member is never readmitted, and its roster record is removed', () => {
+  const scene = new Scene(4);
+  scene.memberOfView = 3;
+  assert.equal(scene.pass(3_000), false);
+  assert.equal(scene.files.has(RECORD), false);
 });

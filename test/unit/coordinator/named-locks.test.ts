@@ -52,7 +52,7 @@ const memberOf = (id: string) => {
   };
   const context = {
     rosters,
-    link: { calls },
+    link: { calls, isViewLatest: () => true },
     clock: { sleep: () => timers.wait() },
   } as unknown as GroupContext;
   const tick = async (): Promise<void> => {

@@ -122,8 +122,8 @@ export class NamedLocks {
   }
 
   /**
-   * Releases a lock or withdraws a pending request. Resolves on root's acknowledgement, which
-   * proves that this member was not evicted while it held the lock [P-269].
+   * Releases a lock or withdraws a pending request. Resolves once root has acknowledged it, and
+   * the directory has shown that this member was not evicted while it held the lock [P-269].
    */
   async release(id: number): Promise<void> {
     const entry = this.requests.get(id);

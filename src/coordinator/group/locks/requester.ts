@@ -143,13 +143,10 @@ export class LockRequester {
 
   /** Applies root's decisions and returns them. Null if the call must be repeated. */
   private async callRoot(call: LockCallOf<'update' | 'watch'>): Promise<LockDecision[] | null> {
-    const { link, rosters, clock } = this.context;
+    const { rosters } = this.context;
     const root = rosters.rootId;
     const reply = await callLockProcedure(this.context, root, call);
-    // If this process stalled, it may have been evicted since root replied. Wait until its
-    // membership is confirmed.
-    const nextPauseMs = doublingPauses(1, HEARTBEAT_MS);
-    while (!link.calls.mayAnswer) await clock.sleep(nextPauseMs());
+    await this.confirmMembership();
     // Discard a reply from a previous root, because this member may already have reported its
     // requests to the new one.
     if (rosters.rootId !== root) return null;
@@ -160,6 +157,20 @@ export class LockRequester {
     if (reply.type !== 'decided') return null;
     for (const decision of reply.decisions) this.apply(decision);
     return reply.decisions;
+  }
+
+  /**
+   * Resolves once the directory shows that this member is in the latest view [P-268]. Root's reply
+   * does not show that, because this member, root or both may have been replaced while their hosts
+   * slept. Never settles if this member shuts down first, as it does when it has been evicted.
+   */
+  private async confirmMembership(): Promise<void> {
+    const { link, clock } = this.context;
+    const nextPauseMs = doublingPauses(1, HEARTBEAT_MS);
+    while (!link.calls.mayAnswer || !link.isViewLatest()) {
+      if (link.calls.isClosed) return new Promise(() => {});
+      await clock.sleep(nextPauseMs());
+    }
   }
 
   private apply(decision: LockDecision): void {

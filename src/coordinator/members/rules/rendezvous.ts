@@ -12,7 +12,7 @@
  * [P-21].
  *
  * Before a new run starts, all members of the previous view must have left, failed or been silent
- * for the member TTL on the observer's clock [P-23].
+ * for their own TTL, measured on the observer's clock [P-23].
  *
  * A joiner never creates a view while a member of the latest view may be alive. Instead, it waits
  * for root to admit it. When root discovers the joiner, root rewrites its own register. The joiner
