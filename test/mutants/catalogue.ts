@@ -901,8 +901,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'start-is-taken-from-another-clock',
     file: 'host/inputs/paths/output-records.ts',
-    text: 'status !== null && status.dev === (await cachedStatusAsync(bytesOfText(directory)))?.dev',
-    replacement: 'status !== null',
+    text: 'status.dev === (await cachedStat(bytesOfText(directory)).catch(onFailure(null)))?.dev',
+    replacement: 'true',
     tests: ['process/host/user-files'],
   },
   {
@@ -913,9 +913,16 @@ export const MUTANTS: readonly Mutant[] = [
     tests: ['process/host/user-files'],
   },
   {
+    name: 'backup-stays-within-the-commands-reach',
+    file: 'host/inputs/saved-paths.ts',
+    text: 'await shelterBackups(path, held);',
+    replacement: 'void shelterBackups;',
+    tests: ['unit/host/old-output'],
+  },
+  {
     name: 'touched-file-becomes-the-jobs',
     file: 'host/inputs/paths/output-attempt.ts',
-    text: 'cleans || !intact.has(name)',
+    text: 'cleans || !intact?.has(name)',
     replacement: 'true',
     tests: ['unit/host/old-output'],
   },

@@ -328,7 +328,8 @@ export type MadeOutcome =
 /**
  * Checks which of its declared paths a command created. Call this after the command has succeeded.
  * A command that was terminated at a time or memory limit (`isAtLimit`), which `--accept-exit` can
- * count as success, is not required to have created its paths.
+ * count as success, is not required to have created its paths. Throws E_STORE if a path cannot be
+ * examined.
  */
 export type FindMade = (isAtLimit: boolean) => Promise<MadeOutcome>;
 
@@ -613,6 +614,8 @@ export interface PathComparisonPort {
   readonly differing: (paths: readonly ComparedPath[]) => Promise<ComparedPath[]>;
   /** Whether a command has read this path, and `differing` has found that it no longer exists. */
   readonly isGone?: ((path: ComparedPath) => boolean) | undefined;
+  /** The paths that `differing` has skipped after an I/O error, each with the error's message. */
+  readonly failures?: ReadonlyMap<string, string> | undefined;
   /** Normalises a recorded or declared path, so that two spellings of it compare equal. */
   readonly absolute: (name: string) => string;
 }

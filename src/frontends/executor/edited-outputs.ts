@@ -10,11 +10,16 @@ import { resolve } from 'node:path';
 import { SerialQueue } from '../../base/async/queues.ts';
 import { identityIn, PYTHON_DIRECTORY } from '../../base/records/items/python-call.ts';
 import { BACKUP_BYTES_MAX } from '../../host/inputs/paths/old-output.ts';
-import { copyAside } from '../../host/inputs/paths/saved-files.ts';
+import { EarlierBackups } from '../../host/inputs/paths/earlier-backups.ts';
+import { copyAside, linkAside } from '../../host/inputs/paths/saved-files.ts';
 import { readTree, realPathOrNull } from '../../host/inputs/paths/trees.ts';
 import { SavedPaths } from '../../host/inputs/saved-paths.ts';
 import type { EditedOutput, PythonFiles } from '../../jobs/reader/states/python-files.ts';
+import { escapeRawBytes } from '../../base/strings/bytes.ts';
+import { printable } from '../../base/strings/words.ts';
 import { printWarning } from '../terminal/output.ts';
+
+const warn = (text: string): void => printWarning(printable(escapeRawBytes(text)));
 
 export class EditedOutputs {
   private readonly saved: SavedPaths;
@@ -24,7 +29,7 @@ export class EditedOutputs {
    * The edited files that have no backup yet. Null if `saveBefore` must search for edited files
    * again.
    */
-  private unsaved: EditedOutput[] | null = null;
+  private unsaved: readonly EditedOutput[] | null = null;
   /** The item keys of the calls that may have run since the last search for edited files. */
   private readonly started: string[] = [];
   /**
@@ -45,7 +50,7 @@ export class EditedOutputs {
    */
   saveBefore(items: readonly string[]): Promise<void> {
     return this.queue.run(async () => {
-      const edited = this.unsaved ?? (await this.files.editedOutputs(this.started.splice(0)));
+      const edited = this.unsaved ?? (await this.findEdited());
       for (const item of items) this.started.push(item);
       const identities = new Set(items.map(identityIn));
       const deferred: EditedOutput[] = [];
@@ -78,8 +83,19 @@ export class EditedOutputs {
     });
   }
 
+  /** Finds the edited files, and protects the backups that earlier runs have kept. */
+  private async findEdited(): Promise<readonly EditedOutput[]> {
+    const { paths, edited } = await this.files.writtenFiles(this.started.splice(0));
+    const backups = new EarlierBackups();
+    for (const path of paths) {
+      const names = await backups.listed(path);
+      if (names.length > 0) await this.saved.hold(path, () => linkAside(path, names), warn);
+    }
+    return edited;
+  }
+
   private async save(path: string): Promise<void> {
-    await this.saved.add(path);
-    await copyAside(path, await readTree((await realPathOrNull(path)) ?? path), ['.']);
+    const tree = await readTree((await realPathOrNull(path)) ?? path);
+    await this.saved.hold(path, () => copyAside(path, tree, ['.']), warn);
   }
 }

@@ -3,17 +3,39 @@
  * with one note file per path. An attempt normally finalizes its backups when it ends, by either
  * discarding them or making them permanent. If its master is killed and no later attempt uses the
  * path, the notes let the job find and finalize those backups when it ends.
+ *
+ * Once the backups are complete, a second file lists them, so that their loss can be reported.
  */
 import { hash } from 'node:crypto';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
-import { relative, resolve } from 'node:path';
+import { basename, relative, resolve } from 'node:path';
+import { messageOf } from '../../base/errors/errors.ts';
 import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
 import { bytesOfText, escapeRawBytes, textOfBytes } from '../../base/strings/bytes.ts';
-import { printable } from '../../base/strings/words.ts';
+import { listFirstNames, printable } from '../../base/strings/words.ts';
 import { DIRECTORY_MODE, FILE_MODE, unlinkQuietly } from '../fs/durable.ts';
 import { freshStatusAsync } from '../fs/file-stamp.ts';
-import { listEntries } from '../fs/listing.ts';
-import { finalizeBackups } from './paths/saved-files.ts';
+import { listEntryNames } from '../fs/listing.ts';
+import type { BackupSearch } from './paths/backup-places.ts';
+import {
+  finalizeBackups,
+  readHeldBackups,
+  shelterBackups,
+  type HeldBackups,
+} from './paths/saved-files.ts';
+import { freshLstat, pathIn, siblingPath } from './paths/trees.ts';
+
+type Warn = (text: string) => void;
+
+const LIST_SUFFIX = '.held';
+const THOROUGH_SEARCH: BackupSearch = { lstat: freshLstat, reach: 'all' };
+const USUAL_SEARCH: BackupSearch = { lstat: freshLstat, reach: 'project' };
+
+/** The files that the held backups stand for, relative to the parent of their path. */
+const filesIn = (path: string, { saved, linked }: HeldBackups): string[] => [
+  ...saved.flatMap(({ files }) => [...files.keys()].map((name) => pathIn(basename(path), name))),
+  ...linked.flatMap(({ files }) => [...files.keys()]),
+];
 
 export class SavedPaths {
   /** The directory that holds the notes. */
@@ -23,29 +45,75 @@ export class SavedPaths {
     this.directory = directory;
   }
 
-  /** Adds a note for a path. A failure is ignored, because a missing note loses no data. */
-  async add(path: string): Promise<void> {
-    await mkdir(this.directory, { recursive: true, mode: DIRECTORY_MODE })
-      .then(() => writeFile(this.notePathOf(path), this.noteContentOf(path), { mode: FILE_MODE }))
-      .catch(ignoreFailure);
+  /**
+   * Runs `save`, which backs up files at the path, and moves all the path's backups out of the
+   * command's reach. Throws file system errors.
+   */
+  async hold<T>(path: string, save: () => Promise<T>, warn: Warn): Promise<T> {
+    // A note that cannot be written loses no data.
+    const write = (file: string, bytes: Buffer): Promise<void> =>
+      mkdir(this.directory, { recursive: true, mode: DIRECTORY_MODE })
+        .then(() => writeFile(file, bytes, { mode: FILE_MODE }))
+        .catch(ignoreFailure);
+    await write(this.notePathOf(path), this.noteContentOf(path));
+    await this.reportLosses(path, await readHeldBackups(path, USUAL_SEARCH), warn);
+    const outcome = await save();
+    const held = await readHeldBackups(path, USUAL_SEARCH);
+    await shelterBackups(path, held);
+    const names = filesIn(path, held).map((name) => `${name}\0`);
+    await write(this.notePathOf(path) + LIST_SUFFIX, bytesOfText(names.join('')));
+    return outcome;
   }
 
-  remove(path: string): Promise<void> {
-    return unlinkQuietly(this.notePathOf(path));
+  /**
+   * Finalizes the backups of a path to which no command is writing. Resolves to the names of the
+   * backed-up files that are still unchanged in their original place.
+   */
+  async finalize(path: string, warn: Warn, search = USUAL_SEARCH): Promise<Set<string>> {
+    let held: HeldBackups;
+    try {
+      held = await readHeldBackups(path, search);
+    } catch (error) {
+      ignoreFailure(error);
+      warn(`cannot read the backups of ${path} (${messageOf(error)}); the next run tries again`);
+      return new Set();
+    }
+    await this.reportLosses(path, held, warn);
+    const intact = await finalizeBackups(path, held, warn);
+    await unlinkQuietly(this.notePathOf(path));
+    return intact;
   }
 
   /** Finalizes all remaining backups. Call this only while no command is running. */
-  async finalizeAll(warn: (text: string) => void): Promise<void> {
+  async finalizeAll(warn: Warn): Promise<void> {
     if ((await freshStatusAsync(this.directory)) === null) return;
-    for (const { bytes } of await listEntries(this.directory).catch(onFailure([]))) {
-      const note = `${this.directory}/${bytes.toString()}`;
-      const name = await readFile(note).then(textOfBytes, onFailure(null));
-      if (name)
-        await finalizeBackups(relative('.', resolve(this.directory, name)), (text) =>
-          warn(printable(escapeRawBytes(text))),
-        );
-      if (name !== null) await unlinkQuietly(note);
+    for (const note of await listEntryNames(this.directory).catch(onFailure([]))) {
+      if (note.endsWith(LIST_SUFFIX)) continue;
+      const name = await readFile(`${this.directory}/${note}`).then(textOfBytes, onFailure(null));
+      if (name === '') await unlinkQuietly(`${this.directory}/${note}`);
+      if (!name) continue;
+      const path = relative('.', resolve(this.directory, name));
+      await this.finalize(path, (text) => warn(printable(escapeRawBytes(text))), THOROUGH_SEARCH);
     }
+  }
+
+  /** Warns about listed backups that are no longer held, and removes the list. */
+  private async reportLosses(path: string, held: HeldBackups, warn: Warn): Promise<void> {
+    const list = this.notePathOf(path) + LIST_SUFFIX;
+    const text = await readFile(list).then(textOfBytes, onFailure(null));
+    if (text === null) return;
+    const present = new Set(filesIn(path, held));
+    const lost = text
+      .split('\0')
+      .slice(0, -1)
+      .filter((name) => !present.has(name));
+    if (lost.length > 0)
+      warn(
+        `the backup of ${listFirstNames([...new Set(lost)].map((name) => siblingPath(path, name)))} ` +
+          'was deleted after the command started, so your version may be lost; ' +
+          'make sure that the command does not remove .flockstep-saved-* directories',
+      );
+    await unlinkQuietly(list);
   }
 
   /**

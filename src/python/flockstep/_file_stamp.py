@@ -12,7 +12,8 @@ ABSENT = "absent"
 FILES_MAX = 500
 
 Role = Literal[
-    "read", "module", "named", "written", "appended", "listed", "link", "directory", "filled"
+    "read", "module", "named", "written", "appended", "listed", "link", "directory", "filled",
+    "produced",
 ]
 
 

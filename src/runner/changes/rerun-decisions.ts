@@ -8,6 +8,8 @@
  */
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { PathComparisonPort } from '../../base/ports/inputs.ts';
+import { DESPITE_QUIET } from '../../base/ports/log.ts';
+import { listFirstNames } from '../../base/strings/words.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';
 import { layout } from '../../base/records/layout.ts';
 import { comparedPathsOf } from '../../base/records/legacy/named-files.ts';
@@ -271,6 +273,16 @@ const visitConcurrently: typeof visitCompletions = async (ports, states, until, 
   await flush();
 };
 
+const warnAboutFailures = ({ log }: Ports, { failures = new Map() }: PathComparisonPort): void => {
+  const [message] = failures.values();
+  if (message === undefined) return;
+  const names = listFirstNames([...failures.keys()].map((name) => escapeRawBytes(name)));
+  log.warn(
+    DESPITE_QUIET,
+    `${message}; the results that depend on ${names} were not checked for changes`,
+  );
+};
+
 const classifyItem = (
   { ending, state }: FoundCompletion,
   states: readonly ShardState[],
@@ -340,6 +352,7 @@ export const readRerunDecisions = async (
     if (differing.length + same.length + missing.length > 0) attemptsToEvaluate.set(item, attempt);
   };
   await visitConcurrently(ports, states, until, compare);
+  warnAboutFailures(ports, now);
   if (attemptsToEvaluate.size > 0 && rule.needsReads)
     await visitCompletions(ports, states, until, (found, paths) => {
       if (revisionIfSameCommand(found) !== null)

@@ -15,6 +15,7 @@ import { STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
 import type { FoundInput, MissingContent } from '../../base/ports/inputs.ts';
 import type { Inventory, OutputFile } from '../../base/ports/results.ts';
 import { printable } from '../../base/strings/words.ts';
+import { hasCode } from '../../base/errors/errors.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { CommandResult, Settlement } from '../../base/ports/workers.ts';
 import {
@@ -129,7 +130,15 @@ export class AttemptOutcome {
     const limits = limitsOf(lease, options);
     let reason = failureReasonOf(result, options, this.parts.isDraining(), limits);
     if (reason === null && findMade !== undefined) {
-      const found = await findMade(limitReached(result, options) !== null);
+      const isAtLimit = limitReached(result, options) !== null;
+      const found = await Promise.resolve(withRetry(corpus, () => findMade(isAtLimit))).catch(
+        (error: unknown) => {
+          if (!hasCode(error, 'E_STORE')) throw error;
+          return { unreadable: error.message };
+        },
+      );
+      // The command has succeeded, so another attempt would only repeat its work.
+      if ('unreadable' in found) return this.fail(lease, found.unreadable, { final: true, result });
       if ('failure' in found) reason = found.failure;
       else if (found.made.length > 0) {
         result = { ...result, versions: { ...result.versions, made: found.made } };

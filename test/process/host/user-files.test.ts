@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { test } from 'node:test';
 import { layout } from '../../../src/base/records/layout.ts';
 import { isBackupPath } from '../../../src/base/strings/yours.ts';
@@ -29,6 +29,12 @@ const DIRECTORY_SCRIPTS: Record<string, Script> = {
   empties: (path, version) => {
     fs.rmSync(path, { recursive: true, force: true });
     put(path, { page: version, 'sub/table': version });
+  },
+  'removes by wildcard': (path, version) => {
+    for (const name of fs.readdirSync('res'))
+      if (isBackupPath(name) && name.includes(basename(path)))
+        fs.rmSync(`res/${name}`, { recursive: true });
+    put(path, { page: version });
   },
   'copies a template': (path, version) => {
     put(path, { page: version });
@@ -61,7 +67,7 @@ const markersIn = (paths: readonly string[]): Set<string> =>
   new Set(paths.flatMap((path) => fs.readFileSync(path, 'utf8').match(/MARK\d+K/g) ?? []));
 
 const keptFiles = (): string[] =>
-  files().filter((path) => isBackupPath(path) && !path.includes('/.flockstep-'));
+  files().filter((path) => isBackupPath(path) && !path.includes('.flockstep-'));
 
 class History {
   readonly log: string[] = [];
@@ -151,6 +157,7 @@ class History {
       isWanted: async () => true,
       warn: (text: string) => void warnings.push(text),
     };
+    const isInterrupted = files().some((path) => /\.flockstep-saved-.*\.links\//.test(path));
     this.system.callsLeft = calls;
     let stage = 'saving';
     try {
@@ -162,7 +169,9 @@ class History {
       stage = 'settling';
       if (endsRecord) await prepared.recordEnd?.();
       const added = keptFiles().filter((path) => !keptBefore.includes(path));
-      assert.equal(warnings.length, Math.min(added.length, 1), 'new copies are reported once');
+      // A backup that was moved away while a killed attempt still held it is silently restored.
+      if (!isInterrupted)
+        assert.equal(warnings.length, Math.min(added.length, 1), 'new copies are reported once');
       if (added.length > 0) this.reached.add(cleans ? 'kept with --clean' : 'kept without --clean');
     } catch (error) {
       if (this.system.callsLeft >= 0) throw error;

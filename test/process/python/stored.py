@@ -78,6 +78,20 @@ class Stored(unittest.TestCase):
             pool.submit(save, 20).result()
         self.assertEqual(lines("output.yours"), ["corrected"])
 
+    def test_corrected_output_of_a_subprocess_is_kept_whatever_its_name(self):
+        scripts = {
+            "RESULT": ("RESULT", "echo made >$0"),
+            "runs/ann": ("runs/ann/fit", "rm -rf runs; mkdir -p $0; echo made >$0/fit"),
+        }
+        for target, (file, script) in scripts.items():
+            for correction in (None, "corrected", None):
+                if correction:
+                    write(file, correction)
+                with flockstep.Executor(workers=1, rerun="all") as pool:
+                    pool.submit(subprocess.check_call, ["sh", "-c", script, target]).result()
+            self.assertEqual([lines(file), lines(f"{file}.yours")], [["made"], ["corrected"]])
+            self.assertFalse(os.path.exists(f"{file}.yours2"))
+
     def test_the_calls_of_a_moved_job_stay_up_to_date(self):
         for output in ("first", "moved"):
             with flockstep.Executor(output, workers=1) as pool:

@@ -250,6 +250,52 @@ test('backups left by a killed attempt are moved to .yours when the job ends', a
   assert.equal(warnings.length, 1);
 });
 
+const FIT = { makes: ['out/{}/fit'], command: ['tool'] };
+const startingAfresh = (text: string) => () => {
+  fs.rmSync('out', { recursive: true, force: true });
+  put('out', { 'a/fit': text });
+};
+
+for (const cleans of [true, false])
+  test(`backups survive a command that removes its output directory, ${cleans ? 'with' : 'without'} --clean`, async (t) => {
+    enterNewDirectory(t);
+    await attempt('a', startingAfresh('result'), { ...FIT, cleans });
+    for (const text of ['first', 'second']) {
+      put('out', { 'a/fit': text });
+      await attempt('a', startingAfresh('result'), { ...FIT, cleans });
+    }
+    await attempt('a', () => fs.rmSync('out', { recursive: true }), { ...FIT, cleans });
+    const kept = ['fit.yours', 'fit.yours2'].map((name) =>
+      fs.readFileSync(`out/a/${name}`, 'utf8'),
+    );
+    assert.deepEqual(kept, ['first', 'second']);
+    assert.deepEqual(fs.readdirSync('.').toSorted(), ['.flockstep', 'out']);
+  });
+
+test("a killed attempt's backup survives the next command", async (t) => {
+  enterNewDirectory(t);
+  await attempt('a', startingAfresh('result'), FIT);
+  put('out', { 'a/fit': 'corrected' });
+  await begin('a', FIT);
+  await attempt('a', startingAfresh('result'), FIT);
+  assert.equal(fs.readFileSync('out/a/fit.yours', 'utf8'), 'corrected');
+});
+
+test('a backup that the command has deleted is reported, also after a crash', async (t) => {
+  enterNewDirectory(t);
+  const warnings: string[] = [];
+  const options = { ...FIT, warn: (text: string) => void warnings.push(text) };
+  const removeBackups = () => execFileSync('sh', ['-c', 'rm -r .flockstep-saved-*']);
+  put('out', { 'a/fit': 'corrected' });
+  await attempt('a', removeBackups, options);
+  put('out', { 'a/fit': 'corrected' });
+  await begin('a', options);
+  removeBackups();
+  await recordsOf('job').saved.finalizeAll(options.warn);
+  assert.equal(warnings.length, 2);
+  for (const text of warnings) assert.match(text, /^the backup of out\/a\/fit was deleted/);
+});
+
 test("output records from version 0.3.0 still distinguish job output from the user's edits", async (t) => {
   put(enterNewDirectory(t), { [`.flockstep/${layout.job('job')}`]: '' });
   put('out', { 'a/log': 'result', 'b/log': 'result', 'c/log': 'half' });

@@ -96,6 +96,11 @@ export interface OutcomeFields {
    */
   readonly files?: readonly UsedFile[];
   readonly written?: readonly UsedFile[];
+  /**
+   * The files that appeared or changed, without an observed write, in a directory that the call
+   * named. They are backed up if edited, but never make the call outdated.
+   */
+  readonly produced?: readonly UsedFile[];
   /** The directories that the call listed. The stamp is a digest of the entry names. */
   readonly listed?: readonly UsedFile[];
   /** The symbolic links that the call has resolved. The stamp is a digest of the link's text. */

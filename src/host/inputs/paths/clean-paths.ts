@@ -3,7 +3,6 @@
  * need them. "Old output" means whatever exists at a `--makes` path before the command starts.
  */
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { isAtOrBelow, pathsUpFrom } from '../../../base/strings/paths.ts';
 import type { DeclaredPath } from '../../../base/template/declared-paths.ts';
 import type { NamedPath } from '../../../base/template/file-words.ts';
@@ -11,6 +10,7 @@ import { InputSelection, type InputFilter } from '../files/filters.ts';
 import { fixedPartOf } from './found-paths.ts';
 import { undeletableFilesIn, type OldOutput } from './old-output.ts';
 import { marksJob } from './path-states.ts';
+import { unlessUnreachable } from './statuses.ts';
 import { cachedLstat, realPathOrNull } from './trees.ts';
 
 export interface ProtectedPath {
@@ -47,7 +47,7 @@ const MOVE_ADVICE = 'declare only what the command writes, or move that away if 
  * does not exist.
  */
 const resolveParentLinks = async (path: string): Promise<string | null> => {
-  if ((await cachedLstat(path).catch(onFailure(null))) === null) return null;
+  if ((await unlessUnreachable(path, () => cachedLstat(path))) === null) return null;
   if (/^\.{0,2}$/.test(basename(path))) return realPathOrNull(path);
   const parent = await realPathOrNull(dirname(path));
   return parent && join(parent, basename(path));

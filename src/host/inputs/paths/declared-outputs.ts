@@ -123,8 +123,10 @@ export class DeclaredOutputs {
       return why !== undefined && (await control.isWanted()) ? refused(why) : null;
     };
     for (const old of outputs) {
-      const attempt = await startOutputAttempt(old, attemptOptions);
-      if (attempt === null) return giveUp();
+      const attempt = await startOutputAttempt(old, attemptOptions).catch(
+        describeFailure('cannot examine', old.path),
+      );
+      if (attempt === null || typeof attempt === 'string') return giveUp(attempt ?? undefined);
       attempts.push(attempt);
       const outcome = await attempt.clear().catch(describeFailure('cannot clear', old.path));
       if (outcome !== true) return giveUp(outcome === false ? undefined : outcome);
@@ -172,7 +174,10 @@ export class DeclaredOutputs {
       notice ??= conflict?.notice;
       if (own.some((outer) => resolve(path).startsWith(`${resolve(outer.path)}/`))) continue;
       const wasAttempted = conflict?.wasAttempted === true;
-      const old = await examineOutput(tree, records, { cleans, wasAttempted });
+      const old = await examineOutput(tree, records, { cleans, wasAttempted }).catch(
+        describeFailure('cannot examine', path),
+      );
+      if (typeof old === 'string') return { refusal: old };
       outputs.set(resolve(path), old);
       if (protection === null || !exists) continue;
       const named = (await this.values.lookUp(() => this.wordsOf(item))) ?? [];
@@ -180,7 +185,7 @@ export class DeclaredOutputs {
         { ...declared, ...old },
         { paths, named },
         protection,
-      );
+      ).catch(describeFailure('cannot examine', path));
       if (refusal !== null) return { refusal };
     }
     return { paths, outputs: [...outputs.values()], notice };

@@ -12,6 +12,7 @@ import type { ItemValues } from '../../../base/template/command-words.ts';
 import { EXPANDED } from '../../../base/template/shell/syntax.ts';
 import { cachedStatusAsync } from '../../fs/file-stamp.ts';
 import { listEntryNames } from '../../fs/listing.ts';
+import { cachedStat } from './statuses.ts';
 import { listingScopeOf, readPathState, type PathState } from './path-states.ts';
 
 /**
@@ -41,8 +42,8 @@ const kindOfState = ({ status, listing, isOfJob }: PathState): PathKind => {
 };
 
 /**
- * `kind` is null if the word is probably not a path. `similar` lists related files that the command
- * may read although it does not name them.
+ * `kind` is null if the word is probably not a path, or cannot be examined. `similar` lists related
+ * files that the command may read although it does not name them.
  */
 type Inspection = Pick<FoundPath, 'kind' | 'similar'>;
 
@@ -60,7 +61,10 @@ class PathFinder {
     if (name.includes(EXPANDED) && !SEEMS_PATH.test(name)) return { kind: null };
     if (exemption !== undefined)
       return { kind: exemption === 'kernel' ? 'special-file' : exemption };
-    const state = await readPathState(name, cachedStatusAsync, listingScopeOf(path));
+    const state = await readPathState(name, cachedStat, listingScopeOf(path)).catch(
+      onFailure(undefined),
+    );
+    if (state === undefined) return { kind: null };
     if (state === null) return this.inspectMissing(path);
     const excepted = (state.excepted ?? []).map((below) => `${name}/${below}`);
     return { kind: kindOfState(state), similar: excepted.filter((each) => !this.named.has(each)) };

@@ -5,18 +5,25 @@
  *
  * If the `--makes` path NAME is a file, its permanent backup is `NAME.yours`. If it is a directory,
  * the backups go into the hidden sibling directory `.NAME.yours/`. Existing files are never
- * replaced. Copies are accessible only to their owner, because the original may have been
- * restricted by an ACL, which Node cannot read.
+ * replaced. Copies have only the owner's permission bits, because the original may have been
+ * restricted by an ACL, which Node cannot read. An inherited NFSv4 ACL may still grant access.
  */
 import type { BigIntStats } from 'node:fs';
-import { access, chmod, constants, lchown, mkdir } from 'node:fs/promises';
+import { access, chmod, constants, lchown, mkdir, symlink, utimes } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { backupNameOf } from '../../../base/strings/yours.ts';
 import { renameWithRetry } from '../../fs/durable.ts';
-import { cachedStatusAsync } from '../../fs/file-stamp.ts';
-import { isChmodRejected } from '../../fs/input-calls.ts';
+import { modifiedUsOf } from '../../fs/file-stamp.ts';
+import {
+  copyInput,
+  isChmodRejected,
+  makeInputDirectory,
+  pooledInputCalls,
+} from '../../fs/input-calls.ts';
+import { syncFile, toUtimesSeconds } from '../../fs/user-files.ts';
+import { cachedStat } from './statuses.ts';
 import { siblingPath, cachedLstat, hashTreeEntry, freshLstat, pathIn, type Tree } from './trees.ts';
 
 export interface BackupOutcome {
@@ -29,7 +36,7 @@ export interface BackupOutcome {
 /**
  * Gives a copy the group of its original, and also its owner if this process runs as the root user.
  */
-export const copyOwner = async (path: Buffer, { uid, gid }: BigIntStats): Promise<void> => {
+const copyOwner = async (path: Buffer, { uid, gid }: BigIntStats): Promise<void> => {
   const owner = process.geteuid?.() === 0 ? Number(uid) : -1;
   await lchown(path, owner, Number(gid)).catch(ignoreFailure);
 };
@@ -38,10 +45,24 @@ export const copyOwner = async (path: Buffer, { uid, gid }: BigIntStats): Promis
  * Restricts a file to the owner's bits of `mode`. If the file system rejects chmod, access is left
  * to the server.
  */
-export const makePrivate = (path: Buffer, mode: number): Promise<void> =>
+const makePrivate = (path: Buffer, mode: number): Promise<void> =>
   chmod(path, (mode & 0o700) | 0o400).catch((error: unknown) => {
     if (!isChmodRejected(error)) throw error;
   });
+
+/** Makes a durable copy of a file or link, accessible only to its owner. */
+export const copyPrivately = async (
+  source: Buffer,
+  copy: Buffer,
+  status: BigIntStats,
+): Promise<void> => {
+  if (status.isSymbolicLink()) return symlink(await pooledInputCalls.readlink(source), copy);
+  await copyInput(source, copy, 0o700);
+  await makePrivate(copy, Number(status.mode));
+  await utimes(copy, new Date(), toUtimesSeconds(modifiedUsOf(status))).catch(ignoreFailure);
+  await syncFile(copy);
+  await copyOwner(copy, status);
+};
 
 /**
  * Creates a private directory for the backups from the directory `original`, or makes an existing
@@ -133,15 +154,15 @@ export const preserveChangedFiles = async (
         savedDigest === (await hashTreeEntry(other, otherStatus as BigIntStats))
       );
     };
-    const inPlace = status.isFile()
-      ? cachedStatusAsync(bytesOfText(original))
-      : cachedLstat(original);
+    const inPlace = status.isFile() ? cachedStat(bytesOfText(original)) : cachedLstat(original);
     if (await isEqual(original, await inPlace)) {
       settled.intact.add(name);
       continue;
     }
     const place = await findBackupPath(path, name, isEqual);
     if ((await cachedLstat(place)) === null) {
+      // The command may have removed the directory that contained the path.
+      await makeInputDirectory(bytesOfText(dirname(path)));
       if (name !== '.') await mirror(dirname(name));
       await renameWithRetry(bytesOfText(source), bytesOfText(place));
     }

@@ -13,10 +13,8 @@ import type { DeclaredPath } from '../../../base/template/declared-paths.ts';
 import { shellLine } from '../../../base/template/expansion.ts';
 import { directoryOf } from '../../fs/file-names.ts';
 import {
-  cachedStatusAsync,
   changeBetween,
   fileStatusOf,
-  freshStatusAsync,
   isSameFile,
   keyAcrossMounts,
   modifiedUsOf,
@@ -25,7 +23,7 @@ import {
 } from '../../fs/file-stamp.ts';
 import { makeInputDirectory } from '../../fs/input-calls.ts';
 import type { CheckDeclaredPath, FindMade, MadeOutcome } from '../../../base/ports/inputs.ts';
-import { errnoOf } from '../../../base/errors/errors.ts';
+import { errnoOf, hasCode } from '../../../base/errors/errors.ts';
 import type { MadePath } from '../../../base/records/items/item.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { isAtOrBelow } from '../../../base/strings/paths.ts';
@@ -44,6 +42,7 @@ import {
   type PathState,
 } from './path-states.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
+import { cachedStat, freshStat, unlessUnreachable } from './statuses.ts';
 import { cachedLstat } from './trees.ts';
 
 interface PathSnapshot extends PathState {
@@ -58,8 +57,8 @@ const clocks = new FileClocks();
 const FULL_LISTING = { isWhole: true };
 
 const takeSnapshot = async (path: string): Promise<PathSnapshot | null> => {
-  const state = await readPathState(path, freshStatusAsync, FULL_LISTING);
-  const link = state && (await cachedLstat(path).catch(onFailure(null)));
+  const state = await readPathState(path, freshStat, FULL_LISTING);
+  const link = state && (await unlessUnreachable(path, () => cachedLstat(path)));
   return state && { ...state, link: link ?? state.status };
 };
 
@@ -105,7 +104,7 @@ const prepare = async ({ path, kind }: DeclaredPath): Promise<PathSnapshot | nul
   const before = kind === 'own' ? await takeSnapshot(path) : null;
   if (before === null) {
     const parent = directoryOf(bytesOfText(path));
-    if ((await cachedStatusAsync(parent))?.isDirectory() !== true) await makeInputDirectory(parent);
+    if ((await cachedStat(parent))?.isDirectory() !== true) await makeInputDirectory(parent);
     return null;
   }
   // Cache the digest of the file's beginning now, so that `describeLeftovers` can later tell
@@ -250,6 +249,7 @@ export const watchDeclared = async (
     try {
       before.push(await prepare(declared));
     } catch (error) {
+      if (hasCode(error, 'E_STORE')) return { refusal: error.message };
       const errno = errnoOf(error);
       if (errno === undefined) throw error;
       return { refusal: `the directory of ${declared.path} (--makes) cannot be created: ${errno}` };
@@ -269,10 +269,10 @@ const isWrittenSince = async (
   status: BigIntStats,
   since: NonNullable<Parameters<CheckDeclaredPath>[1]>,
 ): Promise<boolean> => {
-  const referenceStatus = await cachedStatusAsync(bytesOfText(since.path));
+  const referenceStatus = await cachedStat(bytesOfText(since.path));
   if (referenceStatus === null) return false;
   const { listing } =
-    (status.isDirectory() ? await readPathState(path, freshStatusAsync, FULL_LISTING) : null) ?? {};
+    (status.isDirectory() ? await readPathState(path, freshStat, FULL_LISTING) : null) ?? {};
   const statuses = listing
     ? withoutBackups(filesExcept(listing, [])).map(([, each]) => each)
     : [status];
@@ -281,26 +281,26 @@ const isWrittenSince = async (
   );
 };
 
-/**
- * Checks whether a declared path is still as its attempt left it. Returns 'missing' or 'changed',
- * or null if it is intact. If `since` is given, only a modification after that point counts as a
- * change.
- */
-export const checkDeclaredPath: CheckDeclaredPath = async (
-  { name: path, file, directory },
-  since,
-) => {
+const compareDeclaredPath: CheckDeclaredPath = async ({ name: path, file, directory }, since) => {
   const bytes = bytesOfText(path);
   // If only the existence of the path was recorded, a stat suffices, which saves opening the file.
   const found =
     (file ?? directory ?? since) ? null : await renewedStatAsync(bytes).catch(onFailure(null));
-  const status = found ?? (await freshStatusAsync(bytes));
-  // A path that cannot be examined, for example for lack of permission, does not count as missing.
-  if (status === null) return cachedLstat(path).then(() => 'missing' as const, onFailure(null));
+  const status = found ?? (await freshStat(bytes));
+  // The lstat throws if the path is merely out of reach, for example for lack of permission.
+  if (status === null) return cachedLstat(path).then(() => 'missing' as const);
   if (since !== undefined) return (await isWrittenSince(path, status, since)) ? 'changed' : null;
   if (file !== undefined)
     return status.isFile() && !(await fileDiffers(path, file, status)) ? null : 'changed';
   if (directory === undefined || directory.unlisted === true) return null;
-  const { listing } = (await readPathState(path, freshStatusAsync, FULL_LISTING)) ?? {};
+  const { listing } = (await readPathState(path, freshStat, FULL_LISTING)) ?? {};
   return listing && hasDigests(filesExcept(listing, []), directory) ? null : 'changed';
 };
+
+/**
+ * Checks whether a declared path is still as its attempt left it. Returns 'missing' or 'changed',
+ * or null if it is intact or cannot be examined. If `since` is given, only a modification after
+ * that point counts as a change.
+ */
+export const checkDeclaredPath: CheckDeclaredPath = (made, since) =>
+  compareDeclaredPath(made, since).catch(onFailure(null));

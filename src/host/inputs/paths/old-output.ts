@@ -6,10 +6,11 @@
 import type { DeclaredOutput } from '../../../base/records/generated/declared-output.ts';
 import type { DryRun } from '../../../base/records/generated/dry-run.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
-import { freshStatusAsync, fileTimesOf } from '../../fs/file-stamp.ts';
+import { fileTimesOf } from '../../fs/file-stamp.ts';
 import { findBackupPath } from './kept-copies.ts';
 import type { OutputRecords } from './output-records.ts';
 import { isDeletable, findJobFiles, type FileList } from './ownership.ts';
+import { freshStat } from './statuses.ts';
 import { pathIn, readTree, realPathOrNull, type Tree } from './trees.ts';
 
 export type PlannedAction = NonNullable<DryRun['oldOutputs']>[number];
@@ -72,7 +73,7 @@ const withLinkedFiles = async (tree: Tree, own: FileList): Promise<Tree> => {
   const files = new Map(tree.files);
   for (const [name, status] of tree.files) {
     if (!status.isSymbolicLink() || own.has(name)) continue;
-    const target = await freshStatusAsync(bytesOfText(pathIn(tree.root, name)));
+    const target = await freshStat(bytesOfText(pathIn(tree.root, name)));
     if (target?.isFile() === true && target.size <= LINKED_BYTES_MAX) files.set(name, target);
   }
   return { ...tree, files };

@@ -6,6 +6,7 @@
  * - Before the command, with --clean: the job's files are deleted, and the user's are moved aside.
  * - Before the command, without --clean: the job's files stay in place, and the user's are copied
  *   aside.
+ * - In both cases, the backups are then moved out of the command's reach.
  * - After the command: the job's files are recorded. A backup is discarded if an identical copy
  *   exists, and is otherwise preserved.
  */
@@ -24,13 +25,8 @@ import {
   listAfterAttempt,
   findJobFiles,
 } from './ownership.ts';
-import {
-  copyAside,
-  moveAside,
-  openSavedTree,
-  savedTreesOf,
-  finalizeBackups,
-} from './saved-files.ts';
+import { findBackupDirectories } from './backup-places.ts';
+import { copyAside, linkAside, moveAside, readHeldBackups } from './saved-files.ts';
 import { siblingPath, cachedLstat, freshLstat, pathIn, readTree, realPathOrNull } from './trees.ts';
 import { forEachConcurrently } from '../../../base/async/concurrency.ts';
 
@@ -74,8 +70,9 @@ const clean = async (
     await renameWithRetry(bytesOfText(movedTo), bytesOfText(path));
     return false;
   }
-  for (const each of (await savedTreesOf(path)) ?? []) {
-    const saved = await openSavedTree(each);
+  for (const saved of (await readHeldBackups(path, { lstat: freshLstat, reach: 'project' }))
+    .saved) {
+    const each = saved.root;
     // Also process the files that earlier attempts moved aside, because those attempts may have
     // been killed before they finished deleting them.
     const listed = each === movedTo ? own : await findJobFiles(saved, record ?? null, Infinity);
@@ -106,29 +103,40 @@ export const startOutputAttempt = async (
   const origin = cleans ? 'created' : old.origin;
   const record = await records.begin(path, { item, origin, files: [...own.values()] });
   const start = { before, own, saved: new Set(toSave), startMs: Infinity };
+  const save = async (): Promise<boolean> => {
+    // Recover a backup left by release 0.3.0, which stored a directory's edited files under this
+    // name.
+    const edits = siblingPath(path, `.flockstep-edits-${records.keyOf(path)}`);
+    if (old.record?.found !== undefined && (await freshLstat(edits)) !== null)
+      await moveAside(path, edits);
+    if (cleans) return clean(old, options);
+    await copyAside(path, before, toSave);
+    const names = skipped.map((name) => pathIn(path, name));
+    if (names.length > 0)
+      warn(
+        `the command may overwrite ${listFirstNames(names)} without a backup, ` +
+          `because ${skipReasonOf(old, skipped)}`,
+      );
+    return true;
+  };
+  let holdsBackups = false;
   return {
     clear: async () => {
-      if (toSave.length > 0) await records.saved.add(path);
-      // Recover a backup left by release 0.3.0, which stored a directory's edited files under this
-      // name.
-      const edits = siblingPath(path, `.flockstep-edits-${records.keyOf(path)}`);
-      if (old.record?.found !== undefined && (await freshLstat(edits)) !== null)
-        await moveAside(path, edits);
-      if (cleans) return clean(old, options);
-      await copyAside(path, before, toSave);
-      const names = skipped.map((name) => pathIn(path, name));
-      if (names.length > 0)
-        warn(
-          `the command may overwrite ${listFirstNames(names)} without a backup, ` +
-            `because ${skipReasonOf(old, skipped)}`,
-        );
-      return true;
+      const isUnused = old.isNew && before.files.size + before.directories.size === 0;
+      const earlier = isUnused ? [] : await records.earlierBackups.current(path);
+      // A killed attempt may have left backups. The lookup is cached, because every attempt makes
+      // it, and the job's end finds any that it misses.
+      holdsBackups =
+        toSave.length + earlier.length > 0 ||
+        old.record?.found !== undefined ||
+        (await findBackupDirectories(path, { lstat: cachedLstat, reach: 'project' })).length > 0;
+      if (!holdsBackups) return save();
+      return records.saved.hold(path, () => linkAside(path, earlier).then(save), warn);
     },
     start: async () => void (start.startMs = (await record.timeIn(directory)) ?? Infinity),
     end: () =>
       record.end(async () => {
-        const intact = await finalizeBackups(path, warn);
-        if (toSave.length > 0) await records.saved.remove(path);
+        const intact = holdsBackups || cleans ? await records.saved.finalize(path, warn) : null;
         const after = await readTree(path, cachedLstat);
         // If the command wrote through a symbolic link, record the files at its target.
         const linkTarget =
@@ -140,7 +148,8 @@ export const startOutputAttempt = async (
         // Without --clean, do not record a user's file as the job's if it still equals its backup.
         // The command may have only updated its timestamp, and might be unable to recreate it if it
         // were later deleted.
-        return { item, origin, files: listed.filter(({ name }) => cleans || !intact.has(name)) };
+        const files = listed.filter(({ name }) => cleans || !intact?.has(name));
+        return { item, origin, files, ...(after.files.size === 0 && { empty: true }) };
       }),
   };
 };

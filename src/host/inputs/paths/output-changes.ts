@@ -20,6 +20,7 @@ import {
 } from '../../fs/file-stamp.ts';
 import { listEntryNames } from '../../fs/listing.ts';
 import { checkDeclaredPath } from './made-paths.ts';
+import { freshStat } from './statuses.ts';
 import { isBackupCopy, readPathState } from './path-states.ts';
 
 type IsBetweenRuns = (status: BigIntStats | null) => boolean;
@@ -64,7 +65,9 @@ export const outputChanges = (marks: TimeMarks): OutputChanges => {
   return {
     changeOf: async (name, looksInside = false) => {
       const isBetweenRuns = await (betweenRunsTest ??= buildBetweenRunsTest(marks));
-      const state = looksInside ? await readPathState(name, freshStatusAsync) : null;
+      const state = looksInside
+        ? await readPathState(name, freshStat).catch(onFailure(null))
+        : null;
       const status =
         state?.status ?? (await renewedStatAsync(bytesOfText(name)).catch(onFailure(null)));
       if (status === null) {

@@ -20,15 +20,17 @@ import { OUTPUT_RECORD_BYTES_MAX, outputKey } from '../../../base/records/output
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { DIRECTORY_MODE, FILE_MODE, unlinkQuietly, writeAllWith } from '../../fs/durable.ts';
 import { callsFor } from '../../fs/file-calls.ts';
-import { cachedStatusAsync, freshStatusAsync, fileTimesOf } from '../../fs/file-stamp.ts';
+import { fileTimesOf } from '../../fs/file-stamp.ts';
 import { closeWith, isGone, openWith, readWholeFile } from '../../fs/read.ts';
 import { temporaryName } from '../../fs/user-files.ts';
 import { SavedPaths } from '../saved-paths.ts';
+import { EarlierBackups } from './earlier-backups.ts';
+import { cachedStat, freshStat } from './statuses.ts';
 
 const WRITE_FLAGS =
   constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_NOFOLLOW;
 
-type Contents = Pick<DeclaredOutput, 'item' | 'origin' | 'files'>;
+type Contents = Pick<DeclaredOutput, 'item' | 'origin' | 'files' | 'empty'>;
 
 /** The record of one attempt. */
 interface OpenRecord {
@@ -77,6 +79,7 @@ const probeClockMs = async (directory: string): Promise<number | null> => {
 export class OutputRecords {
   /** Tracks the paths that have temporary backups (saved-files.ts). */
   readonly saved: SavedPaths;
+  readonly earlierBackups = new EarlierBackups();
   private readonly directory: string;
   private readonly epoch: string;
   /**
@@ -104,7 +107,7 @@ export class OutputRecords {
   async read(path: string): Promise<DeclaredOutput | null | undefined> {
     await this.pendingEnds.get(path);
     const file = this.fileOf(path);
-    if ((await freshStatusAsync(file)) === null) return undefined;
+    if ((await freshStat(bytesOfText(file))) === null) return undefined;
     const bytes = await readWholeFile(file, OUTPUT_RECORD_BYTES_MAX).catch(onFailure(null));
     const opened = bytes && openRecord(bytes, DECLARED_OUTPUT);
     return opened?.ok === true ? opened.value : null;
@@ -116,10 +119,10 @@ export class OutputRecords {
    */
   async startOfJobMs(near?: string): Promise<number | null> {
     const file = `${this.directory}/${layout.job(this.epoch)}`;
-    const job = await cachedStatusAsync(file);
+    const job = await cachedStat(bytesOfText(file));
     if (job === null) return null;
     const { modifiedMs } = fileTimesOf(job);
-    if (near === undefined || (await cachedStatusAsync(bytesOfText(near)))?.dev === job.dev)
+    if (near === undefined || (await cachedStat(bytesOfText(near)))?.dev === job.dev)
       return modifiedMs;
     const [nearMs, ownMs] = [
       await probeClockMs(near),
@@ -145,7 +148,8 @@ export class OutputRecords {
     };
     return {
       timeIn: async (directory) =>
-        status !== null && status.dev === (await cachedStatusAsync(bytesOfText(directory)))?.dev
+        status !== null &&
+        status.dev === (await cachedStat(bytesOfText(directory)).catch(onFailure(null)))?.dev
           ? fileTimesOf(status).modifiedMs
           : probeClockMs(directory),
       end: async (describe) => {

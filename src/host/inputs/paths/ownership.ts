@@ -157,3 +157,20 @@ export const listAfterAttempt = async (start: StateAtStart, tree: Tree): Promise
   });
   return list;
 };
+
+/**
+ * Whether the path provably differs from what its last attempt left. Only sizes and contents count,
+ * because copying a project changes inodes and timestamps.
+ */
+export const hasChangedSince = async (record: DeclaredOutput, tree: Tree): Promise<boolean> => {
+  if (record.empty === true) return tree.files.size > 0;
+  for (const { name, bytes, content } of record.files ?? []) {
+    const status = tree.files.get(name);
+    // The record may describe the target of a link.
+    if (status?.isFile() !== true) continue;
+    if (bytes !== Number(status.size)) return true;
+    const now = content && (await hashTreeEntry(pathIn(tree.root, name), status));
+    if (now !== undefined && now !== content) return true;
+  }
+  return false;
+};

@@ -15,7 +15,6 @@ import { readdir } from 'node:fs/promises';
 import type { BigIntStats } from 'node:fs';
 import type { NamedPath } from '../../../base/template/file-words.ts';
 import {
-  cachedStatusAsync,
   changeBetween,
   fileStatusOf,
   freshStatusAsync,
@@ -44,7 +43,10 @@ import {
   type StatusListing,
   type PathState,
 } from './path-states.ts';
-import { onFailure, ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { cachedStat, freshStat, unlessUnreachable } from './statuses.ts';
+import { retryInputRead } from '../../fs/content.ts';
+import { hasCode } from '../../../base/errors/errors.ts';
+import { handledElsewhere, ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { BoundedMap } from '../../../base/async/bounded-map.ts';
 import { Batcher } from '../../../base/async/queues.ts';
 
@@ -117,7 +119,7 @@ export class FileFinder {
       await (this.checked ??= this.checks.add(''));
       if (this.names?.has(first) === false) return false;
     }
-    const status = await cachedStatusAsync(path);
+    const status = await cachedStat(path);
     if (status === null) this.misses += 1;
     return status !== null;
   }
@@ -171,7 +173,7 @@ export class PathRecorder {
 
   /** Takes the initial snapshots. Await this before the command starts. */
   async begin(paths: readonly NamedPath[]): Promise<FilesOfCommand> {
-    const watches = await Promise.all(paths.map((path) => this.watch(path)));
+    const watches = await Promise.all(paths.map((path) => this.watchDespiteErrors(path)));
     return {
       end: () => watches.forEach((watch) => watch.end()),
       paths: async (hasFailed) => {
@@ -181,6 +183,26 @@ export class PathRecorder {
         return all;
       },
     };
+  }
+
+  /**
+   * A path that cannot be examined gets an entry that no existing file matches. The result then
+   * counts as outdated, and the path is not mistaken for output that the command created.
+   */
+  private async watchDespiteErrors(path: NamedPath): Promise<FilesOfCommand> {
+    const { name, place } = path;
+    const unknownState = (error: unknown): ComparedPath[] => {
+      if (!hasCode(error, 'E_STORE')) throw error;
+      this.snapshots.delete(name);
+      return [{ name, ...(place !== undefined && { place }) }];
+    };
+    try {
+      const { end, paths } = await this.watch(path);
+      return { end, paths: (hasFailed) => paths(hasFailed).catch(unknownState) };
+    } catch (error) {
+      const entries = unknownState(error);
+      return { end: () => undefined, paths: async () => entries };
+    }
   }
 
   /**
@@ -208,7 +230,8 @@ export class PathRecorder {
         if (isShared || before === null || before.listing === null) return;
         const enters = (below: string): boolean =>
           before.listing?.has(below) === true && !outputs.includes(below);
-        atEnd = readPathState(name, cachedStatusAsync, { enters });
+        atEnd = readPathState(name, cachedStat, { enters });
+        atEnd.catch(handledElsewhere);
       },
       paths: async (hasFailed) => {
         const entry = { name, ...(place !== undefined && { place }) };
@@ -233,7 +256,8 @@ export class PathRecorder {
 
   private async exists({ name, isLikePath }: NamedPath): Promise<boolean> {
     if (!isLikePath) return this.finder.exists(name);
-    return (await renewedStatAsync(bytesOfText(name)).catch(onFailure(null))) !== null;
+    const stat = (): Promise<BigIntStats | null> => renewedStatAsync(bytesOfText(name));
+    return (await unlessUnreachable(name, () => retryInputRead(stat))) !== null;
   }
 
   private snapshot(path: NamedPath): Snapshot {
@@ -252,7 +276,7 @@ export class PathRecorder {
 
   private async takeFirstSnapshot(path: NamedPath): Snapshot {
     if (!(await this.exists(path))) return null;
-    return readPathState(path.name, freshStatusAsync, listingScopeOf(path));
+    return readPathState(path.name, freshStat, listingScopeOf(path));
   }
 
   /**
@@ -264,7 +288,7 @@ export class PathRecorder {
     // total time quadratic.
     if (last?.listing === null || (last?.excepted?.length ?? 0) > DIRECTORY_NAMES_MAX) return last;
     if (last === null && !(await this.exists(path))) return null;
-    const now = await readPathState(path.name, cachedStatusAsync, listingScopeOf(path));
+    const now = await readPathState(path.name, cachedStat, listingScopeOf(path));
     const isSame =
       last !== null && now !== null && changeBetween(last.status, now.status) === 'none';
     return isSame && now.listing === undefined ? last : now;

@@ -10,13 +10,7 @@
 import { hash } from 'node:crypto';
 import type { BigIntStats } from 'node:fs';
 import { resolve } from 'node:path';
-import {
-  fileStatusOf,
-  freshStatusAsync,
-  identityKey,
-  keyAcrossMounts,
-  stampOf,
-} from '../../fs/file-stamp.ts';
+import { fileStatusOf, identityKey, keyAcrossMounts, stampOf } from '../../fs/file-stamp.ts';
 import { callsForInput } from '../../fs/input-calls.ts';
 import { examineEach, listEntryNames } from '../../fs/listing.ts';
 import { FOLLOWING_FLAGS, withOpened } from '../../fs/read.ts';
@@ -29,9 +23,11 @@ import { DIRECTORY_NAMES_MAX } from '../../../base/records/limits.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { isAtOrBelow } from '../../../base/strings/paths.ts';
 import { isBackupPath } from '../../../base/strings/yours.ts';
+import { hasCode } from '../../../base/errors/errors.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { BoundedMap } from '../../../base/async/bounded-map.ts';
 import { traverse } from '../../fs/traverse.ts';
+import { freshStat, unlessUnreachable, type StatusOf } from './statuses.ts';
 
 const HEAD_BYTES = 64 * 1024;
 /**
@@ -65,8 +61,6 @@ export const isCheckpoint = (path: string): boolean =>
  * their directory.
  */
 export const isBackupCopy = (path: string): boolean => isCheckpoint(path) || isBackupPath(path);
-
-export type StatusOf = (path: Buffer) => Promise<BigIntStats | null>;
 
 /** The files and subdirectories under a directory, by relative path. */
 export type StatusListing = ReadonlyMap<string, BigIntStats>;
@@ -118,10 +112,12 @@ const listBelow = async (
   const isExcepted = matcherOf(except);
   const excepted: string[] = [];
   let isOfJob = false;
-  // A directory that cannot be listed counts as empty, because the user's commands cannot list it
+  // A directory that this user may not list counts as empty, because the commands cannot list it
   // either.
-  const read = (subdirectory: string): Promise<string[]> =>
-    listEntryNames(`${root}/${subdirectory}`).catch(onFailure([]));
+  const read = async (subdirectory: string): Promise<string[]> => {
+    const directory = `${root}/${subdirectory}`;
+    return (await unlessUnreachable(directory, () => listEntryNames(directory))) ?? [];
+  };
   const visit = async (subdirectory: string, all: readonly string[]): Promise<string[] | null> => {
     if (all.some(marksJob)) {
       isOfJob = subdirectory === '';
@@ -152,6 +148,7 @@ const listBelow = async (
 
 /**
  * Reads the state of a path, or returns null if it does not exist. Only directories get a listing.
+ * Throws E_STORE after an I/O error.
  */
 export const readPathState = async (
   path: string,
@@ -286,6 +283,7 @@ export class PathComparison {
   private readonly matchesByListing = new WeakMap<StatusListing, Map<string, boolean>>();
   /** The recorded paths that `differing` found deleted, but did not count as changes. */
   private readonly gone = new WeakSet<ComparedPath>();
+  private readonly failures = new Map<string, string>();
 
   constructor(pathOf: (name: string) => string = (name) => name) {
     this.pathOf = pathOf;
@@ -295,6 +293,7 @@ export class PathComparison {
     return {
       differing: this.differing,
       isGone: (path) => this.gone.has(path),
+      failures: this.failures,
       absolute: (name) => resolve(this.pathOf(name)),
     };
   }
@@ -314,7 +313,8 @@ export class PathComparison {
       if (directory !== undefined && during === 'changed' && place === undefined) continue;
       const isListed = directory === undefined && listed.has(name);
       if (isListed && isCheckpoint(name)) continue;
-      const state = isListed ? null : await this.stateOf(path, paths);
+      const state = isListed ? null : await this.stateOf(path, paths).catch(this.noteFailure(name));
+      if (state === undefined) continue;
       const now = listed.get(name) ?? state?.status;
       if (directory !== undefined && state?.listing !== undefined)
         found.push(...this.compareDirectory(path, state.listing, paths, listed));
@@ -333,11 +333,18 @@ export class PathComparison {
     return found;
   };
 
+  private noteFailure(name: string): (error: unknown) => undefined {
+    return (error) => {
+      if (!hasCode(error, 'E_STORE')) throw error;
+      this.failures.set(name, error.message);
+    };
+  }
+
   private stateOf(path: ComparedPath, all: readonly ComparedPath[]): Promise<PathState | null> {
     const { name, directory } = path;
     if (directory === undefined)
       return this.states.getOrCompute(name, () =>
-        freshStatusAsync(bytesOfText(this.pathOf(name))).then((status) => status && { status }),
+        freshStat(bytesOfText(this.pathOf(name))).then((status) => status && { status }),
       );
     const outputs = individualFilesOf(
       path,
@@ -346,7 +353,7 @@ export class PathComparison {
     const { except } = directory;
     const key = [name, JSON.stringify(except ?? []), ...outputs].join('\0');
     return this.states.getOrCompute(key, () =>
-      readPathState(this.pathOf(name), freshStatusAsync, listingScopeOf({ outputs, except })),
+      readPathState(this.pathOf(name), freshStat, listingScopeOf({ outputs, except })),
     );
   }
 

@@ -14,7 +14,7 @@ import type { BigIntStats } from 'node:fs';
 import { hashFile } from '../../fs/content.ts';
 import { isUnchanged } from '../../fs/file-stamp.ts';
 import { statAsync } from '../../fs/input-calls.ts';
-import { isAbsent } from '../../fs/read.ts';
+import { isMissing } from './statuses.ts';
 import { Batcher } from '../../../base/async/queues.ts';
 import { ABSENT_PROGRAM, CHANGED_PROGRAM_DIGEST } from '../../../base/records/items/item.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
@@ -38,7 +38,7 @@ export interface ProgramVersion {
 const statusAt = (path: Buffer, last: BigIntStats | null): Promise<BigIntStats | null> =>
   statAsync(path).catch((error: unknown) => {
     ignoreFailure(error);
-    return isAbsent(error) ? null : last;
+    return isMissing(error) ? null : last;
   });
 
 /**

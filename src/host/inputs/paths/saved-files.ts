@@ -1,15 +1,12 @@
 /**
  * Temporarily backs up the user's files at a `--makes` path while a command may overwrite them.
  *
- * The backups are in a hidden directory next to the path. Each attempt that backs up files adds one
- * entry there, called a saved tree. A saved tree appears atomically, and stays until kept-copies.ts
- * has preserved or discarded all its files. The hidden directory's name depends only on the path,
- * so if a master is killed, the next attempt on that path finds the leftover backups, even in
- * another job.
+ * The backups are in a hidden directory (backup-places.ts). Each attempt that backs up files adds
+ * one entry there, called a saved tree. A saved tree appears atomically, and stays until
+ * kept-copies.ts has preserved or discarded all its files.
  */
-import { hash } from 'node:crypto';
 import type { BigIntStats } from 'node:fs';
-import { mkdir, symlink, utimes } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { messageOf, storeError } from '../../../base/errors/errors.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
@@ -17,66 +14,80 @@ import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { pathsUpFrom } from '../../../base/strings/paths.ts';
 import { listFirstNames } from '../../../base/strings/words.ts';
 import { fsyncDirectory, renameWithRetry } from '../../fs/durable.ts';
-import { modifiedUsOf } from '../../fs/file-stamp.ts';
-import { makeInputDirectory, pooledInputCalls, copyInput } from '../../fs/input-calls.ts';
+import { makeInputDirectory, pooledInputCalls } from '../../fs/input-calls.ts';
 import { listEntryNames } from '../../fs/listing.ts';
 import { makeAccessible, removeGradually } from '../../fs/remove-gradually.ts';
-import { toUtimesSeconds, syncFile, temporaryName } from '../../fs/user-files.ts';
+import { temporaryName } from '../../fs/user-files.ts';
+import {
+  findBackupDirectories,
+  moveOutOfReach,
+  nearbyDirectoryOf,
+  type BackupSearch,
+} from './backup-places.ts';
+import { linkBackups, restoreBackups } from './earlier-backups.ts';
 import {
   preserveChangedFiles,
   mirrorDirectory,
-  copyOwner,
-  makePrivate,
+  copyPrivately,
   type BackupOutcome,
 } from './kept-copies.ts';
-import { siblingPath, freshLstat, pathIn, readTree, type Tree } from './trees.ts';
+import { pathIn, readTree, type Tree } from './trees.ts';
 
 /** The entry of the backup directory in which a saved tree is built before it is renamed. */
 const INCOMPLETE = 'incomplete';
+/** Ends the name of an entry that holds links to permanent backups (earlier-backups.ts). */
+const LINKS_SUFFIX = '.links';
 
-const backupDirectoryOf = (path: string): string => {
-  const name = basename(path);
-  const digest = hash('sha256', bytesOfText(name)).slice(0, 16);
-  return siblingPath(path, `.flockstep-saved-${name.slice(0, 40)}-${digest}`);
-};
+/** What the backup directories of a path contain. */
+export interface HeldBackups {
+  readonly directories: readonly string[];
+  /** The saved trees, oldest first. */
+  readonly saved: readonly Tree[];
+  /** The trees of links to permanent backups. */
+  readonly linked: readonly Tree[];
+}
 
 /**
  * Reads a saved tree, and makes its directories accessible to the owner, so that files can be moved
  * out whatever modes a command has set.
  */
-export const openSavedTree = async (root: string): Promise<Tree> => {
+const openSavedTree = async (root: string): Promise<Tree> => {
   const tree = await readTree(root);
   for (const [name, status] of tree.directories)
     await makeAccessible(bytesOfText(pathIn(root, name)), status);
   return tree;
 };
 
-/** The roots of the saved trees, oldest first. Null if nothing has been saved. */
-export const savedTreesOf = async (path: string): Promise<string[] | null> => {
-  const backupDirectory = backupDirectoryOf(path);
-  if ((await freshLstat(backupDirectory)) === null) return null;
-  const complete = (await listEntryNames(backupDirectory)).filter((name) => name !== INCOMPLETE);
-  return complete.toSorted().map((name) => `${backupDirectory}/${name}`);
+export const readHeldBackups = async (path: string, search: BackupSearch): Promise<HeldBackups> => {
+  const directories = await findBackupDirectories(path, search);
+  const roots: string[] = [];
+  for (const directory of directories)
+    for (const name of await listEntryNames(directory))
+      if (name !== INCOMPLETE) roots.push(`${directory}/${name}`);
+  const held = { directories, saved: [] as Tree[], linked: [] as Tree[] };
+  for (const root of roots.toSorted((a, b) => (basename(a) < basename(b) ? -1 : 1)))
+    (root.endsWith(LINKS_SUFFIX) ? held.linked : held.saved).push(await openSavedTree(root));
+  return held;
 };
 
 /**
- * Moves `source` into the backup directory of `path` as a new saved tree, and returns its new
+ * Moves `source` into the backup directory next to `path` as a new entry, and returns its new
  * location.
  */
-export const moveAside = async (path: string, source: string): Promise<string> => {
-  const root = `${backupDirectoryOf(path)}/${Date.now()}${temporaryName()}`;
+export const moveAside = async (path: string, source: string, suffix = ''): Promise<string> => {
+  const root = `${nearbyDirectoryOf(path)}/${Date.now()}${temporaryName()}${suffix}`;
   await makeInputDirectory(bytesOfText(dirname(root)));
   await renameWithRetry(bytesOfText(source), bytesOfText(root));
   return root;
 };
 
-const copyFile = async (source: Buffer, copy: Buffer, status: BigIntStats): Promise<void> => {
-  if (status.isSymbolicLink()) return symlink(await pooledInputCalls.readlink(source), copy);
-  await copyInput(source, copy, 0o700);
-  await makePrivate(copy, Number(status.mode));
-  await utimes(copy, new Date(), toUtimesSeconds(modifiedUsOf(status))).catch(ignoreFailure);
-  await syncFile(copy);
-  await copyOwner(copy, status);
+/** Creates an empty directory in which to build an entry of the backup directory. */
+const startEntry = async (path: string): Promise<string> => {
+  const incomplete = `${nearbyDirectoryOf(path)}/${INCOMPLETE}`;
+  await removeGradually(bytesOfText(incomplete));
+  await makeInputDirectory(bytesOfText(dirname(incomplete)));
+  await mkdir(bytesOfText(incomplete), 0o700);
+  return incomplete;
 };
 
 /**
@@ -89,20 +100,14 @@ export const copyAside = async (
   names: readonly string[],
 ): Promise<void> => {
   if (names.length === 0) return;
-  const backupDirectory = backupDirectoryOf(path);
-  const [incomplete, root] = [
-    `${backupDirectory}/${INCOMPLETE}`,
-    `${backupDirectory}/${INCOMPLETE}/tree`,
-  ];
   const ancestors = new Set(names.flatMap((name) => pathsUpFrom(`/${name}`).slice(1)));
   const directories = [...tree.directories].filter(
     ([name]) => name === '.' || ancestors.has(`/${name}`),
   );
   let current = path;
   try {
-    await removeGradually(bytesOfText(incomplete));
-    await makeInputDirectory(bytesOfText(backupDirectory));
-    await mkdir(bytesOfText(incomplete), 0o700);
+    const incomplete = await startEntry(path);
+    const root = `${incomplete}/tree`;
     for (const [name, status] of directories) await mirrorDirectory(pathIn(root, name), status);
     for (const name of names) {
       current = pathIn(path, name);
@@ -110,16 +115,34 @@ export const copyAside = async (
         bytesOfText(pathIn(tree.root, name)),
         bytesOfText(pathIn(root, name)),
       ];
-      await copyFile(source, copy, tree.files.get(name) as BigIntStats);
+      await copyPrivately(source, copy, tree.files.get(name) as BigIntStats);
     }
     for (const [name] of directories) await fsyncDirectory(bytesOfText(pathIn(root, name)));
     await moveAside(path, root);
-    for (const directory of [backupDirectory, dirname(path)])
+    await pooledInputCalls.rmdir(bytesOfText(incomplete)).catch(ignoreFailure);
+    for (const directory of [nearbyDirectoryOf(path), dirname(path)])
       await fsyncDirectory(bytesOfText(directory));
   } catch (error) {
     throw storeError('cannot save a copy of', current, error);
   }
 };
+
+/** Adds links to the permanent backups `names`, which lie next to `path`, to its held backups. */
+export const linkAside = async (path: string, names: readonly string[]): Promise<void> => {
+  if (names.length === 0) return;
+  const incomplete = await startEntry(path);
+  await linkBackups(path, names, incomplete);
+  await moveAside(path, incomplete, LINKS_SUFFIX);
+};
+
+/** Moves the held backups that are still next to the path out of the command's reach. */
+export const shelterBackups = (path: string, { saved, linked }: HeldBackups): Promise<void> =>
+  moveOutOfReach(
+    path,
+    [...saved, ...linked]
+      .filter(({ root, files }) => files.size > 0 && dirname(root) === nearbyDirectoryOf(path))
+      .map(({ root }) => root),
+  );
 
 /**
  * Preserves or discards the backups of a path. Call this once no command is writing to it. Resolves
@@ -128,25 +151,32 @@ export const copyAside = async (
  */
 export const finalizeBackups = async (
   path: string,
+  { directories, saved, linked }: HeldBackups,
   warn: (text: string) => void,
 ): Promise<Set<string>> => {
-  const backupDirectory = backupDirectoryOf(path);
   const { intact, kept }: BackupOutcome = { intact: new Set(), kept: [] };
+  const trees = [...linked, ...saved];
+  let finished = 0;
   try {
-    const roots = await savedTreesOf(path);
-    if (roots === null) return intact;
-    for (const root of roots)
-      await preserveChangedFiles(path, await openSavedTree(root), { intact, kept });
+    // Earlier backups are restored first, so that new ones do not take their names.
+    for (const tree of trees) {
+      if (linked.includes(tree)) await restoreBackups(path, tree);
+      else await preserveChangedFiles(path, tree, { intact, kept });
+      finished += 1;
+    }
     // Failures are ignored: on NFS, a directory cannot be removed while one of its files is open. A
     // later attempt removes it.
-    for (const root of [...roots, `${backupDirectory}/${INCOMPLETE}`])
-      await removeGradually(bytesOfText(root)).catch(ignoreFailure);
-    await pooledInputCalls.rmdir(bytesOfText(backupDirectory)).catch(ignoreFailure);
+    const incomplete = directories.map((directory) => `${directory}/${INCOMPLETE}`);
+    for (const entry of [...trees.map(({ root }) => root), ...incomplete])
+      await removeGradually(bytesOfText(entry)).catch(ignoreFailure);
+    for (const directory of directories)
+      await pooledInputCalls.rmdir(bytesOfText(directory)).catch(ignoreFailure);
   } catch (error) {
     ignoreFailure(error);
+    const places = new Set(trees.slice(finished).map(({ root }) => dirname(root)));
     warn(
       `could not move the backup of ${path} to its usual .yours location (${messageOf(error)}); ` +
-        `look for your earlier files in ${backupDirectory}`,
+        `look for your earlier files in ${[...places].join(' and ')}`,
     );
   }
   if (kept.length > 0)

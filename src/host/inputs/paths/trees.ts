@@ -12,11 +12,11 @@ import { dirname } from 'node:path';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
 import { tidyPath } from '../../../base/strings/paths.ts';
-import { sha256OfFile } from '../../fs/content.ts';
+import { retryInputRead, sha256OfFile } from '../../fs/content.ts';
 import { freshStatusAsync } from '../../fs/file-stamp.ts';
 import { lstatAsync, pooledInputCalls } from '../../fs/input-calls.ts';
 import { examineEach, listEntryNames } from '../../fs/listing.ts';
-import { isAbsent } from '../../fs/read.ts';
+import { isMissing, unlessUnreachable } from './statuses.ts';
 import { hashFileHead } from './path-states.ts';
 import { traverse } from '../../fs/traverse.ts';
 
@@ -38,9 +38,12 @@ export const pathIn = (root: string, name: string): string =>
 export const siblingPath = (path: string, name: string): string =>
   tidyPath(`${dirname(path)}/${name}`);
 
-/** Resolves symbolic links, and preserves bytes that are not UTF-8. Null on any failure. */
+/**
+ * Resolves symbolic links, and preserves bytes that are not UTF-8. Null if the path leads nowhere.
+ * Throws E_STORE after an I/O error.
+ */
 export const realPathOrNull = (path: string): Promise<string | null> =>
-  realpath(bytesOfText(path), 'buffer').then(textOfBytes, onFailure(null));
+  unlessUnreachable(path, () => realpath(bytesOfText(path), 'buffer').then(textOfBytes));
 
 /**
  * Files that are ignored, because file systems and file managers create them even when a directory
@@ -52,15 +55,15 @@ const IGNORED_NAME = /^\.(?:DS_Store|(?:nfs|fuse_hidden)[0-9a-f]+)$/;
  * Returns null if the path does not exist. Any other error is thrown, because treating the path as
  * missing could lose the user's data.
  */
-type Lstat = (path: string) => Promise<BigIntStats | null>;
+export type Lstat = (path: string) => Promise<BigIntStats | null>;
 
 /**
  * An lstat that may be answered from the client's cache, which is sufficient for files that a
  * command on this host has just written.
  */
 export const cachedLstat: Lstat = (path) =>
-  lstatAsync(bytesOfText(path)).catch((error: unknown) => {
-    if (isAbsent(error)) return null;
+  retryInputRead(() => lstatAsync(bytesOfText(path))).catch((error: unknown) => {
+    if (isMissing(error)) return null;
     throw error;
   });
 
@@ -103,7 +106,8 @@ export const readTree = async (root: string, lstat = freshLstat): Promise<Tree> 
   await traverse(
     { name: '.', status: top },
     {
-      read: ({ name }) => entriesOf(pathIn(root, name), lstat).catch(onFailure(null)),
+      read: ({ name }) =>
+        unlessUnreachable(pathIn(root, name), () => entriesOf(pathIn(root, name), lstat)),
       visit: (directory, entries) => {
         (entries === null ? files : directories).set(directory.name, directory.status);
         return (entries ?? []).flatMap(([leaf, status]) => {

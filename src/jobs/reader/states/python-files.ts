@@ -21,6 +21,7 @@ import {
   readPathState,
   type PathState,
 } from '../../../host/inputs/paths/path-states.ts';
+import { freshStat } from '../../../host/inputs/paths/statuses.ts';
 import { shardOf, type ShardState } from '../../../runner/ledger/rules/ledger.ts';
 import type { RerunDecision, RerunDecisions } from '../../../runner/ledger/rules/rerun-decision.ts';
 import { errnoOf } from '../../../base/errors/errors.ts';
@@ -88,6 +89,20 @@ export interface EditedOutput {
    * stays the same when a call is rerun.
    */
   readonly writers: readonly string[];
+}
+
+export interface WrittenFiles {
+  readonly paths: readonly string[];
+  readonly edited: readonly EditedOutput[];
+}
+
+/** One call's record of a file that it wrote. */
+interface Write {
+  readonly file: UsedFile;
+  readonly identity: string;
+  readonly selection: number;
+  /** False if the file merely changed during the call, so that another call may have written it. */
+  readonly isObserved: boolean;
 }
 
 /** The differences between a call's recorded files and the current ones. */
@@ -301,33 +316,36 @@ export class PythonFiles {
     for (const status of ['committing', 'done', 'failed'] as const)
       for (const call of this.endedCalls(status, only)) {
         await yieldIfDue();
-        if (call.fields.written !== undefined) calls.set(call.item, call);
+        if ((call.fields.written ?? call.fields.produced) !== undefined) calls.set(call.item, call);
       }
     this.writingCalls = calls;
     return calls.values();
   }
 
   /**
-   * Finds outputs that were modified after their calls wrote them. `started` lists the calls that
-   * may have run since the last search. Skips files that several calls write in one run, because no
-   * single call records their final state.
+   * Finds the files that calls have written, and those among them that were modified afterwards.
+   * `started` lists the calls that may have run since the last search. A file that several calls
+   * write in one run never counts as modified, because no single call records its final state.
    */
-  async editedOutputs(started: readonly string[]): Promise<EditedOutput[]> {
-    const written = new Map<string, { file: UsedFile; identity: string; selection: number }[]>();
+  async writtenFiles(started: readonly string[]): Promise<WrittenFiles> {
+    const written = new Map<string, Write[]>();
     const states = this.states();
     for (const { item, fields } of await this.readWriters(started)) {
       const { selection = 0 } = itemStateIn(states, item) ?? {};
-      for (const file of fields.written ?? []) {
-        const path = this.pathNow(file, fields);
-        if (!written.has(path)) written.set(path, []);
-        written.get(path)?.push({ file, identity: identityIn(item), selection });
-      }
+      for (const kind of ['written', 'produced'] as const)
+        for (const file of fields[kind] ?? []) {
+          const path = this.pathNow(file, fields);
+          if (!written.has(path)) written.set(path, []);
+          const isObserved = kind === 'written';
+          written.get(path)?.push({ file, identity: identityIn(item), selection, isObserved });
+        }
     }
     const edited: EditedOutput[] = [];
     await forEachConcurrently(written.entries(), CALLS_AT_ONCE, async ([path, writes]) => {
-      const runs = new Set(writes.map(({ selection }) => selection));
-      const calls = new Set(writes.map(({ selection, identity }) => `${selection} ${identity}`));
-      const status = calls.size > runs.size ? null : await freshStatusAsync(bytesOfText(path));
+      const observed = writes.filter(({ isObserved }) => isObserved);
+      const runs = new Set(observed.map(({ selection }) => selection));
+      const calls = new Set(observed.map(({ selection, identity }) => `${selection} ${identity}`));
+      const status = calls.size > runs.size ? null : await freshStat(bytesOfText(path));
       if (status?.isFile() !== true) return;
       for (const { file } of writes)
         if (await withInputSlot(() => isAsWritten(path, file, status))) return;
@@ -337,7 +355,7 @@ export class PythonFiles {
         writers: writes.map(({ identity }) => identity),
       });
     });
-    return edited;
+    return { paths: [...written.keys()], edited };
   }
 
   /**
@@ -404,7 +422,7 @@ export class PythonFiles {
       if (kind !== 'directories' && kind !== 'filled')
         return withInputSlot(() => COMPARE[kind](path, file));
       const readDirectoryState = (): Promise<PathState | null> =>
-        withInputSlot(() => readPathState(path, freshStatusAsync));
+        withInputSlot(() => readPathState(path, freshStat).catch(onFailure(null)));
       return compareDirectory(await this.directories.getOrCompute(path, readDirectoryState), file);
     });
   }

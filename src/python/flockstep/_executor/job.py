@@ -21,6 +21,7 @@ from .stored_values import StoredValues
 INTERNAL = (
     "python-function", "python-arguments", "pickle", "files", "edited", "shared", "initializer",
     "written", "listed", "links", "project", "unwatched", "argv", "directories", "filled",
+    "produced",
     "cautions",
 )
 

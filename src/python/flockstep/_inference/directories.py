@@ -93,7 +93,7 @@ class Directories:
         if path in self._watched:
             if is_declared:
                 self._watched[path] = self._watched[path]._replace(is_declared=True)
-        elif path not in self._too_large and (is_declared or not self._is_own(path)):
+        elif path not in self._too_large and (is_declared or not self.is_own(path)):
             try:
                 self._watched[path] = Watched(name, is_declared, entries_below(path))
             except TooLarge:
@@ -108,7 +108,13 @@ class Directories:
         else:
             self._watched[path] = Watched(name, True, before)
 
-    def _is_own(self, path: str) -> bool:
+    def entries_before(self, path: str) -> Entries | None:
+        """Lists a directory, unless it was listed for this call already. Raises TooLarge."""
+        if path in self._too_large:
+            raise TooLarge
+        return self._watched[path].before if path in self._watched else entries_below(path)
+
+    def is_own(self, path: str) -> bool:
         """Whether the directory changes for other reasons, so that it must not cause reruns.
 
         These are the job's directory with all below it, and the project, the working directory and

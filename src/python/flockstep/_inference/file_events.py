@@ -10,7 +10,6 @@ import re
 import shlex
 import sys
 import urllib.parse
-from collections.abc import Iterable
 from os.path import lexists  # The original, which raises no event.
 from typing import Any
 
@@ -19,6 +18,8 @@ from .reads import READS_EVENT
 
 # Most texts name no file. One with an extension may be meant to.
 FILE_LIKE = re.compile(r"[^\s:]+\.[A-Za-z]\w{0,7}")
+ASSIGNMENT = re.compile(r"\w+=")
+COMMAND_EVENTS = ("os.system", "subprocess.Popen")
 EVENTS = frozenset(
     {
         "open", "import", "os.listdir", "os.scandir", "os.rename", "os.link", "os.symlink",
@@ -70,26 +71,27 @@ def files_in_event(event: str, args: tuple[Any, ...]) -> list[tuple[Any, Role]]:
         return [(args[0] or os.curdir, "listed")]
     if event in ("os.rename", "os.link", "os.symlink"):
         return [(args[1], "written")]
-    if event == "subprocess.Popen":
-        return files_in_command(args[1], args[2])
-    if event == "os.system":
-        return files_in_command(["-c", args[0]], None)
+    if event in COMMAND_EVENTS:
+        return [(path, "named") for path in words_in_event(event, args) if may_be_path(path)]
     name = os.fsdecode(args[0])
     if event == "sqlite3.connect" and name.startswith("file:"):
         name = urllib.parse.unquote(urllib.parse.urlsplit(name).path)
     return [(name, "named")] if may_be_path(name) else []
 
 
-def files_in_command(command: Iterable[Any], directory: Any) -> list[tuple[Any, Role]]:
+def words_in_event(event: str, args: tuple[Any, ...]) -> list[str]:
+    """Returns each word of the command that an event starts, as a path from our directory."""
+    command, directory = (["-c", args[0]], None) if event == "os.system" else args[1:3]
     words = [os.fsdecode(word) for word in command]
     if "-c" in words[:-1]:
         with contextlib.suppress(ValueError):
             script = shlex.shlex(words[words.index("-c") + 1], posix=True, punctuation_chars=True)
             script.whitespace_split = True
             words += script
-    values = (word.partition("=")[2] if word.startswith("-") else word for word in words)
-    paths = (os.path.join(os.fsdecode(directory or os.curdir), it) for it in values if it)
-    return [(path, "named") for path in paths if may_be_path(path)]
+    values = [word.partition("=")[2] if word.startswith("-") else word for word in words]
+    # As in `dd of=RESULT`.
+    values += (word.partition("=")[2] for word in words if ASSIGNMENT.match(word))
+    return [os.path.join(os.fsdecode(directory or os.curdir), it) for it in values if it]
 
 
 def with_event(function: Any, is_test: bool, event: str = "flockstep.examine") -> Any:

@@ -24,9 +24,13 @@ from .._user_code import calling_frames, imports_library, is_library
 from .caches import Caches
 from .child_reads import ChildRead, ChildReads
 from .directories import DIRECTORY_ENDING, Directories
-from .file_events import EVENTS, add_missing_events, files_in_event, links_in, may_be_path
+from .file_events import (
+    COMMAND_EVENTS, EVENTS, add_missing_events, files_in_event, links_in, may_be_path,
+    words_in_event,
+)
 from .reads import READS_EVENT
 from .sources import remove_if_stale
+from .unseen_outputs import UnseenOutputs
 
 PATH_CHARACTERS_MAX = 4096
 SYSTEM_FOLDERS = ("/bin/", "/dev/", "/etc/", "/lib/", "/lib64/", "/proc/", "/sys/", "/usr/")
@@ -105,6 +109,7 @@ class FileWatch:
         self.is_incomplete = False
         self._store = store
         self._files: dict[str, UsedFile] = {}
+        self._unseen = UnseenOutputs(self.directories)
         self._failure: str | None = None
 
     @property
@@ -139,6 +144,18 @@ class FileWatch:
             self._add(name, "named")
         if 0 < len(name) < PATH_CHARACTERS_MAX and not self._is_foreign(absolute_path(name)):
             self.directories.add(absolute_path(name), name, is_declared=False)
+            self._unseen.add(absolute_path(name), name)
+
+    def _add_command(self, event: str, args: tuple[Any, ...]) -> None:
+        if imports_library(calling_frames()):
+            return
+        with contextlib.suppress(TypeError):
+            names = words_in_event(event, args)
+            if event == "subprocess.Popen" and args[2] is not None:
+                names.append(os.fsdecode(args[2]))
+            for name in names:
+                if len(name) < PATH_CHARACTERS_MAX and not self._is_foreign(absolute_path(name)):
+                    self._unseen.add(absolute_path(name), name)
 
     def _declare(self, name: str) -> None:
         FileWatch.has_declarations = True
@@ -171,6 +188,8 @@ class FileWatch:
                 return self._declare(os.fsdecode(args[0]))
             for name, role in names_in_event(event, args):
                 self._observe(name, role)
+            if event in COMMAND_EVENTS:
+                self._add_command(event, args)
         except (OSError, ValueError):
             pass  # The path is invalid or unreadable, which the call's own operation finds too.
         except Exception as error:
@@ -272,7 +291,7 @@ class FileWatch:
         """By absolute path: inputs as the call found them, and outputs as it has left them."""
         used = {}
         changed_folders = set()
-        files = list(self._files.items())
+        files = list({**self._unseen.new_files(), **self._files}.items())
         for path, file in files:
             if file.role == "link":
                 if self._is_input_link(path.removesuffix("/"), file.stamp):
@@ -291,6 +310,13 @@ class FileWatch:
         written = [path for path, it in files if it.role in ("written", "appended")]
         used.update(self.directories.used(written))
         return {path: file for path, file in used.items() if path not in changed_folders}
+
+    def produced_files(self) -> dict[str, UsedFile]:
+        """Returns the files that were written unseen into directories that the call named."""
+        return {
+            path: file for path, file in self._unseen.files_in_directories().items()
+            if path not in self._files and self._is_lasting_output(path)
+        }
 
     def _is_lasting_output(self, path: str) -> bool:
         """False for a file that is still open and may grow, or is on this host's scratch disk."""

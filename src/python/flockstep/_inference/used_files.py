@@ -19,7 +19,7 @@ DIGESTED_BYTES_MAX = 64 * 1024 * 1024
 INITIALIZER = "the initializer"
 FIELD_OF_ROLE = {
     "written": "written", "listed": "listed", "link": "links", "directory": "directories",
-    "filled": "filled",
+    "filled": "filled", "produced": "produced",
 }
 
 
@@ -88,7 +88,9 @@ class UsedFiles:
         for path, file in self._held_for(reach).items():
             if path not in files or files[path].role == "named":
                 files[path] = file
-        fields = self._fields_of(files)
+        # These come last, so that they never displace a file that decides about a rerun.
+        produced = {path: it for path, it in watch.produced_files().items() if path not in files}
+        fields = self._fields_of({**files, **produced})
         if watch.is_incomplete or self._is_incomplete:
             fields["unwatched"] = True
         cautions = {**self._cautions, **watch.cautions}
@@ -103,7 +105,7 @@ class UsedFiles:
         for count, (path, (role, stamp, is_relative)) in enumerate(files.items()):
             path = path.removesuffix("/" if role == "link" else DIRECTORY_ENDING)
             row = [path, stamp, os.path.relpath(path, self._project) if is_relative else None]
-            if role in ("read", "module", "named", "written") and stamp != ABSENT:
+            if role in ("read", "module", "named", "written", "produced") and stamp != ABSENT:
                 size = int(stamp.split()[0])
                 if digested_bytes + size <= DIGESTED_BYTES_MAX:
                     digested_bytes += size
