@@ -84,9 +84,11 @@ export const resolveOnlyScope = async (settings: Settings): Promise<Settings> =>
   const candidates = await findCandidates(copy);
   const candidatesByName = groupBy(candidates, ([, { name }]) => name);
   const itemsOfFile = fileLookup(copy);
+  const exact: Candidate[] = [];
   const named = only.flatMap((query) => {
-    const byName = itemsMatching(candidatesByName.get(query) ?? candidates, query);
-    const found = byName.length > 0 ? byName : itemsOfFile(query);
+    const { items, isGlob } = itemsMatching(candidatesByName.get(query) ?? candidates, query);
+    const found = items.length > 0 ? items : itemsOfFile(query);
+    if (!isGlob || items.length === 0) exact.push(...found);
     return found.length > 0 ? found : refuseUnmatched(candidates, query);
   });
   const identitiesOf = (items: readonly Candidate[]): Set<string> =>
@@ -94,6 +96,7 @@ export const resolveOnlyScope = async (settings: Settings): Promise<Settings> =>
   const identities = identitiesOf(named);
   const scope: ItemScope = {
     identities,
+    exact: identitiesOf(exact),
     hasRefused: named.some(({ isRefused }) => isRefused),
     digest: hash('sha256', JSON.stringify(only.toSorted())).slice(0, 32),
     awaitsEarlierStep:

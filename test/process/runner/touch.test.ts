@@ -139,6 +139,22 @@ test('--touch accepts a changed command for every input type and result format',
   }
 });
 
+test('a glob adopts a failed item only if its output has changed since the attempt', async (context) => {
+  const shell = new Shell(context);
+  const line = 'run --max-attempts 1 --makes out/{} -- sh fail.sh {} ::: ann bob cy dee';
+  shell.write(
+    'fail.sh',
+    'case $1 in cy) ;; dee) cp -p fail.sh out/dee ;; *) echo half >out/$1; esac; exit 1',
+  );
+  await shell.expect(1, line);
+  // A copy of the project has other inodes and timestamps.
+  shell.remove('out/ann');
+  shell.write('out/ann', 'half\n');
+  for (const name of ['bob', 'cy']) shell.write(`out/${name}`, 'full\n');
+  assert.deepEqual(await touch(shell, line.replace('run', 'run --only *')), [0, 2, 2]);
+  assert.deepEqual(await touch(shell, line.replace('run', 'run --only ann')), [0, 1, 0]);
+});
+
 test('--touch adopts existing output unless a failed attempt wrote it @gate', async (context) => {
   const shell = new Shell(context);
   const line = 'run --output one --input in --max-attempts 1 --makes text/{/}';

@@ -14,7 +14,7 @@ const matching = (query: string): string[] =>
   itemsMatching(
     NAMES.map((name) => ['', { name }] as const),
     query,
-  ).map(({ name }) => name);
+  ).items.map(({ name }) => name);
 
 test('--only prefers an exact name to a glob, and globs match full names or base names', () => {
   assert.deepEqual(matching('a*'), ['a*']);

@@ -28,24 +28,26 @@ const globExpression = (glob: string): RegExp | null => {
 /** Pairs of an item's key and its searchable fields. */
 type Candidates<T> = readonly (readonly [string, T])[];
 
-/** Empty if nothing matches. Throws E_USAGE if a plain name matches several inputs. */
+/** Finds the items that `query` names. Throws E_USAGE if a plain name matches several inputs. */
 export const itemsMatching = <T extends Searchable & InputFacts>(
   items: Candidates<T>,
   query: string,
-): T[] => {
+): { readonly items: T[]; readonly isGlob: boolean } => {
   const exact = findAmong(items, query).map(({ state }) => state);
   const identities = [...new Set(exact.flatMap((each) => inputIdentity(each) ?? []))];
   if (identities.length > 1) rejectAmbiguousQuery(`--only ${shellLine([query])}`, identities);
   const glob = exact.length === 0 && /[*?[]/.test(query) ? globExpression(query) : null;
-  if (glob === null) return exact;
+  if (glob === null) return { items: exact, isGlob: false };
   const matching = (partOf: (name: string) => string): T[] =>
     items
       .map(([, each]) => each)
       .filter(({ name }) => typeof name === 'string' && glob.test(partOf(name)));
   const fullNameMatches = matching((name) => name);
-  return fullNameMatches.length > 0
-    ? fullNameMatches
-    : matching((name) => baseName(name.replace(/\/+$/, '')));
+  const found =
+    fullNameMatches.length > 0
+      ? fullNameMatches
+      : matching((name) => baseName(name.replace(/\/+$/, '')));
+  return { items: found, isGlob: true };
 };
 
 export const refuseUnmatched = (items: Candidates<Searchable>, query: string): never => {

@@ -14,6 +14,8 @@ import { targetsOfAll } from '../../../base/template/redirections.ts';
 import { namesFile } from '../../../host/inputs/named-files.ts';
 import { readMadePath } from '../../../host/inputs/paths/made-paths.ts';
 import { OutputRecords } from '../../../host/inputs/paths/output-records.ts';
+import { hasChangedSince } from '../../../host/inputs/paths/ownership.ts';
+import { readTree } from '../../../host/inputs/paths/trees.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import { Losses } from '../../../jobs/store/lost-results.ts';
 import { ResultRecords } from '../../../jobs/store/records.ts';
@@ -62,6 +64,10 @@ const NO_MAKES_PATH_TEXT =
   'the item has not run yet and declares no --makes path of its own, so there is no ' +
   'output to accept';
 
+const UNCHANGED_FAILURE_TEXT =
+  'it failed, and its --makes output may be what the failed attempt left; ' +
+  'to adopt that, pass its exact name to --only';
+
 const leave = (reason: string): LeaveDecision => ({ action: 'leave', reason });
 
 type PlannedJob = EvaluatedJob & { readonly facts: PlanFacts };
@@ -106,12 +112,13 @@ export class TouchDecisions {
 
   /**
    * Decides what to do with one item. Returns null if its result is up to date, or if `gc` removed
-   * its files.
+   * its files. `isNamedExactly` is true if `--only` names the item without a wildcard.
    */
   async decide(
     item: string,
     state: ItemState,
     values: ListedValues,
+    isNamedExactly: boolean,
   ): Promise<TouchAction | LeaveDecision | null> {
     const { job, areNamed } = this;
     if (job === null) return this.adopt(item, values, false);
@@ -122,7 +129,12 @@ export class TouchDecisions {
     const allows = (remedy: 'touch' | 'adopt'): boolean =>
       remedies.includes(remedy) || (areNamed && remedies.includes(`${remedy}-only`));
     if (allows('touch')) return this.accept({ item, state, values }, reasons, job);
-    if (allows('adopt')) return this.adopt(item, values, plannedState === 'failed');
+    if (allows('adopt')) {
+      const decision = await this.adopt(item, values, plannedState === 'failed');
+      if (decision.action === 'leave' || plannedState !== 'failed' || isNamedExactly)
+        return decision;
+      return (await this.wasRepaired(state, decision)) ? decision : leave(UNCHANGED_FAILURE_TEXT);
+    }
     const hint = remedies.includes('touch-only')
       ? '; --touch keeps the old result for a changed input only if you name the item with ' +
         '--only'
@@ -160,6 +172,20 @@ export class TouchDecisions {
       ? 'the item failed, but counts as done because its --makes output exists'
       : 'the item counts as done because its --makes output exists';
     return { action: 'adopt', reason, values, made };
+  }
+
+  /** Whether the output of a failed item has changed since its last attempt. */
+  private async wasRepaired(
+    { losses = 0 }: ItemState,
+    { made = [] }: TouchAction,
+  ): Promise<boolean> {
+    // An attempt whose master was killed has not recorded what it left.
+    if (losses > 0) return false;
+    for (const { name } of made) {
+      const record = await this.records?.read(name);
+      if (record && (await hasChangedSince(record, await readTree(name)))) return true;
+    }
+    return false;
   }
 
   /**

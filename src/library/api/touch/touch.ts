@@ -7,7 +7,7 @@ import type { FoundInput, InputPort } from '../../../base/ports/inputs.ts';
 import type { MasterPorts } from '../../../base/ports/master.ts';
 import type { WorkerPool } from '../../../base/ports/workers.ts';
 import type { TouchedItem } from '../../../base/records/generated/touch.ts';
-import { isInScope } from '../../../runner/ledger/rules/scope.ts';
+import { isInScope, isNamedExactly } from '../../../runner/ledger/rules/scope.ts';
 import { Selector } from '../../../runner/ledger/selection/selector.ts';
 import type { MasterControl } from '../../../runner/master/membership.ts';
 import type { MasterOptions } from '../../../runner/master/options.ts';
@@ -134,7 +134,12 @@ export class Touch {
       )
         return;
       seen.add(item.item);
-      const decision = await decisions.decide(item.item, state, values);
+      const decision = await decisions.decide(
+        item.item,
+        state,
+        values,
+        isNamedExactly(this.options.scope, item),
+      );
       if (decision === null) return;
       const reasonForLeaving =
         decision.action === 'leave' ? decision.reason : await store(item, state, decision);

@@ -12,6 +12,8 @@ export interface ItemScope {
    * input.
    */
   readonly identities: ReadonlySet<string>;
+  /** The identities that were named without a wildcard. */
+  readonly exact?: ReadonlySet<string>;
   /** A digest of the names as they were typed, used to recognize a run with the same `--only`. */
   readonly digest: string;
   /**
@@ -31,6 +33,11 @@ export const isInScope = (
   const identity = input === undefined ? null : inputIdentityOf(input);
   return identity !== null && scope.identities.has(identity);
 };
+
+export const isNamedExactly = (
+  scope: ItemScope | undefined,
+  input: Parameters<typeof inputIdentityOf>[0],
+): boolean => scope?.exact?.has(inputIdentityOf(input) ?? '') === true;
 
 export const hasPendingInScope = (scope: ItemScope, { pending, items }: ShardState): boolean => {
   for (const item of pending) if (isInScope(scope, items.get(item))) return true;
