@@ -131,9 +131,7 @@ const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
     );
     const deadlock = await Promise.race([closeRequested.promise, ended, watch.found()]);
     isOver = true;
-    if (deadlock === undefined) return;
-    endChannels(deadlock);
-    throw new FlockstepError('E_INVARIANT', deadlock);
+    if (deadlock !== undefined) endChannels(deadlock);
   });
   // If the simulation fails during startup, this promise rejects. If it fails later, `close` does.
   return Promise.race([started.promise, running.then(() => started.promise)]);
@@ -153,8 +151,7 @@ const allEnded = async (members: readonly TestMember[]): Promise<void> => {
  * the interface of `join`. By default they use files in memory and virtual time, so a test can kill
  * or pause them and need not wait for a timeout. Always close the cluster.
  *
- * In memory, operations that can never complete reject with an error that says who waits for what,
- * and so does `close`.
+ * In memory, operations that can never complete reject with an error that says who waits for what.
  *
  * @example
  * ```ts

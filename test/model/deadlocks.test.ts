@@ -36,14 +36,14 @@ test('a deadlock fails all pending operations and reports what each member is wa
   ];
   await Promise.all(operations.map((operation) => assert.rejects(operation, expected)));
   await assert.rejects(first.barrier(), expected, 'a program that tries again ends too');
-  await assert.rejects(cluster.close(), expected);
+  await cluster.close();
 });
 
 test('a deadlock is reported if one member never calls recover', async () => {
   const cluster = await startCluster({ masters: 2, options });
   const expected = /member 0 waits in recover; member 1 is idle, with no operation in progress/;
   await assert.rejects(async () => cluster.members[0]?.recover(), expected);
-  await assert.rejects(cluster.close(), expected);
+  await cluster.close();
 });
 
 test('a deadlock error lists the locks that each member holds and waits for', async () => {
@@ -57,7 +57,7 @@ test('a deadlock error lists the locks that each member holds and waits for', as
     });
   });
   await Promise.all(programs.map((program) => assert.rejects(program, expected)));
-  await assert.rejects(cluster.close(), expected);
+  await cluster.close();
 });
 
 type Delay = (cluster: TestCluster, other: TestMember) => Promise<unknown>;

@@ -76,3 +76,15 @@ test('every export has a doc comment, and the main ones have an example', (conte
     { withoutComment: [], withoutExample: [] },
   );
 });
+
+test('the types of every subpath are found by compilers that ignore "exports", as under ts-jest', () => {
+  const { exports, types, typesVersions } = JSON.parse(
+    readFileSync(join(projectRoot, 'package.json'), 'utf8'),
+  ) as {
+    readonly exports: Readonly<Record<string, { readonly types?: string }>>;
+    readonly types: string;
+    readonly typesVersions: { readonly '*': Readonly<Record<string, readonly string[]>> };
+  };
+  for (const [subpath, entry] of Object.entries(exports))
+    assert.equal(subpath === '.' ? types : typesVersions['*'][subpath.slice(2)]?.[0], entry.types);
+});

@@ -47,7 +47,7 @@ module.exports = ({ test, startCluster, join }) => {
   test('a deadlock is reported', async () => {
     const cluster = await startCluster({ masters: 2 });
     await assert.rejects(cluster.members[0].barrier(), /deadlock: member 0 waits in barrier/);
-    await assert.rejects(cluster.close(), /deadlock/);
+    await cluster.close();
   });
 
   test('a program joins with a real agent', async () => {
