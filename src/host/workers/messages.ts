@@ -5,6 +5,7 @@
  * Guarantee: a parser accepts only canonical JSON of a known schema (schemas/worker-*.json), and
  * returns a reason for anything else.
  */
+import { uptime } from 'node:os';
 import type { Writable } from 'node:stream';
 import { boundedText } from '../../base/errors/errors.ts';
 import { EMPTY_SHA256 } from './command/output.ts';
@@ -74,10 +75,11 @@ export const parseFromHost = (line: string): ParsedWorkerMessage<FromHost> =>
   parse<FromHost>(line, FROM_HOST);
 
 /**
- * The clock for the deadlines in messages, such as `expiresAtMs`. On Linux this is CLOCK_MONOTONIC,
- * so a master and its worker host see the same time.
+ * The clock for the deadlines in messages, such as `expiresAtMs`. It is the time since boot, in
+ * steps of 10 ms, so a master and its worker host see the same time. `process.hrtime` would not do,
+ * because a master may run in a test whose fake timers have replaced it.
  */
-export const monotonicMs = (): number => Number(process.hrtime.bigint() / 1_000_000n);
+export const monotonicMs = (): number => Math.round(uptime() * 1000);
 
 /** The result of an assignment whose command was never attempted. */
 export const refusedResult = (

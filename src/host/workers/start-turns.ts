@@ -12,13 +12,15 @@ import { join } from 'node:path';
 import type { Assignment, StartTurns } from '../../base/ports/workers.ts';
 import { openRegistry } from '../process/registry.ts';
 import { errnoOf } from '../../base/errors/errors.ts';
-import { monotonicMs } from './messages.ts';
 import { withRegistryLock } from './neighbours.ts';
 
 /** A master that is killed during a start holds up the others for this long. */
 const START_MS_MAX = 30_000;
 /** The polling interval while the previous command is still starting. */
 const STARTING_POLL_MS = 10;
+
+/** CLOCK_MONOTONIC, which all worker hosts on this host share. */
+const monotonicMs = (): number => Number(process.hrtime.bigint() / 1_000_000n);
 
 interface Turn {
   /**

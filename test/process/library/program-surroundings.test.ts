@@ -4,9 +4,10 @@
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join as joinPath } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { openHost, runMaster } from 'flockstep';
 import { join } from 'flockstep/group';
 import { startCluster } from 'flockstep/testing';
 import { temporaryDirectory } from '../../support/fs.ts';
@@ -119,3 +120,17 @@ except FlockstepError as error: print(error.code, error)`;
     assert.match(output, /^E_CONTROL .*printed unexpected text: "welcome"/);
   },
 );
+
+test('runMaster runs its commands although fake timers have replaced process.hrtime', async (context) => {
+  context.mock.method(process.hrtime, 'bigint', () => 0n);
+  const root = temporaryDirectory(context);
+  mkdirSync(`${root}/in`);
+  writeFileSync(`${root}/in/a`, 'text');
+  const options = { command: ['cksum', '{}'], workers: 1 };
+  const ports = await openHost(
+    { input: `${root}/in`, output: `${root}/out`, create: true },
+    options,
+  );
+  const { exitCode } = await runMaster(options, ports, { now: AbortSignal.timeout(60_000) });
+  assert.equal(exitCode, 0);
+});
