@@ -4,6 +4,10 @@
  * `submit` stores it with the submission, the record of one `submit` command. The line is only
  * informational, so errors are ignored.
  */
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { existsNow } from '../../../host/fs/file-stamp.ts';
+import { isLocalFileSystem, mountOf } from '../../../host/fs/mount/mount.ts';
 import { lastSubmissionNumber } from '../../../jobs/batch/submission.ts';
 import { shellLine } from '../../../base/template/expansion.ts';
 import { RESIDENT_MARK } from '../../../base/template/resident.ts';
@@ -113,17 +117,34 @@ export const storeCommandLine = (
 };
 
 /**
+ * Whether a job that was started at the path `recorded` has since moved. On a shared file system,
+ * a path outside this mount may just be the same directory under another host's mount point. It
+ * shows a move only if the job ran on this host, and the path is gone.
+ */
+const hasMoved = (
+  { root }: RealDirectory,
+  recorded: string,
+  { state, masters }: Status,
+): boolean => {
+  if (recorded === root || state === 'running') return false;
+  if (isLocalFileSystem(root) || recorded.startsWith(join(mountOf(root).mountPoint, '/')))
+    return true;
+  return masters.some(({ host }) => host === hostname()) && !existsNow(recorded);
+};
+
+/**
  * Reads the command fields of a job's status. `submission` is the number of the latest submission,
  * or 0 if there is none.
  */
 export const readJobCommand = async (
   directory: RealDirectory,
-  epoch: string | null,
+  status: Status,
   submission: number,
 ): Promise<Pick<Status, 'commandLine' | 'command' | 'moved'>> => {
+  const { epoch } = status;
   const commandLine = readStoredLine(directory, epoch, submission)?.line ?? null;
   if (commandLine !== null)
-    return { commandLine, ...(commandLine.job !== directory.root && { moved: true }) };
+    return { commandLine, ...(hasMoved(directory, commandLine.job, status) && { moved: true }) };
   if (epoch === null) return {};
   const command = await lastCommand({ directory, clock: new RealClock() }, epoch).catch(
     onFailure(null),

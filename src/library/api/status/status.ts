@@ -94,7 +94,7 @@ export const readStatus = async ({ dir, output }: JobDirs): Promise<Status> => {
   const submission = lastSubmissionNumber(directory);
   const allocations = submission === 0 ? null : await readAllocations(directory);
   const status = statusWithAllocations(withFuzzers, allocations);
-  const command = await readJobCommand(directory, status.epoch, submission);
+  const command = await readJobCommand(directory, status, submission);
   const outdated = job === null ? [] : await describeOutdatedResults(job, status, output);
   const isIdle = status.state !== 'running' && status.state !== 'queued';
   const joining = isIdle ? await describeWaitingMasters(directory, job) : null;
