@@ -274,7 +274,7 @@ test('P-97: if the lock is broken after an outage, every master exits with 70 an
   }));
 
 for (const renewIntervalMs of [60_000, 0])
-  test(`P-339: after a short outage, no result is stored until the lock is proved again (renewal interval ${renewIntervalMs}) @mutants`, () =>
+  test(`P-350: after a short outage, no result is stored until the lock is proved again (renewal interval ${renewIntervalMs}) @mutants`, () =>
     onSite(
       async (site) => {
         const { world } = site;
@@ -289,7 +289,7 @@ for (const renewIntervalMs of [60_000, 0])
       { ...ONCE, renewIntervalMs },
     ));
 
-test('P-339: an outage that lets proofs succeed costs one proof at its start and one at its end', () =>
+test('P-350: an outage that lets proofs succeed costs one proof at its start and one at its end', () =>
   onSite(async (site) => {
     await site.atWork();
     site.reportedOutage = { fromMs: site.world.now, untilMs: site.world.now + 15_000 };

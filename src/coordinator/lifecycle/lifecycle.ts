@@ -284,7 +284,7 @@ export class MasterLifecycle {
     if (isAskedToStop(this.firstMembership.control)) this.dispatch({ kind: 'halted' });
   }
 
-  /** Suspends publication if an outage has invalidated the proof [P-339]. */
+  /** Suspends publication if an outage has invalidated the proof [P-350]. */
   checkOutage(): void {
     if (this.current.stage !== 'working' || this.prover?.predatesOutage !== true) return;
     this.suspend(new FlockstepError('E_CONTROL', 'the lock test predates a file system outage'));

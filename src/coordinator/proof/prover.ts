@@ -464,7 +464,7 @@ export class Prover {
 
   /**
    * True if an outage has begun or ended since the lock was verified in this view. A server that
-   * has failed over may lock differently, however short the interruption was [P-339]. A
+   * has failed over may lock differently, however short the interruption was [P-350]. A
    * sleep of this host counts as an outage, because it hides any that occurred meanwhile.
    */
   get predatesOutage(): boolean {
