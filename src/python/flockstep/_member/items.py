@@ -13,6 +13,7 @@ from typing import Any, Callable, Iterator
 
 from .._constants import DETAILS_CHARACTERS_MAX
 from .._flockstep_error import FlockstepError, without_middle
+from .._outages import through_outages
 from .lines import Lines, in_background
 from .pack import Json
 
@@ -45,8 +46,11 @@ class Item:
 
     def read(self) -> bytes:
         """Returns the content of the file `path`."""
-        with open(self.path, "rb") as file:
-            return file.read()
+        def read_file() -> bytes:
+            with open(self.path, "rb") as file:
+                return file.read()
+
+        return through_outages(self.path, read_file)
 
     def complete(self, stdout: bytes | str = b"", exit_status: int = 0) -> str:
         """Stores the result with the files in `out`, and returns the outcome once it is on disk.

@@ -4,6 +4,7 @@ from __future__ import annotations
 import base64
 import contextlib
 import errno
+import functools
 import io
 import itertools
 import os
@@ -11,6 +12,7 @@ from typing import Any, Dict, Iterator, Sequence
 
 from .._constants import INLINE_BYTES_MAX
 from .._flockstep_error import FlockstepError
+from .._outages import through_outages
 from .file_calls import FileCall
 from .lines import Lines
 from .pack import Json, Parts
@@ -53,8 +55,7 @@ class Transfer:
         """The field `packed` of a request. A value that may be stored needs `with_sha256`."""
         if sum(map(len, chunks)) <= bytes_max:
             return {"base64": base64.b64encode(b"".join(chunks)).decode()}
-        checksums = Checksums(["crc32", "sha256"] if with_sha256 else ["crc32"])
-        return self._write(chunks, copies, checksums)
+        return self._write(chunks, copies, ["crc32", "sha256"] if with_sha256 else ["crc32"])
 
     def shares(self, values: Sequence[object], own_rank: int, copies: Copies) -> list[Json]:
         shares: list[Json] = []
@@ -105,29 +106,43 @@ class Transfer:
                 self.lines.say(None, type="read", receipt=answer["receipt"], **receipt)
 
     def _write(
-        self, chunks: Sequence[bytes | memoryview], copies: Copies | None, checksums: Checksums
+        self, chunks: Sequence[bytes | memoryview], copies: Copies | None, algorithms: list[str]
     ) -> Json:
-        path = f"{self.prefix}{next(self._numbers)}.value"
-        size = sum(map(len, chunks))
+        tried: list[str] = []
 
-        def append(chunk: bytes | memoryview) -> None:
-            checksums.update(chunk)
-            file.write(chunk)
+        def write_new_file() -> Json:
+            tried.append(f"{self.prefix}{next(self._numbers)}.value")
+            return _write_value(tried[-1], chunks, copies, Checksums(algorithms))
 
         try:
-            with contextlib.ExitStack() as undo:
-                with FileCall("write", path, size), open(path, "xb") as file:
-                    undo.callback(_remove_file, path)
-                    if copies is None:
-                        for chunk in chunks:
-                            append(chunk)
-                    else:
-                        copies[path] = copy_of(chunks, append)
-                undo.pop_all()
+            packed = through_outages(self.prefix, write_new_file, writes=True)
+            tried.pop()
+            return packed
         except OSError as error:
             code = "E_NO_SPACE" if error.errno in _NO_SPACE else "E_STORE"
-            raise FlockstepError(code, f"cannot write {path}: {error.strerror}") from error
-        return {"path": path, "bytes": size, **checksums.fields()}
+            raise FlockstepError(code, f"cannot write {tried[-1]}: {error.strerror}") from error
+        finally:
+            # A partial file cannot be removed before the outage is over.
+            for path in tried:
+                _remove_file(path)
+
+
+def _write_value(
+    path: str, chunks: Sequence[bytes | memoryview], copies: Copies | None, checksums: Checksums
+) -> Json:
+    size = sum(map(len, chunks))
+
+    def append(chunk: bytes | memoryview) -> None:
+        checksums.update(chunk)
+        file.write(chunk)
+
+    with FileCall("write", path, size), open(path, "xb") as file:
+        if copies is None:
+            for chunk in chunks:
+                append(chunk)
+        else:
+            copies[path] = copy_of(chunks, append)
+    return {"path": path, "bytes": size, **checksums.fields()}
 
 
 def value_of(inline: object, packed: Json | None) -> Any:
@@ -138,8 +153,7 @@ def value_of(inline: object, packed: Json | None) -> Any:
         data = base64.b64decode(packed["base64"])
         return unpack(io.BytesIO(data), len(data))
     try:
-        with FileCall("read", packed["path"], packed["bytes"]), open(packed["path"], "rb") as file:
-            return unpack(file, packed["bytes"], packed)
+        return through_outages(packed["path"], functools.partial(_read_value_file, packed))
     except OSError as error:
         text = (
             f"cannot read the data file of a message or saved state ({packed['path']}: "
@@ -147,6 +161,11 @@ def value_of(inline: object, packed: Json | None) -> Any:
             "deletes its files"
         )
         raise FlockstepError("E_RECORD", text) from error
+
+
+def _read_value_file(packed: Json) -> Any:
+    with FileCall("read", packed["path"], packed["bytes"]), open(packed["path"], "rb") as file:
+        return unpack(file, packed["bytes"], packed)
 
 
 def _remove_files(carriers: Sequence[Json]) -> None:

@@ -7,11 +7,12 @@ from __future__ import annotations
 
 import contextlib
 import functools
-import math
 import os
 import struct
 import threading
 from typing import NoReturn
+
+from .._outages import note_working, through_outages
 
 # The exit status of E_NO_SPACE in docs/reference/errors.md.
 STORE_FAILED_STATUS = 75
@@ -20,6 +21,8 @@ STORE_FAILED_STATUS = 75
 _FILE_BYTES = 64 * 1024 * 1024
 # What Python needs for a record in memory, beside its data.
 _OVERHEAD_BYTES = 150
+# On a network file system, so much data is synced at once, and is kept in memory until then.
+_UNCONFIRMED_BYTES_MAX = 4 * 1024 * 1024
 _LENGTH = struct.Struct("<Q")
 
 
@@ -27,34 +30,52 @@ class _File:
     def __init__(self, directory: str) -> None:
         """`tempfile` would import modules whose names a program may use, such as `random`."""
         self.records = 0
-        # The end of the data, and how much of it is known to be stored.
-        self._end, self._stored_end = 0, math.inf
-        try:
-            self.descriptor = os.open(directory, os.O_RDWR | os.O_EXCL | os.O_TMPFILE, 0o600)
-        except OSError:
-            # Network file systems lack O_TMPFILE, and report a full disk only after the write.
-            self._stored_end = 0
-            path = os.path.join(directory, f".flockstep-mpi-{os.urandom(8).hex()}")
-            self.descriptor = os.open(path, os.O_RDWR | os.O_EXCL | os.O_CREAT, 0o600)
-            os.unlink(path)
+        # By offset, the records that may have to be written again, and the memory that they take.
+        self._unconfirmed: dict[int, bytes] = {}
+        self._unconfirmed_bytes = 0
+        self._needs_sync = False
+        self._path = os.path.join(directory, ".flockstep-mpi-")
+        self.descriptor = through_outages(self._path, self._create, writes=True)
 
-    @property
-    def has_unconfirmed_data(self) -> bool:
-        return self._stored_end < self._end
+    def _create(self) -> int:
+        with contextlib.suppress(OSError):
+            return os.open(os.path.dirname(self._path), os.O_RDWR | os.O_EXCL | os.O_TMPFILE, 0o600)
+        # Network file systems lack O_TMPFILE, and report an error only after the write.
+        self._needs_sync = True
+        path = self._path + os.urandom(8).hex()
+        descriptor = os.open(path, os.O_RDWR | os.O_EXCL | os.O_CREAT, 0o600)
+        os.unlink(path)
+        return descriptor
 
     def write(self, offset: int, data: bytes) -> None:
-        for part in (_LENGTH.pack(len(data)), data):
-            rest = memoryview(part)
-            while rest:
-                written = os.pwrite(self.descriptor, rest, offset)
-                rest, offset = rest[written:], offset + written
+        """If it raises, the record can still be read, because it stays in memory."""
         self.records += 1
-        self._end = offset
+        self._unconfirmed[offset] = data
+        self._unconfirmed_bytes += len(data) + _OVERHEAD_BYTES
+        if not self._needs_sync or self._unconfirmed_bytes >= _UNCONFIRMED_BYTES_MAX:
+            self.flush()
+
+    def flush(self) -> None:
+        if self._unconfirmed:
+            through_outages(self._path, self._write_unconfirmed, writes=True)
+        self._unconfirmed, self._unconfirmed_bytes = {}, 0
+
+    def _write_unconfirmed(self) -> None:
+        for offset, data in self._unconfirmed.items():
+            for part in (_LENGTH.pack(len(data)), data):
+                rest = memoryview(part)
+                while rest:
+                    written = os.pwrite(self.descriptor, rest, offset)
+                    rest, offset = rest[written:], offset + written
+        if self._needs_sync:
+            os.fdatasync(self.descriptor)
 
     def read(self, offset: int) -> bytes:
-        if offset >= self._stored_end:
-            os.fdatasync(self.descriptor)
-            self._stored_end = self._end
+        if offset in self._unconfirmed:
+            return self._unconfirmed[offset]
+        return through_outages(self._path, lambda: self._read_stored(offset))
+
+    def _read_stored(self, offset: int) -> bytes:
         (length,) = _LENGTH.unpack(os.pread(self.descriptor, _LENGTH.size, offset))
         data = b""
         while len(data) < length:
@@ -134,17 +155,18 @@ class Store:
         return os.path.abspath(min(usable, key=_is_in_memory, default="/tmp"))
 
     def _write(self, key: int, data: bytes) -> bool:
+        """Returns False if no file has taken the record."""
         number, offset = divmod(key, _FILE_BYTES)
         try:
             if number not in self._files:
+                for file in self._files.values():
+                    file.flush()
                 self._files[number] = _File(self._directory)
+                note_working(self._directory)
             self._files[number].write(offset, data)
         except OSError as error:
-            # The error may be that of an earlier write, whose data are then lost.
-            if number in self._files and self._files[number].has_unconfirmed_data:
-                self._end_process(error)
             self.error = self._describe(error)
-        return self.error is None
+        return number in self._files
 
     def _end_process(self, error: OSError) -> NoReturn:
         """A message is lost, so no thread may deliver a later one."""

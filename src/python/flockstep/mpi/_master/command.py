@@ -8,7 +8,7 @@ import struct
 import sys
 from typing import BinaryIO
 
-from .._rank.program import Launch, Program, program_of
+from .._rank.program import Launch, Program, program_exists, program_of
 from .._shell import PROVIDED
 from .options import Options, usage_error
 
@@ -34,7 +34,7 @@ def launch_of(options: Options) -> Launch:
     is_here = os.path.exists(os.path.join(name, "__main__.py") if os.path.isdir(name) else name)
     # mpiexec prefers PATH, and Python the current directory.
     if found is None or (is_here and not options.is_mpiexec):
-        if not os.path.exists(name):
+        if not program_exists(name):
             where = "" if "/" in name else " in the current directory or in PATH"
             raise usage_error(f"the program {name} does not exist{where}")
         found = os.path.join(os.curdir, name)

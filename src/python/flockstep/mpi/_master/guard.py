@@ -11,17 +11,11 @@ import threading
 import time
 from typing import Callable, TypeVar
 
-from ..._constants import (
-    BYTES_PER_SECOND_MIN,
-    CLUSTER_TIMEOUT_SECONDS_DEFAULT,
-    DEADLINE_SECONDS_MIN,
-    MARGIN_SECONDS,
-    OUTAGE_TIMEOUT_SECONDS_DEFAULT,
-    TTL_SECONDS_DEFAULT,
-)
+from ..._constants import BYTES_PER_SECOND_MIN, DEADLINE_SECONDS_MIN, MARGIN_SECONDS
+from ..._durations import member_ttl_seconds, outage_timeout_seconds
 from ..._inference.notices import printable
 from ..._member.file_calls import FileCall, calls_in_progress
-from .options import Options, seconds_in
+from .options import Options
 
 _TICK_SECONDS = 0.5
 
@@ -43,20 +37,10 @@ def remove_tree(directory: str) -> None:
         guarded(os.rmdir, directory)
 
 
-def _setting(given: str | None, variable: str) -> float | None:
-    """None if it is not set, or if it is invalid, which the agent reports."""
-    return seconds_in(given or os.environ.get(variable) or "")
-
-
 def call_deadline_seconds(options: Options) -> float:
-    """The agent's own deadline, as in coordinator/members/outage-policy.ts."""
-    if outage_timeout := _setting(options.outage_timeout, "FLOCKSTEP_OUTAGE_TIMEOUT"):
-        return outage_timeout
-    ttl = _setting(options.member_ttl, "FLOCKSTEP_MEMBER_TTL") or TTL_SECONDS_DEFAULT
-    proof = _setting(None, "FLOCKSTEP_CLUSTER_TIMEOUT") or CLUSTER_TIMEOUT_SECONDS_DEFAULT
-    if ttl < TTL_SECONDS_DEFAULT or proof < CLUSTER_TIMEOUT_SECONDS_DEFAULT:
-        return max(ttl + MARGIN_SECONDS, DEADLINE_SECONDS_MIN)
-    return max(OUTAGE_TIMEOUT_SECONDS_DEFAULT, 2 * ttl + proof)
+    """The agent's own deadline, as in frontends/run/guard.ts."""
+    short = max(member_ttl_seconds(options.timeouts) + MARGIN_SECONDS, DEADLINE_SECONDS_MIN)
+    return outage_timeout_seconds(options.timeouts) or short
 
 
 def watch_file_calls(deadline: float) -> None:

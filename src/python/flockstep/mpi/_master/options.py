@@ -6,6 +6,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 
 from ..._constants import MASTERS_MAX, OUTAGE_TIMEOUT_SECONDS_MAX
+from ..._durations import seconds_in
 from ..._flockstep_error import FlockstepError
 from .._shell import shell_lines
 
@@ -23,17 +24,14 @@ PROGRAM is a Python file, or any command that ends up running Python.
   --dir DIR            directory that all masters share; required with --masters
                        (default under srun or mpirun: ./flockstep-mpi-ID)
   --join-timeout TIME  how long a master waits for the others, as in 10m (default: 60s)
-  --member-ttl TIME    how long a host may be silent before it counts as lost (default: 30s)
   --outage-timeout TIME
-                       how long to wait for a file server that does not respond (default: 30m)
+                       how long to wait for a silent host or file server (default: 30m)
+  --member-ttl TIME    if below 30s, give up on a silent host after this time instead
   --check              fail on mistakes that may hang or corrupt data under a real MPI
   --env                print shell commands that set up mpiexec, mpirun and mpi4py
 """
 
 _RANKS_MAX = 1_000_000
-_UNIT_SECONDS = {"s": 1, "m": 60, "h": 3600, "d": 86400}
-# The forms of sbatch's --time, as days, hours, minutes and seconds.
-_CLOCK_TIMES = (r"(\d+)-(\d+)(?::(\d+))?(?::(\d+))?", r"()(?:(\d+):)?(\d+):(\d+)")
 
 _COUNTS = {"-n": "ranks", "-np": "ranks", "--masters": "masters"}
 _TEXTS = {
@@ -75,6 +73,11 @@ class Options:
     block_ends: Sequence[int] = ()
     withheld: dict[str, str] = field(default_factory=dict)
 
+    @property
+    def timeouts(self) -> dict[str, str | None]:
+        """The options that decide how long an outage may last, as keywords of `Master`."""
+        return {"member_ttl": self.member_ttl, "outage_timeout": self.outage_timeout}
+
 
 def usage_error(text: str) -> FlockstepError:
     return FlockstepError("E_USAGE", text)
@@ -111,17 +114,6 @@ def count_of(flag: str, value: str) -> int:
     if found is None or int(found[1]) > most:
         raise usage_error(f"{flag} needs an integer from 1 to {most}, not {value[:40]!r}")
     return int(found[1])
-
-
-def seconds_in(text: str) -> float | None:
-    """Reads a duration such as 30, 10m or 0:10:00. Returns None for anything else."""
-    if found := re.fullmatch(r"(\d+(?:\.\d+)?)([smhd]?)", text):
-        return float(found[1]) * _UNIT_SECONDS.get(found[2], 1)
-    for form in _CLOCK_TIMES:
-        if found := re.fullmatch(form, text):
-            parts = zip(found.groups("0"), "dhms")
-            return sum(int(number or 0) * _UNIT_SECONDS[unit] for number, unit in parts)
-    return None
 
 
 def _check_outage_timeout(value: str | None) -> None:

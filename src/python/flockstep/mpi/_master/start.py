@@ -5,7 +5,9 @@ import os
 import sys
 from collections.abc import Sequence
 
+from ..._durations import outage_timeout_seconds
 from ..._flockstep_error import FlockstepError
+from ..._outages import set_outage_timeout
 from .._blocks import Blocks
 from .._rank.start import Part, import_for_forks, run_rank
 from .._rank.variables import CHECK_VARIABLE, restore_inherited
@@ -50,6 +52,7 @@ def main(arguments: Sequence[str], is_mpiexec: bool = False) -> int:
         parts = [_part_of(each, options.withheld) for each in options.programs or [options]]
         blocks = _blocks_of(options, placement)
         _note_unused_hosts(options, placement)
+        set_outage_timeout(outage_timeout_seconds(options.timeouts))
         if any(part.launch.program is not None for part in parts):
             import_for_forks()
         # The share of this master is known only in the group, whose threads forbid a later fork.

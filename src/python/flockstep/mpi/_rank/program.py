@@ -11,6 +11,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from ..._flockstep_error import FlockstepError
+from ..._outages import status_if_present
 
 
 class Program(NamedTuple):
@@ -36,9 +37,17 @@ def program_of(words: Sequence[str]) -> Program:
     if not rest:
         raise FlockstepError("E_USAGE", "no program to run; specify a file, -m MODULE or -c CODE")
     name = rest[0]
-    if not flag and not os.path.exists(name):
+    if not flag and not program_exists(name):
         raise FlockstepError("E_USAGE", f"the program {name} does not exist")
     return Program(flag, name, rest[1:])
+
+
+def program_exists(name: str) -> bool:
+    try:
+        return status_if_present(name) is not None
+    except OSError as error:
+        text = f"cannot access the program {name}: {error.strerror}"
+        raise FlockstepError("E_USAGE", text) from error
 
 
 def prepare(program: Program) -> None:

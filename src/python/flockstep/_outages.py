@@ -1,0 +1,143 @@
+"""Waits through the errors with which a file server answers during an outage.
+
+An error means an outage if a directory that worked earlier now also fails a small probe. Any other
+error concerns one file, and is raised. The `flockstep` command applies the same rule to its calls.
+"""
+from __future__ import annotations
+
+import contextlib
+import errno
+import os
+import stat
+import sys
+import time
+from typing import Callable, TypeVar
+
+from ._durations import outage_timeout_seconds
+from ._member.file_calls import FileCall
+
+# An expired Kerberos ticket causes EKEYEXPIRED, which only Linux has.
+_OUTAGE_ERRNOS = frozenset({
+    errno.EIO, errno.EACCES, errno.ESHUTDOWN, errno.ENOTCONN, errno.ESTALE, errno.EROFS,
+    errno.ETIMEDOUT, getattr(errno, "EKEYEXPIRED", errno.EIO),
+})
+_PROBE_INTERVAL_SECONDS = 0.5
+_WARNING_SECONDS = 10
+
+_Answer = TypeVar("_Answer")
+
+_timeout_seconds = outage_timeout_seconds({})
+# The directories that could be read earlier, and those that could be written to.
+_readable: set[str] = set()
+_writable: set[str] = set()
+
+
+def set_outage_timeout(seconds: float) -> None:
+    """Replaces the timeout from the environment. With 0, no step waits."""
+    global _timeout_seconds
+    _timeout_seconds = seconds
+
+
+def note_working(directory: str, *, is_writable: bool = False) -> None:
+    """Declares that a directory has worked in this run, although for another process."""
+    _readable.add(os.path.abspath(directory))
+    if is_writable:
+        _writable.add(os.path.abspath(directory))
+
+
+def through_outages(path: str, step: Callable[[], _Answer], *, writes: bool = False) -> _Answer:
+    """Runs `step`, which uses the file `path`, and repeats it once an outage is over.
+
+    A step must be safe to repeat although a call that failed may have had its effect. One that
+    writes must write all its data again, because a second `fsync` can succeed for lost data.
+    """
+    working = _writable if writes else _readable
+    directory = os.path.dirname(os.path.abspath(path))
+    waited_seconds = 0.0
+    is_confirming = False
+    while True:
+        try:
+            answer = step()
+        except OSError as error:
+            known = _nearest_in(working, directory)
+            if known is None or error.errno not in _OUTAGE_ERRNOS:
+                raise
+            before = waited_seconds
+            # Sleeps are counted instead of time, so that a suspension does not use up the timeout.
+            while waited_seconds < _timeout_seconds and _fails_probe(known, writes):
+                time.sleep(_PROBE_INTERVAL_SECONDS)
+                waited_seconds += _PROBE_INTERVAL_SECONDS
+                if waited_seconds == _WARNING_SECONDS:
+                    _warn_of_wait(known, error, _timeout_seconds - waited_seconds)
+            # The outage may have ended just before the probe, so only a second failure is final.
+            if waited_seconds >= _timeout_seconds or (is_confirming and waited_seconds == before):
+                raise
+            is_confirming = waited_seconds == before
+        else:
+            working.add(directory)
+            return answer
+
+
+def status_if_present(path: str, *, follows_links: bool = True) -> os.stat_result | None:
+    """None if the path is missing. Unlike `os.path.exists`, it raises if there is no answer."""
+    try:
+        return through_outages(path, lambda: os.stat(path, follow_symlinks=follows_links))
+    except (FileNotFoundError, NotADirectoryError):
+        return None
+
+
+def is_directory(path: str) -> bool:
+    """Like `os.path.isdir`, but it raises if there is no answer."""
+    status = status_if_present(path)
+    return status is not None and stat.S_ISDIR(status.st_mode)
+
+
+def is_regular_file(path: str) -> bool:
+    """Like `os.path.isfile`, but it raises if there is no answer."""
+    status = status_if_present(path)
+    return status is not None and stat.S_ISREG(status.st_mode)
+
+
+def _nearest_in(directories: set[str], directory: str) -> str | None:
+    while directory not in directories:
+        parent = os.path.dirname(directory)
+        if parent == directory:
+            return None
+        directory = parent
+    return directory
+
+
+def _fails_probe(directory: str, writes: bool) -> bool:
+    """The name is new, so no cache can answer. A deleted directory passes."""
+    path = os.path.join(directory, f".flockstep-probe-{os.urandom(8).hex()}")
+    try:
+        with FileCall("probe", path):
+            if writes:
+                _write_probe(path)
+            else:
+                os.stat(path)
+    except OSError as error:
+        return error.errno in _OUTAGE_ERRNOS
+    return False
+
+
+def _write_probe(path: str) -> None:
+    try:
+        with open(path, "xb", buffering=0) as file:
+            file.write(b"\n")
+            os.fsync(file.fileno())
+    finally:
+        with contextlib.suppress(OSError):
+            os.unlink(path)
+
+
+def _warn_of_wait(directory: str, error: OSError, left_seconds: float) -> None:
+    minutes, seconds = divmod(int(left_seconds), 60)
+    left = f"{minutes}m {seconds}s" if minutes else f"{seconds}s"
+    # Standard error may be a file on the same server.
+    with contextlib.suppress(OSError, ValueError):
+        print(
+            f"flockstep: warning: Python cannot use {directory!r} ({error.strerror}); "
+            f"waiting up to {left} more (--outage-timeout)",
+            file=sys.stderr, flush=True,
+        )
