@@ -49,6 +49,7 @@ export const startMaster = (
     command: SimulatedCommand;
     options: Partial<MasterOptions>;
     workers?: number;
+    isIrreplaceable?: boolean;
     /**
      * Wraps or replaces the master's ports (its interfaces to files, locks, the clock and workers).
      */
@@ -69,6 +70,7 @@ export const startMaster = (
       drain: drain.signal,
       now: now.signal,
       leave: leave.signal,
+      isIrreplaceable: plan.isIrreplaceable === true,
       onEvent: (event) => {
         witness.note(event);
         events.push(event);

@@ -16,7 +16,7 @@ import { projectRoot } from './files.ts';
  */
 const PUBLISHED: Readonly<Record<string, string>> = {
   'agent-message': '73fd7e8d92546e08d1b6727ed6b8e7fe02ca73be79db5c6b02f7ac12a1632718',
-  'agent-request': '52183b2898cd5255a3a00912eb3c1cca05ef622dd5f97a03aa42555fee21e336',
+  'agent-request': 'ade90fcb70237931adc381ee2c45c250af2628625687192b397ade467bcc4400',
   'packed-header': '708ad0b7f8c342451a4cee25c2847cd1d17630e3bf2296b8d8974bc4d43b272c',
   report: '6607da9ce8bc827528d230d051cf05e5af0500633e094d0a3715f93f3a85acf1',
   result: '1bfd58683df7baf855c4d09ca9d80bc11dd074f70332946b57c115e964df026e',

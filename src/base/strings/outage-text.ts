@@ -23,3 +23,20 @@ export const waitingText = (remainingMs: number): string =>
 
 export const recoveryText = (durationMs: number): string =>
   `file server responding again after an outage of ${outageDurationText(durationMs)}`;
+
+/** `who` names a member for which the others wait longer than the member TTL. */
+export const silentMemberText = (
+  who: string,
+  {
+    silentMs,
+    leftMs,
+    reason,
+  }: { silentMs: number; leftMs: number; reason: 'reconnecting' | 'irreplaceable' },
+): string =>
+  `${who} has sent no heartbeat for ${outageDurationText(silentMs)}; ` +
+  (reason === 'irreplaceable'
+    ? waitingText(leftMs)
+    : `waiting up to ${outageDurationText(leftMs)} more in case it is still reconnecting`);
+
+export const memberBackText = (who: string, silentMs: number): string =>
+  `${who} is responding again after ${outageDurationText(silentMs)}`;

@@ -70,6 +70,34 @@ export type MasterEvent =
       readonly lastFailure: string;
     }
   | OutageEvent
+  /**
+   * A member has sent no heartbeat for `silentMs`, and this master will wait `leftMs` more for it,
+   * which is beyond the member TTL. Results and messages may be held back meanwhile.
+   */
+  | {
+      readonly kind: 'member-silent';
+      readonly member: {
+        readonly rank: number;
+        readonly host: string;
+        readonly pid: number;
+        readonly incarnation: string;
+      };
+      readonly silentMs: number;
+      readonly leftMs: number;
+      /** It may be reconnecting after an outage, or no other member could take over its work. */
+      readonly reason: 'reconnecting' | 'irreplaceable';
+    }
+  /** A member that was reported as silent has sent a heartbeat. */
+  | {
+      readonly kind: 'member-back';
+      readonly member: {
+        readonly rank: number;
+        readonly host: string;
+        readonly pid: number;
+        readonly incarnation: string;
+      };
+      readonly silentMs: number;
+    }
   /** An input was not added to the job. `text` gives the reason. */
   | { readonly kind: 'refused-input'; readonly name: string; readonly text: string }
   /**

@@ -3,6 +3,7 @@
  * intervals come from rules/intervals.ts, and depend on whether reads go to a file server.
  */
 import { pollMsForViewSize, memberIntervalsFor, type MemberIntervals } from './rules/intervals.ts';
+import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 import type { ViewMembership } from './membership.ts';
 import type { MembershipOptions } from './options.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
@@ -27,6 +28,13 @@ export const memberIntervalsOf = ({
  */
 export const largeViewPollMsOf = ({ view, rank, ports }: ViewMembership): number =>
   ports.readsQuickly?.() === true ? 0 : pollMsForViewSize(view.members.length, rank);
+
+/**
+ * The silence after which a member is overdue: it has missed three heartbeats, which the longest
+ * measured delay before a write becomes visible does not explain.
+ */
+export const overdueAfterMs = (memberTtlMs: number): number =>
+  Math.max(OUTAGE_MS_MIN, 3 * memberIntervalsFor(memberTtlMs, false).beatMs);
 
 /**
  * The minimum silence before a master whose process has disappeared counts as lost. It gives that

@@ -47,6 +47,11 @@ export interface MemberControl {
    *   is no limit.
    */
   readonly endsAtMs?: number;
+  /**
+   * @internal True if no member can take over another's work. A silent member is then awaited for
+   *   up to the outage timeout [P-390].
+   */
+  readonly isIrreplaceable?: boolean;
   /** Receives the master's events. */
   readonly onEvent: (event: MasterEvent) => void;
   /** Called with the duration of each command. */

@@ -69,6 +69,8 @@ export class PeerRegister {
   polledAt = Number.NEGATIVE_INFINITY;
   /** When the register was last seen to change (or watching began), on this master's clock. */
   movedAt: number;
+  /** Like `movedAt`, but never restarted after a stall of this master. */
+  lastFrameAt: number;
   private readonly path: SharedPath;
   private readonly directory: SharedDirectory;
   private readonly clock: Clock;
@@ -82,6 +84,8 @@ export class PeerRegister {
    * soon as `acceptedFrames` reaches `moves`, which shows that the peer is writing again.
    */
   private reconnection = { untilMs: Number.NEGATIVE_INFINITY, moves: 0 };
+  /** True from `markOverdue` until the next frame. */
+  private isOverdue = false;
   private damagedSinceMs: number | null = null;
   /** Why the register file has no valid line, or null if it has one. */
   private damage: string | null = null;
@@ -113,6 +117,7 @@ export class PeerRegister {
     this.incarnation = incarnation;
     this.path = layout.register(incarnation);
     this.movedAt = clock.now();
+    this.lastFrameAt = this.movedAt;
     this.watchedFromMs = this.movedAt;
   }
 
@@ -159,10 +164,21 @@ export class PeerRegister {
   }
 
   /**
+   * Records that the peer has been silent for long while this master could read its register. A
+   * later outage does not explain that silence, and so earns the peer no extra time [P-333].
+   */
+  markOverdue(): void {
+    const { untilMs, moves } = this.reconnection;
+    const mayBeReconnecting = moves > this.acceptedFrames && untilMs > this.clock.now();
+    if (!mayBeReconnecting) this.isOverdue = true;
+  }
+
+  /**
    * How long the peer may be silent before it counts as lost. This is the TTL, plus extra time if
    * the peer may still be reconnecting to the file server after an outage.
    */
   allowedSilenceMs(ttlMs: number): number {
+    if (this.isOverdue) return ttlMs;
     const { untilMs, moves } = this.reconnection;
     return this.acceptedFrames < moves ? ttlMs + Math.max(0, untilMs - this.movedAt) : ttlMs;
   }
@@ -252,6 +268,8 @@ export class PeerRegister {
       this.frame = frame;
       this.acceptedFrames += 1;
       this.movedAt = this.clock.now();
+      this.lastFrameAt = this.movedAt;
+      this.isOverdue = false;
       // Reset the corruption timer. As long as valid frames keep arriving, for example as frame
       // files, a corrupt register file is harmless.
       this.damagedSinceMs = null;

@@ -27,6 +27,7 @@ import { isLost, memberIntervalsOf } from './intervals.ts';
 import type { PeerRegister } from './peers.ts';
 import { prefetchRegisters } from './parallel-reads.ts';
 import { hasMasterExited } from './rules/register.ts';
+import { mustAwait } from './silent-members.ts';
 
 /** Joins or departures within this time of each other are batched into one view change [P-192]. */
 const BATCH_MS = 250;
@@ -289,7 +290,8 @@ export class ViewChange {
     if (!peers.watched.includes(member.rank)) return 'here';
     const isMissing = (): boolean => ports.isMissing?.(member) === true;
     const allowedMs = register.allowedSilenceMs(options.memberTtlMs);
-    if (isLost(register.silentForMs(now), allowedMs, isMissing)) {
+    const hasTimedOut = isLost(register.silentForMs(now), allowedMs, isMissing);
+    if (hasTimedOut && !mustAwait(membership, register, now)) {
       // A corrupt state file is an error, not evidence that its master is dead.
       register.throwIfDamaged();
       return 'lost';

@@ -26,6 +26,7 @@ import { damagedRecord, readRecord } from '../../base/async/record-reader.ts';
 import type { ViewChange } from './view-change.ts';
 import type { PeerFailure } from './peers.ts';
 import { reconnectMsOf } from './outage-policy.ts';
+import { mustAwait, SilentMembers } from './silent-members.ts';
 
 /** If two checks are this much further apart than expected, this master itself was stalled. */
 const SELF_STALL_MS = 2_000;
@@ -54,6 +55,7 @@ export class ViewMonitor {
    */
   private readonly views: PolledRead;
   private readonly aborts: PolledRead;
+  private readonly silentMembers: SilentMembers;
 
   /** If `change` is null, this master never moves to another view. */
   constructor(
@@ -69,6 +71,7 @@ export class ViewMonitor {
     this.wallLeadMs = wallLeadMs(clock);
     this.views = new PolledRead(directory);
     this.aborts = new PolledRead(directory);
+    this.silentMembers = new SilentMembers(membership);
   }
 
   /** If membership is fixed, a lost member ends this master too [P-183]. */
@@ -105,6 +108,7 @@ export class ViewMonitor {
     if (now - this.checkedAtMs > SELF_STALL_MS + pollMs + readingMs) this.restartSilenceTimers();
     this.checkedAtMs = now;
     if (!opening) this.checkFailures();
+    this.silentMembers.check(now);
     const isNewerViewReported = peers.ranks.some(
       (rank) => (peers.get(rank).frame?.view ?? 0) > view.view,
     );
@@ -162,7 +166,7 @@ export class ViewMonitor {
   private checkLost(now: number): void {
     const { peers, options, view } = this.membership;
     const lost = peers.lost(now, options.memberTtlMs);
-    if (lost === null) return;
+    if (lost === null || mustAwait(this.membership, peers.get(lost), now)) return;
     // A damaged register is an error, not evidence that its master is dead.
     peers.get(lost).throwIfDamaged();
     throw new FlockstepError(

@@ -14,7 +14,13 @@ import { withinSelection } from './selection-text.ts';
 import { paint } from './format.ts';
 import { duration, plural, printable } from '../../base/strings/words.ts';
 import { withKind } from '../../base/records/lock-kinds.ts';
-import { outageText, recoveryText } from '../../base/strings/outage-text.ts';
+import {
+  memberBackText,
+  outageText,
+  recoveryText,
+  silentMemberText,
+} from '../../base/strings/outage-text.ts';
+import { describeMember } from '../../coordinator/members/rules/view.ts';
 
 /**
  * `live` updates one line in place, `lines` prints a new line at intervals, and `none` prints no
@@ -128,6 +134,20 @@ const renewalsText = (event: Extract<MasterEvent, { kind: 'renewals' }>): string
   );
 };
 
+const viewText = (event: Extract<MasterEvent, { kind: 'view' }>): string => {
+  const { joined, left, evicted } = event;
+  const parts = [
+    ...joined.map((name) => `${name} joined`),
+    ...left.map((name) => `${name} left`),
+    ...evicted.map((name) => `${name} was lost`),
+  ];
+  const why =
+    parts.length === 0
+      ? 'repeating the lock proof after an interruption; no master joined or left'
+      : printable(parts.join(', '));
+  return `${plural(event.size, 'master')} at work: ${why}`;
+};
+
 /** The line to print for an event; null if there is none. */
 export const formatEventLine = (event: MasterEvent): string | null => {
   switch (event.kind) {
@@ -135,19 +155,8 @@ export const formatEventLine = (event: MasterEvent): string | null => {
       return event.why;
     case 'joined':
       return `${plural(event.size, 'master')} connected: ${event.resumed ? 'resuming' : 'starting'} the job`;
-    case 'view': {
-      const { joined, left, evicted } = event;
-      const parts = [
-        ...joined.map((name) => `${name} joined`),
-        ...left.map((name) => `${name} left`),
-        ...evicted.map((name) => `${name} was lost`),
-      ];
-      const why =
-        parts.length === 0
-          ? 'repeating the lock proof after an interruption; no master joined or left'
-          : printable(parts.join(', '));
-      return `${plural(event.size, 'master')} at work: ${why}`;
-    }
+    case 'view':
+      return viewText(event);
     case 'qualified':
       return event.verified
         ? `lock verified across ${plural(event.clients, 'client')}${withKind(event.lock)} ` +
@@ -187,6 +196,10 @@ export const formatEventLine = (event: MasterEvent): string | null => {
       return outageText(event);
     case 'recovered':
       return recoveryText(event.durationMs);
+    case 'member-silent':
+      return silentMemberText(printable(describeMember(event.member)), event);
+    case 'member-back':
+      return memberBackText(printable(describeMember(event.member)), event.silentMs);
     case 'new-bugs':
       return newBugsText(event.bugs);
     case 'draining':
@@ -251,6 +264,9 @@ export class ProgressPrinter {
     // them.
     if (event.kind === 'renewals' && event.hasFailed)
       return this.print(formatEventLine(event) ?? '');
+    // Like an outage, a long wait for a member is printed in every mode, by any master that sees it.
+    if (event.kind === 'member-silent') return this.print(`warning: ${formatEventLine(event)}`);
+    if (event.kind === 'member-back') return this.print(formatEventLine(event) ?? '');
     // A refused input is printed in every mode.
     if (this.#options.mode === 'none' && event.kind !== 'refused-input') return;
     if (event.kind === 'waiting') {

@@ -341,6 +341,7 @@ export class Agent {
       drain: this.drain.signal,
       leave: this.leaving.signal,
       now: this.now.signal,
+      isIrreplaceable: this.hello?.isIrreplaceable === true,
       onEvent: (event) => this.forwardEvent(event),
       calls: { onOpen: (calls) => this.onCallsOpen(calls) },
       member: this.memberHooks(),

@@ -1,6 +1,8 @@
 /** Converts a master's events into the messages that an agent sends to its client program. */
 import { boundedText } from '../../base/errors/errors.ts';
 import { assertNever } from '../../base/errors/assert.ts';
+import { memberBackText, silentMemberText } from '../../base/strings/outage-text.ts';
+import { printable } from '../../base/strings/words.ts';
 import type { MasterEvent, MasterOutcome } from '../../coordinator/members/events.ts';
 import {
   FAIL_FAST,
@@ -28,6 +30,9 @@ const notice = (
   kind,
   text: boundedText(text),
 });
+
+/** Names a member without its rank, which could be mistaken for that of an MPI process. */
+const masterOn = (host: string): string => `the master on ${printable(host)}`;
 
 /** Explains why fail-fast terminated this member. Returns null if it exited for another reason. */
 export const failFastNoticeOf = (
@@ -90,6 +95,10 @@ export const messageOfEvent = (
         event.kind,
         `${event.failures} items in a row failed on this member: ${event.reason}`,
       );
+    case 'member-silent':
+      return notice(event.kind, silentMemberText(masterOn(event.member.host), event));
+    case 'member-back':
+      return notice(event.kind, memberBackText(masterOn(event.member.host), event.silentMs));
     case 'outage':
     case 'recovered':
     case 'imported':

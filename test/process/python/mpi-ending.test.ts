@@ -103,6 +103,15 @@ describe('how MPI ranks exit', { concurrency: true, timeout: 240_000 }, () => {
     assert.doesNotMatch(readdirSync(`${directory}/masters/.flockstep/payloads`).join(), /value/);
   });
 
+  test('P-390: the run waits for a suspended master beyond the TTL, and names its host @gate', async (context) => {
+    const timing = ['--member-ttl', '6', '--outage-timeout', '5m'];
+    const { ended } = launch(context, 3, [...timing, ENDINGS, 'suspends_root']);
+    const { statuses, stdout, stderr } = await ended;
+    assert.deepEqual([statuses, stdout], [[0, 0, 0], '100000\n'], stderr);
+    assert.match(stderr, /warning: the master on \S+ has sent no heartbeat .*--outage-timeout/);
+    assert.match(stderr, /the master on \S+ is responding again/);
+  });
+
   test('a killed MPI program is reported even if its wrapper script exits with 0 @gate', async (context) => {
     const { statuses, stderr } = await wrapped(context, 1, '"$@" killed; true');
     assert.deepEqual(statuses, [1]);
@@ -143,7 +152,7 @@ signals.close()`;
   assert.equal(outputOf(withoutCat), '[1, None, 15]\n');
 });
 
-test('on a network file system, buffered messages leave no visible files, and a delayed write error ends the run', (context) => {
+test('on a network file system, buffered messages leave no visible files, and none is lost to a delayed write error', (context) => {
   const code = `import errno, os
 from flockstep.mpi._store import Store
 def fail(_): raise OSError(errno.EDQUOT, "over quota")
@@ -151,11 +160,11 @@ os.dup2(1, 2)
 os.O_TMPFILE = os.O_DIRECTORY
 store = Store(0)
 store._directory = ${JSON.stringify(temporaryDirectory(context))}
-first, second = store.put(b"first"), store.put(b"second")
-print(os.listdir(store._directory), store.take(first), flush=True)
+large = bytes(range(256)) * 20_000
+first, second = store.put(large), store.put(b"second")
+print(os.listdir(store._directory), store.take(first) == large, store.error)
 os.fdatasync = fail
-third = store.put(b"third")
-print(store.take(second), flush=True)
-print(store.take(third))`;
-  assert.match(outputOf(code), /^\[\] b'first'\nb'second'\nflockstep: .* in \/.*: over quota.*\n$/);
+third = store.put(large)
+print(store.take(second), store.take(third) == large, store.error)`;
+  assert.match(outputOf(code), /^\[\] True None\nb'second' True .* in \/.*: over quota.*\n$/);
 });

@@ -19,6 +19,7 @@ import {
   AGENT_LINE_BYTES_MAX,
   FAIL_FAST,
   type AgentMessage,
+  type AgentMessageOf,
 } from '../../../coordinator/wire/messages.ts';
 import { processState, PROC_TICK_MS } from '../../../host/process/process-table.ts';
 import { FlockstepError, type ErrorCode } from '../../../base/errors/errors.ts';
@@ -248,6 +249,16 @@ const exitAsOrphan = ({ memberTtlMs }: Settings['master']): void => {
   setTimeout(() => void exitWith(70), withinMs - 2 * EXIT_MS);
 };
 
+/**
+ * Prints the notices that the user must see even with --quiet: a long wait for a member, and the
+ * loss of one under --fail-fast. The program may never call another operation that would report
+ * that loss.
+ */
+const printIfUrgent = ({ kind, text }: AgentMessageOf<'notice'>): void => {
+  if (kind === FAIL_FAST.lost || kind === 'member-silent') printWarning(text);
+  if (kind === 'member-back') void printMessage(`flockstep: ${text}\n`);
+};
+
 export const agent = async (parsed: Parsed): Promise<number> => {
   const launched = memberPlacementOf(process.env);
   const settings = settingsOf(withJoinByDefault(parsed, launched), launched, {
@@ -282,9 +293,7 @@ export const agent = async (parsed: Parsed): Promise<number> => {
         output.send(extraMember);
         if (!settings.quiet) printWarning(extraMember.text);
       }
-      // Under --fail-fast, print the loss of a member at once. The program may never call another
-      // operation that would report it, and the user would then see no explanation.
-      if (message.type === 'notice' && message.kind === FAIL_FAST.lost) printWarning(message.text);
+      if (message.type === 'notice') printIfUrgent(message);
       if (message.type !== 'ended' || message.error === null || settings.quiet) return;
       const { code, message: text } = message.error;
       // The user asked for the interruption, so it needs no message.

@@ -18,8 +18,10 @@ import traceback
 import warnings
 from typing import Any, Callable, Iterator, Mapping, Sequence, TypeVar, Union
 
+from .._durations import outage_timeout_seconds
 from .._flags import flags_of
 from .._flockstep_error import FlockstepError
+from .._outages import note_working, set_outage_timeout
 from .._runtime_command import find_command
 from .collectives import Collectives, Group
 from .items import Item, Items, base64_of, failure_of
@@ -164,6 +166,7 @@ class Master(Messages):
             outage_timeout=outage_timeout,
         )
         self._dir = os.path.realpath(dir)
+        set_outage_timeout(outage_timeout_seconds(options))
         if size in (None, 1):
             _warn_of_open_master(self._dir)
         self.id: str = ""
@@ -703,6 +706,8 @@ class Master(Messages):
             ))
         elif kind == "open":
             self._transfer.prefix = message["valuePrefix"]
+            note_working(os.path.dirname(self._transfer.prefix), is_writable=True)
+            note_working(self._dir)
         elif kind in ("settled", "revoked"):
             self._held.pop(("item", message["item"], message["token"]), None)
         elif kind == "request":
@@ -723,7 +728,11 @@ class Master(Messages):
 class RelayMaster(Master):
     """A member that carries the messages of other processes, which may compute while it waits."""
 
-    _TRAITS = {**Master._TRAITS, "relays": True}
+    _TRAITS = {**Master._TRAITS, "relays": True, "isIrreplaceable": True}
+
+    def give_up(self) -> None:
+        """Leaves without having finished, so that a receive fails on every other member."""
+        self._lines.say(None, type="leave", finished=False)
 
     def communicator(self) -> RelayCommunicator:
         place = self._read_members()

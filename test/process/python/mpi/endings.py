@@ -93,6 +93,22 @@ def loses_receiver():
     time.sleep(3600)
 
 
+def suspends_root():
+    """Master 0 sleeps with its agent and rank, while a message and a collective are under way."""
+    master = comm.bcast(os.getppid())
+    if rank == 1:
+        host = list(family(master))
+        for pid in host:
+            os.kill(pid, signal.SIGSTOP)
+        comm.send(bytes(100_000), 0)
+        time.sleep(LONG_SECONDS)
+        for pid in host:
+            os.kill(pid, signal.SIGCONT)
+    size = comm.allreduce(len(comm.recv(source=1)) if rank == 0 else 0)
+    if rank == 2:
+        print(size)
+
+
 def step(name):
     """It leaves messages behind, which the wrapper's next program must not get."""
     other = 1 - rank

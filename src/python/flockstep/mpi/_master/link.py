@@ -100,10 +100,11 @@ class Link:
             for outbox in (self._shared, *self._outboxes.values()):
                 outbox.clear()
 
-    def flush(self, outage_seconds: float) -> None:
+    def flush(self, outage_seconds: float) -> bool:
+        """Returns False if some frames could not be sent in time."""
         seconds = max(_FLUSH_SECONDS, outage_seconds)
         with self._lock:
-            self._outbox_emptied.wait_for(lambda: not self._outboxes, seconds)
+            return self._outbox_emptied.wait_for(lambda: not self._outboxes, seconds)
 
     def _send(self, master: int, frame: bytes) -> None:
         with self._lock:

@@ -173,7 +173,10 @@ class Supervisor:
                 self._meeting.publish(activity_lines(self._activities()))
             self._exit_on_interrupt()
             # The ranks of other masters may still need these messages.
-            self._link.flush(self._meeting.call_deadline_seconds if self._failure is None else 0)
+            seconds = self._meeting.call_deadline_seconds if self._failure is None else 0
+            # A master that has not heard of the run's end would otherwise wait forever.
+            if not self._link.flush(seconds):
+                self._meeting.master.give_up()
             self._meeting.end(is_good=self._failure is None)
 
     def _exit_on_interrupt(self) -> None:
