@@ -8,6 +8,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sealRecord, openRecord } from '../../src/base/records/envelope.ts';
 import type { Transaction } from '../../src/base/records/generated/transaction.ts';
+import type { Operation } from '../../src/base/records/items/item.ts';
 import { TRANSACTION } from '../../src/base/records/record-kinds.ts';
 import { checkState } from '../../src/runner/ledger/rules/invariants.ts';
 import {
@@ -27,9 +28,9 @@ const members = [incarnationOf(0), incarnationOf(1)];
 
 /**
  * One step of a writer's program. It builds a request from the leases that the writer believes it
- * holds.
+ * holds. `evicted` has those of the second writer, for a third that is its next incarnation.
  */
-type Instruction = (held: readonly string[]) => LedgerRequest;
+type Instruction = (held: readonly string[], evicted: readonly string[]) => LedgerRequest;
 
 const claimOne: Instruction = () => ({ kind: 'claim', count: 1 });
 const nameOf = (grant: string): { item: string; token: number } => {
@@ -44,6 +45,10 @@ const held =
   };
 const release = held((name) => ({ kind: 'release', ...name }));
 const complete = held((name) => ({ kind: 'complete', ...name, result: someResult }));
+const reclaim: Instruction = (_, [grant]) => ({
+  kind: 'reclaim',
+  lease: { ...newItem(0), attempts: 1, ...nameOf(grant ?? `${itemOf(2)}:1`) },
+});
 
 interface WriterState {
   readonly read: number;
@@ -66,6 +71,7 @@ interface Search {
   /** View of each writer. */
   readonly views: readonly { readonly view: number; readonly members: readonly string[] }[];
   states: number;
+  resumptions: number;
   violations: Set<string>;
 }
 
@@ -94,7 +100,7 @@ const advance = (search: Search, global: Global, index: number): Global | null =
     const state = replay(global.log, writer.read);
     const incarnation = incarnationOf(index);
     const prepared = prepareTransaction(state, { incarnation, ...view }, [
-      instruction(writer.held),
+      instruction(writer.held, global.writers[1]?.held ?? []),
     ]);
     if (!prepared.ok)
       return { ...global, writers: replace(global.writers, index, { evicted: true }) };
@@ -154,8 +160,18 @@ const ring = (global: Global, index: number): Global | null => {
 };
 
 const judge = (search: Search, global: Global): void => {
-  const grants = global.writers.flatMap((writer) => writer.held);
+  const grants = global.writers.slice(0, 2).flatMap((writer) => writer.held);
   if (new Set(grants).size !== grants.length) search.violations.add('granted twice');
+  const latest = new Map<string, Operation>();
+  for (const operation of global.log.flatMap(({ operations }) => operations)) {
+    if (!('token' in operation)) continue;
+    const before = latest.get(operation.item);
+    latest.set(operation.item, operation);
+    if (!('resumes' in operation)) continue;
+    search.resumptions += 1;
+    if (before?.kind !== 'claim' || before.token !== operation.token)
+      search.violations.add('resumed after the item had moved on');
+  }
   const done = global.writers.flatMap((writer) => writer.completed.map((g) => nameOf(g).item));
   if (new Set(done).size !== done.length) search.violations.add('completed twice');
 };
@@ -188,17 +204,25 @@ const fresh: WriterState = {
 const run = (
   first: readonly Instruction[],
   second: readonly Instruction[],
-  options: { overwrite?: boolean; takeover?: boolean } = {},
+  options: {
+    overwrite?: boolean;
+    takeover?: boolean;
+    rejoined?: Instruction[];
+    view?: number;
+  } = {},
 ): Search => {
   const views = [
     options.takeover === true ? { view: 2, members: members.slice(0, 1) } : { view: 1, members },
     { view: 1, members },
+    { view: 3, members: [incarnationOf(0), incarnationOf(2)] },
   ];
+  if (options.view === 3) views.copyWithin(0, 2);
   const search: Search = {
-    programs: [first, second],
+    programs: [first, second, options.rejoined ?? []],
     overwrite: options.overwrite ?? false,
     views,
     states: 0,
+    resumptions: 0,
     violations: new Set(),
   };
   const add: Instruction = () => ({ kind: 'add', items: [newItem(0), newItem(1)] });
@@ -212,6 +236,7 @@ const run = (
     writers: [
       { ...fresh, read: 1 },
       { ...fresh, read: 1 },
+      ...(options.rejoined === undefined ? [] : [{ ...fresh, read: 1 }]),
     ],
   });
   return search;
@@ -238,6 +263,24 @@ test('no item is leased or completed twice when a writer from a newer view races
   for (const first of programs)
     for (const second of programs)
       assert.deepEqual([...run(first, second, { takeover: true }).violations], []);
+});
+
+test('P-335: a rejoined writer resumes only a lease that nobody has taken over, and one result counts', () => {
+  const finish: Instruction = (grants, evicted) =>
+    grants.length === 0 ? { kind: 'fence' } : complete(grants, evicted);
+  let resumptions = 0;
+  for (const view of [2, 3])
+    for (const survivor of programs)
+      for (const evicted of programs) {
+        const search = run(survivor, evicted, {
+          takeover: true,
+          rejoined: [reclaim, finish],
+          view,
+        });
+        assert.deepEqual([...search.violations], []);
+        resumptions += search.resumptions;
+      }
+  assert.ok(resumptions > 0);
 });
 
 test('the interleaving search detects a duplicate lease if transactions can be overwritten', () => {

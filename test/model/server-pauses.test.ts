@@ -26,7 +26,10 @@ const { memberTtlMs, clusterTimeoutMs, joinTimeoutMs } = MEMBERSHIP_DEFAULTS;
 
 interface Permit {
   readonly incarnation: string;
+  readonly forMs: number;
   readonly untilMs: number;
+  /** How often the master had joined the run when it issued the permit. */
+  readonly joins: number;
 }
 
 /** Two masters on two hosts, whose server the test can pause. */
@@ -99,7 +102,8 @@ class Site {
           permitRunning: (forMs) => {
             // Use the master's clock, because a blocking call moves it ahead of the simulation's.
             const untilMs = ports.clock.now() - clockOriginMs + forMs;
-            this.permits.push({ incarnation, untilMs });
+            const joins = this.hosts[host]?.events.filter(({ kind }) => kind === 'joined').length;
+            this.permits.push({ incarnation, forMs, untilMs, joins: joins ?? 0 });
           },
         }),
     };
@@ -224,7 +228,7 @@ test('P-183: fail-fast with an outage timeout still ends the job when a host die
     { ...ONCE, failFast: true, outageTimeoutMs: 600_000 },
   ));
 
-test('P-332: a partitioned host permanently loses permission to run its commands before it is dropped @mutants', () =>
+test('P-332: a partitioned host loses permission to run its commands before it is dropped @mutants', () =>
   onSite(async (site, seed) => {
     const { world } = site;
     const cutOff = site.hosts[seed % 2]?.master;
@@ -235,8 +239,10 @@ test('P-332: a partitioned host permanently loses permission to run its commands
     await world.until(() => site.evictions > 0, memberTtlMs + 8_000, 'the takeover');
     const evictedAtMs = world.now;
     assert.deepEqual(await site.exitCodes(), [0, 0]);
+    // The pool outlives the eviction, and gets permits again once the master has rejoined.
     const permits = site.permits.filter(
-      ({ incarnation }) => incarnation === cutOff?.ports.incarnation,
+      ({ incarnation, joins, forMs }) =>
+        incarnation === cutOff?.ports.incarnation && joins <= 1 && forMs > 0,
     );
     assert.ok(permits.length > 0);
     assert.ok(Math.max(...permits.map(({ untilMs }) => untilMs)) < evictedAtMs);

@@ -115,6 +115,8 @@ export interface CommandResult {
    * command never resumed.
    */
   readonly mayWriteLate?: true;
+  /** How long the command was suspended for lack of a permit (`WorkerPool.permitRunning`). */
+  readonly suspendedMs?: number;
   /** The command died of SIGKILL at the same time as the kernel's OOM killer killed a process. */
   readonly lackedMemory?: true;
   /** CPU time and peak memory, where measurable. */
@@ -276,6 +278,14 @@ export interface WorkerPool {
    * before the first call, which may precede `start`.
    */
   permitRunning?(forMs: number): void;
+  /**
+   * Sends all further events to `events`, and repeats `ready` for each idle worker, or `died`.
+   * Commands that start afterwards are logged to `logPath`, if that is given. With this method and
+   * `kill`, the commands of an evicted master survive until it has rejoined.
+   *
+   * @hidden
+   */
+  handOver?(events: WorkerEvents, logPath?: string): void;
   /** With `queuesAssignments`: returns each assignment that has not started as `released`. */
   releaseQueued?(): void;
   /**

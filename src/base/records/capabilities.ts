@@ -23,6 +23,7 @@ const CAPABILITIES = [
   'pipelines',
   'retained-results',
   'sources',
+  'suspended-attempts',
 ] as const;
 
 export const isSupportedCapability = (name: string): boolean =>

@@ -111,6 +111,7 @@ const pick = <K extends keyof AttemptResult>(
 const DETAIL_KEYS = [
   'origin',
   'leftoversKilled',
+  'suspendedMs',
   'usage',
   'cause',
   'resources',

@@ -5,8 +5,8 @@
  * Guarantee: a returning master never restarts the job. It normally joins the remaining members. It
  * continues alone, with the same selection of items, in only two cases: the other members of its
  * run have all disappeared, or they have finished the job but this master still has results to
- * check (see `reopensFinishedJob`). It gives up after several consecutive incarnations that finish
- * no item.
+ * check (see `reopensFinishedJob`). It gives up after several consecutive incarnations that make
+ * no progress.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { LedgerCounts } from '../../base/records/items/item.ts';
@@ -31,14 +31,18 @@ export interface MemberEntry extends EntryContext<MemberContext['options'], Memb
    * check results, because commands that it was running when it was dropped may have overwritten
    * their output.
    */
-  readonly reopensFinishedJob?: () => boolean;
+  readonly reopensFinishedJob?: () => Promise<boolean>;
+  /** The number of suspended commands that this master has resumed after rejoining, in total. */
+  readonly resumedCount?: () => number;
+  /** Called last. Ends any work that the master has kept in order to resume it after rejoining. */
+  readonly discardWork?: () => Promise<void>;
   /** Whether the last run of this job ended before it had listed all its inputs. */
   readonly lacksInputs?: (epoch: string) => Promise<boolean>;
 }
 
 /**
- * The master gives up after being dropped this many times in a row without finishing an item, since
- * it is only delaying the others.
+ * The master gives up after being dropped this many times in a row without finishing an item or
+ * resuming a command, since it is only delaying the others.
  */
 const FUTILE_INCARNATIONS_MAX = 4;
 
@@ -125,7 +129,7 @@ const rejoin = async (
       throw refusal('a different run has since taken over the job');
     const viewOutcome = readViewOutcome(ports, latest);
     if (typeof viewOutcome === 'string') throw refusal(viewOutcome);
-    if (viewOutcome !== null && entry.reopensFinishedJob?.() !== true) {
+    if (viewOutcome !== null && (await entry.reopensFinishedJob?.()) !== true) {
       const summary = finalReportOfOthers(latest, viewOutcome, dropped.summary);
       const exitCode = summary.failed > 0 ? 1 : 0;
       finished = { ...dropped, exitCode, error: null, summary, othersGoOn: true };
@@ -174,10 +178,14 @@ export const runIncarnations = async (entry: MemberEntry): Promise<MasterOutcome
   try {
     let outcome = await runIncarnation(entry);
     let futileIncarnations = 0;
+    let resumedBefore = 0;
     while (wasDropped(outcome)) {
       if (options.failFast === true || isAskedToStop(control)) break;
       if (ports.nextIncarnation === undefined) break;
-      futileIncarnations = hasFinishedItems(outcome) ? 0 : futileIncarnations + 1;
+      const resumedCount = entry.resumedCount?.() ?? 0;
+      const hasAdvanced = hasFinishedItems(outcome) || resumedCount > resumedBefore;
+      resumedBefore = resumedCount;
+      futileIncarnations = hasAdvanced ? 0 : futileIncarnations + 1;
       if (futileIncarnations === FUTILE_INCARNATIONS_MAX)
         return notRejoinedOutcome(
           outcome,
@@ -190,6 +198,7 @@ export const runIncarnations = async (entry: MemberEntry): Promise<MasterOutcome
     }
     return outcome;
   } finally {
+    await entry.discardWork?.();
     unsubscribe?.();
     await closePorts(ports);
   }

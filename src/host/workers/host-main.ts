@@ -154,7 +154,9 @@ class Worker {
 class Host {
   private readonly configuration: HostConfiguration;
   private readonly outbox: MessageBatcher;
-  private readonly log: LogWriter;
+  private log: LogWriter;
+  /** The logs from before the master rejoined. Commands of that time still write to them. */
+  private readonly earlierLogs: LogWriter[] = [];
   private readonly workers: Worker[] = [];
   private readonly starter: PythonStarter;
   private readonly memoryWarnings = new MemoryWarnings((text) =>
@@ -181,7 +183,7 @@ class Host {
     this.starter.onSignal = (signal) => this.noteSignal(signal);
     this.outbox = new MessageBatcher(socket);
     this.permit = new RunPermit(configuration.guard?.directories[0], () => this.applySuspension());
-    this.log = new LogWriter(configuration.logPath, (text) => this.sendNotice('log-failed', text));
+    this.log = this.openLog(configuration.logPath);
     if (configuration.guard !== undefined) this.watchFileOperations(configuration.guard);
     const pipes = createCapturePipes(2 * configuration.workers);
     // Open both ends of all pipes once, so that a shortage of file descriptors is detected before
@@ -197,6 +199,10 @@ class Host {
     void withinRealTime(STARTER_WAIT_MS_MAX, launched).then(() => {
       for (const worker of this.workers) this.reportReady(worker);
     });
+  }
+
+  private openLog(path: string): LogWriter {
+    return new LogWriter(path, (text) => this.sendNotice('log-failed', text));
   }
 
   private watchFileOperations({ directories, deadlineMs }: HostGuard): void {
@@ -256,7 +262,7 @@ class Host {
     for (const { run } of this.workers) {
       // Without a permit, another master may have taken over the item. `fence` suspends the command
       // and ensures that it does not run again even to handle its termination.
-      if (this.permit.hasExpired) run?.fence();
+      if (this.permit.hasExpired) run?.fence(this.permit.overdueMs);
       else if (this.isSuspended) run?.suspend();
       else run?.resume();
     }
@@ -308,6 +314,10 @@ class Host {
       case 'flockstep-worker-permit-v1':
         for (const { run } of this.workers) run?.noteHeartbeat(this.permit.isOutage);
         return this.permit.renew(message);
+      case 'flockstep-worker-log-v1':
+        this.earlierLogs.push(this.log);
+        this.log = this.openLog(message.path);
+        return;
       case 'flockstep-worker-environment-v1':
         this.environment = withChanges(this.environment, message.changes);
         return;
@@ -365,7 +375,8 @@ class Host {
     worker.phase = 'running';
     worker.lease = lease;
     worker.queueTimer?.refresh();
-    const log = this.log.append.bind(this.log);
+    const { log: logWriter } = this;
+    const log = logWriter.append.bind(logWriter);
     const output = new CommandOutput({
       commands: this.configuration.commands,
       item,
@@ -398,10 +409,10 @@ class Host {
         // To save CPU time, a pipe may delay its reads (command/capture-pipe.ts). Turn that off for
         // the other stream, or the log would interleave stdout and stderr in the wrong order.
         worker[stream === 'stdout' ? 'stderr' : 'stdout'].stopSpacing();
-        return output.push(stream, chunk, elapsed()) ?? this.log.caughtUp();
+        return output.push(stream, chunk, elapsed()) ?? logWriter.caughtUp();
       };
     this.start(worker, message, (end) =>
-      this.finish(worker, message, output, startedAtUnixMs, end),
+      this.finish(worker, message, { output, log: logWriter, startedAt: startedAtUnixMs }, end),
     );
   }
 
@@ -469,8 +480,7 @@ class Host {
   private async finish(
     worker: Worker,
     message: WorkerAssign,
-    output: CommandOutput,
-    startedAt: number,
+    { output, log, startedAt }: { output: CommandOutput; log: LogWriter; startedAt: number },
     end: CommandOutcome,
   ): Promise<void> {
     const { item, token, name } = message;
@@ -489,7 +499,7 @@ class Host {
     });
     // These object literals list their keys explicitly, because V8 takes a slow path for each key
     // that follows a spread.
-    this.log.append(
+    log.append(
       {
         schema: 'flockstep-log-v1',
         kind: 'end',
@@ -523,11 +533,12 @@ class Host {
       ...(end.isStopped ? { isStopped: true } : {}),
       ...(end.interruptedBy === null ? {} : { interruptedBy: end.interruptedBy }),
       ...(end.leftoversKilled ? { leftoversKilled: true } : {}),
+      ...(end.suspendedMs > 0 ? { suspendedMs: end.suspendedMs } : {}),
       ...(end.mayWriteLate ? { mayWriteLate: true } : {}),
     });
     worker.output = null;
     worker.lease = '';
-    await this.log.caughtUp();
+    await log.caughtUp();
     worker.phase = 'idle';
     const next = worker.queue.shift();
     if (next === undefined) this.reportReady(worker);
@@ -602,10 +613,8 @@ class Host {
     const reaped = Promise.all(this.workers.map(({ resident }) => resident.end()));
     killMarked(this.configuration.mark);
     await withinRealTime(KILL_WAIT_MS_MAX, reaped);
-    await Promise.all([
-      Promise.race([this.log.close(), this.hung.promise]),
-      this.starter.awaitReaped(),
-    ]);
+    const closed = Promise.all([...this.earlierLogs, this.log].map((log) => log.close()));
+    await Promise.all([Promise.race([closed, this.hung.promise]), this.starter.awaitReaped()]);
   }
 }
 

@@ -22,6 +22,7 @@ import { WORKER_STOP } from '../../base/records/generated/worker-stop.ts';
 import { WORKER_STOP_ACK } from '../../base/records/generated/worker-stop-ack.ts';
 import { parseJson } from '../../base/strings/json.ts';
 import { WORKER_PERMIT } from '../../base/records/generated/worker-permit.ts';
+import { WORKER_LOG } from '../../base/records/generated/worker-log.ts';
 import { WORKER_OUTAGE } from '../../base/records/generated/worker-outage.ts';
 
 const TO_HOST = [
@@ -31,6 +32,7 @@ const TO_HOST = [
   WORKER_KILL,
   WORKER_ENVIRONMENT,
   WORKER_PERMIT,
+  WORKER_LOG,
 ];
 const FROM_HOST = [
   WORKER_READY,

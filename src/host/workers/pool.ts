@@ -82,8 +82,8 @@ const POLL_MS_MAX = 50;
 const ASSIGNMENT_TTL_MS = 250;
 /**
  * The host runs commands only until its run permit expires (run-permit.ts), and each heartbeat
- * renews the permit. Heartbeats can be very frequent, so a renewal is sent only if it extends the
- * permit by this fraction of its duration, or by PERMIT_STEP_MS_MAX if that is less.
+ * renews the permit. Heartbeats can be very frequent, so a renewal is sent only if it moves the
+ * expiry by this fraction of the permit's duration, or by PERMIT_STEP_MS_MAX if that is less.
  */
 const PERMIT_STEP_FRACTION = 1 / 20;
 const PERMIT_STEP_MS_MAX = 1_000;
@@ -193,6 +193,7 @@ export class HostedWorkerPool implements WorkerPool {
   private readonly hostDeadlines = new AbortController();
   /** True once the host has exited or been killed. */
   private isHostGone = false;
+  private deathReason: string | null = null;
   /**
    * When the last run permit expires. Null if the master does not wait out file server outages, and
    * therefore issues no permits.
@@ -338,9 +339,17 @@ export class HostedWorkerPool implements WorkerPool {
   permitRunning(forMs: number): void {
     const untilMs = Math.max(0, Math.floor(monotonicMs() + forMs));
     const stepMs = Math.min(PERMIT_STEP_MS_MAX, PERMIT_STEP_FRACTION * forMs);
-    if (this.permittedUntilMs !== null && untilMs < this.permittedUntilMs + stepMs) return;
+    if (Math.abs(untilMs - (this.permittedUntilMs ?? -Infinity)) < stepMs) return;
     this.permittedUntilMs = untilMs;
     this.sendPermit();
+  }
+
+  handOver(events: WorkerEvents, logPath?: string): void {
+    this.events = events;
+    if (this.deathReason !== null) return events.died(this.deathReason);
+    if (logPath !== undefined)
+      this.outbox?.send({ schema: 'flockstep-worker-log-v1', path: logPath });
+    for (const worker of this.idle) this.announce(worker);
   }
 
   private sendPermit(): void {
@@ -593,6 +602,7 @@ export class HostedWorkerPool implements WorkerPool {
   private fail(reason: string): void {
     if (this.isHostGone) return;
     this.isHostGone = true;
+    this.deathReason = reason;
     outages.abandon(this);
     this.hostDeadlines.abort('gone');
     this.host?.signal('SIGKILL');

@@ -21,12 +21,18 @@ export class RunPermit {
   private readonly directory: string | undefined;
   private readonly onChange: () => void;
   private latest: { readonly receivedAtMs: number; readonly isOutage: boolean } | null = null;
+  private untilMs = Number.POSITIVE_INFINITY;
   private expiry: NodeJS.Timeout | undefined;
 
   /** `directory` is on the job's file server. `onChange` is called when `hasExpired` changes. */
   constructor(directory: string | undefined, onChange: () => void) {
     this.directory = directory;
     this.onChange = onChange;
+  }
+
+  /** The time since the permit expired. The expiry is noticed late if this process was suspended. */
+  get overdueMs(): number {
+    return Math.max(0, monotonicMs() - this.untilMs);
   }
 
   /** Whether the time since the last renewal counts as an outage. */
@@ -50,6 +56,7 @@ export class RunPermit {
 
   renew({ untilMs, isOutage }: WorkerPermit): void {
     this.latest = { receivedAtMs: monotonicMs(), isOutage };
+    this.untilMs = untilMs;
     const remainingMs = untilMs - monotonicMs();
     clearTimeout(this.expiry);
     if (remainingMs > 0) this.expiry = setTimeout(() => this.setExpired(true), remainingMs);

@@ -216,6 +216,7 @@ export class CommitPath {
   /** Items between steps 4 and 5, by item and token. */
   readonly #unfinished = new Map<string, Unfinished>();
   #unfinishedSinceMs = 0;
+  readonly #sealed = new WeakSet<Lease>();
   /**
    * How many consecutive seals have lost their output to a failed write or fsync, and when the
    * first did.
@@ -237,6 +238,11 @@ export class CommitPath {
     return this.unfinished >= UNFINISHED_MAX || waitedMs >= UNFINISHED_MS_MAX;
   }
 
+  /** Whether the attempt succeeded, and its output, if any, is known to be durable. */
+  isSealed(lease: Lease): boolean {
+    return this.#sealed.has(lease);
+  }
+
   /** Performs steps 1 to 4 of a success, or all steps if it gets no record. */
   async commitSuccess(
     attempt: CommittableAttempt,
@@ -249,6 +255,7 @@ export class CommitPath {
     if (!(await this.#getsRecord(attempt))) return this.#completeWithoutRecord(attempt);
     const sealed = await this.#seal(attempt, files);
     if (!('digest' in sealed)) return sealed;
+    this.#sealed.add(lease);
     const { digest, inline } = sealed;
     if (isFaultInjected('publish-before-commit')) await corpus.publish(item, token, digest, inline);
     await awaitValidProof();
@@ -512,6 +519,7 @@ export class CommitPath {
     hasStage,
   }: CommittableAttempt): Promise<LedgerDecision> {
     const { corpus, ledger, awaitValidProof } = this.#context;
+    this.#sealed.add(lease);
     await awaitValidProof();
     await corpus.supersede?.(lease.item, lease.token);
     const decision = await ledger.complete(lease, summary);

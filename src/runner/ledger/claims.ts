@@ -70,6 +70,8 @@ export interface ClaimContext extends Omit<LedgerOptions, keyof LedgerView> {
    * have been updated. No claims are made meanwhile, because they would take items out of order.
    */
   readonly isPaused: () => boolean;
+  /** True if some pending items may belong to an evicted master. */
+  readonly hasLostItems: () => boolean;
   readonly submit: (log: ShardLog, request: LedgerRequest) => Promise<LedgerOutcome>;
 }
 
@@ -359,8 +361,25 @@ export class Claims {
    * from the input order.
    */
   async take(count: number, filter: ClaimFilter, isBulk = false): Promise<Lease[]> {
-    const { incarnation, owners, revision, submit } = this.context;
     const isWanted = this.predicateFor(filter);
+    // An evicted master may return and resume its items, so they come last [P-335]. The start order
+    // ensures that only within the shards that one claim considers.
+    if (filter === 'any' && this.context.hasLostItems()) {
+      const isFresh: ClaimPredicate = (item, state) =>
+        state.losses === undefined && isWanted(item, state);
+      const leases = await this.takeWanted(count, filter, isBulk, isFresh);
+      if (leases.length > 0) return leases;
+    }
+    return this.takeWanted(count, filter, isBulk, isWanted);
+  }
+
+  private async takeWanted(
+    count: number,
+    filter: ClaimFilter,
+    isBulk: boolean,
+    isWanted: ClaimPredicate,
+  ): Promise<Lease[]> {
+    const { incarnation, owners, revision, submit } = this.context;
     const logs = owners.inOrder;
     const leases: Lease[] = [];
     // A failed claim updates the local state, so each iteration works with newer information.

@@ -115,7 +115,7 @@ export class Ledger {
     this.#members = new Set(members);
     this.#view = view;
     this.batch = new CommitBatch(ports.clock, options.batchDelayMs ?? (() => 0));
-    this.lost = new LostLeases(incarnation, ports.clock);
+    this.lost = new LostLeases(incarnation, ports.clock, (item) => this.item(item));
     const context: LedgerContext = {
       ...options,
       ports,
@@ -158,6 +158,7 @@ export class Ledger {
       owners: this.owners,
       isAheadOfList: (item) => this.selector.isAheadOfList(item),
       isPaused: () => this.selector.isReselecting,
+      hasLostItems: () => this.lost.hasExpired,
       submit: (log, request) => this.#submit(log, request),
     });
   }
@@ -388,6 +389,18 @@ export class Ledger {
   async claim(count: number, filter: ClaimFilter = 'any', isBulk = false): Promise<Lease[]> {
     this.#checkAlive();
     return this.claims.take(count, filter, isBulk);
+  }
+
+  /**
+   * Takes back a lease that this master held before it was evicted [P-335]. Resolves to false if
+   * the item has been granted, cancelled or released since.
+   */
+  async reclaim(lease: Lease): Promise<boolean> {
+    const log = this.#logOf(lease.item);
+    await this.readShards((state) => state === log.state);
+    const outcome = await this.#submit(log, { kind: 'reclaim', lease });
+    invariant(outcome.kind === 'claim', 'a reclaim request has a claim outcome');
+    return outcome.leases.length > 0;
   }
 
   /** Ends an attempt that has no result to publish. */

@@ -14,6 +14,7 @@ import {
   revokedFrom,
   type TakenLease,
 } from './rules/lease.ts';
+import type { ItemPhase, ItemState } from '../../base/records/items/item.ts';
 import type { Transaction } from '../../base/records/record-kinds.ts';
 
 /** Identifies a lease by its item and token. */
@@ -25,18 +26,23 @@ export type LeaseName = TakenLease;
  */
 const EXPIRED_MAX = 4_096;
 
+/** The phases in which the stage of an item's latest lease may still be needed. */
+const RESUMABLE_PHASES: ReadonlySet<ItemPhase> = new Set(['pending', 'leased', 'committing']);
+
 export class LostLeases {
   private readonly incarnation: string;
   private readonly clock: Pick<Clock, 'now'>;
+  private readonly stateOf: (item: string) => ItemState | null;
   /** The last revoked token of each item. */
   private readonly revoked = new Map<string, number>();
   /** The last cancelled token of each item. Such a lease also counts as revoked. */
   private readonly cancelled = new Map<string, number>();
   private readonly newlyCancelled: LeaseName[] = [];
   /** Expired leases whose staging directories have not been removed yet, oldest first. */
-  private readonly expired: (LeaseName & { readonly atMs: number })[] = [];
+  private expired: (LeaseName & { readonly atMs: number })[] = [];
 
-  constructor(incarnation: string, clock: Pick<Clock, 'now'>) {
+  constructor(incarnation: string, clock: Pick<Clock, 'now'>, stateOf: LostLeases['stateOf']) {
+    this.stateOf = stateOf;
     this.incarnation = incarnation;
     this.clock = clock;
   }
@@ -84,10 +90,24 @@ export class LostLeases {
     return this.revoked.get(item) === token;
   }
 
-  /** Removes and returns at most `count` leases that expired before `beforeMs`. */
+  /** True if the item of an expired lease may still be waiting for its evicted holder. */
+  get hasExpired(): boolean {
+    return this.expired.length > 0;
+  }
+
+  /**
+   * Removes and returns at most `count` leases that expired before `beforeMs`, and that their
+   * holders can no longer resume [P-335].
+   */
   takeExpired(beforeMs: number, count: number): LeaseName[] {
-    const firstRecent = this.expired.findIndex(({ atMs }) => atMs >= beforeMs);
-    const due = firstRecent < 0 ? this.expired.length : firstRecent;
-    return this.expired.splice(0, Math.min(due, count));
+    const isOver = ({ item, token }: LeaseName): boolean => {
+      const state = this.stateOf(item);
+      return state === null || state.grants !== token || !RESUMABLE_PHASES.has(state.phase);
+    };
+    const due = new Set(
+      this.expired.filter((lease) => lease.atMs < beforeMs && isOver(lease)).slice(0, count),
+    );
+    this.expired = this.expired.filter((lease) => !due.has(lease));
+    return [...due];
   }
 }

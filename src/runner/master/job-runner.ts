@@ -13,6 +13,7 @@ import type { PayloadStatistics } from '../../base/records/generated/payload-sta
 import { plural } from '../../base/strings/words.ts';
 import { rankIn } from '../../coordinator/members/rules/view.ts';
 import {
+  isConfirmedEviction,
   timeLimitReason,
   failedMasterOutcome,
   reportedCounts,
@@ -39,6 +40,9 @@ import { noCounters } from '../scheduler/attempt.ts';
 
 /** Maximum number of failed items that a final report names. The ledger has all of them. */
 const FAILED_ITEMS_LISTED = 100;
+
+/** Longer than any outage that is worth waiting for, and short enough for a timer. */
+const UNLIMITED_PERMIT_MS = 20 * 24 * 3_600_000;
 
 type ExitStatus = Pick<MasterOutcome, 'exitCode' | 'error'>;
 
@@ -81,7 +85,11 @@ export class JobRunner implements MemberWork {
   }
 
   permitRunning(forMs: number): void {
-    this.job.pool?.permitRunning?.(forMs);
+    if (this.job.isPoolCarried) return;
+    // The only member of a view has nobody to take its items over, and a suspension would use up a
+    // command's own time limit [P-332].
+    const isAlone = this.membership.view.members.length === 1;
+    this.job.pool?.permitRunning?.(isAlone ? UNLIMITED_PERMIT_MS : forMs);
   }
 
   enterView({ view, rank, peers, observation }: ViewMembership): void {
@@ -257,7 +265,8 @@ export class JobRunner implements MemberWork {
 
   abandon(error: FlockstepError): void {
     this.job.opened?.ledger.abandon(error);
-    this.job.pool?.killAll();
+    if (isConfirmedEviction(error)) this.job.carryAttempts();
+    if (!this.job.isPoolCarried) this.job.pool?.killAll();
   }
 
   async stopped(): Promise<void> {
@@ -266,7 +275,7 @@ export class JobRunner implements MemberWork {
 
   async stopWorkers(): Promise<boolean> {
     const { pool } = this.job;
-    if (pool === null) return true;
+    if (pool === null || this.job.isPoolCarried) return true;
     const { ports, options } = this.membership;
     const outcome = await pool.shutdown({
       seed: ports.random.hex(32),

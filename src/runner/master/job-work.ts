@@ -42,6 +42,9 @@ import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import type { Share } from '../../base/records/items/input-share.ts';
 import type { MasterLifecycle } from '../../coordinator/lifecycle/lifecycle.ts';
 import { isLeaving, jobStopOf, isExiting } from '../../coordinator/lifecycle/rules/lifecycle.ts';
+import { ridesOutOutages } from '../../coordinator/members/outage-policy.ts';
+import { capabilityMark } from '../../base/records/capabilities.ts';
+import { layout } from '../../base/records/layout.ts';
 import { createLedgerOpener } from '../steering/ledger-opener.ts';
 
 type SubmitInput = NonNullable<WorkerEvents['bring']>;
@@ -127,6 +130,7 @@ export class JobWork {
   /** True once this master, as root, knows that all inputs are listed [P-163]. */
   private isListed = false;
   private hasSelectedAdditions = false;
+  private isRepairing = false;
   private readonly commands: CommandCode | undefined;
   private readonly changes: Changes | undefined;
   private readonly notices: StartNotices;
@@ -154,10 +158,11 @@ export class JobWork {
 
   startWorkers(): void {
     if (this.pool !== null) return;
-    const { ports, view, incarnation, control } = this.firstMembership;
-    const pool = ports.workers(view.epoch, incarnation);
+    const { ports, view, incarnation, control, carried } = this.firstMembership;
+    const pool = carried.pool ?? ports.workers(view.epoch, incarnation);
     this.pool = pool;
-    const started = pool.startsOnDemand === true ? null : this.startPool(pool);
+    const startsLater = pool === carried.pool || pool.startsOnDemand === true;
+    const started = startsLater ? null : pool.start(this.workerEvents());
     const { attempts } = control;
     const master = { epoch: view.epoch, incarnation };
     const begun = attempts && withRetry(ports.directory, () => attempts.begin(master));
@@ -175,13 +180,13 @@ export class JobWork {
       if (isProgrammingError(error) || !isAskedToStop(this.firstMembership.control))
         this.hooks.fatal(error);
     };
-    if (pool.startsOnDemand !== true) return undefined;
-    return () => void this.startPool(pool).catch(onFailure);
+    if (pool.startsOnDemand !== true || this.isPoolCarried) return undefined;
+    return () => void pool.start(this.workerEvents()).catch(onFailure);
   }
 
-  private startPool(pool: WorkerPool): Promise<void> {
+  private workerEvents(): WorkerEvents {
     const { control } = this.firstMembership;
-    return pool.start({
+    return {
       ready: (worker) => {
         if (this.opened === null) this.readyEarly.push(worker);
         else this.opened.work.workerReady(worker);
@@ -200,7 +205,43 @@ export class JobWork {
         const code = isKilling ? 'E_INTERRUPTED' : 'E_WORKERS';
         this.hooks.fatal(cause ?? new FlockstepError(code, reason));
       },
+    };
+  }
+
+  /** True while the pool holds suspended commands whose leases this master has lost. */
+  get isPoolCarried(): boolean {
+    return this.pool !== null && this.pool === this.firstMembership.carried.pool;
+  }
+
+  /**
+   * Keeps the commands of this evicted master alive until it has rejoined [P-335]. An exploration
+   * keeps none, because the evaluation of a running executor cannot outlive its explorer.
+   */
+  carryAttempts(): void {
+    const { pool, opened } = this;
+    const { options, carried } = this.firstMembership;
+    const isPossible = ridesOutOutages(options) && options.explore === undefined;
+    if (!isPossible || this.isPoolCarried || pool?.handOver === undefined || opened === null)
+      return;
+    const attempts = opened.work.listUnsettled();
+    if (attempts.length > 0) carried.take(pool, attempts, opened.run.revision);
+  }
+
+  private async resumeCarriedAttempts(): Promise<void> {
+    if (!this.isPoolCarried) return;
+    const { ports, view, incarnation, carried, own } = this.firstMembership;
+    const { ledger, work, run } = this.parts;
+    await carried.resume({
+      ledger,
+      work,
+      revision: run.revision,
+      events: this.workerEvents(),
+      logPath: ports.directory.hostPath(layout.log(view.epoch, incarnation)),
+      isActive: () => !isExiting(this.lifecycle.state),
     });
+    work.setHold('rejoining', false);
+    // The heartbeat renews the permit, on which the commands continue.
+    own.beat();
   }
 
   /**
@@ -215,6 +256,7 @@ export class JobWork {
     // Take the input's fields from the lease as well, because the ledger drops them once an item is
     // done.
     lateWrites.add(lease.item, { parent: null, ...this.parts.ledger.item(lease.item), ...lease });
+    if (!isExiting(this.lifecycle.state)) this.repairLateWrites();
   }
 
   /**
@@ -223,12 +265,19 @@ export class JobWork {
    */
   repairLateWrites(): void {
     const { lateWrites, ports } = this.firstMembership;
-    if (!lateWrites.isPending) return;
+    if (!lateWrites.isPending || this.isRepairing) return;
+    this.isRepairing = true;
     const isOver = (): boolean => isExiting(this.lifecycle.state);
     this.queueBackgroundTask(async () => {
-      lateWrites.repair(this.parts.ledger, ports, isOver).catch((error: unknown) => {
-        if (!isOver() || isProgrammingError(error)) this.hooks.fatal(error);
-      });
+      lateWrites.repair(this.parts.ledger, ports, isOver).then(
+        () => {
+          this.isRepairing = false;
+          if (!isOver()) this.repairLateWrites();
+        },
+        (error: unknown) => {
+          if (!isOver() || isProgrammingError(error)) this.hooks.fatal(error);
+        },
+      );
     });
   }
 
@@ -292,6 +341,8 @@ export class JobWork {
       ledger,
       emit: control.onEvent,
       markRefused: (text) => markRefused(directory, view.epoch, this.parts.run.selection, text),
+      markSuspension: () => directory.makeDirectory(capabilityMark('suspended-attempts')),
+      onSuspendedResult: (...result) => membership.suspendedItems.add(...result),
       attempts: control.attempts,
       onScanned: control.touch?.note,
       dependencies: this.changes?.dependenciesContext,
@@ -301,6 +352,7 @@ export class JobWork {
       warn: (text, switches = {}) => ports.log.warn(switches, text),
       nudge: () => ports.wakeup.nudge(),
     });
+    work.setHold('rejoining', this.isPoolCarried);
     const mapCalls = this.createMapCalls(work, ledger, corpus);
     this.opened = { ledger, work, corpus, run, mapCalls, workload, explorer, hybrid };
     for (const worker of this.readyEarly.splice(0)) work.workerReady(worker);
@@ -385,6 +437,7 @@ export class JobWork {
     this.queueBackgroundTask(async () => {
       await loaded;
       await ledger.fence();
+      await this.resumeCarriedAttempts();
       if (mapCalls !== null) {
         await mapCalls.withdrawLeftovers();
         this.mapCallsReady.resolve(mapCalls);

@@ -7,7 +7,9 @@ import type { ShardState } from '../ledger/rules/ledger.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
 import type { RequestFollower } from '../steering/follower.ts';
 import type { MemberContext, LifecycleControl } from '../../coordinator/lifecycle/context.ts';
+import type { CarriedWork } from './carried-work.ts';
 import type { LateWrites } from './late-writes.ts';
+import type { SuspendedItems } from './suspended-items.ts';
 
 export interface Membership extends MemberContext {
   readonly options: MasterOptions;
@@ -20,6 +22,9 @@ export interface Membership extends MemberContext {
    * ID.
    */
   readonly lateWrites: LateWrites;
+  /** The commands that were running when the master was evicted. This persists too. */
+  readonly carried: CarriedWork;
+  readonly suspendedItems: SuspendedItems;
 }
 
 /** A job whose inputs are all in the ledger. */

@@ -14,7 +14,9 @@ import { runIncarnations } from '../../coordinator/lifecycle/rejoin.ts';
 import { lastSelection } from '../ledger/selection/selections.ts';
 import type { CommandCode } from './job-work.ts';
 import { JobRunner } from './job-runner.ts';
+import { CarriedWork } from './carried-work.ts';
 import { LateWrites } from './late-writes.ts';
+import { SuspendedItems } from './suspended-items.ts';
 
 /**
  * Makes the stop signals of `control` also fire when a stop request is found in the request log.
@@ -49,6 +51,9 @@ export const runPlainMaster = (
   const timeLimit = withTimeLimit(options, ports.clock, control);
   const requests = new RequestFollower(options.submission);
   const lateWrites = new LateWrites(ports);
+  const carried = new CarriedWork(ports, (options.makes?.length ?? 0) > 0 ? lateWrites : null);
+  const suspendedItems = new SuspendedItems();
+  const lasting = { requests, lateWrites, carried, suspendedItems };
   let hasReopenedJob = false;
   return runIncarnations({
     options,
@@ -64,9 +69,12 @@ export const runPlainMaster = (
         options: hasReopenedJob ? withoutReruns(merged) : merged,
         ports: { ...ports, ...member.ports },
       };
-      return new JobRunner({ ...member, ...overrides, requests, lateWrites }, lifecycle, commands);
+      return new JobRunner({ ...member, ...overrides, ...lasting }, lifecycle, commands);
     },
-    reopensFinishedJob: () => {
+    resumedCount: () => carried.resumedCount,
+    discardWork: () => carried.discard(),
+    reopensFinishedJob: async () => {
+      await carried.discard();
       hasReopenedJob ||= lateWrites.isPending;
       return lateWrites.isPending;
     },
@@ -76,5 +84,6 @@ export const runPlainMaster = (
   }).finally(() => {
     timeLimit.dispose();
     lateWrites.warnOfUnchecked();
+    suspendedItems.warn(ports.log);
   });
 };

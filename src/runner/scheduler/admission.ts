@@ -205,6 +205,14 @@ export class ResourceAdmission implements ClaimLimits {
     return true;
   }
 
+  /** Reserves the resources of a command that was started before this master rejoined. */
+  readmit(lease: Lease, devices: readonly number[]): void {
+    for (const position of devices)
+      this.loads[position] = (this.loads[position] ?? 0) + loadOf(this.needsOf(lease).gpus);
+    this.room = subtractResources(this.room, this.chargeOf(lease));
+    this.admitted.set(lease, devices);
+  }
+
   devicesOf(lease: Lease): readonly number[] {
     return this.admitted.get(lease) ?? [];
   }

@@ -124,6 +124,7 @@ export class AttemptOutcome {
   ): Promise<void> {
     const { corpus, options } = this.context;
     if (result.released === true) return this.releaseAttempt(lease, result);
+    if (result.suspendedMs !== undefined) await this.context.markSuspension?.();
     const damage = findDamage === undefined ? null : await withRetry(corpus, findDamage);
     if (this.context.ledger.lost.wasCancelled(lease)) return this.dropCancelled(lease, result);
     if (damage !== null) return this.fail(lease, damage, { final: true, result, files: [] });
@@ -186,6 +187,8 @@ export class AttemptOutcome {
     }
     const outcome = await this.parts.commit.commitSuccess(attempt, files);
     if ('lost' in outcome) return this.releaseAttempt(lease, result);
+    if ('ok' in outcome && outcome.ok && result.suspendedMs !== undefined)
+      this.context.onSuspendedResult?.(lease, result.suspendedMs);
     if (!('changed' in outcome)) return this.reportCommit(lease, outcome);
     // The staged files were modified between being listed and being committed. That counts as a
     // failure only if the command could have caused it. Without {out}, the stage holds only the

@@ -243,6 +243,7 @@ export const summarizeAttempt = (
     attempts: lease.attempts,
     ...(result.timedOut ? { timedOut: true } : {}),
     ...(result.leftoversKilled === true ? { leftoversKilled: true } : {}),
+    ...(result.suspendedMs === undefined ? {} : { suspendedMs: result.suspendedMs }),
     ...(cause === null ? {} : { cause }),
     ...(memoryBytes + timeoutMs > 0 ? { resources } : {}),
     ...(result.usage === undefined ? {} : { usage: result.usage }),

@@ -4,7 +4,7 @@ import type { LogSwitches } from '../../base/ports/log.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type { AttemptListener, WorkerPool } from '../../base/ports/workers.ts';
-import type { Ledger } from '../ledger/ledger.ts';
+import type { Lease, Ledger } from '../ledger/ledger.ts';
 import type { TaskOptions } from './options.ts';
 import type { MembershipOptions } from '../../coordinator/members/options.ts';
 import type { MasterEvent } from '../../coordinator/members/events.ts';
@@ -34,6 +34,10 @@ export interface WorkContext {
   readonly emit: (event: MasterEvent) => void;
   /** Records that an input was rejected, and so is missing from the selection. */
   readonly markRefused?: (text: string) => Promise<void>;
+  /** Creates the marker that must exist before a result with `suspendedMs` is stored. */
+  readonly markSuspension?: () => Promise<void>;
+  /** Called when a result with `suspendedMs` has been published. */
+  readonly onSuspendedResult?: (lease: Lease, suspendedMs: number) => void;
   /**
    * Waits for a valid lock proof, which is required to publish a result. Rejects if there can never
    * be one, because coordination or the proof failed, or this master was evicted.

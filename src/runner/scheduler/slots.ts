@@ -158,6 +158,11 @@ export class WorkerSlots {
     return isQuick && slotCount < SLOTS_MAX && slotCount * this.recentMs < WORKER_QUEUE_MS;
   }
 
+  /** Adds a filled slot, for a command that was assigned before this master rejoined. */
+  noteBusy(worker: number): void {
+    if (this.isQueuing) this.slotCounts.set(worker, (this.slotCounts.get(worker) ?? 0) + 1);
+  }
+
   noteAssigned(worker: number): void {
     if (this.isQueuing) this.noteReady(worker);
   }

@@ -55,6 +55,12 @@ import {
 import { merged } from '../../base/errors/merged.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import { AttemptStart } from './attempt-start.ts';
+import {
+  unendedAttempt,
+  UnstoredResults,
+  type EndedAttempt,
+  type UnsettledAttempt,
+} from './unsettled.ts';
 
 /**
  * How long ledger writes are delayed while all workers are busy, so that commands that finish at
@@ -81,6 +87,9 @@ export class Scheduler {
   private readonly warnOfPipe: ReturnType<typeof createPipeWarner>;
   readonly slots: WorkerSlots;
   private readonly running = new Map<string, RunningAttempt>();
+  /** The leases of running commands that were lost in an eviction. Their results are ignored. */
+  private readonly abandoned = new Set<Lease>();
+  private readonly unstored = new UnstoredResults();
   private readonly queue: LeaseQueue;
   readonly imports: InputImport;
   private readonly contents: PendingContents;
@@ -646,24 +655,17 @@ export class Scheduler {
    * may supply the final result later, once the children have been evaluated.
    */
   private endAttempt(
-    {
-      worker,
-      lease,
-      assignment,
-      dependenciesAtEnd,
-      findDamage,
-      findMade,
-      recordEnd,
-    }: RunningAttempt,
+    running: RunningAttempt,
     result: CommandResult,
     evaluated?: Promise<CommandResult>,
   ): void {
+    const { worker, lease, assignment } = running;
     const hasRun = result.released !== true;
     this.running.delete(leaseKey(lease));
     this.status.ended(worker, lease);
     this.admission?.freeResources(lease);
-    const keepsLease = !hasRun && !this.draining && this.slots.keepsReturned;
-    if (hasRun) {
+    const isAbandoned = this.abandoned.delete(lease);
+    if (hasRun && !isAbandoned) {
       this.counters.attempts += 1;
       this.counters.busyMs += Math.round(result.durationMs);
       this.prefetch.noteResult(result.durationMs);
@@ -679,13 +681,23 @@ export class Scheduler {
       }
     }
     const mayWait = this.hasSteadyQueue && result.exitStatus === 0;
-    const dependencyVersions = hasRun
-      ? dependenciesAtEnd?.(mayWait, result.exitStatus !== 0)
-      : undefined;
-    // `finish` reports the error, possibly after a wait in the backlog.
-    dependencyVersions?.catch(handledElsewhere);
-    const recorded = recordEnd?.();
+    const versions =
+      hasRun && !isAbandoned
+        ? running.dependenciesAtEnd?.(mayWait, result.exitStatus !== 0)
+        : undefined;
+    // `store` reports the error, possibly after a wait in the backlog.
+    versions?.catch(handledElsewhere);
+    const recorded = running.recordEnd?.();
     if (recorded !== undefined) this.track(recorded);
+    const keepsLease = !hasRun && !this.draining && this.slots.keepsReturned;
+    if (keepsLease && !isAbandoned) this.queue.addReturned(lease);
+    else if (!isAbandoned) this.store({ running, result, versions, recorded }, evaluated);
+    if (this.slots.noteResult(worker, hasRun ? result.durationMs : null)) this.advanceSoon();
+  }
+
+  private store(attempt: EndedAttempt, evaluated?: Promise<CommandResult>): void {
+    const { running, result, versions, recorded } = attempt;
+    const { lease, assignment, findDamage, findMade } = running;
     const finish = async (): Promise<void> => {
       // Wait for `recordEnd`, which records the state of the `--makes` paths after the command. The
       // item's next attempt reads that record, and may start on another host as soon as this one is
@@ -695,17 +707,41 @@ export class Scheduler {
       this.context.attempts?.commandEnded(assignment, ended);
       await this.context.workload.submit(lease, ended, async () => {
         const resultWithVersions =
-          dependencyVersions === undefined
-            ? ended
-            : merged(ended, { versions: await dependencyVersions });
+          versions === undefined ? ended : merged(ended, { versions: await versions });
         await this.outcome.finish(lease, resultWithVersions, { findDamage, findMade });
       });
     };
-    if (keepsLease) this.queue.addReturned(lease);
     // An assignment that was returned unstarted bypasses the backlog, because releasing it needs no
     // valid lock proof.
-    else this.track(hasRun ? this.backlog.add(result, finish, evaluated !== undefined) : finish());
-    if (this.slots.noteResult(worker, hasRun ? result.durationMs : null)) this.advanceSoon();
+    if (result.released === true) return this.track(finish());
+    const stored = this.backlog.add(result, finish, evaluated !== undefined);
+    this.track(this.unstored.add(attempt, stored));
+  }
+
+  /** The attempts that this master could continue if it rejoined after an eviction. */
+  listUnsettled(): UnsettledAttempt[] {
+    return [
+      ...[...this.running.values()].map((running) =>
+        unendedAttempt(running, !this.abandoned.has(running.lease)),
+      ),
+      ...this.unstored.list((lease) => this.commit.isSealed(lease)),
+    ];
+  }
+
+  /**
+   * Continues an attempt from before this master rejoined. If its lease was not reclaimed, the
+   * command is terminated, and occupies its worker only until it has ended.
+   */
+  adopt({ running, ended }: UnsettledAttempt, isReclaimed: boolean): void {
+    const { worker, lease, assignment } = running;
+    if (ended !== null) return isReclaimed ? this.store(ended) : undefined;
+    this.running.set(leaseKey(lease), running);
+    this.slots.noteBusy(worker);
+    this.admission?.readmit(lease, assignment.devices ?? []);
+    this.status.noteStart(worker, lease);
+    if (isReclaimed) return;
+    this.abandoned.add(lease);
+    this.context.pool.kill?.(lease);
   }
 
   /** Starts no more commands, and releases the queued leases. */

@@ -147,6 +147,12 @@ export class SimulatedWorkers implements WorkerPool {
     this.killSome((assignment) => assignment.item === item && assignment.token === token);
   }
 
+  handOver(events: WorkerEvents): void {
+    this.events = events;
+    if (this.dead) return events.died('the helper process that runs commands is gone');
+    for (const { index, state } of this.workers) if (state === 'ready') events.ready(index);
+  }
+
   killAll(): void {
     this.killSome(() => true);
   }

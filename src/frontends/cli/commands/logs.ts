@@ -49,12 +49,14 @@ import type { FollowedEntry } from '../../../jobs/reader/logs/attempt-follower.t
 import { BUFFERING_HINT, ItemFollower } from './logs-follow.ts';
 import { readListing } from '../../../jobs/reader/results/results.ts';
 import { sha256OfFile } from '../../../host/fs/content.ts';
+import { outageDurationText } from '../../../base/strings/outage-text.ts';
 import { listSortedNames } from '../../../host/fs/read.ts';
 
-/** The log entry that ends an attempt, with the two facts that `withLedgerFacts` adds. */
+/** The log entry that ends an attempt, with the facts that `withLedgerFacts` adds. */
 type AttemptEnd = Extract<LogEntry, { kind: 'end' }> & {
   readonly leftoversKilled?: true;
   readonly cause?: string;
+  readonly suspendedMs?: number;
 };
 type Entry = Exclude<FollowedEntry, { kind: 'end' }> | AttemptEnd;
 type AttemptStart = Extract<FollowedEntry, { kind: 'execution' }>;
@@ -133,6 +135,11 @@ const missingOutputNotes = (
 const leftoverProcessNotes = ({ leftoversKilled }: AttemptEnd): string[] =>
   leftoversKilled === true ? ['--- the command left processes running, which were killed\n'] : [];
 
+const suspensionNotes = ({ suspendedMs }: AttemptEnd): string[] =>
+  suspendedMs === undefined
+    ? []
+    : [`--- the command was suspended for ${outageDurationText(suspendedMs)}\n`];
+
 /**
  * The smallest expected size of a program's stdout buffer. If a killed command wrote some output,
  * but less than this, it was not buffering, and needs no hint about buffering.
@@ -198,6 +205,7 @@ const printAsText = async (entries: AsyncIterable<Entry>): Promise<PrintSummary>
         ...missingOutputNotes(entry, printed, referred),
         ...bufferingNotes(entry),
         ...leftoverProcessNotes(entry),
+        ...suspensionNotes(entry),
       ].join('');
       await printData(`${closeLine()}${remarks}--- ${describeOutcome(entry)}\n`);
     } else
@@ -271,14 +279,14 @@ const findLastCompletion = async (
 };
 
 /**
- * Annotates each `end` entry with two facts that the log lacks: whether the command left processes
- * running that had to be killed, and whether it ran out of memory. The ledger has both, but only
+ * Annotates each `end` entry with the facts that the log lacks: whether the command left processes
+ * running that had to be killed, ran out of memory, or was suspended. The ledger has them, but only
  * for an item's last attempt. For other attempts, the first fact comes from the index that
  * accompanies each log.
  */
 async function* withLedgerFacts(entries: Iterable<LogEntry>, job: Job): AsyncIterable<Entry> {
   const completions = new Map<string, CompletionRecord | undefined>();
-  let annotations: Pick<AttemptEnd, 'leftoversKilled' | 'cause'> = {};
+  let annotations: Pick<AttemptEnd, 'leftoversKilled' | 'cause' | 'suspendedMs'> = {};
   for (const entry of entries) {
     if (entry.kind === 'execution') {
       if (!completions.has(entry.item))
@@ -289,6 +297,7 @@ async function* withLedgerFacts(entries: Iterable<LogEntry>, job: Job): AsyncIte
       annotations = {
         ...(isKilled && { leftoversKilled: true }),
         ...(result?.cause === 'memory' && { cause: result.cause }),
+        ...(result?.suspendedMs !== undefined && { suspendedMs: result.suspendedMs }),
       };
     }
     yield entry.kind === 'end' ? { ...entry, ...annotations } : entry;

@@ -132,6 +132,8 @@ export interface CommandOutcome {
    * file server. See `CommandResult`.
    */
   readonly mayWriteLate: boolean;
+  /** How long the leader was fenced before it continued. */
+  readonly suspendedMs: number;
   /** Both pipes were read to their end. */
   readonly isOutputClosed: boolean;
   readonly startError: string | null;
@@ -167,6 +169,9 @@ export class CommandRun {
   private timeLimit: TimeLimit | undefined;
   /** Set while another master may be running the same item. */
   private activeFence: Fence | null = null;
+  /** When the current fence began, or null if the leader was not running at the time. */
+  private fencedAtMs: number | null = null;
+  private suspendedMs = 0;
   /** When the command last resumed from a fence that may have interrupted a system call. */
   private disturbedAtMs = Number.NEGATIVE_INFINITY;
   private stopMemoryWatch: (() => void) | undefined;
@@ -330,9 +335,11 @@ export class CommandRun {
   /**
    * Suspends the command, like `suspend`. The difference is that if the command has to be
    * terminated before `resume` is called, it is killed while still suspended, and never runs again.
+   * `overdueMs` is the time since the permit expired, in which the whole job was probably suspended.
    */
-  fence(): void {
+  fence(overdueMs = 0): void {
     if (this.activeFence !== null || this.hasEnded) return;
+    this.fencedAtMs = this.pid === null ? null : performance.now() - overdueMs;
     this.activeFence = new Fence({
       signalGroup: (signal) => this.signal(signal),
       processes: () => (this.pid === null ? null : this.descendants.sample()),
@@ -355,6 +362,9 @@ export class CommandRun {
   }
 
   resume(): void {
+    if (this.fencedAtMs !== null && this.leader === null)
+      this.suspendedMs += performance.now() - this.fencedAtMs;
+    this.fencedAtMs = null;
     if (this.activeFence?.mayWriteLate === true) this.disturbedAtMs = performance.now();
     this.descendants.resume();
     this.activeFence?.lift();
@@ -549,6 +559,7 @@ export class CommandRun {
       ...terminationFlagsOf(this.state),
       interruptedBy: this.interruption?.signal ?? null,
       mayWriteLate: this.pid !== null && this.activeFence?.mayWriteLate === true,
+      suspendedMs: Math.round(this.suspendedMs),
       isOutputClosed: this.isOutputClosed,
       startError: this.startError,
       durationMs: this.durationMs,

@@ -151,6 +151,9 @@ export class AttemptFollower {
       if (hasUnknownAttempt || awaited.includes(file))
         this.searchIn(file, alive.has(incarnationOf(file)));
     if (!isFirst) return;
+    // An attempt that its master resumed after rejoining began in that master's earlier log.
+    if (state.phase === 'leased' && this.attempts.get(state.grants)?.started === undefined)
+      for (const file of this.logFiles) this.searchIn(file, alive.has(incarnationOf(file)));
     for (const attempt of this.attempts.values())
       attempt.isLogComplete = !alive.has(incarnationOf(attempt.file));
   }

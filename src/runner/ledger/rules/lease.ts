@@ -2,7 +2,7 @@
  * The state machine of one item. Each transition is a function that returns the next state or a
  * refusal.
  *
- * - pending -> leased: claim
+ * - pending -> leased: claim, or resume after the holder was evicted
  * - leased -> done: complete, if there is no result to publish
  * - leased -> committing: commit, which irreversibly accepts a result
  * - committing -> done: finish, once that result is published
@@ -397,3 +397,20 @@ export const loseItem = (item: ItemState): ItemState => ({
   attempts: item.attempts - (lossesAlone(item) === null ? 1 : 0),
   losses: (item.losses ?? 0) + 1,
 });
+
+/**
+ * Undoes `loseItem` for a holder that was evicted, and has rejoined with its command still alive
+ * [P-335]. The lease keeps its token, so this is refused once the item has been granted again.
+ */
+export const resumeItem = (item: ItemState, token: number, actor: Actor): ItemTransition => {
+  if (item.phase !== 'pending') return 'not-pending';
+  const { losses = 0, ...others } = item;
+  if (token !== item.grants || losses === 0) return 'stale';
+  const before: ItemState = losses === 1 ? others : { ...others, losses: losses - 1 };
+  return {
+    ...before,
+    phase: 'leased',
+    owner: actor.incarnation,
+    attempts: item.attempts + (lossesAlone(before) === null ? 1 : 0),
+  };
+};

@@ -27,6 +27,7 @@ import {
   loseItem,
   missItem,
   releaseItem,
+  resumeItem,
   revokeItem,
   unleaseItem,
   withdrawItem,
@@ -324,6 +325,7 @@ const transitionItem = (
   switch (operation.kind) {
     case 'claim':
       if (!isSelected(item, selection)) return 'not-pending';
+      if (operation.resumes === true) return resumeItem(item, operation.token, actor);
       return claimItem(item, operation.token, actor, operation.round);
     case 'complete':
       return completeItem(item, operation.token, actor);

@@ -153,6 +153,8 @@ export type LedgerRequest =
       /** The default accepts every item. */
       readonly isWanted?: ClaimPredicate;
     }
+  /** Takes back a lease that the writer lost when it was evicted, unless the item has moved on. */
+  | { readonly kind: 'reclaim'; readonly lease: Lease }
   | OperationOf<'complete' | 'commit' | 'finish' | 'miss' | 'release' | 'revoke' | 'withdraw'>
   /** Withdraws a pending item, provided that its latest token is still `token`. */
   | { readonly kind: 'retract'; readonly item: string; readonly token: number }
@@ -419,6 +421,8 @@ const prepareOne = (draft: Draft, request: LedgerRequest): LedgerOutcome => {
       return prepareRank(draft, request.items);
     case 'claim':
       return prepareClaim(draft, request);
+    case 'reclaim':
+      return prepareReclaim(draft, request.lease);
     case 'cancel':
       return prepareCancel(draft, request);
     case 'retry':
@@ -628,6 +632,18 @@ const prepareClaim = (
     });
   }
   return { kind: 'claim', leases };
+};
+
+/**
+ * Only an eviction adds a loss, so the count shows whether the lease ended that way. A lease that a
+ * user revoked, or whose outcome was recorded after all, is not taken back.
+ */
+const prepareReclaim = (draft: Draft, lease: Lease): LedgerOutcome => {
+  const { item, token, losses = 0 } = lease;
+  const isReclaimed =
+    draft.get(item)?.losses === losses + 1 &&
+    draft.append({ kind: 'claim', item, token, resumes: true }) === null;
+  return { kind: 'claim', leases: isReclaimed ? [lease] : [] };
 };
 
 /** Only the lease holder can withdraw an unfinished item, so the writer claims it first. */

@@ -78,6 +78,7 @@ const capabilitiesFor = (
   if (operations.some((each) => each.kind === 'keep' && each.pending)) names.push('kept-pending');
   if (operations.some((each) => 'retains' in each || 'unstarted' in each))
     names.push('retained-results');
+  if (operations.some((each) => 'resumes' in each)) names.push('suspended-attempts');
   return names;
 };
 

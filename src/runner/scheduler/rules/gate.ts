@@ -4,7 +4,7 @@
  * whether a claim is in flight.
  *
  * - Running without a hold: the master may claim, start and write.
- * - Draining (shutting down), or under a `requests` or `user` hold: it may only write.
+ * - Draining (shutting down), or under a `requests`, `rejoining` or `user` hold: it may only write.
  * - Under a `view` or `ballot` hold: it may do none of these.
  *
  * Running commands continue in every state. Guarantee: draining is irreversible, each hold is
@@ -20,6 +20,8 @@ export type Hold =
   | 'ballot'
   /** The request log may contain requests that this master has not yet acted on. */
   | 'requests'
+  /** This master has rejoined, and has yet to take back the leases of its suspended commands. */
+  | 'rejoining'
   /** A user has paused the job. */
   | 'user';
 

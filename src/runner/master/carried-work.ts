@@ -1,0 +1,118 @@
+/**
+ * Keeps an evicted master's commands alive, though suspended, while it rejoins [P-335]. It carries
+ * the worker pool and the unsettled attempts from one incarnation of the master to the next.
+ *
+ * Guarantee: a suspended command continues only after the ledger has returned its lease to this
+ * master. Otherwise it is terminated, and its result is never stored.
+ */
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { FOR_PEOPLE } from '../../base/ports/log.ts';
+import type { MasterPorts } from '../../base/ports/master.ts';
+import type { CommandResult, WorkerEvents, WorkerPool } from '../../base/ports/workers.ts';
+import { plural } from '../../base/strings/words.ts';
+import type { Ledger } from '../ledger/ledger.ts';
+import type { UnsettledAttempt } from '../scheduler/unsettled.ts';
+import type { Scheduler } from '../scheduler/work.ts';
+import type { RunningAttempt } from '../scheduler/workload.ts';
+import type { LateWrites } from './late-writes.ts';
+
+/** How long to wait for terminated commands to exit. */
+const DISCARD_MS = 10_000;
+
+interface Cargo {
+  readonly pool: WorkerPool;
+  readonly attempts: readonly UnsettledAttempt[];
+  /** The version of the command that the attempts run. */
+  readonly revision: number;
+  /** The results that the pool has reported since the eviction. */
+  readonly results: CommandResult[];
+}
+
+/** The parts of the rejoined master that take the work over. */
+interface Successor {
+  readonly ledger: Ledger;
+  readonly work: Scheduler;
+  readonly revision: number;
+  readonly events: WorkerEvents;
+  readonly logPath: string;
+  /** False once the rejoined master is exiting in turn. */
+  readonly isActive: () => boolean;
+}
+
+export class CarriedWork {
+  /** The number of attempts that this master has resumed so far. */
+  resumedCount = 0;
+  private readonly ports: Pick<MasterPorts, 'log' | 'random'>;
+  private readonly lateWrites: LateWrites | null;
+  private cargo: Cargo | null = null;
+
+  /** `lateWrites` is null if the job has no declared paths. */
+  constructor(ports: Pick<MasterPorts, 'log' | 'random'>, lateWrites: LateWrites | null) {
+    this.ports = ports;
+    this.lateWrites = lateWrites;
+  }
+
+  /** The pool with the suspended commands, or null if nothing is being carried. */
+  get pool(): WorkerPool | null {
+    return this.cargo?.pool ?? null;
+  }
+
+  /** Takes the pool from an evicted master, and suspends its commands if they are still running. */
+  take(pool: WorkerPool, attempts: readonly UnsettledAttempt[], revision: number): void {
+    const results: CommandResult[] = [];
+    this.cargo = { pool, attempts, revision, results };
+    pool.permitRunning?.(0);
+    pool.handOver?.({
+      result: (result) => results.push(result),
+      // The next `handOver` repeats these two events.
+      ready: () => undefined,
+      died: () => undefined,
+    });
+  }
+
+  /**
+   * Reclaims the leases that nobody has taken over, and terminates the other commands. If this
+   * master is evicted again meanwhile, the work is still carried afterwards.
+   */
+  async resume({ ledger, work, revision, events, logPath, isActive }: Successor): Promise<void> {
+    const { cargo } = this;
+    if (cargo === null) return;
+    const { pool, attempts, results } = cargo;
+    const reclaim = async ({ running, isUsable }: UnsettledAttempt): Promise<boolean> =>
+      (await isUsable) && revision === cargo.revision && ledger.reclaim(running.lease);
+    const areReclaimed = await Promise.all(attempts.map(reclaim));
+    if (!isActive()) return;
+    this.cargo = null;
+    for (const [index, attempt] of attempts.entries())
+      work.adopt(attempt, areReclaimed[index] === true);
+    for (const result of results) events.result(result);
+    pool.handOver?.(events, logPath);
+    const resumed = areReclaimed.filter(Boolean).length;
+    this.resumedCount += resumed;
+    this.ports.log.info(
+      FOR_PEOPLE,
+      `rejoined the run, and kept ${resumed} of the ${plural(attempts.length, 'item')} that ` +
+        'this master was working on',
+    );
+  }
+
+  /** Terminates the carried commands, because this master will not resume them. */
+  async discard(): Promise<void> {
+    const { cargo } = this;
+    if (cargo === null) return;
+    this.cargo = null;
+    cargo.pool.killAll();
+    await cargo.pool.shutdown({ seed: this.ports.random.hex(32), graceMs: DISCARD_MS });
+    const unended = cargo.attempts.filter(({ ended }) => ended === null);
+    await Promise.all(unended.map(({ running }) => this.cleanUp(running, cargo.results)));
+  }
+
+  private async cleanUp(
+    { lease, recordEnd }: RunningAttempt,
+    results: readonly CommandResult[],
+  ): Promise<void> {
+    const result = results.find(({ item, token }) => item === lease.item && token === lease.token);
+    if (result?.mayWriteLate === true) this.lateWrites?.add(lease.item, { parent: null, ...lease });
+    await recordEnd?.().catch(ignoreFailure);
+  }
+}
