@@ -84,6 +84,7 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   "an executor's own workers": ['process/python/mpi-executor', '@gate'],
   'the checks of flockstep.mpi': ['process/python/mpi-check', '@gate'],
   'tensors and error handlers': ['process/python/mpi-tensors-handlers', '@gate'],
+  'spawned ranks and intercommunicators': ['process/python/mpi-spawn', '@gate'],
   'grids and datatypes': ['process/python/mpi-interface'],
   'windows and files': ['process/python/mpi-windows-files'],
   'a kill while files are saved': ['process/runner/declared-paths', '@gate'],

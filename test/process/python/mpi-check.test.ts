@@ -32,6 +32,12 @@ const REPORTS = new Map([
   ['derived', /a predefined operation cannot be used with a derived datatype/],
   ['operations', /ranks disagree on the operation of a reduction/],
   ['pkl5', /irecv is called on a communicator of mpi4py.util.pkl5/],
+  ['finalized', /MPI is called after Finalize/],
+  ['float', /a count, displacement or dimension is not an integer/],
+  ['files', /ranks open different files in one call/],
+  ['cancelled', /the request of an active collective is cancelled or freed/],
+  ['edges', /ranks disagree on the edges of a graph/],
+  ['roots', /disagree on a collective or its root.*the root passes MPI.ROOT/s],
 ]);
 
 /**
@@ -103,6 +109,31 @@ describe('flockstep.mpi --check', { skip: missingNumpy(), concurrency: 2 }, () =
     for (const text of expected) assert.ok(stderr.includes(text), `${text} in ${stderr}`);
     assert.equal(stderr.trimEnd().split('\n').length, expected.length, stderr);
   });
+
+  test('--check fails with the line that reads the memory of a freed window', async (context) => {
+    const { statuses, stderr } = await check(context, 1, PROGRAMS, 'use_after_free');
+    assert.deepEqual(statuses, [139], stderr);
+    assert.match(stderr, /line \d+ in use_after_free.*memory of a window after Free/s);
+  });
+
+  test('--check warns about wildcards that MPICH reads differently', async (context) => {
+    const { statuses, stderr } = await check(context, 1, PROGRAMS, 'wildcards');
+    assert.deepEqual(statuses, [0], stderr);
+    assert.match(stderr, /rank 0: recv at checked\.py:\d+ passes -1 as the source/);
+    assert.match(stderr, /probe at checked\.py:\d+ passes ANY_SOURCE as the tag/);
+  });
+
+  for (const [level, warning] of [
+    ['funneled', /^[^\n]* recv at checked\.py:\d+ is called from a thread other than [^\n]*\n$/],
+    ['serialized', /recv at checked\.py:\d+ is called while another thread is in an MPI call/],
+    ['multiple', /^$/],
+  ] as const)
+    test(`--check warns only about threads that the level "${level}" forbids`, async (context) => {
+      const setting = `MPI4PY_RC_THREAD_LEVEL=${level}`;
+      const ended = await check(context, 1, 'env', setting, PYTHON, PROGRAMS, 'threads');
+      assert.deepEqual(ended.statuses, [0], ended.stderr);
+      assert.match(ended.stderr, warning);
+    });
 
   test('--check only warns about incomplete requests that a real MPI tolerates', async (context) => {
     const { statuses, stderr } = await check(context, 1, PROGRAMS, 'tolerated_requests');

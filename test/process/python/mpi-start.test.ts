@@ -82,12 +82,12 @@ print([slurm_step.shares_of(options.Options([], ranks), [6, 2]) for ranks in (No
 blocks = Blocks(6, 3, [1, 4, 6])
 print([blocks.master_of(rank) for rank in range(6)])
 processors._limits_of_job = processors._limits_of_process = list
-sites = [processors.Site(host, list(range(12)), None) for host in "aba"]
+sites = [processors.Site(host, list(range(12)), None, 12) for host in "aba"]
 print(*map(tuple, processors.assignments_of(2, blocks, sites)))`;
     assert.deepEqual(await printed(context, 'mpi rules.py', { 'rules.py': program }), [
       '[[6, 2], [3, 1], [1]]',
       '[0, 1, 1, 1, 2, 2]',
-      '(4, 6, 1, 3, 4) (5, 6, 2, 3, 4)',
+      '(4, 6, 1, 3, 4, 15, 0) (5, 6, 2, 3, 4, 15, 0)',
     ]);
   });
 

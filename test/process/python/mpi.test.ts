@@ -64,7 +64,7 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
 
   test('rejects unsupported MPI features with an error that names the feature', async (context) => {
     const { statuses, stdout } = await launch(context, 1, [PROGRAMS, 'refusals']).ended;
-    const names = /Spawn.*Psend_init.*py2f.*GPU.*Open_port.*h5py/s;
+    const names = /Accept.*Psend_init.*C interface.*GPU.*Open_port.*h5py/s;
     assert.deepEqual(statuses, [0]);
     assert.match(stdout, names);
     assert.match(stdout, /^(.*flockstep\.mpi does not provide .*\n){7}$/);

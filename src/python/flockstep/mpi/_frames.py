@@ -16,9 +16,12 @@ NOTICE = 1
 OFFER = 2
 # That id, and the next data. The receiver's master holds it until a receive has matched.
 PIECE = 3
+# From a rank to its master: it is blocked, after reading so many bytes. See _master/batching.py.
+IDLE = 4
+BYTES_READ = struct.Struct("<Q")
 
-# The sender's rank in the world, and its serial number for the message.
-MESSAGE_ID = struct.Struct("<iQ")
+# The sender's global rank, and its serial number for the message.
+MESSAGE_ID = struct.Struct("<qQ")
 
 # The most that a pipe holds.
 READ_BYTES = 64 * 1024
@@ -36,7 +39,7 @@ class Frame(NamedTuple):
 
 
 def head_of(kind: int, ranks: Sequence[int], body_bytes: int) -> bytes:
-    return _HEADER.pack(kind, len(ranks), body_bytes) + struct.pack(f"<{len(ranks)}I", *ranks)
+    return _HEADER.pack(kind, len(ranks), body_bytes) + struct.pack(f"<{len(ranks)}Q", *ranks)
 
 
 class Parser:
@@ -70,10 +73,10 @@ class Parser:
         """Returns the position after the bytes that it has taken."""
         if len(data) - at >= _HEADER.size:
             kind, count, length = _HEADER.unpack_from(data, at)
-            start: int = at + _HEADER.size + 4 * count
+            start: int = at + _HEADER.size + 8 * count
             prefix_bytes = MESSAGE_ID.size if kind == PIECE else 0
             if start + prefix_bytes <= len(data):
-                ranks = struct.unpack_from(f"<{count}I", data, at + _HEADER.size)
+                ranks = struct.unpack_from(f"<{count}Q", data, at + _HEADER.size)
                 end: int = start + length
                 if end <= len(data) and length <= PIECE_BYTES:
                     frames.append(Frame(kind, ranks, bytes(data[start:end])))

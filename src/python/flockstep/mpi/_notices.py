@@ -12,7 +12,7 @@ from typing import Any, NamedTuple, Union, get_args
 from ._frames import NOTICE, head_of
 
 # It changes with the frames and the notices, so that different releases refuse each other.
-PROTOCOL = 5
+PROTOCOL = 6
 
 # How long a rank may wait in vain after another has exited with a status other than 0.
 IN_VAIN_SECONDS = 10
@@ -20,6 +20,8 @@ IN_VAIN_SECONDS = 10
 # A rank's stage counts its calls of Init and Finalize, without the first: a wrapper script may run
 # several programs in turn. The stage of a master is that of its least advanced rank.
 RUNNING, ENDED = 0, 2**31
+# The stage of a master whose own ranks have ended, while ranks that they spawned still run.
+OUTLIVED = ENDED - 1
 
 # It precedes `Start`, so that a program can skip what an earlier one has left in the pipe.
 START_MARK = bytes.fromhex("9d1c7be2f04a86d3518ec7a93b60f52e")
@@ -39,6 +41,16 @@ class Start(NamedTuple):
     ends: Sequence[int] = ()
     # How many programs the rank's wrapper has run before this one.
     program: int = 0
+    # For a spawned rank, the group that has called Spawn.
+    parents: Sequence[int] = ()
+
+
+class Spawned(NamedTuple):
+    """The answer to `Spawn`: all new ranks have called Init, or else none of them is left."""
+
+    serial: int
+    world: int
+    error: str = ""
 
 
 class Proceed(NamedTuple):
@@ -64,6 +76,38 @@ class Fetch(NamedTuple):
 
     origin: int
     serial: int
+
+
+class Spawn(NamedTuple):
+    """Asks the master to start a new world on its host."""
+
+    serial: int
+    parents: Sequence[int]
+    # The fields of each `Command`.
+    commands: Sequence[Sequence[Any]]
+    # The CPUs that the new ranks share, and their value of UNIVERSE_SIZE.
+    processors: int
+    universe: int
+
+
+class Command(NamedTuple):
+    """One program of a `Spawn`."""
+
+    executable: str
+    words: list[str]
+    ranks: int
+    directory: str
+    environment: dict[str, str]
+
+
+class Leaves(NamedTuple):
+    """A process that has started its own master is about to exit, and waits for that master."""
+
+
+class CrashHint(NamedTuple):
+    """The master prints this text if the rank later dies of a segmentation fault."""
+
+    text: str
 
 
 class Waiting(NamedTuple):
@@ -195,10 +239,10 @@ class RoundWanted(NamedTuple):
     number: int
 
 
-ToRank = Union[Start, Proceed, PeerExited]
+ToRank = Union[Start, Spawned, Proceed, PeerExited]
 FromRank = Union[
     Attached, Fetch, Waiting, Running, TestFailed, GivesUp, Finalizes, Fails, Exits, Collectives,
-    CheckWarning,
+    CheckWarning, Spawn, Leaves, CrashHint,
 ]
 Report = Union[Failure, Exited, Signalled, GivesUp, Stuck, Running, Reached, CheckWarning]
 Decision = Union[Failure, PeerExited, Signalled, AllReached]

@@ -8,6 +8,7 @@ import shutil
 import stat
 import sys
 import tempfile
+from collections.abc import MutableMapping
 
 from .._flockstep_error import FlockstepError
 from .._runtime_command import find_command
@@ -20,6 +21,15 @@ _NAMES = ("mpiexec", "mpirun")
 PROVIDED = os.path.join(_PACKAGE, "_provided")
 # `mpiexec` as a Python script.
 MPIEXEC = os.path.join(_COMMANDS, "start_master.py")
+# The first argument of `mpiexec` when a running process starts it as its own master.
+ADOPT_FLAG = "--flockstep-adopt"
+
+
+def provide_mpi4py(environment: MutableMapping[str, str]) -> None:
+    """Makes the commands that get this environment import flockstep's mpi4py."""
+    path = environment.get("PYTHONPATH", "")
+    if path.partition(os.pathsep)[0] != PROVIDED:
+        environment["PYTHONPATH"] = os.pathsep.join(filter(None, (PROVIDED, path)))
 
 
 def shell_lines(checks: bool) -> str:

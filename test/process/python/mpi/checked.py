@@ -3,9 +3,12 @@
 The report of a mistake must name each line of its function that is marked `# here`.
 A line marked `# warns:` must get one warning, which starts with the text after the mark.
 """
+import atexit
+import copy
 import pickle
 import subprocess
 import sys
+import threading
 import time
 
 import numpy as np
@@ -676,6 +679,116 @@ def poll_beside_child():
         comm.recv(source=1)
 
 
+def finalized_property():
+    MPI.Finalize()  # here
+    return comm.rank  # here
+
+
+def finalized_in_exit_handler():
+    def report():
+        print(MPI.Wtime())  # here
+
+    atexit.register(report)
+    MPI.Finalize()  # here
+
+
+def float_counts():
+    comm.Allgatherv(data[:2].copy(), [data, [len(data) / size] * size, MPI.DOUBLE])  # here
+
+
+def float_dimensions():
+    comm.Create_cart([size / 1])  # here
+
+
+def files_of_each_rank():
+    MPI.File.Open(comm, f"part{rank}", MPI.MODE_CREATE | MPI.MODE_WRONLY)  # here
+
+
+def cancelled_collective():
+    request = comm.Ibcast(data)  # here
+    request.Cancel()  # here
+
+
+def edges_missing_at_receiver():
+    comm.Create_dist_graph_adjacent([], [right]).neighbor_allgather(rank)  # here
+
+
+def roots_of_intercommunicator():
+    both = comm.Split(min(rank, 1)).Create_intercomm(0, comm, 1 - min(rank, 1))
+    both.bcast(rank, root=0)  # here
+
+
+def buffering_isendrecv():
+    comm.Isendrecv(data, right, source=MPI.PROC_NULL).Wait()  # here
+
+
+def use_after_free():
+    window = MPI.Win.Allocate_shared(8, comm=comm)
+    table = np.frombuffer(window.Shared_query(0)[0])
+    window.Free()
+    return table[0]
+
+
+def wildcards():
+    request = comm.isend(rank, right)
+    comm.probe(tag=MPI.ANY_SOURCE)
+    comm.recv(source=rank - 1)
+    request.wait()
+
+
+def threads():
+    """It runs with a low thread level. Two receives are always pending at once."""
+    def receive(tag):
+        comm.Get_rank()
+        comm.recv(source=left, tag=tag)
+
+    receivers = [threading.Thread(target=receive, args=(tag,)) for tag in (0, 1)]
+    for thread in receivers:
+        thread.start()
+    time.sleep(1)
+    for tag, thread in enumerate(receivers):
+        comm.send(rank, right, tag)
+        thread.join()
+
+
+def restricted_objects():
+    class Tagged(MPI.Intracomm):
+        pass
+
+    group, request, status = comm.Get_group(), comm.Ibarrier(), MPI.Status()
+    for error, attempt in (
+        (TypeError, lambda: {comm}),
+        (TypeError, lambda: {MPI.INT: 4}),
+        (TypeError, lambda: hash(MPI.SUM)),
+        (AttributeError, lambda: setattr(request, "_buffer", data)),
+        (AttributeError, lambda: setattr(status, "sender", 0)),
+        (ValueError, lambda: pickle.dumps(group)),
+        (ValueError, lambda: copy.deepcopy(comm.Dup())),
+    ):
+        try:
+            attempt()
+        except error:
+            continue
+        raise AssertionError(f"no {error.__name__} in line {attempt.__code__.co_firstlineno}")
+    request.Wait()
+    Tagged(comm).label = status.tag = 1
+    comm.name = "all"
+    assert copy.deepcopy([comm, status, MPI.GROUP_EMPTY]) == [comm, status, MPI.GROUP_EMPTY]
+
+
+def portable_wildcards_and_file_names():
+    for source in (MPI.ANY_SOURCE, copy.deepcopy(MPI.ANY_SOURCE), MPI.Status().source):
+        comm.sendrecv(rank, right, source=source, recvtag=-1)
+    MPI.File.Open(comm, "./" * rank + "common", MPI.MODE_CREATE | MPI.MODE_WRONLY).Close()
+
+
+def calls_allowed_after_finalize():
+    duplicate, status = comm.Dup(), MPI.Status()
+    MPI.Finalize()
+    duplicate.free()
+    assert MPI.Is_finalized() and MPI.Get_version() and status.Get_tag() == MPI.ANY_TAG
+
+
 def correct():
     shared_and_interleaved_buffers()
     buffers_after_completion()
@@ -686,6 +799,9 @@ def correct():
     small_sends_in_package()
     data_arrive_at_completion()
     harmless_reinterpretations()
+    restricted_objects()
+    portable_wildcards_and_file_names()
+    calls_allowed_after_finalize()
 
 
 globals()[sys.argv[1]]()

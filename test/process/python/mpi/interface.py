@@ -198,7 +198,6 @@ class Others(unittest.TestCase):
         self.assertEqual(len({each.handle for each in distinct}), len(distinct))
         self.assertEqual(len(set(map(MPI._addressof, distinct))), len(distinct))
         self.assertEqual(MPI.Op(MPI.SUM).handle, MPI.SUM.handle)
-        self.assertFalse(hasattr(comm, "handle"))
 
     def test_the_memory_of_a_window_outlives_its_handle(self):
         address = MPI.Win.Allocate(8).Get_attr(MPI.WIN_BASE)

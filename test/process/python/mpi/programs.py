@@ -155,9 +155,9 @@ def refusals():
         __cuda_array_interface__ = {}
 
     for attempt in (
-        lambda: comm.Spawn("x"),
+        lambda: comm.Accept("x"),
         lambda: comm.Psend_init(b"", 1, 0),
-        lambda: comm.py2f(),
+        lambda: MPI._sizeof(comm),
         lambda: comm.Send(OnGpu(), 0),
         lambda: MPI.Open_port(),
         lambda: MPI._addressof(comm),

@@ -3,15 +3,18 @@ from __future__ import annotations
 
 import contextlib
 import fcntl
+import itertools
 import os
 import resource
 import signal
 import struct
+import subprocess
 from typing import NamedTuple
 
 from ..._flockstep_error import FlockstepError
 from ..._member.task_limits import with_task_limit
-from .._rank.handover import kill_on_close
+from .._notices import Command
+from .._rank.handover import kill_on_close, variables_for
 from .._rank.variables import Assignment
 
 # What a rank reads before the first frame.
@@ -73,12 +76,69 @@ class Child:
         os.waitpid(self.pid, os.WNOHANG)
 
 
-def fork_ranks(count: int) -> list[Child] | Pipes:
-    """Returns in each new process too, with its side of the pipes. No thread may run yet."""
+class Adopted(Child):
+    """The master's own parent. It reports its end, and exits by itself when the master fails."""
+
+    def __init__(self, pid: int, from_rank: int, to_rank: int, lifeline: int) -> None:
+        super().__init__(pid, Pipes(from_rank, _ended_pipe(), _ended_pipe(), to_rank, lifeline))
+
+    def check(self) -> int | None:
+        return self.status
+
+    def send_signal(self, number: int) -> None:
+        if number == signal.SIGKILL:
+            self.status = 0
+
+    def release(self) -> None:
+        """The pipes stay open until the master exits."""
+
+
+def _ended_pipe() -> int:
+    reading, writing = os.pipe()
+    os.close(writing)
+    return reading
+
+
+def allow_more_files() -> tuple[int, int]:
+    """Raises the limit on descriptors as far as possible, and returns the former limits."""
     files = resource.getrlimit(resource.RLIMIT_NOFILE)
     with contextlib.suppress(ValueError, OSError):
         resource.setrlimit(resource.RLIMIT_NOFILE, (files[1], files[1]))
-    _require_room(count)
+    return files
+
+
+def start_command(command: Command, variables: dict[str, str]) -> Child:
+    """Starts a spawned rank. Unlike `fork_ranks`, it is safe while other threads run."""
+    of_master, of_rank = _make_pipes()
+    with contextlib.ExitStack() as cleanup, contextlib.ExitStack() as on_error:
+        for own, other in zip(of_master, of_rank):
+            on_error.callback(os.close, own)
+            cleanup.callback(os.close, other)
+
+        def moved(descriptor: int) -> int:
+            copy = fcntl.fcntl(descriptor, fcntl.F_DUPFD_CLOEXEC, _FIRST_DESCRIPTOR)
+            cleanup.callback(os.close, copy)
+            return copy
+
+        passed = moved(of_rank.to_rank), moved(of_rank.from_rank), moved(of_rank.lifeline)
+        process = subprocess.Popen(
+            command.words, executable=command.executable, cwd=command.directory,
+            env={**command.environment, **variables, **variables_for(None, passed)},
+            stdin=subprocess.DEVNULL, stdout=of_rank.stdout, stderr=of_rank.stderr,
+            pass_fds=passed, start_new_session=True,
+        )
+        # `Child` decides when to reap the process, so `subprocess` must not.
+        process.returncode = 0
+        kill_on_close(of_rank.lifeline, -process.pid)
+        on_error.pop_all()
+    return Child(process.pid, of_master)
+
+
+def fork_ranks(count: int) -> list[Child] | Pipes:
+    """Returns in each new process too, with its side of the pipes. No thread may run yet."""
+    files = allow_more_files()
+    if shortage := lack_of_room(count):
+        raise FlockstepError("E_LIMIT", f"{shortage}. Lower -n, or use more hosts")
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)
     children: list[Child] = []
     try:
@@ -106,8 +166,8 @@ def fork_ranks(count: int) -> list[Child] | Pipes:
     return children
 
 
-def _require_room(count: int) -> None:
-    """Forking until a limit is reached would harm the user's other processes."""
+def lack_of_room(count: int) -> str | None:
+    """Names a limit that is too low. Forking up to it would harm the user's other processes."""
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
     processes = resource.getrlimit(resource.RLIMIT_NPROC)[0]
     limits = {
@@ -118,18 +178,21 @@ def _require_room(count: int) -> None:
     if processes != resource.RLIM_INFINITY and os.getuid() != 0:
         limits["ulimit -u"] = processes
     most, name = min((most, name) for name, most in limits.items())
-    if count > most:
-        text = (
-            f"cannot start {count} ranks under a single master: {name} allows at most {most}. "
-            "Lower -n, or use more hosts"
-        )
-        raise FlockstepError("E_LIMIT", text)
+    if count <= most:
+        return None
+    return f"cannot start {count} ranks under a single master: {name} allows at most {most}"
 
 
 def _make_pipes() -> tuple[Pipes, Pipes]:
     """The master's side, and the rank's."""
-    up = [os.pipe() for _ in range(3)]
-    down = [os.pipe()[::-1] for _ in range(2)]
+    pipes: list[tuple[int, int]] = []
+    try:
+        pipes.extend(os.pipe() for _ in Pipes._fields)
+    except OSError:
+        for descriptor in itertools.chain(*pipes):
+            os.close(descriptor)
+        raise
+    up, down = pipes[:3], [ends[::-1] for ends in pipes[3:]]
     of_master, of_rank = zip(*up, *down)
     return Pipes(*of_master), Pipes(*of_rank)
 

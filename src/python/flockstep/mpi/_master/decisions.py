@@ -4,6 +4,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from ..._inference.notices import printable
+from .._blocks import rank_name
 from .._notices import (
     CHECK_MARK, ENDED, RUNNING, AllReached, CheckWarning, Decision, Exited, Failure, GivesUp,
     Notice, PeerExited, Reached, Running, Signalled, Stuck,
@@ -16,6 +17,19 @@ _CHECK_EXPLANATION = f"""\
   Fix: unless a hint above applies, use Sendrecv or Isend, receive every message, and call
   collectives in the same order on all ranks.
 """
+
+
+def unlike_collectives(checksums: dict[int, int | None]) -> str:
+    """A rank that only sends in a collective does not wait, so no deadlock shows its error."""
+    known = sorted(each for each in checksums.items() if each[1] is not None)
+    others = [rank for rank, checksum in known if checksum != known[0][1]]
+    if not others:
+        return ""
+    return (
+        f"flockstep: warning: {ranks_text(others)} did not call the same collectives on "
+        f"COMM_WORLD as {rank_name(known[0][0])} (a call or its `root` argument differed), "
+        "so the results may be wrong"
+    )
 
 
 class Decisions:
@@ -77,21 +91,9 @@ class Decisions:
         if self._stage == ENDED:
             if self._exit or self._stop:
                 return self._fail(self._exit or self._stop)
-            if warning := self._unlike_collectives():
+            if warning := unlike_collectives(self._checksums):
                 self._say(warning)
         return AllReached(self._stage)
-
-    def _unlike_collectives(self) -> str:
-        """A rank that only sends in a collective does not wait, so no deadlock shows its error."""
-        known = sorted(each for each in self._checksums.items() if each[1] is not None)
-        others = [rank for rank, checksum in known if checksum != known[0][1]]
-        if not others:
-            return ""
-        return (
-            f"flockstep: warning: {ranks_text(others)} did not call the same collectives on "
-            f"COMM_WORLD as rank {known[0][0]} (a call or its `root` argument differed), "
-            "so the results may be wrong"
-        )
 
     def _fail(self, failure: Failure | None) -> Failure:
         assert failure is not None

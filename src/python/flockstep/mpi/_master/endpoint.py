@@ -4,22 +4,27 @@ from __future__ import annotations
 import math
 import os
 import time
+from collections.abc import Sequence
 
 from ..._inference.notices import printable
+from .._blocks import rank_name
 from .._notices import ENDED, IN_VAIN_SECONDS, RUNNING, Waiting
 from .children import Child
 from .wrapped import Wrapped
 
 
 class Endpoint:
-    def __init__(self, rank: int, child: Child) -> None:
-        self.rank, self.child = rank, child
-        self.name = f"rank {rank} on {os.uname().nodename}"
-        self.stage = RUNNING
+    def __init__(
+        self, rank: int, child: Child, program: int = 0, parents: Sequence[int] = ()
+    ) -> None:
+        """A spawned rank has parents, and counts as part of their current program."""
+        self.rank, self.child, self.parents = rank, child, parents
+        self.name = f"{rank_name(rank)} on {os.uname().nodename}"
+        self.stage = RUNNING + 2 * program
         # Whether it waits for all ranks to reach its stage.
         self.awaits_others = False
         # How many programs its wrapper has run before the current one.
-        self.program = 0
+        self.program = program
         # When it has exited with a status other than 0. Its threads and exit handlers may go on.
         self.exited_at: float | None = None
         # The checksum of its collectives, once its interpreter has ended in order.
@@ -28,6 +33,7 @@ class Endpoint:
         self.wait: Waiting | None = None
         self.wrapped: Wrapped | None = None
         self.is_attached = False
+        self.crash_hint = ""
         self._wait_expires_at = math.inf
 
     @property

@@ -1,11 +1,13 @@
 """Carries frames between masters, as messages of a group. Its threads report through one queue."""
 from __future__ import annotations
 
+import collections
 import contextlib
 import os
 import queue
 import threading
-from collections.abc import Iterable, Iterator
+import time
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Union
 
 from ..._flockstep_error import FlockstepError
@@ -14,6 +16,7 @@ from ..._member.master import RelayMaster
 from .._frames import MESSAGE, PIECE_BYTES, Frame, Parser, head_of
 from .._notices import Notice, RoundWanted, frame_of
 from .._store import Store
+from .batching import Routed
 from .outbox import Outbox
 
 # Whole frames with the master that has sent them, or the reason why the link has failed.
@@ -26,6 +29,7 @@ _FILE_BYTES_MIN = 32 * 1024
 # So many small batches may wait in memory. A large one ends the request.
 _BATCHES_PER_REQUEST = 64
 _FLUSH_SECONDS = 30
+_SENDS_TIMED = 4
 
 
 class Link:
@@ -48,6 +52,7 @@ class Link:
         # The frames for all masters that wait for the next round.
         self._shared = Outbox(store)
         self._rounds_wanted = 0
+        self._send_durations: collections.deque[float] = collections.deque(maxlen=_SENDS_TIMED)
         in_background(self._receive)
         in_background(self._take_part_in_rounds)
 
@@ -73,7 +78,19 @@ class Link:
         for master in masters:
             self._send(master, frame_of(notice))
 
-    def forward(self, ranks_by_master: dict[int, list[int]], frame: Frame) -> None:
+    @property
+    def send_seconds(self) -> float:
+        """How long a small send currently takes."""
+        with self._lock:
+            return min(self._send_durations, default=0)
+
+    def forward(self, frames: Sequence[Routed]) -> None:
+        """Queues all frames before a thread can take the first."""
+        with self._lock:
+            for ranks_by_master, frame in frames:
+                self._forward(ranks_by_master, frame)
+
+    def _forward(self, ranks_by_master: dict[int, list[int]], frame: Frame) -> None:
         """Only a collective has several receivers. Its tag is unique, so its order is free.
 
         All frames of a large message take the same way, and so keep their order.
@@ -128,10 +145,13 @@ class Link:
                     del self._outboxes[master]
                     self._outbox_emptied.notify_all()
                     return
+            began_at = time.monotonic()
             try:
                 self._group.send(master, 0, batch)
             except FlockstepError as error:
                 self._report_unless_gone(error)
+            with self._lock:
+                self._send_durations.append(time.monotonic() - began_at)
 
     def _receive(self) -> None:
         current = self._group

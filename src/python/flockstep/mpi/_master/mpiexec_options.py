@@ -18,6 +18,7 @@ Runs an mpi4py program without MPI, on this host or on the nodes of a Slurm job.
   -N, -ppn RANKS       number of ranks per host
   -x NAME[=VALUE]      set a variable in the ranks; also -env and -genv NAME VALUE
   -wdir DIR            working directory of the ranks
+  -usize RANKS         value of the attribute MPI.UNIVERSE_SIZE
   -host, -hostfile     accepted if they list only this host
   --version            print version information
 
@@ -39,7 +40,7 @@ _SETTINGS = ("env", "genv")
 _PARAMETERS = ("mca", "gmca")
 _VALUE_COUNTS = {
     **dict.fromkeys((*_RANKS, *_RANKS_PER_HOST, *_HOSTS, *_HOST_FILES, *_DIRECTORY), 1),
-    **dict.fromkeys(("x", "map-by"), 1),
+    **dict.fromkeys(("x", "map-by", "usize"), 1),
     **dict.fromkeys((*_SETTINGS, *_PARAMETERS), 2),
     "pernode": 0,
     # The others mean nothing here.
@@ -123,6 +124,8 @@ def _apply(run: Options, program: Options, flag: str, value: str) -> None:
             _export(run, flag, setting)
     elif name in _RANKS_PER_HOST:
         run.ranks_per_host = count_of(flag, value)
+    elif name == "usize":
+        run.exports["MPIEXEC_UNIVERSE_SIZE"] = str(count_of(flag, value))
     elif name == "pernode":
         run.ranks_per_host = 1
     elif name == "map-by":

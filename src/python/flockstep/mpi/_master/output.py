@@ -39,6 +39,14 @@ class Output:
         for rank, held in self._held.items():
             self._pass_on(rank, len(held))
 
+    def finish(self, rank: int) -> None:
+        """Writes the last line of a rank that has ended, and forgets the rank."""
+        try:
+            self._pass_on(rank, len(self._held.get(rank, b"")))
+        finally:
+            self._held.pop(rank, None)
+            self._redrawing.discard(rank)
+
     def say(self, text: str) -> None:
         """Writes lines of the master itself."""
         self.take(-1, f"{text}\n".encode(errors="backslashreplace"))

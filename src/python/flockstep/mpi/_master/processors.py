@@ -4,6 +4,7 @@ It follows jobs/site/cpus.ts, because a single master starts without the runtime
 """
 from __future__ import annotations
 
+import collections
 import math
 import os
 from collections.abc import Iterator, Sequence
@@ -21,12 +22,15 @@ class Site(NamedTuple):
     host: str
     affinity: list[int]
     batch_job: str | None
+    # How many ranks it has room for.
+    slots: int
 
 
-def own_site() -> Site:
+def own_site(slots: int | None = None) -> Site:
     jobs = map(os.environ.get, ("SLURM_JOB_ID", "PBS_JOBID", "LSB_JOBID", "JOB_ID"))
     job = next(filter(None, jobs), None)
-    return Site(os.uname().nodename, sorted(os.sched_getaffinity(0)), job)
+    affinity = sorted(os.sched_getaffinity(0))
+    return Site(os.uname().nodename, affinity, job, slots or processors_here())
 
 
 def processors_here() -> int:
@@ -50,10 +54,19 @@ def assignments_of(master: int, blocks: Blocks, sites: Sequence[Site]) -> list[A
         *(limit // in_job for limit in _limits_of_job()),
         *(limit // len(ranks) for limit in _limits_of_process()),
     ])
+    universe = blocks.ranks + _spare_slots(blocks, sites)
     return [
-        Assignment(rank, blocks.ranks, local_rank, on_host, max(1, share))
+        Assignment(rank, blocks.ranks, local_rank, on_host, max(1, share), universe)
         for local_rank, rank in enumerate(ranks, before)
     ]
+
+
+def _spare_slots(blocks: Blocks, sites: Sequence[Site]) -> int:
+    """Returns how many ranks fit on the fullest host, because Spawn uses only the root's host."""
+    used: collections.Counter[str] = collections.Counter()
+    for master, site in enumerate(sites):
+        used[site.host] += len(blocks.ranks_of(master))
+    return max(0, min(site.slots - used[site.host] for site in sites))
 
 
 def _limits_of_process() -> Iterator[int]:

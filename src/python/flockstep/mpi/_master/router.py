@@ -8,9 +8,12 @@ from collections.abc import Callable, Sequence
 from typing import Protocol
 
 from .._blocks import Blocks
-from .._frames import MESSAGE_ID, NOTICE, OFFER, PIECE, READ_BYTES, Frame, Parser, head_of
+from .._frames import (
+    BYTES_READ, IDLE, MESSAGE_ID, NOTICE, OFFER, PIECE, READ_BYTES, Frame, Parser, head_of,
+)
 from .._notices import START_MARK, Fetch, Notice, Start, ToRank, Waiting, frame_of, notice_in
 from .._store import Store
+from .batching import Activity
 from .delivery import Delivery
 from .endpoint import Endpoint
 from .output import Output
@@ -35,6 +38,8 @@ class Router:
     ) -> None:
         self.stdout, self.stderr = Output(1), Output(2)
         self._blocks, self._store, self._listener = blocks, store, listener
+        self._master = blocks.master_of(endpoints[0].rank)
+        self.activity = Activity()
         self._deliveries: dict[int, Delivery] = {}
         self._poll = select.epoll()
         self._readers: dict[int, Callable[[bytes], None]] = {}
@@ -43,14 +48,31 @@ class Router:
         self._unwritten: set[Delivery] = set()
         self._full: dict[int, Delivery] = {}
         for endpoint in endpoints:
-            pipes = endpoint.child.pipes
-            for descriptor in pipes:
-                os.set_blocking(descriptor, False)
-            self._deliveries[endpoint.rank] = Delivery(pipes.to_rank, store)
-            self.watch(pipes.from_rank, functools.partial(self._take_frames, endpoint, Parser()))
-            for descriptor, output in ((pipes.stdout, self.stdout), (pipes.stderr, self.stderr)):
-                self.watch(descriptor, functools.partial(self._take_output, output, endpoint.rank))
-                self._outputs.add(descriptor)
+            self.add(endpoint)
+
+    def add(self, endpoint: Endpoint) -> None:
+        pipes = endpoint.child.pipes
+        for descriptor in (pipes.from_rank, pipes.stdout, pipes.stderr, pipes.to_rank):
+            os.set_blocking(descriptor, False)
+        self._deliveries[endpoint.rank] = Delivery(pipes.to_rank, self._store)
+        self.watch(pipes.from_rank, functools.partial(self._take_frames, endpoint, Parser()))
+        for descriptor, output in ((pipes.stdout, self.stdout), (pipes.stderr, self.stderr)):
+            self.watch(descriptor, functools.partial(self._take_output, output, endpoint.rank))
+            self._outputs.add(descriptor)
+
+    def remove(self, endpoint: Endpoint) -> None:
+        """Forgets a rank that has ended, so that its descriptors can be closed."""
+        self.drain(endpoint)
+        self._unwritten.discard(self._deliveries.pop(endpoint.rank))
+        for descriptor in endpoint.child.pipes:
+            self._outputs.discard(descriptor)
+            if self._readers.pop(descriptor, None) or self._full.pop(descriptor, None):
+                self._poll.unregister(descriptor)
+        for output in (self.stdout, self.stderr):
+            try:
+                output.finish(endpoint.rank)
+            except OSError as error:
+                self._listener.lose_output(error)
 
     def watch(self, descriptor: int, reader: Callable[[bytes], None]) -> None:
         self._readers[descriptor] = reader
@@ -64,6 +86,7 @@ class Router:
             delivery = self._deliveries.get(rank)
             if delivery is not None and delivery.is_open:
                 deliveries.append(delivery)
+                self.activity.note_active(rank)
         if not deliveries:
             return
         self._unwritten.update(deliveries)
@@ -83,18 +106,20 @@ class Router:
         delivery = self._deliveries[endpoint.rank]
         delivery.restart()
         delivery.put(START_MARK)
-        self.tell(endpoint, Start(endpoint.rank, *self._blocks, endpoint.program))
+        start = Start(endpoint.rank, *self._blocks, endpoint.program, endpoint.parents)
+        self.tell(endpoint, start)
 
     def tell(self, endpoint: Endpoint, notice: ToRank) -> None:
-        delivery = self._deliveries[endpoint.rank]
-        delivery.put(frame_of(notice))
-        self._unwritten.add(delivery)
+        if delivery := self._deliveries.get(endpoint.rank):
+            delivery.put(frame_of(notice))
+            self._unwritten.add(delivery)
 
     def bytes_queued(self, endpoint: Endpoint) -> int:
         return self._deliveries[endpoint.rank].bytes_queued
 
     def close(self, endpoint: Endpoint) -> None:
         self._deliveries[endpoint.rank].close()
+        self.activity.note_idle(endpoint.rank)
 
     def turn(self, timeout: float) -> None:
         """Writes what is queued, and handles what is ready within `timeout` seconds."""
@@ -116,7 +141,7 @@ class Router:
             self._drain(descriptor)
 
     def drain_outputs(self) -> None:
-        for descriptor in self._outputs:
+        for descriptor in list(self._outputs):
             self._drain(descriptor)
 
     def _drain(self, descriptor: int) -> None:
@@ -160,8 +185,11 @@ class Router:
             endpoint.wait = None
             if frame.kind == NOTICE:
                 self._take_notice(endpoint, notice_in(frame.body))
-            else:
+            elif frame.kind != IDLE:
+                self.activity.note_active(endpoint.rank)
                 self._route(frame)
+            elif BYTES_READ.unpack(frame.body)[0] == self.bytes_queued(endpoint):
+                self.activity.note_idle(endpoint.rank)
 
     def _take_notice(self, endpoint: Endpoint, notice: Notice) -> None:
         if isinstance(notice, Fetch):
@@ -177,7 +205,10 @@ class Router:
         self.deliver(frame)
         elsewhere: dict[int, list[int]] = {}
         for rank in frame.ranks:
-            if rank not in self._deliveries:
-                elsewhere.setdefault(self._blocks.master_of(rank), []).append(rank)
+            if rank in self._deliveries:
+                continue
+            # A spawned rank of this master has no delivery once it has ended.
+            if (master := self._blocks.master_of(rank)) != self._master:
+                elsewhere.setdefault(master, []).append(rank)
         if elsewhere:
             self._listener.forward(elsewhere, frame)

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import os
+import signal
 import sys
 from collections.abc import Sequence
 
@@ -11,8 +12,9 @@ from ..._outages import set_outage_timeout
 from .._blocks import Blocks
 from .._rank.start import Part, import_for_forks, run_rank
 from .._rank.variables import CHECK_VARIABLE, restore_inherited
+from .._shell import ADOPT_FLAG
 from .allocation import host_count, slurm_slots
-from .children import Child, Pipes, fork_ranks
+from .children import Adopted, Child, Pipes, allow_more_files, fork_ranks
 from .command import launch_of
 from .endpoint import Endpoint
 from .meeting import AgentEnded, Meeting
@@ -37,6 +39,8 @@ def main(arguments: Sequence[str], is_mpiexec: bool = False) -> int:
     """In a rank, it returns or raises as the program does."""
     # A warning of the batch system must not end a run that has not begun.
     handle_unless_ignored(WARNING_SIGNALS, lambda *_: None)
+    if is_mpiexec and list(arguments[:1]) == [ADOPT_FLAG]:
+        return _adopt(Adopted(*map(int, arguments[1:])))
     try:
         options = parse_mpiexec(arguments) if is_mpiexec else parse(arguments)
         if isinstance(options, str):
@@ -62,6 +66,13 @@ def main(arguments: Sequence[str], is_mpiexec: bool = False) -> int:
     if isinstance(forked, Pipes):
         return run_rank(parts, blocks, forked)
     return _run_master(options, placement, blocks, forked)
+
+
+def _adopt(parent: Adopted) -> int:
+    """Supervises a process that began as a world of one, and the ranks that it spawns."""
+    allow_more_files()
+    signal.signal(signal.SIGCHLD, signal.SIG_DFL)
+    return Supervisor(Blocks(1, 1), [Endpoint(0, parent)], None).run()
 
 
 def _part_of(program: Options, withheld: dict[str, str]) -> Part:
@@ -117,7 +128,8 @@ def _run_master(
     handle_unless_ignored(STOP_SIGNALS, _stop)
     try:
         meeting = Meeting(options, placement, blocks) if blocks.masters > 1 else None
-        status = Supervisor(blocks, _assign_ranks(blocks, children, meeting), meeting).run()
+        endpoints = _assign_ranks(blocks, children, meeting, options.local_slots)
+        status = Supervisor(blocks, endpoints, meeting).run()
     except FlockstepError as error:
         return _refuse(error)
     except AgentEnded as ended:
@@ -132,9 +144,11 @@ def _run_master(
     os._exit(status)
 
 
-def _assign_ranks(blocks: Blocks, children: list[Child], meeting: Meeting | None) -> list[Endpoint]:
+def _assign_ranks(
+    blocks: Blocks, children: list[Child], meeting: Meeting | None, slots: int | None
+) -> list[Endpoint]:
     if meeting is None:
-        assignments = assignments_of(0, blocks, [own_site()])
+        assignments = assignments_of(0, blocks, [own_site(slots)])
     else:
         assignments = assignments_of(meeting.master.rank, blocks, meeting.sites)
     for surplus in children[len(assignments):]:

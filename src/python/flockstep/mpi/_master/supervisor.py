@@ -16,13 +16,14 @@ from ..._inference.notices import printable
 from .._blocks import Blocks
 from .._frames import NOTICE, Frame
 from .._notices import (
-    ENDED, RUNNING, AllReached, Attached, CheckWarning, Collectives, Exited, Exits, Fails, Failure,
-    Finalizes, GivesUp, Notice, PeerExited, Proceed, Reached, Report, RoundWanted, Running,
-    Signalled, Stuck, TestFailed, notice_in,
+    ENDED, OUTLIVED, RUNNING, AllReached, Attached, CheckWarning, Collectives, CrashHint, Exited,
+    Exits, Fails, Failure, Finalizes, GivesUp, Leaves, Notice, PeerExited, Proceed, Reached, Report,
+    RoundWanted, Running, Signalled, Spawn, Stuck, TestFailed, notice_in,
 )
 from .._rank.variables import RANK_VARIABLE
 from .._store import STORE_FAILED_STATUS, Store
-from .decisions import Decisions
+from .batching import Batcher
+from .decisions import Decisions, unlike_collectives
 from .endpoint import Endpoint
 from .link import Link
 from .meeting import Meeting
@@ -31,6 +32,7 @@ from .router import Router
 from .signals import (
     PASSED_SIGNALS, STOP_SIGNALS, WARNING_SIGNALS, PendingSignals, handle_unless_ignored,
 )
+from .spawns import Spawns
 from .waits import activity_lines, ranks_text
 from .wrapped import has_real_mpi4py
 
@@ -50,13 +52,15 @@ def stopped_by(number: int) -> Failure:
 
 class Supervisor:
     def __init__(self, blocks: Blocks, endpoints: Sequence[Endpoint], meeting: Meeting | None):
-        self._blocks, self._endpoints, self._meeting = blocks, endpoints, meeting
+        self._blocks, self._initial, self._meeting = blocks, endpoints, meeting
         self._store = Store(_MEMORY_BYTES)
         self._router = Router(blocks, endpoints, self._store, self)
         woken, self._wake = os.pipe2(os.O_NONBLOCK | os.O_CLOEXEC)
         self._router.watch(woken, self._take_wakeups)
         self._link = None if meeting is None else Link(meeting.master, self._store, self._wake)
         self._number = blocks.master_of(endpoints[0].rank)
+        self._batcher = None if self._link is None else Batcher(self._link, self._router.activity)
+        self._spawns = Spawns(blocks, self._number, self._router)
         self._decisions = Decisions(blocks.masters, self._say)
         # The frames of ranks that have passed to and from each master.
         self._sent, self._received = [0] * blocks.masters, [0] * blocks.masters
@@ -73,6 +77,10 @@ class Supervisor:
         self._looks_for_real_mpi = self._number == 0 and blocks.ranks > 1
         self._kill_at = self._give_up_at = math.inf
 
+    @property
+    def _endpoints(self) -> list[Endpoint]:
+        return [*self._initial, *self._spawns]
+
     def run(self) -> int:
         """Returns the exit status."""
         signal.set_wakeup_fd(self._wake, warn_on_full_buffer=False)
@@ -83,13 +91,16 @@ class Supervisor:
         tick_at = time.monotonic()
         while not self._is_over():
             now = time.monotonic()
-            if now >= tick_at:
+            batch_at = math.inf if self._batcher is None else self._batcher.due_at
+            if self._batcher is not None and now >= batch_at:
+                self._batcher.end_burst()
+            elif now >= tick_at:
                 tick_at = now + _TICK_SECONDS
                 self._tick()
             elif now >= self._pending_signals.due_at:
                 self._pass_due_signal()
             else:
-                self._router.turn(min(tick_at, self._pending_signals.due_at) - now)
+                self._router.turn(min(tick_at, batch_at, self._pending_signals.due_at) - now)
             if self._store.error is not None:
                 summary = f"the master on {os.uname().nodename} {self._store.error}"
                 self._fail(Failure(STORE_FAILED_STATUS, summary))
@@ -123,7 +134,7 @@ class Supervisor:
             self._report(stuck or Running())
 
     def _warn_of_real_mpi(self) -> None:
-        first = self._endpoints[0]
+        first = self._initial[0]
         if self._looks_for_real_mpi and not first.is_attached and has_real_mpi4py(first.child.pid):
             self._looks_for_real_mpi = False
             self._say(
@@ -153,7 +164,8 @@ class Supervisor:
         return Stuck(self._stage_of_all, activities, is_certain, sent, received, pollers, held)
 
     def _activities(self) -> list[tuple[int, str]]:
-        return [(each.rank, each.activity) for each in self._endpoints]
+        activities = [(each.rank, each.activity) for each in self._endpoints]
+        return activities + [(rank, "ended") for rank in self._spawns.last_ended]
 
     def _finish(self) -> None:
         if self._failure is not None:
@@ -212,6 +224,13 @@ class Supervisor:
             self._report(notice)
         elif isinstance(notice, Collectives):
             endpoint.collectives = notice.checksum
+        elif isinstance(notice, Spawn) and self._failure is None:
+            self._spawns.start(endpoint, notice, len(self._endpoints))
+        elif isinstance(notice, CrashHint):
+            endpoint.crash_hint = notice.text
+        elif isinstance(notice, Leaves):
+            endpoint.child.status = 0
+            os.write(self._wake, bytes([signal.SIGCHLD]))
 
     def _attach(self, endpoint: Endpoint, pid: int) -> None:
         if endpoint.is_in_program:
@@ -220,19 +239,28 @@ class Supervisor:
                 "crashed, so the run was aborted. Use MPI in only one process per rank at a time"
             )
             return self._fail(Failure(1, f"{endpoint.name} {what}"))
+        if endpoint.is_attached and endpoint.parents:
+            what = "started a second MPI program, but a spawned command can run only one"
+            return self._fail(Failure(1, f"{endpoint.name} {what}"))
         endpoint.attach(pid)
-        if endpoint.program > 0:
-            self._router.start(endpoint)
-            for notice in self._exited_peers:
-                self._router.tell(endpoint, notice)
+        if endpoint.parents:
+            for each in self._spawns.note_attached(endpoint):
+                self._start_late(each)
+        elif endpoint.program > 0:
+            self._start_late(endpoint)
             self._check_stage()
 
+    def _start_late(self, endpoint: Endpoint) -> None:
+        self._router.start(endpoint)
+        for notice in self._exited_peers:
+            self._router.tell(endpoint, notice)
+
     def forward(self, ranks_by_master: dict[int, list[int]], frame: Frame) -> None:
-        assert self._link is not None
+        assert self._batcher is not None
         if self._failure is None:
             for master in ranks_by_master:
                 self._sent[master] += 1
-            self._link.forward(ranks_by_master, frame)
+            self._batcher.add(ranks_by_master, frame)
 
     def lose_output(self, error: OSError) -> None:
         self._fail(_lost_output(error))
@@ -289,10 +317,17 @@ class Supervisor:
             self._router.close(endpoint)
             is_unfinished = endpoint.is_in_program and not endpoint.has_finalized
             endpoint.stage = ENDED
+            if self._spawns.takes_end(endpoint, _describe_end(status)):
+                continue
             if status != 0 and endpoint.exited_at is None:
                 self._judge_bad_end(endpoint, status)
             elif status == 0 and endpoint.wrapped and is_unfinished:
                 self._fail(Failure(1, f"the program of {endpoint.name} crashed or was killed"))
+        for ended in self._spawns.remove_ended():
+            is_orderly = self._failure is None and all(each.exited_at is None for each in ended)
+            checksums = {each.rank: each.collectives for each in ended}
+            if is_orderly and (warning := unlike_collectives(checksums)):
+                self._say(warning)
         self._check_stage()
 
     def _judge_bad_end(self, endpoint: Endpoint, status: int) -> None:
@@ -309,10 +344,13 @@ class Supervisor:
             self._fail(failure)
 
     def _check_stage(self) -> None:
-        stage = min(each.stage for each in self._endpoints)
+        self._spawns.release_finalized()
+        stage = min(each.stage for each in self._initial)
+        if stage == ENDED and not all(each.has_ended for each in self._spawns):
+            stage = OUTLIVED
         if stage > self._own_stage and self._failure is None:
             self._own_stage = stage
-            checksums = [(each.rank, each.collectives) for each in self._endpoints]
+            checksums = [(each.rank, each.collectives) for each in self._initial]
             self._report(Reached(stage, checksums))
 
     def _note_exit(self, endpoint: Endpoint, failure: Failure) -> None:
@@ -333,6 +371,9 @@ class Supervisor:
                 self._take_of_master(master, notice)
 
     def _report(self, report: Report) -> None:
+        # A rank's last messages must arrive before the news of its exit.
+        if self._batcher is not None:
+            self._batcher.flush()
         if self._link is not None and self._number != 0:
             self._link.tell([0], report)
         else:
@@ -360,7 +401,7 @@ class Supervisor:
             self._stage_of_all = decision.stage
             if self._link is not None and decision.stage == ENDED:
                 self._link.discard()
-            for endpoint in self._endpoints:
+            for endpoint in self._initial:
                 if endpoint.awaits_others and endpoint.stage <= decision.stage:
                     endpoint.awaits_others = False
                     self._router.tell(endpoint, Proceed())
@@ -438,12 +479,20 @@ def _is_told_by_outer_master(failure: Failure) -> bool:
 
 
 def _ended_badly(endpoint: Endpoint, status: int) -> Failure:
+    summary = f"{endpoint.name} {_describe_end(status)}"
+    # A wrapper script reports the signal as its exit status.
+    details = endpoint.crash_hint if signal.SIGSEGV in (-status, status - 128) else ""
     if status > 0:
-        return Failure(status, f"{endpoint.name} exited with status {status}")
+        return Failure(status, summary, details)
     number = -status
-    summary = f"{endpoint.name} was killed by signal {number} ({signal.strsignal(number)})"
     # A batch system sends its signal to all ranks, and the others may be handling it.
-    return Failure(128 + number, summary, signal=number if number in STOP_SIGNALS else 0)
+    return Failure(128 + number, summary, details, number if number in STOP_SIGNALS else 0)
+
+
+def _describe_end(status: int) -> str:
+    if status >= 0:
+        return f"exited with status {status}"
+    return f"was killed by signal {-status} ({signal.strsignal(-status)})"
 
 
 def _lost_output(error: OSError) -> Failure:

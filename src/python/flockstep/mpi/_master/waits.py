@@ -1,14 +1,24 @@
 """Says in words what ranks do."""
 from __future__ import annotations
 
+import itertools
 from collections.abc import Iterable, Sequence
+
+from .._blocks import rank_in_world, world_of, world_suffix
 
 _LINES_MAX = 20
 _RUNS_MAX = 8
 
 
 def ranks_text(ranks: Sequence[int]) -> str:
-    """For example "ranks 0 and 2 to 63". The ranks must be in ascending order."""
+    """For example "ranks 0 and 2 to 63". The global ranks must be in ascending order."""
+    return ", and ".join(
+        _text_within_world(list(map(rank_in_world, members))) + world_suffix(number)
+        for number, members in itertools.groupby(ranks, world_of)
+    )
+
+
+def _text_within_world(ranks: Sequence[int]) -> str:
     runs: list[list[int]] = []
     for rank in ranks:
         if runs and runs[-1][-1] == rank - 1:

@@ -10,7 +10,7 @@ from .constants import ERR_TRUNCATE
 from .datatypes import BY_CODE, BYTE, Datatype, code_of, definition_of
 from .errors import MpiError
 from .exporters import BOTTOM, IN_PLACE, bytes_of, description_of, flattened, view_of
-from .integers import integer_of, integers_of
+from .integers import index_of, integers_of
 from .layouts import Layout, contiguous
 from .packing import located
 
@@ -95,11 +95,11 @@ class _Form:
 
     def first_of(self, blocks: int) -> tuple[int, int]:
         """The displacement and the count of the first of so many equal parts."""
-        start = 0 if self.displacements is None else integer_of(self.displacements)
+        start = 0 if self.displacements is None else index_of(self.displacements)
         if start * self.extent > len(self.memory):
             raise ValueError(f"message: displacement {start} out of bounds")
         if self.counts is not None:
-            return start, integer_of(self.counts)
+            return start, index_of(self.counts)
         count, rest = divmod(self.values_from(start), blocks or 1)
         if rest != 0:
             raise ValueError(
@@ -148,9 +148,9 @@ def vector_of(given: object, blocks: int, is_written: bool = False) -> list[Buff
     elif not _is_sequence(counts):
         counts = [counts] * blocks
     if displacements is None:
-        displacements = [0, *itertools.accumulate(map(integer_of, counts))][:-1]
+        displacements = [0, *itertools.accumulate(map(index_of, counts))][:-1]
     elif not _is_sequence(displacements):
-        displacements = [block * integer_of(displacements) for block in range(blocks)]
+        displacements = [block * index_of(displacements) for block in range(blocks)]
     return list(map(form.part, integers_of(displacements, blocks), integers_of(counts, blocks)))
 
 

@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 
 from .constants import ERR_ARG, ERR_DIMS, PROC_NULL
 from .errors import MpiError
-from .integers import integer_of, integers_of
+from .integers import index_of, integer_of, integers_of
 
 
 class Grid(NamedTuple):
@@ -40,7 +40,7 @@ class Grid(NamedTuple):
 def Compute_dims(nnodes: int, dims: Any) -> list[int]:
     """The result is that of Open MPI, so that a program divides its data as it does there."""
     nnodes = integer_of(nnodes)
-    given = integers_of(dims) if hasattr(dims, "__len__") else [0] * integer_of(dims)
+    given = integers_of(dims) if hasattr(dims, "__len__") else [0] * index_of(dims)
     free = [1] * given.count(0)
     rest, remainder = divmod(nnodes, math.prod(filter(None, given)))
     if nnodes < 1 or min(given, default=0) < 0 or remainder or (rest > 1 and not free):

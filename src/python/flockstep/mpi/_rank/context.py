@@ -9,8 +9,9 @@ from typing import Any
 
 from .._frames import Bytes
 from .cartesian import Grid
-from .constants import ANY_SOURCE, ANY_TAG, ERR_COMM, ERR_RANK, ERR_ROOT, ERR_TAG, PROC_NULL
+from .constants import ANY_SOURCE, ANY_TAG, ERR_COMM, ERR_RANK, ERR_ROOT, ERR_TAG, PROC_NULL, ROOT
 from .errors import MpiError
+from .graphs import Adjacency, Graph
 from .handle import Handle
 from .integers import integer_of
 from .matching import Message, Operation, Receive
@@ -22,12 +23,20 @@ NO_MESSAGE = Message(0, ANY_TAG, PROC_NULL, PROC_NULL, 0, memoryview(b""))
 
 
 class Context:
-    def __init__(self, number: int, members: tuple[int, ...], name: str = "") -> None:
-        """`number` is even and not 0. `members` are ranks of the world."""
+    def __init__(
+        self, number: int, members: tuple[int, ...], name: str = "", remote: tuple[int, ...] = ()
+    ) -> None:
+        """`number` is even and not 0. `members` and `remote` are global ranks.
+
+        Only an intercommunicator has a remote group.
+        """
         self.number, self.members, self.name = number, members, name
         self.rank, self.size = members.index(world.rank), len(members)
+        self.remote, self.is_inter = remote, bool(remote)
+        # The group that sources, destinations and roots refer to.
+        self.peers = remote or members
         self.rounds = itertools.count()
-        self.grid: Grid | None = None
+        self.topology: Grid | Graph | Adjacency | None = None
         self.attributes: dict[int, Any] = {}
         self.hints: dict[str, str] = {}
         self._derived: collections.Counter[object] = collections.Counter()
@@ -44,13 +53,41 @@ class Context:
         """The context for the messages of the collectives among neighbours."""
         return self.duplicate("neighbors")
 
+    @functools.cached_property
+    def for_leaders(self) -> Context:
+        """The context in which the leaders of `Create_intercomm` find each other."""
+        return self.duplicate("leaders")
+
+    @property
+    def union(self) -> Context:
+        """An intracommunicator of all ranks. The group with the lower first member comes first."""
+        return self._both_groups if self.is_inter else self
+
+    @functools.cached_property
+    def _both_groups(self) -> Context:
+        first, second = sorted((self.members, self.remote))
+        return Context(number_for(self.number, "union"), first + second)
+
+    @functools.cached_property
+    def positions(self) -> tuple[range, range]:
+        """The ranks in `union` of this rank's own group, and of its peers."""
+        is_second = self.is_inter and self.remote < self.members
+        own_start = len(self.remote) if is_second else 0
+        peer_start = self.size if self.is_inter and not is_second else 0
+        return (
+            range(own_start, own_start + self.size),
+            range(peer_start, peer_start + len(self.peers)),
+        )
+
     def duplicate(self, key: object = None) -> Context:
-        duplicate = self.derive(key, self.members)
+        duplicate = self.derive(key, self.members, self.remote)
         assert duplicate is not None
-        duplicate.grid = self.grid
+        duplicate.topology = self.topology
         return duplicate
 
-    def derive(self, key: object, members: tuple[int, ...]) -> Context | None:
+    def derive(
+        self, key: object, members: tuple[int, ...], remote: tuple[int, ...] = ()
+    ) -> Context | None:
         """Needs no message, because all members have derived equally often with this key.
 
         None if this rank is not among the members.
@@ -58,24 +95,23 @@ class Context:
         self._derived[key] += 1
         if world.rank not in members:
             return None
-        text = repr((self.number, key, self._derived[key], members))
-        digest = hashlib.blake2b(text.encode(), digest_size=8).digest()
-        return Context((int.from_bytes(digest, "little") | 1 << 63) & ~1, members)
+        number = number_for(self.number, key, self._derived[key], sorted((members, remote)))
+        return Context(number, members, remote=remote)
 
     def send(self, data: Bytes, dest: int, tag: int, is_synchronous: bool = False) -> Operation:
         dest, tag = self.checked_destination(dest, tag)
         engine = world.engine()
         if dest != PROC_NULL and is_synchronous:
-            return engine.send_synchronously(self.members[dest], self.number, self.rank, tag, data)
+            return engine.send_synchronously(self.peers[dest], self.number, self.rank, tag, data)
         if dest != PROC_NULL:
-            engine.send([self.members[dest]], self.number, self.rank, tag, data)
+            engine.send([self.peers[dest]], self.number, self.rank, tag, data)
         return Operation(is_done=True)
 
     def wanted(self, source: int, tag: int, target: memoryview | None = None) -> Receive:
         """A receive that is not posted yet. One from PROC_NULL is done."""
         source = self.checked_rank(source, ERR_RANK, PROC_NULL, ANY_SOURCE)
         tag = ANY_TAG if tag == ANY_TAG else _checked_tag(tag)
-        origin = self.members[source] if source >= 0 else source
+        origin = self.peers[source] if source >= 0 else source
         receive = Receive(self.number, source, tag, origin, target)
         if source == PROC_NULL:
             receive.message, receive.is_done = NO_MESSAGE, True
@@ -85,12 +121,20 @@ class Context:
         return self.checked_rank(dest, ERR_RANK, PROC_NULL), _checked_tag(tag)
 
     def checked_root(self, root: int) -> int:
-        return self.checked_rank(root, ERR_ROOT)
+        return self.checked_rank(root, ERR_ROOT, *((ROOT, PROC_NULL) if self.is_inter else ()))
+
+    def is_root(self, root: int) -> bool:
+        return self.checked_root(root) == (ROOT if self.is_inter else self.rank)
+
+    def has_part(self, root: int) -> bool:
+        """Whether this rank contributes to a gather or reduction, or gets a part of a scatter."""
+        return self.checked_root(root) >= 0
 
     def checked_rank(self, given: int, error_class: int = ERR_RANK, *special: int) -> int:
         rank = integer_of(given)
-        if not 0 <= rank < self.size and rank not in special:
-            raise MpiError(error_class, f"invalid rank {rank} for a group of size {self.size}")
+        if not 0 <= rank < len(self.peers) and rank not in special:
+            group = f"{'remote ' if self.is_inter else ''}group of size {len(self.peers)}"
+            raise MpiError(error_class, f"invalid rank {rank} for a {group}")
         return rank
 
 
@@ -103,6 +147,18 @@ class CommHandle(Handle):
     def _context(self) -> Context:
         context: Context = self._require()
         return context
+
+
+def number_for(*origin: object) -> int:
+    """Returns the number of a new context, from values that are the same on all its ranks."""
+    digest = hashlib.blake2b(repr(origin).encode(), digest_size=8).digest()
+    return (int.from_bytes(digest, "little") | 1 << 63) & ~1
+
+
+def require_intra(context: Context, what: str) -> Context:
+    if context.is_inter:
+        raise MpiError(ERR_COMM, f"{what} requires an intracommunicator, such as one from Merge")
+    return context
 
 
 def posted(receive: Receive) -> Receive:

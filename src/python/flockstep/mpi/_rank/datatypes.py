@@ -10,9 +10,7 @@ from typing import Any
 from . import constants
 from .array_layouts import darray, subarray
 from .attributes import Attributes
-from .constants import (
-    ERR_ARG, ERR_COUNT, ERR_TYPE, ORDER_C, TYPECLASS_COMPLEX, TYPECLASS_INTEGER, TYPECLASS_REAL,
-)
+from .constants import ERR_ARG, ERR_COUNT, ERR_TYPE, ORDER_C
 from .datatype_decoding import _rebuilt, character_of, numbers_of, string_of
 from .definitions import Definition, Derived, Predefined
 from .errors import MpiError, expect
@@ -20,7 +18,10 @@ from .integers import integer_of, integers_of
 from .layouts import Layout, joined
 from .packing import pack, unpack
 
-_TYPECLASSES = {TYPECLASS_INTEGER: "INTEGER", TYPECLASS_REAL: "REAL", TYPECLASS_COMPLEX: "COMPLEX"}
+_TYPECLASSES = {
+    getattr(constants, f"TYPECLASS_{name}"): name
+    for name in ("INTEGER", "REAL", "COMPLEX", "LOGICAL")
+}
 # Names that are joined by "=" are one datatype.
 _NAMES_BY_CODE = {
     "?": "C_BOOL=BOOL CXX_BOOL",
@@ -35,8 +36,8 @@ _NAMES_BY_CODE = {
     "q": "LONG_LONG=SIGNED_LONG_LONG INT64_T=SINT64_T OFFSET COUNT INTEGER8 LOGICAL8",
     "Q": "UNSIGNED_LONG_LONG UINT64_T",
     "e": "FLOAT16_T",
-    "f": "FLOAT REAL=F_FLOAT REAL4",
-    "d": "DOUBLE DOUBLE_PRECISION=F_DOUBLE REAL8",
+    "f": "FLOAT REAL=F_FLOAT REAL4 FLOAT32_T",
+    "d": "DOUBLE DOUBLE_PRECISION=F_DOUBLE REAL8 FLOAT64_T",
     "g": "LONG_DOUBLE",
     "F": "C_FLOAT_COMPLEX=C_COMPLEX CXX_FLOAT_COMPLEX COMPLEX=F_COMPLEX=F_FLOAT_COMPLEX COMPLEX8",
     "D": "C_DOUBLE_COMPLEX CXX_DOUBLE_COMPLEX DOUBLE_COMPLEX=F_DOUBLE_COMPLEX COMPLEX16",
@@ -49,8 +50,8 @@ _NAMES_BY_CODE = {
     "di": "DOUBLE_INT",
     "gi": "LONG_DOUBLE_INT",
 }
-# The optional datatypes of Fortran are null where an implementation lacks them.
-_NULL_NAMES = "DATATYPE_NULL INTEGER16 LOGICAL16 REAL2 REAL16 COMPLEX4 COMPLEX32"
+# Optional datatypes are null where an implementation lacks them.
+_NULL_NAMES = "DATATYPE_NULL BFLOAT16_T INTEGER16 LOGICAL16 REAL2 REAL16 COMPLEX4 COMPLEX32"
 # `long` and `long long` are the same where they have the same size.
 _SAME_CODES = str.maketrans("lL", "qQ" if struct.calcsize("l") == 8 else "lL")
 
@@ -104,7 +105,6 @@ class Datatype(Attributes):
         return definition_of(self).extent
 
     size, name = property(Get_size), property(Get_name, Set_name)
-    handle = property(lambda self: definition_of(self).handle if self else 0)
     lb = property(lambda self: layout_of(self).lb)
     ub = property(lambda self: layout_of(self).ub)
     true_lb = property(lambda self: layout_of(self).true_lb)
@@ -173,7 +173,8 @@ class Datatype(Attributes):
         self, size: int, rank: int, gsizes: Iterable[int], distribs: Iterable[int],
         dargs: Iterable[int], psizes: Iterable[int], order: int = ORDER_C,
     ) -> Datatype:
-        size, rank, gsizes = integer_of(size), integer_of(rank), list(map(_count_of, gsizes))
+        size, rank = integer_of(size), integer_of(rank)
+        gsizes = list(map(_count_of, integers_of(gsizes)))
         distribs, dargs = integers_of(distribs, len(gsizes)), integers_of(dargs, len(gsizes))
         psizes = list(map(_count_of, integers_of(psizes, len(gsizes))))
         layout = darray(layout_of(self), size, rank, gsizes, distribs, dargs, psizes, order)
@@ -291,7 +292,7 @@ def _vector(
 def _indexed(
     old: Datatype, combiner: str, unit: int, blocklengths: Iterable[int], shifts: Iterable[int]
 ) -> Datatype:
-    counts = list(map(_count_of, blocklengths))
+    counts = list(map(_count_of, integers_of(blocklengths)))
     shifts, block_of = integers_of(shifts, len(counts)), functools.cache(layout_of(old).repeated)
     layout = joined((shift * unit, block_of(count)) for shift, count in zip(shifts, counts))
     return _derive(old, combiner, layout, blocklengths=counts, displacements=shifts)

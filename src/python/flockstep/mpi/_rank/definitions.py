@@ -12,8 +12,7 @@ from .layouts import Layout, contiguous, joined
 _LONG_DOUBLE_BYTES = 16
 # By NumPy's characters, for which `struct` has none.
 _BYTES = {"g": _LONG_DOUBLE_BYTES, "F": 8, "D": 16, "G": 2 * _LONG_DOUBLE_BYTES}
-# Programs use the handles of datatypes and operations as keys. A null object has the handle 0.
-HANDLES = itertools.count(1)
+_serials = itertools.count()
 
 
 class Definition:
@@ -30,7 +29,7 @@ class Definition:
     is_committed = True
 
     def __init__(self, name: str) -> None:
-        self.name, self.handle = name, next(HANDLES)
+        self.name, self.serial = name, next(_serials)
         self.attributes: dict[int, Any] = {}
 
     def layout(self) -> Layout:

@@ -12,8 +12,9 @@ import select
 import threading
 from collections.abc import Callable, Iterator, Sequence
 
+from .._blocks import rank_name
 from .._frames import MESSAGE, MESSAGE_ID, OFFER, PIECE, PIECE_BYTES, Bytes, Frame
-from .._notices import Fails, Fetch, Notice, PeerExited, Proceed, notice_in
+from .._notices import Fails, Fetch, Notice, PeerExited, Proceed, Spawn, Spawned, notice_in
 from .._store import STORE_FAILED_STATUS, Store
 from .errors import Unsupported
 from .matching import ENVELOPE, Matcher, Message, Operation, Receive, message_in
@@ -64,6 +65,7 @@ class Engine:
         self._tokens = itertools.count(1)
         self._unmatched: dict[int, Operation] = {}
         self._tasks: list[Task] = []
+        self._spawned: dict[int, Spawned] = {}
         self._waits = Waits(pipe)
         # The thread that sleeps on the pipe, and a second pipe by which the others wake it.
         self._sleeper: int | None = None
@@ -73,7 +75,7 @@ class Engine:
     def send(
         self, ranks: Sequence[int], context: int, source: int, tag: int, data: Bytes, token: int = 0
     ) -> None:
-        """`ranks` are those of the world. The data are copied before it returns."""
+        """`ranks` are global. The data are copied before it returns."""
         fields, program = (context, tag, source, self.rank, token, len(data)), self.pipe.program
         if self.rank in ranks:
             ranks = [rank for rank in ranks if rank != self.rank]
@@ -90,12 +92,31 @@ class Engine:
     def send_synchronously(
         self, rank: int, context: int, source: int, tag: int, data: Bytes
     ) -> Operation:
-        operation = Operation(awaited=f"rank {rank} to receive a message with tag {tag}")
+        operation = Operation(awaited=f"{rank_name(rank)} to receive a message with tag {tag}")
         operation.peers = (rank,)
         token = next(self._tokens)
         self._unmatched[token] = operation
         self.send([rank], context, source, tag, data, token)
         return operation
+
+    def spawn(self, request: Spawn) -> Spawned:
+        """Gives the request a serial number, and waits for the master's answer."""
+        serial = next(self._tokens)
+        self.pipe.tell(request._replace(serial=serial))
+        awaited = Operation(awaited="the new ranks to initialize MPI")
+        self.wait_until(lambda: serial in self._spawned, [awaited])
+        return self._spawned.pop(serial)
+
+    def attach_to(self, incoming: int, outgoing: int) -> bool:
+        """Connects a world of one to a master. Returns False if the master has ended."""
+        with self._lock:
+            self.pipe.redirect(incoming, outgoing)
+            self._notify()
+            return self.pipe.attach() is not None
+
+    def mark_idle_thread(self) -> None:
+        """The calling thread never wakes the program, so it cannot resolve a deadlock."""
+        self._waits.idlers.add(threading.get_ident())
 
     def mark_server_thread(self) -> None:
         """The calling thread only answers other ranks, so its wait is not the program's."""
@@ -180,6 +201,7 @@ class Engine:
             if is_done():
                 self._waits.end_polls()
                 return True
+            self.pipe.tell_idle()
             self._waits.note_failed_poll(operations)
         # A program that polls must leave the processor to the master and to other ranks.
         os.sched_yield()
@@ -205,6 +227,7 @@ class Engine:
                 while not is_done():
                     if self._waits.exited:
                         self._waits.give_up_if_in_vain(thread)
+                    self.pipe.tell_idle()
                     # A signal handler may call MPI while its own thread is the sleeper.
                     if self._sleeper not in (None, thread):
                         self._changed.wait()
@@ -290,6 +313,8 @@ class Engine:
     def _take_notice(self, notice: Notice) -> None:
         if isinstance(notice, Proceed):
             self.finalization.is_done = True
+        elif isinstance(notice, Spawned):
+            self._spawned[notice.serial] = notice
         elif isinstance(notice, PeerExited):
             self._waits.exited.add(notice.rank)
             self._waits.end_polls()

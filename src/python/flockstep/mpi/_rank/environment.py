@@ -7,10 +7,11 @@ import time
 
 from .._notices import Finalizes
 from . import constants
-from .communicators import COMM_SELF
+from .communicators import COMM_PARENT, COMM_SELF
 from .constants import ERR_OTHER, THREAD_MULTIPLE, THREAD_SINGLE
 from .errors import MpiError
 from .joining import join
+from .spawning import parent_context
 from .world import world
 
 _VENDOR = "flockstep"
@@ -23,6 +24,7 @@ def Init_thread(required: int = THREAD_MULTIPLE) -> int:
         raise MpiError(ERR_OTHER, "MPI is already initialized")
     join()
     world.is_initialized = True
+    COMM_PARENT._shared = parent_context()
     _initialized.update(level=required, thread=threading.get_ident())
     return required
 
@@ -36,6 +38,8 @@ def Finalize() -> None:
     COMM_SELF._delete_attributes()
     if world.is_rank:
         engine = world.engine()
+        if world.window_server is not None:
+            world.window_server.serve_other_worlds()
         if world.has_master:
             engine.pipe.tell(Finalizes())
             engine.wait(engine.finalization)
@@ -72,6 +76,15 @@ def Wtick() -> float:
 
 def Get_version() -> tuple[int, int]:
     return constants.VERSION, constants.SUBVERSION
+
+
+def Get_abi_version() -> tuple[int, int]:
+    """Returns the standard's value for a library without the standard ABI."""
+    return -1, -1
+
+
+def Pcontrol(level: int) -> None:
+    """Does nothing, because there is no profiling library to control."""
 
 
 def Get_library_version() -> str:

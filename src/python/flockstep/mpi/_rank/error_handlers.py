@@ -114,7 +114,7 @@ def _handle(scope: int, error: MpiError) -> None:
 def _intercept_errors() -> None:
     for module in ("files.file", "info", "windows.win"):
         importlib.import_module(f".{module}", __package__)
-    for owner in set(_own_subclasses(Refusing)):
+    for owner in set(own_subclasses(Refusing)):
         for name, member in list(vars(owner).items()):
             is_method = isinstance(member, (types.FunctionType, classmethod, staticmethod))
             # Waitall and its relatives have no scope; each of their requests has its own.
@@ -124,11 +124,11 @@ def _intercept_errors() -> None:
     replace_method(Request, "_finish", _intercepted_completion)
 
 
-def _own_subclasses(base: type) -> Iterator[type]:
+def own_subclasses(base: type) -> Iterator[type]:
     for subclass in base.__subclasses__():
         if subclass.__module__.startswith(f"{__package__}."):
             yield subclass
-            yield from _own_subclasses(subclass)
+            yield from own_subclasses(subclass)
 
 
 def _intercepted(name: str, method: Function) -> Function:

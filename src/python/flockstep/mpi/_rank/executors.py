@@ -17,6 +17,7 @@ from .pool import Client, Pool
 from .pool_channels import channel_to, serve
 from .pool_map import Rows, results_of, submit_chunks
 from .pool_worker import WORKER_MAIN, Setup, refuse_during_import, set_up
+from .variables import count_in
 
 # The pool of `-m mpi4py.futures`, on the rank that runs the program.
 shared_pool: list[Pool] = []
@@ -139,20 +140,11 @@ class MPIPoolExecutor(Executor):
 
 def _default_workers() -> int:
     """As in mpi4py, the workers fill the universe. Open MPI takes the processors for that."""
-    if workers := _count_in("MPI4PY_FUTURES_MAX_WORKERS") or _count_in("MPI4PY_MAX_WORKERS"):
+    if workers := count_in("MPI4PY_FUTURES_MAX_WORKERS") or count_in("MPI4PY_MAX_WORKERS"):
         return workers
-    if universe := _count_in("MPIEXEC_UNIVERSE_SIZE"):
+    if universe := count_in("MPIEXEC_UNIVERSE_SIZE"):
         return max(1, universe - COMM_WORLD.Get_size())
     return max(1, processors_here() - 1)
-
-
-def _count_in(variable: str) -> int | None:
-    text = os.environ.get(variable, "").strip()
-    if not text:
-        return None
-    if not text.isdecimal() or int(text) < 1:
-        raise ValueError(f"{variable} must be a positive integer, not {text!r}")
-    return int(text)
 
 
 class MPICommExecutor:

@@ -19,7 +19,20 @@ class _Marker:
         return f"MPI.{self._name}"
 
 
-IN_PLACE, BOTTOM = _Marker("IN_PLACE", 1), _Marker("BOTTOM", 0)
+class BottomType(_Marker):
+    pass
+
+
+class InPlaceType(_Marker):
+    pass
+
+
+class BufferAutomaticType(_Marker):
+    pass
+
+
+IN_PLACE, BOTTOM = InPlaceType("IN_PLACE", 1), BottomType("BOTTOM", 0)
+BUFFER_AUTOMATIC = BufferAutomaticType("BUFFER_AUTOMATIC", 2)
 
 
 class LayoutError(ValueError, BufferError):

@@ -1,15 +1,16 @@
-"""`MPI.Group`: an ordered set of ranks of the world."""
+"""`MPI.Group`: an ordered set of global ranks."""
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
 from .constants import ERR_GROUP, ERR_RANK, IDENT, PROC_NULL, SIMILAR, UNDEFINED, UNEQUAL
-from .errors import MpiError, Refusing
-from .integers import integer_of
+from .errors import MpiError
+from .integers import integer_of, integers_of
+from .numbering import Numbered
 from .world import world
 
 
-class Group(Refusing):
+class Group(Numbered):
     def __init__(self, group: Group | None = None) -> None:
         self._members: tuple[int, ...] | None = None if group is None else group._members
 
@@ -31,7 +32,7 @@ class Group(Refusing):
         self, ranks: Iterable[int] | None = None, group: Group | None = None
     ) -> list[int]:
         """Without a group, the ranks are translated into those of the world."""
-        other = group_of(range(world.blocks.ranks)) if group is None else group
+        other = group_of(world.members) if group is None else group
         return [
             PROC_NULL if rank == PROC_NULL else other._rank_of(self._member_at(rank))
             for rank in (range(self.Get_size()) if ranks is None else ranks)
@@ -60,7 +61,7 @@ class Group(Refusing):
         return group_of(member for member in members_of(group1) if member not in removed)
 
     def Incl(self, ranks: Iterable[int]) -> Group:
-        members = [self._member_at(rank) for rank in ranks]
+        members = [self._member_at(rank) for rank in integers_of(ranks)]
         if len(set(members)) < len(members):
             raise MpiError(ERR_RANK, "the list of ranks contains a duplicate")
         return group_of(members)
@@ -83,6 +84,9 @@ class Group(Refusing):
     def free(self) -> None:
         if self is not GROUP_EMPTY:
             self._members = None
+
+    def _identity(self) -> tuple[int, ...]:
+        return members_of(self)
 
     def _rank_of(self, member: int) -> int:
         members = members_of(self)

@@ -3,12 +3,13 @@ from __future__ import annotations
 
 from typing import Any, TypeVar
 
-from .errors import MpiError, Refusing
+from .errors import MpiError
+from .numbering import Numbered
 
 _H = TypeVar("_H", bound="Handle")
 
 
-class Handle(Refusing):
+class Handle(Numbered):
     """Refers to a state that its copies share, or to None if it is a null handle."""
 
     # What a null handle raises. It also tells the kinds of handles apart.
@@ -32,6 +33,9 @@ class Handle(Refusing):
 
     def __hash__(self) -> int:
         return hash(self._shared)
+
+    def _identity(self) -> int:
+        return id(self._shared)
 
     def _require(self) -> Any:
         if self._shared is None:

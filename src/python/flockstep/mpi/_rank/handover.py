@@ -16,10 +16,15 @@ _F_SETSIG = 10
 
 
 def offer(incoming: int, outgoing: int, lifeline: int) -> None:
-    pipes = [(each, os.fstat(each).st_ino) for each in (incoming, outgoing, lifeline)]
-    for descriptor, _ in pipes:
+    for descriptor in (incoming, outgoing, lifeline):
         os.set_inheritable(descriptor, True)
-    os.environ[_VARIABLE] = json.dumps([os.getpid(), pipes], separators=(",", ":"))
+    os.environ.update(variables_for(os.getpid(), (incoming, outgoing, lifeline)))
+
+
+def variables_for(leader: int | None, descriptors: tuple[int, int, int]) -> dict[str, str]:
+    """`leader` is the rank's first process, or None if it has not been started yet."""
+    pipes = [(each, os.fstat(each).st_ino) for each in descriptors]
+    return {_VARIABLE: json.dumps([leader, pipes], separators=(",", ":"))}
 
 
 def take() -> Pipe | None:
@@ -28,7 +33,7 @@ def take() -> Pipe | None:
         return None
     leader, pipes = json.loads(os.environ.pop(_VARIABLE))
     incoming, outgoing, lifeline = (
-        _find(leader, descriptor, inode, mode)
+        _find(leader or os.getsid(0), descriptor, inode, mode)
         for (descriptor, inode), mode in zip(pipes, (os.O_RDONLY, os.O_WRONLY, os.O_RDONLY))
     )
     try:

@@ -40,7 +40,7 @@ class Info(Handle):
         hints = {
             "command": " ".join(words[:1]),
             "argv": " ".join(words[1:]),
-            "maxprocs": str(world.blocks.ranks),
+            "maxprocs": str(len(world.members)),
             "host": os.uname().nodename,
             "arch": os.uname().machine,
         }

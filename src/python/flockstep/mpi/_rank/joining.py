@@ -7,6 +7,7 @@ import sys
 from typing import NoReturn
 
 from ..._flockstep_error import FlockstepError
+from .._blocks import rank_name
 from .._master.placement import ask_launcher
 from . import failures, handover, streams
 from .variables import RANK_VARIABLE
@@ -26,8 +27,8 @@ def join() -> None:
         pipe = handover.take()
     except OSError:
         _refuse(
-            f"rank {world.rank} cannot reach its master, because a wrapper around Python closed "
-            "the file descriptors that connect them. Make the wrapper keep descriptors open "
+            f"{rank_name(world.rank)} cannot reach its master, because a wrapper around Python "
+            "closed the file descriptors that connect them. Make the wrapper keep descriptors open "
             "(with subprocess, pass close_fds=False) [E_USAGE]"
         )
     if pipe is None:

@@ -7,19 +7,20 @@ import struct
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
+from .._blocks import rank_name
 from .._store import Store
 from .backlog import Backlog
 from .constants import ANY_SOURCE, ANY_TAG, ERR_TRUNCATE
 from .errors import MpiError
 
 # The fields of a Message without its data.
-ENVELOPE = struct.Struct("<QqiiQQQI")
+ENVELOPE = struct.Struct("<QqqqQQQI")
 
 
 class Message(NamedTuple):
     context: int
     tag: int
-    # The sender's rank in the communicator, and in the world.
+    # The sender's rank in the communicator, and its global rank.
     source: int
     origin: int
     # Not 0 if the sender waits for the match.
@@ -50,7 +51,7 @@ class Operation:
         self._awaited = awaited
         # Of a collective: its root, operation and datatype, in which the ranks must agree.
         self.terms = ""
-        # The ranks of the world without any one of which it cannot complete.
+        # The global ranks without any one of which it cannot complete.
         self.peers: Sequence[int] = ()
         # If only `--check` blocks it: the receiver of a send, or empty for a collective.
         self.held_for: Sequence[int] | None = None
@@ -63,7 +64,7 @@ class Receive(Operation):
     def __init__(
         self, context: int, source: int, tag: int, origin: int, target: memoryview | None = None
     ) -> None:
-        """`origin` is the source's rank in the world. `target` is filled at the match."""
+        """`origin` is the source's global rank. `target` is filled at the match."""
         super().__init__()
         self.context, self.source, self.tag = context, source, tag
         self._origin, self._target = origin, target
@@ -112,7 +113,7 @@ class Receive(Operation):
     def describe(self) -> str:
         if is_collective(self.context):
             return ""
-        sender = "any rank" if self.source == ANY_SOURCE else f"rank {self._origin}"
+        sender = "any rank" if self.source == ANY_SOURCE else rank_name(self._origin)
         return f"a message from {sender}" + ("" if self.tag == ANY_TAG else f" with tag {self.tag}")
 
 

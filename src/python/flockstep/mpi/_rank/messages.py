@@ -9,9 +9,10 @@ from typing import Any
 from .buffers import Buffer, buffer_of
 from .constants import ANY_SOURCE, ANY_TAG, ERR_REQUEST, PROC_NULL
 from .context import NO_MESSAGE, CommHandle, Context, posted
-from .errors import MpiError, Refusing
+from .errors import MpiError
 from .matching import Message as Arrived
-from .matching import Receive
+from .matching import Operation, Receive
+from .numbering import Numbered
 from .pickling import dumped, loaded
 from .requests import Request, request_for
 from .status import Status, describe
@@ -37,7 +38,12 @@ def _received(receive: Receive, status: Status | None) -> memoryview:
     return receive.message.data
 
 
-class Message(Refusing):
+def _joined(sent: Operation, receive: Receive) -> Operation:
+    """Returns the operation of `Isendrecv`. Only `--check` leaves its send incomplete."""
+    return receive
+
+
+class Message(Numbered):
     """A message that a probe has taken, so that no other receive can get it."""
 
     def __init__(self, message: Message | None = None) -> None:
@@ -77,6 +83,9 @@ class Message(Refusing):
 
     def irecv(self) -> Request:
         return request_for(self._match(None), has_object=True)
+
+    def _identity(self) -> int:
+        return id(self._arrived)
 
     def _match(self, target: Buffer | None) -> Receive:
         arrived = self._arrived
@@ -165,6 +174,23 @@ class Messages(CommHandle):
         recvtag: int = ANY_TAG, status: Status | None = None,
     ) -> None:
         Messages.Sendrecv(self, buf, dest, sendtag, buf, source, recvtag, status)
+
+    def Isendrecv(
+        self, sendbuf: object, dest: int, sendtag: int = 0, recvbuf: object = None,
+        source: int = ANY_SOURCE, recvtag: int = ANY_TAG,
+    ) -> Request:
+        wanted = self._wanted_into(recvbuf, source, recvtag)
+        sent = self._context.send(buffer_for(sendbuf, dest).read(), dest, sendtag)
+        return request_for(_joined(sent, posted(wanted)))
+
+    def Isendrecv_replace(
+        self, buf: object, dest: int, sendtag: int = 0, source: int = ANY_SOURCE,
+        recvtag: int = ANY_TAG,
+    ) -> Request:
+        buffer = buffer_for(buf, dest if source == PROC_NULL else source, is_written=True)
+        wanted = wanted_into(self._context, buffer, source, recvtag)
+        sent = self._context.send(buffer.read(), dest, sendtag)
+        return request_for(_joined(sent, posted(wanted)))
 
     def sendrecv(
         self, sendobj: object, dest: int, sendtag: int = 0, recvbuf: object = None,

@@ -1,34 +1,62 @@
-"""The collectives among the neighbours on a grid."""
+"""The collectives among the neighbours on a grid or graph."""
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+import collections
+import itertools
+from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 
 from .._frames import Bytes
 from .buffer_collectives import methods_for
 from .buffer_steps import Parts, into_each
 from .buffers import blocks_of, buffer_of, typed_vector_of, vector_of
+from .cartesian import Grid
 from .context import CommHandle, Context, posted
+from .graphs import Adjacency
 from .matching import Receive
 from .pickling import dumped, loaded
 from .rounds import Steps, run
 
 
-def _neighbors(context: Context) -> list[int]:
-    assert context.grid is not None
-    return context.grid.neighbors_of(context.rank)
+class Edges(NamedTuple):
+    """A rank's neighbours, in the order of the parts of its buffers."""
+
+    sources: Sequence[int]
+    destinations: Sequence[int]
+    is_grid: bool = False
+
+    def tagged_sources(self) -> list[tuple[int, int]]:
+        """Returns each source with the tag of its message."""
+        return [(rank, tag ^ self.is_grid) for rank, tag in self._tagged(self.sources)]
+
+    def tagged_destinations(self) -> list[tuple[int, int]]:
+        return self._tagged(self.destinations)
+
+    def _tagged(self, ranks: Sequence[int]) -> list[tuple[int, int]]:
+        """Tags tell parallel edges apart: by direction on a grid, and otherwise by position."""
+        if self.is_grid:
+            return [(rank, direction) for direction, rank in enumerate(ranks)]
+        counters: dict[int, Iterator[int]] = collections.defaultdict(itertools.count)
+        return [(rank, next(counters[rank])) for rank in ranks]
+
+
+def edges_of(context: Context) -> Edges:
+    topology = context.topology
+    assert topology is not None
+    if isinstance(topology, Adjacency):
+        return Edges(topology.sources, topology.destinations)
+    neighbors = topology.neighbors_of(context.rank)
+    return Edges(neighbors, neighbors, isinstance(topology, Grid))
 
 
 def _exchange(context: Context, pieces: Sequence[Bytes]) -> Steps[list[Bytes]]:
-    """The tag is the direction, because on a short periodic axis both neighbours are one rank."""
-    neighbors, private = _neighbors(context), context.neighborhood
-    if len(pieces) != len(neighbors):
-        raise ValueError(f"expecting {len(neighbors)} items, got {len(pieces)}")
-    for direction, rank in enumerate(neighbors):
-        private.send(pieces[direction], rank, direction)
-    wanted = (private.wanted(rank, direction ^ 1) for direction, rank in enumerate(neighbors))
-    return _arrivals(list(map(posted, wanted)))
+    edges, private = edges_of(context), context.neighborhood
+    if len(pieces) != len(edges.destinations):
+        raise ValueError(f"expecting {len(edges.destinations)} items, got {len(pieces)}")
+    for piece, (rank, tag) in zip(pieces, edges.tagged_destinations()):
+        private.send(piece, rank, tag)
+    return _arrivals([posted(private.wanted(rank, tag)) for rank, tag in edges.tagged_sources()])
 
 
 def _arrivals(receives: Sequence[Receive]) -> Steps[list[Bytes]]:
@@ -37,20 +65,24 @@ def _arrivals(receives: Sequence[Receive]) -> Steps[list[Bytes]]:
 
 
 def _allgather(parts_of: Parts, context: Context, sendbuf: object, recvbuf: object) -> Steps[None]:
-    degree = len(_neighbors(context))
-    targets = parts_of(recvbuf, degree, True)
-    return into_each(targets, _exchange(context, [buffer_of(sendbuf).read()] * degree))
+    edges = edges_of(context)
+    targets = parts_of(recvbuf, len(edges.sources), True)
+    pieces = [buffer_of(sendbuf).read()] * len(edges.destinations)
+    return into_each(targets, _exchange(context, pieces))
 
 
 def _alltoall(parts_of: Parts, context: Context, sendbuf: object, recvbuf: object) -> Steps[None]:
-    degree = len(_neighbors(context))
-    targets, sources = parts_of(recvbuf, degree, True), parts_of(sendbuf, degree, False)
+    edges = edges_of(context)
+    targets = parts_of(recvbuf, len(edges.sources), True)
+    sources = parts_of(sendbuf, len(edges.destinations), False)
     return into_each(targets, _exchange(context, [source.read() for source in sources]))
 
 
 class NeighborCollectives(CommHandle):
-    inedges = outedges = property(lambda self: _neighbors(self._context))
-    indegree = outdegree = property(lambda self: len(self.inedges))
+    inedges = property(lambda self: list(edges_of(self._context).sources))
+    outedges = property(lambda self: list(edges_of(self._context).destinations))
+    indegree = property(lambda self: len(self.inedges))
+    outdegree = property(lambda self: len(self.outedges))
     inoutedges = property(lambda self: (self.inedges, self.outedges))
     degrees = property(lambda self: (self.indegree, self.outdegree))
 

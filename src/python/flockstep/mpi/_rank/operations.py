@@ -14,8 +14,8 @@ from .._frames import Bytes
 from .buffers import operands_of
 from .constants import ERR_OP, ERR_TRUNCATE
 from .datatypes import Datatype, code_of, definition_of, layout_of
-from .definitions import HANDLES
-from .errors import MpiError, Refusing, Unsupported
+from .errors import MpiError, Unsupported
+from .numbering import Numbered
 
 _INTEGERS = "bBhHiIlLqQ"
 _REALS = "efdg"
@@ -58,25 +58,23 @@ _KINDS = {
 }
 
 
-class Op(Refusing):
-    handle = 0
-
+class Op(Numbered):
     def __init__(self, op: Op | None = None) -> None:
         # The name of a predefined operation, a program's function, or None.
         self._what: Any = None if op is None else op._what
         self.is_commutative: bool = op is None or op.is_commutative
-        self.handle = 0 if op is None else op.handle
+        self._token: object = object() if op is None else op._token
 
     @classmethod
     def Create(cls, function: Callable[..., Any], commute: bool = False) -> Op:
         op = cls()
-        op._what, op.is_commutative, op.handle = function, bool(commute), next(HANDLES)
+        op._what, op.is_commutative = function, bool(commute)
         return op
 
     def Free(self) -> None:
         if self.is_predefined:
             raise MpiError(ERR_OP, "a predefined operation cannot be freed")
-        self._what, self.handle = None, 0
+        self._what = None
 
     def free(self) -> None:
         if not self.is_predefined:
@@ -127,6 +125,9 @@ class Op(Refusing):
         else:
             combine = functools.partial(_without_numpy, self._kind(), code)
         return functools.partial(_fold, combine)
+
+    def _identity(self) -> object:
+        return self._token
 
     def _kind(self) -> _Kind:
         if self._what is None:
@@ -209,7 +210,6 @@ def _without_numpy(kind: _Kind, code: str, values: Sequence[Bytes]) -> Bytes:
 def _predefined(name: str) -> Op:
     op = Op()
     op._what, op.is_commutative = name, name not in ("REPLACE", "NO_OP")
-    op.handle = next(HANDLES)
     return op
 
 

@@ -2,10 +2,12 @@
 from __future__ import annotations
 
 import pickle as standard
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Any
 
 from .._frames import Bytes
+
+_DEFAULT_THRESHOLD = 256 * 1024
 
 
 class Pickle:
@@ -17,10 +19,9 @@ class Pickle:
         threshold: int | None = None,
     ) -> None:
         self._dumps: Callable[..., bytes] = dumps or standard.dumps
-        self._loads: Callable[[bytes], Any] = loads or standard.loads
+        self._loads: Callable[..., Any] = loads or standard.loads
         is_standard = self._dumps is standard.dumps
         self.PROTOCOL = standard.HIGHEST_PROTOCOL if protocol is None and is_standard else protocol
-        # It concerns only mpi4py.util.pkl5.
         self.THRESHOLD = threshold
 
     def dumps(self, obj: object) -> bytes:
@@ -28,6 +29,22 @@ class Pickle:
 
     def loads(self, data: Bytes) -> Any:
         return standard.loads(data) if self._loads is standard.loads else self._loads(bytes(data))
+
+    def dumps_oob(self, obj: object) -> tuple[bytes, list[memoryview]]:
+        """Returns a pickle, and the buffers of at least THRESHOLD bytes that it leaves out."""
+        threshold = _DEFAULT_THRESHOLD if self.THRESHOLD is None else self.THRESHOLD
+        buffers: list[memoryview] = []
+
+        def is_in_band(buffer: standard.PickleBuffer) -> bool:
+            if buffer.raw().nbytes < threshold:
+                return True
+            buffers.append(buffer.raw())
+            return False
+
+        return self._dumps(obj, 5, buffer_callback=is_in_band), buffers
+
+    def loads_oob(self, data: Bytes, buffers: Iterable[Any]) -> Any:
+        return self._loads(bytes(data), buffers=buffers)
 
 
 pickle = Pickle()

@@ -1,13 +1,17 @@
 """A rank's pipes to and from its master."""
 from __future__ import annotations
 
+import functools
 import os
 import select
 import signal
 import threading
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from typing import NoReturn
 
-from .._frames import MESSAGE, NOTICE, OFFER, PIECE, READ_BYTES, Bytes, Frame, Parser, head_of
+from .._frames import (
+    BYTES_READ, IDLE, MESSAGE, NOTICE, OFFER, PIECE, READ_BYTES, Bytes, Frame, Parser, head_of,
+)
 from .._notices import START_MARK, Attached, FromRank, Proceed, Start, Waiting, frame_of, notice_in
 
 # The signals that programs handle.
@@ -25,6 +29,16 @@ class Pipe:
         self._parser = Parser(is_eager=True)
         self.writing = threading.RLock()
         self._early: list[Frame] = []
+        self.exit_with_master: Callable[[], NoReturn] = functools.partial(os._exit, 1)
+        self._has_other_masters = False
+        # Whether it has sent or read anything since its last IDLE frame.
+        self._was_active = False
+
+    def redirect(self, incoming: int, outgoing: int) -> None:
+        """Takes over other pipes, under the descriptors that waiting threads already use."""
+        for new, old in ((incoming, self.incoming), (outgoing, self._outgoing)):
+            os.dup2(new, old, inheritable=False)
+            os.close(new)
 
     def attach(self) -> Start | None:
         """Waits for the first frame. None if the master has ended."""
@@ -32,12 +46,12 @@ class Pipe:
         try:
             self.tell(Attached(os.getpid()))
             start = self._read_start()
-            if start.program > 0:
+            if start.program > 0 and not start.parents:
                 self._wait_for_others()
         except (BrokenPipeError, EOFError):
             return None
         os.set_blocking(self.incoming, False)
-        self.program = start.program
+        self.program, self._has_other_masters = start.program, start.masters > 1
         return start
 
     def _read_start(self) -> Start:
@@ -74,13 +88,17 @@ class Pipe:
         if not data:
             raise EOFError
         self.bytes_read += len(data)
+        self._was_active = True
         return data
 
     def has_early_frames(self) -> bool:
         return bool(self._early)
 
     def is_readable(self) -> bool:
-        return bool(self._early or select.select([self.incoming], [], [], 0)[0])
+        # A spawned rank inherits descriptors that may be too high for `select`.
+        poll = select.poll()
+        poll.register(self.incoming, select.POLLIN)
+        return bool(self._early or poll.poll(0))
 
     def read(self) -> list[Frame]:
         """The frames that one read completes."""
@@ -90,10 +108,11 @@ class Pipe:
         except BlockingIOError:
             return []
         except EOFError:
-            os._exit(1)
+            self.exit_with_master()
 
     def send(self, ranks: Sequence[int], envelope: bytes, data: Bytes) -> None:
         """The master always reads, so this waits for no other rank."""
+        self._was_active = True
         self._write(head_of(MESSAGE, ranks, len(envelope) + len(data)) + envelope, data)
 
     def send_large(
@@ -102,6 +121,12 @@ class Pipe:
         """The master cuts the pieces. Between several writes, a signal handler could run."""
         offer = head_of(OFFER, ranks, len(message_id) + len(envelope)) + message_id + envelope
         self._write(offer + head_of(PIECE, ranks, len(message_id) + len(data)) + message_id, data)
+
+    def tell_idle(self) -> None:
+        """Tells the master that no further message follows for now."""
+        if self._was_active and self._has_other_masters:
+            self._was_active = False
+            self._write(head_of(IDLE, (), BYTES_READ.size), BYTES_READ.pack(self.bytes_read))
 
     def tell(self, notice: FromRank) -> None:
         self._write(frame_of(notice))

@@ -27,5 +27,4 @@ class _Null(Refusing):
         return type(other) is type(self)
 
 
-_NAMES = "Distgraphcomm Graphcomm Grequest Intercomm Session"
-CLASSES = {name: type(name, (_Null,), {}) for name in _NAMES.split()}
+CLASSES = {name: type(name, (_Null,), {}) for name in ("Grequest", "Session")}

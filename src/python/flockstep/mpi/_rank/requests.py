@@ -7,8 +7,9 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Optional
 
 from .constants import ERR_REQUEST, UNDEFINED
-from .errors import MpiError, Refusing, expect
+from .errors import MpiError, expect
 from .matching import Operation, Receive
+from .numbering import Numbered
 from .pickling import loaded
 from .status import Status, describe
 from .world import world
@@ -22,7 +23,7 @@ _SHORT_LIST = 100
 _last_index = 0
 
 
-class Request(Refusing):
+class Request(Numbered):
     """Its public methods never call each other through `self`: a subclass may replace one."""
 
     _operation: Operation | None = None
@@ -137,6 +138,38 @@ class Request(Refusing):
     ) -> list[int] | None:
         return _finish_some(requests, statuses, waits=False)[0]
 
+    @staticmethod
+    def Get_status_all(requests: Sequence[Request], statuses: list[Status] | None = None) -> bool:
+        is_done = _settle_all(requests, waits=False)
+        if is_done:
+            _describe_each(requests, statuses)
+        return is_done
+
+    @staticmethod
+    def Get_status_any(
+        requests: Sequence[Request], status: Status | None = None
+    ) -> tuple[int, bool]:
+        indices = _peek(requests)
+        if indices is None:
+            describe(status, None)
+        elif indices:
+            describe(status, requests[indices[0]]._operation)
+        return indices[0] if indices else UNDEFINED, indices != []
+
+    @staticmethod
+    def Get_status_some(
+        requests: Sequence[Request], statuses: list[Status] | None = None
+    ) -> list[int] | None:
+        indices = _peek(requests)
+        _describe_each([requests[index] for index in indices or ()], statuses)
+        return indices
+
+    get_status_all, get_status_any = Get_status_all, Get_status_any
+    get_status_some = Get_status_some
+
+    def _identity(self) -> int:
+        return id(self._start or self._operation)
+
     def _require(self) -> Operation | None:
         if not self:
             raise MpiError(ERR_REQUEST, "the request is REQUEST_NULL")
@@ -221,18 +254,35 @@ def _finish_any(
     return index, True, requests[index]._finish(status)
 
 
-def _finish_some(requests: Sequence[Request], statuses: list[Status] | None, waits: bool) -> _Some:
+def _peek(requests: Sequence[Request], waits: bool = False) -> list[int] | None:
+    """Returns the indices of the requests that are done, or None if no request is active."""
     operations = _operations_of(requests)
     if not operations:
-        return None, None
+        return None
     _settle_any(operations, waits)
-    indices = list(_done_among(requests))
+    return list(_done_among(requests))
+
+
+def _finish_some(requests: Sequence[Request], statuses: list[Status] | None, waits: bool) -> _Some:
+    indices = _peek(requests, waits)
+    if indices is None:
+        return None, None
     return indices, _finish_each([requests[index] for index in indices], statuses)
 
 
 def _finish_each(requests: Sequence[Request], statuses: list[Status] | None) -> list[Any]:
+    return [request._finish(status) for request, status in _with_statuses(requests, statuses)]
+
+
+def _describe_each(requests: Sequence[Request], statuses: list[Status] | None) -> None:
+    for request, status in _with_statuses(requests, statuses):
+        describe(status, request._operation)
+
+
+def _with_statuses(
+    requests: Sequence[Request], statuses: list[Status] | None
+) -> Iterator[tuple[Request, Status | None]]:
     """A list of statuses that is too short grows."""
     if isinstance(statuses, list):
         statuses.extend(Status() for _ in range(len(requests) - len(statuses)))
-    padded = itertools.chain(statuses or (), itertools.repeat(None))
-    return [request._finish(status) for request, status in zip(requests, padded)]
+    return zip(requests, itertools.chain(statuses or (), itertools.repeat(None)))

@@ -4,7 +4,7 @@ from __future__ import annotations
 from typing import Any, Generic, TypeVar
 
 from .communicators import Comm
-from .context import Context
+from .context import Context, require_intra
 from .error_handlers import ErrorHandling
 from .errors import MpiError
 from .groups import Group, group_of
@@ -16,7 +16,7 @@ def private_context(comm: Comm) -> Context:
     """A context with the communicator's ranks, whose messages the program cannot receive."""
     if not isinstance(comm, Comm):
         raise TypeError(f"expecting an Intracomm, got {type(comm).__name__}")
-    return comm._context.duplicate()
+    return require_intra(comm._context, "a window or file").duplicate()
 
 
 class Resource:

@@ -14,7 +14,7 @@ from ..._standard_first import restore_path
 from .._blocks import Blocks
 from .._master.children import ASSIGNMENT, Pipes
 from .._master.signals import WARNING_SIGNALS, handle_unless_ignored
-from .._shell import PROVIDED
+from .._shell import PROVIDED, provide_mpi4py
 from . import failures, handover, streams
 from . import program as programs
 from .joining import join
@@ -50,19 +50,18 @@ def run_rank(parts: Sequence[Part], blocks: Blocks, pipes: Pipes) -> int:
     handle_unless_ignored(WARNING_SIGNALS, signal.SIG_DFL)
     os.environ.update({**exports, APPNUM_VARIABLE: str(appnum)})
     os.environ.update(rank_variables(assignment, os.environ))
-    # Nothing else makes a Fortran library write its lines before the rank is killed.
-    os.environ.setdefault("GFORTRAN_UNBUFFERED_PRECONNECTED", "y")
     if assignment.rank != 0:
         with open(os.devnull, "rb") as nothing:
             os.dup2(nothing.fileno(), 0)
     streams.reopen()
     handover.offer(pipes.to_rank, pipes.from_rank, pipes.lifeline)
-    world.rank, world.blocks = assignment.rank, blocks
+    world.read_variables()
+    world.blocks = blocks
     world.to_master = Pipe(pipes.to_rank, pipes.from_rank)
     if launch.executable is None:
         join()
     else:
-        _provide_to_commands()
+        provide_mpi4py(os.environ)
     if launch.program is None:
         _execute(launch)
     streams.buffer_by_line()
@@ -78,12 +77,6 @@ def _wait_for_assignment(incoming: int) -> Assignment:
     poll.register(incoming, select.POLLIN)
     poll.poll()
     return Assignment(*ASSIGNMENT.unpack(data))
-
-
-def _provide_to_commands() -> None:
-    path = os.environ.get("PYTHONPATH", "")
-    if path.partition(os.pathsep)[0] != PROVIDED:
-        os.environ["PYTHONPATH"] = os.pathsep.join(filter(None, (PROVIDED, path)))
 
 
 def _execute(launch: Launch) -> NoReturn:

@@ -54,6 +54,17 @@ class Status(Refusing):
     def Set_cancelled(self, flag: bool) -> None:
         self.cancelled = bool(flag)
 
+    def py2f(self) -> list[int]:
+        """Returns the fields, of which F_SOURCE, F_TAG and F_ERROR index the first three."""
+        return [self.source, self.tag, self.error, int(self.cancelled), *divmod(self.count, 2**31)]
+
+    @classmethod
+    def f2py(cls, arg: list[int]) -> Status:
+        status = cls()
+        status.source, status.tag, status.error, cancelled, high, low = arg
+        status.cancelled, status.count = bool(cancelled), high * 2**31 + low
+        return status
+
 
 def describe(status: Status | None, operation: Operation | None) -> None:
     """Without a message, the status is the empty one."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 import functools
 import json
 import os
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, MutableMapping
 from typing import NamedTuple, Optional
 
 from ..._constants import REPLACED_VARIABLE
@@ -12,11 +12,15 @@ from ..._constants import REPLACED_VARIABLE
 RANK_VARIABLE = "FLOCKSTEP_MPI_RANK"
 SIZE_VARIABLE = "FLOCKSTEP_MPI_SIZE"
 APPNUM_VARIABLE = "FLOCKSTEP_MPI_APPNUM"
+# The number of a spawned rank's COMM_WORLD, and 0 in other ranks.
+WORLD_VARIABLE = "FLOCKSTEP_MPI_WORLD"
+UNIVERSE_VARIABLE = "FLOCKSTEP_MPI_UNIVERSE"
 CHECK_VARIABLE = "FLOCKSTEP_MPI_CHECK"
 
 # None stands for a variable that is not set.
 _Values = dict[str, Optional[str]]
 
+_FORTRAN_UNBUFFERED = "GFORTRAN_UNBUFFERED_PRECONNECTED"
 _OPENMP = "OMP_NUM_THREADS"
 _NUMEXPR_THREADS_MAX = 64
 # The rank's share of the processors, whatever the user has set.
@@ -31,10 +35,22 @@ class Assignment(NamedTuple):
     local_rank: int
     local_size: int
     processors: int
+    universe: int
+    world: int = 0
 
 
 def is_checking() -> bool:
     return os.environ.get(CHECK_VARIABLE, "") not in ("", "0")
+
+
+def count_in(variable: str) -> int | None:
+    """Reads a positive integer that the user has set. Raises ValueError for anything else."""
+    text = os.environ.get(variable, "").strip()
+    if not text:
+        return None
+    if not text.isdecimal() or int(text) < 1:
+        raise ValueError(f"{variable} must be a positive integer, not {text!r}")
+    return int(text)
 
 
 def rank_variables(assignment: Assignment, inherited: Mapping[str, str]) -> dict[str, str]:
@@ -48,23 +64,27 @@ def rank_variables(assignment: Assignment, inherited: Mapping[str, str]) -> dict
         if any(value != inherited.get(name) for name, value in group.items())
     ]
     return {
+        # Nothing else makes a Fortran library write its lines before the rank is killed.
+        _FORTRAN_UNBUFFERED: inherited.get(_FORTRAN_UNBUFFERED, "y"),
         **{name: value for group in groups for name, value in group.items() if value is not None},
         RANK_VARIABLE: str(assignment.rank),
         SIZE_VARIABLE: str(assignment.size),
+        WORLD_VARIABLE: str(assignment.world),
+        UNIVERSE_VARIABLE: str(assignment.universe),
         PROCESSORS_VARIABLE: str(assignment.processors),
         REPLACED_VARIABLE: json.dumps(replaced, separators=(",", ":")),
     }
 
 
-def restore_inherited() -> None:
+def restore_inherited(environment: MutableMapping[str, str] = os.environ) -> None:
     """Undoes the variables of an enclosing rank, except groups that were changed since."""
-    for group in json.loads(os.environ.pop(REPLACED_VARIABLE, "") or "[]"):
-        if all(os.environ.get(name) == given for name, (given, _) in group.items()):
+    for group in json.loads(environment.pop(REPLACED_VARIABLE, "") or "[]"):
+        if all(environment.get(name) == given for name, (given, _) in group.items()):
             for name, (_, former) in group.items():
                 if former is None:
-                    os.environ.pop(name, None)
+                    environment.pop(name, None)
                 else:
-                    os.environ[name] = former
+                    environment[name] = former
 
 
 def _launcher_groups(assignment: Assignment, inherited: Mapping[str, str]) -> Iterator[_Values]:
@@ -73,7 +93,7 @@ def _launcher_groups(assignment: Assignment, inherited: Mapping[str, str]) -> It
     A real launcher within the rank may set the same numbers. So a group also holds variables that
     identify a launch, with their inherited values.
     """
-    rank, size, local_rank, local_size, _ = assignment
+    rank, size, local_rank, local_size = assignment[:4]
 
     def if_inherited(*identifying: str, **numbers: int) -> _Values:
         own = {name: str(number) for name, number in numbers.items() if name in inherited}

@@ -39,6 +39,7 @@ class Waits:
     def __init__(self, pipe: Pipe) -> None:
         self._pipe = pipe
         self.servers: weakref.WeakSet[threading.Thread] = weakref.WeakSet()
+        self.idlers: set[int] = set()
         self._operations: dict[int, Sequence[Operation]] = {}
         # The ranks that have exited with a status other than 0.
         self.exited: set[int] = set()
@@ -167,7 +168,7 @@ class Waits:
             thread
             for thread, frame in frames.items()
             if thread not in self._operations and not _waits_for_thread(frame)
-        }
+        } - self.idlers
 
     def _notice(self) -> Waiting | None:
         """None unless the main thread waits."""

@@ -5,27 +5,33 @@ import os
 import sys
 from typing import Protocol
 
-from .._blocks import Blocks
+from .._blocks import Blocks, ranks_of_world
 from .._notices import Collectives, Exits, Fails
 from . import streams, teardown
 from .constants import ERR_OTHER
 from .engine import Engine
 from .errors import MpiError
 from .pipe import Pipe
-from .variables import RANK_VARIABLE, SIZE_VARIABLE
+from .variables import RANK_VARIABLE, SIZE_VARIABLE, WORLD_VARIABLE
 
 
 class _WindowServer(Protocol):
     def leave_thread(self) -> None: ...
+    def serve_other_worlds(self) -> None: ...
     def serve_until_all_end(self) -> None: ...
+
+
+class _OwnMaster(Protocol):
+    def leave(self) -> int: ...
+    def close(self) -> None: ...
 
 
 class World:
     """A child of a rank knows that rank and the size, and cannot communicate."""
 
     def __init__(self) -> None:
-        self.rank = int(os.environ.get(RANK_VARIABLE, 0))
-        self.blocks = Blocks(int(os.environ.get(SIZE_VARIABLE, 1)), 1)
+        self.read_variables()
+        self.blocks = Blocks(len(self.members), 1)
         self.is_initialized = self.is_finalized = self.has_failed = False
         self.is_fork_of_rank = False
         # A checksum of the kinds and roots of this rank's collectives on COMM_WORLD.
@@ -39,6 +45,16 @@ class World:
         self._engine: Engine | None = None
         # Once it is set, the master learns of a failure, even if the program never calls `Init`.
         self.to_master: Pipe | None = None
+        # Set in a world of one that has started a master in order to spawn.
+        self.own_master: _OwnMaster | None = None
+        # In a spawned rank, the group that has called Spawn.
+        self.parents: tuple[int, ...] = ()
+
+    def read_variables(self) -> None:
+        """Sets the global ranks of COMM_WORLD's members, and that of this process."""
+        number, size = os.environ.get(WORLD_VARIABLE, 0), os.environ.get(SIZE_VARIABLE, 1)
+        self.members = ranks_of_world(int(number), int(size))
+        self.rank = self.members.start + int(os.environ.get(RANK_VARIABLE, 0))
 
     @property
     def is_rank(self) -> bool:
@@ -55,6 +71,7 @@ class World:
             os._exit(1)
         self._engine = Engine(pipe, start.rank)
         self.blocks = Blocks(start.ranks, start.masters, start.ends)
+        self.parents = tuple(start.parents)
 
     def begin_alone(self) -> None:
         """A world of one sends only to itself, so nothing arrives on its pipe."""
@@ -77,6 +94,7 @@ class World:
         streams.flush()
         if self.to_master is not None:
             self.to_master.tell(Fails(status, what, details))
+            self._leave_own_master()
         elif self.is_rank:
             print(f"{details}flockstep: rank 0 {what}", file=sys.stderr, flush=True)
 
@@ -108,6 +126,17 @@ class World:
         if self.window_server is not None and not (self.is_finalized or self.has_failed):
             self.window_server.serve_until_all_end()
         self._report_collectives()
+        if status := self._leave_own_master():
+            os._exit(status)
+
+    def _leave_own_master(self) -> int:
+        """Waits for the spawned ranks, and returns the status of the run."""
+        master, self.own_master = self.own_master, None
+        if master is None:
+            return 0
+        streams.flush()
+        self.to_master = None
+        return master.leave()
 
     def _report_collectives(self) -> None:
         if self.to_master is not None:
@@ -117,7 +146,9 @@ class World:
         """After a fork. The child of a process without a master is a world of one too."""
         self.is_fork_of_rank |= self.has_master
         was_alone = self.is_rank and not self.has_master
-        self._engine = self.to_master = self.window_server = None
+        if self.own_master is not None:
+            self.own_master.close()
+        self._engine = self.to_master = self.own_master = self.window_server = None
         if was_alone:
             self.begin_alone()
 

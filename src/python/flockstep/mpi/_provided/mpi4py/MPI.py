@@ -16,6 +16,7 @@ from flockstep.mpi._rank import errors as _errors
 from flockstep.mpi._rank import exporters as _exporters
 from flockstep.mpi._rank import groups as _groups
 from flockstep.mpi._rank import messages as _messages
+from flockstep.mpi._rank import numbering as _numbering
 from flockstep.mpi._rank import operations as _operations
 from flockstep.mpi._rank import persistent as _persistent
 from flockstep.mpi._rank import pickling as _pickling
@@ -26,17 +27,20 @@ from flockstep.mpi._rank import variables as _variables
 
 _EXPORTED = {
     _cartesian: "Compute_dims",
-    _communicators: "Cartcomm Comm Intracomm Topocomm COMM_NULL COMM_SELF COMM_WORLD",
+    _communicators: (
+        "Cartcomm Comm Distgraphcomm Graphcomm Intercomm Intracomm Topocomm "
+        "COMM_NULL COMM_SELF COMM_WORLD"
+    ),
     _constants: " ".join(filter(str.isupper, vars(_constants))),
     _datatypes: "Datatype",
     _environment: (
-        "Attach_buffer Detach_buffer Finalize Get_library_version "
+        "Attach_buffer Detach_buffer Finalize Get_abi_version Get_library_version "
         "Get_processor_name Get_version Init Init_thread Is_finalized Is_initialized "
-        "Is_thread_main Query_thread Wtick Wtime get_vendor"
+        "Is_thread_main Pcontrol Query_thread Wtick Wtime get_vendor"
     ),
     _error_handlers: "Errhandler",
     _errors: "Get_error_class Get_error_string",
-    _exporters: "BOTTOM IN_PLACE",
+    _exporters: "BottomType BufferAutomaticType InPlaceType BOTTOM BUFFER_AUTOMATIC IN_PLACE",
     _groups: "Group GROUP_EMPTY GROUP_NULL",
     _messages: "Message MESSAGE_NO_PROC MESSAGE_NULL",
     _operations: "Op",
@@ -62,23 +66,32 @@ _NAMES: dict[str, _Any] = {
     **_refused.CLASSES,
     "Exception": _errors.MpiError,
     "REQUEST_NULL": _requests.Request(),
+    "SESSION_NULL": _refused.CLASSES["Session"](),
 }
 _C_NAMES = ("__pyx_capi__", "_sizeof")
 
 __all__ = sorted([*_NAMES, *_MODULE_OF])
 globals().update(_NAMES)
+_numbering.number_predefined(
+    each for each in _NAMES.values() if isinstance(each, _numbering.Numbered)
+)
 # It is not documented, but many programs find the datatype of an array with it.
 _typedict = _datatypes.BY_CODE
 
 
 def _handleof(arg: object) -> int:
-    """The number serves as a key. Compiled code would also need a communicator's."""
+    if isinstance(arg, _status.Status):
+        return id(arg)
+    if not isinstance(arg, _numbering.Numbered):
+        raise TypeError(f"expecting an MPI object, got {type(arg).__name__}")
+    return _numbering.Numbered.toint(arg)
+
+
+def _addressof(arg: object) -> int:
+    """Returns a key for a datatype or an operation. Only compiled code needs other addresses."""
     if not isinstance(arg, (_datatypes.Datatype, _operations.Op)):
         raise _errors.UnsupportedName(_errors.refusal_text(*_refused.C_INTERFACE))
-    return int(arg.handle)
-
-
-_addressof = _handleof
+    return _handleof(arg)
 
 
 def __dir__() -> list[str]:
@@ -102,7 +115,7 @@ def _initialize(rc: _Any) -> None:
     if _variables.is_checking():
         from flockstep.mpi._rank.checks import install
 
-        install(setting("irecv_bufsz"))
+        install(_sys.modules[__name__], setting("irecv_bufsz"))
     _error_handlers.set_default(setting("errors"))
     if setting("initialize") not in off:
         level = "single" if setting("threads") in off else setting("thread_level")

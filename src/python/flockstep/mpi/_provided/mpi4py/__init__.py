@@ -11,7 +11,7 @@ from flockstep.mpi._rank.errors import Unsupported, refusal_text, refuse_name
 from flockstep.mpi._rank.refused import C_INTERFACE
 
 # The release whose interface this follows.
-__version__ = "4.0.0"
+__version__ = "4.1.2"
 __all__ = ["MPI"]
 
 

@@ -3,6 +3,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from .. import integers
 from ..buffers import Buffer
 from ..datatypes import Datatype, definition_of
 from ..files.views import View
@@ -16,6 +17,17 @@ _UNCOMMITTED = Mistake(
     "MPI rejects it with MPI_ERR_TYPE",
     "call Commit() on the datatype before its first use",
 )
+_NO_INTEGER = Mistake(
+    "a count, displacement or dimension is not an integer",
+    "mpi4py raises TypeError, even if the value is a whole number",
+    "divide with // instead of /, and convert other values with int() or astype(int)",
+)
+
+
+@hook(integers, "_truncated")
+def _refuse_float(truncated: Any, given: object) -> None:
+    truncated(given)
+    fail(_NO_INTEGER, with_rank(f"{call_site()} passes {given} ({type(given).__name__})"))
 
 
 def require_commit(datatype: Datatype) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 from ..._notices import CHECK_MARK
 from ..constants import BSEND_OVERHEAD
 from ..environment import _attached
-from ..exporters import bytes_of
+from ..exporters import BUFFER_AUTOMATIC, bytes_of
 from ..matching import Operation
 from ..world import world
 from .limits import EAGER_BYTES
@@ -27,6 +27,8 @@ _stored: dict[Operation, int] = {}
 
 def reserve(size: int, site: str) -> None:
     """Waits for earlier messages to leave. A deadlock then proves that the buffer is too small."""
+    if _attached and _attached[0] is BUFFER_AUTOMATIC:
+        return
     capacity = len(bytes_of(_attached[0])) if _attached else 0
     if size >= capacity:
         room = f"the buffer is only {capacity} bytes" if _attached else "no buffer is attached"

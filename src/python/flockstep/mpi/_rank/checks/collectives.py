@@ -4,14 +4,15 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator, Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
 from ..._frames import Bytes
 from ..._notices import CHECK_MARK
 from .. import buffer_steps, neighbors
-from ..constants import PROC_NULL
+from ..constants import PROC_NULL, ROOT
 from ..context import Context
 from ..engine import Engine, Task
+from ..inter_rounds import InterRound
 from ..matching import Operation, Receive
 from ..rounds import Round
 from ..world import world
@@ -38,6 +39,29 @@ _OPERATIONS_DIFFER = Mistake(
     "each rank applies its own operation to some of the values, so the result is wrong",
     "pass the same operation on all ranks",
 )
+_EDGES_DIFFER = Mistake(
+    "ranks disagree on the edges of a graph",
+    "a neighbourhood collective hangs unless both ends of each edge list it",
+    "list a rank as a source exactly as often as it lists this one as a destination",
+)
+_ROOTS_UNLIKE = _UNLIKE._replace(
+    fix="on an intercommunicator, the root passes MPI.ROOT, the rest of its group MPI.PROC_NULL, "
+    "and the other group the root's rank"
+)
+_ROOT_NAMES = {ROOT: "MPI.ROOT", PROC_NULL: "MPI.PROC_NULL"}
+# A rank in the union of the groups, and a tag that tells its parts apart.
+_Route = tuple[int, int]
+
+
+class _Arrival(NamedTuple):
+    """What one rank tells another about its call."""
+
+    name: str
+    # The ranks in the union of the groups that it takes to be the root.
+    roots: list[int]
+    op: str | None
+    side: str
+    offers: list[tuple[int, Any]]
 
 
 def begin_collective(context: Context, root: int = 0) -> None:
@@ -49,41 +73,89 @@ def begin_collective(context: Context, root: int = 0) -> None:
     for regions in (call.sources, call.targets):
         check_coverage([region.buffer for region in regions], call.site)
     kind = call.name.lower()
+    has_root = re.fullmatch("i?(bcast|gatherv?|scatterv?|reduce)(_init)?", kind)
     sources = [signature_of(region.buffer, call.site) for region in call.sources]
     targets = [signature_of(region.buffer, call.site) for region in call.targets]
-    if not sources and targets:
+    if not sources and targets and not context.is_inter and "neighbor" not in kind:
         sources = [targets[context.rank]] if "gather" in kind else targets
-    if re.match("i?(bcast|scatter)", kind) and context.rank != root:
+    if re.match("i?(bcast|scatter)", kind) and not context.is_root(root):
         sources = []
-    # For each receiver, the index of its target and the signature of what it gets.
-    offers: list[list[tuple[int, Signature]]] = [[] for _ in context.members]
-    for index, rank in enumerate(call.peers or range(context.size)):
-        if sources and rank != PROC_NULL:
-            slot = index ^ 1 if call.peers else context.rank
-            offers[rank].append((slot, sources[index % len(sources)]))
-    has_root = re.fullmatch("i?(bcast|gatherv?|scatterv?|reduce)(_init)?", kind)
-    side = with_rank(f"{call.site} with root {root}" if has_root else call.site)
-    purpose = [re.sub("^Clone|^Dup.*", "Dup", call.name), root]
-    pieces = [json.dumps([purpose, call.op, side, each]).encode() for each in offers]
+    if root == PROC_NULL:
+        targets = []
+    outgoing, incoming = _routes(context, kind)
+    # For each receiver, the tag of each part and the signature of what it gets.
+    offers: list[list[tuple[int, Signature | None]]] = [[] for _ in context.union.members]
+    for index, (rank, tag) in enumerate(outgoing):
+        if rank != PROC_NULL:
+            offers[rank].append((tag, sources[index % len(sources)] if sources else None))
+    named_root = _ROOT_NAMES.get(root, root)
+    side = with_rank(f"{call.site} with root {named_root}" if has_root else call.site)
+    own = [re.sub("^Clone|^Dup.*", "Dup", call.name), _root_in_union(context, root, bool(has_root))]
+    pieces = [json.dumps([*own, call.op, side, each]).encode() for each in offers]
 
     def steps(call: Call, exchange: Round) -> Iterator[Receive]:
-        arrived = [json.loads(bytes(piece)) for piece in (yield from exchange.alltoall(pieces))]
-        for other_purpose, other_op, other_side, _ in arrived:
-            if other_purpose != purpose:
-                fail(_UNLIKE, other_side, side)
-            if call.op and other_op and other_op != call.op:
-                fail(_OPERATIONS_DIFFER, f"{other_side} uses {other_op}", f"{side} uses {call.op}")
-        for *_, offered in arrived if targets else ():
-            for slot, sent in offered:
-                _compare_parts(call, Signature.from_json(sent), targets[slot % len(targets)])
+        arrived = [
+            _Arrival(*json.loads(bytes(piece))) for piece in (yield from exchange.alltoall(pieces))
+        ]
+        _compare_calls(arrived, arrived[context.union.rank], context.is_inter)
+        _compare_offers(call, arrived, incoming, targets)
 
     with within(None):
-        call.held = world.engine().start(steps(call, Round(context, "check")))
+        call.held = world.engine().start(steps(call, Round(context.union, "check")))
     started = f"the {call.site}, which some ranks have not called yet"
     awaited = started if call.is_nonblocking else "all ranks to call it"
     call.held._awaited = f"{awaited} {CHECK_MARK}"
     call.held.held_for = ()
     call.held.terms = labels.get(context, "")
+
+
+def _routes(context: Context, kind: str) -> tuple[list[_Route], list[_Route]]:
+    """Returns where each part of the send buffer goes, and where each received part comes from."""
+    if "neighbor" in kind:
+        edges = neighbors.edges_of(context)
+        return edges.tagged_destinations(), edges.tagged_sources()
+    routes = [(rank, 0) for rank in context.positions[1]]
+    return routes, routes
+
+
+def _root_in_union(context: Context, root: int, has_root: bool) -> list[int]:
+    """A rank that passes PROC_NULL knows only that the root is another rank of its group."""
+    local, remote = context.positions
+    if not has_root:
+        return [0]
+    if root == PROC_NULL:
+        return [rank for rank in local if rank != context.union.rank]
+    return [context.union.rank if root == ROOT else remote[root]]
+
+
+def _compare_calls(arrived: Sequence[_Arrival], own: _Arrival, is_inter: bool) -> None:
+    for other in arrived:
+        if other is own:
+            continue
+        if other.name != own.name:
+            fail(_UNLIKE, other.side, own.side)
+        if set(other.roots).isdisjoint(own.roots):
+            fail(_ROOTS_UNLIKE if is_inter else _UNLIKE, other.side, own.side)
+        if own.op and other.op and other.op != own.op:
+            fail(_OPERATIONS_DIFFER, f"{other.side} uses {other.op}", f"{own.side} uses {own.op}")
+
+
+def _compare_offers(
+    call: Call, arrived: Sequence[_Arrival], incoming: Sequence[_Route], targets: list[Signature]
+) -> None:
+    offered = {(rank, tag): sent for rank, each in enumerate(arrived) for tag, sent in each.offers}
+    expected = {route for route in incoming if route[0] != PROC_NULL}
+    for rank, tag in sorted(expected ^ offered.keys()):
+        lists, omits = "lists", "does not list"
+        sender, receiver = (lists, omits) if (rank, tag) in offered else (omits, lists)
+        fail(
+            _EDGES_DIFFER,
+            f"{arrived[rank].side} {sender} an edge to the rank below",
+            with_rank(f"{call.site} {receiver} that edge"),
+        )
+    for slot, route in enumerate(incoming if targets else ()):
+        if sent := offered.get(route):
+            _compare_parts(call, Signature.from_json(sent), targets[slot % len(targets)])
 
 
 def _compare_parts(call: Call, sent: Signature, wanted: Signature) -> None:
@@ -107,6 +179,14 @@ def _begin_round(create: Any, this: Round, *arguments: Any) -> None:
     create(this, *arguments)
     this._terms = ", ".join(filter(None, (this._terms, labels.get(this._context))))
     begin_collective(this._context, this._root)
+
+
+@hook(InterRound, "__init__")
+def _begin_inter_round(
+    create: Any, this: InterRound, context: Context, kind: str, root: int = 0, terms: str = ""
+) -> None:
+    begin_collective(context, context.checked_root(root))
+    create(this, context, kind, root, terms)
 
 
 @hook(neighbors, "_exchange")

@@ -15,7 +15,7 @@ from ..world import World, world
 from . import dropped_sends
 from .calls import Call, Kind, call_of
 from .hooks import hook
-from .reports import LINES_SHOWN, Mistake, fail, warn, with_rank
+from .reports import LINES_SHOWN, Mistake, call_site, fail, warn, with_rank
 
 _NEVER_COMPLETED = Mistake(
     "a request that receives data is never completed",
@@ -31,6 +31,11 @@ _FREED_UNSEEN = Mistake(
     "creates a request that is freed without a Wait after Start",
     _NEVER_COMPLETED.why,
     "call Wait or Waitall after each Start",
+)
+_COLLECTIVE_DROPPED = Mistake(
+    "the request of an active collective is cancelled or freed",
+    "MPI rejects the call with MPI_ERR_REQUEST",
+    "call the collective on all ranks, and complete it with Wait",
 )
 
 # The sends whose requests were freed since the last arrival.
@@ -84,12 +89,29 @@ def _complete_split_collective(describe: Any, status: object, operation: Operati
 @hook(Request, "Cancel", "cancel")
 def _cancel(cancel: Any, request: Request) -> None:
     """A wait for a cancelled send must return, so that send counts as buffered."""
-    cancel(request)
     operation = request._operation
+    _refuse_if_collective(operation)
+    cancel(request)
     if operation is not None and not isinstance(operation, Task):
         operation.is_done |= operation.held_for is not None
         if operation.is_done:
             _release(operation)
+
+
+@hook(Request, "Free")
+def _free_explicitly(free: Any, request: Request) -> None:
+    _refuse_if_collective(request._operation)
+    free(request)
+
+
+def _refuse_if_collective(operation: Operation | None) -> None:
+    """Windows use tasks too, but their calls are no collectives."""
+    if not isinstance(operation, Task):
+        return
+    call = call_of.get(operation)
+    if call is None or call.is_collective:
+        sites = [] if call is None else [f"{call.site} starts the collective"]
+        fail(_COLLECTIVE_DROPPED, *map(with_rank, [*sites, call_site()]))
 
 
 @hook(Request, "free")

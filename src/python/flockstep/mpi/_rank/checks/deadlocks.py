@@ -25,7 +25,7 @@ labels: weakref.WeakKeyDictionary[Context, str] = weakref.WeakKeyDictionary()
 def _label(derive: Any, parent: Context, *arguments: Any) -> Any:
     """Ranks that wait in the same call on different communicators must look different."""
     context, site = derive(parent, *arguments), call_site()
-    if context is not None and re.match("Clone|Create|Dup|Idup|Split|Sub", site):
+    if context is not None and re.match("Clone|Create|Dup|Idup|Merge|Split|Sub", site):
         labels[context] = f"communicator from {site}"
     return context
 

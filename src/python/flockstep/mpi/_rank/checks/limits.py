@@ -75,7 +75,7 @@ def note_created(result: object) -> None:
     if isinstance(created, Comm) and created:
         _communicators.add(created._context.number)
     elif isinstance(created, Datatype) and not created.is_predefined:
-        _datatypes.add(definition_of(created).handle)
+        _datatypes.add(definition_of(created).serial)
 
 
 @hook(Comm, "Free")
@@ -86,7 +86,7 @@ def _free_communicator(free: Any, comm: Comm) -> None:
 
 @hook(Datatype, "Free")
 def _free_datatype(free: Any, datatype: Datatype) -> None:
-    _datatypes.remove(definition_of(datatype).handle)
+    _datatypes.remove(definition_of(datatype).serial)
     free(datatype)
 
 

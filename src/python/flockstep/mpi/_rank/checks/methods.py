@@ -7,10 +7,11 @@ import os
 import re
 import sys
 from collections.abc import Callable
+from types import ModuleType
 from typing import Any
 
 from ..buffers import Buffer, buffer_of
-from ..communicators import Cartcomm, Comm, Intracomm, Topocomm
+from ..communicators import Cartcomm, Comm, Intercomm, Intracomm, Topocomm
 from ..datatypes import BYTE, Datatype
 from ..error_handlers import caller_of
 from ..errors import MpiError
@@ -29,7 +30,9 @@ from .calls import Call, Kind, within
 from .collectives import begin_collective
 from .completion import track, track_request
 from .dropped_sends import Claim
+from .guards import guard_calls
 from .limits import note_created
+from .objects import allow_attributes, restrict_objects
 from .reports import Mistake, call_site, fail, with_rank
 
 _PKL5_IRECV = Mistake(
@@ -43,12 +46,14 @@ _METHODS = (
     (Comm, r"(?i)i?(all|bcast|gather|scatter|reduce|scan|exscan).*", Kind.COLLECTIVE),
     (Comm, r"Dup.*|Clone|Create|Create_group", Kind.COLLECTIVE),
     (Topocomm, r"(?i)i?neighbor_.*", Kind.COLLECTIVE),
-    (Intracomm, r"Create_cart", Kind.COLLECTIVE),
+    (Intracomm, r"Create_(cart|graph|dist_graph.*)", Kind.COLLECTIVE),
+    (Intercomm, r"Merge", Kind.COLLECTIVE),
     (Cartcomm, r"Sub", Kind.COLLECTIVE),
     (Win, r"(?i)r?(put|get|accumulate)", Kind.ONE_SIDED),
     (Win, r"(?i)r?get_accumulate|Fetch_and_op|Compare_and_swap", Kind.ATOMIC),
     (File, r"(?i)i?(read|write).*(?<!_end)", Kind.FILE),
     (Comm, r"Idup.*|Split.*", Kind.OTHER),
+    (Intracomm, r"Create_intercomm|Spawn.*", Kind.OTHER),
     (Datatype, r"Pack|Unpack|Commit|Dup|Resized|Create_(?!keyval).*", Kind.OTHER),
     (Op, r"Reduce_local", Kind.OTHER),
 )
@@ -56,11 +61,13 @@ _METHODS = (
 _irecv_bytes = 32768
 
 
-def install(irecv_bytes: str) -> None:
+def install(module: ModuleType, irecv_bytes: str) -> None:
     """`irecv_bytes` is the setting `irecv_bufsz`, which mpi4py ignores unless it is a number."""
     global _irecv_bytes
     if irecv_bytes.isdecimal():
         _irecv_bytes = int(irecv_bytes)
+    guard_calls(module)
+    restrict_objects()
     for owner, pattern, kind in _METHODS:
         for name in filter(re.compile(pattern).fullmatch, dir(owner)):
             replace_method(owner, name, functools.partial(_checked, name, kind))
@@ -107,6 +114,8 @@ def _conclude(call: Call, handle: Any, result: Any) -> None:
         begin_collective(among._context)
     if not call.has_objects:
         note_created(result)
+    if isinstance(result, Request) and call.is_pkl5:
+        allow_attributes(result)
     if isinstance(result, Request) and result._operation is not None:
         track_request(call, result._operation)
         Claim(result).begin(call, result._operation)

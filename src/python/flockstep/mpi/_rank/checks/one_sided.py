@@ -6,6 +6,7 @@ import weakref
 from collections.abc import Sequence
 from typing import Any
 
+from ..._blocks import rank_name
 from ..agreement import on_all
 from ..buffers import Buffer
 from ..communicators import Comm
@@ -82,7 +83,7 @@ def _access_window(
     if call is None:
         return
     array = _arrays[window][rank] if window.flavor == WIN_FLAVOR_CREATE else _RAW_MEMORY
-    side = f"rank {window.context.members[rank]}: the window"
+    side = f"{rank_name(window.context.members[rank])}: the window"
     remote = signature_for(side, access._size, access._datatype, array)
     local = signature_of(buffer, call.site)
     sent, wanted = (remote, local) if buffer.is_written else (local, remote)

@@ -7,6 +7,7 @@ from typing import Any
 
 from ..._frames import Bytes
 from ..._notices import CHECK_MARK
+from .. import messages
 from ..constants import PROC_NULL
 from ..context import Context
 from ..engine import Engine
@@ -42,7 +43,7 @@ def _send(
     call = current.call
     if call is None or call.kind is not Kind.MESSAGE:
         return send(context, data, dest, tag, is_synchronous)
-    if call.name == "Sendrecv":
+    if call.name in ("Sendrecv", "Isendrecv"):
         call.refuse_aliasing()
     dest, tag = context.checked_destination(dest, tag)
     is_buffered = "bsend" in call.name.lower() and dest != PROC_NULL
@@ -65,6 +66,26 @@ def _send(
     return operation
 
 
+class _Joined:
+    """The receive of an `Isendrecv`, which is complete only once its send is too."""
+
+    def __init__(self, sent: Operation, receive: Receive) -> None:
+        self._sent, self._receive = sent, receive
+
+    @property
+    def _pending(self) -> Operation:
+        return self._sent if self._receive.is_done else self._receive
+
+    def __getattr__(self, name: str) -> Any:
+        is_progress = name in ("is_done", "describe", "peers", "held_for")
+        return getattr(self._pending if is_progress else self._receive, name)
+
+
+@hook(messages, "_joined")
+def _join_send(_: Any, sent: Operation, receive: Receive) -> Any:
+    return receive if sent.is_done else _Joined(sent, receive)
+
+
 @hook(Engine, "send")
 def _send_with_note(
     send: Any, engine: Engine, ranks: Sequence[int], context: int, source: int, tag: int,
@@ -76,7 +97,7 @@ def _send_with_note(
         if call.has_objects:
             signature = Signature(with_rank(call.site), len(data))
         else:
-            signature = signature_of(call.sources[0].buffer, call.site)
+            signature = signature_of((call.sources or call.targets)[0].buffer, call.site)
         send(engine, ranks, _NOTE_CONTEXT, world.rank, token, json.dumps(signature).encode())
     send(engine, ranks, context, source, tag, data, token)
 

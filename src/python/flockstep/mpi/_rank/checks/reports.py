@@ -6,9 +6,10 @@ import os
 import sys
 import time
 import traceback
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple, NoReturn
 
+from ..._blocks import rank_name
 from ..._notices import CheckWarning
 from ..communicators import Comm
 from ..waits import SAMPLE_MS, is_own
@@ -41,7 +42,7 @@ def call_site() -> str:
 
 
 def with_rank(text: str) -> str:
-    return f"rank {world.rank}: {text}"
+    return f"{rank_name(world.rank)}: {text}"
 
 
 def warn(site: str, mistake: Mistake, details: str | None = None) -> None:
@@ -59,13 +60,17 @@ def warn(site: str, mistake: Mistake, details: str | None = None) -> None:
         os.write(2, os.fsencode(f"{text}\n"))
 
 
+def report_text(mistake: Mistake, sides: Sequence[str]) -> str:
+    lines = [*sides, f"Why: {mistake.why}.", f"Fix: {mistake.fix}."]
+    return f"flockstep: {mistake.what}\n" + "".join(f"  {line}\n" for line in lines)
+
+
 def fail(mistake: Mistake, *sides: str) -> NoReturn:
     """Exits instead of raising, because the program may catch exceptions."""
-    lines = [*sides, f"Why: {mistake.why}.", f"Fix: {mistake.fix}."]
+    details = report_text(mistake, sides)
     stack = [line for _, line in itertools.islice(program_lines(), LINES_SHOWN)]
     if len(stack) > 1:
-        lines.append(f"Stack of rank {world.rank}: {', from '.join(stack)}")
-    details = f"flockstep: {mistake.what}\n" + "".join(f"  {line}\n" for line in lines)
+        details += f"  Stack of {rank_name(world.rank)}: {', from '.join(stack)}\n"
     show_failed_tests()
     world.report_failure(1, f"failed --check: {mistake.what}", details)
     os._exit(1)

@@ -7,6 +7,7 @@ import threading
 import time
 from collections.abc import Callable, Iterable, Sequence
 
+from ..._blocks import rank_name
 from ..._frames import Bytes
 from ..context import Context
 from ..matching import Operation, Receive
@@ -22,7 +23,7 @@ _DEFERENCE_SECONDS = 0.5
 class _Expected(Receive):
     def __init__(self, context: Context, rank: int, tag: int, what: str) -> None:
         super().__init__(context.number, rank, tag, context.members[rank])
-        self._text = f"{what} of rank {context.members[rank]}"
+        self._text = f"{what} of {rank_name(context.members[rank])}"
 
     def describe(self) -> str:
         return self._text

@@ -13,6 +13,7 @@ from ..._notices import Finalizes
 from ..constants import ANY_SOURCE, ANY_TAG
 from ..context import Context
 from ..matching import Message, Operation, Receive
+from ..rounds import Round
 from ..world import world
 from .target import Call, Target
 
@@ -87,11 +88,23 @@ class Server:
 
     def serve_until_all_end(self) -> None:
         """The program has ended without freeing a window, which other ranks may still use."""
+        self.serve_other_worlds()
         self._engine.pipe.tell(Finalizes())
         awaited = Operation(
             awaited="the other ranks, because its program ended with a window or file still open"
         )
         self._engine.wait_until(lambda: self._engine.finalization.is_done, [awaited])
+
+    def serve_other_worlds(self) -> None:
+        """Waits for the ranks that share a window with this one, but not its `Finalize`."""
+        barriers = [
+            self._engine.start(Round(target.context, "Finalize").barrier())
+            for target in list(self._targets.values())
+            if not all(member in world.members for member in target.context.members)
+        ]
+        for barrier in barriers:
+            barrier._awaited = "the other ranks of a window or file that is still open"
+            self._engine.wait(barrier)
 
     def _serve(self) -> None:
         self._engine.mark_server_thread()

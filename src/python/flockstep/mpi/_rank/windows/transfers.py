@@ -21,7 +21,7 @@ from ..constants import (
 )
 from ..datatypes import Datatype, basic_of, code_of, layout_of
 from ..errors import MpiError
-from ..integers import integer_of
+from ..integers import index_of
 from ..matching import Operation
 from ..operations import SUM, Op
 from ..requests import Request, request_for
@@ -162,7 +162,7 @@ def _parse_target(target: object, default: Buffer) -> tuple[int, int, Datatype]:
     if len(items) > 3 or not all(hasattr(item, "__int__") for item in items[:2]):
         raise ValueError("target: expecting a displacement, or [displacement, count, datatype]")
     items += [0, default.count, default.datatype][len(items):]
-    displacement, count = integer_of(items[0]), integer_of(items[1])
+    displacement, count = index_of(items[0]), index_of(items[1])
     if displacement < 0:
         raise MpiError(ERR_DISP, f"target displacement must be non-negative, not {displacement}")
     if count < 0:

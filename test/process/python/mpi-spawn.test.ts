@@ -1,0 +1,105 @@
+/** `Spawn` and intercommunicators, with the programs of python/mpi/spawning.py and connections.py. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { describe, test, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { temporaryDirectory } from '../../support/fs.ts';
+import { missingNumpy, PYTHON } from '../../support/python.ts';
+import { tagIf } from '../../support/tags.ts';
+import { inDirectory, launch, MPI, programNamed } from '../mpi-helpers.ts';
+import { start } from '../targets/support.ts';
+
+const PROGRAMS = programNamed('spawning.py');
+
+/** Runs one rank for each master. With no master, plain Python runs the program after `--env`. */
+const run = async (context: TestContext, masters: number, ...words: string[]) => {
+  if (masters > 0) return launch(context, masters, words).ended;
+  const script = `eval "$(${MPI.join(' ')} --env)"; ${PYTHON} "$@"`;
+  const line = [...inDirectory(temporaryDirectory(context)), 'sh', '-c', script, 'sh', ...words];
+  const { status, stdout, stderr } = await start(context, line).ended;
+  return { statuses: [status], stdout, stderr };
+};
+
+const isRunning = (pid: string): boolean =>
+  /^[^Z]/.test(spawnSync('ps', ['-o', 'stat=', '-p', pid], { encoding: 'utf8' }).stdout);
+
+const variantOf = (masters: number, flags: readonly string[]): string =>
+  [`${masters} masters`, ...flags].join(' and ');
+
+describe('flockstep.mpi connects groups of ranks', { skip: missingNumpy(), concurrency: 2 }, () => {
+  for (const [masters, flags] of [
+    [1, []],
+    [2, ['--check']],
+    [3, []],
+  ] as const)
+    test(`intercommunicators, graphs and handles work with ${variantOf(masters, flags)}${tagIf(masters < 3, '@gate')}`, async (context) => {
+      const program = programNamed('connections.py');
+      const { statuses, stderr } = await run(context, masters, ...flags, '-n', '5', program);
+      assert.deepEqual(statuses, Array(masters).fill(0), stderr);
+      assert.equal(stderr.match(/^Ran [1-9]\d* tests/gm)?.length, 5);
+      assert.doesNotMatch(stderr, /warning/);
+    });
+
+  for (const [masters, flags] of [
+    [0, []],
+    [1, ['--check']],
+    [2, []],
+  ] as const)
+    test(`spawned ranks communicate, spawn again and print with ${variantOf(masters, flags)}${tagIf(masters !== 1, '@gate')}`, async (context) => {
+      const ended = await run(context, masters, ...flags, PROGRAMS, 'family');
+      assert.deepEqual(new Set(ended.statuses), new Set([0]), ended.stderr);
+      assert.equal(ended.stderr, '');
+      assert.deepEqual(
+        ended.stdout.split('\n').toSorted(),
+        [0, 1, 2].map((rank) => `child ${rank} outlives its parent`),
+      );
+    });
+
+  test('a parent whose program has ended still serves its window to a child', async (context) => {
+    const ended = await run(context, 1, PROGRAMS, 'open_window');
+    assert.deepEqual(ended, { statuses: [0], stdout: '42\n', stderr: '' });
+  });
+
+  test('spawning in a loop leaves the master no process or descriptor', async (context) => {
+    const ended = await run(context, 1, PROGRAMS, 'loop');
+    assert.deepEqual(ended, { statuses: [0], stdout: '', stderr: '' });
+  });
+
+  test('a Spawn that cannot start raises the same error on all ranks, and the run continues @gate', async (context) => {
+    const { statuses, stdout, stderr } = await run(context, 1, '-n', '2', PROGRAMS, 'refusals');
+    assert.deepEqual({ statuses, stderr }, { statuses: [0], stderr: '' });
+    const expected = [
+      /^MPI_ERR_SPAWN: cannot spawn 'no-such-program': there is no such program[^:]*$/,
+      /^MPI_ERR_SPAWN: .* exited with status 0 before it initialized MPI/,
+      /^MPI_ERR_SPAWN: .*sh exited with status 3 before it initialized MPI/,
+      /^MPI_ERR_ARG: maxprocs must be at least 1, not 0$/,
+      /^MPI_ERR_SPAWN: cannot start 1000002 ranks under a single master/,
+      /^MPI_ERR_SPAWN: .* does not provide Spawn on other hosts/,
+    ];
+    const lines = stdout.trimEnd().split('\n');
+    assert.equal(lines.length, expected.length, stdout);
+    for (const [index, pattern] of expected.entries()) assert.match(lines[index] ?? '', pattern);
+  });
+
+  const DEADLOCK =
+    /: waiting in recv for a message from rank 1 of spawn \d.*\n {2}ranks 0 and 1 of spawn \d: waiting in recv for a message from rank 0 with tag 5/;
+
+  for (const [how, masters, status, report] of [
+    ['child-raises', 2, 1, /rank 1 of spawn 2 on \S+ failed: ValueError: bad input/],
+    ['child-exits', 1, 3, /rank 1 of spawn 1 on \S+ exited with status 3/],
+    ['child-aborts', 0, 7, /rank 1 of spawn 1 on \S+ called Abort\(7\)/],
+    ['parent-raises', 0, 1, /Traceback.*rank 0 on \S+ failed: ValueError: bad input/s],
+    ['parent-killed', 0, 137, /^(Killed\n)?$/],
+    ['interrupt', 1, 130, /was stopped by SIGINT/],
+    ['deadlock', 2, 1, DEADLOCK],
+    ['deadlock', 0, 1, DEADLOCK],
+  ] as const)
+    test(`the end of a run (${how}) includes its spawned ranks with ${masters} masters${tagIf(how === 'child-raises', '@gate')}`, async (context) => {
+      const { statuses, stdout, stderr } = await run(context, masters, PROGRAMS, 'ending', how);
+      assert.deepEqual(new Set(statuses), new Set([status]), stderr);
+      assert.match(stderr, report);
+      assert.match(stdout, /^\d+ \d+\n$/);
+      while (stdout.trim().split(' ').some(isRunning))
+        await sleep(100, undefined, { signal: context.signal });
+    });
+});

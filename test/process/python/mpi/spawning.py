@@ -1,0 +1,156 @@
+"""The programs of mpi-spawn.test.ts. The first argument names one, also in a spawned rank."""
+import os
+import signal
+import sys
+import time
+from array import array
+
+from mpi4py import MPI
+
+world, parent = MPI.COMM_WORLD, MPI.Comm.Get_parent()
+SCRIPT = os.path.abspath(__file__)
+
+
+def spawn(comm, name, count, *words, **named):
+    return comm.Spawn(sys.executable, [SCRIPT, name, *words], count, **named)
+
+
+def family():
+    """The last rank spawns, so that with two masters the children have parents on both."""
+    os.makedirs("elsewhere", exist_ok=True)
+    info = MPI.Info.Create({"wdir": "elsewhere", "env": "ROLE=second", "host": "localhost"})
+    codes = []
+    children = world.Spawn_multiple(
+        [sys.executable, SCRIPT], [[SCRIPT, "child"], ["child"]], [1, 2], [MPI.INFO_NULL, info],
+        root=world.size - 1, errcodes=codes,
+    )
+    assert codes == [[0], [0, 0]]
+    expected = [(0, 0, None, False), (1, 1, "second", True), (2, 1, "second", True)]
+    assert children.allgather(world.rank) == expected
+    everyone = children.Merge(False)
+    assert everyone.allreduce(1) == world.size + 3
+    counter = array("q", [0])
+    window = MPI.Win.Create(counter, comm=everyone)
+    add_one(window)
+    window.Free()
+    assert everyone.rank != 0 or counter[0] == everyone.size
+    children.Disconnect()
+
+
+def add_one(window):
+    window.Lock(0)
+    window.Accumulate(array("q", [1]), 0)
+    window.Unlock(0)
+
+
+def child():
+    assert int(os.environ["OMPI_COMM_WORLD_RANK"]) == world.rank and world.size == 3
+    has_moved = os.path.basename(os.getcwd()) == "elsewhere"
+    own = world.rank, world.Get_attr(MPI.APPNUM), os.environ.get("ROLE"), has_moved
+    assert parent.allgather(own) == list(range(parent.remote_size))
+    everyone = parent.Merge(True)
+    everyone.allreduce(1)
+    window = MPI.Win.Create(None, comm=everyone)
+    add_one(window)
+    window.Free()
+    grandchild = spawn(world, "echo", 1)
+    assert grandchild.allreduce(world.rank) == 10
+    grandchild.Disconnect()
+    parent.Disconnect()
+    assert MPI.Comm.Get_parent() == MPI.COMM_NULL
+    MPI.Finalize()
+    print("child", own[0], "outlives its parent", end="")
+
+
+def echo():
+    parent.allreduce(10)
+    parent.Disconnect()
+    MPI.Finalize()
+
+
+def open_window():
+    """The parent's program ends while its child still needs the window."""
+    everyone = (parent or spawn(world, "open_window", 1)).Merge(bool(parent))
+    window = MPI.Win.Create(array("q", [42]), comm=everyone)
+    if parent:
+        time.sleep(0.5)
+        value = array("q", [0])
+        window.Lock(0)
+        window.Get(value, 0)
+        window.Unlock(0)
+        print(value[0])
+
+
+def loop():
+    master = os.getppid()
+
+    def resources():
+        with open(f"/proc/{master}/task/{master}/children") as children:
+            return len(children.read().split()), len(os.listdir(f"/proc/{master}/fd"))
+
+    before = resources()
+    for _ in range(8):
+        children = spawn(world, "echo", 2)
+        assert children.allreduce(0) == 20
+        children.Disconnect()
+        try:
+            world.Spawn("false", maxprocs=2)
+        except MPI.Exception:
+            pass
+    while resources() != before:
+        time.sleep(0.1)
+
+
+def refusals():
+    missing_host = MPI.Info.Create({"host": "another-host.invalid"})
+    for attempt in (
+        lambda: world.Spawn("no-such-program"),
+        lambda: world.Spawn(sys.executable, ["-c", "pass"], 2),
+        lambda: world.Spawn_multiple([SCRIPT, "sh"], [["echo"], ["-c", "exit 3"]]),
+        lambda: world.Spawn(SCRIPT, maxprocs=0),
+        lambda: world.Spawn(SCRIPT, maxprocs=10**6),
+        lambda: world.Spawn(SCRIPT, info=missing_host),
+    ):
+        try:
+            attempt()
+        except MPI.Exception as error:
+            texts = set(world.allgather(str(error)))
+            if world.rank == 0:
+                print(*texts)
+    children = spawn(world, "echo", 1)
+    children.allreduce(0)
+    children.Disconnect()
+
+
+def ending():
+    """Ends as the second argument says. It first prints the process ids of the children."""
+    how = sys.argv[2]
+    if parent:
+        parent.gather(os.getpid())
+        parent.barrier()
+        if world.rank == 1 and how == "child-raises":
+            raise ValueError("bad input")
+        if world.rank == 1 and how == "child-aborts":
+            parent.Abort(7)
+        if world.rank == 1 and how == "child-exits":
+            sys.exit(3)
+        return parent.recv(source=0, tag=5) if how in ("deadlock", "child-exits") else wait()
+    children = spawn(world, "ending", 2, how, root=world.size - 1)
+    pids = children.gather(None, MPI.ROOT if world.rank == 0 else MPI.PROC_NULL)
+    if world.rank == 0:
+        print(*pids, flush=True)
+    children.barrier()
+    if how == "parent-raises":
+        raise ValueError("bad input")
+    if how == "parent-killed":
+        os.kill(os.getpid(), signal.SIGKILL)
+    if how == "interrupt":
+        os.kill(os.getppid(), signal.SIGINT)
+    return children.recv(source=1) if how in ("deadlock", "child-exits") else wait()
+
+
+def wait():
+    time.sleep(600)
+
+
+globals()[sys.argv[1]]()
