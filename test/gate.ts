@@ -63,6 +63,7 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'the guard': ['process/frontends/guard'],
   'a file call that hangs': ['fault/hung-calls'],
   'a paused server': ['fault/paused-mounts'],
+  'a file system that answers with errors': ['fault/error-outages'],
   'the permit to run commands': ['process/host/run-permit'],
   'a master of another release': ['process/coordinator/another-release', '@gate'],
   'a group without a ledger': ['process/coordinator/without-ledger'],

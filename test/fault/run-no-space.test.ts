@@ -7,7 +7,15 @@
  * stored elsewhere.
  */
 import assert from 'node:assert/strict';
-import { mkdirSync, readdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statfsSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import {
@@ -20,7 +28,13 @@ import {
   visibleResults,
   type MasterWords,
 } from '../process/bad-input-helpers.ts';
-import { makeFixture, type Ended, type Fixture } from '../process/cli-helpers.ts';
+import {
+  flockstep,
+  makeFixture,
+  waitUntil,
+  type Ended,
+  type Fixture,
+} from '../process/cli-helpers.ts';
 import { mountSmall, remount } from '../support/mounts.ts';
 import { command as runCommand } from '../support/command.ts';
 import { whyOf } from '../support/why-jobs.ts';
@@ -162,3 +176,33 @@ for (const [what, options] of [
     );
     assertComplete(await resume(fixture, words), join(mount, 'out'), ITEMS);
   });
+
+test('P-337: a full disk holds a finished result and starts nothing, but the running command continues @gate', async (t) => {
+  const mount = mountSmall(t, 'size=32m');
+  if (mount === null) return;
+  const { path } = makeFixture(t, 0);
+  const script = 'echo "$1" >>starts; until [ -e "go-$1" ]; do sleep 0.1; done; echo done';
+  const run = flockstep(
+    t,
+    ['run', '-j', '2', '--output', join(mount, 'out'), '--', 'sh', '-c', script, 'sh', '{}'].concat(
+      [':::', '1', '2', '3', '4'],
+    ),
+    { cwd: path },
+  );
+  const starts = () =>
+    existsSync(join(path, 'starts'))
+      ? readFileSync(join(path, 'starts'), 'utf8').trim().split('\n')
+      : [];
+  const release = (item: number) => writeFileSync(join(path, `go-${item}`), '');
+  await waitUntil(() => starts().length === 2, 'two commands run');
+  assert.throws(() => writeFileSync(join(mount, 'filler'), Buffer.alloc(33 * 2 ** 20)), /ENOSPC/);
+  release(2);
+  await waitUntil(() => /disk or quota is full/.test(run.words()), 'the warning');
+  assert.equal(starts().length, 2);
+  release(3);
+  release(4);
+  rmSync(join(mount, 'filler'));
+  release(1);
+  const { status, stderr } = await run.ended;
+  assert.deepEqual([status, starts().toSorted()], [0, ['1', '2', '3', '4']], stderr);
+});

@@ -108,6 +108,28 @@ export const MUTANTS: readonly Mutant[] = [
     tag: '@mutants',
   },
   {
+    name: 'lease-is-resumed-after-a-later-grant',
+    file: 'runner/ledger/rules/lease.ts',
+    text: "if (token !== item.grants || losses === 0) return 'stale';",
+    replacement: '',
+    tests: ['model/ledger-interleavings'],
+  },
+  {
+    name: 'carried-command-runs-before-its-lease-is-back',
+    file: 'runner/master/job-runner.ts',
+    text: 'if (this.job.isPoolCarried) return;',
+    replacement: '',
+    tests: ['model/resumed-attempts'],
+  },
+  {
+    name: 'failed-sync-is-repeated-after-an-outage',
+    file: 'host/fs/hangs/repeatable-calls.ts',
+    text: "const FLUSH: CallRule = { access: 'write', isRepeatable: false };",
+    replacement: "const FLUSH: CallRule = { access: 'write', isRepeatable: true };",
+    tests: ['fault/error-outages'],
+    tag: '@mutants',
+  },
+  {
     name: 'late-write-is-not-repaired',
     file: 'runner/master/late-writes.ts',
     text: 'await ledger.selector.repeat(suspect.input);',

@@ -88,6 +88,7 @@ export const WAITING: readonly string[] = [
   'fault/renewal-files',
   'fault/hung-calls',
   'fault/paused-mounts',
+  'fault/error-outages',
   'process/jobs/scenarios-grid-engine',
   'process/host/afl-campaign',
   'process/library/join',

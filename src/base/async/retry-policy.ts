@@ -21,6 +21,8 @@ import {
   wrapFileError,
   isProgrammingError,
   hasCode,
+  messageOf,
+  outageOf,
 } from '../errors/errors.ts';
 import { isServerErrno, mayBeTransient, decideRetry } from '../errors/file-failure.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -28,6 +30,7 @@ import type { CorpusPort } from '../ports/corpus.ts';
 import type { SharedDirectory } from '../ports/directory.ts';
 import type { Log } from '../ports/log.ts';
 import type { MasterPorts } from '../ports/master.ts';
+import { lacksSpace, type FullDisk } from './full-disk.ts';
 import { doublingPauses } from './waiting.ts';
 
 const DELAY_MS = 20;
@@ -36,6 +39,7 @@ const DELAY_MS_MAX = 1_000;
 const BRIEF_DELAY_MS = 50;
 const BRIEF_RETRIES = 5;
 const IMMEDIATE_TRIES = 3;
+const SPACE_POLL_MS = 500;
 /** A call that has not returned after this time is logged. */
 const SLOW_CALL_MS = 5_000;
 /**
@@ -124,6 +128,8 @@ interface RetryOptions {
   readonly log: Log;
   /** Aborted when the master has ended. Nothing is retried afterwards. */
   readonly signal: AbortSignal;
+  /** If omitted, a step that finds the disk full fails at once. */
+  readonly fullDisk?: FullDisk;
 }
 
 interface RunningCall {
@@ -136,6 +142,8 @@ export class RetryPolicy {
   readonly #options: RetryOptions;
   /** Calls that have not returned, oldest first. */
   readonly #running = new Set<RunningCall>();
+  /** The errors after which a step has stopped waiting for space. Enclosing steps stop too. */
+  readonly #abandoned = new WeakSet<FlockstepError>();
   #loggedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: RetryOptions) {
@@ -154,10 +162,46 @@ export class RetryPolicy {
     const { clock, memberTtlMs, signal } = this.#options;
     const lastedMs = clock.now() - sinceMs;
     const decision = decideRetry({ errno: storeErrno(error), lastedMs, memberTtlMs, failures });
-    return !signal.aborted && decision === 'again';
+    return !signal.aborted && decision === 'again' && outageOf(error) !== 'timed-out';
+  }
+
+  get fullDisk(): FullDisk | undefined {
+    return this.#options.fullDisk;
   }
 
   retry<T>(step: () => T | Promise<T>): Promise<T> {
+    return this.#retryErrors(step).catch((error: unknown) => this.#awaitSpace(step, error));
+  }
+
+  /** Repeats a step that has failed with `firstError`, if and while it lacks space. */
+  async #awaitSpace<T>(step: () => T | Promise<T>, firstError: unknown): Promise<T> {
+    const { clock, signal, fullDisk } = this.#options;
+    if (fullDisk === undefined || !lacksSpace(firstError) || this.#abandoned.has(firstError))
+      throw firstError;
+    const waiter = {};
+    let hasSucceeded = false;
+    try {
+      for (let error: unknown = firstError; ;) {
+        if (!lacksSpace(error) || this.#abandoned.has(error)) throw error;
+        if (signal.aborted || !fullDisk.keepsWaiting(waiter, messageOf(error))) {
+          this.#abandoned.add(error);
+          throw error;
+        }
+        await clock.sleep(SPACE_POLL_MS, signal);
+        try {
+          const value = await this.#retryErrors(step);
+          hasSucceeded = true;
+          return value;
+        } catch (next) {
+          error = next;
+        }
+      }
+    } finally {
+      fullDisk.stopWaiting(waiter, hasSucceeded);
+    }
+  }
+
+  #retryErrors<T>(step: () => T | Promise<T>): Promise<T> {
     const { clock, signal, log } = this.#options;
     const sinceMs = clock.now();
     const nextPauseMs = doublingPauses(DELAY_MS, DELAY_MS_MAX);
@@ -315,6 +359,9 @@ export const retryingPorts = <P extends Pick<MasterPorts, 'directory'> & Partial
   if (corpus === undefined) return wrapped;
   return { ...wrapped, corpus: (epoch: string) => wrap(corpus(epoch), CORPUS_METHODS, policy) };
 };
+
+/** The object that decides how long the steps of `port` wait for space, if they do. */
+export const fullDiskOf = (port: object): FullDisk | undefined => policyOf(port)?.fullDisk;
 
 /** Whether `port` threw this error only after it had retried for as long as its policy allows. */
 export const wasRetried = (port: object, error: unknown): boolean =>

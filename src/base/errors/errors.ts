@@ -429,24 +429,47 @@ export const isFlockstepError = (value: unknown): value is FlockstepError =>
 export const hasCode = (error: unknown, ...codes: ErrorCode[]): error is FlockstepError =>
   isFlockstepError(error) && codes.includes(error.code);
 
+/** The errnos of Linux's key management, as for a Kerberos ticket. Node does not list them. */
+const KEY_ERRNOS = { ENOKEY: 126, EKEYEXPIRED: 127, EKEYREVOKED: 128, EKEYREJECTED: 129 };
+
 /**
  * Names an errno by its number. Node has no name for some errnos of shared file systems (EDQUOT,
- * ESTALE), and reports them as "UNKNOWN" or "Unknown system error -122".
+ * ESTALE), and reports them as "UNKNOWN" or "Unknown system error -122". The addon for locks
+ * reports a positive number, and an empty name.
  */
 const errnoByNumber = (number: number): string => {
-  const named = Object.entries(constants.errno).find(([, value]) => value === -number);
-  return named?.[0] ?? `errno ${-number}`;
+  const known = Object.entries({ ...constants.errno, ...KEY_ERRNOS, ESHUTDOWN: 108 });
+  return known.find(([, value]) => value === Math.abs(number))?.[0] ?? `errno ${Math.abs(number)}`;
 };
 
 /** The errno of a Node system error, or undefined. */
 export const errnoOf = (error: unknown): string | undefined => {
   if (typeof error !== 'object' || error === null || !('code' in error)) return undefined;
   if (typeof error.code !== 'string') return undefined;
-  const unnamed = error.code === 'UNKNOWN' || error.code.startsWith('Unknown system error');
+  const unnamed =
+    error.code === '' || error.code === 'UNKNOWN' || error.code.startsWith('Unknown system error');
   return unnamed && 'errno' in error && typeof error.errno === 'number'
     ? errnoByNumber(error.errno)
     : error.code;
 };
+
+/**
+ * The state of the outage that caused a file call's error. It is `ongoing` if the process does not
+ * wait out outages, and `ended` if the call has waited but cannot be repeated.
+ */
+type OutageState = 'ongoing' | 'ended' | 'timed-out';
+
+const outageStates = new WeakMap<object, OutageState>();
+
+/** Records that the whole directory failed, so `error` says nothing about the file. Returns it. */
+export const markOutageError = (error: unknown, state: OutageState): unknown => {
+  if (isError(error)) outageStates.set(error, state);
+  return error;
+};
+
+/** The state that `markOutageError` recorded for this error or for its cause. */
+export const outageOf = (error: unknown): OutageState | undefined =>
+  isError(error) ? (outageStates.get(error) ?? outageOf(error.cause)) : undefined;
 
 const ENGINE_ERRORS = new Set(['TypeError', 'ReferenceError', 'RangeError']);
 
@@ -484,6 +507,10 @@ export const NO_SPACE_ERRNOS: ReadonlySet<string> = new Set(['ENOSPC', 'EDQUOT',
 const UNNAMED_ERRNO_TEXTS: Readonly<Record<string, string>> = {
   EDQUOT: 'disk quota exceeded',
   ESTALE: 'stale file handle',
+  ENOKEY: 'required key not available',
+  EKEYEXPIRED: 'key has expired',
+  EKEYREVOKED: 'key has been revoked',
+  EKEYREJECTED: 'key was rejected by service',
 };
 
 /** What an errno means, without the call and the paths that Node repeats in its message. */
@@ -506,9 +533,10 @@ export const storeError = (operation: string, path: string, error: unknown): Flo
     return new FlockstepError('E_INVARIANT', text, { cause: error });
   }
   const errno = errnoOf(error) ?? 'unknown';
+  const suffix = outageOf(error) === 'timed-out' ? ', for longer than --outage-timeout' : '';
   return new FlockstepError(
     NO_SPACE_ERRNOS.has(errno) ? 'E_NO_SPACE' : 'E_STORE',
-    boundedText(`${operation} ${path}: ${errno} (${systemText(errno, error)})`),
+    boundedText(`${operation} ${path}: ${errno} (${systemText(errno, error)})${suffix}`),
     { details: { operation, path, errno }, cause: error },
   );
 };

@@ -5,8 +5,10 @@
  *   give-up   the error is permanent or has lasted too long: this master exits, and the others continue
  *
  * A master stops retrying before the others would presume it dead and take over its leases, so that
- * it can report the file error as the cause of its exit. It gives up at once on a full disk, so
- * that the user can free space and resume the job.
+ * it can report the file error as the cause of its exit.
+ *
+ * These rules concern the errors of single files. The failure of a whole directory is an outage
+ * (host/fs/hangs/error-waits.ts), and base/async/full-disk.ts handles a lack of space.
  */
 import { NO_SPACE_ERRNOS } from './errors.ts';
 
@@ -20,7 +22,8 @@ export type RetryDecision = 'again' | 'give-up';
 const RETRY_SHARE_OF_TTL = 0.8;
 
 /**
- * Errors caused by a failed connection to the file server, or by a temporary problem on the server.
+ * Errors caused by a failed connection to the file server, an expired credential, or a temporary
+ * problem on the server.
  */
 const SERVER_ERRNOS = [
   'EIO',
@@ -41,6 +44,10 @@ const SERVER_ERRNOS = [
   'ENETDOWN',
   'ENETRESET',
   'ENETUNREACH',
+  'ENOKEY',
+  'EKEYEXPIRED',
+  'EKEYREVOKED',
+  'EKEYREJECTED',
 ];
 const SERVER_ERRNO_SET: ReadonlySet<string> = new Set(SERVER_ERRNOS);
 /** The server errors, plus errors that are usually permanent but are still worth retrying. */
@@ -64,6 +71,15 @@ const FAILURES_MIN = 5;
 
 export const isServerErrno = (errno: string | null): boolean =>
   errno !== null && SERVER_ERRNO_SET.has(errno);
+
+/** Whether a whole file system may fail with this errno for a while, and then recover. */
+export const isOutageErrno = (errno: string | null): boolean =>
+  errno === 'EACCES' ||
+  errno === 'EROFS' ||
+  (isServerErrno(errno) && errno !== 'EAGAIN' && errno !== 'EINTR' && errno !== 'EPIPE');
+
+export const isFullDiskErrno = (errno: string | null): boolean =>
+  errno === 'ENOSPC' || errno === 'EDQUOT';
 
 /** Extracts the errnos from a message formatted by `storeError` or by Node. */
 const errnosIn = (text: string): string[] =>

@@ -4,12 +4,14 @@
  */
 
 export type OutageEvent =
-  /** A file call or lock request has not returned for some seconds. */
+  /** A file call or lock request has not returned for some seconds, or keeps failing. */
   | {
       readonly kind: 'outage';
       readonly call: string;
       readonly path: string;
       readonly waitedMs: number;
+      /** The error with which the file system answers. Absent if it does not answer at all. */
+      readonly errno?: string;
     }
   /** All slow calls have returned. */
   | { readonly kind: 'recovered'; readonly durationMs: number };

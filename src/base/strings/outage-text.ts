@@ -11,12 +11,35 @@ export const outageDurationText = (ms: number): string => {
 };
 
 /** A file system call that has not returned: its name and the path that it operates on. */
-type Call = Readonly<Record<'call' | 'path', string>>;
+interface Call {
+  readonly call: string;
+  readonly path: string;
+  /** The error with which the call keeps failing, if it does. */
+  readonly errno?: string;
+}
 
-export const slowCallText = ({ call, path }: Call): string => `${call} on ${printable(path)}`;
+const RENEW_TICKET = 'if your Kerberos ticket has expired, renew it with kinit';
+const CHECK_MOUNT = 'if this lasts, ask your administrator to check the mount';
+
+/** What usually ends an outage with each error. */
+const REMEDIES: Readonly<Record<string, string>> = {
+  EACCES: `${RENEW_TICKET}, and otherwise check the directory's permissions and the server's exports`,
+  ENOKEY: RENEW_TICKET,
+  EKEYEXPIRED: 'renew your Kerberos ticket with kinit',
+  EKEYREVOKED: 'get a new Kerberos ticket with kinit',
+  EKEYREJECTED: 'get a new Kerberos ticket with kinit',
+  EROFS: 'the file system has become read-only, and must be remounted read-write',
+  ESTALE: 'if this lasts, the file system must be remounted',
+  ENOTCONN: 'if the client does not reconnect, the file system must be remounted',
+};
+
+export const slowCallText = ({ call, path, errno }: Call): string =>
+  `${call} on ${printable(path)}${errno === undefined ? '' : `: ${errno}`}`;
 
 export const outageText = (call: Call): string =>
-  `file server not responding (${slowCallText(call)})`;
+  call.errno === undefined
+    ? `file server not responding (${slowCallText(call)})`
+    : `file system failing (${slowCallText(call)}); ${REMEDIES[call.errno] ?? CHECK_MOUNT}`;
 
 export const waitingText = (remainingMs: number): string =>
   `waiting up to ${outageDurationText(remainingMs)} more (--outage-timeout)`;

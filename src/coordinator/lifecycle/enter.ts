@@ -31,7 +31,14 @@ import type { LifecycleControl } from './context.ts';
 import type { MembershipOptions } from '../members/options.ts';
 import { type MasterOutcome, stoppedEarly } from '../members/events.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
-import { RetryPolicy, retryingPorts, withRetry } from '../../base/async/retry-policy.ts';
+import { FullDisk } from '../../base/async/full-disk.ts';
+import { outageTimeoutOf } from '../members/outage-policy.ts';
+import {
+  fullDiskOf,
+  RetryPolicy,
+  retryingPorts,
+  withRetry,
+} from '../../base/async/retry-policy.ts';
 import { PeerRegister, peersOf, type Peers } from '../members/peers.ts';
 import { OwnRegister } from '../members/register.ts';
 import { rendezvous, type Joined } from '../members/rendezvous.ts';
@@ -83,7 +90,10 @@ export const enterView = async <O extends MembershipOptions, P extends ControlPo
   let own: OwnRegister | null = null;
   const heartbeatStop = new AbortController();
   const { memberTtlMs } = options;
-  const retryPolicy = new RetryPolicy({ clock, log, memberTtlMs, signal: heartbeatStop.signal });
+  const isStopping = (): boolean => control.now.aborted || failure.error !== null;
+  const fullDisk = new FullDisk({ clock, log, timeoutMs: outageTimeoutOf(options), isStopping });
+  const { signal } = heartbeatStop;
+  const retryPolicy = new RetryPolicy({ clock, log, memberTtlMs, signal, fullDisk });
   const ports = {
     ...retryingPorts(given.ports, retryPolicy),
     clock,
@@ -282,6 +292,7 @@ const openRegister = async (
     clock: ports.clock,
     memberTtlMs: options.memberTtlMs,
     writer,
+    fullDisk: fullDiskOf(directory),
     capacity,
     callRoomBytes,
     writeMode: {

@@ -16,6 +16,7 @@ import { isAskedToStop, followPeers } from './enter.ts';
 import { MasterLifecycle, type WorkFactory } from './lifecycle.ts';
 import { observeHost } from '../proof/observation.ts';
 import {
+  cleanupStep,
   shutdownStep,
   recordAbort,
   type FirstError,
@@ -27,7 +28,7 @@ import {
   type QuiescenceProof,
   type RunSummary,
 } from '../members/events.ts';
-import { finalReportOf, failedMasterOutcome } from './outcome.ts';
+import { finalReportOf, failedMasterOutcome, isConfirmedEviction } from './outcome.ts';
 import { ViewRun } from './view-run.ts';
 import type { MemberContext } from './context.ts';
 import type { OrderlyExit } from './work.ts';
@@ -156,9 +157,9 @@ export class MasterSession {
     );
   }
 
-  private stopWork(): Promise<void> {
+  private stopWork(runStep = shutdownStep): Promise<void> {
     const stopped = async (): Promise<void> => this.lifecycle.work.stopped();
-    return shutdownStep(
+    return runStep(
       this.membership.ports,
       'waiting for its items in progress; any unfinished ones will be run again',
       stopped,
@@ -186,11 +187,16 @@ export class MasterSession {
     const { own, options, ports, control, rank } = this.membership;
     publishFailure(own, error, prover.failedGeneration, 'stopping');
     lifecycle.work.abandon(error);
-    const calls = Promise.all([this.viewRun.endCalls(), this.endMemberCalls({ isOrderly: false })]);
+    // An evicted master goes on to rejoin, so its unfinished steps are no news to the user.
+    const runStep = isConfirmedEviction(error) ? cleanupStep : shutdownStep;
+    const calls = Promise.all([
+      this.viewRun.endCalls(runStep),
+      this.endMemberCalls({ isOrderly: false }),
+    ]);
     // Wait for any proof in progress, so that all masters count the same number of proofs. It ends
     // at its deadline, or as soon as a peer reports a failure. Also wait until each result being
     // published has completed or been abandoned.
-    await Promise.all([calls, prover.settled(), this.stopWork()]);
+    await Promise.all([calls, prover.settled(), this.stopWork(runStep)]);
     prover.concede(error);
     prover.reportRenewals();
     const graceMs = options.shutdownGraceMs + KILL_MARGIN_MS;

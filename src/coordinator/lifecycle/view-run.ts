@@ -36,7 +36,7 @@ import { ProbationExaminer } from '../proof/examiner.ts';
 import { diagnoseFailedProof } from '../proof/failed-proof.ts';
 import type { MasterLifecycle } from './lifecycle.ts';
 import { MainLoop, type LoopOutcome } from './main-loop.ts';
-import { shutdownStep } from '../members/membership.ts';
+import { cleanupStep, shutdownStep } from '../members/membership.ts';
 import { memberIntervalsOf } from '../members/intervals.ts';
 import type { PeerRegister } from '../members/peers.ts';
 import { Prover } from '../proof/prover.ts';
@@ -139,7 +139,7 @@ export class ViewRun {
     this.loop?.release();
     await this.viewWork?.settled();
     await this.prover.settled();
-    await shutdownStep(
+    await cleanupStep(
       this.membership.ports,
       'removing temporary lock test files, which are harmless',
       () => this.prover.close(),
@@ -371,7 +371,7 @@ export class ViewRun {
     try {
       end = await this.loop.run();
     } finally {
-      await shutdownStep(
+      await cleanupStep(
         membership.ports,
         'removing temporary status and notification files, which are harmless',
         close,
@@ -380,14 +380,14 @@ export class ViewRun {
     if (end.kind === 'changed') {
       this.markSuperseded(end.view);
       // Calls are not answered in a view that has ended.
-      await this.endCalls();
+      await this.endCalls(cleanupStep);
     } else await this.calls.close();
     return end;
   }
 
   /** Settles the outstanding calls, within the time allowed for a shutdown step. */
-  async endCalls(): Promise<void> {
-    await shutdownStep(
+  async endCalls(runStep = shutdownStep): Promise<void> {
+    await runStep(
       this.membership.ports,
       'handling requests to and from other processes, so some may go unanswered',
       async () => this.calls?.close(),

@@ -123,22 +123,13 @@ export class FirstError {
  */
 const SHUTDOWN_STEP_MS = 800;
 
-/**
- * Runs a shutdown step with a time limit. A failure is only logged, so that it cannot hide the
- * original error.
- */
-export const shutdownStep = async (
-  ports: Pick<ControlPorts, 'clock' | 'log'>,
-  what: string,
+/** Runs a step with a time limit, and passes its failure to `report` instead of throwing. */
+const boundedStep = async (
+  clock: ControlPorts['clock'],
   step: () => Promise<unknown>,
-  timeoutMs = SHUTDOWN_STEP_MS,
+  timeoutMs: number,
+  report: (error: unknown) => void,
 ): Promise<void> => {
-  const { clock, log } = ports;
-  const report = (error: unknown): void =>
-    log.error(
-      { error: messageOf(error) },
-      `during shutdown, this master did not finish ${what}. Stored results are safe. Cause`,
-    );
   // A step may fail after the master has returned. Log that, because an unhandled rejection would
   // crash the embedding program.
   const onLateError = (error: unknown): void => {
@@ -150,6 +141,40 @@ export const shutdownStep = async (
     report(error);
   }
 };
+
+/**
+ * Runs a shutdown step with a time limit. A failure is only logged, so that it cannot hide the
+ * original error.
+ */
+export const shutdownStep = (
+  { clock, log }: Pick<ControlPorts, 'clock' | 'log'>,
+  what: string,
+  step: () => Promise<unknown>,
+  timeoutMs = SHUTDOWN_STEP_MS,
+): Promise<void> =>
+  boundedStep(clock, step, timeoutMs, (error) =>
+    log.error(
+      { error: messageOf(error) },
+      `during shutdown, this master did not finish ${what}. Stored results are safe. Cause`,
+    ),
+  );
+
+/**
+ * Like `shutdownStep`, for the end of a view that the job outlives. An outage delays such steps as
+ * a matter of course, so only a bug is shown to the user.
+ */
+export const cleanupStep: typeof shutdownStep = (
+  { clock, log },
+  what,
+  step,
+  timeoutMs = SHUTDOWN_STEP_MS,
+) =>
+  boundedStep(clock, step, timeoutMs, (error) =>
+    log[isProgrammingError(error) ? 'error' : 'info'](
+      { error: messageOf(error) },
+      `this master did not finish ${what}. Cause`,
+    ),
+  );
 
 /**
  * Reports this master's failure to its peers through its register. `failedGeneration` identifies

@@ -47,6 +47,10 @@ export const reconnectMsOf = (options: OutageOptions): number =>
 export const suspensionTimeoutOf = (options: OutageOptions): number =>
   Math.max(outageTimeoutOf(options) ?? 0, viewChangeMs(options) + reconnectMsOf(options));
 
+/** Whether a proof that failed during the run should be repeated once the disk has space [P-337]. */
+export const awaitsSpace = ({ kind }: ProofFailure, options: OutageOptions): boolean =>
+  kind === 'full-disk' && ridesOutOutages(options);
+
 /**
  * Whether a failed proof is inconclusive, and should be repeated in the next view [P-331].
  * `wasStalled` means that an outage interrupted the proof. The server may then have dropped locks

@@ -18,7 +18,8 @@
  * created, the register is written only in place for a while [P-18].
  */
 import { invariant } from '../../base/errors/assert.ts';
-import { FlockstepError, hasCode } from '../../base/errors/errors.ts';
+import { lacksSpace, type FullDisk } from '../../base/async/full-disk.ts';
+import { FlockstepError, hasCode, outageOf } from '../../base/errors/errors.ts';
 import { FRAME, type Frame } from '../../base/records/record-kinds.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import {
@@ -76,6 +77,8 @@ interface RegisterOptions {
     /** Creates the directory of frame files. Called when the first one is written. */
     readonly openFrameFiles: () => TrailWriter;
   };
+  /** Decides whether writes that fail for lack of space are worth waiting for. */
+  readonly fullDisk?: FullDisk | undefined;
   readonly initial: FrameState;
   readonly onError: (error: unknown) => void;
 }
@@ -156,6 +159,11 @@ export class OwnRegister {
     return (
       this.silenceListener?.holdsWork() === true && silentMs > memberTtlMs * SELF_SUSPEND_FRACTION
     );
+  }
+
+  /** True if the last write failed for lack of space. The peers' writes then probably fail too. */
+  get lacksSpace(): boolean {
+    return lacksSpace(this.failure);
   }
 
   get current(): Readonly<FrameState> {
@@ -302,6 +310,7 @@ export class OwnRegister {
   private onWritten(beganAtMs: number): void {
     const { clock, memberTtlMs } = this.options;
     this.announcedWriteMode = this.state.carrier.uses;
+    if (this.failure !== null) this.options.fullDisk?.stopWaiting(this, true);
     this.failure = null;
     this.failures = 0;
     // Check for silence again before telling the listener that it is safe to continue. The write
@@ -328,7 +337,11 @@ export class OwnRegister {
 
   /** Whether writes have been failing so often and for so long that this master must give up. */
   private hasFailedTooLong(lastedMs: number): boolean {
-    const { memberTtlMs } = this.options;
+    const { memberTtlMs, fullDisk } = this.options;
+    const { failure } = this;
+    if (outageOf(failure) === 'timed-out') return true;
+    // On a copy-on-write file system, even a write in place needs space.
+    if (lacksSpace(failure) && fullDisk?.keepsWaiting(this, failure.message) === true) return false;
     return lastsTooLong({ failures: this.failures, lastedMs, memberTtlMs });
   }
 

@@ -105,7 +105,8 @@ export class ViewMonitor {
     // With many members, reading all registers takes time, especially on a busy server. Allow for
     // that, so that it is not mistaken for a stall.
     const readingMs = peers.isLargeView ? options.memberTtlMs / 4 : 0;
-    if (now - this.checkedAtMs > SELF_STALL_MS + pollMs + readingMs) this.restartSilenceTimers();
+    const wasStalled = now - this.checkedAtMs > SELF_STALL_MS + pollMs + readingMs;
+    if (wasStalled || this.membership.own.lacksSpace) this.restartSilenceTimers();
     this.checkedAtMs = now;
     if (!opening) this.checkFailures();
     this.silentMembers.check(now);

@@ -6,7 +6,7 @@
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import type { Invitation } from '../members/invitation.ts';
-import { shutdownStep } from '../members/membership.ts';
+import { cleanupStep } from '../members/membership.ts';
 import type { CandidateProbation } from '../members/roster-reader.ts';
 import { runProbation, type ProbationSide } from './probation.ts';
 import { CANDIDATE } from './rules/probation.ts';
@@ -86,6 +86,6 @@ export class Probationer implements CandidateProbation {
     const { running } = this;
     if (running === null) return;
     running.stop.abort();
-    await shutdownStep(this.context.ports, 'cancelling its lock test', () => running.ended);
+    await cleanupStep(this.context.ports, 'cancelling its lock test', () => running.ended);
   }
 }

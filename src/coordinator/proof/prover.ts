@@ -44,7 +44,7 @@ import { EvidenceStore, exchangeFacts } from './evidence.ts';
 import { createExchange, observedExchange } from '../members/exchange.ts';
 import { prove } from './prove.ts';
 import { emptyProvedFiles, type ProvedFiles } from './descriptors.ts';
-import { shutdownStep } from '../members/membership.ts';
+import { cleanupStep, shutdownStep } from '../members/membership.ts';
 import { NonceFiles } from './nonce-files.ts';
 import { largeViewPollMsOf } from '../members/intervals.ts';
 import { pollMsForViewSize } from '../members/rules/intervals.ts';
@@ -54,7 +54,7 @@ import type { RenewalMetrics } from '../../base/records/generated/renewal-metric
 import type { Visibility } from './rules/visibility.ts';
 import { proveSomeKind, type ProofAttempt } from './lock-kind.ts';
 import { decodeProofFailure } from '../../base/records/proof-failure.ts';
-import { isInconclusive, outageTimeoutOf } from '../members/outage-policy.ts';
+import { awaitsSpace, isInconclusive, outageTimeoutOf } from '../members/outage-policy.ts';
 
 /** The totals of a master's renewals, reported once. */
 export interface RenewalTotals {
@@ -250,8 +250,11 @@ export class Prover {
     // The exception is an error from the probes, with which a master tests locking on its own host.
     // The probes run only once, so the next proof would report the same error. Besides, they have
     // already waited for the outage timeout.
-    if (!outcome.clean && !failure.isFromLockProbe && isInconclusive(failure, options, wasStalled))
-      this.hasTimedOut = true;
+    const isAtStartup = this.context.membership.view.cause.kind === 'founded';
+    const mayRepeat =
+      isInconclusive(failure, options, wasStalled) ||
+      (!isAtStartup && awaitsSpace(failure, options));
+    if (!outcome.clean && !failure.isFromLockProbe && mayRepeat) this.hasTimedOut = true;
     const result = this.withCause(outcome);
     this.firstProof = result;
     this.latest = result;
@@ -568,7 +571,7 @@ export class Prover {
   settled(): Promise<void> {
     const { ports } = this.context.membership;
     const settle = async (): Promise<void> => this.renewal?.settled();
-    return shutdownStep(ports, 'the renewal', settle, this.renewalTimeoutMs);
+    return cleanupStep(ports, 'the renewal', settle, this.renewalTimeoutMs);
   }
 
   /**

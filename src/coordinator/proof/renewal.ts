@@ -41,7 +41,7 @@ import type { ViewMembership } from '../members/membership.ts';
 import type { NonceFiles } from './nonce-files.ts';
 import { ROOT_CHANGE_CODES, detectRootChange } from './root-change.ts';
 import { decodeProofFailure, renewalFailureText } from '../../base/records/proof-failure.ts';
-import { isInconclusive } from '../members/outage-policy.ts';
+import { awaitsSpace, isInconclusive } from '../members/outage-policy.ts';
 import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 
 export interface RenewalContext {
@@ -250,7 +250,8 @@ export class Renewal {
         ? new FlockstepError('E_NO_SPACE', boundedText(text))
         : controlError(text);
     const wasStalled = clock.now() - deadlineMs >= OUTAGE_MS_MIN;
-    const mayRepeat = isSilent || isInconclusive(failure, options, wasStalled);
+    const mayRepeat =
+      isSilent || isInconclusive(failure, options, wasStalled) || awaitsSpace(failure, options);
     const fatalError = mayRepeat ? await this.findFatalCause(error) : error;
     // Report the failure before storing its record. A master reports only its first error, and the
     // proof is already invalid. Any operation that failed for lack of a proof while the record was

@@ -16,6 +16,8 @@ import { performSubmit } from '../submit/command.ts';
 import { attachedPath } from '../run/hold.ts';
 import { writeJobFile, type ExecutorConfiguration } from './configuration.ts';
 import type { Runner, RunnerEvents } from './runner.ts';
+import { layout } from '../../base/records/layout.ts';
+import { waitThroughErrors } from '../../host/fs/hangs/error-waits.ts';
 import { outages } from '../../host/fs/hangs/outages.ts';
 import { pausingClock } from '../../base/async/pausing-clock.ts';
 import { withDeadline } from '../../base/async/waiting.ts';
@@ -38,6 +40,7 @@ export class SubmittedNodes implements Runner {
   private readonly configuration: ExecutorConfiguration;
   private readonly directory: RealDirectory;
   private hasSubmitted = false;
+  private outageTimeoutMs: number | null = null;
   /** Cancels `failWhenJobEnds`. Null unless the program is waiting for calls. */
   private endWatch: AbortController | null = null;
   private onFailure: RunnerEvents['onFailure'] = () => {};
@@ -50,7 +53,7 @@ export class SubmittedNodes implements Runner {
 
   async begin({ onFailure }: RunnerEvents): Promise<void> {
     this.onFailure = onFailure;
-    guardJob(this.configuration.values);
+    this.outageTimeoutMs = guardJob(this.configuration.values);
   }
 
   /** Returns the job and selection that requests should address. */
@@ -85,6 +88,9 @@ export class SubmittedNodes implements Runner {
       unlinkQuietlySync(parsed.list),
     );
     this.hasSubmitted = true;
+    const { directory, outageTimeoutMs: timeoutMs } = this;
+    const roots = [{ directory: directory.root, scratch: directory.hostPath(layout.temporary) }];
+    if (timeoutMs !== null) waitThroughErrors({ timeoutMs, roots });
     return this.findRequestTarget();
   }
 

@@ -61,7 +61,8 @@ const monitorOutage = (): void => {
   stoppingMs = stopRequests >= 2 ? stoppingMs + HANG_TICK_MS : 0;
   if (call === null || blockedMs < OUTAGE_MS_MIN) return;
   blockingCall.markSlow(blockedMs);
-  warnOfOutage(slots, { call: call.name, path: call.target.path, waitedMs: blockedMs });
+  const { failure } = blockingCall;
+  warnOfOutage(slots, { call: call.name, path: call.target.path, waitedMs: blockedMs, ...failure });
   if (stopRequests !== 1 || hasAcknowledgedStop) return;
   hasAcknowledgedStop = true;
   printInBackground(

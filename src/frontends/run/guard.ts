@@ -107,9 +107,10 @@ const reportOutages = (): void => {
 /**
  * Starts the guard for a job's directories. Call this before the first access to them. A diagnostic
  * command such as `qualify` sets `isDiagnostic`, so that a hung call is subject to the ordinary
- * deadline instead of being waited out as an outage.
+ * deadline instead of being waited out as an outage. Returns the outage timeout, or null if there is
+ * none.
  */
-export const guardJob = (flags: FlagValues, { isDiagnostic = false } = {}): void => {
+export const guardJob = (flags: FlagValues, { isDiagnostic = false } = {}): number | null => {
   const cwd = workingDirectory();
   const journals = flags['call-journal'] === 'state' ? undefined : flags['call-journal'];
   const directories = [flags.output, flags.dir, journals].filter((path) => path !== undefined);
@@ -130,6 +131,7 @@ export const guardJob = (flags: FlagValues, { isDiagnostic = false } = {}): void
     directories.map((path) => resolve(cwd, path)),
     outageTimeoutMs ?? callDeadlineMs(memberTtlMs),
   );
+  return outageTimeoutMs;
 };
 
 /**

@@ -63,7 +63,6 @@ import { RealDirectFile } from './registers/direct-file.ts';
 import { createFrameFiles } from './registers/frame-files.ts';
 import { Batcher, SerialQueue } from '../../base/async/queues.ts';
 import { BoundedMap } from '../../base/async/bounded-map.ts';
-import { timeBlocking } from './hangs/watched-calls.ts';
 import { fileLanes } from './lanes.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
 
@@ -129,11 +128,9 @@ export class RealDirectory implements SharedDirectory {
 
   readFresh(path: SharedPath, maxBytes: number, known?: Uint8Array | null): Uint8Array | null {
     const hostPath = this.hostPath(path);
-    return timeBlocking('read', hostPath, () =>
-      path.startsWith(REGISTERS)
-        ? this.readRegister({ path, hostPath }, maxBytes, known)
-        : readRegularFile(hostPath, maxBytes, known),
-    );
+    return path.startsWith(REGISTERS)
+      ? this.readRegister({ path, hostPath }, maxBytes, known)
+      : readRegularFile(hostPath, maxBytes, known);
   }
 
   /**
@@ -192,7 +189,7 @@ export class RealDirectory implements SharedDirectory {
     const hostPath = this.hostPath(path);
     // Reopen the directory each time: on NFS, rewinding an open handle returns a stale listing for
     // 29 s.
-    return timeBlocking('readdir', hostPath, () => listNamesSync(hostPath))?.sort() ?? null;
+    return listNamesSync(hostPath)?.sort() ?? null;
   }
 
   prefetcher(): Prefetcher | null {

@@ -16,6 +16,7 @@ import {
   errnoOf,
   isFlockstepError,
   messageOf,
+  outageOf,
   storeError,
 } from '../../base/errors/errors.ts';
 import type { FileReading } from '../../base/ports/directory.ts';
@@ -43,11 +44,12 @@ const IRREGULAR_ERRNOS: ReadonlySet<string> = new Set([
 ]);
 
 /** Whether the error means that there is no file to read, or that its NFS handle went stale. */
-export const isAbsent = (error: unknown): boolean => ABSENT_ERRNOS.has(errnoOf(error) ?? '');
+export const isAbsent = (error: unknown): boolean =>
+  ABSENT_ERRNOS.has(errnoOf(error) ?? '') && outageOf(error) === undefined;
 
 /** Whether the error means that the file to be removed or renamed no longer exists. */
 export const isGone = (error: unknown): boolean =>
-  ['ENOENT', 'ESTALE'].includes(errnoOf(error) ?? '');
+  ['ENOENT', 'ESTALE'].includes(errnoOf(error) ?? '') && outageOf(error) === undefined;
 
 /**
  * Creates a rejection handler that returns null for a problem with the file itself. It throws if
@@ -57,7 +59,8 @@ export const nullUnlessOutage =
   (operation: string, path: string | Buffer) =>
   (error: unknown): null => {
     ignoreFailure(error);
-    if (isFileSystemFault(errnoOf(error) ?? '')) throw storeError(operation, String(path), error);
+    if (isFileSystemFault(errnoOf(error) ?? '') || outageOf(error) !== undefined)
+      throw storeError(operation, String(path), error);
     return null;
   };
 

@@ -48,6 +48,7 @@ import {
   markVariable,
 } from '../process/process-group.ts';
 import { PythonStarter } from './command/python-starter.ts';
+import type { HostActivity } from './command/spool-file.ts';
 import { ResidentStarter } from './command/resident-starter.ts';
 import { isResident } from '../../base/template/resident.ts';
 import { withChanges } from './setup-shell.ts';
@@ -57,6 +58,7 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { withinRealTime } from '../process/clock.ts';
 import { deferred } from '../../base/async/queues.ts';
 import { hangText } from '../fs/hangs/deadline.ts';
+import { waitThroughErrors, type ErrorWaitPolicy } from '../fs/hangs/error-waits.ts';
 import { watchPool } from '../fs/hangs/pool-watch.ts';
 import { pooledCallsInProgress, watchDirectory } from '../fs/hangs/watched-calls.ts';
 import type { CommandOptions } from './command/options.ts';
@@ -92,6 +94,8 @@ export interface HostConfiguration {
 export interface HostGuard {
   readonly directories: readonly string[];
   readonly deadlineMs: number;
+  /** If omitted, a file operation that fails does not wait for the file system to recover. */
+  readonly errorWaits?: ErrorWaitPolicy | undefined;
 }
 
 /**
@@ -167,6 +171,7 @@ class Host {
   private environment: Readonly<Record<string, string>>;
   private runCount = 0;
   private isSuspended = false;
+  private isStopping = false;
   private isMasterGone = false;
   private readonly permit: RunPermit;
   /** Resolves to a description of the first file operation that hangs. */
@@ -201,11 +206,17 @@ class Host {
     });
   }
 
+  private get activity(): HostActivity {
+    if (this.isStopping || this.isMasterGone) return 'stopping';
+    return this.workers.some(({ run }) => run !== null) ? 'busy' : 'idle';
+  }
+
   private openLog(path: string): LogWriter {
     return new LogWriter(path, (text) => this.sendNotice('log-failed', text));
   }
 
-  private watchFileOperations({ directories, deadlineMs }: HostGuard): void {
+  private watchFileOperations({ directories, deadlineMs, errorWaits }: HostGuard): void {
+    if (errorWaits !== undefined) waitThroughErrors(errorWaits);
     for (const directory of directories) watchDirectory(directory);
     watchPool(() => deadlineMs, {
       onHang: this.hung.resolve,
@@ -304,6 +315,7 @@ class Host {
         for (const worker of this.workers) this.releaseQueue(worker);
         return;
       case 'flockstep-worker-kill-v1':
+        this.isStopping ||= message.lease === undefined;
         for (const worker of this.workers) {
           this.releaseQueue(worker);
           // A request that names no lease applies to every running command.
@@ -384,6 +396,7 @@ class Host {
       worker: worker.number,
       log,
       spool: message.spool,
+      hostActivity: () => this.activity,
       onSpoolFailure: (stream, error) =>
         this.sendNotice(
           'output-cut',

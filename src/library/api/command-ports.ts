@@ -17,6 +17,7 @@ import { programFiles, textsAsPrograms } from '../../host/workers/command/progra
 import { realDependencies } from '../../host/inputs/paths/dependencies.ts';
 import { readCurrentPrograms } from '../../runner/changes/attempt-dependencies.ts';
 import { callDeadlineMs } from '../../host/fs/hangs/deadline.ts';
+import type { ErrorWaitPolicy } from '../../host/fs/hangs/error-waits.ts';
 import { HostedWorkerPool, type PoolOptions } from '../../host/workers/pool.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 import type { HostOptions } from '../options/host-options.ts';
@@ -117,6 +118,20 @@ const expectsWork = (
   (options.rerun === 'changed' && host.equipment?.setup !== undefined) ||
   (directory.listFresh(layout.views) ?? []).length === 0;
 
+/** How the worker host waits for a failing file system. `outputs` are the output directory's paths. */
+const errorWaitsOf = (
+  options: MasterOptions,
+  directory: SharedDirectory,
+  outputs: readonly string[],
+): ErrorWaitPolicy | undefined => {
+  const timeoutMs = outageTimeoutOf(options);
+  const roots = [
+    { directory: directory.hostPath(layout.epochs), scratch: directory.hostPath(layout.temporary) },
+    ...outputs.map((output) => ({ directory: output, scratch: output })),
+  ];
+  return timeoutMs === null ? undefined : { timeoutMs, roots };
+};
+
 export const openCommandPorts = async (
   host: HostOptions,
   options: MasterOptions,
@@ -150,6 +165,7 @@ export const openCommandPorts = async (
         guard: {
           directories: [directory.hostPath(layout.epochs), realOutput],
           deadlineMs: outageTimeoutOf(options) ?? callDeadlineMs(options.memberTtlMs),
+          errorWaits: errorWaitsOf(options, directory, [corpus.output, realOutput]),
         },
         onNotice: (kind, text) => log.warn({ kind }, text),
         onCrash: (trace) =>

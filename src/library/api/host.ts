@@ -52,6 +52,7 @@ import { forgetRenewedNames, renewDirectoryAsync } from '../../host/fs/name-cach
 import { declarationsOf } from '../../base/template/declared-paths.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { OwnDirectories } from '../../jobs/pipelines/step.ts';
+import { waitThroughErrors } from '../../host/fs/hangs/error-waits.ts';
 import { outages } from '../../host/fs/hangs/outages.ts';
 import { outageTimeoutOf } from '../../coordinator/members/outage-policy.ts';
 import { inputFilterOf } from '../../host/inputs/files/filters.ts';
@@ -102,6 +103,11 @@ const controlPorts = (
   const clock = new RealClock();
   let incarnation = newIncarnation();
   const { medium } = directory;
+  const roots = [
+    { directory: dir, scratch: directory.hostPath(layout.temporary) },
+    { directory: output, scratch: output },
+  ];
+  let stopWaiting: (() => void) | undefined;
   const locks = new LockProcess({
     root: dir,
     callTimeoutMs: outageTimeoutMs ?? options.clusterTimeoutMs,
@@ -147,8 +153,12 @@ const controlPorts = (
         outageTimeoutMs,
         kind,
       });
+      // Until the directories have passed these tests, an error means that they are unfit.
+      if (failure === null && outageTimeoutMs !== null)
+        stopWaiting ??= waitThroughErrors({ timeoutMs: outageTimeoutMs, roots });
       return failure ?? '';
     },
+    close: () => stopWaiting?.(),
     roots: [rootObserver('state root', dir), rootObserver('publication root', output)],
     log,
   };
@@ -350,7 +360,10 @@ export const openJobPorts = async (
   const { corpusOf, nextIncarnation } = corpusPorts(corpus, ports, randomIncarnation);
   return {
     ...ports,
-    close: () => corpus.step?.close(),
+    close: async () => {
+      await corpus.step?.close();
+      await ports.close?.();
+    },
     calls: { clusterKey, ...locateCallLogs(directory, journals) },
     corpus: corpusOf,
     store: realStore(ports, output, { extendsIndex: true, streamBytesMax: options.outputBytesMax }),

@@ -45,7 +45,12 @@
  * a new file, and a command whose output was lost runs again.
  */
 import { invariant } from '../../base/errors/assert.ts';
-import { FlockstepError, boundedText } from '../../base/errors/errors.ts';
+import {
+  FlockstepError,
+  NO_SPACE_ERRNOS,
+  boundedText,
+  messageOf,
+} from '../../base/errors/errors.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { OutputFile, ResultPort } from '../../base/ports/results.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
@@ -181,7 +186,7 @@ type SealFailure =
   /**
    * The disk lost the staged files, so the command must run again. The ledger is not yet updated.
    */
-  | { readonly lost: true };
+  | { readonly lost: true; readonly errno: string };
 
 export type SuccessOutcome = LedgerDecision | SealFailure;
 
@@ -361,8 +366,9 @@ export class CommitPath {
       return sealed;
     } catch (error) {
       if (isChangedOutput(error)) return { changed: error.message };
-      this.#tolerateLostOutput(error);
-      return { lost: true };
+      const errno = lostOutputErrno(error) ?? '';
+      if (!NO_SPACE_ERRNOS.has(errno)) this.#tolerateLostOutput(error);
+      return { lost: true, errno };
     }
   }
 
@@ -573,6 +579,8 @@ export class CommitPath {
     const { clock, options } = this.#context;
     const errno = lostOutputErrno(error);
     if (errno === null) throw error;
+    if (NO_SPACE_ERRNOS.has(errno))
+      throw new FlockstepError('E_NO_SPACE', messageOf(error), { cause: error });
     const lost = (this.#lost ??= { failures: 0, sinceMs: clock.now() });
     lost.failures += 1;
     const retryDecision = decideRetry({

@@ -5,13 +5,14 @@
  */
 import {
   FlockstepError,
+  hasCode,
   isFlockstepError,
   type DeclaredDetails,
 } from '../../base/errors/errors.ts';
 
 /** True for the failure of an fsync itself, as opposed to the open before it. */
 export const isFailedSync = (error: unknown): error is FlockstepError =>
-  isFlockstepError(error) && error.code === 'E_STORE' && error.details.operation === 'sync';
+  hasCode(error, 'E_STORE', 'E_NO_SPACE') && error.details.operation === 'sync';
 
 /** The kernel could not write a command's output. Only running the command again restores it. */
 export const lostOutput = (failedSync: FlockstepError): FlockstepError =>

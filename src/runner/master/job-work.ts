@@ -8,7 +8,8 @@
 import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError, isProgrammingError } from '../../base/errors/errors.ts';
 import { deferred } from '../../base/async/queues.ts';
-import { withRetry } from '../../base/async/retry-policy.ts';
+import { elapsedMs } from '../../coordinator/lifecycle/outcome.ts';
+import { fullDiskOf, withRetry } from '../../base/async/retry-policy.ts';
 import type { Explorer, ExplorerContext } from '../explore/explorer.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import { DESPITE_QUIET } from '../../base/ports/log.ts';
@@ -148,6 +149,20 @@ export class JobWork {
     this.changes =
       commands && new commands.Changes(firstMembership, this.hooks.fatal, () => this.parts.run);
     this.notices = new StartNotices(firstMembership);
+    const fullDisk = fullDiskOf(firstMembership.ports.directory);
+    if (fullDisk === undefined) return;
+    fullDisk.workAtStakeMs = (fullForMs) => this.workAtStakeMs(fullForMs);
+    fullDisk.onSpace = () => firstMembership.ports.wakeup.nudge();
+  }
+
+  /**
+   * For an agent, the work at stake is all that its program had done when the disk filled up. Its
+   * items do not count as running, because the program may itself be waiting for a write.
+   */
+  private workAtStakeMs(fullForMs: number): number {
+    if (this.firstMembership.control.member === undefined)
+      return this.opened?.work.workAtStakeMs ?? 0;
+    return this.lifecycle.hasBegun ? elapsedMs(this.firstMembership) - fullForMs : 0;
   }
 
   /** The open job's components. Throws if the job is not open yet. */

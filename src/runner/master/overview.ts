@@ -5,7 +5,8 @@
  *
  * The overview may be missing. The job does not depend on it, and a failed write is only logged.
  */
-import { messageOf, storeErrnoOf } from '../../base/errors/errors.ts';
+import { messageOf, outageOf, storeErrnoOf } from '../../base/errors/errors.ts';
+import { lacksSpace } from '../../base/async/full-disk.ts';
 import { isServerErrno } from '../../base/errors/file-failure.ts';
 import type { RegisterWriter, SharedDirectory } from '../../base/ports/directory.ts';
 import type { StatusReport } from '../ledger/rules/shard-owners.ts';
@@ -122,7 +123,8 @@ export class OverviewWriter {
     } catch (error) {
       ignoreFailure(error);
       // The next poll writes the whole overview again.
-      if (isServerErrno(storeErrnoOf(error))) return;
+      const mayPass = lacksSpace(error) || outageOf(error) !== undefined;
+      if (mayPass || isServerErrno(storeErrnoOf(error))) return;
       this.isDisabled = true;
       ports.log.warn(
         { error: messageOf(error) },

@@ -51,6 +51,8 @@ interface Parts {
   readonly needsOut: boolean;
   readonly interruptions: Interruptions;
   readonly isDraining: () => boolean;
+  /** Called if an attempt's result is of no use, so that the master does not wait to store it. */
+  readonly onDiscarded: (lease: Lease) => void;
 }
 
 interface Failure {
@@ -75,6 +77,8 @@ export class AttemptOutcome {
   private readonly parts: Parts;
   /** The items whose stage was removed during an attempt on this master. */
   private readonly lostStages = new Set<string>();
+  /** The items that have run out of space on this master before. */
+  private readonly waitedForSpace = new Set<string>();
   private readonly warned = new Set<string>();
 
   constructor(context: WorkContext, parts: Parts) {
@@ -148,14 +152,15 @@ export class AttemptOutcome {
     }
     const isStopped = reason !== null && decodeAttemptFailure(reason) === 'stopped';
     if (!isStopped && NO_SPACE_ERRNOS.has(result.spoolErrno ?? ''))
-      return this.stopForSpace(
+      return this.awaitSpace(
         lease,
         result,
         `ran out of space for its output: ${result.spoolErrno}`,
       );
     if (reason !== null) {
       if (!isStopped) {
-        await this.checkFreeSpace(lease, reason, result);
+        const lackOfSpace = await this.describeLackOfSpace(reason, result);
+        if (lackOfSpace !== null) return this.awaitSpace(lease, result, lackOfSpace);
         if (await this.isStageLost(lease)) return this.runAgain(lease, result);
       }
       const cause = isStopped ? null : failureCauseOf(result, options);
@@ -186,6 +191,8 @@ export class AttemptOutcome {
       await this.context.clock.sleep(500);
     }
     const outcome = await this.parts.commit.commitSuccess(attempt, files);
+    if ('lost' in outcome && NO_SPACE_ERRNOS.has(outcome.errno))
+      return this.awaitSpace(lease, result, `ran out of space for its output: ${outcome.errno}`);
     if ('lost' in outcome) return this.releaseAttempt(lease, result);
     if ('ok' in outcome && outcome.ok && result.suspendedMs !== undefined)
       this.context.onSuspendedResult?.(lease, result.suspendedMs);
@@ -250,33 +257,37 @@ export class AttemptOutcome {
     return this.parts.needsOut || hasSpooledOutput(result);
   }
 
-  /** Throws E_NO_SPACE if the disk is full, or was when the command wrote to {out}. */
-  private async checkFreeSpace(lease: Lease, reason: string, result: CommandResult): Promise<void> {
+  /** Describes a failure if the disk is full, or was when the command wrote to {out}. */
+  private async describeLackOfSpace(reason: string, result: CommandResult): Promise<string | null> {
     const noSpaceText = await this.context.corpus.lacksRoom();
-    if (noSpaceText !== '')
-      return this.stopForSpace(
-        lease,
-        result,
-        `failed (${reason}), probably because ${noSpaceText}`,
-      );
+    if (noSpaceText !== '') return `failed (${reason}), probably because ${noSpaceText}`;
     const line = this.parts.needsOut ? await fullDiskLineOf(result, this.context.corpus) : null;
-    if (line === null) return;
     const advice = 'If freeing space does not help, skip this item with `flockstep cancel`';
-    return this.stopForSpace(lease, result, `failed (${reason}) with "${line}". ${advice}`);
+    return line === null ? null : `failed (${reason}) with "${line}". ${advice}`;
   }
 
   /**
-   * Releases the item without failing it, and throws E_NO_SPACE. The stage is removed first,
-   * because the ledger write may need the space.
+   * Releases the item without failing it, and waits for space. Throws E_NO_SPACE if the master
+   * stops waiting [P-337]. The stage is removed first, because the ledger write may need the space.
+   *
+   * An item that runs out of space again after such a wait may never fit. No free space ends its
+   * second wait, so the master exits once its other commands have finished.
    */
-  private async stopForSpace(lease: Lease, result: CommandResult, what: string): Promise<never> {
-    if (this.hasStage(result))
-      await this.context.corpus.discard(lease.item, lease.token, { needsRoom: true });
-    await this.context.ledger.release(lease);
-    throw new FlockstepError(
-      'E_NO_SPACE',
-      `the command for item ${lease.name ?? lease.item} ${what}`,
-    );
+  private async awaitSpace(lease: Lease, result: CommandResult, what: string): Promise<void> {
+    const { corpus, ledger } = this.context;
+    const mayNeverFit = this.waitedForSpace.has(lease.item);
+    this.parts.onDiscarded(lease);
+    if (this.hasStage(result)) await corpus.discard(lease.item, lease.token, { needsRoom: true });
+    await ledger.release(lease);
+    let isFirstCheck = true;
+    await withRetry(corpus, async () => {
+      const isFull = isFirstCheck || mayNeverFit || (await corpus.lacksRoom()) !== '';
+      isFirstCheck = false;
+      const text = `the command for item ${lease.name ?? lease.item} ${what}`;
+      if (isFull) throw new FlockstepError('E_NO_SPACE', text);
+    });
+    this.waitedForSpace.add(lease.item);
+    await this.reportSettlement(lease, 'released');
   }
 
   /** Releases the item of an attempt that does not count, so that any master can run it again. */

@@ -55,6 +55,12 @@ export class UnstoredResults {
     return stored.then(() => void this.tasks.delete(attempt));
   }
 
+  /** Stops tracking an attempt whose result will not be stored. */
+  forget(lease: Lease): void {
+    for (const attempt of this.tasks.keys())
+      if (attempt.running.lease === lease) this.tasks.delete(attempt);
+  }
+
   /**
    * Lists the attempts. Each is usable only if `isSealed` accepts it once the evicted incarnation
    * has stopped working on it. The next incarnation would not know of a failed fsync, and its own

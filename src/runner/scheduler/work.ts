@@ -16,6 +16,7 @@
  *   A success lifts the hold.
  */
 import { CommitPath } from '../commit/commit.ts';
+import { fullDiskOf } from '../../base/async/retry-policy.ts';
 import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { CommandResult } from '../../base/ports/workers.ts';
@@ -181,6 +182,7 @@ export class Scheduler {
       needsOut: context.workload.stagesOut,
       interruptions: this.interruptions,
       isDraining: () => this.draining,
+      onDiscarded: (lease) => this.unstored.forget(lease),
     });
     const { admission, backlog, contents, outcome, queue, slots } = this;
     this.starter = new AttemptStart(context, {
@@ -403,7 +405,8 @@ export class Scheduler {
     const limit = this.draining ? 0 : this.claimLimit();
     if (this.slots.freeCount > 0) this.interruptions.noteReady();
     this.admission?.recordCapacities();
-    const startsMore = mayStart(this.gate) && !this.backlog.blocksStarts;
+    const isDiskFull = fullDiskOf(this.context.corpus)?.isFull === true;
+    const startsMore = mayStart(this.gate) && !this.backlog.blocksStarts && !isDiskFull;
     const holdsNewItems = startsMore && limit === Infinity && this.failures.holdsNewItems;
     if (holdsNewItems) this.holdNewItems();
     if (startsMore) this.fillSlots();
@@ -716,6 +719,11 @@ export class Scheduler {
     if (result.released === true) return this.track(finish());
     const stored = this.backlog.add(result, finish, evaluated !== undefined);
     this.track(this.unstored.add(attempt, stored));
+  }
+
+  /** The computing time that this master would lose by exiting now (see `FullDisk`). */
+  get workAtStakeMs(): number {
+    return this.running.size > 0 ? Infinity : this.unstored.durationMs;
   }
 
   /** The attempts that this master could continue if it rejoined after an eviction. */

@@ -80,7 +80,7 @@ static const struct {
     {"EMLINK", EMLINK},       {"ENOENT", ENOENT}, {"ENOTEMPTY", ENOTEMPTY}, {"ENOLCK", ENOLCK}, {"ENOSPC", ENOSPC},
     {"ENOSYS", ENOSYS},       {"ENOTCONN", ENOTCONN}, {"EOPNOTSUPP", EOPNOTSUPP},
     {"EPERM", EPERM},         {"EROFS", EROFS},   {"ESTALE", ESTALE}, {"ETIMEDOUT", ETIMEDOUT},
-    {"EXDEV", EXDEV},
+    {"EXDEV", EXDEV},         {"EKEYEXPIRED", EKEYEXPIRED}, {"ESHUTDOWN", ESHUTDOWN},
 };
 
 static int errnoNamed(const char *name) {

@@ -14,6 +14,7 @@ import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
 import { packageFile, packageRoot } from '../../../dist/src/host/process/package-files.js';
 import { COMMAND_HEADER } from '../../../dist/test/tools/pack/launcher.js';
+import { libraryFs } from './library-fs.mjs';
 
 const compiled = join(packageRoot(), 'dist/src');
 const commands = join(packageRoot(), 'dist/src/commands');
@@ -216,6 +217,7 @@ const makeLibrary = async () => {
     entryPoints: { index: 'src/index.ts', group: 'src/group.ts', testing: 'src/testing/index.ts' },
     outdir: library,
     splitting: true,
+    plugins: [libraryFs],
     inject: ['src/host/process/real-timers.ts'],
   });
   const types = await typesOf('testing/index.d.ts', await typesOf('index.d.ts'));

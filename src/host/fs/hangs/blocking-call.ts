@@ -26,12 +26,14 @@ export interface FileCallTarget {
 const INDEX_BY_CALL_NAME = new Map(CALL_NAMES.map((name, index) => [name, index]));
 const NO_CALL = -1;
 /**
- * The indexes of the 32-bit fields in the header of the shared memory. The path follows the header.
+ * The indexes of the 32-bit fields in the header of the shared memory. The errno and the path follow.
  * `NAME` holds an index into `CALL_NAMES`, or `NO_CALL`. `IS_FROZEN` is set by `hold`, and
  * `SLOW_MS` by `markSlow`.
  */
 const [CALLS_BEGUN, NAME, IS_WATCHED, PATH_LENGTH, IS_FROZEN, SLOW_MS] = [0, 1, 2, 3, 4, 5];
-const HEADER_BYTES = 24;
+const ERRNO_LENGTH = 6;
+const HEADER_BYTES = 28;
+const ERRNO_BYTES_MAX = 16;
 const PATH_BYTES_MAX = 4096;
 
 /**
@@ -42,6 +44,7 @@ const PATH_BYTES_MAX = 4096;
 export class BlockingCall {
   readonly memory: SharedArrayBuffer;
   private readonly header: Int32Array;
+  private readonly errno: Buffer;
   private readonly path: Buffer;
   private target: FileCallTarget | null = null;
 
@@ -50,9 +53,10 @@ export class BlockingCall {
    * instance.
    */
   constructor(memory?: SharedArrayBuffer) {
-    this.memory = memory ?? new SharedArrayBuffer(HEADER_BYTES + PATH_BYTES_MAX);
+    this.memory = memory ?? new SharedArrayBuffer(HEADER_BYTES + ERRNO_BYTES_MAX + PATH_BYTES_MAX);
     this.header = new Int32Array(this.memory, 0, HEADER_BYTES / 4);
-    this.path = Buffer.from(this.memory, HEADER_BYTES);
+    this.errno = Buffer.from(this.memory, HEADER_BYTES, ERRNO_BYTES_MAX);
+    this.path = Buffer.from(this.memory, HEADER_BYTES + ERRNO_BYTES_MAX);
     if (memory === undefined) this.header[NAME] = NO_CALL;
   }
 
@@ -62,8 +66,20 @@ export class BlockingCall {
       this.header[PATH_LENGTH] = this.path.write(target.path);
       this.header[IS_WATCHED] = Number(target.isWatched);
     }
+    this.header[ERRNO_LENGTH] = 0;
     Atomics.add(this.header, CALLS_BEGUN, 1);
     this.header[NAME] = INDEX_BY_CALL_NAME.get(name) ?? NO_CALL;
+  }
+
+  /** Records that the current call is waiting because the file system answers with `errno`. */
+  markFailing(errno: string): void {
+    this.header[ERRNO_LENGTH] = this.errno.write(errno);
+  }
+
+  /** The errno that was passed to `markFailing` since the latest call began, as an optional field. */
+  get failure(): { readonly errno?: string } {
+    const length = this.header[ERRNO_LENGTH];
+    return length === 0 ? {} : { errno: this.errno.toString('utf8', 0, length) };
   }
 
   /**

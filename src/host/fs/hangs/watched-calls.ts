@@ -1,13 +1,15 @@
 /**
  * Records which file system calls of this process are in progress, so that a hung call can be
- * detected and reported.
+ * detected and reported, and passes each failed call to error-waits.ts.
  *
  * It wraps the functions of `node:fs`, which covers every caller, including dependencies. Only
- * flockstep's own executables install the wrappers (install.ts). Importing flockstep as a library
- * leaves `node:fs` unchanged.
+ * flockstep's own executables do that (install.ts). The library wraps a private copy instead
+ * (library-fs.ts).
  */
 import fs from 'node:fs';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
+import { errnoOf } from '../../../base/errors/errors.ts';
+import { isOutageErrno } from '../../../base/errors/file-failure.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { isAtOrBelow } from '../../../base/strings/paths.ts';
 import {
@@ -16,6 +18,9 @@ import {
   type CallName,
   type FileCallTarget,
 } from './blocking-call.ts';
+import { noteWorking } from './directory-probes.ts';
+import { recoverBlocking, recoverPooled, type FailedCall } from './error-waits.ts';
+import { ruleOf } from './repeatable-calls.ts';
 import { outages } from './outages.ts';
 import { OUTAGE_MS_MIN } from '../../../base/records/limits.ts';
 
@@ -37,6 +42,7 @@ const openFiles = new Map<number, FileCallTarget>([
 ]);
 const UNKNOWN_TARGET: FileCallTarget = { path: 'a descriptor', isWatched: false };
 const PROC_FD_PATH = /^\/proc\/self\/fd\/(\d+)(\/.*)$/s;
+/** True in flockstep's own executables, which have a watchdog. */
 let isInstalled = false;
 
 /** Watches calls within this directory and on its ancestors. The path must be absolute. */
@@ -98,27 +104,51 @@ const installWrapper = (owner: object, key: string, name: CallName, wrap: Wrap):
     calls[key] = Object.defineProperties(wrap(name, call), Object.getOwnPropertyDescriptors(call));
 };
 
-/** Runs a blocking call, and reports an outage afterwards if it was slow. */
-const runTimed = <T>(name: CallName, path: string, call: () => T): T => {
-  const beganMs = performance.now();
-  try {
-    return call();
-  } finally {
-    const waitedMs = performance.now() - beganMs;
-    if (waitedMs >= OUTAGE_MS_MIN) outages.reportBlocked({ call: name, path, waitedMs });
-  }
+/** A copy, a link or a rename may fail because of either of its paths. */
+const failedCallOf = ({ name, target, given }: PooledCall): FailedCall => {
+  const hasTwoPaths = name === 'copyFile' || name === 'link' || name === 'rename';
+  const others = hasTwoPaths ? given.slice(0, 2).map((each) => targetOf(each).path) : [];
+  const paths = [...new Set([target.path, ...others])].filter((path) => path.startsWith('/'));
+  return { name, paths, given };
+};
+
+const mayBeOutage = (error: unknown): boolean => isOutageErrno(errnoOf(error) ?? null);
+
+/** The calls whose success shows that their path is a directory. */
+const DIRECTORY_CALLS: ReadonlySet<CallName> = new Set(['mkdir', 'opendir', 'readdir']);
+
+/** Records what a successful call has shown, and the descriptor that it opened. Returns `result`. */
+const noteSuccess = ({ name, target, given }: PooledCall, result: unknown): unknown => {
+  // A lookup with `throwIfNoEntry: false` also returns if its directory is missing.
+  const isMiss = (name === 'stat' || name === 'lstat') && result === undefined;
+  if (typeof given[0] === 'number' || given[0] === undefined || isMiss) return result;
+  // A recursive mkdir succeeds without writing if the directory exists.
+  if (DIRECTORY_CALLS.has(name)) noteWorking(target.path, 'read');
+  else noteWorking(dirname(target.path), name === 'copyFile' ? 'read' : ruleOf(name, given).access);
+  return noteOpened(name, target, result);
 };
 
 /** Runs a blocking call, recording it in `blockingCall` for the watchdog thread. */
-const runBlocking = (name: CallName, target: FileCallTarget, call: () => unknown): unknown => {
+const runBlocking = (record: PooledCall, call: () => unknown): unknown => {
+  const { name, target } = record;
+  // The library and a CLI command that only reads a job have no watchdog thread to time the call.
+  const beganMs = jobDirectories.size === 0 ? performance.now() : null;
   blockingCall.begin(name, target);
   try {
-    // A CLI command that only reads a job has no watchdog thread, so time the call here.
-    const result = jobDirectories.size === 0 ? runTimed(name, target.path, call) : call();
-    return noteOpened(name, target, result);
+    return noteSuccess(record, call());
+  } catch (error) {
+    if (!mayBeOutage(error)) throw error;
+    const onWait = (errno: string): void => {
+      // A call that Node composes of others, such as `readFileSync`, has lost its record by now.
+      if (blockingCall.current === null) blockingCall.begin(name, target);
+      blockingCall.markFailing(errno);
+    };
+    return noteSuccess(record, recoverBlocking(failedCallOf(record), error, call, onWait));
   } finally {
-    const waitedMs = blockingCall.end();
-    if (waitedMs > 0) outages.reportBlocked({ call: name, path: target.path, waitedMs });
+    const markedMs = blockingCall.end();
+    const waitedMs = beganMs === null ? markedMs : performance.now() - beganMs;
+    if (waitedMs >= OUTAGE_MS_MIN)
+      outages.reportBlocked({ call: name, path: target.path, waitedMs, ...blockingCall.failure });
   }
 };
 
@@ -126,7 +156,13 @@ const runBlocking = (name: CallName, target: FileCallTarget, call: () => unknown
 const runPooled = async (record: PooledCall, call: () => unknown): Promise<unknown> => {
   pooledCallsInProgress.add(record);
   try {
-    return noteOpened(record.name, record.target, await call());
+    return noteSuccess(record, await call());
+  } catch (error) {
+    if (!mayBeOutage(error)) throw error;
+    return noteSuccess(
+      record,
+      await recoverPooled(failedCallOf(record), error, async () => call()),
+    );
   } finally {
     pooledCallsInProgress.delete(record);
   }
@@ -142,7 +178,8 @@ const wrapHandle = (handle: { readonly fd?: number }, target: FileCallTarget): v
     if (call !== undefined)
       methods[name] = (...given) =>
         runPooled({ name, target, given: [handle.fd, ...given] }, () => call(...given));
-    if (callSync !== undefined) methods[`${name}Sync`] = () => runBlocking(name, target, callSync);
+    if (callSync !== undefined)
+      methods[`${name}Sync`] = () => runBlocking({ name, target, given: [handle.fd] }, callSync);
   }
 };
 
@@ -157,12 +194,20 @@ const noteOpened = (name: CallName, target: FileCallTarget, result: unknown): un
 const wrapBlocking: Wrap =
   (name, call) =>
   (...given) =>
-    runBlocking(name, targetOfCall(name, given), () => call(...given));
+    runBlocking({ name, target: targetOfCall(name, given), given }, () => call(...given));
 
 const wrapPromiseCall: Wrap =
   (name, call) =>
   (...given) =>
     runPooled({ name, target: targetOfCall(name, given), given }, () => call(...given));
+
+/** Makes a callback-style call, and resolves to the values that it passes to its callback. */
+const valuesOf = (call: Call, given: readonly unknown[]): Promise<unknown[]> =>
+  new Promise((resolve, reject) => {
+    call(...given, (error: Error | null, ...values: unknown[]) =>
+      error ? reject(error) : resolve(values),
+    );
+  });
 
 const wrapCallbackCall: Wrap =
   (name, call) =>
@@ -170,12 +215,19 @@ const wrapCallbackCall: Wrap =
     if (typeof given.at(-1) !== 'function') return call(...given);
     const done = given.pop() as Call;
     const record = { name, target: targetOfCall(name, given), given };
+    const end = (...outcome: unknown[]): void => {
+      pooledCallsInProgress.delete(record);
+      if (!outcome[0]) noteSuccess(record, outcome[1]);
+      done(...outcome);
+    };
     pooledCallsInProgress.add(record);
     try {
       return call(...given, (...outcome: unknown[]) => {
-        pooledCallsInProgress.delete(record);
-        noteOpened(name, record.target, outcome[1]);
-        done(...outcome);
+        if (!mayBeOutage(outcome[0])) return end(...outcome);
+        recoverPooled(failedCallOf(record), outcome[0], () => valuesOf(call, given)).then(
+          (values) => end(null, ...values),
+          end,
+        );
       });
     } catch (error) {
       pooledCallsInProgress.delete(record);
@@ -185,7 +237,7 @@ const wrapCallbackCall: Wrap =
 
 /** Watches a blocking call that does not go through `node:fs`. */
 export const watchBlocking = (name: CallName, descriptor: number, call: () => void): void =>
-  void runBlocking(name, targetOf(descriptor), call);
+  void runBlocking({ name, target: targetOf(descriptor), given: [descriptor] }, call);
 
 /** Like `watchBlocking`, for a call in the thread pool. */
 export const watchPooled = (
@@ -194,23 +246,22 @@ export const watchPooled = (
   call: () => unknown,
 ): Promise<unknown> => runPooled({ name, target: targetOf(descriptor), given: [descriptor] }, call);
 
-/**
- * Times one of a master's frequent blocking calls. This detects outages when flockstep is used as a
- * library, where `node:fs` is not wrapped.
- */
-export const timeBlocking = <T>(name: CallName, path: string, call: () => T): T =>
-  isInstalled ? call() : runTimed(name, path, call);
-
-export const wrapPooledCalls = (): void => {
-  isInstalled = true;
+/** Wraps the asynchronous functions of `calls` and `promises`, which stand for the two modules. */
+export const wrapPooledCalls = (calls: object = fs, promises: object = fs.promises): void => {
+  isInstalled ||= calls === fs;
   for (const name of FS_CALL_NAMES) {
-    installWrapper(fs, name, name, wrapCallbackCall);
-    installWrapper(fs.promises, name, name, wrapPromiseCall);
+    installWrapper(calls, name, name, wrapCallbackCall);
+    installWrapper(promises, name, name, wrapPromiseCall);
   }
 };
 
-export const wrapBlockingCalls = (): void => {
-  for (const name of FS_CALL_NAMES) installWrapper(fs, `${name}Sync`, name, wrapBlocking);
-  installWrapper(fs, 'watch', 'watch', wrapBlocking);
-  installWrapper(fs.realpathSync, 'native', 'realpath', wrapBlocking);
+export const wrapBlockingCalls = (calls: object = fs): void => {
+  for (const name of FS_CALL_NAMES) installWrapper(calls, `${name}Sync`, name, wrapBlocking);
+  installWrapper(calls, 'watch', 'watch', wrapBlocking);
+  const { realpathSync, statSync } = calls as typeof fs;
+  installWrapper(realpathSync, 'native', 'realpath', wrapBlocking);
+  // `existsSync` returns false after any error, whereas `statSync` first waits out an outage.
+  const exists: Call = (path) =>
+    Boolean(unlessFailing(() => statSync(path as string, { throwIfNoEntry: false })));
+  installWrapper(calls, 'existsSync', 'exists', () => exists);
 };

@@ -141,7 +141,7 @@ type Fcntl = (
   descriptor: number,
   command: 'setlk',
   type: number,
-  done: (error: unknown) => void,
+  done: (error: Error | null) => void,
 ) => void;
 
 /**
@@ -154,11 +154,11 @@ const setRecordLock = (descriptor: number, type: number): Promise<unknown> =>
     'fcntl',
     descriptor,
     () =>
-      new Promise((resolve) => {
+      new Promise((resolve, reject) => {
         const fcntl = loadAddon().fcntl as unknown as Fcntl;
-        fcntl(descriptor, 'setlk', type, (error) => resolve(error ?? null));
+        fcntl(descriptor, 'setlk', type, (error) => (error ? reject(error) : resolve(null)));
       }),
-  );
+  ).catch((error: unknown) => error);
 
 /** Makes one non-blocking attempt. The lock belongs to the process: see fcntl-lock.ts. */
 export const tryFcntl = async (descriptor: number, retries = 0): Promise<LockOutcome> => {

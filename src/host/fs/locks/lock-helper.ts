@@ -31,6 +31,7 @@ import { packageFile } from '../../process/package-files.ts';
 import { withTaskLimit } from '../../process/task-limits.ts';
 import { pausingClock } from '../../../base/async/pausing-clock.ts';
 import { RealClock } from '../../process/clock.ts';
+import { errorTimeoutMs } from '../hangs/error-waits.ts';
 import { outages } from '../hangs/outages.ts';
 
 /**
@@ -248,7 +249,7 @@ export class LockHelper {
       this.#queue.shift();
       if (this.#inFlight.length === 0) this.#startedAtMs = performance.now();
       this.#inFlight.push(call);
-      lines += encodeLockMessage(call.request);
+      lines += encodeLockMessage({ ...call.request, timeoutMs: errorTimeoutMs() });
     }
     if (lines !== '') this.#child.process.stdin?.write(lines);
     if (this.load === 0) this.#child.keepAlive(false);

@@ -50,6 +50,9 @@ export type LockProcessRequest =
   | { readonly call: 'read'; readonly handle: Handle }
   | { readonly call: 'close'; readonly handle: Handle };
 
+/** `timeoutMs` is how long the call waits if the file system answers with errors, or 0. */
+export type LockProcessLine = LockProcessRequest & { readonly timeoutMs: number };
+
 export interface OpenedHandle extends FileIdentity {
   readonly handle: Handle;
 }
@@ -78,7 +81,7 @@ export type LockAnswer =
   | { readonly kind: 'value'; readonly value: LockValues[LockProcessRequest['call']] }
   | { readonly kind: 'error'; readonly error: WireError };
 
-export const encodeLockMessage = (message: LockProcessRequest | LockAnswer): string =>
+export const encodeLockMessage = (message: LockProcessLine | LockAnswer): string =>
   `${JSON.stringify(message)}\n`;
 
 const SCALAR_TYPES: ReadonlySet<string> = new Set(['string', 'number', 'boolean']);

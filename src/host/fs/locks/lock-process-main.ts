@@ -7,14 +7,18 @@
  * block in a lock call for as long as the mount hangs. It exits at the end of its input or with its
  * master (host/fs/serving.ts), which releases its locks.
  */
+import '../hangs/install.ts';
 import { invariant } from '../../../base/errors/assert.ts';
 import type { DirectoryAnchor, LockDescriptor } from '../../../base/ports/locks.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { errorTimeoutMs, waitThroughErrors } from '../hangs/error-waits.ts';
 import { loadFlock } from './flock.ts';
 import {
   encodeLockMessage,
   toWireError,
   type Handle,
   type LockAnswer,
+  type LockProcessLine,
   type LockProcessRequest,
   type LockValues,
   type OpenedHandle,
@@ -82,7 +86,13 @@ const serve = async (root: string): Promise<void> => {
   const locks = new FileLocks(root);
   for (const line of requestLines()) {
     try {
-      const value = await perform(locks, JSON.parse(line) as LockProcessRequest);
+      const { timeoutMs, ...request } = JSON.parse(line) as LockProcessLine;
+      if (timeoutMs > errorTimeoutMs())
+        waitThroughErrors({
+          timeoutMs,
+          roots: [{ directory: root, scratch: `${root}/${layout.temporary}` }],
+        });
+      const value = await perform(locks, request);
       answer({ kind: 'value', value });
     } catch (error) {
       answer({ kind: 'error', error: toWireError(error) });

@@ -8,7 +8,6 @@ import { promisify } from 'node:util';
 import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 import type { DirectFile } from '../../../base/ports/directory.ts';
 import { openAsync } from '../descriptors.ts';
-import { timeBlocking } from '../hangs/watched-calls.ts';
 import { closeQuietly, READ_FLAGS } from '../read.ts';
 
 const readAsync = promisify(read);
@@ -27,13 +26,11 @@ export class RealDirectFile implements DirectFile {
 
   read(offset: number, length: number): Uint8Array | null {
     if (this.isClosed) return null;
-    return timeBlocking('read', this.path, () =>
-      unlessFailing(() => {
-        this.descriptor ??= openSync(this.path, this.flags);
-        const bytes = Buffer.allocUnsafe(length);
-        return readSync(this.descriptor, bytes, 0, length, offset) === length ? bytes : null;
-      }),
-    );
+    return unlessFailing(() => {
+      this.descriptor ??= openSync(this.path, this.flags);
+      const bytes = Buffer.allocUnsafe(length);
+      return readSync(this.descriptor, bytes, 0, length, offset) === length ? bytes : null;
+    });
   }
 
   async readInPool(offset: number, length: number): Promise<Uint8Array | null> {
@@ -64,6 +61,6 @@ export class RealDirectFile implements DirectFile {
     const { descriptor } = this;
     if (!this.isClosed || descriptor === null) return;
     this.descriptor = null;
-    timeBlocking('close', this.path, () => closeQuietly(descriptor));
+    closeQuietly(descriptor);
   }
 }

@@ -25,7 +25,6 @@ import { REGISTER_PAGE_BYTES, REGISTER_TAIL_MODULUS } from '../../../base/record
 import type { SyncMode } from '../mount/medium.ts';
 import { createOwnFile, writeAllAt, unlinkQuietlySync } from '../durable.ts';
 import { closeQuietly, openFresh } from '../read.ts';
-import { timeBlocking } from '../hangs/watched-calls.ts';
 
 const NEWLINE = 0x0a;
 const SPACE = 0x20;
@@ -91,10 +90,6 @@ class RegisterFile implements RegisterWriter {
   }
 
   write(line: Uint8Array, sequence: number, inBurst = false): void {
-    timeBlocking('write', this.#path, () => this.writeLine(line, sequence, inBurst));
-  }
-
-  private writeLine(line: Uint8Array, sequence: number, inBurst: boolean): void {
     const capacity = this.#capacity;
     invariant(this.#descriptor !== null, 'a register is written only before it is closed');
     invariant(Number.isSafeInteger(sequence) && sequence >= 0, 'register sequence is a count');

@@ -14,14 +14,14 @@
 import { createHash, type Hash } from 'node:crypto';
 import { isUtf8 } from 'node:buffer';
 import { join } from 'node:path';
-import { errnoOf, NO_SPACE_ERRNOS } from '../../../base/errors/errors.ts';
+import { errnoOf, outageOf, NO_SPACE_ERRNOS } from '../../../base/errors/errors.ts';
 import { isServerErrno } from '../../../base/errors/file-failure.ts';
 import { RESULT_TAIL_BYTES, STDOUT_KEPT_BYTES } from '../../../base/records/limits.ts';
 import { wholeCharactersLength } from '../../../base/records/result.ts';
 import type { LogRecord } from '../../../base/records/generated/log-record.ts';
 import type { CommandResult, OutputSpool, StreamDigest } from '../../../base/ports/workers.ts';
 import { NO_BYTES, OutputLimit, TailBuffer } from './output-limit.ts';
-import { SpoolFile } from './spool-file.ts';
+import { SpoolFile, type HostActivity } from './spool-file.ts';
 import type { CommandOptions } from './options.ts';
 
 export type StreamName = 'stdout' | 'stderr';
@@ -73,6 +73,8 @@ export interface OutputOptions {
   readonly log: (record: OutputRecord) => void;
   /** Where to write streams that exceed the inline size. Without it, the excess is not stored. */
   readonly spool?: OutputSpool | undefined;
+  /** Decides how long output waits for space on a full disk. */
+  readonly hostActivity?: () => HostActivity;
   readonly onSpoolFailure: (stream: StreamName, error: Error) => void;
 }
 
@@ -84,6 +86,7 @@ type OutputEnd = Required<Pick<CommandResult, 'stdoutBase64' | 'stderrBase64'>> 
 
 export class CommandOutput {
   private readonly options: OutputOptions;
+  private readonly startedAtMs = performance.now();
   private readonly streams: Record<StreamName, StreamState>;
   /** Consecutive output of one stream that has not been logged yet. */
   private pending: { stream: StreamName; at: number; chunks: Buffer[]; bytes: number } | null =
@@ -141,20 +144,21 @@ export class CommandOutput {
     if (spool === undefined) return null;
     if (state.spool === null) {
       const path = join(spool.directory, stream);
-      state.spool = new SpoolFile(path, (error) => this.noteSpoolFailure(stream, error));
+      state.spool = new SpoolFile(path, {
+        startedAtMs: this.startedAtMs,
+        hostActivity: this.options.hostActivity ?? (() => 'idle'),
+        onFailure: (error) => this.noteSpoolFailure(stream, error),
+      });
       void state.spool.write(Buffer.concat(state.kept));
     }
     return state.spool.write(rest);
   }
 
-  /**
-   * A failed write is not retried, because the error may refer to earlier data that the kernel has
-   * already discarded.
-   */
   private noteSpoolFailure(stream: StreamName, error: Error): void {
     const errno = errnoOf(error) ?? '';
     this.streams[stream].spoolMatchesLog = false;
-    if (isServerErrno(errno) || NO_SPACE_ERRNOS.has(errno)) this.spoolErrno ??= errno;
+    const isCurable = isServerErrno(errno) || NO_SPACE_ERRNOS.has(errno);
+    if (isCurable || outageOf(error) !== undefined) this.spoolErrno ??= errno;
     this.options.onSpoolFailure(stream, error);
   }
 

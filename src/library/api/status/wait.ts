@@ -10,6 +10,7 @@ import { readStoredArguments } from '../../../jobs/batch/arguments.ts';
 import { allocationsOf } from '../../../jobs/batch/queue.ts';
 import { MISSING_MS } from '../../../jobs/batch/rules/queue-plan.ts';
 import type { StoredSubmission } from '../../../jobs/batch/submission.ts';
+import { followThroughOutages } from './outage-wait.ts';
 import { RealClock } from '../../../host/process/clock.ts';
 import { findJob, portsOf, type JobReader } from '../../../jobs/reader/open.ts';
 import { readState } from '../../../jobs/reader/state.ts';
@@ -289,9 +290,16 @@ interface WaitForJobOptions {
  * Waits until the job in the coordination directory `dir` ends. If the signal is aborted, rejects
  * with its reason.
  */
-export const waitForJob = async (
+export const waitForJob = (
+  dir: string,
+  options: WaitForJobOptions,
+): Promise<WaitOutcome & { status: Status }> =>
+  followThroughOutages((onPolled) => pollUntilEnd(dir, options, onPolled), options.signal);
+
+const pollUntilEnd = async (
   dir: string,
   { onStatus, signal }: WaitForJobOptions,
+  onPolled: () => void,
 ): Promise<WaitOutcome & { status: Status }> => {
   const follower = new StatusFollower(dir);
   const clock = new RealClock();
@@ -305,6 +313,7 @@ export const waitForJob = async (
   for (;;) {
     signal?.throwIfAborted();
     await follower.poll();
+    onPolled();
     const { status } = follower;
     const needsCheck =
       mayHaveEnded(status) || (status.state === 'queued' && stuckStepOf(status) !== undefined);

@@ -1,0 +1,142 @@
+/**
+ * Tests outages in which the file system answers with errors. The fault shim makes every call under
+ * one directory fail, until the test has seen the master wait.
+ */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, it, type TestContext } from 'node:test';
+import { flockstep, makeFixture, waitUntil } from '../process/cli-helpers.ts';
+import { command } from '../support/command.ts';
+import { capture } from '../support/processes.ts';
+import { shimForSuite, shimMissing } from './shim.ts';
+
+const WAIT = 'echo "$1" >>starts; until [ -e go ]; do sleep 0.2; done';
+
+const failing = (errno: string, path: string) =>
+  ['change', 'open', 'read', 'stat'].map((call) => `${call} fail ${errno} * ${path}`);
+
+describe('a file system that answers with errors', { skip: shimMissing, concurrency: true }, () => {
+  const shim = shimForSuite();
+
+  const setUp = (t: TestContext) => {
+    const { path } = makeFixture(t, 0);
+    const rulesFile = join(path, 'rules');
+    const environment = { ...shim.alone(rulesFile, []) };
+    const startsPath = join(path, 'starts');
+    const starts = () =>
+      existsSync(startsPath) ? readFileSync(startsPath, 'utf8').trim().split('\n').toSorted() : [];
+    return {
+      path,
+      environment,
+      starts,
+      output: join(path, 'job'),
+      setRules: (rules: string[]) => shim.alone(rulesFile, rules),
+      struck: () => shim.struck(rulesFile),
+      release: () => writeFileSync(join(path, 'go'), ''),
+      run: (options: string[], script: string, items = ['a', 'b']) =>
+        flockstep(
+          t,
+          ['run', '-j', '2', '--output', 'job', ...options, '--', 'sh', '-c', script, 'sh', '{}']
+            .concat(':::')
+            .concat(items),
+          { cwd: path, environment },
+        ),
+      atWork: (count = 2) => waitUntil(() => starts().length === count, 'the commands run'),
+    };
+  };
+
+  it('P-336: an expired ticket restarts no command, and the warning names the remedy', async (t) => {
+    const site = setUp(t);
+    const run = site.run([], `seq 100000; ${WAIT}; seq 100000`);
+    await site.atWork();
+    site.setRules(failing('EKEYEXPIRED', `${site.output}/`));
+    site.release();
+    await waitUntil(() => /EKEYEXPIRED.*kinit/.test(run.words()), 'the warning');
+    site.setRules([]);
+    const { status, stderr } = await run.ended;
+    assert.deepEqual([status, site.starts()], [0, ['a', 'b']], stderr);
+    assert.doesNotMatch(stderr, /during shutdown/i);
+    const { stdout } = await command(['results', site.output, '--print']);
+    assert.equal(stdout.split('\n').length - 1, 400_000);
+  });
+
+  it('P-336: an outage of the disk with the declared paths fails no item', async (t) => {
+    const site = setUp(t);
+    mkdirSync(join(site.path, 'made'));
+    const script = `echo "$1" >"made/$1"; ${WAIT}`;
+    const run = site.run(['--makes', 'made/{}'], script, ['a', 'b', 'c']);
+    await site.atWork();
+    site.setRules(failing('ESHUTDOWN', `${site.path}/made`));
+    site.release();
+    await waitUntil(() => /made.*ESHUTDOWN/.test(run.words()), 'the warning');
+    site.setRules([]);
+    const { status, stderr } = await run.ended;
+    assert.deepEqual([status, site.starts()], [0, ['a', 'b', 'c']], stderr);
+  });
+
+  it('P-336: a command runs again if the sync of its output failed in an outage @mutants', async (t) => {
+    const site = setUp(t);
+    const run = site.run(['--dir', 'state'], `${WAIT}; echo data >{out}/data`, ['a']);
+    await site.atWork(1);
+    site.setRules([`fsync fail EIO * ${site.output}/`]);
+    site.release();
+    const isProbed = () => site.struck().some((line) => /\/job\/\.[0-9a-f]{32}$/.test(line));
+    await waitUntil(isProbed, 'the probe fails');
+    site.setRules([]);
+    const { status, stderr } = await run.ended;
+    assert.deepEqual([status, site.starts()], [0, ['a', 'a']], stderr);
+  });
+
+  it('P-336: the run ends with the error and status 69 at the outage timeout', async (t) => {
+    const site = setUp(t);
+    const run = site.run(['--outage-timeout', '20'], WAIT);
+    await site.atWork();
+    site.setRules(failing('EROFS', `${site.output}/`).slice(0, 1));
+    const { status, stderr } = await run.ended;
+    assert.equal(status, 69, stderr);
+    assert.match(stderr, /EROFS.*--outage-timeout/);
+  });
+
+  it('a deleted job directory is no outage', async (t) => {
+    const site = setUp(t);
+    const run = site.run([], WAIT);
+    await site.atWork();
+    rmSync(site.output, { recursive: true, maxRetries: 10 });
+    site.release();
+    const { status, stderr } = await run.ended;
+    assert.notEqual(status, 0);
+    assert.doesNotMatch(stderr, /file system failing/);
+  });
+
+  it('P-336: runMaster waits too, reports the error, and leaves node:fs unchanged', async (t) => {
+    const site = setUp(t);
+    const program = `
+      import fs from 'node:fs';
+      const { openSync } = fs;
+      const { openHost, runMaster } = await import('${import.meta.resolve('flockstep')}');
+      const options = { command: ['sh', '-c', ${JSON.stringify(WAIT)}, 'sh', '{}'] };
+      const ports = await openHost({ input: 'in', output: 'job', create: true }, options);
+      const onEvent = ({ kind, errno }) => kind === 'outage' && console.log(errno);
+      const { exitCode } = await runMaster(options, ports, { onEvent });
+      console.log(exitCode, fs.openSync === openSync);`;
+    writeFileSync(join(site.path, 'in/item'), 'item');
+    const env = { ...process.env, ...site.environment };
+    const child = spawn(process.execPath, ['--input-type=module', '-e', program], {
+      cwd: site.path,
+      env,
+    });
+    t.after(() => child.kill('SIGKILL'));
+    const { ended } = capture(child);
+    await site.atWork(1);
+    site.setRules(failing('EACCES', `${site.output}/`));
+    // The master and its worker host each probe once a second, and ten seconds are an outage.
+    const probes = () => site.struck().filter((line) => /\/\.[0-9a-f]{32}$/.test(line)).length;
+    await waitUntil(() => probes() > 24, 'the master has waited');
+    site.setRules([]);
+    site.release();
+    const { stdout, stderr } = await ended;
+    assert.deepEqual([stdout, site.starts().length], ['EACCES\n0 true\n', 1], stderr);
+  });
+});
