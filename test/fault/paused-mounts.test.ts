@@ -81,17 +81,16 @@ const awaitWarning = ({ words }: Running): Promise<void> =>
   waitUntil(() => words().includes('not responding'), 'the warning', WAIT_MS);
 
 describe('a paused mount', { skip: bindfsMissing, concurrency: true, timeout: 300_000 }, () => {
-  it('a paused mount suspends the running command, and both run and why report the outage', async (t) => {
+  it('the only master lets its command run on a paused mount, and both run and why report the outage', async (t) => {
     const site = siteOf(t);
     const run = site.start('a', `run --quiet ${TIMING} ${site.command} ::: x`);
     await site.awaitStarts(1);
     site.signalServer('a', 'SIGSTOP');
     await awaitWarning(run);
+    // With other masters, the permit would have expired within a second of the warning.
+    await sleep(3_000);
     const pid = Number.parseInt(site.starts().join());
-    await waitUntil(
-      () => withDescendants(pid).some((each) => processState(each)?.isStopped),
-      'the suspension',
-    );
+    assert.ok(withDescendants(pid).every((each) => processState(each)?.isStopped !== true));
     site.signalServer('a', 'SIGCONT');
     site.release('a');
     const { status, stderr } = await run.ended;
