@@ -8,6 +8,7 @@
  * updated [P-84].
  */
 import { FlockstepError, boundedText, hasCode, type ErrorCode } from '../../base/errors/errors.ts';
+import type { Clock } from '../../base/ports/clock.ts';
 import type { ClientIdentity, LocalObservation } from '../../base/ports/identity.ts';
 import type { Reach } from '../../base/ports/reach.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -73,6 +74,17 @@ export interface EntryContext<O = MembershipOptions, P = ControlPorts> {
   readonly beforeFounding?: (latest: View | null) => Promise<void>;
 }
 
+const createRetryPolicy = (
+  { options, control, ports: { log } }: EntryContext,
+  clock: Clock,
+  failure: FirstError,
+  signal: AbortSignal,
+): RetryPolicy => {
+  const isStopping = (): boolean => control.now.aborted || failure.error !== null;
+  const fullDisk = new FullDisk({ clock, log, timeoutMs: outageTimeoutOf(options), isStopping });
+  return new RetryPolicy({ clock, log, memberTtlMs: options.memberTtlMs, signal, fullDisk });
+};
+
 /**
  * Enters a view and calls `run` as its member. Afterwards, the caller must close the ports (the
  * interfaces to files, locks and timers) with `closePorts`.
@@ -84,16 +96,11 @@ export const enterView = async <O extends MembershipOptions, P extends ControlPo
   const { options, control, clusterKey } = given;
   const lifetime = new Lifetime();
   const clock = lifetime.clock(given.ports.clock);
-  const { log } = given.ports;
   const writeMode = createWriteModeControl(given, clock);
   const failure = new FirstError();
   let own: OwnRegister | null = null;
   const heartbeatStop = new AbortController();
-  const { memberTtlMs } = options;
-  const isStopping = (): boolean => control.now.aborted || failure.error !== null;
-  const fullDisk = new FullDisk({ clock, log, timeoutMs: outageTimeoutOf(options), isStopping });
-  const { signal } = heartbeatStop;
-  const retryPolicy = new RetryPolicy({ clock, log, memberTtlMs, signal, fullDisk });
+  const retryPolicy = createRetryPolicy(given, clock, failure, heartbeatStop.signal);
   const ports = {
     ...retryingPorts(given.ports, retryPolicy),
     clock,

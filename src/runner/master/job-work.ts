@@ -298,49 +298,19 @@ export class JobWork {
 
   /** Creates the ledger and the scheduler on the first call. Later calls only update the run. */
   open({ shards, ...run }: { readonly shards: number } & Run, membership: Membership): void {
-    const { revision, outdated, selection } = run;
     if (this.opened !== null) {
-      const isOtherSelection = selection !== this.opened.run.selection;
+      const isOtherSelection = run.selection !== this.opened.run.selection;
       this.opened.run = run;
       // The selection changes if a master that had never opened the job becomes root. Scan again to
       // add this master's inputs to the new selection.
       if (isOtherSelection && this.lifecycle.hasBegun) this.scan({ rank: 0, size: 1 });
       return;
     }
-    const { options, ports, incarnation, view, control } = membership;
-    const { directory, clock, random, log } = ports;
-    const locks = locksOfKind(ports.locks, () => membership.lock.kind);
+    const { options, ports, view, control } = membership;
+    const { directory, clock } = ports;
     const corpus = ports.corpus(view.epoch);
     this.hasInputOptions = corpus.namesInputs?.() !== false;
-    const ledger = new Ledger(
-      {
-        epoch: view.epoch,
-        shards,
-        view: view.view,
-        incarnation,
-        members: view.members.map((member) => member.incarnation),
-        maxAttempts: options.maxAttempts,
-        retryDelaysMs: options.retryDelaysMs ?? [],
-        host: membership.observation.identity?.host ?? '',
-        revision,
-        outdated,
-        ...this.changes?.rerunRule(run),
-        selection,
-        scope: options.scope,
-        retriesFailed: options.retryFailed === true,
-        ...(options.feedback ? { filesOf: (...result) => corpus.resultFiles(...result) } : {}),
-        ...this.heldCancels(corpus),
-        opener: createLedgerOpener(ports, membership.requests),
-        isFirstView: view.cause.kind === 'founded',
-        mayPublish: this.hooks.hasValidProof,
-        batchDelayMs: () => this.opened?.work.batchDelayMs ?? 0,
-        // `--max-failures` counts the failures in the ledger, so with that option they must be
-        // written at once rather than batched.
-        batchesFailures: options.maxFailures === undefined,
-        snapshotEvery: options.snapshotEvery,
-      },
-      { directory, locks, clock, random, log },
-    );
+    const ledger = this.createLedger(shards, run, membership, corpus);
     invariant(this.pool !== null, 'the workers are started before the job is opened');
     const { workload, explorer, hybrid } = this.openWorkload(ledger, corpus);
     const work = new Scheduler({
@@ -371,6 +341,47 @@ export class JobWork {
     const mapCalls = this.createMapCalls(work, ledger, corpus);
     this.opened = { ledger, work, corpus, run, mapCalls, workload, explorer, hybrid };
     for (const worker of this.readyEarly.splice(0)) work.workerReady(worker);
+  }
+
+  private createLedger(
+    shards: number,
+    run: Run,
+    membership: Membership,
+    corpus: CorpusPort,
+  ): Ledger {
+    const { revision, outdated, selection } = run;
+    const { options, ports, incarnation, view } = membership;
+    const { directory, clock, random, log } = ports;
+    const locks = locksOfKind(ports.locks, () => membership.lock.kind);
+    return new Ledger(
+      {
+        epoch: view.epoch,
+        shards,
+        view: view.view,
+        incarnation,
+        members: view.members.map((member) => member.incarnation),
+        maxAttempts: options.maxAttempts,
+        retryDelaysMs: options.retryDelaysMs ?? [],
+        host: membership.observation.identity?.host ?? '',
+        revision,
+        outdated,
+        ...this.changes?.rerunRule(run),
+        selection,
+        scope: options.scope,
+        retriesFailed: options.retryFailed === true,
+        ...(options.feedback ? { filesOf: (...result) => corpus.resultFiles(...result) } : {}),
+        ...this.heldCancels(corpus),
+        opener: createLedgerOpener(ports, membership.requests),
+        isFirstView: view.cause.kind === 'founded',
+        mayPublish: this.hooks.hasValidProof,
+        batchDelayMs: () => this.opened?.work.batchDelayMs ?? 0,
+        // `--max-failures` counts the failures in the ledger, so with that option they must be
+        // written at once rather than batched.
+        batchesFailures: options.maxFailures === undefined,
+        snapshotEvery: options.snapshotEvery,
+      },
+      { directory, locks, clock, random, log },
+    );
   }
 
   private createMapCalls(work: Scheduler, ledger: Ledger, corpus: CorpusPort): MapCalls | null {

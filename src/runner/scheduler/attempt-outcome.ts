@@ -167,6 +167,12 @@ export class AttemptOutcome {
       await this.fail(lease, reason, { final: false, result, cause });
       return;
     }
+    return this.publish(lease, result);
+  }
+
+  /** Commits the output of a command that has succeeded. */
+  private async publish(lease: Lease, result: CommandResult): Promise<void> {
+    const { corpus, options } = this.context;
     this.context.ledger.claims.recordSuccess();
     let files: OutputFile[] = [];
     if (this.parts.needsOut) {
