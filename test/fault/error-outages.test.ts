@@ -4,11 +4,13 @@
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { flockstep, makeFixture, waitUntil } from '../process/cli-helpers.ts';
 import { command } from '../support/command.ts';
+import { MountFixture, mountsMissing } from '../support/mounts.ts';
 import { capture } from '../support/processes.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
 
@@ -97,6 +99,68 @@ describe('a file system that answers with errors', { skip: shimMissing, concurre
     const { status, stderr } = await run.ended;
     assert.equal(status, 69, stderr);
     assert.match(stderr, /EROFS.*--outage-timeout/);
+  });
+
+  it(
+    'P-336: the wait continues while the file system is unmounted',
+    { skip: mountsMissing },
+    async (t) => {
+      const site = setUp(t);
+      const mounts = new MountFixture(t);
+      const mountDisk = () =>
+        assert.equal(mounts.mount('disk', ['--bind', join(site.path, 'in')]), '');
+      mountDisk();
+      const disk = join(mounts.root, 'disk');
+      const script = `echo "$1" >"${disk}/made/$1"; ${WAIT}`;
+      mkdirSync(join(disk, 'made'));
+      const run = site.run(['--makes', `${disk}/made/{}`], script);
+      await site.atWork();
+      site.setRules(failing('ENOTCONN', disk));
+      site.release();
+      await waitUntil(() => /ENOTCONN/.test(run.words()), 'the warning');
+      mounts.unmount('disk');
+      site.setRules([]);
+      // Several probes find the bare mount point.
+      await sleep(4_000);
+      mountDisk();
+      const { status, stderr } = await run.ended;
+      assert.deepEqual([status, site.starts()], [0, ['a', 'b']], stderr);
+    },
+  );
+
+  it('a directory that a command has made unsearchable is no outage', async (t) => {
+    const site = setUp(t);
+    const made = join(site.path, 'made');
+    mkdirSync(made);
+    const run = site.run(['--makes', 'made/{}'], `echo "$1" >"made/$1"; ${WAIT}`, ['a']);
+    await site.atWork(1);
+    // Root ignores the mode, so the shim imitates its effect.
+    chmodSync(made, 0o644);
+    site.setRules(failing('EACCES', `${made}/`));
+    site.release();
+    const { stderr } = await run.ended;
+    chmodSync(made, 0o755);
+    assert.match(site.struck().join('\n'), /\/made\/\.[0-9a-f]{32}$/m);
+    assert.doesNotMatch(stderr, /file system failing/);
+  });
+
+  it('the job log keeps its lines until the disk has space', async (t) => {
+    const site = setUp(t);
+    const script = `[ "$1" = a ] || until [ -e end ]; do sleep 0.2; done; ${WAIT}`;
+    const run = site.run(['--joblog', 'joblog'], script);
+    await site.atWork(1);
+    site.setRules([`fsync fail ENOSPC * ${site.path}/joblog`]);
+    site.release();
+    await waitUntil(() => site.struck().length > 0, 'an append fails');
+    site.setRules([]);
+    writeFileSync(join(site.path, 'end'), '');
+    const { status, stderr } = await run.ended;
+    const lines = readFileSync(join(site.path, 'joblog'), 'utf8').trimEnd().split('\n');
+    assert.deepEqual(
+      [status, lines.map((line) => line.split('\t')[0])],
+      [0, ['Seq', '1', '2']],
+      stderr,
+    );
   });
 
   it('a deleted job directory is no outage', async (t) => {

@@ -62,6 +62,14 @@ export class MountFixture {
     return why;
   }
 
+  /** Detaches the mount at `name`, even if it is in use. */
+  unmount(name: string): void {
+    const point = `${this.root}/${name}`;
+    const why = run('umount', ['-l', point]);
+    if (why !== '') throw new Error(why);
+    this.#points.splice(this.#points.indexOf(point), 1);
+  }
+
   /** Mounts the directory `back` with bindfs. Each such mount acts as a separate client. */
   bindfs(back: string, name: string, words: readonly string[]): string {
     const point = this.#point(name);

@@ -17,6 +17,8 @@ interface FullDiskOptions {
   readonly timeoutMs: number | null;
   /** True if the user has asked to terminate the commands. */
   readonly isStopping: () => boolean;
+  /** The work at stake that a rejoining master has kept, but not yet resumed. */
+  readonly carriedWorkMs?: (() => number) | undefined;
 }
 
 /** A shorter wait is not worth a warning. It typically precedes the master's exit. */
@@ -52,12 +54,12 @@ export class FullDisk {
    * The caller must call `stopWaiting` with the same `waiter` once it has succeeded or given up.
    */
   keepsWaiting(waiter: object, cause: string): boolean {
-    const { clock, log, timeoutMs, isStopping } = this.options;
+    const { clock, log, timeoutMs, isStopping, carriedWorkMs } = this.options;
     if (timeoutMs === null || isStopping()) return false;
     this.waiters.add(waiter);
     const wait = (this.wait ??= { clock: pausingClock(clock), idleSinceMs: 0, hasWarned: false });
     const nowMs = wait.clock.now();
-    const stakeMs = this.workAtStakeMs(nowMs);
+    const stakeMs = this.workAtStakeMs(nowMs) + (carriedWorkMs?.() ?? 0);
     if (stakeMs === Infinity) wait.idleSinceMs = nowMs;
     if (nowMs - wait.idleSinceMs >= Math.min(stakeMs, timeoutMs)) return false;
     if (wait.hasWarned || nowMs < WARNING_MS) return true;

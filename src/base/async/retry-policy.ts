@@ -207,6 +207,7 @@ export class RetryPolicy {
     const nextPauseMs = doublingPauses(DELAY_MS, DELAY_MS_MAX);
     return retryLoop(step, (thrown, failures) => {
       const error = wrapFileError(thrown);
+      if (lacksSpace(error) && this.#abandoned.has(error)) throw error;
       if (!this.shouldRetry(error, sinceMs, failures))
         throw withRetryTime(error, clock.now() - sinceMs);
       if (failures === 1)

@@ -64,6 +64,8 @@ export interface EntryContext<O = MembershipOptions, P = ControlPorts> {
   readonly isolatedCode?: ErrorCode;
   /** True if this master had the job open, was dropped, and is now rejoining. */
   readonly isReturning?: boolean;
+  /** The computing time that a rejoining master would lose by exiting before it has resumed. */
+  readonly carriedWorkMs?: () => number;
   /** Reads user requests, such as `stop`, while the master waits for a view. */
   readonly requests?: {
     begin(ports: ControlPorts): Promise<void>;
@@ -75,13 +77,19 @@ export interface EntryContext<O = MembershipOptions, P = ControlPorts> {
 }
 
 const createRetryPolicy = (
-  { options, control, ports: { log } }: EntryContext,
+  { options, control, ports: { log }, carriedWorkMs }: EntryContext,
   clock: Clock,
   failure: FirstError,
   signal: AbortSignal,
 ): RetryPolicy => {
   const isStopping = (): boolean => control.now.aborted || failure.error !== null;
-  const fullDisk = new FullDisk({ clock, log, timeoutMs: outageTimeoutOf(options), isStopping });
+  const fullDisk = new FullDisk({
+    clock,
+    log,
+    timeoutMs: outageTimeoutOf(options),
+    isStopping,
+    carriedWorkMs,
+  });
   return new RetryPolicy({ clock, log, memberTtlMs: options.memberTtlMs, signal, fullDisk });
 };
 

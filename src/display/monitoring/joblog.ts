@@ -2,13 +2,16 @@
  * Implements `--joblog`: one line per finished item, in the format of GNU parallel.
  *
  * Guarantee: the masters of a job write to a regular file one at a time (joblog-lock.ts), and write
- * only whole lines. Nothing more is written after a write fails.
+ * only whole lines. After an outage or on a full disk, the lines are kept and written later. Nothing
+ * more is written after any other failure.
  */
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { lacksSpace } from '../../base/async/full-disk.ts';
 import { invariant } from '../../base/errors/assert.ts';
-import { storeError, type FlockstepError } from '../../base/errors/errors.ts';
+import { errnoOf, outageOf, storeError, type FlockstepError } from '../../base/errors/errors.ts';
+import { isFullDiskErrno } from '../../base/errors/file-failure.ts';
 import { closeQuietly } from '../../host/fs/read.ts';
 import { appendLines, isClosedPipe, writeAll } from '../../host/fs/user-files.ts';
 import type { JoblogLock } from './joblog-lock.ts';
@@ -16,6 +19,7 @@ import type { EndedCommand } from './ended-items.ts';
 
 /** The minimum pause between appends, so that the lines of fast items share one sync. */
 const PAUSE_MS_MIN = 20;
+const FULL_DISK_POLL_MS = 1_000;
 
 const HEADER_LINE = [
   'Seq',
@@ -66,6 +70,7 @@ export class Joblog {
   private pending = '';
   private writing: Promise<void> | null = null;
   private hasWriteFailed = false;
+  private isClosing = false;
 
   /** Throws E_STORE at once if the file cannot be opened for appending. */
   constructor(path: string, onFailure: (failure: FlockstepError) => void) {
@@ -96,6 +101,7 @@ export class Joblog {
 
   /** Resolves when every line is written, or `onFailure` was called. */
   async close(): Promise<void> {
+    this.isClosing = true;
     await this.writing;
     this.lock?.close();
     if (this.descriptor !== null) closeQuietly(this.descriptor);
@@ -104,7 +110,7 @@ export class Joblog {
   private async writePending(lock: JoblogLock): Promise<void> {
     try {
       do {
-        if (this.descriptor === null) await this.appendUnderLock(lock);
+        if (this.descriptor === null) await this.appendWhenPossible(lock);
         else await writeAll(this.descriptor, Buffer.from(this.takePending()));
       } while (this.pending !== '');
     } catch (error) {
@@ -114,11 +120,28 @@ export class Joblog {
     this.writing = null;
   }
 
+  /** On a full disk, gives up only if an append that began after `close` fails too. */
+  private async appendWhenPossible(lock: JoblogLock): Promise<void> {
+    for (;;) {
+      const isLastTry = this.isClosing;
+      try {
+        return await this.appendUnderLock(lock);
+      } catch (error) {
+        if (outageOf(error) === 'ended') continue;
+        const isFull = isFullDiskErrno(errnoOf(error) ?? null) || lacksSpace(error);
+        if (!isFull || isLastTry) throw error;
+        if (!this.isClosing) await sleep(FULL_DISK_POLL_MS);
+      }
+    }
+  }
+
   private async appendUnderLock(lock: JoblogLock): Promise<void> {
     let heldSinceMs = 0;
-    await lock.hold(() => {
+    await lock.hold(async () => {
       heldSinceMs = performance.now();
-      return appendLines(this.path, `${HEADER_LINE}\n`, this.takePending());
+      const lines = this.pending;
+      await appendLines(this.path, `${HEADER_LINE}\n`, lines);
+      this.pending = this.pending.slice(lines.length);
     });
     // Leaves the lock free at least half of the time, so that other masters get their turn.
     await sleep(Math.max(PAUSE_MS_MIN, performance.now() - heldSinceMs));

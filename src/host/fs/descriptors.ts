@@ -2,7 +2,7 @@
  * Helpers for raw file descriptors. They are used instead of `FileHandle` because the same
  * descriptor gets both asynchronous and synchronous calls.
  */
-import { closeSync, openSync, close, fstat, fsync, open, write } from 'node:fs';
+import { closeSync, openSync, read, close, fstat, fsync, open, write } from 'node:fs';
 import { promisify } from 'node:util';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
@@ -10,6 +10,7 @@ export const closeAsync = promisify(close);
 export const fstatAsync = promisify(fstat);
 export const fsyncAsync = promisify(fsync);
 export const openAsync = promisify(open);
+export const readAsync = promisify(read);
 export const writeAsync = promisify(write);
 
 /**

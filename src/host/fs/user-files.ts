@@ -16,7 +16,14 @@ import { promisify } from 'node:util';
 import { errnoOf } from '../../base/errors/errors.ts';
 import { renameOver, unlinkQuietly } from './durable.ts';
 import { directoryOf, pathBelow } from './file-names.ts';
-import { closeAfter, fstatAsync, fsyncAsync, openAsync, writeAsync } from './descriptors.ts';
+import {
+  closeAfter,
+  fstatAsync,
+  fsyncAsync,
+  openAsync,
+  readAsync,
+  writeAsync,
+} from './descriptors.ts';
 import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
 
 const ftruncateAsync = promisify(ftruncate);
@@ -127,23 +134,38 @@ export const replaceRestricted = (path: string, bytes: Uint8Array): Promise<void
   });
 
 /**
+ * Truncates the file to `size`, unless it has more after that than a part of `bytes`. A failed
+ * write may have waited through an outage, during which another host has appended its own lines.
+ */
+const undoAppend = (path: string, size: number, bytes: Buffer): Promise<void> =>
+  withFile(path, 'r+', async (descriptor) => {
+    const tail = Buffer.alloc(bytes.length + 1);
+    const { bytesRead } = await readAsync(descriptor, tail, 0, tail.length, size);
+    if (bytesRead > 0 && tail.subarray(0, bytesRead).equals(bytes.subarray(0, bytesRead)))
+      await ftruncateAsync(descriptor, size);
+  });
+
+/**
  * Appends `lines` to a regular file, writing `header` first if the file is empty. After a failure,
  * the file is truncated to its previous size, so that it does not end in half a line. The caller
  * must be the only writer.
  */
-export const appendLines = (path: string, header: string, lines: string): Promise<void> =>
-  withFile(path, 'a', async (descriptor) => {
-    const { size } = await fstatAsync(descriptor);
-    const text = size === 0 ? header + lines : lines;
-    if (text === '') return;
-    try {
-      await writeAll(descriptor, Buffer.from(text));
+export const appendLines = async (path: string, header: string, lines: string): Promise<void> => {
+  let undo = (): Promise<void> => Promise.resolve();
+  try {
+    await withFile(path, 'a', async (descriptor) => {
+      const { size } = await fstatAsync(descriptor);
+      const bytes = Buffer.from(size === 0 ? header + lines : lines);
+      if (bytes.length === 0) return;
+      undo = () => undoAppend(path, size, bytes);
+      await writeAll(descriptor, bytes);
       await syncData(descriptor);
-    } catch (error) {
-      await ftruncateAsync(descriptor, size).catch(ignoreFailure);
-      throw error;
-    }
-  });
+    });
+  } catch (error) {
+    await undo().catch(ignoreFailure);
+    throw error;
+  }
+};
 
 /** Writes a whole file without syncing it, and creates its directories. */
 export const writeWithParents = (path: string, bytes: Uint8Array): void => {

@@ -57,6 +57,17 @@ export class CarriedWork {
     return this.cargo?.pool ?? null;
   }
 
+  /**
+   * The computing time that would be lost with the carried attempts. A suspended command is worth
+   * the whole outage timeout, but not Infinity, because it cannot end by itself (see `FullDisk`).
+   */
+  get workAtStakeMs(): number {
+    return (this.cargo?.attempts ?? []).reduce(
+      (sum, { ended }) => sum + (ended?.result.durationMs ?? Number.MAX_SAFE_INTEGER),
+      0,
+    );
+  }
+
   /** Takes the pool from an evicted master, and suspends its commands if they are still running. */
   take(pool: WorkerPool, attempts: readonly UnsettledAttempt[], revision: number): void {
     const results: CommandResult[] = [];

@@ -72,6 +72,7 @@ export const runPlainMaster = (
       return new JobRunner({ ...member, ...overrides, ...lasting }, lifecycle, commands);
     },
     resumedCount: () => carried.resumedCount,
+    carriedWorkMs: () => carried.workAtStakeMs,
     discardWork: () => carried.discard(),
     reopensFinishedJob: async () => {
       await carried.discard();

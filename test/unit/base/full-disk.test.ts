@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FullDisk } from '../../../src/base/async/full-disk.ts';
+import { RetryPolicy } from '../../../src/base/async/retry-policy.ts';
+import { storeError } from '../../../src/base/errors/errors.ts';
 import { silentLog } from '../../../src/base/ports/log.ts';
 
 const TIMEOUT_MS = 600_000;
@@ -45,4 +47,30 @@ test('P-337: the outage timeout limits the wait for held results', () =>
 test('a master does not wait for space if it must fail quickly, or is told to stop at once', () => {
   assert.equal(waitOut(() => Infinity, { timeoutMs: null })[0], 0);
   assert.equal(waitOut(() => Infinity, { stopsAtMs: 5_000 })[0], 5_000);
+});
+
+test('P-337: nested steps of a rejoining master wait only once for its carried work', async () => {
+  let nowMs = 0;
+  const clock = {
+    now: () => nowMs,
+    wall: () => 0,
+    sleep: async (ms: number) => void (nowMs += ms),
+  };
+  const shared = { clock, log: silentLog };
+  const fullDisk = new FullDisk({
+    ...shared,
+    timeoutMs: TIMEOUT_MS,
+    isStopping: () => false,
+    carriedWorkMs: () => 60_000,
+  });
+  const { signal } = new AbortController();
+  const policy = new RetryPolicy({ ...shared, memberTtlMs: 30_000, signal, fullDisk });
+  const write = () => {
+    throw storeError('write', 'file', Object.assign(new Error('full'), { code: 'ENOSPC' }));
+  };
+  await assert.rejects(
+    policy.retry(() => policy.retry(write)),
+    { code: 'E_NO_SPACE' },
+  );
+  assert.equal(nowMs, 60_000);
 });

@@ -149,7 +149,10 @@ test('an item with no output gets a result record only if an older row in a resu
 test('output that fails to sync is not committed, and persistent sync failures terminate the master', async () => {
   const { calls, commit, pass } = scene({ seal: () => Promise.reject(failedSync()) });
   for (let token = 1; token <= 10; token++)
-    assert.deepEqual(await commit.commitSuccess(attemptWith({ token }), []), { lost: true });
+    assert.deepEqual(await commit.commitSuccess(attemptWith({ token }), []), {
+      lost: true,
+      errno: 'EIO',
+    });
   pass(MEMBER_TTL_MS);
   await assert.rejects(commit.commitSuccess(attemptWith(), []), {
     code: 'E_STORE',

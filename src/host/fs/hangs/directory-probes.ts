@@ -9,10 +9,12 @@ import { dirname } from 'node:path';
 import { errnoOf } from '../../../base/errors/errors.ts';
 import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { isOutageErrno } from '../../../base/errors/file-failure.ts';
+import { decodeMountEscapes } from '../../../base/mounts/escapes.ts';
 import { isAtOrBelow } from '../../../base/strings/paths.ts';
 
 /** Copies, taken before watched-calls.ts wraps the functions: a probe must never wait. */
-const { closeSync, lstatSync, openSync, unlinkSync, writeSync, fsyncSync } = fs;
+const { closeSync, lstatSync, openSync, statSync, unlinkSync, writeSync, fsyncSync } = fs;
+const realpathSync = fs.realpathSync.native;
 const { lstat, open, unlink } = fs.promises;
 
 export type Access = 'read' | 'write';
@@ -78,18 +80,47 @@ const leftovers = new Set<string>();
 const freshPathIn = (directory: string): string =>
   `${directory}/.${randomBytes(16).toString('hex')}`;
 
-const isFailure = ({ access, isOfJob }: Probe, error: unknown): boolean => {
+/** Whether the mode of the nearest reachable directory explains a denied lookup in `directory`. */
+const isClosedByMode = (directory: string): boolean => {
+  for (let at = directory; at !== dirname(at); at = dirname(at)) {
+    const status = unlessFailing(() => statSync(at));
+    // The group's bits are also the mask of an ACL, so they may apply to any user but the owner.
+    if (status !== null)
+      return (status.mode & (status.uid === process.geteuid?.() ? 0o100 : 0o011)) === 0;
+  }
+  return false;
+};
+
+const isFailure = ({ directory, access, isOfJob }: Probe, error: unknown): boolean => {
   ignoreFailure(error);
   const errno = errnoOf(error) ?? null;
-  // A command may make its output directory read-only. If the server denies access instead, the
-  // lookup in the same directory fails too.
-  if (errno === 'EACCES' && access === 'write' && !isOfJob) return false;
+  // A command may change the mode of its directories. If the server denies access instead, the
+  // lookup fails although the mode allows it.
+  if (errno === 'EACCES' && !isOfJob) return access === 'read' && !isClosedByMode(directory);
   return isOutageErrno(errno);
 };
 
 const { O_CREAT, O_DIRECTORY, O_EXCL, O_RDONLY, O_WRONLY } = fs.constants;
 const CREATE_FLAGS = O_WRONLY | O_CREAT | O_EXCL;
 const LIST_FLAGS = O_RDONLY | O_DIRECTORY;
+
+/** mount/mount.ts cannot provide this, because its file calls depend on this module. */
+export const listMountPoints = (): string[] =>
+  (unlessFailing(() => fs.readFileSync('/proc/self/mountinfo', 'utf8')) ?? '')
+    .split('\n')
+    .map((line) => decodeMountEscapes(line.split(' ')[4] ?? ''));
+
+/**
+ * Whether a probe has passed only because its file system is unmounted. An administrator often ends
+ * an outage with a remount, and the bare mount point must not be taken for the recovered directory.
+ */
+export const isUnmounted = ({ directory }: Probe, mountsBefore: readonly string[]): boolean => {
+  const current = new Set(listMountPoints());
+  const gone = mountsBefore.filter((mountPoint) => !current.has(mountPoint));
+  if (gone.length === 0) return false;
+  const realPath = unlessFailing(() => realpathSync(directory));
+  return realPath === null || gone.some((mountPoint) => isAtOrBelow(realPath, mountPoint));
+};
 
 /** Whether the probe fails with an error of an outage. A missing directory passes. */
 export const failsProbeSync = (probe: Probe): boolean => {

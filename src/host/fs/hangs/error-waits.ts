@@ -7,16 +7,15 @@
  * call is made again afterwards.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { pausingClock } from '../../../base/async/pausing-clock.ts';
 import { errnoOf, markOutageError, outageOf } from '../../../base/errors/errors.ts';
 import { isOutageErrno } from '../../../base/errors/file-failure.ts';
-import type { Clock } from '../../../base/ports/clock.ts';
-import { RealClock } from '../../process/clock.ts';
 import type { CallName } from './blocking-call.ts';
 import { HANG_TICK_MS } from './deadline.ts';
 import {
   failsProbe,
   failsProbeSync,
+  isUnmounted,
+  listMountPoints,
   probesFor,
   type Probe,
   type ProbedRoot,
@@ -58,8 +57,11 @@ export const waitThroughErrors = (policy: ErrorWaitPolicy): (() => void) => {
 export const errorTimeoutMs = (): number =>
   Math.max(0, ...[...policies].map(({ timeoutMs }) => timeoutMs));
 
-/** For each failing probe, a clock that started at its first failure. */
-const failingSince = new Map<string, Clock>();
+/**
+ * The first failure of each failing probe. Its time is read from a clock that does not pause,
+ * because on a soft mount a single probe can take minutes to fail.
+ */
+const firstFailures = new Map<string, { readonly atMs: number; readonly mounts: string[] }>();
 const keyOf = ({ access, directory }: Probe): string => `${access} ${directory}`;
 
 /** The probes in progress. Concurrent calls share them, so that they do not flood the server. */
@@ -110,15 +112,16 @@ class Recovery {
    */
   noteProbe(probe: Probe, hasFailed: boolean, error: unknown): number | null {
     const key = keyOf(probe);
-    if (!hasFailed) {
-      failingSince.delete(key);
+    const known = firstFailures.get(key);
+    if (!hasFailed && (known === undefined || !isUnmounted(probe, known.mounts))) {
+      firstFailures.delete(key);
       return null;
     }
     const timeoutMs = errorTimeoutMs();
     if (timeoutMs === 0) throw markOutageError(error, 'ongoing');
-    const clock = failingSince.get(key) ?? pausingClock(new RealClock());
-    failingSince.set(key, clock);
-    const lastedMs = clock.now();
+    const first = known ?? { atMs: performance.now(), mounts: listMountPoints() };
+    firstFailures.set(key, first);
+    const lastedMs = performance.now() - first.atMs;
     if (lastedMs >= timeoutMs - WATCHDOG_MARGIN_MS) throw markOutageError(error, 'timed-out');
     this.hasWaited = true;
     this.hasEverWaited = true;

@@ -114,16 +114,13 @@ const failedCallOf = ({ name, target, given }: PooledCall): FailedCall => {
 
 const mayBeOutage = (error: unknown): boolean => isOutageErrno(errnoOf(error) ?? null);
 
-/** The calls whose success shows that their path is a directory. */
-const DIRECTORY_CALLS: ReadonlySet<CallName> = new Set(['mkdir', 'opendir', 'readdir']);
-
 /** Records what a successful call has shown, and the descriptor that it opened. Returns `result`. */
 const noteSuccess = ({ name, target, given }: PooledCall, result: unknown): unknown => {
   // A lookup with `throwIfNoEntry: false` also returns if its directory is missing.
   const isMiss = (name === 'stat' || name === 'lstat') && result === undefined;
   if (typeof given[0] === 'number' || given[0] === undefined || isMiss) return result;
   // A recursive mkdir succeeds without writing if the directory exists.
-  if (DIRECTORY_CALLS.has(name)) noteWorking(target.path, 'read');
+  if (name === 'mkdir') noteWorking(target.path, 'read');
   else noteWorking(dirname(target.path), name === 'copyFile' ? 'read' : ruleOf(name, given).access);
   return noteOpened(name, target, result);
 };

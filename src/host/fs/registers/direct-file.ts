@@ -3,14 +3,11 @@
  * READ request, even if it has cached the data or holds a delegation. Unlike on local disks, no
  * alignment is required (`nfs_file_direct_read` in Linux).
  */
-import { constants, openSync, read, readSync } from 'node:fs';
-import { promisify } from 'node:util';
+import { constants, openSync, readSync } from 'node:fs';
 import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 import type { DirectFile } from '../../../base/ports/directory.ts';
-import { openAsync } from '../descriptors.ts';
+import { openAsync, readAsync } from '../descriptors.ts';
 import { closeQuietly, READ_FLAGS } from '../read.ts';
-
-const readAsync = promisify(read);
 
 export class RealDirectFile implements DirectFile {
   private readonly path: string;

@@ -114,16 +114,20 @@ export class SpoolFile {
 
   private async writeThroughNewDescriptor(): Promise<void> {
     if (!this.wasOpened) await mkdir(dirname(this.path), { recursive: true });
-    const creation = this.wasOpened ? 0 : constants.O_CREAT | constants.O_TRUNC;
+    const isRewrite = this.wasOpened;
+    const creation = isRewrite ? 0 : constants.O_CREAT | constants.O_TRUNC;
     const descriptor = await openAsync(this.path, constants.O_WRONLY | creation, 0o666);
     this.wasOpened = true;
     try {
+      // Linux reports a failed writeback to every new descriptor until a sync has consumed it.
+      if (isRewrite) await fdatasyncAsync(descriptor).catch(ignoreFailure);
       for (;;) {
         while (this.backlog.length > 0) await this.writeBacklog(descriptor);
         if (this.isEnded) break;
         this.fullSinceMs = null;
         await this.backlogGrew.wait();
       }
+      if (isRewrite) await fdatasyncAsync(descriptor);
     } catch (error) {
       await closeAsync(descriptor).catch(ignoreFailure);
       throw error;
