@@ -43,7 +43,6 @@ import queue
 import random
 import re
 import signal
-import stat
 import subprocess
 import sys
 import threading
@@ -207,6 +206,7 @@ _OUTAGE_ERRNOS = frozenset({
     errno.EIO, errno.EACCES, errno.ESHUTDOWN, errno.ENOTCONN, errno.ESTALE, errno.EROFS,
     errno.ETIMEDOUT, getattr(errno, "EKEYEXPIRED", errno.EIO),
 })
+_MISSING_ERRNOS = (errno.ENOENT, errno.ENOTDIR, errno.ENAMETOOLONG, errno.ELOOP)
 _PROBE_INTERVAL_SECONDS = 0.5
 _WARNING_SECONDS = 10
 
@@ -268,20 +268,10 @@ def status_if_present(path: str, *, follows_links: bool = True) -> os.stat_resul
     """None if the path is missing. Unlike `os.path.exists`, it raises if there is no answer."""
     try:
         return through_outages(path, lambda: os.stat(path, follow_symlinks=follows_links))
-    except (FileNotFoundError, NotADirectoryError):
-        return None
-
-
-def is_directory(path: str) -> bool:
-    """Like `os.path.isdir`, but it raises if there is no answer."""
-    status = status_if_present(path)
-    return status is not None and stat.S_ISDIR(status.st_mode)
-
-
-def is_regular_file(path: str) -> bool:
-    """Like `os.path.isfile`, but it raises if there is no answer."""
-    status = status_if_present(path)
-    return status is not None and stat.S_ISREG(status.st_mode)
+    except OSError as error:
+        if error.errno in _MISSING_ERRNOS:
+            return None
+        raise
 
 
 def _nearest_in(directories: set[str], directory: str) -> str | None:

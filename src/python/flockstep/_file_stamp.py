@@ -7,6 +7,8 @@ import os
 import stat
 from typing import Any, Literal, NamedTuple
 
+from ._outages import status_if_present, through_outages
+
 ABSENT = "absent"
 # The most files that are observed for one call.
 FILES_MAX = 500
@@ -36,19 +38,48 @@ def renew_directory(path: str) -> None:
         os.close(os.open(OwnPath(path), os.O_RDONLY | os.O_DIRECTORY))
 
 
+def file_type(path: str, *, follows_links: bool = True) -> int:
+    """A constant such as `stat.S_IFDIR`, or 0 for a path that no call could use.
+
+    Unlike the tests of `os.path`, it waits through an outage, and raises other I/O errors.
+    """
+    try:
+        status = status_if_present(path, follows_links=follows_links)
+    except (PermissionError, ValueError):
+        return 0
+    return 0 if status is None else stat.S_IFMT(status.st_mode)
+
+
+def is_directory(path: str) -> bool:
+    return file_type(path) == stat.S_IFDIR
+
+
+def is_regular_file(path: str) -> bool:
+    return file_type(path) == stat.S_IFREG
+
+
+def name_exists(path: str) -> bool:
+    """True also for a dangling link."""
+    return file_type(path, follows_links=False) != 0
+
+
 def fresh_status(path: Any) -> os.stat_result:
     """Like os.stat, but opens the file, which makes an NFS client ask its server."""
     name = os.fsdecode(path)
+    return through_outages(name, lambda: ask_for_status(name))
+
+
+def ask_for_status(name: str) -> os.stat_result:
     try:
         cached = os.stat(name)
     except FileNotFoundError:
         parent = os.path.dirname(name) or os.curdir
         if os.path.islink(name):
-            return fresh_status(os.path.join(parent, os.readlink(name)))
+            return ask_for_status(os.path.join(parent, os.readlink(name)))
         if parent == name:
             raise
         # A client forgets the absent names of a directory when it sees that it has changed.
-        fresh_status(parent)
+        ask_for_status(parent)
         cached = os.stat(name)
     # NFS, SMB and FUSE mounts have anonymous devices, whose major number is 0.
     if os.major(cached.st_dev) != 0:
@@ -101,7 +132,7 @@ def stamp_of(path: Any) -> str | None:
 def size_and_time(path: str) -> tuple[int, int] | None:
     """Like `stamp_of`, but an NFS client may answer from its cache."""
     try:
-        status = os.stat(path)
+        status = through_outages(path, lambda: os.stat(path))
     except OSError:
         return None
     return (status.st_size, status.st_mtime_ns) if stat.S_ISREG(status.st_mode) else None

@@ -13,6 +13,7 @@ from ._flockstep_error import FlockstepError
 from ._member.pack import Json
 from ._member.states import decode_state
 from ._member.transfer import value_of
+from ._outages import status_if_present
 
 # coordinator/group/iterate/records.ts has the names, and base/records/envelope.ts the digest.
 RECORD_NAME = re.compile(r"([0-9]+-[0-9a-f]{32})\.([0-9]+)\.json")
@@ -21,7 +22,7 @@ RECORD_NAME = re.compile(r"([0-9]+-[0-9a-f]{32})\.([0-9]+)\.json")
 def newest_numbers(folder: str) -> dict[str, int]:
     """By the key of each computation."""
     numbers: dict[str, int] = {}
-    for name in os.listdir(folder) if os.path.isdir(folder) else []:
+    for name in os.listdir(folder) if status_if_present(folder) else []:
         if match := RECORD_NAME.fullmatch(name):
             numbers[match[1]] = max(int(match[2]), numbers.get(match[1], 0))
     return numbers
@@ -59,9 +60,10 @@ def read_value(folder: str, numbers: dict[str, int]) -> Any:
 def folder_of_states(directory: str, epoch: str) -> str:
     """`directory` is a coordination directory, or an output directory that leads to one."""
     link = pathlib.Path(directory, ".flockstep-dir")
-    linked = os.fsdecode(link.read_bytes().rstrip()) if link.exists() else ".flockstep"
+    is_linked = status_if_present(str(link)) is not None
+    linked = os.fsdecode(link.read_bytes().rstrip()) if is_linked else ".flockstep"
     for coordination in directory, os.path.join(directory, linked):
-        if os.path.isdir(folder := os.path.join(coordination, "epochs", epoch)):
+        if status_if_present(folder := os.path.join(coordination, "epochs", epoch)):
             return os.path.join(folder, "iterations")
     raise FlockstepError(
         "E_USAGE",

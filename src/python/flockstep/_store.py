@@ -5,6 +5,7 @@ import base64
 import contextlib
 import errno
 import hashlib
+import itertools
 import json
 import math
 import mmap
@@ -16,6 +17,7 @@ from typing import Any, BinaryIO
 
 from ._file_stamp import version_key
 from ._flockstep_error import FlockstepError
+from ._outages import through_outages
 
 FOLDER = "python"
 # A value of an item has at most 4096 characters, which base64 fills with this many bytes.
@@ -105,7 +107,13 @@ class Store:
         """Returns the file's name once the file is durable, so that a record may name it."""
         name = name_of(content)
         path = os.path.join(self.folder, name)
-        if not self.holds(path, content):
+        tries = itertools.count()
+        # After a failed `fsync`, the file may look complete although it is not stored.
+        through_outages(path, lambda: self._write_once(path, content, next(tries) > 0), writes=True)
+        return name
+
+    def _write_once(self, path: str, content: bytes | memoryview, must_replace: bool) -> None:
+        if must_replace or not self.holds(path, content):
             try:
                 replace_file(path, content)
             except OSError as error:
@@ -114,7 +122,6 @@ class Store:
                     raise
                 replace_file(path, content)
         sync_directory(self.folder)
-        return name
 
     def share(self, content: bytes | memoryview) -> str:
         """Like `write`, for content that many calls have."""
@@ -133,6 +140,9 @@ class Store:
         return False
 
     def read(self, name: str) -> bytes:
+        return through_outages(os.path.join(self.folder, name), lambda: self._read_once(name))
+
+    def _read_once(self, name: str) -> bytes:
         with self._open(name) as file:
             content = file.read()
         self._check(file.name, content)
@@ -140,6 +150,9 @@ class Store:
 
     def private_copy(self, name: str) -> memoryview:
         """Writable. The processes of a host share the pages of a large file until they write."""
+        return through_outages(os.path.join(self.folder, name), lambda: self._copy_once(name))
+
+    def _copy_once(self, name: str) -> memoryview:
         with self._open(name) as file:
             status = os.fstat(file.fileno())
             # Each mapping holds a descriptor, so only large files are mapped.

@@ -30,7 +30,7 @@ if __name__ in ("__main__", "__mp_main__"):
     SPEC.loader.exec_module(sys.modules["flockstep"])
 
 from flockstep._constants import HOST_FAILED, IDENTITY_END, IDENTITY_START, RAISED
-from flockstep._executor.connection import AUTHKEY, Connection
+from flockstep._executor.connection import AUTHKEY, OUTAGE_SECONDS, Connection
 from flockstep._executor.loading import InitializerFailed, Loader, Outdated
 from flockstep._executor.outcome import of_error, of_result
 from flockstep._executor.spawning import pass_on_definitions
@@ -39,6 +39,7 @@ from flockstep._inference.assignments import FRESH_IMPORT, answer_fresh_import
 from flockstep._inference.child_reads import ChildReads
 from flockstep._inference.file_watch import FileWatch, bound_arguments
 from flockstep._inference.fingerprint import sharing_in
+from flockstep._outages import note_working, set_outage_timeout
 from flockstep._store import Store
 
 CHANNEL = 3
@@ -64,6 +65,9 @@ class Worker:
         pass_on_definitions(output)
         FileWatch.child_reads = ChildReads()
         self.store = Store(output)
+        # The script has stored the functions there.
+        note_working(self.store.folder, is_writable=True)
+        note_working(self.store.project)
         self.starts = Starts(self.store)
         self.loader = Loader(self.store, self.untimed)
         self.replies = open(CHANNEL, "wb", closefd=False) if is_resident else None
@@ -182,6 +186,8 @@ def main(output: str, _marker: str, *words: str) -> int:
     faulthandler.enable()
     if AUTHKEY in os.environ:
         multiprocessing.current_process().authkey = bytes.fromhex(os.environ.pop(AUTHKEY))
+    if OUTAGE_SECONDS in os.environ:
+        set_outage_timeout(float(os.environ.pop(OUTAGE_SECONDS)))
     sys.stdout.reconfigure(line_buffering=True)  # type: ignore[attr-defined]
     worker = Worker(urllib.parse.unquote(output), is_resident=not words)
     if not words:

@@ -18,10 +18,12 @@ from concurrent.futures import Future
 from typing import Any, Literal, TypeVar
 
 from .._constants import ENTRIES_MAX
+from .._durations import outage_timeout_seconds
 from .._errors import BrokenExecutor, CallFailed, RemoteTraceback, ResumeWarning
 from .._file_stamp import FILES_MAX
 from .._flockstep_error import FlockstepError
 from .._inference.notices import Notices
+from .._outages import note_working, set_outage_timeout
 from .._store import REMEDY, Store
 from .._stored_names import keep_stored_names
 from . import job, outcome
@@ -183,6 +185,7 @@ class Executor(concurrent.futures.Executor):
         caller = sys._getframe(1)
         self._place = (caller.f_code.co_filename, caller.f_lineno)
         options = {**options, "workers": workers, "nodes": nodes, "rerun": rerun}
+        set_outage_timeout(outage_timeout_seconds(options))
         self._connection = Connection(self._output, options)
         self._reader = threading.Thread(target=self._read, name="flockstep-reader", daemon=True)
         atexit.register(self._at_exit)
@@ -191,6 +194,7 @@ class Executor(concurrent.futures.Executor):
             self._ready.wait()
             if self._cause is not None:
                 raise FlockstepError(*self._cause)
+            note_working(self._output, is_writable=True)
             self._starts.clear()
             self._functions = Functions(
                 self._store, self._notices, initializer, tuple(initargs), max_tasks_per_child

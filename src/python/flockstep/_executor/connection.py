@@ -13,6 +13,7 @@ import threading
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from .._durations import outage_timeout_seconds
 from .._flags import flags_of
 from .._preloads import environment_without_preloads
 from .._runtime_command import WORKER, find_command
@@ -20,6 +21,8 @@ from .._runtime_command import WORKER, find_command
 MESSAGES_PER_LINE = 2000
 # Lets the workers of this host use a `multiprocessing.Manager`. The key is never stored.
 AUTHKEY = "FLOCKSTEP_PYTHON_AUTHKEY"
+# The outage timeout for the workers. It cannot be an argument, which would change the command.
+OUTAGE_SECONDS = "FLOCKSTEP_PYTHON_OUTAGE_SECONDS"
 
 
 class Connection:
@@ -30,6 +33,7 @@ class Connection:
         if not self.is_allowed:
             raise RuntimeError("an imported module cannot create an Executor at import time")
         environment = environment_without_preloads() or dict(os.environ)
+        environment[OUTAGE_SECONDS] = str(outage_timeout_seconds(options))
         if options.get("nodes") is None:
             environment[AUTHKEY] = multiprocessing.current_process().authkey.hex()
         # Braces in a command would be placeholders.

@@ -9,6 +9,7 @@ import pickle
 import sys
 from typing import Any, NamedTuple
 
+from .._file_stamp import name_exists
 from .._flockstep_error import FlockstepError
 from .._inference.command_line import options_digest
 from .._inference.fingerprint import Fingerprint, combine
@@ -117,7 +118,7 @@ class Functions:
     def _changes_between(self, earlier: str | None, present: str) -> list[str]:
         """Names the differences of two records. An early one of 0.1.0 has no ingredients."""
         changes = []
-        if earlier is not None and os.path.exists(os.path.join(self.store.folder, earlier)):
+        if earlier is not None and name_exists(os.path.join(self.store.folder, earlier)):
             with contextlib.suppress(FlockstepError, OSError, KeyError):
                 old, new = (pickle.loads(self.store.read(name)) for name in (earlier, present))
                 if old["python"] != new["python"]:

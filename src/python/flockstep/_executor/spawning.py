@@ -12,6 +12,7 @@ import runpy
 import sys
 from typing import Any
 
+from .._outages import note_working
 from .._pickler import Reduced
 from .._runtime_command import WORKER
 from .._store import Store
@@ -22,6 +23,7 @@ def load_in_child(output: str, record: str, path: list[str], argv: list[str], cw
     sys.path[:], sys.argv = path, argv
     os.chdir(cwd)
     store = Store(output)
+    note_working(store.folder)
     Loaded(store, record, pickle.loads(store.read(record))).activate()
     pass_on_definitions(output)
 

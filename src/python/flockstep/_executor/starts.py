@@ -7,9 +7,12 @@ from __future__ import annotations
 
 import contextlib
 import errno
+import functools
 import os
 import shutil
+import stat
 
+from .._outages import status_if_present, through_outages
 from .._store import Store, refresh_directory
 
 
@@ -22,6 +25,9 @@ class Starts:
     def prepare(self) -> None:
         """Precedes each call that can be cancelled: another executor may have cleared the names."""
         self.is_used = True
+        through_outages(self._folder, self._make_folder, writes=True)
+
+    def _make_folder(self) -> None:
         if not os.path.isdir(self._folder):
             os.makedirs(self._folder, exist_ok=True)
 
@@ -30,16 +36,19 @@ class Starts:
         path = f"{self._folder}/{identity}"
         # A repeated request to a file server can report the directory that it has made itself.
         with contextlib.suppress(OSError):
-            os.mkdir(path)
-        is_prevented = os.path.isdir(path)
+            through_outages(self._folder, lambda: os.mkdir(path), writes=True)
+        status = status_if_present(path)
+        is_prevented = status is not None and stat.S_ISDIR(status.st_mode)
         self.has_prevented |= is_prevented
         return is_prevented
 
     def begin(self, identity: str) -> bool:
         """False if the call is cancelled."""
-        refresh_directory(self._parent)
+        through_outages(self._folder, lambda: refresh_directory(self._parent))
+        path = f"{self._folder}/{identity}"
+        create = functools.partial(os.open, path, os.O_CREAT | os.O_RDONLY, 0o666)
         try:
-            os.close(os.open(f"{self._folder}/{identity}", os.O_CREAT | os.O_RDONLY, 0o666))
+            os.close(through_outages(self._folder, create, writes=True))
         except (IsADirectoryError, FileExistsError):
             return False
         except OSError as error:

@@ -12,7 +12,8 @@ from collections.abc import Collection
 from typing import NamedTuple
 
 from .._constants import ENTRIES_MAX
-from .._file_stamp import ABSENT, UsedFile, fresh_status, size_and_time
+from .._file_stamp import ABSENT, UsedFile, fresh_status, is_directory, name_exists, size_and_time
+from .._outages import through_outages
 from .._store import Store, name_of
 
 # The key of a watched directory has this ending, because the plain path is that of its listing.
@@ -37,23 +38,30 @@ def is_considered(entry: os.DirEntry[str]) -> bool:
     return entry.name in OF_JOB or not IGNORED.fullmatch(entry.name)
 
 
+def first_entries(folder: str) -> list[os.DirEntry[str]]:
+    def scan() -> list[os.DirEntry[str]]:
+        with os.scandir(folder) as listing:
+            return list(itertools.islice(filter(is_considered, listing), ENTRIES_MAX + 1))
+
+    return through_outages(folder, scan)
+
+
 def entries_below(path: str) -> Entries | None:
     """None unless the path is a directory. A sticky one such as /tmp does not count as one."""
-    if not os.path.isdir(path) or fresh_status(path).st_mode & stat.S_ISVTX:
+    if not is_directory(path) or fresh_status(path).st_mode & stat.S_ISVTX:
         return None
     names: list[str] = []
     folders = [""]
     for folder in folders:
         try:
-            with os.scandir(os.path.join(path, folder)) as listing:
-                listed = list(itertools.islice(filter(is_considered, listing), ENTRIES_MAX + 1))
+            listed = first_entries(os.path.join(path, folder))
         except OSError:
             continue  # The call cannot read this folder either.
         if OF_JOB.isdisjoint(entry.name for entry in listed):
             names += (folder + entry.name for entry in listed)
             if len(names) > ENTRIES_MAX:
                 raise TooLarge
-            folders += (f"{folder}{entry.name}/" for entry in listed if os.path.isdir(entry))
+            folders += (f"{folder}{entry.name}/" for entry in listed if is_directory(entry.path))
     return {name: stamp for name in names if (stamp := size_and_time(os.path.join(path, name)))}
 
 
@@ -120,7 +128,7 @@ class Directories:
         These are the job's directory with all below it, and the project, the working directory and
         TMPDIR with all above them.
         """
-        folder = os.path.join(os.path.realpath(path) if os.path.isdir(path) else path, "")
+        folder = os.path.join(os.path.realpath(path) if is_directory(path) else path, "")
         own = (self._project, os.getcwd(), os.environ.get("TMPDIR", "/tmp"))
         is_above_own = any(f"{each}/".startswith(folder) for each in own)
         return is_above_own or folder.startswith(f"{self._output}/")
@@ -145,7 +153,7 @@ class Directories:
         name, is_declared, before = watched
         is_relative = not os.path.isabs(name)
         if is_declared and not is_written:
-            if before is None and os.path.lexists(path):
+            if before is None and name_exists(path):
                 return None
             return UsedFile("directory", stamp_of_entries(before), is_relative)
         after = entries_below(path)

@@ -10,10 +10,9 @@ import re
 import shlex
 import sys
 import urllib.parse
-from os.path import lexists  # The original, which raises no event.
 from typing import Any
 
-from .._file_stamp import Role
+from .._file_stamp import Role, is_regular_file, name_exists
 from .reads import READS_EVENT
 
 # Most texts name no file. One with an extension may be meant to.
@@ -31,7 +30,7 @@ EVENTS = frozenset(
 
 
 def may_be_path(text: str) -> bool:
-    return FILE_LIKE.fullmatch(text) is not None or lexists(text)
+    return FILE_LIKE.fullmatch(text) is not None or name_exists(text)
 
 
 def first_wildcard_in(pattern: str) -> list[tuple[Any, Role]]:
@@ -54,7 +53,7 @@ def files_in_event(event: str, args: tuple[Any, ...]) -> list[tuple[Any, Role]]:
         if flags & (os.O_WRONLY | os.O_RDWR):
             return [(name, "appended" if flags & os.O_APPEND else "written")]
         # The name in `os.open` may be relative to a descriptor, which the event does not give.
-        return [(name, "read")] if mode is not None or os.path.isfile(name) else []
+        return [(name, "read")] if mode is not None or is_regular_file(os.fsdecode(name)) else []
     if event == "flockstep.examine":
         return [(args[0], "named")]
     if event == "flockstep.readlink":

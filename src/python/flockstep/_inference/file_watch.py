@@ -17,8 +17,10 @@ from collections.abc import Iterable
 from typing import Any, ClassVar
 
 from .._file_stamp import (
-    ABSENT, FILES_MAX, OwnPath, Role, UsedFile, fresh_status, is_safe_to_open, stamp_of,
+    ABSENT, FILES_MAX, OwnPath, Role, UsedFile, fresh_status, is_directory, is_safe_to_open,
+    stamp_of,
 )
+from .._outages import through_outages
 from .._store import Store, name_of
 from .._user_code import calling_frames, imports_library, is_library
 from .caches import Caches
@@ -56,8 +58,9 @@ def foreign_folders(project: str) -> tuple[str, ...]:
 def listing_of(path: str) -> str:
     """As jobs/reader/states/python-files.ts computes it. The last name may have one `*`."""
     start, star, end = os.path.basename(path).partition("*")
+    folder = OwnPath(os.path.dirname(path) if star else path)
     try:
-        entries = os.listdir(OwnPath(os.path.dirname(path) if star else path))
+        entries = through_outages(folder, lambda: os.listdir(folder))
     except FileNotFoundError:
         return ABSENT
     names = [
@@ -71,7 +74,7 @@ def listing_of(path: str) -> str:
 def stamp_of_link(path: str) -> str | None:
     """As jobs/reader/states/python-files.ts computes it."""
     try:
-        return name_of(os.fsencode(os.readlink(path)))
+        return name_of(os.fsencode(through_outages(path, lambda: os.readlink(path))))
     except OSError:
         return None
 
@@ -289,6 +292,13 @@ class FileWatch:
 
     def used_files(self) -> dict[str, UsedFile]:
         """By absolute path: inputs as the call found them, and outputs as it has left them."""
+        try:
+            return self._examine_files()
+        except OSError:
+            self.is_incomplete = True
+            return {}
+
+    def _examine_files(self) -> dict[str, UsedFile]:
         used = {}
         changed_folders = set()
         files = list({**self._unseen.new_files(), **self._files}.items())
@@ -297,7 +307,7 @@ class FileWatch:
                 if self._is_input_link(path.removesuffix("/"), file.stamp):
                     used[path] = file
                 continue
-            if (file.role, file.stamp) == ("listed", ABSENT) and os.path.isdir(path):
+            if (file.role, file.stamp) == ("listed", ABSENT) and is_directory(path):
                 continue  # The call has made the folder.
             now = file.stamp if file.role in ("listed", "appended") else stamp_of(path)
             may_be_output = file.role == "named" or file.stamp == ABSENT

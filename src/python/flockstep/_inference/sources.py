@@ -16,7 +16,7 @@ import sys
 import warnings
 from collections.abc import Iterable
 
-from .._file_stamp import fresh_status, is_made_after, version_key
+from .._file_stamp import fresh_status, is_made_after, is_regular_file, version_key
 from .._user_code import absolute, is_library
 
 
@@ -66,7 +66,7 @@ def source_digests(modules: Iterable[str]) -> dict[str, str]:
         parent = module.rpartition(".")[0]
         imported = {parent}
         spec = find(module)
-        if spec and spec.has_location and spec.origin and os.path.isfile(spec.origin):
+        if spec and spec.has_location and spec.origin and is_regular_file(spec.origin):
             stamp = version_key(fresh_status(spec.origin))
             digests[module], names = parse(spec.origin, stamp)
             package = parent if spec.submodule_search_locations is None else module

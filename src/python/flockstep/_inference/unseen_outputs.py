@@ -7,10 +7,9 @@ from __future__ import annotations
 
 import contextlib
 import os
-from os.path import lexists  # The original, which raises no event.
 from typing import NamedTuple
 
-from .._file_stamp import ABSENT, FILES_MAX, UsedFile, stamp_of
+from .._file_stamp import ABSENT, FILES_MAX, UsedFile, is_directory, name_exists, stamp_of
 from .directories import Directories, Entries, TooLarge, entries_below
 
 
@@ -29,9 +28,9 @@ class UnseenOutputs:
         """Notes the state of an absolute path, unless it is an existing file."""
         if path in self._candidates or len(self._candidates) >= FILES_MAX:
             return
-        if not lexists(path):
+        if not name_exists(path):
             self._candidates[path] = Candidate(not os.path.isabs(name), None)
-        elif os.path.isdir(path) and not self._directories.is_own(path):
+        elif is_directory(path) and not self._directories.is_own(path):
             with contextlib.suppress(TooLarge):
                 if (before := self._directories.entries_before(path)) is not None:
                     self._candidates[path] = Candidate(not os.path.isabs(name), before)
@@ -41,7 +40,7 @@ class UnseenOutputs:
         return {
             path: UsedFile("named", ABSENT, is_relative)
             for path, (is_relative, before) in self._candidates.items()
-            if before is None and lexists(path) and not os.path.isdir(path)
+            if before is None and name_exists(path) and not is_directory(path)
         }
 
     def files_in_directories(self) -> dict[str, UsedFile]:

@@ -54,9 +54,9 @@ class UsedFiles:
     def hold_all(self, watch: FileWatch, holder: str) -> None:
         """Takes the files that were read to load a record, or by the initializer."""
         keepers = watch.caches.keepers()
-        self._is_incomplete |= watch.is_incomplete
         for path, file in watch.used_files().items():
             self._hold(path, file, {holder, *keepers.get(path, ())})
+        self._is_incomplete |= watch.is_incomplete
         self._cautions.update(watch.cautions)
 
     def _hold(self, path: str, file: UsedFile, holders: set[str]) -> None:
