@@ -13,7 +13,7 @@ import { golden } from '../../support/golden.ts';
 import { command } from '../../support/command.ts';
 import { flockstep, makeFixture, type Running } from '../cli-helpers.ts';
 import { missingPrograms, repository } from '../targets/support.ts';
-import { isRunning, signalEach } from '../../support/processes.ts';
+import { isRunning, processesWith, signalEach } from '../../support/processes.ts';
 
 const skip = missingPrograms({ 'afl-fuzz': 'afl++', 'afl-clang-fast': 'afl++', clang: 'clang' });
 
@@ -363,4 +363,30 @@ test('a fuzzer that cannot start produces a one-line error', { skip }, async (t)
     job.path('bin/afl-showmap'),
   );
   golden(t, await said(2, `${HYBRID} --fuzzers 1`, { PATH: job.path('bin') }));
+});
+
+test('a stopped harness outlives neither its fuzzer nor its master', { skip }, async (t) => {
+  const job = prepare(t, 'true');
+  job.build();
+  // Like a persistent-mode harness between two inputs, this is stopped and in a session of its own.
+  const harness = `setsid sh -c 'kill -STOP $$' "$4/harness" >/dev/null &`;
+  job.script('bin/afl-fuzz', `${harness}${STUB}`);
+  const harnesses = (): number[] => processesWith(job.path('out/afl/harness'));
+  const master = job.start(`master --join --create ${HYBRID} --fuzzers 1 ${COMMAND}`);
+  try {
+    for (const killsMaster of [false, true]) {
+      await until('a harness', () => harnesses().length === 1);
+      const [pid = 0] = harnesses();
+      // The master looks for fork servers twice a second.
+      await sleep(3_000);
+      if (killsMaster) master.child.kill('SIGKILL');
+      signalEach(
+        job.fuzzers().map((fuzzer) => fuzzer.pid),
+        'SIGKILL',
+      );
+      await until('the harness to end', () => !isRunning(pid));
+    }
+  } finally {
+    signalEach(harnesses(), 'SIGKILL');
+  }
 });

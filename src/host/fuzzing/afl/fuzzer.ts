@@ -14,6 +14,7 @@ import { TargetMemory } from '../coverage/target-memory.ts';
 import { sanitizerVariables } from '../crashes/sanitizer-options.ts';
 import { isEntry, namesIn } from './names.ts';
 import { prepareInstance } from './resume.ts';
+import { ForkServers } from '../fork-servers.ts';
 import { KILL_MS, type Watchdog } from '../watchdog.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { doublingPauses } from '../../../base/async/waiting.ts';
@@ -229,11 +230,13 @@ export class Fuzzer {
     const { pid } = child.process;
     if (pid !== undefined) watchdog.add(pid);
     child.process.stdin?.end('\n');
+    const forkServers = new ForkServers(pid, watchdog);
     const memory = options.some((word) => word.startsWith('-m'))
       ? null
       : new TargetMemory(pid, build);
     const { status, signal, startError } = await child.ended;
     memory?.stop();
+    forkServers.end();
     returnMovedFiles(scratch);
     if (pid !== undefined) watchdog.remove(pid);
     child.process.stdout?.destroy();

@@ -32,6 +32,7 @@ import { sanitizerVariables } from '../crashes/sanitizer-options.ts';
 import { bareDriverArgv, harnessOf, withExtension, AFL_INPUT } from './harness.ts';
 import { returnMovedFiles, targetDirectory } from '../../workers/target-directory.ts';
 import { GROWTH_MS_MAX, TargetMemory } from './target-memory.ts';
+import { ForkServers } from '../fork-servers.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { TIMER_MS_MAX } from '../../process/clock.ts';
 import { withoutVariables } from '../../../base/records/environment.ts';
@@ -404,8 +405,10 @@ export class Showmap {
     pipe.listen();
     child.setDeadline(Math.min(TIMER_MS_MAX, START_MS + 2 * count * hangMs), STOP_MS);
     const memory = (this.#memory = new TargetMemory(child.process.pid, this.#build, mayGrow));
+    const forkServers = new ForkServers(child.process.pid);
     const end = await child.ended;
     memory.stop();
+    forkServers.end();
     // The target may have moved some of the user's files into its temporary working directory. Move
     // them back now rather than at shutdown: if this master is killed first, a batch system may
     // wipe that directory before another master can recover them.
