@@ -58,6 +58,8 @@ export interface ControlPorts {
   readonly lacksRoom?: () => string;
   /** If this is absent, the master still waits out an outage, but emits no events about it. */
   readonly outages?: OutagePort;
+  /** Calls `listener` before each blocking file call. Returns a function that ends this. */
+  readonly beforeBlockingCalls?: (listener: () => void) => () => void;
   /** Whether the member's process is known to have ended. */
   readonly isMissing?: (member: MemberProcess) => boolean;
 }

@@ -305,6 +305,7 @@ const openRegister = async (
   const writer = await withRetry(directory, () => directory.createRegister(path, capacity));
   return new OwnRegister({
     clock: ports.clock,
+    beforeBlockingCalls: ports.beforeBlockingCalls,
     memberTtlMs: options.memberTtlMs,
     writer,
     fullDisk: fullDiskOf(directory),

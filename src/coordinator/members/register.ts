@@ -23,6 +23,7 @@ import { FlockstepError, hasCode, outageOf } from '../../base/errors/errors.ts';
 import { FRAME, type Frame } from '../../base/records/record-kinds.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import {
+  decodeLine,
   encodeLine,
   encodeText,
   frameBytesOf,
@@ -33,9 +34,10 @@ import {
 import { lastsTooLong } from '../../base/errors/file-failure.ts';
 import { HEARTBEAT_MS } from '../../base/records/limits.ts';
 import type { RegisterWriter, TrailWriter } from '../../base/ports/directory.ts';
+import type { ControlPorts } from '../../base/ports/master.ts';
 import type { WriteModeControl } from './write-mode.ts';
 import { withRetryTime } from '../../base/async/retry-policy.ts';
-import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
+import { ignoreFailure, isExpectedFailure } from '../../base/errors/expected-failures.ts';
 
 /** Upper bound of the bytes that schema, sequence and digest add to a frame's state. */
 const SEAL_BYTES_MAX = 256;
@@ -60,11 +62,17 @@ const SELF_SUSPEND_FRACTION = 0.9;
  * fires early.
  */
 const IN_PLACE_INTERVAL_MS = 0.8 * HEARTBEAT_MS;
+/**
+ * If no write was tried for this fraction of the TTL, the heartbeat timer is being starved. It
+ * equals two heartbeats.
+ */
+const STARVED_FRACTION = 1 / 4;
 /** Delay before frame files are tried again after a failure. */
 const FRAME_FILES_RETRY_MS = 5_000;
 
 interface RegisterOptions {
   readonly clock: Pick<Clock, 'now'>;
+  readonly beforeBlockingCalls?: ControlPorts['beforeBlockingCalls'];
   readonly memberTtlMs: number;
   readonly writer: RegisterWriter;
   /** The maximum size of a frame in bytes: the length of each of the file's two lines. */
@@ -95,6 +103,7 @@ export class OwnRegister {
   readonly capacity: number;
   silenceListener: SilenceListener | null = null;
   private readonly options: RegisterOptions;
+  private readonly stopRepeating: (() => void) | undefined;
   private frameFiles: TrailWriter | null = null;
   private frameFilesFailedAtMs = Number.NEGATIVE_INFINITY;
   /** Describes the last frame written in place. */
@@ -115,6 +124,8 @@ export class OwnRegister {
   private readonly line: Buffer;
   /** When the last successful write began, on this master's clock. */
   private writtenAtMs: number;
+  /** When the last write ended, whether or not it failed. Infinity during a write. */
+  private triedAtMs = Number.POSITIVE_INFINITY;
   /** The error of the last write, if it failed. */
   private failure: FlockstepError | null = null;
   /** Number of consecutive failed writes. */
@@ -126,6 +137,7 @@ export class OwnRegister {
     this.line = Buffer.alloc(options.capacity);
     this.state = options.initial;
     this.writtenAtMs = options.clock.now();
+    this.stopRepeating = options.beforeBlockingCalls?.(() => this.repeatIfStarved());
   }
 
   /**
@@ -276,15 +288,10 @@ export class OwnRegister {
     this.flushScheduled = false;
     if (this.closed) return;
     this.checkSilence();
+    this.triedAtMs = Number.POSITIVE_INFINITY;
     const beganAtMs = this.options.clock.now();
     const goesInPlace = this.goesInPlace(beganAtMs);
-    // The file has two lines, and frame n is written to line n mod 2. In-place writes must
-    // alternate between the lines, so that a torn write leaves the previous frame intact [P-10].
-    //
-    // This may require skipping a sequence number. Suppose that frame 4 was written in place, and
-    // frame 5 only to a frame file. Frame 6 would overwrite frame 4, so it is numbered 7 instead.
-    const isSameLine = goesInPlace && (this.sequence + 1 - this.lastInPlace.sequence) % 2 === 0;
-    const sequence = this.sequence + (isSameLine ? 2 : 1);
+    const sequence = this.nextSequence(goesInPlace);
     // If the frame does not fit, drop progressively more of its content.
     const line =
       this.encodeWithCalls(this.state, sequence) ??
@@ -307,8 +314,43 @@ export class OwnRegister {
     this.onWritten(beganAtMs);
   }
 
-  private onWritten(beganAtMs: number): void {
+  /**
+   * Repeats the last frame if a series of blocking file calls has kept the heartbeat timer from
+   * running [P-391]. It is called in the middle of any operation, so it publishes no change of
+   * state. It also leaves a failed write or a long silence for the next `flush` to report.
+   */
+  private repeatIfStarved(): void {
     const { clock, memberTtlMs } = this.options;
+    const beganAtMs = clock.now();
+    const starvedMs = Math.max(2 * HEARTBEAT_MS, memberTtlMs * STARVED_FRACTION);
+    if (beganAtMs - this.triedAtMs < starvedMs || this.isSilent) return;
+    const last = decodeLine(this.line, null);
+    if (last.kind !== 'frame') return;
+    const { digest: _, ...body } = last.frame;
+    const sequence = this.nextSequence(true);
+    const line = encodeLine({ ...body, sequence }, this.capacity, this.line);
+    if (line === null) return;
+    this.sequence = sequence;
+    try {
+      this.send(line, sequence, true);
+    } catch (error) {
+      return ignoreFailure(error);
+    }
+    this.lastInPlace.lifecycle = body.lifecycle;
+    if (!this.isSilent) this.noteWritten(beganAtMs);
+  }
+
+  private nextSequence(goesInPlace: boolean): number {
+    // The file has two lines, and frame n is written to line n mod 2. In-place writes must
+    // alternate between the lines, so that a torn write leaves the previous frame intact [P-10].
+    //
+    // This may require skipping a sequence number. Suppose that frame 4 was written in place, and
+    // frame 5 only to a frame file. Frame 6 would overwrite frame 4, so it is numbered 7 instead.
+    const isSameLine = goesInPlace && (this.sequence + 1 - this.lastInPlace.sequence) % 2 === 0;
+    return this.sequence + (isSameLine ? 2 : 1);
+  }
+
+  private onWritten(beganAtMs: number): void {
     this.announcedWriteMode = this.state.carrier.uses;
     if (this.failure !== null) this.options.fullDisk?.stopWaiting(this, true);
     this.failure = null;
@@ -317,6 +359,11 @@ export class OwnRegister {
     // started in time, but may have hung and reached the server only after this master was evicted.
     const willNotifyListener = this.silenceListener?.onWritten !== undefined;
     if (willNotifyListener) this.checkSilence();
+    this.noteWritten(beganAtMs);
+  }
+
+  private noteWritten(beganAtMs: number): void {
+    const { clock, memberTtlMs } = this.options;
     this.writtenAtMs = Math.max(this.writtenAtMs, beganAtMs);
     this.silenceListener?.onWritten?.(
       this.writtenAtMs + memberTtlMs * SELF_SUSPEND_FRACTION - clock.now(),
@@ -360,9 +407,14 @@ export class OwnRegister {
     const goesToFrameFile = uses !== 'in-place' || this.announcedWriteMode !== 'in-place';
     // In `fresh-name` mode, waiting readers poll the frame files, so write the frame file first.
     const isFrameFileFirst = uses === 'fresh-name';
-    const isFrameFileWritten = isFrameFileFirst && this.writeFrameFile(line, sequence);
-    if (goesInPlace || !isFrameFileWritten) this.writeInPlace(line, sequence);
-    if (goesToFrameFile && !isFrameFileFirst) this.writeFrameFile(line, sequence);
+    this.triedAtMs = Number.POSITIVE_INFINITY;
+    try {
+      const isFrameFileWritten = isFrameFileFirst && this.writeFrameFile(line, sequence);
+      if (goesInPlace || !isFrameFileWritten) this.writeInPlace(line, sequence);
+      if (goesToFrameFile && !isFrameFileFirst) this.writeFrameFile(line, sequence);
+    } finally {
+      this.triedAtMs = this.options.clock.now();
+    }
   }
 
   private writeInPlace(line: Uint8Array, sequence: number): void {
@@ -407,6 +459,7 @@ export class OwnRegister {
     if (this.closed) return;
     if (this.flushScheduled) this.flush();
     this.closed = true;
+    this.stopRepeating?.();
     try {
       this.options.writer.close();
     } catch (error) {

@@ -53,6 +53,7 @@ import { declarationsOf } from '../../base/template/declared-paths.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { OwnDirectories } from '../../jobs/pipelines/step.ts';
 import { waitThroughErrors } from '../../host/fs/hangs/error-waits.ts';
+import { beforeBlockingCalls } from '../../host/fs/hangs/before-blocking.ts';
 import { outages } from '../../host/fs/hangs/outages.ts';
 import { outageTimeoutOf } from '../../coordinator/members/outage-policy.ts';
 import { inputFilterOf } from '../../host/inputs/files/filters.ts';
@@ -138,6 +139,7 @@ const controlPorts = (
     readsQuickly: () => medium.isQuick,
     lacksRoom: () => findSpaceShortage(dir) ?? '',
     isMissing: isKnownDead,
+    beforeBlockingCalls,
     ...(outageTimeoutMs !== null && { outages }),
     random: realRandom,
     identity: new RealIdentity(dir),

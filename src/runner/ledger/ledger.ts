@@ -37,6 +37,7 @@ import {
 import { CommitBatch, isBatchable } from './commit-batch.ts';
 import { readJob } from './selection/job-record.ts';
 import { Claims, type ClaimFilter } from './claims.ts';
+import { pacer } from '../../base/async/pacer.ts';
 import { ShardOwners } from './shard-owners.ts';
 import { LostLeases, type LeaseName } from './lost-leases.ts';
 import { AddedInputCounter } from './input-count.ts';
@@ -319,7 +320,11 @@ export class Ledger {
   async refresh(): Promise<void> {
     this.#checkAlive();
     if (this.#unopenedJob && (await lacksLedger(this.#ports.directory, this.#unopenedJob))) return;
-    for (const log of this.#logs) await log.refresh();
+    const yieldIfDue = pacer(this.#ports.clock);
+    for (const log of this.#logs) {
+      await log.refresh();
+      await yieldIfDue();
+    }
   }
 
   /**
@@ -343,9 +348,11 @@ export class Ledger {
   async readShards(isChosen: (state: ShardState) => boolean): Promise<void> {
     this.#checkAlive();
     const known = this.owners.knownPositions();
+    const yieldIfDue = pacer(this.#ports.clock);
     for (const log of this.#logs.filter(({ state }) => isChosen(state))) {
       await log.readUntil(known[log.state.shard] ?? 0);
       await log.refresh();
+      await yieldIfDue();
     }
   }
 

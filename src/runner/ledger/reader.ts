@@ -74,7 +74,7 @@ export const recoverEach = async (
   for (const shard of shards) {
     const log = logs[wanted.indexOf(shard.state)] ?? null;
     await shard.recover(origin, isDeferred(shard.state), log);
-    if (log !== null) await yieldIfDue();
+    await yieldIfDue();
   }
 };
 

@@ -18,6 +18,7 @@ import {
   type CallName,
   type FileCallTarget,
 } from './blocking-call.ts';
+import { afterListeners } from './before-blocking.ts';
 import { noteWorking } from './directory-probes.ts';
 import { recoverBlocking, recoverPooled, type FailedCall } from './error-waits.ts';
 import { ruleOf } from './repeatable-calls.ts';
@@ -191,7 +192,9 @@ const noteOpened = (name: CallName, target: FileCallTarget, result: unknown): un
 const wrapBlocking: Wrap =
   (name, call) =>
   (...given) =>
-    runBlocking({ name, target: targetOfCall(name, given), given }, () => call(...given));
+    afterListeners(() =>
+      runBlocking({ name, target: targetOfCall(name, given), given }, () => call(...given)),
+    );
 
 const wrapPromiseCall: Wrap =
   (name, call) =>
