@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { MEMBERSHIP_DEFAULTS } from '../../src/coordinator/members/options.ts';
 import type { MasterOptions } from '../../src/runner/master/options.ts';
 import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
+import { overriding } from '../support/overriding.ts';
 import { outcomeOf, startMaster, type Started } from './cluster.ts';
 
 const { memberTtlMs, clusterTimeoutMs, joinTimeoutMs, renewIntervalMs } = MEMBERSHIP_DEFAULTS;
@@ -108,4 +109,66 @@ test('P-333: a member that is still reconnecting gets extra time after a second 
     assert.ok(!hasEvicted(hosts));
     const waits = waitsOf(hosts).map(({ member, reason }) => `${member.rank} ${reason}`);
     assert.deepEqual(waits, ['2 reconnecting', '2 reconnecting']);
+  }));
+
+const JOINS = { options: { size: 1, rank: null, join: { anyRun: true } } };
+
+const hasJoined = ({ events }: Started): boolean => events.some(({ kind }) => kind === 'joined');
+
+test('P-19: a replacement waits for as long as the survivors of an outage wait for a dead root', () =>
+  withThreeHosts({}, async (world, hosts) => {
+    hosts[0].master.pause(1_000_000);
+    for (const { master } of hosts.slice(1)) master.pause(35_000);
+    await world.sleep(38_000);
+    const joiner = startHost(world, 3, JOINS);
+    await world.until(() => hasJoined(joiner), 200_000, 'the admission');
+    assert.ok(world.now > 20_000 + 38_000 + 2 * joinTimeoutMs);
+    const reasons = joiner.events.flatMap((each) => (each.kind === 'waiting' ? each.why : []));
+    assert.match(reasons.join('\n'), /which are waiting for the silent master 0 /);
+    joiner.master.kill();
+  }));
+
+test('a master that tries to join a stopping run is told when to try again', () =>
+  withThreeHosts({}, async (world, hosts) => {
+    hosts[0].drain.abort();
+    await world.sleep(5_000);
+    const { error } = outcomeOf(await startHost(world, 3, JOINS).exit);
+    assert.match(error?.message ?? '', /which are stopping\). Start this master again once/);
+  }));
+
+test('P-391: a master keeps writing heartbeats during a series of slow blocking reads', () =>
+  simulate({ seed: 1, clients: 1 }, async (world) => {
+    for (let item = 0; item < 20; item++) world.files.put(`input/${item}`, Buffer.from(`${item}`));
+    const writtenAtMs: number[] = [];
+    let beforeCall = (): void => {};
+    const started: Started = startMaster(world, {
+      client: 0,
+      options: { size: 1, rank: 0, feedback: false, timeoutMs: 0, ...TIMING },
+      command: () => ({ stdout: 'done', durationMs: 1_000 }),
+      around: (ports) => ({
+        ...ports,
+        beforeBlockingCalls: (listener) => {
+          beforeCall = listener;
+          return () => {};
+        },
+        directory: overriding(ports.directory, {
+          listFresh: (path) => {
+            beforeCall();
+            started.master.pause(4_000);
+            return ports.directory.listFresh(path);
+          },
+          createRegister: (...given) => {
+            const writer = ports.directory.createRegister(...given);
+            const write: typeof writer.write = (...line) => {
+              writtenAtMs.push(ports.clock.now());
+              writer.write(...line);
+            };
+            return overriding(writer, { write });
+          },
+        }),
+      }),
+    });
+    assert.equal(outcomeOf(await started.exit).error, null);
+    const gapsMs = writtenAtMs.slice(1).map((atMs, index) => atMs - (writtenAtMs[index] ?? 0));
+    assert.ok(Math.max(...gapsMs) <= memberTtlMs / 4 + 4_000, `${Math.max(...gapsMs)} ms`);
   }));

@@ -300,7 +300,7 @@ export type ErrorCode = keyof typeof ERRORS;
  */
 export const remedyOf = (code: ErrorCode, command?: string): string | null => {
   // The causes of these errors vary too much for general advice to add anything to their messages.
-  if (code === 'E_DIRECTORY' || code === 'E_RECORD') return null;
+  if (code === 'E_DIRECTORY' || code === 'E_RECORD' || code === 'E_RENDEZVOUS') return null;
   if (code === 'E_USAGE' && command !== undefined) return `See \`flockstep ${command} --help\`.`;
   return ERRORS[code].remedy;
 };

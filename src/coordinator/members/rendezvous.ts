@@ -24,6 +24,7 @@ import {
 } from './roster-reader.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { isStopAnnounced } from './rules/register.ts';
+import type { HoldUp } from './rules/rendezvous.ts';
 import { removeFrameFiles } from './frame-files.ts';
 import { parentOf } from '../../base/strings/paths.ts';
 import { latestView } from './stored-view.ts';
@@ -187,12 +188,15 @@ export const rendezvous = async (initialContext: RendezvousContext): Promise<Joi
     if (decision.why !== waitReason) context.onWait((waitReason = decision.why));
     await context.onTurn();
     checkStopped(context);
-    if (polledAtMs >= deadlineMs) throw timeoutError(context, waitReason + reader.startedText);
+    const { holdUp } = reader;
+    if (polledAtMs >= deadlineMs)
+      throw timeoutError(context, waitReason + reader.startedText, adviceFor(decision, holdUp));
     await polling.sleep(reader);
-    // Pause the join timeout while waiting for a previous member to time out, for the members to
+    // Pause the join timeout while waiting for a silent member to time out, for the members to
     // finish a lock proof, or for a joiner's trial proof with root (probation). Each of these waits
     // has its own time limit [P-19].
-    if (decision.untilGone === true || reader.isOpening || probation.isAwaited)
+    const isHeldBack = holdUp !== null && holdUp.kind !== 'stop';
+    if (decision.untilGone === true || isHeldBack || probation.isAwaited)
       deadlineMs += clock.now() - iterationStartMs;
   }
 };
@@ -227,11 +231,26 @@ const otherReleaseError = (
   );
 };
 
+/** What to do after a join timeout, or null if masters are missing from a new run. */
+const adviceFor = (
+  { awaitsAdmission }: { readonly awaitsAdmission?: true },
+  holdUp: HoldUp | null,
+): string | null => {
+  if (awaitsAdmission !== true) return null;
+  return holdUp?.kind === 'stop'
+    ? 'Start this master again once they have exited'
+    : 'Run `flockstep why` to see what holds them up, or raise --join-timeout';
+};
+
 /**
  * The error for a join timeout. If the disk is full, the message says so, because a peer would then
  * have been unable to report its own failure.
  */
-const timeoutError = (context: RendezvousContext, waitReason: string): FlockstepError => {
+const timeoutError = (
+  context: RendezvousContext,
+  waitReason: string,
+  advice: string | null,
+): FlockstepError => {
   const { trouble } = context.probation;
   const cause =
     trouble === null
@@ -244,11 +263,10 @@ const timeoutError = (context: RendezvousContext, waitReason: string): Flockstep
   const diskFullText = context.lacksRoom?.() ?? '';
   if (diskFullText !== '')
     return new FlockstepError('E_NO_SPACE', `${timeoutText}, and ${diskFullText}`);
+  if (trouble !== null) return new FlockstepError('E_RENDEZVOUS', timeoutText);
   const roster = context.directory.hostPath(layout.roster(context.roster.run));
-  return new FlockstepError(
-    'E_RENDEZVOUS',
-    trouble === null
-      ? `${timeoutText}. To see which masters have registered, look in ${roster}`
-      : timeoutText,
-  );
+  const startAdvice =
+    'Start every master with the same size, run id, options and directory. ' +
+    `To see which masters have registered, look in ${roster}`;
+  return new FlockstepError('E_RENDEZVOUS', `${timeoutText}. ${advice ?? startAdvice}`);
 };

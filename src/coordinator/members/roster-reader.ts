@@ -32,6 +32,7 @@ import {
   hasLiveOwnRun,
   decideJoin,
   decideRendezvous,
+  type HoldUp,
   type RendezvousCandidate,
   type RendezvousDecision,
   type PreviousMember,
@@ -49,7 +50,7 @@ import { layout } from '../../base/records/layout.ts';
 import { isWakeupFile, incarnationOfWakeup } from './wakeup-file.ts';
 import { invitationsIn, type Invitation } from './invitation.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
-import { isLost, untilLostMs } from './intervals.ts';
+import { isLost, overdueAfterMs, untilLostMs } from './intervals.ts';
 import { PeerRegister, pollQuietly } from './peers.ts';
 import { hasMasterExited } from './rules/register.ts';
 import { prefetchRegisters } from './parallel-reads.ts';
@@ -65,7 +66,7 @@ import type { LockKind } from '../../base/records/lock-kinds.ts';
 import { stoppedEarly } from './events.ts';
 import { MEMBERSHIP_DEFAULTS, type MembershipOptions } from './options.ts';
 import { readMemberRoster } from './stored-view.ts';
-import { ridesOutOutages } from './outage-policy.ts';
+import { ridesOutOutages, suspensionTimeoutOf } from './outage-policy.ts';
 
 /**
  * The candidate's side of probation, the trial lock proof with root that precedes admission
@@ -304,17 +305,31 @@ export class RosterReader {
   }
 
   /**
-   * True while a slow proof, in a large view or during an outage, prevents root from admitting
-   * candidates. Such a proof has its own deadline.
+   * What keeps the live members from admitting candidates, or null. They limit their waits for a
+   * silent member and for a proof themselves [P-19].
    */
-  get isOpening(): boolean {
+  get holdUp(): HoldUp | null {
     const { options, clock } = this.context;
-    const { root } = this;
-    const lifecycle = root?.frame?.lifecycle;
-    if (this.joinsLargeView && lifecycle === 'qualifying') return true;
-    const isRootAlive = root !== undefined && root.silentForMs(clock.now()) < this.membersTtlMs;
-    const lacksProof = lifecycle === 'qualifying' || lifecycle === 'suspended';
-    return ridesOutOutages(options) && isRootAlive && lacksProof;
+    const polled = new Set(this.registersToPoll);
+    const members = (this.previous?.members ?? []).flatMap((member) => {
+      const register = this.registers.get(member.incarnation);
+      if (register === undefined || !polled.has(register) || hasMasterExited(register.frame))
+        return [];
+      const silentMs = register.silentForMs(clock.now());
+      return [{ member, silentMs, lifecycle: register.frame?.lifecycle }];
+    });
+    const overdueMs = Math.min(this.membersTtlMs, overdueAfterMs(this.membersTtlMs));
+    const live = members.filter(({ silentMs }) => silentMs < this.membersTtlMs);
+    const isAnyLive = (...states: readonly Frame['lifecycle'][]): boolean =>
+      live.some(({ lifecycle }) => lifecycle !== undefined && states.includes(lifecycle));
+    if (live.length === 0) return null;
+    // If the others never drop the silent member, it is only this host that cannot see its writes.
+    const limitMs = suspensionTimeoutOf(options);
+    const silent = members.find(({ silentMs }) => silentMs >= overdueMs && silentMs < limitMs);
+    if (silent !== undefined) return { kind: 'silent-member', member: silent.member };
+    if (this.joinsLargeView && isAnyLive('qualifying')) return { kind: 'proof' };
+    if (ridesOutOutages(options) && isAnyLive('qualifying', 'suspended')) return { kind: 'proof' };
+    return isAnyLive('draining') ? { kind: 'stop' } : null;
   }
 
   /** Gives the members extra time, after this candidate has recovered from an outage [P-333]. */
@@ -385,7 +400,8 @@ export class RosterReader {
     if (!isJoining) return decideRendezvous(snapshot);
     const [member = null] = this.members.flatMap((each) => this.rosters.get(each) ?? []);
     const lock = self.lock === 'auto' ? null : this.lockInUse();
-    return decideJoin({ ...snapshot, member, lock, requiresRun: join?.anyRun !== true });
+    const requiresRun = join?.anyRun !== true;
+    return decideJoin({ ...snapshot, member, lock, requiresRun, holdUp: this.holdUp });
   }
 
   private lockInUse(): LockKind | null {

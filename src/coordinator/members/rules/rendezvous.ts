@@ -67,6 +67,8 @@ export type RendezvousDecision =
        * ends within the member TTL [P-19].
        */
       readonly untilGone?: true;
+      /** Set if the candidate is waiting for the live members of a view to admit it. */
+      readonly awaitsAdmission?: true;
     }
   | { readonly kind: 'propose'; readonly members: readonly Member[] }
   | {
@@ -192,7 +194,19 @@ export interface JoinSnapshot extends Pick<RendezvousSnapshot, 'self' | 'previou
   readonly requiresRun: boolean;
   /** The kind of lock that the latest view uses; null or left out while that is unknown. */
   readonly lock?: LockKind | null;
+  /** What keeps the live members from admitting anyone, if that is known. */
+  readonly holdUp?: HoldUp | null;
 }
+
+/** A reason why live members admit no candidate for now. */
+export type HoldUp =
+  { readonly kind: 'silent-member'; readonly member: Member } | { readonly kind: 'proof' | 'stop' };
+
+const describeHoldUp = (holdUp: HoldUp): string => {
+  if (holdUp.kind === 'silent-member')
+    return `are waiting for the silent ${describeMember(holdUp.member)}`;
+  return holdUp.kind === 'proof' ? 'are proving the lock' : 'are stopping';
+};
 
 /** Decides the next step of a master that wants to join. */
 export const decideJoin = ({
@@ -201,6 +215,7 @@ export const decideJoin = ({
   member,
   requiresRun,
   lock = null,
+  holdUp = null,
 }: JoinSnapshot): RendezvousDecision => {
   const startAlone: RendezvousDecision = { kind: 'propose', members: [memberOf(self, 0)] };
   if (previous === null) return startAlone;
@@ -227,7 +242,12 @@ export const decideJoin = ({
     return refuse('E_RENDEZVOUS', `${memberText} ${describeKeyMismatch(member, self)}`);
   if (lock !== null && !locksAgree(self.lock, lock))
     return refuse('E_RENDEZVOUS', `${memberText} ${describeLockMismatch(lock, self.lock)}`);
-  return { kind: 'wait', why: `waiting to be admitted by the masters of run ${view.run}` };
+  const because = holdUp === null ? '' : `, which ${describeHoldUp(holdUp)}`;
+  return {
+    kind: 'wait',
+    why: `waiting to be admitted by the masters of run ${view.run}${because}`,
+    awaitsAdmission: true,
+  };
 };
 
 export interface JoinerStatus {
