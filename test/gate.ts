@@ -59,6 +59,7 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'a lock that breaks': ['fault/renewal-locks', '@gate'],
   'a replaced lock file': ['fault/renewal-files', '@gate'],
   'deaths, stalls and joins': ['process/runner/storm', '@gate'],
+  'a wait for a silent master': ['process/display/awaited-master', '@gate'],
   'a partition': ['fault/partition-mounts', '@gate'],
   'the guard': ['process/frontends/guard'],
   'a file call that hangs': ['fault/hung-calls'],

@@ -20,7 +20,7 @@ const PUBLISHED: Readonly<Record<string, string>> = {
   'packed-header': '708ad0b7f8c342451a4cee25c2847cd1d17630e3bf2296b8d8974bc4d43b272c',
   report: '6607da9ce8bc827528d230d051cf05e5af0500633e094d0a3715f93f3a85acf1',
   result: '078d68841ee8cbfee796ae768194cc6acedb0ae57a900f324212f450c90ee291',
-  status: 'dd549446e2f0967fbcb261a63028f225ae89f535bc702232966294dda03cbd3b',
+  status: 'ae96701138fc0c318aa69e773687f58150e5796f14e3451587b78bee88c3a528',
 };
 
 /** Shorter blocks, such as a list of strings with its limits, can be identical by coincidence. */

@@ -18,6 +18,7 @@ import {
 import { allocationsText, earlyRefusals } from './allocations.ts';
 import { outsideSelectionLines, withinSelection } from './selection-text.ts';
 import { formatRemainingCount, plural, printable } from '../../base/strings/words.ts';
+import { outageDurationText } from '../../base/strings/outage-text.ts';
 import { withKind } from '../../base/records/lock-kinds.ts';
 import { stepLines } from './steps.ts';
 import { abridgeList } from './format.ts';
@@ -70,6 +71,15 @@ const stateText = (status: Status): string => {
     : `${text}; paused until \`flockstep resume\``;
 };
 
+/** Names a silent master for which the others are waiting, or returns null if there is none. */
+const awaitedText = ({ masters }: Status): string | null => {
+  const [first, ...others] = masters.filter(({ awaitedSeconds }) => awaitedSeconds !== undefined);
+  if (first === undefined) return null;
+  const more = others.length === 0 ? '' : ` and ${plural(others.length, 'other')}`;
+  const left = outageDurationText(1000 * (first.awaitedSeconds ?? 0));
+  return `waiting for the silent master ${first.rank} on ${first.host}${more}; up to ${left} more`;
+};
+
 export const headline = (status: Status): string => {
   const { run, state, masters } = status;
   const heartbeatAgeSeconds = Math.min(...masters.map(({ silentSeconds = 0 }) => silentSeconds));
@@ -78,6 +88,8 @@ export const headline = (status: Status): string => {
   if (status.joining !== undefined) return `flockstep: ${status.joining}`;
   const omitsHeartbeatAge = state !== 'running' || heartbeatAgeSeconds < RECENT_HEARTBEAT_SECONDS;
   const runPrefix = run === null ? '' : `run ${run}: `;
+  const awaited = awaitedText(status);
+  if (awaited !== null) return `flockstep: ${runPrefix}${awaited}`;
   const age = omitsHeartbeatAge
     ? ''
     : `, last heartbeat ${formatRoughDuration(heartbeatAgeSeconds)} ago`;

@@ -13,6 +13,7 @@ import {
 } from '../../jobs/reader/rules/why.ts';
 import { ERRORS, knownCode } from '../../base/errors/errors.ts';
 import { formatTimeLeft } from '../../runner/master/rules/time-left.ts';
+import { outageDurationText } from '../../base/strings/outage-text.ts';
 import { duration, plural, shellWords } from '../../base/strings/words.ts';
 import { groupText, interruptionText } from './group.ts';
 import { abridgeList } from './format.ts';
@@ -48,22 +49,27 @@ const whenReassigned = (backMs: number | null): string => {
     : `in about ${durationText(backMs)}, when --member-ttl expires`;
 };
 
+const describeWait = (awaitedMs: number, held: number): string =>
+  `The other masters are waiting for it, for up to ${outageDurationText(awaitedMs)} more.` +
+  (held === 0 ? '' : ` Then they will take over its ${plural(held, 'item')}.`);
+
 /** How long a master has been silent, and what that means for its items. */
 const describeSilence = ({
   master,
   backMs,
 }: Pick<CauseOfKind<'dead-master'>, 'master' | 'backMs'>): string => {
-  const { silentMs, locks, held } = master;
+  const { silentMs, locks, held, awaitedMs } = master;
   const items =
     held === 0
       ? 'It holds no items.'
       : `It has ${plural(held, 'item')}, which other masters will take over ${whenReassigned(backMs)}.`;
+  const effect = awaitedMs === undefined ? items : describeWait(awaitedMs, held);
   const lock =
     locks === null
       ? ''
       : `A lock taken by this master is still held, which may delay the others (${locks}).`;
   const silence = `Its last heartbeat was ${durationText(silentMs)} ago.`;
-  return [silence, items, lock].filter((part) => part !== '').join(' ');
+  return [silence, effect, lock].filter((part) => part !== '').join(' ');
 };
 
 /** Quotes a note: a problem that a master has recorded, such as a hanging file operation. */
@@ -232,7 +238,7 @@ const heldUpRemedy = ({ group }: CauseOfKind<'held-up-group'>): string => {
   const effect = waits.every(({ type }) => type === 'lock')
     ? 'its locks are released, and the others continue'
     : 'the operations that wait for it fail, and the others can recover';
-  return `Check ${shortList([...new Set(hosts)])}. Once a silent member is presumed dead (--member-ttl), ${effect}.`;
+  return `Check ${shortList([...new Set(hosts)])}. Once the others give up on a silent member, ${effect}.`;
 };
 
 const workingRemedy = ({ group: { members } }: CauseOfKind<'working-group'>): string => {

@@ -80,6 +80,11 @@ export class Notes {
   onEvent(event: MasterEvent): void {
     if (event.kind === 'joined') this.begin(event);
     else if (event.kind === 'outage' || event.kind === 'recovered') this.outages.add(event);
+    else if (event.kind === 'member-silent' || event.kind === 'member-back')
+      this.add(event.kind, formatEventLine(event) ?? '', {
+        member: event.member.incarnation,
+        ...('leftMs' in event && { leftMs: Math.round(event.leftMs) }),
+      });
     else if (event.kind in NOTE_KIND_BY_EVENT)
       this.add(
         NOTE_KIND_BY_EVENT[event.kind as keyof typeof NOTE_KIND_BY_EVENT],

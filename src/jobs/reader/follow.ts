@@ -7,7 +7,8 @@
  * - `live`: one request for the overview, whenever the next one is due.
  * - `searching`: four requests every 2 s, for the views, the overview and the root master's
  *   register (its heartbeat file).
- * - `ended`: one request every 3 s, for the views.
+ * - `ended`: one request every 3 s, for the views, and one for each of a few masters that fell
+ *   silent without reporting an exit.
  *
  * An exploration adds three requests every 2 s until it ends. A group adds a listing every 2 s, and
  * a read for each member whose state has changed. Lost and rejected hosts are looked up in each new
@@ -27,11 +28,14 @@ import {
   type SeenOverview,
 } from '../../runner/master/overview.ts';
 import { absentHosts } from './absent-hosts.ts';
+import { withAwaitedMasters } from './awaited-masters.ts';
+import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
+import { RECONNECT_MS_MAX } from '../../coordinator/members/outage-policy.ts';
 import { livenessFromOverview } from './liveness.ts';
 import { hasMasterExited } from '../../coordinator/members/rules/register.ts';
 import { MemberStateReader, type MemberStates } from './member-states.ts';
 import { openJob, type JobReader } from './open.ts';
-import { readState, stateFromOverview, type JobState } from './state.ts';
+import { readState, stateFromOverview, type JobState, type ObservedMaster } from './state.ts';
 import { readMasterNotes } from './why/logs.ts';
 
 /**
@@ -44,6 +48,8 @@ const RECHECK_MS = 10_000;
 const ABSENT_HOSTS_POLL_MS = 30_000;
 const COVERAGE_POLL_MS = 2_000;
 const MEMBER_STATES_POLL_MS = 2_000;
+/** How many silent masters are watched for a return, once the job appears to have ended. */
+const SILENT_MASTERS_MAX = 4;
 
 export class JobFollower {
   /** The result of `mayContinue` when the full state was last read. */
@@ -57,6 +63,10 @@ export class JobFollower {
   /** The estimated time at which the root master wrote `overview`. */
   private overviewAtMs: number;
   private rootRegister: PeerRegister | null = null;
+  /** In `ended` mode, the registers of masters that may yet return. */
+  private silentRegisters: PeerRegister[] = [];
+  /** When the last read that hung in an outage returned. */
+  private recoveredAtMs = Number.NEGATIVE_INFINITY;
   private polledAtMs = Number.NEGATIVE_INFINITY;
   private absentHostsReadAtMs = performance.now();
   private recheckMs = RECHECK_MS;
@@ -74,6 +84,7 @@ export class JobFollower {
     this.latestAtMs = this.overviewAtMs;
     this.mayMasterResume = this.mayContinue();
     this.mode = state.phase === 'running' || this.mayMasterResume ? 'searching' : 'ended';
+    if (this.mode === 'ended') this.watchSilentMasters();
   }
 
   static async open(dir: string): Promise<JobFollower> {
@@ -107,14 +118,41 @@ export class JobFollower {
     const { phase, view, masters } = this.latest;
     if (phase === 'running' || phase === 'failed') return false;
     const job = { root: this.job.directory.root, epoch: view.epoch };
-    return masters.some(({ rank, incarnation, lifecycle, silentMs, isStopped }) => {
-      if (isStopped === true) return true;
-      const member = view.members[rank];
-      if (lifecycle === null || hasMasterExited({ lifecycle })) return false;
-      if (member === undefined || this.job.ports.isMissing(member)) return false;
+    if (masters.some(({ isStopped }) => isStopped === true)) return true;
+    return this.mastersNotEnded(this.latest).some(({ incarnation, silentMs }) => {
       const begun = readMasterNotes(job, incarnation).find(({ kind }) => kind === 'begins');
       return Math.max(silentMs ?? 0, this.overviewAgeMs) < (begun?.memberTtlMs ?? 0);
     });
+  }
+
+  /** The masters that have not reported an exit, and whose process is not known to be gone. */
+  private mastersNotEnded({ view, masters }: JobState): ObservedMaster[] {
+    return masters.filter(({ rank, lifecycle }) => {
+      const member = view.members[rank];
+      if (lifecycle === null || hasMasterExited({ lifecycle })) return false;
+      return member !== undefined && !this.job.ports.isMissing(member);
+    });
+  }
+
+  private watchSilentMasters(): void {
+    const { directory, clock } = this.job.ports;
+    this.silentRegisters = this.mastersNotEnded(this.latest)
+      .slice(0, SILENT_MASTERS_MAX)
+      .map(({ incarnation }) => new PeerRegister(directory, clock, incarnation));
+    for (const register of this.silentRegisters) pollQuietly(register);
+  }
+
+  private hasSilentMasterReturned(): boolean {
+    for (const register of this.silentRegisters) pollQuietly(register);
+    return this.silentRegisters.some(({ hasMoved }) => hasMoved);
+  }
+
+  /** Runs a quick read, and notes if it hung. */
+  private timed<T>(read: () => T): T {
+    const beganMs = performance.now();
+    const value = read();
+    if (performance.now() - beganMs >= OUTAGE_MS_MIN) this.recoveredAtMs = performance.now();
+    return value;
   }
 
   /** Cheap to call often, because it accesses files only when a poll is due. */
@@ -123,7 +161,8 @@ export class JobFollower {
     const wasEnded = this.mode === 'ended';
     if (now - this.polledAtMs >= this.pauseMs) {
       this.polledAtMs = now;
-      if (this.mode === 'live') this.accept(readOverviewAgain(this.job.directory, this.job.view));
+      if (this.mode === 'live')
+        this.accept(this.timed(() => readOverviewAgain(this.job.directory, this.job.view)));
       else await this.search();
     }
     if (this.mode !== 'ended') this.applyOverview();
@@ -166,7 +205,10 @@ export class JobFollower {
   /** Checks for a new view, then for a new overview, then for the end of the job. */
   private async search(): Promise<void> {
     const { directory, ports } = this.job;
-    if (latestViewNumber(directory.listFresh(layout.views) ?? []) > this.job.view.view) {
+    if (
+      latestViewNumber(this.timed(() => directory.listFresh(layout.views)) ?? []) >
+      this.job.view.view
+    ) {
       this.job = await openJob(directory, 'status');
       this.rootRegister = null;
       this.overview = null;
@@ -174,7 +216,7 @@ export class JobFollower {
       this.recheckedAtMs = null;
       this.mode = 'searching';
     }
-    if (this.mode === 'ended') return;
+    if (this.mode === 'ended') return this.hasSilentMasterReturned() ? this.recheck() : undefined;
     const { view } = this.job;
     this.accept(readOverview(directory, view));
     if (this.mode === 'live') return;
@@ -190,14 +232,23 @@ export class JobFollower {
 
   /** Reads the full state, and switches to `ended` mode if no master is running or may resume. */
   private async recheck(): Promise<void> {
-    this.latest = await readState(this.job.withoutCache());
+    const state = await readState(this.job.withoutCache());
+    // After an outage, the masters' hosts may take longer to reconnect than this one [P-333].
+    const mayBeReconnecting =
+      performance.now() - this.recoveredAtMs < RECONNECT_MS_MAX &&
+      state.phase === 'resumable' &&
+      this.mastersNotEnded(state).length > 0;
+    this.latest = mayBeReconnecting ? { ...state, phase: 'running' } : state;
     this.latestAtMs = performance.now();
     this.recheckedAtMs = this.latestAtMs;
     this.absentHostsReadAtMs = this.latestAtMs;
     this.mayMasterResume = this.mayContinue();
-    if (this.mayMasterResume) return;
-    this.recheckMs *= 2;
-    if (this.latest.phase !== 'running') this.mode = 'ended';
+    this.mode = 'searching';
+    if (this.mayMasterResume || mayBeReconnecting) return;
+    this.recheckMs = 2 * this.recheckMs;
+    if (this.latest.phase === 'running') return;
+    this.mode = 'ended';
+    this.watchSilentMasters();
   }
 
   /**
@@ -220,7 +271,7 @@ export class JobFollower {
     const liveness = { members, ageMs, watchedMs: 0 };
     const memberStates = this.memberStates(isSameView);
     const state = stateFromOverview(overview, liveness, { ...records, absent });
-    this.latest = { ...state, ...(memberStates && { memberStates }) };
+    this.latest = withAwaitedMasters(job, { ...state, ...(memberStates && { memberStates }) });
     this.latestAtMs = performance.now();
   }
 

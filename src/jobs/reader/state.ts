@@ -19,6 +19,7 @@ import { countsOf, publicCounts } from '../../runner/ledger/rules/counts.ts';
 import type { Iteration } from '../../coordinator/group/iterate/records.ts';
 import { lastSelection } from '../../runner/ledger/selection/selections.ts';
 import { absentHosts } from './absent-hosts.ts';
+import { withAwaitedMasters } from './awaited-masters.ts';
 import { latestFailures, type LatestFailure } from './latest-failures.ts';
 import { NO_REGISTER, type MemberLiveness, type ViewLiveness } from './liveness.ts';
 import { MemberStateReader, type MemberStates } from './member-states.ts';
@@ -31,6 +32,11 @@ export type ObservedMaster = View['members'][number] &
   MemberLiveness & {
     /** Number of items that it has leased. */
     readonly held: number;
+    /**
+     * If the others are waiting for this silent master beyond the member TTL, when they will give
+     * up, in Unix milliseconds.
+     */
+    readonly awaitedUntil?: number;
     /** This master's entry in the overview; null unless the root master is alive. */
     readonly activity: Overview['members'][number] | null;
   };
@@ -151,7 +157,7 @@ export const readState = async (
   { isDiagnosis = false } = {},
 ): Promise<JobState> => {
   const progress = withFailedRanks(job, await readProgress(job, isDiagnosis));
-  const state = withIteration(job, withMemberStates(job, progress));
+  const state = withIteration(job, withMemberStates(job, withAwaitedMasters(job, progress)));
   const totals = isDiagnosis ? null : await job.coverage();
   if (totals === null) return state;
   return { ...state, campaign: campaignOf(totals, job.ports.clock.wall()) };

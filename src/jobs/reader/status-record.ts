@@ -17,6 +17,9 @@ const masterOf = (master: ObservedMaster, ageMs: number): Status['masters'][numb
     ...identity,
     ...(master.isStopped === true && { stopped: true }),
     ...(silentMs !== null && { silentSeconds: seconds(silentMs) }),
+    ...(master.awaitedUntil !== undefined && {
+      awaitedSeconds: seconds(master.awaitedUntil - Date.now()),
+    }),
   };
   if (activity === null) return known;
   const { workers, busy, published, failed, slowest } = activity;

@@ -152,6 +152,16 @@ const SITUATIONS: readonly [string, WhyFacts, readonly string[]][] = [
     seen({ notes: [note({})], masters: [master(0, { lifecycle: 'qualifying' })] }),
     ['slow-proof', 'hanging-call'],
   ],
+  [
+    'an awaited master explains why no proof succeeds',
+    seen({
+      masters: [
+        master(0, { lifecycle: 'suspended' }),
+        master(1, { ...silent, awaitedMs: 130_000 }),
+      ],
+    }),
+    ['silent-master'],
+  ],
   ['one that has returned since', seen({ notes: [note({ agoMs: 15_000 })] }), ['goes-well']],
   ['a lock is held', seen({ notes: [note({ kind: 'lock-held' })] }), ['lock-held']],
   [

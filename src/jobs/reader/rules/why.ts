@@ -37,6 +37,8 @@ export interface MasterFacts {
   readonly lifecycle: string | null;
   /** The time since its last heartbeat. */
   readonly silentMs: number;
+  /** If the others are waiting for it beyond the member TTL, for how much longer. */
+  readonly awaitedMs?: number | undefined;
   /** Number of items that it has leased. */
   readonly held: number;
   readonly process: MasterProcessState;
@@ -366,6 +368,9 @@ const silentMasters = ({ masters, memberTtlMs }: JobDiagnosis): WhyCause[] =>
       backMs: memberTtlMs === null ? null : Math.max(0, memberTtlMs - master.silentMs),
     }));
 
+const isAwaited = (cause: WhyCause): boolean =>
+  'master' in cause && cause.master.awaitedMs !== undefined;
+
 const NEVER_STARTED = { left: 0, code: '', said: '', gone: [], isCutShort: false };
 
 /**
@@ -427,8 +432,10 @@ const blockingProofs = ({ masters, notes }: JobDiagnosis): WhyCause[] => {
   const isProving = ({ lifecycle }: MasterFacts): boolean =>
     lifecycle === 'qualifying' || lifecycle === 'suspended';
   if (!alive.every(isProving)) return [];
+  // A suspended master lost its proof some time after the view began, and has not recorded when.
+  const isFirstProof = alive.every(({ lifecycle }) => lifecycle === 'qualifying');
   const began = notes.find(({ kind }) => kind === 'begins' || kind === 'view');
-  return [{ kind: 'slow-proof', proof: null, forMs: began?.agoMs ?? null }];
+  return [{ kind: 'slow-proof', proof: null, forMs: isFirstProof ? (began?.agoMs ?? null) : null }];
 };
 
 /** A renewal of the proof blocks no master, but is worth reporting if it is slow. */
@@ -538,11 +545,14 @@ const workingGroups = (job: JobDiagnosis): WhyCause[] => {
 };
 
 const causesWhileRunning = ({ readMs }: WhyFacts, job: JobDiagnosis): WhyCause[] => {
-  const silent = silentMasters(job);
+  const awaited = silentMasters(job).filter(isAwaited);
+  const silent = silentMasters(job).filter((cause) => !isAwaited(cause));
   const hasKnownReason = ({ kind }: WhyCause): boolean => kind !== 'silent-master';
-  const proof = blockingProofs(job);
+  // No proof can succeed without an awaited master, so that master is the cause.
+  const proof = awaited.length === 0 ? blockingProofs(job) : [];
   const slow = proof.length === 0 ? slowProofs(job) : [];
   const troubles: WhyCause[] = [
+    ...awaited,
     ...stuckGroups(job),
     ...silent.filter(hasKnownReason),
     ...proof,

@@ -93,7 +93,7 @@ export const masterFacts = (
 ): MasterFacts[] => {
   const { registers, overview, processes } = watched;
   const frames = registers.map(({ frame }) => frame);
-  return masters.map(({ rank, host, pid, incarnation, alive, held }) => {
+  return masters.map(({ rank, host, pid, incarnation, alive, held, awaitedUntil }) => {
     const register = registers[rank];
     const frame = frames[rank] ?? null;
     const row = overview?.members[rank];
@@ -118,6 +118,8 @@ export const masterFacts = (
       isAlive: isLive,
       lifecycle: frame?.lifecycle ?? null,
       silentMs: isLive ? 0 : Math.max(row?.silentMs ?? 0, fileAgeMs(path)),
+      awaitedMs:
+        isLive || awaitedUntil === undefined ? undefined : Math.max(0, awaitedUntil - Date.now()),
       held,
       process: state,
       waitsIn,
