@@ -4,19 +4,26 @@
  */
 import { hasMasterExited } from '../../coordinator/members/rules/register.ts';
 import type { JobReader } from './open.ts';
-import type { JobState, ObservedMaster } from './state.ts';
+import type { MemberLiveness } from './liveness.ts';
 import { readMasterNotes } from './why/logs.ts';
 
-const isSilent = (master: ObservedMaster): boolean => !master.alive && !hasMasterExited(master);
+interface Master extends MemberLiveness {
+  readonly incarnation: string;
+}
+
+const isSilent = (master: Master): boolean => !master.alive && !hasMasterExited(master);
 
 /**
  * Sets `awaitedUntil` from the notes of the first live master, which is the one that would drop a
  * silent member. Reads nothing unless a master is silent.
  */
-export const withAwaitedMasters = ({ directory }: JobReader, state: JobState): JobState => {
+export const withAwaitedMasters = <State extends { readonly masters: readonly Master[] }>(
+  { directory, view }: JobReader,
+  state: State,
+): State => {
   const first = state.masters.find(({ alive }) => alive);
   if (first === undefined || !state.masters.some(isSilent)) return state;
-  const job = { root: directory.root, epoch: state.view.epoch };
+  const job = { root: directory.root, epoch: view.epoch };
   const notes = readMasterNotes(job, first.incarnation);
   const latestNotes = new Map(notes.map((note) => [note.member, note]));
   const masters = state.masters.map((master) => {
