@@ -4,11 +4,21 @@ from __future__ import annotations
 import os
 import re
 import shutil
+import sys
+from typing import TYPE_CHECKING
 
 from ._flockstep_error import FlockstepError
 
 BUNDLED = os.path.join(os.path.dirname(os.path.abspath(__file__)), "_runtime", "bin", "flockstep")
 WORKER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "_worker.py")
+
+if not TYPE_CHECKING:
+
+    def __getattr__(name: str) -> object:
+        """Stored pickles look for `Master` in this module."""
+        if name != "Master":
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        return sys.modules[__package__].Master
 
 
 def given_environment() -> dict[bytes, bytes]:

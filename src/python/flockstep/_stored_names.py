@@ -23,5 +23,4 @@ def keep_stored_names(*modules: types.ModuleType) -> None:
 
 keep_stored_names(collectives, items, master, messages, procedures, reads)
 rename_definitions(_errors, _errors.__name__, "flockstep")
-vars(_runtime_command)["Master"] = master.Master
 master.Master.__module__ = _runtime_command.__name__

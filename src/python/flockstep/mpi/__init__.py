@@ -6,3 +6,4 @@ Each started process is a master, whose ranks are its children. The ranks of one
 pipes, and the masters through a shared directory. Only the ranks can import this `mpi4py`, unless
 `--env` has given it to a shell.
 """
+from .. import _stored_names  # noqa: F401
