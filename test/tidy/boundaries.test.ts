@@ -12,7 +12,7 @@ const GROUPS: Readonly<Record<string, string>> = {
   base: 'strings errors records ports async mounts template',
   coordinator: 'members proof rpc wire group lifecycle',
   runner: 'commit ledger changes plan explore scheduler steering master',
-  host: 'process fs loader inputs workers doctor fuzzing',
+  host: 'process lock fs loader inputs workers doctor fuzzing',
   jobs: 'store reader export batch site pipelines gc',
   display: 'text html monitoring',
   library: 'options client agent api',

@@ -10,19 +10,24 @@ import { projectRoot } from './files.ts';
 const STATIC_IMPORT = /\b(?:import|from|require\()\s*"(\.[^"]+)"/g;
 
 /** The modules below src that are in a bundle, or in the files that it imports. */
-const modulesOf = (bundle: string): string[] => {
+const modulesOf = (bundle: string, skipped = ''): string[] => {
   const files = new Set([join(projectRoot, 'dist', bundle)]);
   for (const file of files)
     for (const [, name = ''] of readFileSync(file, 'utf8').matchAll(STATIC_IMPORT))
-      files.add(join(dirname(file), name));
+      if (name !== `./${skipped}`) files.add(join(dirname(file), name));
   return [...files].flatMap((file) => {
     const { sources } = JSON.parse(readFileSync(`${file}.map`, 'utf8')) as { sources: string[] };
     return sources.map((source) => relative(join(projectRoot, 'src'), join(dirname(file), source)));
   });
 };
 
-const assertLacks = (bundle: string, own: string, unwanted: readonly RegExp[]): void => {
-  const modules = modulesOf(bundle);
+const assertLacks = (
+  bundle: string,
+  own: string,
+  unwanted: readonly RegExp[],
+  skipped?: string,
+): void => {
+  const modules = modulesOf(bundle, skipped);
   assert.ok(modules.includes(own), `${bundle} has ${own}`);
   assert.deepEqual(
     modules.filter((path) => unwanted.some((pattern) => pattern.test(path))),
@@ -59,6 +64,14 @@ test('flockstep/group loads only the client', () => {
     /\/agent\/agent\.ts/,
   ];
   assertLacks('library/group.js', 'library/api/join.ts', unwanted);
+});
+
+test('the lock on a path loads neither the coordinator nor the wrapped file calls', () => {
+  const unwanted = [/^(coordinator|runner|jobs|display|host\/fs)\//];
+  assertLacks('library/lock.js', 'library/api/with-lock.ts', unwanted);
+  assertLacks('src/fs/lock-keeper.js', 'host/lock/keeper-main.ts', unwanted);
+  // It imports the bundle of all commands only to print its help.
+  assertLacks('src/commands/lock.js', 'frontends/cli/lock/lock.ts', unwanted, 'all.js');
 });
 
 test('the status, results, lock process and worker host bundles exclude master code', () => {

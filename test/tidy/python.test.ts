@@ -29,8 +29,8 @@ test('the single-file Python client matches the package source (npm run generate
   assert.equal(readFileSync(join(projectRoot, SINGLE), 'utf8'), joined);
 });
 
-test('_member and _executor import no subpackage except _inference, which imports none', () => {
-  const allowed = { _member: ['_inference'], _inference: [], _executor: ['_inference'] };
+test('_member and _executor import no subpackage except _inference, and it and _lock import none', () => {
+  const allowed = { _member: ['_inference'], _inference: [], _lock: [], _executor: ['_inference'] };
   for (const [name, others] of Object.entries(allowed)) {
     const folder = join(projectRoot, PACKAGE, name);
     const imported = readdirSync(folder)

@@ -71,6 +71,8 @@ ENTRIES_MAX = 1000
 ROWS_BYTES_MAX = 131072
 LOCK_NAME_CHARACTERS_MAX = 1024
 LOCK_LEAVE_GRACE_SECONDS = 5
+LOCK_DISMISSAL = "done"
+LOCK_STANDBY = "trap \"\" HUP INT QUIT TERM USR1 USR2 ALRM XCPU; cd /; last=; while line=$(exec timeout -s KILL \"$1\" /bin/sh -c 'read -r line && echo \"$line\"'); do [ \"$line\" != done ] || exit; last=$line; done; shift; exec \"$@\" \"$last\""  # noqa: E501
 RANK_MAX = 1023
 DETAILS_CHARACTERS_MAX = 65536
 REASON_CHARACTERS_MAX = 512
@@ -160,7 +162,8 @@ class FlockstepError(Exception):
         text: The message without the code.
         reason: For `E_EXCHANGE`, why the operation failed: `"view"` if the membership changed,
             `"deadline"`, `"mismatch"` if the members called different collectives, or `"broken"` if
-            they must recover. See docs/reference/groups.md#collectives.
+            they must recover. See docs/reference/groups.md#collectives. It is `"lost"` if a `Lock`
+            was lost.
     """
 
     def __init__(self, code: str, text: str, reason: str | None = None) -> None:
@@ -179,6 +182,51 @@ def without_middle(text: str, limit: int) -> str:
     half = (limit - len(cut)) // 2
     text = text.encode(errors="backslashreplace").decode().replace("\0", "?")
     return text if len(text) <= limit else text[:half] + cut + text[-half:]
+
+
+# --- What the block of a lock receives.
+
+class HeldLock:
+    """A lock that was acquired with `Lock` or `Master.lock`.
+
+    Attributes:
+        name: The name of the lock, or its absolute path.
+        token: A fencing token, which is greater than that of every earlier holder of this name,
+            even in earlier runs. Tokens are not consecutive, and need a 64-bit integer.
+    """
+
+    def __init__(self, name: str, token: int) -> None:
+        self.name: str = name
+        self.token: int = token
+        self._thread = threading.current_thread()
+        self._lost = threading.Event()
+        self._released = threading.Event()
+
+    def __repr__(self) -> str:
+        return f"HeldLock(name={self.name!r}, token={self.token}, lost={self.lost})"
+
+    @property
+    def lost(self) -> bool:
+        """True once this process has learned that it lost the lock. Check it during long work."""
+        return self._lost.is_set()
+
+    def wait_lost(self, timeout: float | None = None) -> bool:
+        """Sleeps until the lock is lost or the timeout expires, and returns `lost`.
+
+        A normal release is not a loss, so stop your helper threads before the block ends.
+
+        Args:
+            timeout: The maximum time to sleep, in seconds, or None for no limit.
+        """
+        return self._lost.wait(timeout)
+
+
+def is_in_event_loop() -> bool:
+    try:
+        sys.modules["asyncio"].get_running_loop()
+    except (KeyError, RuntimeError):
+        return False
+    return True
 
 
 # --- Records the file calls in progress, so that a master of `flockstep.mpi` can find a hung one.
@@ -3294,42 +3342,6 @@ def _fields_of(error: Exception) -> Json:
 # The limit of `lock` in schemas/agent-request.json.
 _LOCK_DEADLINE_MS_MAX = 2**31 - 1
 
-
-class HeldLock:
-    """A lock that this member has acquired with `Master.lock`.
-
-    Attributes:
-        name: The name of the lock.
-        token: A fencing token, which is greater than that of every earlier holder of this name,
-            even in earlier runs. Tokens are not consecutive, and need a 64-bit integer.
-    """
-
-    def __init__(self, name: str, token: int) -> None:
-        self.name: str = name
-        self.token: int = token
-        self._thread = threading.current_thread()
-        self._lost = threading.Event()
-        self._released = threading.Event()
-
-    def __repr__(self) -> str:
-        return f"HeldLock(name={self.name!r}, token={self.token}, lost={self.lost})"
-
-    @property
-    def lost(self) -> bool:
-        """True once this member has learned that it lost the lock. Check it during long work."""
-        return self._lost.is_set()
-
-    def wait_lost(self, timeout: float | None = None) -> bool:
-        """Sleeps until the lock is lost or the timeout expires, and returns `lost`.
-
-        A normal release is not a loss, so stop your helper threads before the block ends.
-
-        Args:
-            timeout: The maximum time to sleep, in seconds, or None for no limit.
-        """
-        return self._lost.wait(timeout)
-
-
 # The locks that the current thread or task has entered. Some may have been released since.
 _enclosing_locks: contextvars.ContextVar[tuple[HeldLock, ...]] = contextvars.ContextVar(
     "flockstep_locks", default=()
@@ -3407,7 +3419,7 @@ class Locks:
         thread = threading.current_thread()
         others = [held for held in self._held.copy() if held not in enclosing]
         shares_thread = any(held.name == name and held._thread is thread for held in others)
-        return shares_thread and _is_in_event_loop()
+        return shares_thread and is_in_event_loop()
 
 
 class NamedLock:
@@ -3433,14 +3445,6 @@ def _raise_if_lost(held: HeldLock, cause: FlockstepError | None) -> None:
     if cause is not None:
         held._lost.set()
         raise FlockstepError(cause.code, f"lock {held.name!r} was lost: {cause.text}")
-
-
-def _is_in_event_loop() -> bool:
-    try:
-        sys.modules["asyncio"].get_running_loop()
-    except (KeyError, RuntimeError):
-        return False
-    return True
 
 
 def _check_lock_name(name: object) -> None:

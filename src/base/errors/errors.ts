@@ -112,7 +112,9 @@ export const ERRORS = {
   },
   E_LOCK: {
     exitCode: 70,
-    cause: 'A lock call failed or did not return.',
+    cause:
+      'A lock call failed or did not return, or a lock on a path (`flockstep lock`) was lost ' +
+      'while it was held.',
     remedy: 'Check the mount with `flockstep doctor DIR`, then try again.',
   },
   E_CONTROL: {

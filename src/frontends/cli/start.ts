@@ -22,6 +22,7 @@ if (/^(run|explore|master|agent|qualify)$/.test(process.argv[2] ?? '')) holdStop
 const loadBundle = (command = ''): Promise<{ answer: (words: string[]) => Promise<never> }> => {
   if (/^(run|explore|master)$/.test(command)) return import('./bundles/masters.ts');
   if (command === 'agent' || command === '--placement') return import('./bundles/agent.ts');
+  if (command === 'lock') return import('./bundles/lock.ts');
   if (command === 'status') return import('./bundles/status.ts');
   if (command === 'results') return import('./bundles/results.ts');
   return import('./bundles/all.ts');

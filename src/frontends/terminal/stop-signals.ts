@@ -50,6 +50,8 @@ export const honourNohup = (): void => {
   if (isHangupIgnored) process.on('SIGHUP', () => {});
 };
 
+export const ignoresHangup = (): boolean => isHangupIgnored;
+
 let continuedAtMs = Number.NEGATIVE_INFINITY;
 
 /** The time since the last CONT that arrived while `listen` was active. */

@@ -22,7 +22,7 @@ import { withoutPreloads } from './preloads.ts';
  * option sets the debugger's address to a multicast address, to which Linux refuses to bind a TCP
  * socket. Unlike `--disable-sigusr1`, it exists in Node 20 and does not leave the signal blocked.
  */
-const NO_DEBUGGER = '--inspect-port=[ff02::1]:0';
+export const NO_DEBUGGER = '--inspect-port=[ff02::1]:0';
 
 export interface ChildOptions extends Pick<SpawnOptions, 'cwd' | 'detached' | 'env' | 'stdio'> {
   /** How many characters of standard error `stderrTail` keeps. Default: the stream is not read. */

@@ -17,6 +17,7 @@ export const PACKAGE_FILES = {
   main: 'dist/src/cli/main.js',
   guardThread: 'dist/src/cli/guard-thread.js',
   lockProcess: 'dist/src/fs/lock-process-child.js',
+  lockKeeper: 'dist/src/fs/lock-keeper.js',
   doctorChild: 'dist/src/fs/doctor/child.js',
   workerHost: 'dist/src/workers/host.js',
   watchdog: 'dist/src/workers/afl/watchdog-child.js',

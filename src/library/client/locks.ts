@@ -10,7 +10,7 @@ import type { WaitOptions } from '../../coordinator/wire/wait.ts';
 import { CallSite } from './call-site.ts';
 import { orAbort, type AgentConnection } from './lines.ts';
 
-/** What the block of `Cluster.withLock` receives. */
+/** What the block of `withLock` or `Cluster.withLock` receives. */
 export interface HeldLock {
   /**
    * A fencing token: an integer below 2⁵³ that is greater than that of every earlier holder of this
@@ -18,7 +18,7 @@ export interface HeldLock {
    */
   readonly token: number;
   /**
-   * Aborts when this member learns that it has lost the lock. `withLock` rejects with its reason.
+   * Aborts when this process learns that it has lost the lock. `withLock` rejects with its reason.
    */
   readonly signal: AbortSignal;
 }

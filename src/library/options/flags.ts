@@ -34,6 +34,8 @@ import {
   YEAR_SECONDS,
   type ValueKind,
 } from './values.ts';
+import { TTL_MS } from '../../host/lock/rules/names.ts';
+import { LOCK_VALUES } from './lock-values.ts';
 import { causes, delays } from './value-lists.ts';
 import { LOCK_OPTIONS } from '../../base/records/lock-kinds.ts';
 import { ITEM_SECONDS_MAX, NEED_VALUES } from './column-needs.ts';
@@ -724,6 +726,13 @@ const OTHERS = {
     path('DIR2'),
     'path to the same directory on a second mount, to test locking and file visibility between mounts',
   ),
+  deadline: flag(
+    LOCK_VALUES.deadline,
+    'give up if the lock is not acquired within this time; 0 tries once (default: no limit)',
+  ),
+  ttl: flag(LOCK_VALUES.ttl, 'let others take the lock if this host is silent for this long', {
+    fallback: String(TTL_MS.fallback / 1000),
+  }),
   'probe-timeout': flag(seconds(1, 600), 'time limit per probe', { fallback: '20' }),
   now: toggle('also terminate the running commands, and wait for the masters to exit'),
   'answer-timeout': flag(seconds(0.1, 86_400), 'how long to wait for the masters to respond', {

@@ -617,6 +617,32 @@ export const COMMANDS: readonly CommandSpec[] = [
     ],
   },
   {
+    name: 'lock',
+    operands: 'PATH [-- CMD [ARG …]]',
+    minOperands: 1,
+    maxOperands: Infinity,
+    wants: 'the path of a lock',
+    summary: 'run a command under a lock that excludes other hosts',
+    description: paragraphs(`
+      Waits for the lock PATH, runs CMD, and releases the lock when CMD ends. PATH is a directory
+      that flockstep creates on first use. CMD gets a fencing token in FLOCKSTEP_LOCK_TOKEN.
+      Without CMD, prints who holds the lock.
+
+      Exit status: that of CMD; 75 the deadline passed; 70 the lock was lost, which terminates CMD;
+      69 PATH is unusable; 65 its mount is unsafe; 126 or 127 CMD cannot be started.`),
+    flags: ['deadline', 'ttl', 'quiet', 'json'],
+    meanings: {
+      quiet: 'do not report a long wait or a takeover',
+      json: 'without CMD: print the holder as JSON',
+    },
+    schema: 'flockstep-lock-v1',
+    examples: [
+      { line: 'flockstep lock model.lock -- ./build-model', what: 'one build at a time' },
+      { line: 'flockstep lock --deadline 0 sync.lock -- ./sync', what: 'skip if one is running' },
+      { line: 'flockstep lock model.lock', what: 'show the holder' },
+    ],
+  },
+  {
     name: 'doctor',
     operands: 'DIR',
     minOperands: 1,

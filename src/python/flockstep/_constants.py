@@ -5,6 +5,8 @@ ENTRIES_MAX = 1000
 ROWS_BYTES_MAX = 131072
 LOCK_NAME_CHARACTERS_MAX = 1024
 LOCK_LEAVE_GRACE_SECONDS = 5
+LOCK_DISMISSAL = "done"
+LOCK_STANDBY = "trap \"\" HUP INT QUIT TERM USR1 USR2 ALRM XCPU; cd /; last=; while line=$(exec timeout -s KILL \"$1\" /bin/sh -c 'read -r line && echo \"$line\"'); do [ \"$line\" != done ] || exit; last=$line; done; shift; exec \"$@\" \"$last\""  # noqa: E501
 RANK_MAX = 1023
 DETAILS_CHARACTERS_MAX = 65536
 REASON_CHARACTERS_MAX = 512

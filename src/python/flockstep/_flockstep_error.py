@@ -12,7 +12,8 @@ class FlockstepError(Exception):
         text: The message without the code.
         reason: For `E_EXCHANGE`, why the operation failed: `"view"` if the membership changed,
             `"deadline"`, `"mismatch"` if the members called different collectives, or `"broken"` if
-            they must recover. See docs/reference/groups.md#collectives.
+            they must recover. See docs/reference/groups.md#collectives. It is `"lost"` if a `Lock`
+            was lost.
     """
 
     def __init__(self, code: str, text: str, reason: str | None = None) -> None:

@@ -17,6 +17,7 @@ const read = (page: string): string => readFileSync(pathOf(page), 'utf8');
 const PRELUDE = `
 import { defineProcedure, ERRORS, isFlockstepError, join, NdArray, openHost, openJob, readResults,
   runMaster, submit, type Cluster, type Communicator, type Job, type JournalProcedure } from 'flockstep';
+import { withLock } from 'flockstep/lock';
 declare const cluster: Cluster, world: Communicator, job: Job;
 `;
 

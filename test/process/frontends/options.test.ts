@@ -57,6 +57,9 @@ const UNREAD = { run: ['steal'], explore: ['steal'], master: ['steal'], top: ['c
 /** `submit` need not read these flags, because its batch script passes them to the masters. */
 const OF_MASTERS = COMMANDS.find(({ name }) => name === 'master')?.flags ?? [];
 
+/** `lock` has its own parser, which unit/frontends/lock-arguments tests. */
+const PARSED_COMMANDS = COMMANDS.filter(({ name }) => name !== 'lock');
+
 const linesOf = (name: string): string[] =>
   (LINES[name] ?? ['--output out']).map((line) => `${name} ${line}`.trim());
 
@@ -73,13 +76,13 @@ const flagsRead = async (t: TestContext, cwd: string, lines: string[]) => {
 test('no flockstep command accepts a flag whose value it never reads, apart from known exceptions', async (t) => {
   const { path: cwd } = makeFixture(t, 1);
   // `agent` takes over the standard streams of its process, so it runs separately.
-  const others = COMMANDS.flatMap(({ name }) => (name === 'agent' ? [] : linesOf(name)));
+  const others = PARSED_COMMANDS.flatMap(({ name }) => (name === 'agent' ? [] : linesOf(name)));
   const byLine = {
     ...(await flagsRead(t, cwd, others)),
     ...(await flagsRead(t, cwd, linesOf('agent'))),
   };
   const unread: Record<string, readonly FlagName[]> = {};
-  for (const { name, flags } of COMMANDS) {
+  for (const { name, flags } of PARSED_COMMANDS) {
     const read = new Set<string>(name === 'submit' ? OF_MASTERS : []);
     for (const line of linesOf(name)) for (const flag of byLine[line] ?? []) read.add(flag);
     const missing = flags.filter((flag) => !read.has(flag) && FLAGS[flag].hidden !== true);

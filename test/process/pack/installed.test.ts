@@ -20,6 +20,7 @@ import { temporaryDirectory } from '../../support/fs.ts';
 import { deadLinksOfPackage } from '../../support/links.ts';
 import { skipUnlessLong } from '../../support/long.ts';
 import { removeTree } from '../../support/remove-tree.ts';
+import { waitUntil } from '../../support/wait.ts';
 
 const shared = mkdtempSync(join(tmpdir(), 'flockstep-tmp-'));
 after(() => removeTree(shared));
@@ -70,7 +71,7 @@ for (const version of NPM_VERSIONS)
 test(
   'a global install from the tarball runs a job and an mpi4py program, and includes the complete manual @gate',
   { skip },
-  (context) => {
+  async (context) => {
     const root = temporaryDirectory(context);
     const prefix = join(root, 'prefix');
     const words = ['--global', '--prefix', prefix, '--allow-scripts=fs-ext'];
@@ -78,6 +79,12 @@ test(
     const command = join(prefix, 'bin/flockstep');
     runsMainJob(root, command);
     runsMpiProgram(root, command, join(prefix, 'lib/node_modules/flockstep'));
+    // The holder dies, so the installed keeper must free the lock.
+    const dies = `(await import('flockstep/lock')).withLock('../../a.lock', () => process.exit())`;
+    run(join(prefix, 'lib'), process.execPath, '--input-type=module', '-e', dies);
+    const isFree = () => run(root, command, 'lock', 'a.lock') === 'free\n';
+    await waitUntil(isFree, 'the keeper to free the lock');
+    assert.equal(run(root, command, 'lock', 'a.lock', '--', 'echo', 'held'), 'held\n');
     assert.match(run(root, command, '--version'), /^flockstep \d/);
     for (const name of ['doctor', 'status', 'agent'])
       assert.match(run(root, command, name, '--help'), new RegExp(`Usage: flockstep ${name}`));

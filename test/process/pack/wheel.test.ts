@@ -107,6 +107,14 @@ test(
       succeeds('flockstep', 'verify', 'sweep');
     });
 
+    await context.test("the installed wheel's command and its Lock exclude each other", () => {
+      const program = `import flockstep, subprocess
+with flockstep.Lock("a.lock"):
+    print(subprocess.call("flockstep lock --deadline 0 a.lock -- true".split()))`;
+      assert.equal(succeeds('python', '-c', program), '75\n');
+      assert.equal(succeeds('flockstep', 'lock', 'a.lock', '--', 'echo', 'held'), 'held\n');
+    });
+
     await context.test(
       'the installed wheel runs an mpi4py program without installing mpi4py',
       () => {

@@ -62,6 +62,9 @@ const makePrograms = async () => {
   });
   await chmod(packageFile('main'), 0o755);
   await makeCommonJs('guardThread', { entryPoints: ['src/frontends/run/guard-main.ts'] });
+  await makeCommonJs('lockKeeper', {
+    entryPoints: ['src/host/lock/keeper-main.ts'],
+  });
   for (const name of Object.keys(PROGRAMS)) {
     const bundle = relative(dirname(packageFile(name)), join(commands, `${name}.js`));
     await makeCommonJs(name, {
@@ -87,6 +90,7 @@ const COMMAND_FILES = {
   agent: 'src/frontends/cli/bundles/agent.ts',
   status: 'src/frontends/cli/bundles/status.ts',
   results: 'src/frontends/cli/bundles/results.ts',
+  lock: 'src/frontends/cli/bundles/lock.ts',
   all: 'src/frontends/cli/bundles/all.ts',
 };
 
@@ -214,13 +218,26 @@ const makeLibrary = async () => {
   await rm(library, { recursive: true, force: true });
   await build({
     ...COMMON,
-    entryPoints: { index: 'src/index.ts', group: 'src/group.ts', testing: 'src/testing/index.ts' },
+    entryPoints: {
+      index: 'src/index.ts',
+      group: 'src/group.ts',
+      testing: 'src/testing/index.ts',
+    },
     outdir: library,
     splitting: true,
     plugins: [libraryFs],
     inject: ['src/host/process/real-timers.ts'],
   });
-  const types = await typesOf('testing/index.d.ts', await typesOf('index.d.ts'));
+  // The lock handles file errors itself, so it gets the real node:fs and shares no chunk.
+  await build({
+    ...COMMON,
+    entryPoints: { lock: 'src/lock.ts' },
+    outdir: library,
+    inject: ['src/host/process/real-timers.ts'],
+  });
+  const types = new Map();
+  for (const entry of ['index.d.ts', 'lock.d.ts', 'testing/index.d.ts'])
+    await typesOf(entry, types);
   for (const [name, text] of types) {
     const target = join(library, 'types', name);
     await mkdir(dirname(target), { recursive: true });

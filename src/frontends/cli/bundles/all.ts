@@ -3,6 +3,7 @@
  * have no smaller bundle of their own.
  */
 import '../../../host/fs/hangs/install.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import { add, cancel, pauseOrResume, stop } from '../steering/commands.ts';
 import { agent } from '../commands/agent.ts';
 import { completion } from '../commands/completion.ts';
@@ -40,6 +41,8 @@ const COMMANDS: Readonly<Record<string, Perform>> = {
   gc,
   inspect: inspectFiles,
   leases,
+  // start.ts gives `lock` its own bundle, which does not wrap the file calls.
+  lock: () => refuseUsage('`lock` must be the first argument'),
   logs,
   pause: pauseOrResume,
   qualify,

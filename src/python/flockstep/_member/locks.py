@@ -6,52 +6,16 @@ import math
 import numbers
 import os
 import queue
-import sys
 import threading
 import time
 
 from .._constants import LOCK_LEAVE_GRACE_SECONDS, LOCK_NAME_CHARACTERS_MAX
 from .._flockstep_error import FlockstepError
+from .._held_lock import HeldLock, is_in_event_loop
 from .lines import Lines
 
 # The limit of `lock` in schemas/agent-request.json.
 _LOCK_DEADLINE_MS_MAX = 2**31 - 1
-
-
-class HeldLock:
-    """A lock that this member has acquired with `Master.lock`.
-
-    Attributes:
-        name: The name of the lock.
-        token: A fencing token, which is greater than that of every earlier holder of this name,
-            even in earlier runs. Tokens are not consecutive, and need a 64-bit integer.
-    """
-
-    def __init__(self, name: str, token: int) -> None:
-        self.name: str = name
-        self.token: int = token
-        self._thread = threading.current_thread()
-        self._lost = threading.Event()
-        self._released = threading.Event()
-
-    def __repr__(self) -> str:
-        return f"HeldLock(name={self.name!r}, token={self.token}, lost={self.lost})"
-
-    @property
-    def lost(self) -> bool:
-        """True once this member has learned that it lost the lock. Check it during long work."""
-        return self._lost.is_set()
-
-    def wait_lost(self, timeout: float | None = None) -> bool:
-        """Sleeps until the lock is lost or the timeout expires, and returns `lost`.
-
-        A normal release is not a loss, so stop your helper threads before the block ends.
-
-        Args:
-            timeout: The maximum time to sleep, in seconds, or None for no limit.
-        """
-        return self._lost.wait(timeout)
-
 
 # The locks that the current thread or task has entered. Some may have been released since.
 _enclosing_locks: contextvars.ContextVar[tuple[HeldLock, ...]] = contextvars.ContextVar(
@@ -130,7 +94,7 @@ class Locks:
         thread = threading.current_thread()
         others = [held for held in self._held.copy() if held not in enclosing]
         shares_thread = any(held.name == name and held._thread is thread for held in others)
-        return shares_thread and _is_in_event_loop()
+        return shares_thread and is_in_event_loop()
 
 
 class NamedLock:
@@ -156,14 +120,6 @@ def _raise_if_lost(held: HeldLock, cause: FlockstepError | None) -> None:
     if cause is not None:
         held._lost.set()
         raise FlockstepError(cause.code, f"lock {held.name!r} was lost: {cause.text}")
-
-
-def _is_in_event_loop() -> bool:
-    try:
-        sys.modules["asyncio"].get_running_loop()
-    except (KeyError, RuntimeError):
-        return False
-    return True
 
 
 def _check_lock_name(name: object) -> None:

@@ -21,13 +21,14 @@ from typing import Any, Callable, Iterator, Mapping, Sequence, TypeVar, Union
 from .._durations import outage_timeout_seconds
 from .._flags import flags_of
 from .._flockstep_error import FlockstepError
+from .._held_lock import HeldLock
 from .._outages import note_working, set_outage_timeout
 from .._runtime_command import find_command
 from .collectives import Collectives, Group
 from .items import Item, Items, base64_of, failure_of
 from .iteration import IterationError, Iterations
 from .lines import Lines, in_background
-from .locks import HeldLock, Locks, NamedLock
+from .locks import Locks, NamedLock
 from .messages import Communicator, Membership, Message, Messages, RelayCommunicator
 from .pack import Json
 from .procedures import Journal, Marked, Procedure, effect_class_of, response_to

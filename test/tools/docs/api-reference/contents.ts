@@ -232,4 +232,13 @@ all of [\`flockstep/group\`](api-group.md). A function that fails rejects with a
   ],
 };
 
-export const PAGES = [GROUP, JOBS];
+const LOCK: Page = {
+  file: 'api-lock.md',
+  title: 'TypeScript API: `flockstep/lock`',
+  introduction: `This module takes a [lock on a path](../how-to/locks.md). It also exports
+[\`HeldLock\`](api-group.md#heldlock) and the names for [handling errors](api-group.md#handling-errors). It has its own
+copy of \`FlockstepError\`, so test errors with \`isFlockstepError\`.`,
+  sections: [{ title: 'Taking a lock', names: ['withLock', 'LockOptions'] }],
+};
+
+export const PAGES = [GROUP, JOBS, LOCK];

@@ -21,7 +21,8 @@ export const entriesOf = (project: Project, root: string): Entry[] => {
     ),
   );
   const declarations = new Map<string, Declaration>();
-  for (const exported of exportsOf(project, join(root, 'src/index.ts'))) {
+  const modules = ['src/lock.ts', 'src/index.ts'].map((name) => join(root, name));
+  for (const exported of modules.flatMap((path) => exportsOf(project, path))) {
     const { name } = exported;
     assert.ok(pageOf.has(name), `add the export ${name} to api-reference/contents.ts`);
     const members = exported.members.filter((member) => !pageOf.has(`${name}.${member.name}`));

@@ -18,7 +18,7 @@ export const withProject = <T>(
   const settings = {
     extends: './tsconfig.json',
     include: [],
-    files: ['src/index.ts', ...files.keys()],
+    files: ['src/index.ts', 'src/lock.ts', ...files.keys()],
   };
   files.set(configuration, JSON.stringify(settings));
   const api = new API({ cwd: root });

@@ -16,7 +16,7 @@ from pathlib import Path
 from source import Field, attributes_in, find, parameters_of, text_of
 
 # A program gets the instances of the other classes from flockstep, or they are named tuples.
-CONSTRUCTED = ("Executor", "Master")
+CONSTRUCTED = ("Executor", "Lock", "Master")
 
 
 def sections_of(name: str, node: ast.ClassDef | ast.FunctionDef) -> dict[str, str]:

@@ -24,7 +24,7 @@ const SECTIONS: Readonly<Record<string, readonly string[]>> = {
     'Message',
   ],
   Calls: ['Master.call', 'Journal', 'Marked'],
-  Locks: ['Master.lock', 'HeldLock', ...membersOf('HeldLock', 'lost wait_lost')],
+  Locks: ['Lock', 'Master.lock', 'HeldLock', ...membersOf('HeldLock', 'lost wait_lost')],
   Items: [
     ...membersOf('Master', 'publish items claim hold'),
     'Item',

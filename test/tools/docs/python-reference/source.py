@@ -85,7 +85,8 @@ def parameters_of(path: Path, function: ast.FunctionDef) -> list[Field]:
 
 def attributes_in(path: Path, statement: ast.stmt) -> Iterator[Field]:
     """Those that a statement of a class assigns. One without an annotation has the type ""."""
-    pattern = r"self\.([a-z]\w*)" if isinstance(statement, ast.FunctionDef) else r"([a-z]\w*)"
+    is_method = isinstance(statement, (ast.FunctionDef, ast.AsyncFunctionDef))
+    pattern = r"self\.([a-z]\w*)" if is_method else r"([a-z]\w*)"
     nodes = list(ast.walk(statement))
     types = {node.target: node.annotation for node in nodes if isinstance(node, ast.AnnAssign)}
     for node in nodes:

@@ -1,0 +1,77 @@
+/** A lock that this process holds. It sends heartbeats, and a keeper process stands in when it cannot. */
+import type { FlockstepError } from '../../base/errors/errors.ts';
+import type { ProcessId } from './command.ts';
+import { lockError, lostError, type Loss } from './failures.ts';
+import { Keeper } from './keeper.ts';
+import { pause } from './pause.ts';
+import type { Holder } from './rules/names.ts';
+import { heartbeatMs, release } from './rules/protocol.ts';
+import type { Tenure } from './tenure.ts';
+
+export class Holding {
+  readonly token: number;
+  readonly holder: Holder;
+  private readonly tenure: Tenure;
+  private readonly keeper: Keeper;
+  private readonly loss = new AbortController();
+  private readonly releasing = new AbortController();
+  private line = '';
+
+  /** `program` is the keeper's script. */
+  constructor(tenure: Tenure, program: string) {
+    this.tenure = tenure;
+    this.keeper = new Keeper(tenure, program);
+    this.token = tenure.held.token;
+    this.holder = tenure.held.holder;
+  }
+
+  /** Aborts with the error that `release` will return. */
+  get signal(): AbortSignal {
+    return this.loss.signal;
+  }
+
+  /** Starts the heartbeats. If that is impossible, returns the reason. */
+  async keep(): Promise<FlockstepError | null> {
+    const errno = await this.keeper.start();
+    if (errno === null) {
+      void this.sendHeartbeats();
+      return null;
+    }
+    const { path } = this.tenure.directory;
+    const text = `cannot hold lock ${path}: its keeper process cannot be started (${errno})`;
+    return lockError('E_LIMIT', text, { path });
+  }
+
+  /** Tells the keeper which process to wait for if this one dies. */
+  announce({ pid, startTicks }: ProcessId): void {
+    this.line = `${pid} ${startTicks}`;
+    this.keeper.tell(this.line);
+  }
+
+  /** Null if the lock was held throughout. */
+  async release(): Promise<FlockstepError | null> {
+    this.releasing.abort();
+    const loss = await this.tenure.end(release);
+    if (loss !== null) this.lose(loss);
+    if (loss === 'unconfirmed') this.keeper.handOver();
+    else await this.keeper.dismiss();
+    return this.signal.aborted ? (this.signal.reason as FlockstepError) : null;
+  }
+
+  private lose(loss: Loss): void {
+    this.loss.abort(lostError(this.tenure.directory.path, loss));
+  }
+
+  private async sendHeartbeats(): Promise<void> {
+    const { signal } = this.releasing;
+    for (;;) {
+      await pause(heartbeatMs(this.holder.ttlMs), signal);
+      const outcome = signal.aborted || this.signal.aborted ? null : await this.tenure.beat();
+      // A heartbeat that overlaps the release may mistake the next holder for a takeover.
+      if (signal.aborted) return;
+      if (outcome === 'deleted' || outcome === 'taken') this.lose(outcome);
+      await this.keeper.start();
+      this.keeper.tell(this.line);
+    }
+  }
+}

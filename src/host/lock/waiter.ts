@@ -1,0 +1,175 @@
+/** Polls a lock until this process has claimed it, or must give up. */
+import { errnoOf, type FlockstepError } from '../../base/errors/errors.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { OUTAGE_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { inheritedNonces } from './command.ts';
+import type { LockDirectory } from './directory.ts';
+import { explainFailure, isSystemError, lockError } from './failures.ts';
+import { isSameHost, processStatus } from './identity.ts';
+import { pause } from './pause.ts';
+import { describeHolder, type Held, type Holder, type State } from './rules/names.ts';
+import * as rules from './rules/protocol.ts';
+import { Tenure } from './tenure.ts';
+
+const POLL_MS = { first: 2, growth: 1.5, most: 250 };
+const REFRESH_MS = 1_000;
+/** A listing that takes longer than this is reported as the reason for the wait. */
+const UNANSWERED_MS = 2_500;
+
+export interface WaitPlan {
+  /** 0 for a single try, and Infinity for no limit. */
+  readonly deadlineMs: number;
+  /** The nonces of the locks whose blocks enclose the caller. */
+  readonly enclosing: readonly string[];
+  readonly log: (text: string) => void;
+}
+
+const wholeSeconds = (durationMs: number): string => `${Math.round(durationMs / 1000)} s`;
+
+export class Waiter {
+  private readonly directory: LockDirectory;
+  private readonly holder: Holder;
+  private readonly plan: WaitPlan;
+  private watch: rules.Watch | null = null;
+  /** Null after an error, so that the time until the next listing does not count as silence. */
+  private listedAtMs: number | null = null;
+  private refreshedAtMs = Number.NEGATIVE_INFINITY;
+  /** The last claim that did not report success. It may have succeeded all the same. */
+  private doubtful: Held | null = null;
+  private outage: { readonly errno: string; readonly sinceMs: number } | null = null;
+
+  constructor(directory: LockDirectory, holder: Holder, plan: WaitPlan) {
+    this.directory = directory;
+    this.holder = holder;
+    this.plan = plan;
+  }
+
+  /** Says why the lock has not been acquired yet. */
+  obstacle(): string {
+    if (this.outage !== null) return `the file system reports ${this.outage.errno}`;
+    const { watch, listedAtMs } = this;
+    if (watch === null || listedAtMs === null || performance.now() - listedAtMs > UNANSWERED_MS)
+      return 'the file system is not responding';
+    if (watch.state.kind === 'free') return 'another process acquired it first';
+    const held = `it is held by ${describeHolder(watch.state.holder)}`;
+    if (!rules.isOverdue(watch)) return held;
+    const [silent, ttl] = [watch.silentMs, watch.state.holder.ttlMs].map(wholeSeconds);
+    return `${held}, which has been silent for ${silent} and loses it after ${ttl}`;
+  }
+
+  deadlineError(): FlockstepError {
+    const { path } = this.directory;
+    const text = `did not acquire lock ${path} in time: ${this.obstacle()}`;
+    return lockError('E_EXCHANGE', text, { path, reason: 'deadline' });
+  }
+
+  /** Throws the reason of `signal` once it aborts. Nothing is held after an error. */
+  async claim(signal: AbortSignal): Promise<Tenure> {
+    try {
+      return await this.poll(signal);
+    } catch (error) {
+      const { doubtful, directory } = this;
+      if (doubtful) await directory.swap(doubtful, rules.abandon(doubtful)).catch(ignoreFailure);
+      throw explainFailure(directory.path, error);
+    }
+  }
+
+  private async poll(signal: AbortSignal): Promise<Tenure> {
+    const { deadlineMs } = this.plan;
+    const endMs = deadlineMs === 0 ? Infinity : performance.now() + deadlineMs;
+    await this.directory.checkMount();
+    let outcome = await this.attempt();
+    if (typeof outcome === 'string') await this.directory.checkAccess();
+    for (let pollMs = POLL_MS.first; typeof outcome === 'string'; pollMs *= POLL_MS.growth) {
+      const leftMs = endMs - performance.now();
+      if (leftMs <= 0 || (deadlineMs === 0 && outcome === 'busy')) return this.giveUp();
+      pollMs = Math.min(pollMs, POLL_MS.most);
+      await pause(Math.min(pollMs * (0.5 + Math.random() / 2), leftMs), signal);
+      signal.throwIfAborted();
+      outcome = await this.attempt().catch((error: unknown) => this.waitThrough(error));
+    }
+    return outcome;
+  }
+
+  /** The directory worked a moment ago, so a failed call is an outage and not an answer. */
+  private waitThrough(error: unknown): 'wait' {
+    if (!isSystemError(error) || this.plan.deadlineMs === 0) throw error;
+    // Only the creation of the lock fails in these ways, which waiting does not cure.
+    if (error.code === 'ENOENT' || error.code === 'ENOTDIR') throw error;
+    const sinceMs = this.outage?.sinceMs ?? performance.now();
+    if (performance.now() - sinceMs > OUTAGE_TIMEOUT_MS.fallback) throw error;
+    this.outage = { errno: errnoOf(error) ?? '', sinceMs };
+    this.listedAtMs = null;
+    return 'wait';
+  }
+
+  private async giveUp(): Promise<never> {
+    const error = this.deadlineError();
+    const { watch } = this;
+    const recorded = watch && rules.recordSilence(watch);
+    if (recorded) await this.directory.swap(watch.state, recorded).catch(ignoreFailure);
+    throw error;
+  }
+
+  private async attempt(): Promise<Tenure | 'busy' | 'wait'> {
+    const outcome = await this.act(await this.look());
+    this.outage = null;
+    return outcome;
+  }
+
+  /** Lists the directory. Null if the lock does not exist. */
+  private async look(): Promise<rules.Watch | null> {
+    // A waiter can read during an NFSv4 grace period, but the holder cannot send heartbeats. The
+    // refresh then blocks or fails as they do, so that time does not count as silence.
+    const isSuspect = this.watch !== null && rules.isOverdue(this.watch);
+    if (isSuspect && performance.now() - this.refreshedAtMs >= REFRESH_MS) await this.refresh();
+    const state = await this.directory.read();
+    const nowMs = performance.now();
+    this.watch = state && rules.observe(this.watch, state, nowMs - (this.listedAtMs ?? nowMs));
+    this.listedAtMs = nowMs;
+    return this.watch;
+  }
+
+  private async refresh(): Promise<void> {
+    await this.directory.refresh();
+    this.refreshedAtMs = performance.now();
+  }
+
+  private async act(watch: rules.Watch | null): Promise<Tenure | 'busy' | 'wait'> {
+    if (watch === null) return this.take(null);
+    const { state } = watch;
+    if (state.kind === 'free') return this.take(state);
+    this.refuseReentry(state.holder);
+    const decision = rules.decide(watch, this.holder, processStatus(state.holder, this.holder));
+    if (decision !== 'claim') return decision;
+    const outcome = await this.take(state);
+    if (outcome !== 'wait' && !rules.isHeldBy(state, this.holder))
+      this.plan.log(`took over lock ${this.directory.path} from ${describeHolder(state.holder)}`);
+    return outcome;
+  }
+
+  private refuseReentry(owner: Holder): void {
+    // A batch job inherits the environment of the command that submitted it, but is not part of it.
+    const inherited = isSameHost(owner, this.holder) ? inheritedNonces() : [];
+    if (![...this.plan.enclosing, ...inherited].includes(owner.nonce)) return;
+    const text = `lock ${this.directory.path} was requested inside its own block or command`;
+    throw lockError('E_USAGE', `${text}; locks are not reentrant`);
+  }
+
+  private async take(state: State | null): Promise<Tenure | 'wait'> {
+    const { directory } = this;
+    const held = rules.claim(state ?? rules.initialState(Date.now()), this.holder);
+    // A claim that failed before shows that the listing is stale.
+    const isRepeated = this.doubtful?.token === held.token;
+    this.doubtful = held;
+    const startMs = performance.now();
+    if (!(await (state === null ? directory.create(held) : directory.swap(state, held)))) {
+      if (isRepeated && state !== null) await this.refresh();
+      return 'wait';
+    }
+    const tenure = new Tenure(directory, held);
+    // The lock may have been taken over while a late reply was on its way.
+    const isLate = performance.now() - startMs > rules.heartbeatMs(this.holder.ttlMs);
+    return !isLate || (await tenure.beat()) === 'done' ? tenure : 'wait';
+  }
+}

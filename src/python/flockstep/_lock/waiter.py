@@ -1,0 +1,181 @@
+"""Polls a lock until this process has claimed it, or must give up."""
+from __future__ import annotations
+
+import errno
+import math
+import os
+import threading
+import time
+from contextlib import suppress
+
+from .._constants import OUTAGE_TIMEOUT_SECONDS_DEFAULT
+from .._flockstep_error import FlockstepError
+from . import rules
+from .directory import LockDirectory
+from .failures import errno_name, explain_failure
+from .identity import is_same_host, process_status
+from .names import Holder, State, describe_holder
+from .tenure import Tenure
+
+POLL_SECONDS_FIRST, POLL_GROWTH, POLL_SECONDS_MOST = 0.002, 1.5, 0.25
+REFRESH_SECONDS = 1
+# A listing that takes longer than this is reported as the reason for the wait.
+UNANSWERED_SECONDS = 2.5
+# Lists the nonces of the `flockstep lock` commands under which this process runs.
+HELD_VARIABLE = "FLOCKSTEP_LOCKS_HELD"
+
+
+def log(text: str) -> None:
+    """Imports `logging` late, because that takes longer than acquiring a free lock."""
+    import logging
+
+    logging.getLogger("flockstep").warning("%s", text)
+
+
+class Waiter:
+    """`enclosing` has the nonces of the locks whose blocks enclose the caller."""
+
+    def __init__(
+        self, directory: LockDirectory, holder: Holder, deadline: float, enclosing: list[str]
+    ) -> None:
+        self.directory = directory
+        self.deadline = deadline
+        self.holder = holder
+        self._enclosing = enclosing
+        self._watch: rules.Watch | None = None
+        # None after an error, so that the time until the next listing does not count as silence.
+        self._listed_at: float | None = None
+        self._refreshed_at = -math.inf
+        # The last claim that did not report success. It may have succeeded all the same.
+        self._doubtful: State | None = None
+        # The name of the latest error, and the time of the first.
+        self._outage: tuple[str, float] | None = None
+
+    def obstacle(self) -> str:
+        """Says why the lock has not been acquired yet."""
+        outage, watch, listed_at = self._outage, self._watch, self._listed_at
+        if outage is not None:
+            return f"the file system reports {outage[0]}"
+        if watch is None or listed_at is None or time.monotonic() - listed_at > UNANSWERED_SECONDS:
+            return "the file system is not responding"
+        owner = watch.state.holder
+        if owner is None:
+            return "another process acquired it first"
+        held = f"it is held by {describe_holder(owner)}"
+        if not rules.is_overdue(watch):
+            return held
+        silent, ttl = round(watch.silent_ms / 1000), round(owner.ttl_ms / 1000)
+        return f"{held}, which has been silent for {silent} s and loses it after {ttl} s"
+
+    def deadline_error(self) -> FlockstepError:
+        text = f"did not acquire lock {self.directory.path} in time: {self.obstacle()}"
+        return FlockstepError("E_EXCHANGE", text, "deadline")
+
+    def claim(self, stop: threading.Event) -> Tenure:
+        """Gives up early once `stop` is set. Nothing is held after an error."""
+        try:
+            return self._poll(stop)
+        except Exception as error:
+            if self._doubtful is not None:
+                with suppress(OSError):
+                    self.directory.swap(self._doubtful, rules.abandon(self._doubtful))
+            if isinstance(error, OSError):
+                raise explain_failure(self.directory.path, error) from None
+            raise
+
+    def _poll(self, stop: threading.Event) -> Tenure:
+        end = math.inf if self.deadline == 0 else time.monotonic() + self.deadline
+        self.directory.check_mount()
+        outcome = self._attempt()
+        if isinstance(outcome, str):
+            self.directory.check_access()
+        pause = POLL_SECONDS_FIRST
+        while isinstance(outcome, str):
+            left = end - time.monotonic()
+            is_over = left <= 0 or (self.deadline == 0 and outcome == "busy")
+            if is_over or stop.wait(min(pause * (0.5 + os.urandom(1)[0] / 512), left)):
+                raise self._give_up()
+            pause = min(pause * POLL_GROWTH, POLL_SECONDS_MOST)
+            try:
+                outcome = self._attempt()
+            except OSError as error:
+                outcome = self._wait_through(error)
+        return outcome
+
+    def _wait_through(self, error: OSError) -> str:
+        """The directory worked a moment ago, so a failed call is an outage and not an answer."""
+        since = time.monotonic() if self._outage is None else self._outage[1]
+        is_too_long = time.monotonic() - since > OUTAGE_TIMEOUT_SECONDS_DEFAULT
+        # Waiting does not cure a missing parent, or a file in the lock's place.
+        if self.deadline == 0 or is_too_long or error.errno in (errno.ENOENT, errno.ENOTDIR):
+            raise error
+        self._outage = (errno_name(error), since)
+        self._listed_at = None
+        return "wait"
+
+    def _give_up(self) -> FlockstepError:
+        error = self.deadline_error()
+        if self._watch is not None and (recorded := rules.record_silence(self._watch)):
+            with suppress(OSError):
+                self.directory.swap(self._watch.state, recorded)
+        return error
+
+    def _attempt(self) -> Tenure | str:
+        outcome = self._act(self._look())
+        self._outage = None
+        return outcome
+
+    def _look(self) -> rules.Watch | None:
+        """Lists the directory. None if the lock does not exist."""
+        # A waiter can read during an NFSv4 grace period, but the holder cannot send heartbeats. The
+        # refresh then blocks or fails as they do, so that time does not count as silence.
+        is_suspect = self._watch is not None and rules.is_overdue(self._watch)
+        if is_suspect and time.monotonic() - self._refreshed_at >= REFRESH_SECONDS:
+            self._refresh()
+        state = self.directory.read()
+        now = time.monotonic()
+        elapsed_ms = 0 if self._listed_at is None else 1000 * (now - self._listed_at)
+        self._watch = None if state is None else rules.observe(self._watch, state, elapsed_ms)
+        self._listed_at = now
+        return self._watch
+
+    def _refresh(self) -> None:
+        self.directory.refresh()
+        self._refreshed_at = time.monotonic()
+
+    def _act(self, watch: rules.Watch | None) -> Tenure | str:
+        if watch is None:
+            return self._take(None)
+        owner = watch.state.holder
+        if owner is None:
+            return self._take(watch.state)
+        self._refuse_reentry(owner)
+        decision = rules.decide(watch, self.holder, process_status(owner, self.holder))
+        if decision != "claim":
+            return decision
+        outcome = self._take(watch.state)
+        if isinstance(outcome, Tenure) and owner.nonce != self.holder.nonce:
+            log(f"took over lock {self.directory.path} from {describe_holder(owner)}")
+        return outcome
+
+    def _refuse_reentry(self, owner: Holder) -> None:
+        # A batch job inherits the environment of the command that submitted it, but is not in it.
+        inherited = os.environ.get(HELD_VARIABLE, "") if is_same_host(owner, self.holder) else ""
+        if owner.nonce in (*self._enclosing, *inherited.split(":")):
+            text = f"lock {self.directory.path} was requested inside its own block or command"
+            raise FlockstepError("E_USAGE", f"{text}; locks are not reentrant")
+
+    def _take(self, state: State | None) -> Tenure | str:
+        held = rules.claim(state or rules.initial_state(1000 * time.time()), self.holder)
+        # A claim that failed before shows that the listing is stale.
+        is_repeated = self._doubtful is not None and self._doubtful.token == held.token
+        self._doubtful = held
+        start = time.monotonic()
+        if not (self.directory.create(held) if state is None else self.directory.swap(state, held)):
+            if is_repeated and state is not None:
+                self._refresh()
+            return "wait"
+        tenure = Tenure(self.directory, held)
+        # The lock may have been taken over while a late reply was on its way.
+        is_late = 1000 * (time.monotonic() - start) > rules.heartbeat_ms(self.holder.ttl_ms)
+        return tenure if not is_late or tenure.beat() == "done" else "wait"
