@@ -1,7 +1,8 @@
 /**
- * Benchmarks named locks.
+ * Benchmarks locks.
  *
- *   node dist/bench/locks.js local|RIG             compares named locks with other libraries
+ *   node dist/bench/locks.js local|RIG             compares flockstep's locks with other tools
+ *   node dist/bench/locks.js costs                 measures the CPU time of a run, and fifty jobs
  *   node --expose-gc dist/bench/locks.js growth    measures storage and memory as acquisitions add up
  */
 import assert from 'node:assert/strict';
@@ -13,6 +14,7 @@ import { launchRig } from '../test/rig/launch.ts';
 import { compareLocks } from '../test/rig/named-locks/comparison.ts';
 import { foreignClient } from '../test/rig/processes.ts';
 import { removeTree } from '../test/support/remove-tree.ts';
+import { measureLockCosts } from './lock-costs.ts';
 
 /** Lets the members replace their state files, and finish their calls. */
 const SETTLE_MS = 3_000;
@@ -44,18 +46,23 @@ const measureGrowth = async (directory: string): Promise<void> => {
 
 const compareLocally = (directory: string): Promise<void> => {
   const client = foreignClient('local', directory, join(directory, 'events'));
-  return compareLocks([client, client], 'auto');
+  return compareLocks({ clients: [client, client] }, 'auto', ['acquisitionTime', 'killedHolder']);
 };
 
-const [subject = 'local'] = process.argv.slice(2);
-if (subject === 'local' || subject === 'growth') {
+const [subject = 'local', ...only] = process.argv.slice(2);
+const onThisHost = new Map([
+  ['local', compareLocally],
+  ['costs', measureLockCosts],
+  ['growth', measureGrowth],
+]).get(subject);
+if (onThisHost !== undefined) {
   const directory = mkdtempSync(join(tmpdir(), 'flockstep-locks-'));
   try {
-    await (subject === 'local' ? compareLocally : measureGrowth)(directory);
+    await onThisHost(directory);
   } finally {
     removeTree(directory);
   }
 } else {
-  const { status, record } = await launchRig(subject, 'named-locks', ['comparison']);
+  const { status, record } = await launchRig(subject, 'named-locks', ['comparison', ...only]);
   assert.equal(status, 0, record?.failed);
 }

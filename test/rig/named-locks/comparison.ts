@@ -1,12 +1,16 @@
-/** Puts flockstep, proper-lockfile and filelock through the same situations, for bench/locks.ts. */
-import { sleep, type Rig } from '../rig.ts';
+/** Puts flockstep's locks and other tools through the same situations, for bench/locks.ts. */
+import { output, sleep, type Rig } from '../rig.ts';
 import { Contender, type Action, type Contest, type Tool } from './contenders.ts';
 
-const TOOLS: readonly Tool[] = ['flockstep', 'proper-lockfile', 'FileLock', 'SoftFileLock'];
+const TOOLS: readonly Tool[] = [
+  ...(['Lock', 'withLock', 'flockstep-lock', 'flock'] as const),
+  ...(['proper-lockfile', 'FileLock', 'SoftFileLock', 'SoftReadWriteLock'] as const),
+];
 const EXCLUSION_MS = 5_000;
-const TAKEOVER_MS = 60_000;
+const TAKEOVER_MS = 150_000;
 
 type Start = (client: 0 | 1, action: Action) => Promise<Contender>;
+type Situation = (start: Start, rig: Pick<Rig, 'clients'>, tool: Tool) => Promise<string>;
 
 /** The seconds until the waiter has the lock, or null if `isOver` comes first. */
 const secondsToAcquire = async (
@@ -24,61 +28,82 @@ const secondsToAcquire = async (
   }
 };
 
-const killedHolder = async (start: Start): Promise<string> => {
+const killedHolder: Situation = async (start, { clients }) => {
   const holder = await start(0, 'hold');
   await holder.reach('acquired');
   const waiter = await start(1, 'hold');
   if ((await secondsToAcquire(waiter, (ms) => ms > EXCLUSION_MS)) !== null)
     return 'two holders before the kill';
-  await holder.running.kill();
+  await output(clients[0], ['bash', '-c', `kill -9 ${holder.read('acquired')}`]);
   const seconds = await secondsToAcquire(waiter, (ms) => ms > TAKEOVER_MS);
-  return seconds === null ? 'still locked after a minute' : `taken over after ${seconds} s`;
+  if (seconds === null) return `still locked after ${TAKEOVER_MS / 1000} s`;
+  await waiter.stop();
+  return `taken over after ${seconds} s`;
 };
 
-const computingHolder = async (start: Start): Promise<string> => {
+const busyHolder: Situation = async (start) => {
   const holder = await start(0, 'compute');
   await holder.reach('acquired');
   const waiter = await start(1, 'hold');
   const seconds = await secondsToAcquire(waiter, () => holder.read('computed') !== null);
+  if (seconds === null) await waiter.reach('acquired');
+  await waiter.stop();
   if (seconds !== null) return `two holders after ${seconds} s`;
-  await waiter.reach('acquired');
   await holder.stop();
   return 'held throughout';
 };
 
-/**
- * Measures the time to acquire a free lock. With flockstep, the idle program is the root master, so
- * every request travels to the other client.
- */
-const acquisitionTime = async (start: Start): Promise<string> => {
-  await start(0, 'idle');
+const acquisitionTime: Situation = async (start, _, tool) => {
+  if (tool === 'flock' || tool === 'flockstep-lock') return 'one acquisition per run';
   const timed = await start(1, 'time');
   await timed.stop();
-  const journalMs = timed.read('journal-ms');
-  const journal = journalMs === null ? '' : ` (a journal call: ${journalMs.toPrecision(3)} ms)`;
-  return `${timed.read('lock-ms')?.toPrecision(3)} ms${journal}`;
+  return `${timed.read('lock-ms')?.toPrecision(3)} ms`;
 };
 
-const SITUATIONS = { acquisitionTime, killedHolder, computingHolder };
+/** Counts the requests of a run that creates the lock, and of one after a run on the other client. */
+const nfsRequests: Situation = async (start, { clients: [client] }) => {
+  const sent = async (): Promise<number> =>
+    Number(await output(client, ['awk', '/^rpc/ { print $2 }', '/proc/net/rpc/nfs']));
+  const count = async (): Promise<number> => {
+    const before = await sent();
+    await (await start(0, 'once')).stop();
+    return (await sent()) - before;
+  };
+  await (await start(0, 'idle')).stop();
+  const first = await count();
+  await (await start(1, 'once')).stop();
+  return `${await count()}, or ${first} in the first run`;
+};
 
-/** Prints a line for each situation and tool. */
+const SITUATIONS = { acquisitionTime, nfsRequests, killedHolder, busyHolder };
+/** These mostly wait, so all tools go through them at once. */
+const CONCURRENT = new Set(['busyHolder']);
+
+/** Prints a line for each situation and tool. `only` selects situations and tools by name. */
 export const compareLocks = async (
-  clients: Rig['clients'],
+  rig: Pick<Rig, 'clients'>,
   lock: Contest['lock'],
+  only: readonly string[] = [],
 ): Promise<void> => {
-  for (const [situation, observe] of Object.entries(SITUATIONS))
-    for (const tool of TOOLS) {
+  const select = <T extends string>(all: readonly T[], fallback = all): readonly T[] =>
+    all.some((name) => only.includes(name)) ? all.filter((name) => only.includes(name)) : fallback;
+  const tools = select<Tool>([...TOOLS, 'flockstep'], TOOLS);
+  for (const situation of select(Object.keys(SITUATIONS) as (keyof typeof SITUATIONS)[])) {
+    const observe = async (tool: Tool): Promise<void> => {
       const contest = { name: `${situation}-${tool}`, lock };
       const started: Contender[] = [];
       const start: Start = async (client, action) => {
-        const contender = await Contender.start(contest, clients[client], tool, action);
+        const contender = await Contender.start(contest, rig.clients[client], tool, action);
         started.push(contender);
         return contender;
       };
       try {
-        console.log(`${situation}, ${tool}: ${await observe(start)}`);
+        console.log(`${situation}, ${tool}: ${await SITUATIONS[situation](start, rig, tool)}`);
       } finally {
         for (const { running } of started) if (!running.isOver()) await running.kill();
       }
-    }
+    };
+    if (CONCURRENT.has(situation)) await Promise.all(tools.map(observe));
+    else for (const tool of tools) await observe(tool);
+  }
 };

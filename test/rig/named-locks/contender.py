@@ -1,6 +1,7 @@
 """python3 contender.py TOOL ACTION DIRECTORY PREFIX: the counterpart of contender.ts."""
 from __future__ import annotations
 
+import ctypes
 import functools
 import json
 import os
@@ -29,8 +30,15 @@ def lock_factory() -> Callable[[], Any]:
 
         master = flockstep.Master("job", "out", create=True, quiet=True)
         return functools.partial(master.lock, "counter")
+    if tool == "Lock":
+        import flockstep
+
+        return functools.partial(flockstep.Lock, "counter.lock")
+    sys.path.append(os.environ["FILELOCK_PATH"])
     import filelock
 
+    if tool == "SoftReadWriteLock":
+        return lambda: filelock.SoftReadWriteLock("counter.lock").write_lock()
     return functools.partial(getattr(filelock, tool), "counter.lock")
 
 
@@ -41,17 +49,15 @@ def idle() -> None:
 
 def hold() -> None:
     with lock():
-        report("acquired")
+        report("acquired", os.getpid())
         idle()
 
 
 def compute() -> None:
     with lock():
-        report("acquired")
-        os.nice(19)
-        end = time.monotonic() + 60
-        while time.monotonic() < end:
-            pass
+        report("acquired", os.getpid())
+        # This keeps the interpreter's lock as a C extension would, but leaves the CPUs to the rig.
+        ctypes.PyDLL(None).sleep(120)
         report("computed")
 
 
@@ -67,12 +73,28 @@ def count() -> None:
         report("counted", own)
 
 
-def measure() -> None:
-    def acquire_and_release() -> None:
-        with lock():
-            pass
+def tally() -> None:
+    own = 0
+    while not is_stopped():
+        with lock() as held:
+            [name] = os.listdir("tally")
+            total, last_token = map(int, name.split("-"))
+            assert held.token > last_token, (held, name)
+            time.sleep(0.02)
+            Path(f"tally/{total + 1}-{held.token}").touch()
+            os.unlink(f"tally/{name}")
+        own += 1
+        report("counted", own)
+        time.sleep(0.2)
 
-    seconds = statistics.median(timeit.repeat(acquire_and_release, number=1, repeat=200))
+
+def once() -> None:
+    with lock():
+        pass
+
+
+def measure() -> None:
+    seconds = statistics.median(timeit.repeat(once, number=1, repeat=200))
     report("lock-ms", 1000 * seconds)
 
 
@@ -80,4 +102,5 @@ os.makedirs(directory, exist_ok=True)
 os.chdir(directory)
 lock = lock_factory()
 report("ready")
-{"idle": idle, "hold": hold, "compute": compute, "count": count, "time": measure}[action]()
+actions = {each.__name__: each for each in (idle, once, hold, compute, count, tally)}
+{**actions, "time": measure}[action]()

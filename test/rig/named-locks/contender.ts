@@ -4,14 +4,21 @@
  * A program that uses a lock in DIRECTORY. contenders.ts describes the actions and the events.
  */
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { setPriority } from 'node:os';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  unlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { join } from 'flockstep/group';
-import { lock } from 'proper-lockfile';
 
 const [tool, action, directory = '', prefix] = process.argv.slice(2);
 const REPEATS = 200;
+/** The lock on a path has no queue, so a program that never pauses would starve the others. */
+const PAUSE_MS = 200;
 
 const report = (event: string, value = 0): void => {
   writeFileSync(`${prefix}.part`, `${value}`);
@@ -22,22 +29,18 @@ const untilStopped = async (): Promise<void> => {
   while (!isStopped()) await sleep(100);
 };
 
-const procedures = {
-  increment: {
-    effect: 'journal',
-    initialState: 0,
-    decide: () => ({ outcome: { ok: true, result: {} } as const, effect: {} }),
-    reduce: (count: number) => count + 1,
-  },
-} as const;
-
 mkdirSync(directory, { recursive: true });
 process.chdir(directory);
 const cluster =
-  tool === 'flockstep' ? await join({ dir: 'job', output: 'out', create: true, procedures }) : null;
+  tool === 'flockstep'
+    ? await (await import('flockstep/group')).join({ dir: 'job', output: 'out', create: true })
+    : null;
 
 const withLock = async (block: (token: number) => unknown): Promise<unknown> => {
   if (cluster !== null) return cluster.withLock('counter', ({ token }) => block(token));
+  if (tool === 'withLock')
+    return (await import('flockstep/lock')).withLock('counter.lock', ({ token }) => block(token));
+  const { lock } = await import('proper-lockfile');
   const retries = { forever: true, minTimeout: 50, maxTimeout: 50 };
   const release = await lock('counter', { realpath: false, retries });
   await block(0);
@@ -51,15 +54,25 @@ const increment = async (token: number, meanwhile: () => Promise<void>): Promise
   writeFileSync('counter', JSON.stringify([count + 1, token]));
 };
 
+/** Unlike a rename, these two steps go wrong if another program is in its block too. */
+const tally = async (token: number): Promise<void> => {
+  const [name = '', ...others] = readdirSync('tally');
+  const [count = NaN, lastToken = NaN] = name.split('-').map(Number);
+  assert.ok(others.length === 0 && token > lastToken, `token ${token} finds ${name} ${others[0]}`);
+  await sleep(20);
+  writeFileSync(`tally/${count + 1}-${token}`, '');
+  unlinkSync(`tally/${name}`);
+};
+
 const hold = (): Promise<void> => {
-  report('acquired');
+  report('acquired', process.pid);
   return untilStopped();
 };
 
 const compute = (): void => {
-  report('acquired');
-  setPriority(19);
-  for (const endMs = performance.now() + 60_000; performance.now() < endMs;);
+  report('acquired', process.pid);
+  // This blocks the event loop as a computation would, but leaves the CPUs to the rig.
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 120_000);
   report('computed');
 };
 
@@ -75,6 +88,7 @@ const medianMs = async (operation: () => Promise<unknown>): Promise<number> => {
 
 report('ready');
 if (action === 'idle') await untilStopped();
+if (action === 'once') await withLock(() => {});
 if (action === 'hold') await withLock(hold);
 if (action === 'compute') await withLock(compute);
 if (action === 'count-slowly') await withLock((token) => increment(token, hold));
@@ -83,14 +97,11 @@ if (action === 'count')
     await withLock((token) => increment(token, () => sleep(50)));
     report('counted', count);
   }
-if (action === 'time') {
-  report('lock-ms', await medianMs(() => withLock(() => {})));
-  if (cluster !== null) {
-    const call = async (): Promise<void> => {
-      const answer = await cluster.call(0, 'increment', {});
-      assert.ok(answer.kind === 'replied' && answer.ok);
-    };
-    report('journal-ms', await medianMs(call));
+if (action === 'tally')
+  for (let count = 1; !isStopped(); count += 1) {
+    await withLock(tally);
+    report('counted', count);
+    await sleep(PAUSE_MS);
   }
-}
+if (action === 'time') report('lock-ms', await medianMs(() => withLock(() => {})));
 await cluster?.leave();
