@@ -9,7 +9,7 @@ import type { CollectionOptions } from '../../src/jobs/gc/collection.ts';
 import type { CollectionPorts } from '../../src/jobs/gc/plan.ts';
 import { auditDirectory } from '../../src/jobs/reader/audit.ts';
 import { latestView } from '../../src/coordinator/members/stored-view.ts';
-import { isFlockstepError } from '../../src/base/errors/errors.ts';
+import { hasCode, isFlockstepError } from '../../src/base/errors/errors.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { openResult } from '../../src/base/records/result.ts';
 import {
@@ -19,6 +19,7 @@ import {
   simulate,
   type SimulatedWorld,
 } from '../../src/testing/sim/index.ts';
+import { appendRequest } from '../../src/runner/steering/log.ts';
 import { storeRetry } from '../../src/runner/steering/store.ts';
 import { amount } from '../support/long.ts';
 import { startGc, type StartedGc } from '../support/simulated-gc.ts';
@@ -457,3 +458,70 @@ for (const [part, isKept] of [
       await gc.wake();
       assert.equal(await endOf(gc), isKept ? 'E_IN_USE' : 0);
     }));
+
+/** Runs the job `runs` times. Each run adds a view and an entry to the request log. */
+const age = async (world: SimulatedWorld, runs: number): Promise<void> => {
+  for (let run = 0; run < runs; run += 1) await assertEnds(startJoiner(world), 0);
+};
+
+const numbered = (world: SimulatedWorld, log: string): number[] =>
+  shared(world, log)
+    .filter((name) => name.endsWith('.json'))
+    .map((name) => Number.parseInt(name, 10))
+    .toSorted((a, b) => a - b);
+
+test(
+  'P-351: gc leaves the last 32 views and requests, and the job still verifies and runs',
+  inWorld(2, async (world) => {
+    await age(world, 34);
+    assert.equal(await gcNow(world), 0);
+    await age(world, 2);
+    assert.equal(await gcNow(world), 0);
+    for (const log of ['views', 'requests']) {
+      assert.deepEqual([numbered(world, log)[0], numbered(world, log).length], [5, 32]);
+      assert.deepEqual(
+        shared(world, log).filter((name) => !name.endsWith('.json')),
+        ['collected.4'],
+      );
+    }
+    assert.ok(shared(world, '').includes('requires.collected-history'));
+    await age(world, 1);
+    assertComplete(world, 2);
+  }),
+);
+
+test(
+  'P-351: writers that stalled until their numbers were free again decide nothing',
+  inWorld(2, async (world) => {
+    await age(world, 1);
+    let [stalled, isAwake] = [0, false];
+    const stall = async (): Promise<void> => {
+      stalled += 1;
+      await world.until(() => isAwake, 600_000, 'the writers to be woken');
+    };
+    const retiring = await startStalledGc(world, /^views\//, { retire: true });
+    const request = world.createMaster({ client: 2 }).run(async (ports) => {
+      const { directory } = ports;
+      const createOnce = directory.createOnce.bind(directory);
+      directory.createOnce = (...given) => stall().then(() => createOnce(...given));
+      const entry = () => ({ request: { kind: 'pause' } }) as const;
+      return appendRequest(ports, { epoch: null, entry, isForUser: true });
+    });
+    await world.until(() => stalled === 1, 60_000, 'the request to stall');
+    await age(world, 1);
+    const founder = startJoiner(world, { client: 2, beforeView: stall });
+    await world.until(() => stalled === 2, 60_000, 'the founder to stall');
+    await age(world, 36);
+    assert.equal(await gcNow(world), 0);
+    assert.equal(numbered(world, 'views')[0], 7);
+    isAwake = true;
+    await retiring.wake();
+    assert.equal(await endOf(retiring), 'E_IN_USE');
+    const end = await request;
+    assert.ok(end.kind === 'threw' && hasCode(end.error, 'E_OUTCOME_UNKNOWN'));
+    await founder.exit;
+    assert.ok(founder.events.every((event) => event.kind !== 'joined' || event.view > 38));
+    await age(world, 1);
+    assertComplete(world, 2);
+  }),
+);

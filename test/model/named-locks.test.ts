@@ -4,6 +4,7 @@ import { test, type TestContext } from 'node:test';
 import { deferred } from '../../src/base/async/queues.ts';
 import type { HeldLock } from '../../src/library/client/locks.ts';
 import { startCluster, type ClusterOptions, type TestMember } from '../../src/testing/index.ts';
+import { startGc } from '../support/simulated-gc.ts';
 
 const TTL_MS = 4_000;
 /** Long enough for root to receive a request. */
@@ -243,5 +244,24 @@ test('a holder whose host slept without being replaced keeps its lock', async (c
   const held = await hold(cluster.members[0] ?? assert.fail(), 'a');
   cluster.world?.suspendClient(0, 600_000);
   await cluster.sleep(610_000);
+  await held.release();
+});
+
+test('P-351: gc thins out the history beside a holder, which keeps its lock, and tokens keep rising', async (context) => {
+  const cluster = await startCluster({ masters: 1, join: true, options: { memberTtlMs: TTL_MS } });
+  context.after(() => cluster.close());
+  const world = cluster.world ?? assert.fail();
+  const held = await hold(cluster.members[0] ?? assert.fail(), 'a');
+  let token = 0;
+  for (let count = 0; count < 20; count += 1) {
+    const visitor = await cluster.add();
+    token = await take(visitor, 'b');
+    await visitor.leave();
+  }
+  assert.equal((await startGc(world, { client: 0 }).exit).kind, 'returned');
+  assert.equal(world.files.pristineNames('shared/views')?.length, 32 + 1);
+  const newcomer = await cluster.add();
+  await assert.rejects(take(newcomer, 'a', 0), DEADLINE);
+  assert.ok((await take(newcomer, 'b')) > token);
   await held.release();
 });

@@ -76,6 +76,13 @@ export const MUTANTS: readonly Mutant[] = [
     tag: '@mutants',
   },
   {
+    name: 'stalled-gc-retires-under-a-collected-number',
+    file: 'jobs/gc/retirement.ts',
+    text: 'retirement.view <= collectedThrough(',
+    replacement: '0 > collectedThrough(',
+    tests: ['model/gc'],
+  },
+  {
     name: 'late-heartbeat-hides-the-silence',
     file: 'coordinator/members/register.ts',
     text: 'if (willNotifyListener) this.checkSilence();',

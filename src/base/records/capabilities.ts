@@ -8,6 +8,7 @@ import { layout } from './layout.ts';
 
 const CAPABILITIES = [
   'announced-stops',
+  'collected-history',
   'compared-paths',
   'declared-paths',
   'deferred-ledger',

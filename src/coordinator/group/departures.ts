@@ -32,6 +32,8 @@ const DEPARTURE_FILE_NAME = /^(.*)\.(finished|left)$/;
  */
 const FILE_BYTES_MAX = 4 * 1024 * 1024;
 
+export const isDepartureFile = (name: string): boolean => DEPARTURE_FILE_NAME.test(name);
+
 const pathOf = (id: string, departure: Departure): string =>
   `${layout.payloads}/${id}.${departure}`;
 

@@ -14,6 +14,7 @@
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { isUnknownFormat } from '../../base/records/envelope.ts';
+import { collectedThrough } from '../../base/records/collected.ts';
 import { isIncarnation } from '../../base/records/ids.ts';
 import { MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
 import { contributionOf } from './rules/exchange.ts';
@@ -474,14 +475,16 @@ export class RosterReader {
 
   private async readViews(): Promise<void> {
     const { directory } = this.context;
-    const latest = latestViewNumber(directory.listFresh(layout.views) ?? []);
+    const names = directory.listFresh(layout.views) ?? [];
+    const latest = latestViewNumber(names);
     this.notMemberThroughView ??= latest;
     if (latest === ((this.previous ?? this.retirement)?.view ?? 0)) return;
     const path = layout.view(latest);
     const view = await readRecord(this.context, path, VIEW, this.recordWaitOptions);
     const problem = validateView(view, latest);
     if (problem !== null) throw damagedRecord(directory, path, problem);
-    if (rankIn(view, this.self.incarnation) === null) await this.checkNeverAdmitted(latest);
+    if (rankIn(view, this.self.incarnation) === null)
+      await this.checkNeverAdmitted(latest, collectedThrough(names));
     [this.previous, this.retirement] = isRetirement(view) ? [null, view] : [view, null];
     this.memberRecord = null;
   }
@@ -497,17 +500,15 @@ export class RosterReader {
   /**
    * Throws E_EVICTED if this candidate was admitted and then dropped in views that it missed while
    * stalled. It can never be admitted again, so it must stop before it answers the current root
-   * [P-193].
+   * [P-193]. It must assume the worst of views up to `collected`, which `gc` may have removed.
    */
-  private async checkNeverAdmitted(latest: number): Promise<void> {
+  private async checkNeverAdmitted(latest: number, collected: number): Promise<void> {
+    const { context, recordWaitOptions, self } = this;
     for (let number = (this.notMemberThroughView ?? latest) + 1; number < latest; number++) {
-      const view = await readRecord(
-        this.context,
-        layout.view(number),
-        VIEW,
-        this.recordWaitOptions,
-      );
-      if (rankIn(view, this.self.incarnation) === null) continue;
+      if (number > collected) {
+        const view = await readRecord(context, layout.view(number), VIEW, recordWaitOptions);
+        if (rankIn(view, self.incarnation) === null) continue;
+      }
       throw new FlockstepError('E_EVICTED', EVICTED_TEXT, { details: { view: latest } });
     }
     this.notMemberThroughView = latest;

@@ -6,6 +6,7 @@ import { CollectionBudget } from '../../host/fs/collect.ts';
 import { assertValid } from '../../base/records/envelope.ts';
 import { COLLECTION, type Collection } from '../../base/records/generated/collection.ts';
 import { printable } from '../../base/strings/words.ts';
+import { planHistory } from './history.ts';
 import { planLeftovers, planReplacedIterations } from './leftovers.ts';
 import { CollectionPlan, type CollectionPorts } from './plan.ts';
 import { noJobToRetireError, countUnfinishedItems, planFence, planRetired } from './retirement.ts';
@@ -44,6 +45,7 @@ const planCollection = (plan: CollectionPlan, found: Survey, options: Collection
   // remove the remaining files.
   const hasRetirementWork = found.views.length > 0 && plan.actions.length > 0;
   if (retire && !hasRetirementWork) throw noJobToRetireError(plan.ports.directory);
+  planHistory(plan, found, fence !== null);
 };
 
 /**

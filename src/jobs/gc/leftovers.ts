@@ -8,6 +8,7 @@
  * only with the whole job, because a starting run may use them immediately.
  */
 import { listIncarnationFiles } from '../reader/liveness.ts';
+import { isDepartureFile } from '../../coordinator/group/departures.ts';
 import { hasMasterExited } from '../../coordinator/members/rules/register.ts';
 import { incarnationOfWakeup, isWakeupFile } from '../../coordinator/members/wakeup-file.ts';
 import { invitationPath, invitationsIn } from '../../coordinator/members/invitation.ts';
@@ -15,6 +16,7 @@ import { memberOf } from '../../coordinator/members/rules/view.ts';
 import { readRecordOnce } from '../../base/async/record-reader.ts';
 import { layout } from '../../base/records/layout.ts';
 import { ROSTER, type View } from '../../base/records/record-kinds.ts';
+import { lockFilesBefore } from '../../runner/master/sweep.ts';
 import type { CollectionPorts, CollectionPlan } from './plan.ts';
 import type { Survey } from './survey.ts';
 import {
@@ -58,7 +60,7 @@ const formerMasters = (ports: CollectionPorts, found: Survey, latest: LatestView
   return former;
 };
 
-const stemOf = (name: string): string => name.split('.')[0] ?? '';
+export const stemOf = (name: string): string => name.split('.')[0] ?? '';
 
 /**
  * Plans the removal of former masters' files, which are named after the master's ID (its
@@ -84,7 +86,7 @@ const planMasters = (plan: CollectionPlan, found: Survey, latest: LatestView): v
   removeIn(layout.payloads, (name) =>
     name.endsWith('.json')
       ? former.has(stemOf(name)) || isRemovableLegacyPayload(name)
-      : areMessagesUnneeded(stemOf(name)),
+      : areMessagesUnneeded(stemOf(name)) || (found.live.length === 0 && isDepartureFile(name)),
   );
   if (found.job !== null) {
     const calls = layout.calls(found.job.view.epoch);
@@ -111,11 +113,8 @@ const planMasters = (plan: CollectionPlan, found: Survey, latest: LatestView): v
  * Removes the lock files of older views. Any master that still uses them has either been dropped or
  * is about to switch to the newer view.
  */
-const planLocks = (plan: CollectionPlan, { epoch, view }: View): void => {
-  for (const name of plan.ports.directory.listFresh(layout.locks(epoch)) ?? []) {
-    const [, lockView] = /^(?:0|[1-9][0-9]*)\.([1-9][0-9]*)\.(?:lock|held)$/.exec(name) ?? [];
-    if (Number(lockView) < view) plan.remove(`${layout.locks(epoch)}/${name}`);
-  }
+const planLocks = (plan: CollectionPlan, view: View): void => {
+  for (const path of lockFilesBefore(plan.ports.directory, view)) plan.remove(path);
 };
 
 /**

@@ -41,7 +41,7 @@ import {
 import type { RequestState } from '../../runner/steering/rules/state.ts';
 import type { CollectionPorts } from './plan.ts';
 import type { Removable, RemovableFile } from './store-survey.ts';
-import { type Survey, hasWaitingRequest, endedMasters } from './survey.ts';
+import { type Survey, hasWaitingRequest, endedMasters, oldestAcceptedView } from './survey.ts';
 import { addUsage, noUsage, measureTree } from './usage.ts';
 import { checkNoneLive, inUseError, stillNeededError } from './retirement.ts';
 import { laterSteps } from '../batch/later-steps.ts';
@@ -70,7 +70,6 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
         'or is stopped with `flockstep stop`',
       null,
     );
-  const states = found.ledger?.states ?? [];
   if (hasWaitingRequest(found))
     throw stillNeededError(
       'gc cannot remove results, because a request (such as add or cancel) has not been applied ' +
@@ -78,15 +77,7 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
     );
   const ended = endedMasters(found);
   const latest = found.views.at(-1)?.view ?? 0;
-  // Find the oldest view whose masters could still commit a result. Each shard rejects masters from
-  // views older than the last one that wrote to it.
-  //
-  // A shard that was never written has no such view. That is normal in a job that started without
-  // items, because it creates its ledger only when it needs one. The request log then sets the
-  // limit instead: `ledgerSince` is the first view that may write to the ledger [P-321].
-  const log = found.ledger?.isDeferred === true ? found.requests : null;
-  const viewOfUnwrittenShards = log?.ledgerSince ?? log?.view ?? 0;
-  const oldest = Math.min(latest, ...states.map(({ view }) => view || viewOfUnwrittenShards));
+  const oldest = oldestAcceptedView(found);
   const silent = found.views
     .filter(({ epoch, view }) => epoch === found.job?.view.epoch && view >= oldest)
     .flatMap(({ members }) => members)

@@ -8,7 +8,7 @@
  * 3. Rename the epoch's directory into `retired/`. No more ledger transactions can be written.
  * 4. Remove the contents of `retired/`.
  *
- * Views are never removed, so a stalled master or `gc` always finds its next view number taken.
+ * A stalled master or `gc` finds its next view number taken, or marked as collected [P-351].
  * Once step 2 is done, any later `gc` completes an interrupted retirement.
  */
 import { closedSubmissions } from '../batch/submission.ts';
@@ -21,6 +21,8 @@ import {
   type ViewBody,
 } from '../../coordinator/members/rules/view.ts';
 import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
+import { listWithRetry } from '../../base/async/record-reader.ts';
+import { collectedThrough } from '../../base/records/collected.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
@@ -147,6 +149,8 @@ export const planFence = (
     const path = layout.view(retirement.view);
     const { outcome } = await directory.createOnce(path, sealRecord(retirement));
     if (outcome !== 'created') throw conflictError;
+    if (retirement.view <= collectedThrough(await listWithRetry(directory, layout.views)))
+      throw conflictError;
   });
   return retirement;
 };

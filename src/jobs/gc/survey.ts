@@ -6,7 +6,11 @@ import { basename } from 'node:path';
 import { listIncarnationFiles, isAlive, watchForHeartbeats } from '../reader/liveness.ts';
 import { JobReader, type JobLedger } from '../reader/open.ts';
 import { PeerRegister, pollQuietly } from '../../coordinator/members/peers.ts';
-import { isRetirement, latestViewNumber } from '../../coordinator/members/rules/view.ts';
+import {
+  isRetirement,
+  latestViewNumber,
+  viewNumbersToRead,
+} from '../../coordinator/members/rules/view.ts';
 import { latestView, readMemberTtl } from '../../coordinator/members/stored-view.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { readRecord, readRecordOnce } from '../../base/async/record-reader.ts';
@@ -56,6 +60,20 @@ export const endedMasters = ({ registers }: Survey): Set<string> =>
 export const hasWaitingRequest = ({ requests, ledger }: Survey): boolean =>
   (requests?.lastOnItems ?? 0) > (ledger?.states[0]?.applied ?? 0);
 
+/**
+ * The oldest view whose masters could still commit a result. Each shard rejects masters from views
+ * older than the last one that wrote to it.
+ */
+export const oldestAcceptedView = ({ views, ledger, requests }: Survey): number => {
+  // A shard that was never written has no such view. That is normal in a job that started without
+  // items, because it creates its ledger only when it needs one. The request log then sets the
+  // limit instead: `ledgerSince` is the first view that may write to the ledger [P-321].
+  const log = ledger?.isDeferred === true ? requests : null;
+  const viewOfUnwrittenShards = log?.ledgerSince ?? log?.view ?? 0;
+  const viewsOfShards = (ledger?.states ?? []).map(({ view }) => view || viewOfUnwrittenShards);
+  return Math.min(views.at(-1)?.view ?? 0, ...viewsOfShards);
+};
+
 const listStaged = ({ output }: CollectionPorts): string[] => {
   const entriesOf = (parent: string): string[] =>
     (output?.listFresh(parent) ?? []).map((name) => `${parent}/${name}`);
@@ -65,9 +83,10 @@ const listStaged = ({ output }: CollectionPorts): string[] => {
 };
 
 const readViews = async (ports: CollectionPorts): Promise<View[]> => {
-  const latest = latestViewNumber(ports.directory.listFresh(layout.views) ?? []);
+  const names = ports.directory.listFresh(layout.views) ?? [];
+  const latest = latestViewNumber(names);
   const views: View[] = [];
-  for (let number = 1; number < latest; number++) {
+  for (const number of viewNumbersToRead(names).slice(0, -1)) {
     const opened = readRecordOnce(ports.directory, layout.view(number), VIEW);
     if (opened.ok) views.push(opened.value);
   }

@@ -11,10 +11,17 @@
 import { dirname } from 'node:path';
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { auditViews, validateResult, ShardAudit, type ShardFiles } from './rules/audit.ts';
+import {
+  auditViews,
+  type AuditedViews,
+  validateResult,
+  ShardAudit,
+  type ShardFiles,
+} from './rules/audit.ts';
 import type { InspectionFinding } from '../../base/records/inspection.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
+import { collectedThrough } from '../../base/records/collected.ts';
 import { layout } from '../../base/records/layout.ts';
 import { shardOf, type ShardState, emptyShard } from '../../runner/ledger/rules/ledger.ts';
 import {
@@ -138,16 +145,17 @@ export const auditWithPrefetch = async (sources: AuditSources): Promise<Audit> =
 };
 
 function* auditSteps({ directory, output }: AuditSources): Steps<Audit> {
-  const latest = latestViewNumber(directory.listFresh(layout.views) ?? []);
+  const viewNames = directory.listFresh(layout.views) ?? [];
+  const latest = latestViewNumber(viewNames);
   if (latest === 0)
     throw new FlockstepError(
       'E_DIRECTORY',
       'there is no job to verify: no run is recorded in ' +
         `${directory.hostPath(layout.views)}; check the path`,
     );
-  const chain = auditViews(latest, (path) => readRecordOrReason(directory, path, VIEW));
+  const chain = auditViews(viewNames, (path) => readRecordOrReason(directory, path, VIEW));
   const findings: InspectionFinding[] = [...chain.findings];
-  const epoch = chain.views.get(latest)?.epoch ?? [...chain.views.values()].at(-1)?.epoch;
+  const epoch = [...chain.views.byNumber.values()].at(-1)?.epoch;
   if (epoch === undefined && findings.length === 0)
     throw new FlockstepError(
       'E_DIRECTORY',
@@ -179,7 +187,7 @@ function* auditSteps({ directory, output }: AuditSources): Steps<Audit> {
   const results = output && (yield* auditResults(output, job, ledger.states, kept));
   return {
     epoch,
-    views: chain.views.size,
+    views: chain.views.byNumber.size,
     evidence: evidence.records.length,
     verified: evidence.records.filter(({ verified }) => verified).length,
     ...proofFailuresOf(evidence),
@@ -196,13 +204,16 @@ function* auditSteps({ directory, output }: AuditSources): Steps<Audit> {
 }
 
 /**
- * Checks that the request log has no gaps, and that each entry is intact and records the right
- * position.
+ * Checks that the request log has no gaps but those that `gc` made, and that each entry is intact
+ * and records the right position.
  */
 const requestFindings = (directory: Readable): InspectionFinding[] => {
-  const last = highestNumber(directory.listFresh(layout.requests) ?? [], REQUEST_NAME);
+  const names = directory.listFresh(layout.requests) ?? [];
+  const listed = new Set(names);
+  const collected = collectedThrough(names);
   const findings: InspectionFinding[] = [];
-  for (let position = last; position > 0; position--) {
+  for (let position = highestNumber(names, REQUEST_NAME); position > 0; position--) {
+    if (position <= collected && !listed.has(`${position}.json`)) continue;
     const path = layout.request(position);
     const record = readRecordOrReason(directory, path, STORED_REQUEST, REQUEST_RECORD_BYTES_MAX);
     // Report a gap only once, because a stray file name could make it arbitrarily long.
@@ -239,11 +250,12 @@ const proofFailuresOf = ({
 /** Checks that each stored lock proof lists the members of its view. */
 const evidenceMemberFindings = (
   records: EvidenceAudit['records'],
-  views: ReadonlyMap<number, View>,
+  views: AuditedViews,
 ): InspectionFinding[] =>
   records.flatMap(({ epoch, view, generation, clean, members }) => {
     const path = `${layout.evidences(epoch)}/${view}.${generation}.json`;
-    const provedView = views.get(view);
+    if (view <= views.collected) return [];
+    const provedView = views.byNumber.get(view);
     if (provedView === undefined)
       return [
         {
@@ -297,7 +309,7 @@ const isSelectedIn = (states: Shards, item: string): boolean => {
 function* auditLedger(
   directory: SharedDirectory,
   epoch: string,
-  views: ReadonlyMap<number, View>,
+  views: AuditedViews,
 ): Steps<{ readonly states: Shards; readonly findings: readonly InspectionFinding[] }> {
   const findings: InspectionFinding[] = [];
   const states: ShardState[] = [];
@@ -339,7 +351,7 @@ function* auditLedger(
 function* auditShard(
   directory: SharedDirectory,
   empty: ShardState,
-  views: ReadonlyMap<number, View>,
+  views: AuditedViews,
 ): Steps<Pick<ShardAudit, 'state' | 'findings'>> {
   const { epoch, shard } = empty;
   const subdirectory = layout.shard(epoch, shard);

@@ -57,7 +57,7 @@ const readProofRecords = (directory: RealDirectory, epoch: string): Dated<Eviden
 
 /**
  * Whether the job with this epoch has used this coordination directory. This works for retired jobs
- * too, because views are never removed.
+ * too, because the view that retired a job is never removed.
  */
 export const hasViewsOf = (directory: RealDirectory, epoch: string): boolean =>
   readNumberedRecords(directory, epoch, layout.views, VIEW).length > 0;

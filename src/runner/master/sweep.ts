@@ -3,13 +3,14 @@
  * staging directories and temporary files, and the lock files of past views [P-147].
  *
  * Guarantee: files of current members and of masters waiting to join are never touched. View
- * records are preserved, so that an evicted master that resumes can detect its eviction. Each pass
+ * records are left to `gc`. Each pass
  * removes a bounded number of files, and a failed pass is only logged.
  *
  * The cleanup is best effort. Staging directories of leases that were taken back before this
  * master started, and files of unknown origin, are left to `gc`.
  */
 import { messageOf, isProgrammingError } from '../../base/errors/errors.ts';
+import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
 import type { ResultPort } from '../../base/ports/results.ts';
 import { isIncarnation } from '../../base/records/ids.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -56,6 +57,19 @@ export interface SweepContext {
 export const isOfOlderView = (frame: Frame, view: View): boolean =>
   frame.view > 0 && frame.view < view.view && frame.epoch === view.epoch;
 
+/** The files of the shard locks and lock proofs of the views before `view`. */
+export const lockFilesBefore = (directory: SharedDirectory, { epoch, view }: View): SharedPath[] =>
+  (
+    [
+      [layout.locks(epoch), /^[0-9]+\.([1-9][0-9]*)\.(?:lock|held)$/],
+      [layout.state(epoch), /^cluster\.([1-9][0-9]*)\..+\.lock$/],
+    ] as const
+  ).flatMap(([parent, pattern]) =>
+    (directory.listFresh(parent) ?? [])
+      .filter((name) => Number(pattern.exec(name)?.[1]) < view)
+      .map((name) => `${parent}/${name}`),
+  );
+
 export class Sweep {
   private readonly context: SweepContext;
   private readonly watched = new Map<string, PeerRegister>();
@@ -63,6 +77,11 @@ export class Sweep {
   private readonly temporarySeenAtMs = new Map<string, number>();
   private nextPassAtMs: number;
   private lastPassAtMs: number;
+  /**
+   * Where masters join and leave often, no view lasts until the first pass. Root therefore removes
+   * the lock files at once after a departure, because every joiner lists their directory.
+   */
+  private areLocksDue: boolean;
   private removalsLeft = 0;
   private running: Promise<void> | null = null;
 
@@ -70,6 +89,7 @@ export class Sweep {
     this.context = context;
     this.lastPassAtMs = context.ports.clock.now();
     this.nextPassAtMs = this.lastPassAtMs + this.graceMs;
+    this.areLocksDue = context.isRoot && context.view.cause.left.length > 0;
   }
 
   /**
@@ -84,9 +104,12 @@ export class Sweep {
   poll(): void {
     const { clock, log } = this.context.ports;
     const now = clock.now();
-    if (this.running !== null || now < this.nextPassAtMs) return;
-    this.nextPassAtMs = now + Math.max(PASS_MS_MIN, this.context.memberTtlMs);
-    this.running = this.runPass(now)
+    const isPassDue = now >= this.nextPassAtMs;
+    if (this.running !== null || !(isPassDue || this.areLocksDue)) return;
+    if (isPassDue) this.nextPassAtMs = now + Math.max(PASS_MS_MIN, this.context.memberTtlMs);
+    this.areLocksDue = false;
+    this.removalsLeft = SWEEP_NAMES_MAX;
+    this.running = (isPassDue ? this.runPass(now) : this.sweepLocks())
       .catch((error: unknown) => {
         if (isProgrammingError(error)) return this.context.fatal(error);
         log.warn(
@@ -100,6 +123,7 @@ export class Sweep {
   /** Prevents further passes and waits for the running one. Called before leaving the view. */
   async settled(): Promise<void> {
     this.nextPassAtMs = Number.POSITIVE_INFINITY;
+    this.areLocksDue = false;
     await this.running;
   }
 
@@ -110,7 +134,6 @@ export class Sweep {
     const isLate = now - this.lastPassAtMs > 2 * Math.max(PASS_MS_MIN, this.graceMs);
     if (isLate) for (const register of this.watched.values()) register.restartSilenceTimer();
     this.lastPassAtMs = now;
-    this.removalsLeft = SWEEP_NAMES_MAX;
     const { isRoot } = this.context;
     if (isRoot) await this.sweepMembers(now);
     if (isRoot) await this.sweepLocks();
@@ -178,15 +201,8 @@ export class Sweep {
    */
   private async sweepLocks(): Promise<void> {
     const { ports, view } = this.context;
-    for (const [lockDirectory, pattern] of [
-      [layout.locks(view.epoch), /^[0-9]+\.([1-9][0-9]*)\.(?:lock|held)$/],
-      [layout.state(view.epoch), /^cluster\.([1-9][0-9]*)\..+\.lock$/],
-    ] as const)
-      for (const name of ports.directory.listFresh(lockDirectory) ?? []) {
-        const lockView = pattern.exec(name)?.[1];
-        if (lockView !== undefined && Number(lockView) < view.view)
-          await this.removeWithinBudget(() => ports.directory.remove(`${lockDirectory}/${name}`));
-      }
+    for (const path of lockFilesBefore(ports.directory, view))
+      await this.removeWithinBudget(() => ports.directory.remove(path));
   }
 
   private async sweepStagingDirectories(now: number): Promise<void> {

@@ -15,6 +15,7 @@ import {
   refuseUsage,
   storeErrnoOf,
 } from '../../base/errors/errors.ts';
+import { collectedThrough } from '../../base/records/collected.ts';
 import { sealedDigest, sealRecord } from '../../base/records/envelope.ts';
 import { layout } from '../../base/records/layout.ts';
 import { hasPauseMark } from '../../base/records/legacy/steering.ts';
@@ -184,34 +185,38 @@ const mayBeOwn = (directory: SharedDirectory, path: string, bytes: Uint8Array): 
     return found !== null && Buffer.compare(found, bytes) === 0;
   }) ?? true;
 
+const unknownOutcomeError = (why: string, cause?: unknown): FlockstepError =>
+  new FlockstepError(
+    'E_OUTCOME_UNKNOWN',
+    `the request may or may not have been stored, because ${why}. It is safe to send it again`,
+    { details: { remedy: null }, cause },
+  );
+
 /**
- * Creates a record. Resolves to false if another record already has its number. See `AppendOptions`
- * for `isForUser`.
+ * Creates a record. Resolves to false if another record has its number, or had it until `gc`
+ * removed that record [P-351]. See `AppendOptions` for `isForUser`.
  */
 const create = async (
   directory: SharedDirectory,
-  path: string,
+  position: number,
   bytes: Uint8Array,
   isForUser: boolean,
 ): Promise<boolean> => {
+  const path = layout.request(position);
   try {
-    return (
-      (await directory.createOnce(path, bytes, { ...SIZE_LIMIT, staysIfWhole: true })).outcome ===
-      'created'
-    );
+    const options = { ...SIZE_LIMIT, staysIfWhole: true };
+    if ((await directory.createOnce(path, bytes, options)).outcome !== 'created') return false;
+    if (position > collectedThrough(await listWithRetry(directory, layout.requests))) return true;
   } catch (error) {
     // Even after one of the `REFUSALS` the file may exist, because the error can come from the sync
     // that follows its creation.
     if (!isForUser || (REFUSALS.has(storeErrnoOf(error)) && !mayBeOwn(directory, path, bytes)))
       throw error;
-    const text =
-      'the request may or may not have been stored, because of this error: ' +
-      `${messageOf(error)}. It is safe to send it again`;
-    throw new FlockstepError('E_OUTCOME_UNKNOWN', text, {
-      details: { remedy: null },
-      cause: error,
-    });
+    throw unknownOutcomeError(`of this error: ${messageOf(error)}`, error);
   }
+  // The writer may have stalled before it created the record, or afterwards.
+  if (isForUser) throw unknownOutcomeError('this command stalled while gc removed old requests');
+  return false;
 };
 
 export interface AppendOptions {
@@ -270,12 +275,7 @@ export const appendRequest = async (
     const record = { ...body, digest: sealedDigest(bytes) };
     if (bytes.length > SIZE_LIMIT.maxBytes || !STORED_REQUEST.is(record))
       refuseUsage('the request is too large to be stored; name fewer items at a time');
-    const isCreated = await create(
-      directory,
-      layout.request(position),
-      bytes,
-      isForUser && !isFiller,
-    );
+    const isCreated = await create(directory, position, bytes, isForUser && !isFiller);
     if (isCreated && !isFiller) return { record, before };
     lastKnownPosition = position;
   }

@@ -21,6 +21,7 @@ const view = {
   epoch,
   run: 'test',
   members: [{ rank: 0, incarnation: incarnationOf(0) }],
+  cause: { left: [] as string[] },
 } as View;
 
 const registerOf = (index: number, sequence: number): Uint8Array => {

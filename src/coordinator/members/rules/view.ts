@@ -3,6 +3,7 @@
  * view v [P-26]. A master accepts a view only if it lists that master's incarnation (its unique
  * random id), so a file from a dead run is never mistaken for a current one [P-27].
  */
+import { collectedThrough } from '../../../base/records/collected.ts';
 import { isNumberName } from '../../../base/records/ids.ts';
 import type { Roster, View } from '../../../base/records/record-kinds.ts';
 
@@ -51,12 +52,27 @@ export const rankIn = (view: View, incarnation: string): number | null =>
 export const describeMember = (member: { rank: number; host: string; pid: number }): string =>
   `master ${member.rank} (host ${member.host}, pid ${member.pid})`;
 
+/** 0 for an unrelated file. */
+const viewNumberOf = (name: string): number => {
+  const stem = name.endsWith('.json') ? name.slice(0, -5) : '';
+  return isNumberName(stem) ? Number(stem) : 0;
+};
+
 /** The highest view number in a listing of `views/`, or 0. Ignores unrelated files. */
 export const latestViewNumber = (names: readonly string[]): number =>
-  names.reduce((latest, name) => {
-    const stem = name.endsWith('.json') ? name.slice(0, -5) : '';
-    return isNumberName(stem) ? Math.max(latest, Number(stem)) : latest;
-  }, 0);
+  names.reduce((latest, name) => Math.max(latest, viewNumberOf(name)), 0);
+
+/**
+ * The numbers of the views that should exist according to a listing of `views/`, in order: those
+ * that `gc` has spared, and all later ones, listed or not.
+ */
+export const viewNumbersToRead = (names: readonly string[]): number[] => {
+  const collected = collectedThrough(names);
+  const spared = names.map(viewNumberOf).filter((number) => number > 0 && number <= collected);
+  const length = latestViewNumber(names) - collected;
+  const later = Array.from({ length }, (_, index) => collected + 1 + index);
+  return [...spared.toSorted((a, b) => a - b), ...later];
+};
 
 /** Why a view is invalid although it matches its schema, or null. */
 export const validateView = (view: View, number: number): string | null => {

@@ -19,20 +19,31 @@ import {
 import type { ItemState } from '../../../base/records/items/item.ts';
 import { describeDifference } from '../../../runner/ledger/rules/snapshot.ts';
 import { validateViewTransition } from '../../../coordinator/members/rules/view-change.ts';
-import { isRetirement, validateView } from '../../../coordinator/members/rules/view.ts';
+import {
+  isRetirement,
+  validateView,
+  viewNumbersToRead,
+} from '../../../coordinator/members/rules/view.ts';
 import type { InspectionFinding } from '../../../base/records/inspection.ts';
+import { collectedThrough } from '../../../base/records/collected.ts';
 import { layout } from '../../../base/records/layout.ts';
 
+export interface AuditedViews {
+  readonly byNumber: ReadonlyMap<number, View>;
+  /** Views up to this number may have been removed by `gc`, so no record is checked against them. */
+  readonly collected: number;
+}
+
 /**
- * Checks the views up to number `latest`, starting after the last `gc --retire`. Returns the
+ * Checks the views in a listing of `views/`, starting after the last `gc --retire`. Returns the
  * readable ones by number, the epochs of the retired jobs, and the violations.
  */
 export const auditViews = (
-  latest: number,
+  names: readonly string[],
   /** Returns the view, the reason why it is invalid, or null if it is absent. */
   read: (path: string) => View | string | null,
 ): {
-  readonly views: ReadonlyMap<number, View>;
+  readonly views: AuditedViews;
   readonly retired: ReadonlySet<string>;
   readonly findings: readonly InspectionFinding[];
 } => {
@@ -42,10 +53,16 @@ export const auditViews = (
   const lastViews = new Map<string, number>();
   let prior: View | null = null;
   let first = 1;
-  for (let number = 1; number <= latest; number++) {
+  const collected = collectedThrough(names);
+  for (const number of viewNumbersToRead(names)) {
     const path = layout.view(number);
     const report = (text: string): void => void findings.push({ path, text });
     const view = read(path);
+    // Of the views that `gc` has thinned out, only the retirements still decide anything.
+    if (number <= collected) {
+      if (view !== null && typeof view !== 'string' && isRetirement(view)) retired.add(view.epoch);
+      continue;
+    }
     if (view === null || typeof view === 'string') {
       report(
         view ??
@@ -94,15 +111,13 @@ export const auditViews = (
     views.set(number, view);
     prior = view;
   }
-  return { views, retired, findings };
+  return { views: { byNumber: views, collected }, retired, findings };
 };
 
 /** Checks a transaction's writer and member list against the view that it names. */
-const checkTransactionView = (
-  transaction: Transaction,
-  views: ReadonlyMap<number, View>,
-): string | null => {
-  const view = views.get(transaction.view);
+const checkTransactionView = (transaction: Transaction, views: AuditedViews): string | null => {
+  if (views.collected > 0 && transaction.view <= views.collected) return null;
+  const view = views.byNumber.get(transaction.view);
   if (view === undefined)
     return (
       `this ledger entry cannot be fully checked, because ${layout.view(transaction.view)} is ` +
@@ -147,9 +162,9 @@ export class ShardAudit {
   readonly findings: InspectionFinding[] = [];
   state: ShardState;
   private readonly files: ShardFiles;
-  private readonly views: ReadonlyMap<number, View>;
+  private readonly views: AuditedViews;
 
-  constructor(state: ShardState, files: ShardFiles, views: ReadonlyMap<number, View>) {
+  constructor(state: ShardState, files: ShardFiles, views: AuditedViews) {
     this.state = state;
     this.files = files;
     this.views = views;
