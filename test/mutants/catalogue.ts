@@ -107,10 +107,10 @@ export const MUTANTS: readonly Mutant[] = [
     tag: '@mutants',
   },
   {
-    name: 'fenced-command-gets-term',
+    name: 'fenced-command-cannot-pass-term-on',
     file: 'host/workers/command/run.ts',
-    text: 'if (this.activeFence !== null) return this.killFenced(cause);',
-    replacement: 'if (this.activeFence !== null) this.resume();',
+    text: 'if (activeFence !== null) this.resume();',
+    replacement: 'if (activeFence !== null) this.killFenced(cause);',
     tests: ['process/host/run-permit'],
     tag: '@mutants',
   },
@@ -134,6 +134,14 @@ export const MUTANTS: readonly Mutant[] = [
     text: "const FLUSH: CallRule = { access: 'write', isRepeatable: false };",
     replacement: "const FLUSH: CallRule = { access: 'write', isRepeatable: true };",
     tests: ['fault/error-outages'],
+    tag: '@mutants',
+  },
+  {
+    name: 'dropped-attempt-keeps-the-inode',
+    file: 'host/inputs/paths/output-attempt.ts',
+    text: 'isTakeover === true && !cleans',
+    replacement: 'isTakeover === true && cleans',
+    tests: ['process/runner/takeover-paths'],
     tag: '@mutants',
   },
   {

@@ -350,6 +350,8 @@ export type PreparedPaths =
 export interface AttemptControl {
   /** The item's key in the ledger. */
   readonly item?: string;
+  /** True if an earlier attempt was lost with its master, and so may still be running. */
+  readonly isTakeover?: boolean;
   /**
    * Waits until the master may start commands, which it may not while it suspects that it was
    * evicted. Returns false if the command will not start, for example because its lease was

@@ -110,9 +110,9 @@ export interface CommandResult {
   /** The command left processes running that outlasted the grace period and were killed. */
   readonly leftoversKilled?: true;
   /**
-   * The command was suspended (see `WorkerPool.permitRunning`) while it was in a system call or had
-   * a file open for writing. A pending write may still reach the file server later, even though the
-   * command never resumed.
+   * The command ended after its permit had expired (see `WorkerPool.permitRunning`), and may have
+   * written since then: it was suspended late, was in a system call, had a file open for writing,
+   * or ran again to handle TERM.
    */
   readonly mayWriteLate?: true;
   /** How long the command was suspended for lack of a permit (`WorkerPool.permitRunning`). */

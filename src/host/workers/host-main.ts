@@ -271,8 +271,7 @@ class Host {
 
   private applySuspension(): void {
     for (const { run } of this.workers) {
-      // Without a permit, another master may have taken over the item. `fence` suspends the command
-      // and ensures that it does not run again even to handle its termination.
+      // Without a permit, another master may have taken over the item.
       if (this.permit.hasExpired) run?.fence(this.permit.overdueMs);
       else if (this.isSuspended) run?.suspend();
       else run?.resume();

@@ -13,7 +13,6 @@ import { plural } from '../../base/strings/words.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import type { UnsettledAttempt } from '../scheduler/unsettled.ts';
 import type { Scheduler } from '../scheduler/work.ts';
-import type { RunningAttempt } from '../scheduler/workload.ts';
 import type { LateWrites } from './late-writes.ts';
 
 /** How long to wait for terminated commands to exit. */
@@ -43,11 +42,10 @@ export class CarriedWork {
   /** The number of attempts that this master has resumed so far. */
   resumedCount = 0;
   private readonly ports: Pick<MasterPorts, 'log' | 'random'>;
-  private readonly lateWrites: LateWrites | null;
+  private readonly lateWrites: LateWrites;
   private cargo: Cargo | null = null;
 
-  /** `lateWrites` is null if the job has no declared paths. */
-  constructor(ports: Pick<MasterPorts, 'log' | 'random'>, lateWrites: LateWrites | null) {
+  constructor(ports: Pick<MasterPorts, 'log' | 'random'>, lateWrites: LateWrites) {
     this.ports = ports;
     this.lateWrites = lateWrites;
   }
@@ -94,8 +92,10 @@ export class CarriedWork {
     const areReclaimed = await Promise.all(attempts.map(reclaim));
     if (!isActive()) return;
     this.cargo = null;
-    for (const [index, attempt] of attempts.entries())
+    for (const [index, attempt] of attempts.entries()) {
+      if (areReclaimed[index] === true) this.lateWrites.forget(attempt.running.lease);
       work.adopt(attempt, areReclaimed[index] === true);
+    }
     for (const result of results) events.result(result);
     pool.handOver?.(events, logPath);
     const resumed = areReclaimed.filter(Boolean).length;
@@ -114,16 +114,11 @@ export class CarriedWork {
     this.cargo = null;
     cargo.pool.killAll();
     await cargo.pool.shutdown({ seed: this.ports.random.hex(32), graceMs: DISCARD_MS });
+    for (const result of cargo.results) this.lateWrites.noteEnd(result);
+    this.lateWrites.noteShutdown();
     const unended = cargo.attempts.filter(({ ended }) => ended === null);
-    await Promise.all(unended.map(({ running }) => this.cleanUp(running, cargo.results)));
-  }
-
-  private async cleanUp(
-    { lease, recordEnd }: RunningAttempt,
-    results: readonly CommandResult[],
-  ): Promise<void> {
-    const result = results.find(({ item, token }) => item === lease.item && token === lease.token);
-    if (result?.mayWriteLate === true) this.lateWrites?.add(lease.item, { parent: null, ...lease });
-    await recordEnd?.().catch(ignoreFailure);
+    await Promise.all(
+      unended.map(async ({ running }) => running.recordEnd?.().catch(ignoreFailure)),
+    );
   }
 }

@@ -89,11 +89,16 @@ export class JobRunner implements MemberWork {
     // The only member of a view has nobody to take its items over, and a suspension would use up a
     // command's own time limit [P-332].
     const isAlone = this.membership.view.members.length === 1;
+    this.membership.lateWrites.noteHeartbeat(forMs, !isAlone);
     this.job.pool?.permitRunning?.(isAlone ? UNLIMITED_PERMIT_MS : forMs);
   }
 
   enterView({ view, rank, peers, observation }: ViewMembership): void {
     this.membership = { ...this.membership, view, rank, peers, observation };
+    const { kind, evicted } = view.cause;
+    // A joiner founds a view when all the members that it came to join are silent.
+    const isJoinerAlone = kind === 'founded' && this.membership.options.join !== undefined;
+    this.job.hasReplacedMaster ||= evicted.length > 0 || isJoinerAlone;
     this.steering.enterView(this.membership);
     // The workers start up while the lock is proved and the ledger is read.
     this.job.startWorkers();
@@ -265,7 +270,10 @@ export class JobRunner implements MemberWork {
 
   abandon(error: FlockstepError): void {
     this.job.opened?.ledger.abandon(error);
-    if (isConfirmedEviction(error)) this.job.carryAttempts();
+    if (isConfirmedEviction(error)) {
+      this.job.noteLostAttempts();
+      this.job.carryAttempts();
+    }
     if (!this.job.isPoolCarried) this.job.pool?.killAll();
   }
 
@@ -281,6 +289,7 @@ export class JobRunner implements MemberWork {
       seed: ports.random.hex(32),
       graceMs: options.shutdownGraceMs,
     });
+    this.membership.lateWrites.noteShutdown();
     // Communication errors mean that the worker pool died, which is reported separately.
     if (!outcome.clean && outcome.communicationErrors === 0)
       ports.log.warn(

@@ -18,7 +18,7 @@ import type { WorkerEvents, WorkerPool, CommandResult } from '../../base/ports/w
 import type { View } from '../../base/records/record-kinds.ts';
 import type { JobRevision } from '../ledger/rules/revisions.ts';
 import { LatestFailures } from './latest-failures.ts';
-import { Ledger } from '../ledger/ledger.ts';
+import { Ledger, type Lease } from '../ledger/ledger.ts';
 import { warnAboutAppearedFiles } from '../changes/appeared-inputs.ts';
 import type { Changes } from './changes.ts';
 import { StartNotices } from './start-notices.ts';
@@ -131,6 +131,8 @@ export class JobWork {
   /** True once this master, as root, knows that all inputs are listed [P-163]. */
   private isListed = false;
   private hasSelectedAdditions = false;
+  /** True if this master may have replaced another in this run, which may still be alive. */
+  hasReplacedMaster = false;
   private isRepairing = false;
   private readonly commands: CommandCode | undefined;
   private readonly changes: Changes | undefined;
@@ -209,7 +211,7 @@ export class JobWork {
       recall: (worker) => this.opened?.work.slots.recall(worker) ?? false,
       result: (result) => {
         if (result.released !== true) control.onRan?.(result.durationMs);
-        if (result.mayWriteLate === true) this.noteLateWrite(result);
+        this.noteEndOfLostAttempt(result);
         this.opened?.work.workerResult(result);
       },
       bring: async (input) => (await this.inputSubmitter.promise)(input),
@@ -260,17 +262,44 @@ export class JobWork {
   }
 
   /**
-   * Remembers an item whose command was killed while a write was hanging. That write may still
-   * reach the file server and damage the output of a later attempt (late-writes.ts). Only `--makes`
-   * paths are at risk, because each attempt has its own `{out}`.
+   * Remembers all attempts of this evicted master, because their commands may damage the output of
+   * later attempts (late-writes.ts). Only `--makes` paths are at risk, because each attempt has its
+   * own `{out}`.
    */
-  private noteLateWrite(result: CommandResult): void {
-    const { options, lateWrites } = this.firstMembership;
-    const lease = this.opened?.work.leaseOf(result);
-    if (lease === undefined || (options.makes?.length ?? 0) === 0) return;
+  noteLostAttempts(): void {
+    const { lateWrites } = this.firstMembership;
+    if (!this.hasDeclaredPaths) return;
+    for (const { running, ended } of this.opened?.work.listUnsettled() ?? []) {
+      this.noteLostAttempt(running.lease);
+      if (ended !== null) lateWrites.noteEnd(ended.result);
+    }
+  }
+
+  private get hasDeclaredPaths(): boolean {
+    return (this.firstMembership.options.makes?.length ?? 0) > 0;
+  }
+
+  private noteLostAttempt(lease: Lease): void {
     // Take the input's fields from the lease as well, because the ledger drops them once an item is
     // done.
-    lateWrites.add(lease.item, { parent: null, ...this.parts.ledger.item(lease.item), ...lease });
+    const state = this.parts.ledger.item(lease.item);
+    this.firstMembership.lateWrites.add({ parent: null, ...state, ...lease });
+  }
+
+  /**
+   * Starts the check of an attempt that has ended without its lease. Besides an eviction, that may
+   * be because the lease was revoked, or because this master failed without a permit.
+   */
+  private noteEndOfLostAttempt(result: CommandResult): void {
+    const { lateWrites, incarnation } = this.firstMembership;
+    const lease = this.hasDeclaredPaths ? this.opened?.work.leaseOf(result) : undefined;
+    if (lease === undefined) return;
+    const { ledger } = this.parts;
+    // A cancelled command is stopped, and no other attempt follows it.
+    const wasReleased = ledger.wasRevoked(lease) && result.isStopped !== true;
+    if (result.mayWriteLate === true || wasReleased) this.noteLostAttempt(lease);
+    if (!lateWrites.isPending) return;
+    lateWrites.noteEnd(result, ledger.item(lease.item)?.owner === incarnation);
     if (!isExiting(this.lifecycle.state)) this.repairLateWrites();
   }
 
@@ -333,6 +362,7 @@ export class JobWork {
       dependencies: this.changes?.dependenciesContext,
       ...this.hooks,
       isSilent: () => this.firstMembership.own.isSilent,
+      hasReplacedMaster: () => this.hasReplacedMaster,
       isTimeUp: () => wasStoppedByTimeLimit(control),
       warn: (text, switches = {}) => ports.log.warn(switches, text),
       nudge: () => ports.wakeup.nudge(),

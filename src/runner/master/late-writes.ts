@@ -1,48 +1,56 @@
 /**
  * Repairs `--makes` paths that an evicted master's commands may have damaged [P-334]. For example:
  *
- * 1. During an outage, a command on this master hangs in open(O_TRUNC) of X, and is suspended.
+ * 1. This host sleeps, or loses the file server, while a command is about to open X.
  * 2. Another master takes over the item and writes X.
- * 3. The server becomes reachable again, and the delayed request truncates X.
- * 4. The suspended command is killed.
+ * 3. This host returns, and the command truncates X before anything can stop it.
  *
- * No signal can cancel a request that the kernel has already sent. So the master remembers such
- * items, and reruns each after rejoining, unless the other attempt had already finished and its
- * paths are unchanged.
+ * No clock tells this master whether that has happened. So it checks every attempt that it held
+ * when it was evicted, once the command has ended, and reruns the item unless the other attempt's
+ * record vouches for its output (rules/late-writes.ts).
  */
 import { DESPITE_QUIET } from '../../base/ports/log.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
+import type { CommandResult } from '../../base/ports/workers.ts';
 import { inputOf, type ItemInput } from '../../base/records/items/item-input.ts';
-import type { AttemptResult } from '../../base/records/items/item.ts';
+import type { AttemptResult, Lease } from '../../base/records/items/item.ts';
 import { listFirstNames } from '../../base/strings/words.ts';
 import { shellLine } from '../../base/template/expansion.ts';
 import { visitFinishedItems } from '../ledger/finished-items.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
+import { overlapWith, type DroppedCommand } from './rules/late-writes.ts';
 
 const POLL_MS = 2_000;
-/**
- * Allows for clock skew between hosts, and for the delay between a command's exit and the recording
- * of its paths' sizes and mtimes.
- */
-const MARGIN_MS = 5_000;
 
 type Ports = Pick<MasterPorts, 'directory' | 'clock' | 'log' | 'outages' | 'versions'>;
+type LeaseId = Pick<Lease, 'item' | 'token'>;
 
-/** An item whose output may have been damaged by a delayed write from a command on this master. */
-interface Suspect {
+/** An attempt of this master that may have overlapped another attempt at its item. */
+interface Suspect extends DroppedCommand {
   readonly input: NewItem;
-  /** When this host reached the server again, in Unix milliseconds. */
-  readonly reconnectedAt: number;
-  /** The token of the other master's attempt, once the ledger has been read. */
-  token: number | null;
+  readonly token: number;
+  hasEnded: boolean;
+  result: CommandResult | null;
+  /** True if this master itself started the item again before the command had ended. */
+  overlapsOwnAttempt: boolean;
+  /** The item's latest token at the first read of the ledger after the command had ended. */
+  rivalToken: number | null;
 }
 
+const keyOf = ({ item, token }: LeaseId): string => `${item} ${token}`;
+
 const nameOf = ({ input }: Suspect): string => input.name ?? input.item.slice(0, 12);
+
+const rerunAdvice = (suspects: readonly Suspect[]): string =>
+  'To be safe, repeat the run with --rerun all ' +
+  shellLine(suspects.map((suspect) => `--only=${nameOf(suspect)}`));
 
 export class LateWrites {
   private readonly ports: Ports;
   private readonly suspects = new Map<string, Suspect>();
+  /** Until when the last heartbeat rules out an eviction, if this host's clock keeps running. */
+  private lastHeartbeat = { safeUntilMs: Number.POSITIVE_INFINITY, limitsPermit: false };
 
   constructor(ports: Ports) {
     this.ports = ports;
@@ -52,11 +60,47 @@ export class LateWrites {
     return this.suspects.size > 0;
   }
 
-  /** Remembers an item whose command was killed with a write possibly still in flight. */
-  add(item: string, input: ItemInput): void {
+  /** `limitsPermit` means that the commands are suspended after `safeForMs` [P-332]. */
+  noteHeartbeat(safeForMs: number, limitsPermit: boolean): void {
+    this.lastHeartbeat = { safeUntilMs: this.ports.clock.now() + safeForMs, limitsPermit };
+  }
+
+  /** Remembers an attempt whose lease this master has lost. Its command may still be running. */
+  add(lease: LeaseId & ItemInput): void {
+    if (this.suspects.has(keyOf(lease))) return;
     const { clock, outages } = this.ports;
-    const reconnectedAt = clock.wall() - (outages?.sinceLastMs ?? Infinity);
-    this.suspects.set(item, { input: { item, ...inputOf(input) }, reconnectedAt, token: null });
+    const overdueMs = clock.now() - this.lastHeartbeat.safeUntilMs;
+    // If an outage caused the silence, pending writes could arrive as soon as it ended.
+    const sinceOutageMs = outages?.sinceLastMs ?? Infinity;
+    const returnedAt = clock.wall() - (sinceOutageMs < overdueMs ? sinceOutageMs : 0);
+    this.suspects.set(keyOf(lease), {
+      input: { item: lease.item, ...inputOf(lease) },
+      token: lease.token,
+      returnedAt: overdueMs > 0 ? returnedAt : null,
+      wasHeld: this.lastHeartbeat.limitsPermit,
+      hasEnded: false,
+      result: null,
+      overlapsOwnAttempt: false,
+      rivalToken: null,
+    });
+  }
+
+  /** Forgets an attempt that has its lease back, so that no other attempt can have run [P-335]. */
+  forget(lease: LeaseId): void {
+    this.suspects.delete(keyOf(lease));
+  }
+
+  /** Does nothing unless the attempt has been added. */
+  noteEnd(result: CommandResult, overlapsOwnAttempt = false): void {
+    const suspect = this.suspects.get(keyOf(result));
+    if (suspect === undefined || suspect.hasEnded) return;
+    if (result.released === true || result.startError !== null) this.forget(result);
+    else Object.assign(suspect, { hasEnded: true, result, overlapsOwnAttempt });
+  }
+
+  /** Call this once the workers have been shut down, because no further result can then arrive. */
+  noteShutdown(): void {
+    for (const suspect of this.suspects.values()) suspect.hasEnded = true;
   }
 
   /**
@@ -70,19 +114,20 @@ export class LateWrites {
     shouldStop: () => boolean,
   ): Promise<void> {
     while (this.isPending && !shouldStop()) {
-      const items = [...this.suspects.keys()];
-      const isFirstRead = [...this.suspects.values()].some(({ token }) => token === null);
+      const ended = [...this.suspects.values()].filter(({ hasEnded }) => hasEnded);
+      const isFirstRead = ended.some(({ rivalToken }) => rivalToken === null);
       await ledger.readShards(
-        (shard) => isFirstRead || items.some((item) => shard.items.has(item)),
+        (shard) => isFirstRead || ended.some(({ input }) => shard.items.has(input.item)),
       );
-      const intact = isFirstRead ? await this.findIntact(ledger, ports) : null;
-      for (const [item, suspect] of this.suspects) {
+      const overlapped = ended.filter((each) => this.hasRivalSucceeded(each, ledger, ports));
+      const unchanged = await this.findUnchanged(overlapped, ledger, ports);
+      for (const suspect of overlapped) {
         if (shouldStop()) return;
-        if (
-          intact?.has(item) === true ||
-          (await this.rerunIfAffected(suspect, ledger, ports.incarnation))
-        )
-          this.suspects.delete(item);
+        const rival = unchanged.get(suspect.input.item);
+        const overlap = rival === undefined ? 'possible' : overlapWith(suspect, rival);
+        if (overlap === 'possible') await this.rerun(suspect, ledger);
+        if (overlap === 'unlikely') this.warnOfDoubt([suspect]);
+        this.dismiss(suspect);
       }
       if (this.isPending) await ports.clock.sleep(POLL_MS);
     }
@@ -90,61 +135,76 @@ export class LateWrites {
 
   /** Call this if the master exits before it has checked the items. */
   warnOfUnchecked(): void {
-    if (!this.isPending) return;
-    const names = [...this.suspects.values()].map(nameOf);
-    const only = shellLine(names.map((name) => `--only=${name}`));
+    if (this.isPending) this.warnOfDoubt([...this.suspects.values()]);
+  }
+
+  private warnOfDoubt(suspects: readonly Suspect[]): void {
     this.ports.log.warn(
       DESPITE_QUIET,
-      `a write delayed by the file system outage may have changed the output of ` +
-        `${listFirstNames(names)}. To be safe, repeat the run with --rerun all ${only}`,
+      `the output of ${listFirstNames(suspects.map(nameOf))} may mix two attempts, because this ` +
+        `master's command may have written to it after a takeover. ${rerunAdvice(suspects)}`,
     );
   }
 
   /**
-   * Reruns the item if the other master's attempt succeeded, because its output may be damaged.
-   * Returns false if that attempt is still running, so the item must be checked again later.
+   * True if an attempt that may have overlapped the suspect has produced the item's result.
+   * Dismisses the suspect if none can any more.
    */
-  private async rerunIfAffected(
+  private hasRivalSucceeded(
     suspect: Suspect,
     ledger: Ledger,
-    incarnation: string,
-  ): Promise<boolean> {
-    const state = ledger.item(suspect.input.item);
-    if (state === null || state.owner === incarnation) return true;
-    suspect.token ??= state.grants;
-    // Any later attempt started after the killed command's last write, so it is unaffected.
-    if (state.grants !== suspect.token) return true;
-    if (state.phase === 'leased' || state.phase === 'committing') return false;
-    if (state.phase !== 'done') return true;
-    const text =
-      `${nameOf(suspect)} will run again, because a write delayed by the file system outage ` +
-      'may have changed its output';
-    this.ports.log.warn(DESPITE_QUIET, text);
-    await ledger.selector.repeat(suspect.input);
-    return true;
+    { incarnation }: Pick<MasterPorts, 'incarnation'>,
+  ): boolean {
+    const { grants, owner, phase } = ledger.item(suspect.input.item) ?? {};
+    suspect.rivalToken ??= grants ?? suspect.token;
+    // An attempt that was granted after the command had ended is unaffected.
+    const hasRival =
+      grants === suspect.rivalToken &&
+      grants !== suspect.token &&
+      (owner !== incarnation || suspect.overlapsOwnAttempt);
+    if (hasRival && phase === 'done') return true;
+    if (!hasRival || (phase !== 'leased' && phase !== 'committing')) this.dismiss(suspect);
+    return false;
   }
 
-  /** Returns the suspects that are done, and whose output is known to be undamaged. */
-  private async findIntact(ledger: Ledger, ports: Ports): Promise<Set<string>> {
-    const intact = new Set<string>();
-    await visitFinishedItems(
-      ports,
-      ledger.states(),
-      async ({ ending: { item, result }, state }) => {
-        const suspect = this.suspects.get(item);
-        if (suspect && state?.phase === 'done' && (await this.isIntact(suspect, result)))
-          intact.add(item);
-      },
+  private dismiss(suspect: Suspect): void {
+    const { input, token, result } = suspect;
+    const wasKnown = this.suspects.delete(keyOf({ item: input.item, token }));
+    // A client such as `docker run` passes TERM on and exits with its work, but cannot pass on KILL.
+    if (wasKnown && (result === null || result.signal === 'SIGKILL'))
+      this.ports.log.warn(
+        DESPITE_QUIET,
+        `the output of ${nameOf(suspect)} may mix two attempts: its dropped command did not exit ` +
+          'on TERM, so work that it started elsewhere, such as a container, may still be ' +
+          `running. ${rerunAdvice([suspect])}, once that has ended`,
+      );
+  }
+
+  private async rerun(suspect: Suspect, ledger: Ledger): Promise<void> {
+    this.ports.log.warn(
+      DESPITE_QUIET,
+      `${nameOf(suspect)} will run again, because this master's command may have written to its ` +
+        'output after another attempt had taken over',
     );
-    return intact;
+    await ledger.selector.repeat(suspect.input);
   }
 
-  private async isIntact({ reconnectedAt }: Suspect, result: AttemptResult): Promise<boolean> {
-    const { startedAt = Infinity, durationMs, made = [] } = result;
-    // The attempt must have ended before this host reconnected. Otherwise the sizes and mtimes of
-    // its paths may have been recorded after the late write, and comparing them with the current
-    // ones would not reveal the damage.
-    if (startedAt + durationMs + MARGIN_MS > reconnectedAt) return false;
+  /** Returns the results of the suspects' items whose paths are still as recorded, by item. */
+  private async findUnchanged(
+    suspects: readonly Suspect[],
+    ledger: Ledger,
+    ports: Ports,
+  ): Promise<Map<string, AttemptResult>> {
+    const items = new Set(suspects.map(({ input }) => input.item));
+    const unchanged = new Map<string, AttemptResult>();
+    if (items.size === 0) return unchanged;
+    await visitFinishedItems(ports, ledger.states(), async ({ ending: { item, result } }) => {
+      if (items.has(item) && (await this.isUnchanged(result))) unchanged.set(item, result);
+    });
+    return unchanged;
+  }
+
+  private async isUnchanged({ made = [] }: AttemptResult): Promise<boolean> {
     for (const path of made)
       if ((await this.ports.versions?.faultOfMade(path)) !== null) return false;
     return true;

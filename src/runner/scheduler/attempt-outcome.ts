@@ -218,7 +218,10 @@ export class AttemptOutcome {
    * - `replaced`: a notice from preparing the `--makes` paths before the command.
    * - `leftover`: a notice from inspecting those paths after the command.
    */
-  warnOnce(subject: 'overrun' | 'leftover' | 'replaced', text: string | undefined): void {
+  warnOnce(
+    subject: 'overrun' | 'leftover' | 'replaced' | 'takeover',
+    text: string | undefined,
+  ): void {
     if (text === undefined || this.warned.has(subject)) return;
     this.warned.add(subject);
     this.context.warn?.(text);

@@ -28,6 +28,12 @@ import { onFailure } from '../../base/errors/expected-failures.ts';
  */
 const TURN_POLL_MS = 250;
 
+/** Neither a permit nor a new inode stops such work from opening the path again [P-352]. */
+const takeoverWarning = ({ name, item }: Lease): string =>
+  `taking over ${name ?? item.slice(0, 12)} from a master that stopped responding. If the command ` +
+  'hands its work to a daemon or another host, as `docker run` and `ssh` do, make sure that this ' +
+  'work has ended, or the --makes paths of its items may mix the output of two attempts';
+
 /** The parts of the scheduler (work.ts) that starting an attempt needs. */
 interface Parts {
   readonly admission: ResourceAdmission | null;
@@ -159,11 +165,13 @@ export class AttemptStart {
     const { turns } = this.parts.slots;
     if (turns !== undefined) await this.awaitTurn(turns, isOver);
     const attempt = { ...lease, id: itemContentOf(lease), path, shared, out };
+    const isTakeover = (lease.losses ?? 0) > 0;
     const prepared = await corpus.prepareDeclared?.(
       attempt,
       dependencies?.conflictOf?.(lease, isOver),
       {
         item: lease.item,
+        isTakeover,
         isWanted: async () => {
           // `awaitMayStart` rejects if this master was evicted. Return false instead of throwing,
           // so that the changes already made to the `--makes` paths are still undone.
@@ -174,6 +182,8 @@ export class AttemptStart {
       },
     );
     if (prepared && 'notice' in prepared) this.parts.outcome.warnOnce('replaced', prepared.notice);
+    if (isTakeover && prepared && this.context.hasReplacedMaster?.() === true)
+      this.parts.outcome.warnOnce('takeover', takeoverWarning(lease));
     return prepared;
   }
 

@@ -12,11 +12,12 @@ import { shell, startPool } from '../workers-helpers.ts';
 
 const HOUR_MS = 3_600_000;
 
-const suspendedCommand = async (t: TestContext) => {
+const suspendedCommand = async (t: TestContext, trap = '') => {
   const bench = await startPool(t);
   const { pool, directory } = bench;
   const result = bench.run(
-    shell(`cd ${directory}; trap ': >handled' TERM CONT; echo $$ >new; mv new pid
+    shell(`cd ${directory}; ${trap}
+      echo $$ >new; mv new pid
       until [ -e go ]; do sleep 0.1; done`),
   );
   await waitUntil(() => existsSync(`${directory}/pid`), 'the command runs');
@@ -36,11 +37,19 @@ test("P-332: a command is suspended when its master's heartbeats stop, and resum
   assert.equal((await result).exitStatus, 0);
 });
 
-test('P-332: a command suspended for missed heartbeats is killed without being resumed first @mutants', async (t) => {
-  const { pool, directory, result } = await suspendedCommand(t);
+test('P-332: a suspended command can handle TERM, and is then reported as a possible writer @mutants', async (t) => {
+  const { pool, directory, result } = await suspendedCommand(t, "trap ': >handled; exit 3' TERM");
   pool.killAll();
-  assert.equal((await result).signal, 'SIGKILL');
-  assert.equal(existsSync(`${directory}/handled`), false);
+  const { exitStatus, mayWriteLate } = await result;
+  assert.deepEqual([exitStatus, mayWriteLate], [3, true]);
+  assert.ok(existsSync(`${directory}/handled`));
+});
+
+test('P-332: a suspended command without a handler for TERM never runs again', async (t) => {
+  const { pool, directory, result } = await suspendedCommand(t, "trap ': >resumed' CONT");
+  pool.killAll();
+  assert.equal((await result).signal, 'SIGTERM');
+  assert.equal(existsSync(`${directory}/resumed`), false);
 });
 
 test("P-332: a command does not start while its master's heartbeat is overdue", async (t) => {

@@ -6,6 +6,7 @@
  * - Before the command, with --clean: the job's files are deleted, and the user's are moved aside.
  * - Before the command, without --clean: the job's files stay in place, and the user's are copied
  *   aside.
+ * - At a takeover without --clean, the files of the dropped attempt also get new inodes.
  * - In both cases, the backups are then moved out of the command's reach.
  * - After the command: the job's files are recorded. A backup is discarded if an identical copy
  *   exists, and is otherwise preserved.
@@ -16,6 +17,7 @@ import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { listFirstNames } from '../../../base/strings/words.ts';
 import { renameWithRetry, unlinkQuietly } from '../../fs/durable.ts';
 import { makeAccessible } from '../../fs/remove-gradually.ts';
+import { filesOfDroppedAttempt, giveNewInodes } from './new-inodes.ts';
 import { chooseFilesToBackUp, skipReasonOf, type OldOutput } from './old-output.ts';
 import type { OutputRecords } from './output-records.ts';
 import {
@@ -93,11 +95,15 @@ export const startOutputAttempt = async (
   options: AttemptOptions,
 ): Promise<OutputAttempt | null> => {
   const { path, tree: before, own } = old;
-  const { records, cleans, item = '', isWanted, warn } = options;
+  const { records, cleans, item = '', isTakeover, isWanted, warn } = options;
   const directory = dirname(before.root);
   const { toSave, skipped } = await chooseFilesToBackUp(old, cleans, () =>
     records.startOfJobMs(directory),
   );
+  const mayBeOpen =
+    isTakeover === true && !cleans
+      ? filesOfDroppedAttempt(old, (await records.startOfJobMs(directory)) ?? 0)
+      : [];
   // A master that has lost the lease must not replace the record of the next holder.
   if (!(await isWanted())) return null;
   const origin = cleans ? 'created' : old.origin;
@@ -117,7 +123,7 @@ export const startOutputAttempt = async (
         `the command may overwrite ${listFirstNames(names)} without a backup, ` +
           `because ${skipReasonOf(old, skipped)}`,
       );
-    return true;
+    return giveNewInodes(old, mayBeOpen, options);
   };
   let holdsBackups = false;
   return {
@@ -127,7 +133,7 @@ export const startOutputAttempt = async (
       // A killed attempt may have left backups. The lookup is cached, because every attempt makes
       // it, and the job's end finds any that it misses.
       holdsBackups =
-        toSave.length + earlier.length > 0 ||
+        toSave.length + earlier.length + mayBeOpen.length > 0 ||
         old.record?.found !== undefined ||
         (await findBackupDirectories(path, { lstat: cachedLstat, reach: 'project' })).length > 0;
       if (!holdsBackups) return save();

@@ -82,7 +82,7 @@ export const moveAside = async (path: string, source: string, suffix = ''): Prom
 };
 
 /** Creates an empty directory in which to build an entry of the backup directory. */
-const startEntry = async (path: string): Promise<string> => {
+export const startEntry = async (path: string): Promise<string> => {
   const incomplete = `${nearbyDirectoryOf(path)}/${INCOMPLETE}`;
   await removeGradually(bytesOfText(incomplete));
   await makeInputDirectory(bytesOfText(dirname(incomplete)));

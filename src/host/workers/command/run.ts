@@ -69,6 +69,8 @@ const RESERVATION_SAMPLE_MS = 1_000;
  * period.
  */
 const AFTER_FENCE_MS = 5_000;
+/** A fence that begins later than this after the permit's expiry may come after a takeover. */
+const FENCE_DELAY_MS_MAX = 1_000;
 /**
  * Before killing leftovers, `killLeftovers` checks for a file server outage. If that check itself
  * takes this long, the server is slow and the leftovers may be waiting for it, so they get more
@@ -128,8 +130,8 @@ export interface CommandOutcome {
    */
   readonly leftoversKilled: boolean;
   /**
-   * True if the command ended while fenced, and may have pending writes that can still reach the
-   * file server. See `CommandResult`.
+   * True if the command was fenced and never got its permit back, but may have written all the same.
+   * See `CommandResult`.
    */
   readonly mayWriteLate: boolean;
   /** How long the leader was fenced before it continued. */
@@ -171,6 +173,10 @@ export class CommandRun {
   private activeFence: Fence | null = null;
   /** When the current fence began, or null if the leader was not running at the time. */
   private fencedAtMs: number | null = null;
+  /** True if the command may have run between a takeover and the start of its latest fence. */
+  private wasFencedLate = false;
+  /** Set when a fenced command is terminated. See `CommandOutcome`. */
+  private mayWriteLate = false;
   private suspendedMs = 0;
   /** When the command last resumed from a fence that may have interrupted a system call. */
   private disturbedAtMs = Number.NEGATIVE_INFINITY;
@@ -311,19 +317,31 @@ export class CommandRun {
    * Sends TERM now and KILL after the grace period. A later call can only bring the KILL forward.
    */
   terminate(graceMs: number, cause: StopCause = 'stop'): void {
-    if (this.activeFence !== null) return this.killFenced(cause);
+    const { activeFence } = this;
+    if (activeFence !== null && (this.pid === null || cause === 'memory'))
+      return this.killFenced(cause);
+    if (activeFence !== null)
+      this.mayWriteLate = this.wasFencedLate || activeFence.mayWriteLate || this.survivesTerm();
     const before = this.state.termination;
     this.applyEvent({ kind: 'terminate', cause, killAtMs: this.clock.now() + graceMs });
     if (this.state.termination === before) return;
     if (before === null) this.sendTermination(cause === 'memory' ? 'SIGKILL' : 'SIGTERM');
     this.clock.cancel(this.killTimer);
     this.killTimer = this.clock.after(graceMs, () => this.kill());
+    // A fenced command must run to handle TERM. A client such as `docker run` or `ssh` passes that
+    // signal on, whereas KILL would leave its work running. A process without a handler dies before
+    // it executes anything [P-332].
+    if (activeFence !== null) this.resume();
   }
 
-  /**
-   * Kills without sending TERM first, because even a signal handler could damage the output of the
-   * master that has taken over the item.
-   */
+  private survivesTerm(): boolean {
+    return this.descendants.sample().some((pid) => {
+      const { caughtSignals = 0, ignoredSignals = 0 } = processState(pid) ?? {};
+      return ((caughtSignals | ignoredSignals) & signalBit('SIGTERM')) !== 0;
+    });
+  }
+
+  /** Kills a fenced command that has not started, or has already had its chance to exit. */
   private killFenced(cause: StopCause): void {
     const isFirst = this.state.termination === null;
     this.applyEvent({ kind: 'terminate', cause, killAtMs: this.clock.now() });
@@ -333,13 +351,13 @@ export class CommandRun {
   }
 
   /**
-   * Suspends the command, like `suspend`. The difference is that if the command has to be
-   * terminated before `resume` is called, it is killed while still suspended, and never runs again.
+   * Suspends the command, like `suspend`, and keeps track of whether it can still write (`Fence`).
    * `overdueMs` is the time since the permit expired, in which the whole job was probably suspended.
    */
   fence(overdueMs = 0): void {
     if (this.activeFence !== null || this.hasEnded) return;
     this.fencedAtMs = this.pid === null ? null : performance.now() - overdueMs;
+    this.wasFencedLate = overdueMs > FENCE_DELAY_MS_MAX;
     this.activeFence = new Fence({
       signalGroup: (signal) => this.signal(signal),
       processes: () => (this.pid === null ? null : this.descendants.sample()),
@@ -558,7 +576,7 @@ export class CommandRun {
       signal: this.leader?.signal ?? null,
       ...terminationFlagsOf(this.state),
       interruptedBy: this.interruption?.signal ?? null,
-      mayWriteLate: this.pid !== null && this.activeFence?.mayWriteLate === true,
+      mayWriteLate: this.mayWriteLate || (this.pid !== null && this.activeFence !== null),
       suspendedMs: Math.round(this.suspendedMs),
       isOutputClosed: this.isOutputClosed,
       startError: this.startError,

@@ -1,0 +1,94 @@
+/**
+ * Puts a `--makes` path out of reach of a dropped attempt that still has it open [P-352]. That
+ * attempt may be on a host that is asleep, or be the work of a daemon that no signal stops.
+ *
+ * Each file that it may have written is replaced by a copy, rather than removed, because the
+ * command may continue from a checkpoint there. The old descriptors then lead to an unlinked inode.
+ */
+import type { BigIntStats } from 'node:fs';
+import { chmod } from 'node:fs/promises';
+import { messageOf } from '../../../base/errors/errors.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import type { AttemptControl } from '../../../base/ports/inputs.ts';
+import { bytesOfText } from '../../../base/strings/bytes.ts';
+import { listFirstNames } from '../../../base/strings/words.ts';
+import { renameWithRetry, unlinkQuietly } from '../../fs/durable.ts';
+import { fileTimesOf, isSameFile } from '../../fs/file-stamp.ts';
+import { temporaryName } from '../../fs/user-files.ts';
+import { copyPrivately } from './kept-copies.ts';
+import type { OldOutput } from './old-output.ts';
+import { startEntry } from './saved-files.ts';
+import { freshLstat, pathIn } from './trees.ts';
+
+type Control = Pick<AttemptControl, 'isWanted' | 'warn'>;
+
+/**
+ * The files that an unfinished attempt may have open: those that have changed since the job began,
+ * and that no finished attempt left as they are. A path that is a single file always counts.
+ */
+export const filesOfDroppedAttempt = ({ tree, own }: OldOutput, jobStartMs: number): string[] =>
+  [...tree.files]
+    .filter(([, status]) => status.isFile())
+    .filter(
+      ([name, status]) =>
+        name === '.' || (!own.has(name) && fileTimesOf(status).changedMs >= jobStartMs),
+    )
+    .map(([name]) => name);
+
+/** Resolves to false if the attempt is no longer wanted. */
+const replaceByCopy = async (
+  file: string,
+  status: BigIntStats,
+  workspace: string,
+  { isWanted }: Control,
+): Promise<boolean> => {
+  // The name may be a link, whose target `status` describes, or belong to a later attempt by now.
+  const isInPlace = async (): Promise<boolean> => {
+    const now = await freshLstat(file);
+    return now !== null && isSameFile(status, now);
+  };
+  if (!(await isInPlace())) return true;
+  const copy = bytesOfText(`${workspace}/${temporaryName()}`);
+  try {
+    await copyPrivately(bytesOfText(file), copy, status);
+    await chmod(copy, Number(status.mode & 0o777n));
+    if (!(await isWanted())) return false;
+    if (await isInPlace()) await renameWithRetry(copy, bytesOfText(file));
+    return true;
+  } finally {
+    await unlinkQuietly(copy);
+  }
+};
+
+/**
+ * Gives the files `names` new inodes. Resolves to false if the command must not start.
+ *
+ * This master may itself stall and be replaced. Its successor begins by emptying the directory in
+ * which the copies are made, so a late rename cannot put an old copy over the finished output.
+ */
+export const giveNewInodes = async (
+  { path, tree }: OldOutput,
+  names: readonly string[],
+  control: Control,
+): Promise<boolean> => {
+  if (names.length === 0) return true;
+  const workspace = await startEntry(path);
+  const failures = new Map<string, unknown>();
+  for (const name of names) {
+    const file = pathIn(tree.root, name);
+    try {
+      const status = tree.files.get(name) as BigIntStats;
+      if (!(await replaceByCopy(file, status, workspace, control))) return false;
+    } catch (error) {
+      ignoreFailure(error);
+      failures.set(file, error);
+    }
+  }
+  const [cause] = failures.values();
+  if (failures.size > 0)
+    control.warn(
+      `${listFirstNames([...failures.keys()])} may mix the output of two attempts: an earlier one ` +
+        `may still have it open, and it could not be replaced by a copy (${messageOf(cause)})`,
+    );
+  return true;
+};

@@ -1,0 +1,43 @@
+/** Decides whether a dropped command can have written while another attempt ran [P-334]. */
+import type { CommandResult } from '../../../base/ports/workers.ts';
+import type { AttemptResult } from '../../../base/records/items/item.ts';
+
+/**
+ * Allows for clock skew between hosts, and for the delay between a command's exit and the recording
+ * of its paths' sizes and mtimes.
+ */
+const MARGIN_MS = 5_000;
+
+export interface DroppedCommand {
+  /**
+   * When this master returned from the silence that got it evicted, in Unix milliseconds. Null if
+   * its clock shows no such silence, as on a host that slept.
+   */
+  readonly returnedAt: number | null;
+  /** True if the command had a limited permit, and so was suspended during that silence. */
+  readonly wasHeld: boolean;
+  /** Null if the worker host never reported one. */
+  readonly result: Pick<CommandResult, 'signal' | 'isStopped' | 'mayWriteLate'> | null;
+}
+
+/**
+ * Whether the command wrote between the start of the `rival` attempt and the recording of that
+ * attempt's paths. A comparison with that record cannot reveal such a write.
+ *
+ * - `excluded`: the command did not run then.
+ * - `unlikely`: it may have run, but then outlived the rival. If the paths still match the record,
+ *   it has not touched them since, so it was probably stopped with its master.
+ * - `possible`: anything else.
+ */
+export const overlapWith = (
+  { returnedAt, wasHeld, result }: DroppedCommand,
+  { startedAt = Infinity, durationMs }: Pick<AttemptResult, 'startedAt' | 'durationMs'>,
+): 'excluded' | 'unlikely' | 'possible' => {
+  if (returnedAt === null) return 'possible';
+  const hasRivalEndedFirst = startedAt + durationMs + MARGIN_MS <= returnedAt;
+  const wasTerminated = result?.isStopped === true;
+  if (!wasHeld) return hasRivalEndedFirst && wasTerminated ? 'unlikely' : 'possible';
+  const hasNeverRunAgain =
+    wasTerminated && result.signal === 'SIGTERM' && result.mayWriteLate !== true;
+  return hasRivalEndedFirst || hasNeverRunAgain ? 'excluded' : 'possible';
+};
