@@ -289,6 +289,7 @@ def through_outages(path: str, step: Callable[[], _Answer], *, writes: bool = Fa
     directory = os.path.dirname(os.path.abspath(path))
     waited_seconds = 0.0
     is_confirming = False
+    mounts: set[str] | None = None
     while True:
         try:
             answer = step()
@@ -297,8 +298,9 @@ def through_outages(path: str, step: Callable[[], _Answer], *, writes: bool = Fa
             if known is None or error.errno not in _OUTAGE_ERRNOS:
                 raise
             before = waited_seconds
+            mounts = mounts or _mount_points_above(known)
             # Sleeps are counted instead of time, so that a suspension does not use up the timeout.
-            while waited_seconds < _timeout_seconds and _fails_probe(known, writes):
+            while waited_seconds < _timeout_seconds and _is_out(known, writes, mounts):
                 time.sleep(_PROBE_INTERVAL_SECONDS)
                 waited_seconds += _PROBE_INTERVAL_SECONDS
                 if waited_seconds == _WARNING_SECONDS:
@@ -331,6 +333,34 @@ def _nearest_in(directories: set[str], directory: str) -> str | None:
     return directory
 
 
+def _mount_points_above(directory: str) -> set[str]:
+    """In the notation of /proc, which escapes white space and backslashes."""
+    path = re.sub(r"[ \t\n\\]", lambda found: f"\\{ord(found[0]):03o}", f"{directory}/")
+    with contextlib.suppress(OSError), open("/proc/self/mountinfo", "rb") as table:
+        points = {os.fsdecode(line.split(b" ")[4]) for line in table}
+        return {point for point in points if path.startswith(f"{point}/")}
+    return set()
+
+
+def _is_out(directory: str, writes: bool, mounts_before: set[str]) -> bool:
+    """A remount often ends an outage, and the bare mount point would pass the probe meanwhile."""
+    return _fails_probe(directory, writes) or not mounts_before <= _mount_points_above(directory)
+
+
+def _is_closed_by_mode(directory: str, writes: bool) -> bool:
+    """Whether the mode of the nearest reachable directory explains a denied probe."""
+    while directory != os.path.dirname(directory):
+        with contextlib.suppress(OSError):
+            status = os.stat(directory)
+            # The group's bits are also the mask of an ACL, so they may apply to any other user.
+            is_owner = status.st_uid == os.geteuid()
+            bits = status.st_mode >> 6 if is_owner else status.st_mode >> 3 | status.st_mode
+            needed = os.X_OK | os.W_OK if writes else os.X_OK
+            return bits & needed != needed
+        directory, writes = os.path.dirname(directory), False
+    return False
+
+
 def _fails_probe(directory: str, writes: bool) -> bool:
     """The name is new, so no cache can answer. A deleted directory passes."""
     path = os.path.join(directory, f".flockstep-probe-{os.urandom(8).hex()}")
@@ -341,6 +371,8 @@ def _fails_probe(directory: str, writes: bool) -> bool:
             else:
                 os.stat(path)
     except OSError as error:
+        if error.errno == errno.EACCES:
+            return not _is_closed_by_mode(directory, writes)
         return error.errno in _OUTAGE_ERRNOS
     return False
 

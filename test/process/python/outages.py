@@ -85,6 +85,21 @@ class Outages(unittest.TestCase):
             _outages.through_outages("/never/used", lambda: os.stat("/never/used"))
         self.assertEqual(self.slept, 0)
 
+    def test_a_directory_that_its_mode_closes_fails_at_once(self):
+        os.chmod(self.folder, 0o500)
+        self.addCleanup(os.chmod, self.folder, 0o700)
+        with self.outage(600, "EACCES", calls=["open"]), self.assertRaises(PermissionError):
+            _outages.through_outages(f"{self.folder}/new", lambda: open("new", "x"), writes=True)
+        self.assertEqual(self.slept, 0)
+
+    def test_the_wait_continues_while_the_file_system_is_unmounted(self):
+        def mount_points(_):
+            return set() if 10 <= self.slept < 60 else {self.folder}
+
+        with self.outage(10), mock.patch.object(_outages, "_mount_points_above", mount_points):
+            self.assertTrue(is_directory(f"{self.folder}/python"))
+        self.assertEqual(self.slept, 60)
+
     def test_an_error_is_not_taken_for_a_missing_file(self):
         with self.outage(60):
             self.assertTrue(is_directory(f"{self.folder}/python"))
