@@ -56,6 +56,9 @@ describe('a file system that answers with errors', { skip: shimMissing, concurre
     site.setRules(failing('EKEYEXPIRED', `${site.output}/`));
     site.release();
     await waitUntil(() => /EKEYEXPIRED.*kinit/.test(run.words()), 'the warning');
+    const reader = await flockstep(t, ['status', site.output], { environment: site.environment })
+      .ended;
+    assert.match(reader.stderr, /EKEYEXPIRED.*kinit/);
     site.setRules([]);
     const { status, stderr } = await run.ended;
     assert.deepEqual([status, site.starts()], [0, ['a', 'b']], stderr);

@@ -8,6 +8,7 @@
 import { hasCode, storeErrnoOf, type FlockstepError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import { DESPITE_QUIET, type Log } from '../ports/log.ts';
+import { outageDurationText } from '../strings/outage-text.ts';
 import { pausingClock } from './pausing-clock.ts';
 
 interface FullDiskOptions {
@@ -17,12 +18,16 @@ interface FullDiskOptions {
   readonly timeoutMs: number | null;
   /** True if the user has asked to terminate the commands. */
   readonly isStopping: () => boolean;
+  /** True if the user has asked to stop once the running commands have finished. */
+  readonly isDraining?: () => boolean;
   /** The work at stake that a rejoining master has kept, but not yet resumed. */
   readonly carriedWorkMs?: (() => number) | undefined;
 }
 
 /** A shorter wait is not worth a warning. It typically precedes the master's exit. */
 const WARNING_MS = 1_000;
+
+type Warning = 'full' | 'deadline' | 'stop';
 
 /** Whether free space would cure the error. It does not help with a file size limit (EFBIG). */
 export const lacksSpace = (error: unknown): error is FlockstepError =>
@@ -39,7 +44,7 @@ export class FullDisk {
   private readonly options: FullDiskOptions;
   private readonly waiters = new Set<object>();
   /** The current wait. Its clock started when the disk filled up. */
-  private wait: { readonly clock: Clock; idleSinceMs: number; hasWarned: boolean } | null = null;
+  private wait: { readonly clock: Clock; idleSinceMs: number; warned: Set<Warning> } | null = null;
 
   constructor(options: FullDiskOptions) {
     this.options = options;
@@ -54,27 +59,41 @@ export class FullDisk {
    * The caller must call `stopWaiting` with the same `waiter` once it has succeeded or given up.
    */
   keepsWaiting(waiter: object, cause: string): boolean {
-    const { clock, log, timeoutMs, isStopping, carriedWorkMs } = this.options;
+    const { clock, timeoutMs, isStopping, isDraining, carriedWorkMs } = this.options;
     if (timeoutMs === null || isStopping()) return false;
     this.waiters.add(waiter);
-    const wait = (this.wait ??= { clock: pausingClock(clock), idleSinceMs: 0, hasWarned: false });
+    const wait = (this.wait ??= { clock: pausingClock(clock), idleSinceMs: 0, warned: new Set() });
     const nowMs = wait.clock.now();
     const stakeMs = this.workAtStakeMs(nowMs) + (carriedWorkMs?.() ?? 0);
     if (stakeMs === Infinity) wait.idleSinceMs = nowMs;
-    if (nowMs - wait.idleSinceMs >= Math.min(stakeMs, timeoutMs)) return false;
-    if (wait.hasWarned || nowMs < WARNING_MS) return true;
-    wait.hasWarned = true;
-    log.warn(
-      DESPITE_QUIET,
+    const leftMs = wait.idleSinceMs + Math.min(stakeMs, timeoutMs) - nowMs;
+    if (leftMs <= 0) return false;
+    if (nowMs < WARNING_MS) return true;
+    this.warnOnce(
+      'full',
       `the disk or quota is full (${cause}). Running work continues, but no new command starts ` +
         'and no result is stored until you free some space',
     );
+    if (stakeMs !== Infinity)
+      this.warnOnce(
+        'deadline',
+        `waiting up to ${outageDurationText(leftMs)} more for space; after that, the work that ` +
+          'has not been stored is lost',
+      );
+    if (isDraining?.() === true)
+      this.warnOnce('stop', 'stopping once the results are stored; press Ctrl-C again to exit now');
     return true;
+  }
+
+  private warnOnce(warning: Warning, text: string): void {
+    if (this.wait === null || this.wait.warned.has(warning)) return;
+    this.wait.warned.add(warning);
+    this.options.log.warn(DESPITE_QUIET, text);
   }
 
   stopWaiting(waiter: object, hasSucceeded: boolean): void {
     if (!this.waiters.delete(waiter) || this.waiters.size > 0) return;
-    if (hasSucceeded && this.wait?.hasWarned === true)
+    if (hasSucceeded && this.wait?.warned.has('full') === true)
       this.options.log.warn(DESPITE_QUIET, 'the disk has space again, so the job continues');
     this.wait = null;
     this.onSpace();

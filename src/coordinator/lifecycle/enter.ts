@@ -83,11 +83,13 @@ const createRetryPolicy = (
   signal: AbortSignal,
 ): RetryPolicy => {
   const isStopping = (): boolean => control.now.aborted || failure.error !== null;
+  const isDraining = (): boolean => control.drain.aborted;
   const fullDisk = new FullDisk({
     clock,
     log,
     timeoutMs: outageTimeoutOf(options),
     isStopping,
+    isDraining,
     carriedWorkMs,
   });
   return new RetryPolicy({ clock, log, memberTtlMs: options.memberTtlMs, signal, fullDisk });

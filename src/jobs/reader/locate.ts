@@ -5,7 +5,7 @@
  *
  * If the two directories are separate, each has a link file that holds the path to the other.
  */
-import { accessSync, lstatSync, readdirSync, realpathSync } from 'node:fs';
+import { lstatSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { existsNow, freshStatus } from '../../host/fs/file-stamp.ts';
 import {
@@ -15,6 +15,8 @@ import {
   refuseUsage,
 } from '../../base/errors/errors.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
+import { isOutageErrno } from '../../base/errors/file-failure.ts';
+import { outageText } from '../../base/strings/outage-text.ts';
 import { COORDINATION_DIRECTORY, linkedFrom } from '../../host/fs/job-links.ts';
 import { layout } from '../../base/records/layout.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
@@ -131,8 +133,8 @@ export const coordinationOf = (output: string): string =>
 
 const locateHere = (): JobDirs | null => locateAt('.') ?? locateAt(OUTPUT_DEFAULT);
 
-/** The first directory on the path to a job that this user may not search, or null. */
-const findDeniedDirectory = (path: string): string | null => {
+/** The error that hides a job at `path`, if access is denied or its file system is failing. */
+const findAccessError = (path: string): FlockstepError | null => {
   const linked = readLinkFile(path, 'output');
   for (const dir of [
     path,
@@ -140,10 +142,22 @@ const findDeniedDirectory = (path: string): string | null => {
     ...(linked === null ? [] : [linked]),
   ])
     try {
-      accessSync(join(dir, layout.marker));
+      lstatSync(join(dir, layout.marker));
     } catch (error) {
       ignoreFailure(error);
-      if (errnoOf(error) === 'EACCES') return dir;
+      const errno = errnoOf(error) ?? null;
+      if (errno === 'EACCES')
+        return new FlockstepError(
+          'E_DIRECTORY',
+          `permission denied: this user may not access ${dir}`,
+          {
+            details: { path: dir },
+          },
+        );
+      if (errno !== null && isOutageErrno(errno))
+        return new FlockstepError('E_DIRECTORY', outageText({ call: 'lstat', path: dir, errno }), {
+          details: { path: dir, errno, remedy: null },
+        });
     }
   return null;
 };
@@ -168,16 +182,11 @@ const examplesText = (): string =>
 const ADVICE = 'specify the output directory of a run, or its coordination directory';
 
 const buildNoJobError = (typed: string | undefined, advice = ADVICE): FlockstepError => {
-  const denied =
+  const accessError =
     typed === undefined
-      ? (findDeniedDirectory(resolve('.')) ?? findDeniedDirectory(resolve(OUTPUT_DEFAULT)))
-      : findDeniedDirectory(resolve(typed));
-  if (denied !== null)
-    return new FlockstepError(
-      'E_DIRECTORY',
-      `permission denied: this user may not access ${denied}`,
-      { details: { path: denied } },
-    );
+      ? (findAccessError(resolve('.')) ?? findAccessError(resolve(OUTPUT_DEFAULT)))
+      : findAccessError(resolve(typed));
+  if (accessError !== null) return accessError;
   const purge = (typed === undefined ? ['.', OUTPUT_DEFAULT] : [typed])
     .map((path) => detectPurgeOnce(coordinationOf(path)))
     .find((text) => text !== null);
@@ -284,10 +293,11 @@ export const locateResults = (typed: string | undefined, named: NamedDirs): Resu
       hasResults,
     );
     if (remainingOutput === undefined) throw error;
-    const denied = findDeniedDirectory(resolve(remainingOutput));
-    if (denied !== null)
+    const denial = findAccessError(resolve(remainingOutput));
+    if (denial?.details.errno !== undefined) throw denial;
+    if (denial !== null)
       named.warn?.(
-        `this user may not access ${denied}, so items that produced no output are not listed`,
+        `this user may not access ${denial.details.path}, so items that produced no output are not listed`,
       );
     return { dir: null, output: resolveFinalLink(remainingOutput) };
   }

@@ -71,7 +71,7 @@ def through_outages(path: str, step: Callable[[], _Answer], *, writes: bool = Fa
                 time.sleep(_PROBE_INTERVAL_SECONDS)
                 waited_seconds += _PROBE_INTERVAL_SECONDS
                 if waited_seconds == _WARNING_SECONDS:
-                    _warn_of_wait(known, error, _timeout_seconds - waited_seconds)
+                    _warn_of_wait(repr(known), error, _timeout_seconds - waited_seconds)
             # The outage may have ended just before the probe, so only a second failure is final.
             if waited_seconds >= _timeout_seconds or (is_confirming and waited_seconds == before):
                 raise
@@ -79,6 +79,23 @@ def through_outages(path: str, step: Callable[[], _Answer], *, writes: bool = Fa
         else:
             working.add(directory)
             return answer
+
+
+def through_full_disk(step: Callable[[], _Answer], work_seconds: float) -> _Answer:
+    """Repeats `step` while the disk is full, for as long as the work that it stores has taken."""
+    waited_seconds = 0
+    while True:
+        try:
+            return step()
+        except OSError as error:
+            is_full = error.errno in (errno.ENOSPC, errno.EDQUOT)
+            if not is_full or waited_seconds + 1 > min(work_seconds, _timeout_seconds):
+                raise
+            if waited_seconds == _WARNING_SECONDS:
+                left_seconds = min(work_seconds, _timeout_seconds) - waited_seconds
+                _warn_of_wait("the job's directory", error, left_seconds)
+        time.sleep(1)
+        waited_seconds += 1
 
 
 def status_if_present(path: str, *, follows_links: bool = True) -> os.stat_result | None:
@@ -154,13 +171,13 @@ def _write_probe(path: str) -> None:
             os.unlink(path)
 
 
-def _warn_of_wait(directory: str, error: OSError, left_seconds: float) -> None:
+def _warn_of_wait(place: str, error: OSError, left_seconds: float) -> None:
     minutes, seconds = divmod(int(left_seconds), 60)
     left = f"{minutes}m {seconds}s" if minutes else f"{seconds}s"
     # Standard error may be a file on the same server.
     with contextlib.suppress(OSError, ValueError):
         print(
-            f"flockstep: warning: Python cannot use {directory!r} ({error.strerror}); "
+            f"flockstep: warning: Python cannot use {place} ({error.strerror}); "
             f"waiting up to {left} more (--outage-timeout)",
             file=sys.stderr, flush=True,
         )

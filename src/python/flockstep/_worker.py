@@ -39,7 +39,7 @@ from flockstep._inference.assignments import FRESH_IMPORT, answer_fresh_import
 from flockstep._inference.child_reads import ChildReads
 from flockstep._inference.file_watch import FileWatch, bound_arguments
 from flockstep._inference.fingerprint import sharing_in
-from flockstep._outages import note_working, set_outage_timeout
+from flockstep._outages import note_working, set_outage_timeout, through_full_disk
 from flockstep._store import Store
 
 CHANNEL = 3
@@ -139,14 +139,16 @@ class Worker:
         return status, {**outcome, "shared": shared} if shared else outcome
 
     def apply(self, function: Any, args: Any, kwargs: Any) -> tuple[int, dict[str, object]]:
+        began = time.monotonic()
         try:
             value = function(*args, **kwargs)
         except BaseException as error:
             self.end_if_forked(error)
             return RAISED, self.report(error)
         self.end_if_forked(SystemExit())
+        seconds = time.monotonic() - began
         try:
-            return RETURNED, of_result(self.store, value)
+            return RETURNED, through_full_disk(lambda: of_result(self.store, value), seconds)
         except (Exception, SystemExit) as error:
             return HOST_FAILED if isinstance(error, OSError) else RAISED, self.report(error)
 

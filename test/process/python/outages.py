@@ -5,6 +5,7 @@ import errno
 import io
 import os
 import tempfile
+import time
 import unittest
 from unittest import mock
 
@@ -66,6 +67,16 @@ class Outages(unittest.TestCase):
                 self.assertEqual(value_of(None, packed), DATA)
             self.assertRegex(self.stderr.getvalue(), rf"^.*warning: .*{name}.*29m 50s.*\n$")
             os.remove(packed["path"])
+
+    def test_a_value_waits_for_space_as_long_as_the_program_has_run(self):
+        with mock.patch("time.monotonic", return_value=time.monotonic() + 60):
+            with self.outage(50, "EDQUOT", ("open",)):
+                packed = self.transfer.fields("data", DATA)["packed"]
+            self.assertEqual(os.listdir(f"{self.folder}/python"), [packed["path"].split("/")[-1]])
+            with self.outage(600, "EDQUOT", ("open",)):
+                with self.assertRaisesRegex(FlockstepError, "E_NO_SPACE"):
+                    self.transfer.fields("data", DATA)
+            self.assertIn(self.slept, range(60, 120))
 
     def test_the_wait_ends_at_the_outage_timeout(self):
         for timeout in (0, 60):

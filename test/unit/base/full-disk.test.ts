@@ -35,13 +35,13 @@ test('P-337: a master with nothing to lose gives up at once, without a warning',
 test('P-337: a master waits while commands run, and then as long as its results took', () =>
   assert.deepEqual(
     waitOut((nowMs) => (nowMs <= 3_600_000 ? Infinity : 90_000)),
-    [3_690_000, 1],
+    [3_690_000, 2],
   ));
 
 test('P-337: the outage timeout limits the wait for held results', () =>
   assert.deepEqual(
     waitOut(() => 3_600_000),
-    [TIMEOUT_MS, 1],
+    [TIMEOUT_MS, 2],
   ));
 
 test('a master does not wait for space if it must fail quickly, or is told to stop at once', () => {

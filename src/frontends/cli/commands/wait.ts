@@ -49,6 +49,10 @@ export const wait = async (parsed: Parsed): Promise<number> => {
   const { dir } = dirs;
   const progress = new WaitProgress(mode, quiet);
   const { exitCode, error, status, refusal } = await waitForJob(dir, {
+    onFullDisk: () =>
+      printWarning(
+        'the disk or quota is full, so the job cannot continue until you free some space',
+      ),
     onStatus: (each) => progress.show(each),
   }).finally(() => progress.finish());
   await warnOfOutdatedResults(dirs);

@@ -29,6 +29,8 @@ import type { LeaseSurvey } from '../../../runner/ledger/leases.ts';
 import { findJobWithPorts, portsOf, type JobReader, type OnStep } from '../open.ts';
 import type { JobDirs } from '../locate.ts';
 import { readRecentCommands, readMasterNotes, type RecentCommands, readOutages } from './logs.ts';
+import { hasMasterExited } from '../../../coordinator/members/rules/register.ts';
+import { isOutOfSpace } from '../space-probe.ts';
 import { arrivedMasters, isGoneHere, masterFacts, watchMembers } from './masters.ts';
 import { readRecentDelays } from '../../../coordinator/proof/delays.ts';
 import { evidenceName } from '../../../coordinator/proof/rules/evidence.ts';
@@ -229,6 +231,9 @@ export const gatherFacts = async (
     arrivedMasters(directory, view),
     reader === null ? null : jobFacts(reader, onStep),
   ]);
+  const hasSilentMaster = job?.masters.some((each) => !each.isAlive && !hasMasterExited(each));
+  if (hasSilentMaster === true && isOutOfSpace(directory))
+    spaces.push({ path: dirs.dir, freeBytes: 0, freeFiles: null });
   return {
     dir: dirs.dir,
     run: view?.run ?? null,

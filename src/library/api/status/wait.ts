@@ -13,6 +13,8 @@ import type { StoredSubmission } from '../../../jobs/batch/submission.ts';
 import { followThroughOutages } from './outage-wait.ts';
 import { RealClock } from '../../../host/process/clock.ts';
 import { findJob, portsOf, type JobReader } from '../../../jobs/reader/open.ts';
+import { isOutOfSpace } from '../../../jobs/reader/space-probe.ts';
+import { OUTAGE_TIMEOUT_MS } from '../../../base/records/limits.ts';
 import { readState } from '../../../jobs/reader/state.ts';
 import { arrivedMasters } from '../../../jobs/reader/why/masters.ts';
 import { FlockstepError, knownCode } from '../../../base/errors/errors.ts';
@@ -283,6 +285,8 @@ const mayHaveEnded = ({ state, allocations, paused }: Status): boolean => {
 interface WaitForJobOptions {
   /** Called about twice a second while the job is in progress. */
   readonly onStatus?: ((status: Status) => void) | undefined;
+  /** Called if the masters are silent while the disk is full. The wait continues. */
+  readonly onFullDisk?: () => void;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -298,7 +302,7 @@ export const waitForJob = (
 
 const pollUntilEnd = async (
   dir: string,
-  { onStatus, signal }: WaitForJobOptions,
+  { onStatus, onFullDisk, signal }: WaitForJobOptions,
   onPolled: () => void,
 ): Promise<WaitOutcome & { status: Status }> => {
   const follower = new StatusFollower(dir);
@@ -308,8 +312,18 @@ const pollUntilEnd = async (
    */
   let unconfirmed = null as { readonly sinceMs: number; readonly submission: unknown } | null;
   let watch: MemberWatch | undefined;
-  const areMastersOver = ({ ports, view }: JobReader): boolean =>
-    (watch ??= new MemberWatch(ports)).isOver(view);
+  let fullSinceMs: number | null = null;
+  const areMastersOver = ({ ports, view }: JobReader): boolean => {
+    watch ??= new MemberWatch(ports);
+    if (!watch.isOver(view)) return false;
+    // A silent master may only be waiting for space [P-337].
+    if (!watch.hasSilentMember || !isOutOfSpace(follower.directory)) return true;
+    if (fullSinceMs === null) onFullDisk?.();
+    fullSinceMs ??= clock.now();
+    if (clock.now() - fullSinceMs >= OUTAGE_TIMEOUT_MS.fallback) return true;
+    watch = undefined;
+    return false;
+  };
   for (;;) {
     signal?.throwIfAborted();
     await follower.poll();
@@ -325,6 +339,7 @@ const pollUntilEnd = async (
       unconfirmed !== null && nowMs - unconfirmed.sinceMs >= (outcome?.confirmMs ?? 0);
     if (outcome !== null && (outcome.isFinal || isConfirmed)) return outcome;
     if (outcome !== null) unconfirmed ??= { sinceMs: nowMs, submission };
+    if (status.state === 'running') fullSinceMs = null;
     if (!needsCheck) onStatus?.(status);
     else follower.resetQueryBackoff();
     await clock.sleep(needsCheck ? CONFIRM_MS : POLL_MS, signal);

@@ -8,11 +8,12 @@ import functools
 import io
 import itertools
 import os
+import time
 from typing import Any, Dict, Iterator, Sequence
 
 from .._constants import INLINE_BYTES_MAX
 from .._flockstep_error import FlockstepError
-from .._outages import through_outages
+from .._outages import through_full_disk, through_outages
 from .file_calls import FileCall
 from .lines import Lines
 from .pack import Json, Parts
@@ -29,6 +30,7 @@ class Transfer:
         # The agent names it in `open`.
         self.prefix = ""
         self.lines, self._numbers = lines, itertools.count(1)
+        self._began = time.monotonic()
 
     def fields(
         self, name: str, value: object, bytes_max: int = INLINE_BYTES_MAX,
@@ -114,8 +116,13 @@ class Transfer:
             tried.append(f"{self.prefix}{next(self._numbers)}.value")
             return _write_value(tried[-1], chunks, copies, Checksums(algorithms))
 
+        def write_again() -> Json:
+            while tried:
+                _remove_file(tried.pop())
+            return through_outages(self.prefix, write_new_file, writes=True)
+
         try:
-            packed = through_outages(self.prefix, write_new_file, writes=True)
+            packed = through_full_disk(write_again, time.monotonic() - self._began)
             tried.pop()
             return packed
         except OSError as error:
