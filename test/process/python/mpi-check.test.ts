@@ -36,7 +36,9 @@ const REPORTS = new Map([
   ['float', /a count, displacement or dimension is not an integer/],
   ['files', /ranks open different files in one call/],
   ['cancelled', /the request of an active collective is cancelled or freed/],
-  ['edges', /ranks disagree on the edges of a graph/],
+  ['edges', /sends on one edge to rank \d\n.* expects no edge from rank \d/],
+  ['null', /a graph has PROC_NULL as a neighbour/],
+  ['unexecutable', /a spawned command is not executable/],
   ['roots', /disagree on a collective or its root.*the root passes MPI.ROOT/s],
 ]);
 

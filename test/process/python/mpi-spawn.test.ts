@@ -71,7 +71,7 @@ describe('flockstep.mpi connects groups of ranks', { skip: missingNumpy(), concu
     const expected = [
       /^MPI_ERR_SPAWN: cannot spawn 'no-such-program': there is no such program[^:]*$/,
       /^MPI_ERR_SPAWN: .* exited with status 0 before it initialized MPI/,
-      /^MPI_ERR_SPAWN: .*sh exited with status 3 before it initialized MPI/,
+      /^MPI_ERR_SPAWN: `\S*sh -c 'exit 3'` exited with status 3 .*; see its output above$/,
       /^MPI_ERR_ARG: maxprocs must be at least 1, not 0$/,
       /^MPI_ERR_SPAWN: cannot start 1000002 ranks under a single master/,
       /^MPI_ERR_SPAWN: .* does not provide Spawn on other hosts/,

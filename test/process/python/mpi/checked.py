@@ -718,6 +718,19 @@ def roots_of_intercommunicator():
     both.bcast(rank, root=0)  # here
 
 
+def unexecutable_script():
+    comm.Spawn(__file__)  # here
+
+
+def null_neighbor():
+    ends = comm.Create_cart([size]).Shift(0, 1)
+    comm.Create_dist_graph_adjacent(ends, ends).neighbor_allgather(rank)  # here
+
+
+def float_periods():
+    comm.Create_cart([size], np.zeros(1))  # here
+
+
 def buffering_isendrecv():
     comm.Isendrecv(data, right, source=MPI.PROC_NULL).Wait()  # here
 
@@ -772,6 +785,7 @@ def restricted_objects():
         raise AssertionError(f"no {error.__name__} in line {attempt.__code__.co_firstlineno}")
     request.Wait()
     Tagged(comm).label = status.tag = 1
+    pkl5.Intracomm(comm).mprobe(MPI.PROC_NULL).label = 1
     comm.name = "all"
     assert copy.deepcopy([comm, status, MPI.GROUP_EMPTY]) == [comm, status, MPI.GROUP_EMPTY]
 

@@ -2,9 +2,12 @@
 from __future__ import annotations
 
 import itertools
+import shlex
 import signal
 from collections.abc import Iterator
 
+from ..._flockstep_error import without_middle
+from ..._inference.notices import printable
 from ..._member.task_limits import with_task_limit
 from .._blocks import Blocks, ranks_of_world, world_of
 from .._notices import Command, Proceed, Spawn, Spawned
@@ -13,13 +16,14 @@ from .children import lack_of_room, start_command
 from .endpoint import Endpoint
 from .router import Router
 
+_LINE_SHOWN_MAX = 200
+
 
 class _World:
     def __init__(self, number: int, root: Endpoint, serial: int) -> None:
         self.number, self.root, self.serial = number, root, serial
         self.endpoints: list[Endpoint] = []
-        # The name of each rank's command.
-        self.names: dict[int, str] = {}
+        self.command_lines: dict[int, str] = {}
         # Until all its ranks have called Init, the end of one fails the Spawn, and not the run.
         self.has_begun = self.is_abandoned = False
 
@@ -56,7 +60,7 @@ class Spawns:
                     return self._abandon(world, _describe_failure(command, error))
                 endpoint = Endpoint(ranks[rank], child, root.program, request.parents)
                 world.endpoints.append(endpoint)
-                world.names[endpoint.rank] = command.words[0]
+                world.command_lines[endpoint.rank] = shlex.join(command.words)
                 self._router.add(endpoint)
 
     def note_attached(self, endpoint: Endpoint) -> list[Endpoint]:
@@ -74,11 +78,11 @@ class Spawns:
         if world is None or world.has_begun:
             return False
         if not world.is_abandoned:
-            self._abandon(
-                world,
-                f"the spawned command {world.names[endpoint.rank]} {how} before it initialized "
-                "MPI. It must run a Python program that imports mpi4py.MPI, and keep PYTHONPATH",
+            line = printable(without_middle(world.command_lines[endpoint.rank], _LINE_SHOWN_MAX))
+            advice = "see its output above" if endpoint.child.status else (
+                "it must import mpi4py.MPI, and keep PYTHONPATH in order to find flockstep's"
             )
+            self._abandon(world, f"`{line}` {how} before it initialized MPI; {advice}")
         return True
 
     def release_finalized(self) -> None:

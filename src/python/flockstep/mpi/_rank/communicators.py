@@ -111,6 +111,11 @@ class Comm(
         of_groups = max(group_of(left).Compare(group_of(right)) for left, right in pairs)
         return CONGRUENT if of_groups == IDENT and self != comm else of_groups
 
+    def Get_attr(self, keyval: int) -> Any:
+        if self and keyval == constants.UNIVERSE_SIZE:
+            return spawning.universe_size()
+        return Attributes.Get_attr(self, keyval)
+
     def _attributes(self) -> dict[int, Any]:
         return self._context.attributes
 
@@ -122,7 +127,6 @@ class Comm(
             constants.WTIME_IS_GLOBAL: 0,
             constants.APPNUM: int(os.environ.get(APPNUM_VARIABLE, 0)),
             constants.LASTUSEDCODE: constants.ERR_LASTCODE,
-            constants.UNIVERSE_SIZE: spawning.universe_size(),
         }
 
     def _error_scope(self) -> int:

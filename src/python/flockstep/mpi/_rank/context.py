@@ -19,6 +19,7 @@ from .world import world
 
 TAG_MAX = 2**31 - 1
 WORLD_CONTEXT, SELF_CONTEXT = 2, 4
+SPECIAL_RANKS = {ROOT: "MPI.ROOT", PROC_NULL: "MPI.PROC_NULL"}
 NO_MESSAGE = Message(0, ANY_TAG, PROC_NULL, PROC_NULL, 0, memoryview(b""))
 
 
@@ -134,7 +135,8 @@ class Context:
         rank = integer_of(given)
         if not 0 <= rank < len(self.peers) and rank not in special:
             group = f"{'remote ' if self.is_inter else ''}group of size {len(self.peers)}"
-            raise MpiError(error_class, f"invalid rank {rank} for a {group}")
+            shown = SPECIAL_RANKS.get(rank, rank)
+            raise MpiError(error_class, f"invalid rank {shown} for a {group}")
         return rank
 
 

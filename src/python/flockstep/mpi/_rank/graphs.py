@@ -4,7 +4,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Any, NamedTuple
 
-from .constants import ERR_ARG, ERR_RANK, UNWEIGHTED, WEIGHTS_EMPTY
+from .constants import ERR_ARG, ERR_RANK, PROC_NULL, UNWEIGHTED, WEIGHTS_EMPTY
 from .errors import MpiError
 from .integers import integers_of
 
@@ -54,8 +54,8 @@ def adjacency_for(
     size: int, sources: Iterable[int] | None, destinations: Iterable[int] | None,
     source_weights: Any, destination_weights: Any,
 ) -> Adjacency:
-    incoming = [] if sources is None else _ranks_in(sources, size)
-    outgoing = [] if destinations is None else _ranks_in(destinations, size)
+    incoming = [] if sources is None else _ranks_in(sources, size, PROC_NULL)
+    outgoing = [] if destinations is None else _ranks_in(destinations, size, PROC_NULL)
     of_incoming = weights_in(source_weights, len(incoming))
     of_outgoing = weights_in(destination_weights, len(outgoing))
     if of_incoming is None and of_outgoing is None:
@@ -104,9 +104,9 @@ def weights_in(given: Any, count: int) -> list[int] | None:
     return weights
 
 
-def _ranks_in(given: Iterable[int], size: int) -> list[int]:
+def _ranks_in(given: Iterable[int], size: int, *special: int) -> list[int]:
     ranks = integers_of(given)
     for rank in ranks:
-        if not 0 <= rank < size:
+        if not 0 <= rank < size and rank not in special:
             raise MpiError(ERR_RANK, f"invalid rank {rank} for a graph with {size} nodes")
     return ranks

@@ -8,6 +8,8 @@ from .constants import PROC_NULL, ROOT
 from .context import Context
 from .rounds import Fold, Round, Steps, Targets
 
+_ROOTED = ("bcast", "gather", "reduce", "scatter")
+
 
 def round_of(context: Context, kind: str, root: int = 0, terms: str = "") -> Round:
     return (InterRound if context.is_inter else Round)(context, kind, root, terms)
@@ -26,6 +28,9 @@ class InterRound(Round):
         self._is_root, self._is_idle = root == ROOT, root == PROC_NULL
         super().__init__(context.union, kind, 0, terms)
         self._root = self._remote[root] if root >= 0 else root
+        if kind.lower() in _ROOTED:
+            shown = "root MPI.ROOT" if self._is_root else f"root {root} of the remote group"
+            self._terms = ", ".join(filter(None, (self._terms, shown)))
 
     def broadcast(self, data: Bytes | None, target: memoryview | None = None) -> Steps[Bytes]:
         if self._is_root:

@@ -1,9 +1,10 @@
 """Checks each buffer and datatype as a call parses it, and records the buffers in the `Call`."""
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any
 
-from .. import integers
+from .. import communicators, integers
 from ..buffers import Buffer
 from ..datatypes import Datatype, definition_of
 from ..files.views import View
@@ -27,7 +28,14 @@ _NO_INTEGER = Mistake(
 @hook(integers, "_truncated")
 def _refuse_float(truncated: Any, given: object) -> None:
     truncated(given)
-    fail(_NO_INTEGER, with_rank(f"{call_site()} passes {given} ({type(given).__name__})"))
+    kind = f"{type(given).__module__}.{type(given).__name__}".removeprefix("builtins.")
+    fail(_NO_INTEGER, with_rank(f"{call_site()} passes {given} ({kind})"))
+
+
+@hook(communicators, "grid_for")
+def _check_periods(grid_for: Any, size: int, dims: object, periods: Any) -> Any:
+    is_listed = isinstance(periods, Iterable)
+    return grid_for(size, dims, integers.integers_of(periods) if is_listed else periods)
 
 
 def require_commit(datatype: Datatype) -> None:

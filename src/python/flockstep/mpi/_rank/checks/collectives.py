@@ -6,11 +6,12 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
+from ..._blocks import rank_name
 from ..._frames import Bytes
 from ..._notices import CHECK_MARK
 from .. import buffer_steps, neighbors
 from ..constants import PROC_NULL, ROOT
-from ..context import Context
+from ..context import SPECIAL_RANKS, Context
 from ..engine import Engine, Task
 from ..inter_rounds import InterRound
 from ..matching import Operation, Receive
@@ -20,7 +21,7 @@ from .calls import Call, current, within
 from .deadlocks import labels
 from .dtypes import check_coverage
 from .hooks import hook
-from .reports import Mistake, fail, with_rank
+from .reports import Mistake, call_site, fail, with_rank
 from .signatures import Signature, compare, signature_of
 
 _UNLIKE = Mistake(
@@ -42,13 +43,18 @@ _OPERATIONS_DIFFER = Mistake(
 _EDGES_DIFFER = Mistake(
     "ranks disagree on the edges of a graph",
     "a neighbourhood collective hangs unless both ends of each edge list it",
-    "list a rank as a source exactly as often as it lists this one as a destination",
+    "when creating the graph, list each edge both in the destinations of its sender and in the "
+    "sources of its receiver",
+)
+_NULL_NEIGHBOR = Mistake(
+    "a graph has PROC_NULL as a neighbour",
+    "Open MPI crashes in a neighbourhood collective on such a graph",
+    "leave PROC_NULL out of the sources and destinations",
 )
 _ROOTS_UNLIKE = _UNLIKE._replace(
     fix="on an intercommunicator, the root passes MPI.ROOT, the rest of its group MPI.PROC_NULL, "
     "and the other group the root's rank"
 )
-_ROOT_NAMES = {ROOT: "MPI.ROOT", PROC_NULL: "MPI.PROC_NULL"}
 # A rank in the union of the groups, and a tag that tells its parts apart.
 _Route = tuple[int, int]
 
@@ -88,7 +94,7 @@ def begin_collective(context: Context, root: int = 0) -> None:
     for index, (rank, tag) in enumerate(outgoing):
         if rank != PROC_NULL:
             offers[rank].append((tag, sources[index % len(sources)] if sources else None))
-    named_root = _ROOT_NAMES.get(root, root)
+    named_root = SPECIAL_RANKS.get(root, root)
     side = with_rank(f"{call.site} with root {named_root}" if has_root else call.site)
     own = [re.sub("^Clone|^Dup.*", "Dup", call.name), _root_in_union(context, root, bool(has_root))]
     pieces = [json.dumps([*own, call.op, side, each]).encode() for each in offers]
@@ -98,7 +104,7 @@ def begin_collective(context: Context, root: int = 0) -> None:
             _Arrival(*json.loads(bytes(piece))) for piece in (yield from exchange.alltoall(pieces))
         ]
         _compare_calls(arrived, arrived[context.union.rank], context.is_inter)
-        _compare_offers(call, arrived, incoming, targets)
+        _compare_offers(call, context.union.members, arrived, incoming, targets)
 
     with within(None):
         call.held = world.engine().start(steps(call, Round(context.union, "check")))
@@ -113,6 +119,8 @@ def _routes(context: Context, kind: str) -> tuple[list[_Route], list[_Route]]:
     """Returns where each part of the send buffer goes, and where each received part comes from."""
     if "neighbor" in kind:
         edges = neighbors.edges_of(context)
+        if not edges.is_grid and PROC_NULL in (*edges.sources, *edges.destinations):
+            fail(_NULL_NEIGHBOR, with_rank(call_site()))
         return edges.tagged_destinations(), edges.tagged_sources()
     routes = [(rank, 0) for rank in context.positions[1]]
     return routes, routes
@@ -141,21 +149,26 @@ def _compare_calls(arrived: Sequence[_Arrival], own: _Arrival, is_inter: bool) -
 
 
 def _compare_offers(
-    call: Call, arrived: Sequence[_Arrival], incoming: Sequence[_Route], targets: list[Signature]
+    call: Call, members: Sequence[int], arrived: Sequence[_Arrival], incoming: Sequence[_Route],
+    targets: list[Signature],
 ) -> None:
     offered = {(rank, tag): sent for rank, each in enumerate(arrived) for tag, sent in each.offers}
     expected = {route for route in incoming if route[0] != PROC_NULL}
-    for rank, tag in sorted(expected ^ offered.keys()):
-        lists, omits = "lists", "does not list"
-        sender, receiver = (lists, omits) if (rank, tag) in offered else (omits, lists)
+    for rank, _ in sorted(expected ^ offered.keys()):
+        sent = sum(sender == rank for sender, _ in offered)
+        wanted = sum(sender == rank for sender, _ in expected)
         fail(
             _EDGES_DIFFER,
-            f"{arrived[rank].side} {sender} an edge to the rank below",
-            with_rank(f"{call.site} {receiver} that edge"),
+            f"{arrived[rank].side} sends on {_edges_text(sent)} to {rank_name(world.rank)}",
+            with_rank(f"{call.site} expects {_edges_text(wanted)} from {rank_name(members[rank])}"),
         )
     for slot, route in enumerate(incoming if targets else ()):
-        if sent := offered.get(route):
-            _compare_parts(call, Signature.from_json(sent), targets[slot % len(targets)])
+        if fields := offered.get(route):
+            _compare_parts(call, Signature.from_json(fields), targets[slot % len(targets)])
+
+
+def _edges_text(count: int) -> str:
+    return {0: "no edge", 1: "one edge"}.get(count, f"{count} edges")
 
 
 def _compare_parts(call: Call, sent: Signature, wanted: Signature) -> None:

@@ -16,6 +16,7 @@ from ..messages import MESSAGE_NO_PROC, Message
 from ..requests import Request
 from ..status import Status
 from ..waits import is_own
+from .hooks import hook
 
 _STATUS_FIELDS = frozenset(vars(Status()))
 _OPEN = "_allows_attributes"
@@ -36,6 +37,14 @@ def restrict_objects() -> None:
 def allow_attributes(target: Refusing) -> None:
     """Exempts an object whose class mpi4py implements in Python."""
     vars(target)[_OPEN] = True
+
+
+@hook(Comm, "mprobe", "improbe")
+def _exempt_pkl5_message(probe: Any, comm: Comm, *arguments: Any, **named: Any) -> Any:
+    message = probe(comm, *arguments, **named)
+    if message is not None and hasattr(comm, "_out_of_band"):
+        allow_attributes(message)
+    return message
 
 
 def _set_attribute(target: Refusing, name: str, value: object) -> None:
