@@ -27,6 +27,7 @@ class Batching(unittest.TestCase):
 
     def send(self, rank, body, kind=MESSAGE):
         self.activity.note_active(rank)
+        self.now += 1e-6
         self.batcher.add({1: [9]}, Frame(kind, (9,), body))
         self.advance(0)
 

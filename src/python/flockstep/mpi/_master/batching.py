@@ -83,7 +83,8 @@ class Batcher:
 
     def end_burst(self) -> None:
         assert self._began_at is not None
-        self._ended_in_time.append(self._activity.latest < self._began_at)
+        # Otherwise, the burst has ended only because the wait for some rank ran out.
+        self._ended_in_time.append(self.due_at <= self._began_at)
         self._began_at = None
         self.flush()
 
