@@ -29,7 +29,7 @@ _FILE_BYTES_MIN = 32 * 1024
 # So many small batches may wait in memory. A large one ends the request.
 _BATCHES_PER_REQUEST = 64
 _FLUSH_SECONDS = 30
-_SENDS_TIMED = 4
+_SENDS_TIMED = 5
 
 
 class Link:
@@ -80,9 +80,10 @@ class Link:
 
     @property
     def send_seconds(self) -> float:
-        """How long a small send currently takes."""
+        """The median duration of the latest sends."""
         with self._lock:
-            return min(self._send_durations, default=0)
+            durations = sorted(self._send_durations)
+        return durations[len(durations) // 2] if durations else 0
 
     def forward(self, frames: Sequence[Routed]) -> None:
         """Queues all frames before a thread can take the first."""
