@@ -32,6 +32,8 @@ export interface ProcessState {
   readonly caughtSignals: number;
   /** The signals that the process ignores, in the same form as `caughtSignals`. */
   readonly ignoredSignals: number;
+  /** The signals that the main thread blocks, in the same form as `caughtSignals`. */
+  readonly blockedSignals: number;
 }
 
 /** Returns null if the process is gone or hidden. */
@@ -55,6 +57,7 @@ export const processState = (pid: number): ProcessState | null => {
     waitStatus: Number(field(52)),
     caughtSignals: Number(field(34)),
     ignoredSignals: Number(field(33)),
+    blockedSignals: Number(field(32)),
   };
 };
 

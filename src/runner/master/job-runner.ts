@@ -95,10 +95,6 @@ export class JobRunner implements MemberWork {
 
   enterView({ view, rank, peers, observation }: ViewMembership): void {
     this.membership = { ...this.membership, view, rank, peers, observation };
-    const { kind, evicted } = view.cause;
-    // A joiner founds a view when all the members that it came to join are silent.
-    const isJoinerAlone = kind === 'founded' && this.membership.options.join !== undefined;
-    this.job.hasReplacedMaster ||= evicted.length > 0 || isJoinerAlone;
     this.steering.enterView(this.membership);
     // The workers start up while the lock is proved and the ledger is read.
     this.job.startWorkers();

@@ -131,8 +131,6 @@ export class JobWork {
   /** True once this master, as root, knows that all inputs are listed [P-163]. */
   private isListed = false;
   private hasSelectedAdditions = false;
-  /** True if this master may have replaced another in this run, which may still be alive. */
-  hasReplacedMaster = false;
   private isRepairing = false;
   private readonly commands: CommandCode | undefined;
   private readonly changes: Changes | undefined;
@@ -362,7 +360,6 @@ export class JobWork {
       dependencies: this.changes?.dependenciesContext,
       ...this.hooks,
       isSilent: () => this.firstMembership.own.isSilent,
-      hasReplacedMaster: () => this.hasReplacedMaster,
       isTimeUp: () => wasStoppedByTimeLimit(control),
       warn: (text, switches = {}) => ports.log.warn(switches, text),
       nudge: () => ports.wakeup.nudge(),

@@ -171,7 +171,8 @@ export class LateWrites {
     const { input, token, result } = suspect;
     const wasKnown = this.suspects.delete(keyOf({ item: input.item, token }));
     // A client such as `docker run` passes TERM on and exits with its work, but cannot pass on KILL.
-    if (wasKnown && (result === null || result.signal === 'SIGKILL'))
+    const neededKill = result?.signal === 'SIGKILL' || result?.leftoversKilled === true;
+    if (wasKnown && (result === null || neededKill))
       this.ports.log.warn(
         DESPITE_QUIET,
         `the output of ${nameOf(suspect)} may mix two attempts: its dropped command did not exit ` +

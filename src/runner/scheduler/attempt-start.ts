@@ -30,9 +30,9 @@ const TURN_POLL_MS = 250;
 
 /** Neither a permit nor a new inode stops such work from opening the path again [P-352]. */
 const takeoverWarning = ({ name, item }: Lease): string =>
-  `taking over ${name ?? item.slice(0, 12)} from a master that stopped responding. If the command ` +
-  'hands its work to a daemon or another host, as `docker run` and `ssh` do, make sure that this ' +
-  'work has ended, or the --makes paths of its items may mix the output of two attempts';
+  `taking over ${name ?? item.slice(0, 12)} from a master that died or stopped responding. If its ` +
+  'command is still at work, as one started by `docker run` or `ssh` can be, the --makes paths of ' +
+  "that master's items may mix two attempts; end that work, and rerun those items";
 
 /** The parts of the scheduler (work.ts) that starting an attempt needs. */
 interface Parts {
@@ -182,7 +182,7 @@ export class AttemptStart {
       },
     );
     if (prepared && 'notice' in prepared) this.parts.outcome.warnOnce('replaced', prepared.notice);
-    if (isTakeover && prepared && this.context.hasReplacedMaster?.() === true)
+    if (isTakeover && prepared)
       this.parts.outcome.warnOnce('takeover', takeoverWarning(lease));
     return prepared;
   }

@@ -51,8 +51,6 @@ export interface WorkContext {
   readonly awaitMayStart: () => Promise<void>;
   /** True when this master has missed its heartbeats for so long that it may have been evicted. */
   readonly isSilent?: () => boolean;
-  /** True if this master may have replaced another in this run, which may still be alive. */
-  readonly hasReplacedMaster?: () => boolean;
   /** True if the master's time limit has made it kill its commands. */
   readonly isTimeUp?: () => boolean;
   readonly warn?: (text: string, switches?: LogSwitches) => void;

@@ -52,6 +52,14 @@ test('P-332: a suspended command without a handler for TERM never runs again', a
   assert.equal(existsSync(`${directory}/resumed`), false);
 });
 
+test('P-332: a suspended command reports a child that ignored TERM', async (t) => {
+  const child = "(trap '' TERM; : >ready; sleep 600) & until [ -e ready ]; do sleep 0.1; done";
+  const { pool, result } = await suspendedCommand(t, child);
+  pool.killAll();
+  const { signal, mayWriteLate, leftoversKilled } = await result;
+  assert.deepEqual([signal, mayWriteLate, leftoversKilled], ['SIGTERM', true, true]);
+});
+
 test("P-332: a command does not start while its master's heartbeat is overdue", async (t) => {
   const bench = await startPool(t);
   bench.pool.permitRunning(0);

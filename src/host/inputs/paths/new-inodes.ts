@@ -23,17 +23,27 @@ import { freshLstat, pathIn } from './trees.ts';
 type Control = Pick<AttemptControl, 'isWanted' | 'warn'>;
 
 /**
- * The files that an unfinished attempt may have open: those that have changed since the job began,
- * and that no finished attempt left as they are. A path that is a single file always counts.
+ * The files that an attempt which began at `beganMs` may have open: the path itself, or in a
+ * directory, the job's files that it has changed and those that it has created. The user's files
+ * are left alone, because a program of theirs that has one open would lose what it writes.
  */
-export const filesOfDroppedAttempt = ({ tree, own }: OldOutput, jobStartMs: number): string[] =>
-  [...tree.files]
+export const filesOfDroppedAttempt = (
+  { tree, own, record, origin }: OldOutput,
+  beganMs: number,
+): string[] => {
+  const recorded = new Set(record?.files?.map(({ name }) => name));
+  // Without birth times, a changed file counts as new only in a directory that the job created.
+  const isNew = (status: BigIntStats): boolean =>
+    status.birthtimeNs > 0n
+      ? Number(status.birthtimeNs) / 1e6 >= beganMs
+      : origin === 'created' && fileTimesOf(status).changedMs >= beganMs;
+  return [...tree.files]
     .filter(([, status]) => status.isFile())
     .filter(
-      ([name, status]) =>
-        name === '.' || (!own.has(name) && fileTimesOf(status).changedMs >= jobStartMs),
+      ([name, status]) => name === '.' || (!own.has(name) && (recorded.has(name) || isNew(status))),
     )
     .map(([name]) => name);
+};
 
 /** Resolves to false if the attempt is no longer wanted. */
 const replaceByCopy = async (

@@ -102,7 +102,7 @@ export const startOutputAttempt = async (
   );
   const mayBeOpen =
     isTakeover === true && !cleans
-      ? filesOfDroppedAttempt(old, (await records.startOfJobMs(directory)) ?? 0)
+      ? filesOfDroppedAttempt(old, (await records.startOfLastAttemptMs(path, directory)) ?? 0)
       : [];
   // A master that has lost the lease must not replace the record of the next holder.
   if (!(await isWanted())) return null;

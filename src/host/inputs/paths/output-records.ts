@@ -117,12 +117,23 @@ export class OutputRecords {
    * Returns the time at which the job was created, or null if it does not exist yet. If `near` is a
    * directory on another file system, the time is converted to that file system's clock.
    */
-  async startOfJobMs(near?: string): Promise<number | null> {
-    const file = `${this.directory}/${layout.job(this.epoch)}`;
-    const job = await cachedStat(bytesOfText(file));
-    if (job === null) return null;
-    const { modifiedMs } = fileTimesOf(job);
-    if (near === undefined || (await cachedStat(bytesOfText(near)))?.dev === job.dev)
+  startOfJobMs(near?: string): Promise<number | null> {
+    return this.writtenAtMs(`${this.directory}/${layout.job(this.epoch)}`, near);
+  }
+
+  /**
+   * Like `startOfJobMs`, for the time at which the path's last attempt began, if it has not ended.
+   * Call this after `read`, and before `begin`.
+   */
+  async startOfLastAttemptMs(path: string, near: string): Promise<number | null> {
+    return (await this.writtenAtMs(this.fileOf(path), near)) ?? this.startOfJobMs(near);
+  }
+
+  private async writtenAtMs(file: string, near?: string): Promise<number | null> {
+    const status = await cachedStat(bytesOfText(file));
+    if (status === null) return null;
+    const { modifiedMs } = fileTimesOf(status);
+    if (near === undefined || (await cachedStat(bytesOfText(near)))?.dev === status.dev)
       return modifiedMs;
     const [nearMs, ownMs] = [
       await probeClockMs(near),

@@ -177,6 +177,8 @@ export class CommandRun {
   private wasFencedLate = false;
   /** Set when a fenced command is terminated. See `CommandOutcome`. */
   private mayWriteLate = false;
+  /** True if a process of such a command needed KILL, even though the leader may have exited. */
+  private hasOutlivedTerm = false;
   private suspendedMs = 0;
   /** When the command last resumed from a fence that may have interrupted a system call. */
   private disturbedAtMs = Number.NEGATIVE_INFINITY;
@@ -327,8 +329,11 @@ export class CommandRun {
     if (this.state.termination === before) return;
     if (before === null) this.sendTermination(cause === 'memory' ? 'SIGKILL' : 'SIGTERM');
     this.clock.cancel(this.killTimer);
-    this.killTimer = this.clock.after(graceMs, () => this.kill());
-    // A fenced command must run to handle TERM. A client such as `docker run` or `ssh` passes that
+    this.killTimer = this.clock.after(graceMs, () => {
+      this.hasOutlivedTerm = this.mayWriteLate;
+      this.kill();
+    });
+    // A fenced command must run to handle TERM. A client such as `docker run` passes that
     // signal on, whereas KILL would leave its work running. A process without a handler dies before
     // it executes anything [P-332].
     if (activeFence !== null) this.resume();
@@ -336,8 +341,8 @@ export class CommandRun {
 
   private survivesTerm(): boolean {
     return this.descendants.sample().some((pid) => {
-      const { caughtSignals = 0, ignoredSignals = 0 } = processState(pid) ?? {};
-      return ((caughtSignals | ignoredSignals) & signalBit('SIGTERM')) !== 0;
+      const { caughtSignals = 0, ignoredSignals = 0, blockedSignals = 0 } = processState(pid) ?? {};
+      return ((caughtSignals | ignoredSignals | blockedSignals) & signalBit('SIGTERM')) !== 0;
     });
   }
 
@@ -575,6 +580,7 @@ export class CommandRun {
       exitStatus: this.leader?.exitStatus ?? null,
       signal: this.leader?.signal ?? null,
       ...terminationFlagsOf(this.state),
+      ...(this.hasOutlivedTerm && { leftoversKilled: true }),
       interruptedBy: this.interruption?.signal ?? null,
       mayWriteLate: this.mayWriteLate || (this.pid !== null && this.activeFence !== null),
       suspendedMs: Math.round(this.suspendedMs),
