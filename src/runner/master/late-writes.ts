@@ -171,12 +171,13 @@ export class LateWrites {
     const { input, token, result } = suspect;
     const wasKnown = this.suspects.delete(keyOf({ item: input.item, token }));
     // A client such as `docker run` passes TERM on and exits with its work, but cannot pass on KILL.
+    // `ssh` passes on neither, and exits with 255.
     const neededKill = result?.signal === 'SIGKILL' || result?.leftoversKilled === true;
-    if (wasKnown && (result === null || neededKill))
+    if (wasKnown && (result === null || neededKill || result.exitStatus === 255))
       this.ports.log.warn(
         DESPITE_QUIET,
-        `the output of ${nameOf(suspect)} may mix two attempts: its dropped command did not exit ` +
-          'on TERM, so work that it started elsewhere, such as a container, may still be ' +
+        `the output of ${nameOf(suspect)} may mix two attempts: its dropped command may not have ` +
+          'passed TERM on, so work that it started elsewhere, such as a container, may still be ' +
           `running. ${rerunAdvice([suspect])}, once that has ended`,
       );
   }

@@ -14,6 +14,7 @@ import type { Scheduler } from '../scheduler/work.ts';
 import { WorkPublisher, type WorkPublisherContext } from './work-publisher.ts';
 import type { Steering } from './steering.ts';
 import { timeLimitReason, reportedCounts } from '../../coordinator/lifecycle/outcome.ts';
+import { ridesOutOutages } from '../../coordinator/members/outage-policy.ts';
 import type { PollHints, ViewWork } from '../../coordinator/lifecycle/work.ts';
 
 /** Interval between progress events. */
@@ -115,6 +116,7 @@ export class JobInView implements ViewWork {
   }
 
   step(): void {
+    this.noteHeartbeatWithoutPermits();
     this.followLedger();
     this.followImports();
     this.work.tick();
@@ -122,6 +124,13 @@ export class JobInView implements ViewWork {
     // Compaction needs a valid lock proof, because removing old transactions cannot be undone.
     if (this.context.job.isReady && this.context.lifecycle.state.stage === 'working')
       this.ledger.compact(this.work.imports.mayAddInputs);
+  }
+
+  /** Without an outage timeout there are no permits, from which `LateWrites` learns of a silence. */
+  private noteHeartbeatWithoutPermits(): void {
+    const { options, own, lateWrites } = this.context.membership;
+    if (ridesOutOutages(options) || !this.context.lifecycle.state.mayStart || own.isSilent) return;
+    lateWrites.noteHeartbeat(options.memberTtlMs, false);
   }
 
   afterStep(): void {

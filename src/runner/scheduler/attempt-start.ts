@@ -182,8 +182,7 @@ export class AttemptStart {
       },
     );
     if (prepared && 'notice' in prepared) this.parts.outcome.warnOnce('replaced', prepared.notice);
-    if (isTakeover && prepared)
-      this.parts.outcome.warnOnce('takeover', takeoverWarning(lease));
+    if (isTakeover && prepared) this.parts.outcome.warnOnce('takeover', takeoverWarning(lease));
     return prepared;
   }
 

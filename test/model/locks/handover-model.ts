@@ -15,12 +15,13 @@ import type { Model, Move } from '../slots/search.ts';
 export interface HandoverOptions {
   /** The members of view 1. Any other may join a later view, or found one alone. */
   readonly founders: readonly string[];
+  readonly viewChanges: number;
+  readonly losesReply: boolean;
   /** The deliberate bug, if any. */
   readonly bug?: 'trusts-own-view' | 'accepts-former-root' | 'new-root-starts-empty';
 }
 
 const IDS = ['a', 'b', 'c'];
-const VIEWS_MAX = 3;
 const REQUEST = { serial: 1, key: 'lock', mayWait: true };
 
 type Step = (table: NamedLockTable) => unknown;
@@ -185,10 +186,14 @@ function* rebuild(state: State, id: string, { bug }: HandoverOptions): Generator
   yield move(`rebuild ${id}`, patch(state, id, { table: tableOf(reported), reports: {} }));
 }
 
-function* changeView(state: State, id: string): Generator<Move<State>> {
+function* changeView(
+  state: State,
+  id: string,
+  { viewChanges }: HandoverOptions,
+): Generator<Move<State>> {
   const ids = idsIn(state, state.views.length);
   const next = (...members: string[]): State => ({ ...state, views: [...state.views, members] });
-  if (state.views.length === VIEWS_MAX) return;
+  if (state.views.length > viewChanges) return;
   if (ids.includes(id) && ids.length > 1)
     yield move(`evict ${id}`, next(...ids.filter((each) => each !== id)));
   if (state.views.flat().includes(id)) return;
@@ -204,7 +209,7 @@ function* movesOf(state: State, id: string, options: HandoverOptions): Generator
   yield* accept(state, id, options);
   yield* enter(state, id);
   yield* rebuild(state, id, options);
-  yield* changeView(state, id);
+  yield* changeView(state, id, options);
 }
 
 const keyOf = ({ members, ...rest }: State): string =>
@@ -227,7 +232,7 @@ export const handoverModel = (options: HandoverOptions): Model<State> => ({
       ]),
     ),
     lastGranted: 0,
-    hasLostReply: false,
+    hasLostReply: !options.losesReply,
   },
   keyOf,
   movesOf: (state) => IDS.flatMap((id) => [...movesOf(state, id, options)]),

@@ -16,7 +16,9 @@ const TIMES_MS = {
 
 const replaced = (origin: OldOutput['origin'], { hasBirthTimes = true } = {}): string[] => {
   const files = Object.entries(TIMES_MS).map(([name, [bornMs, changedMs]]) => {
-    const [birthtimeNs, ctimeNs] = [hasBirthTimes ? bornMs : 0, changedMs].map((ms) => BigInt(ms * 1e6));
+    const [birthtimeNs, ctimeNs] = [hasBirthTimes ? bornMs : 0, changedMs].map((ms) =>
+      BigInt(ms * 1e6),
+    );
     return [name, { birthtimeNs, ctimeNs, mtimeNs: ctimeNs, isFile: () => true }] as const;
   });
   const old = {
@@ -34,5 +36,9 @@ test("P-352: the files that the dropped attempt wrote are replaced, but not the 
 
 test("P-352: without birth times, unrecorded files are replaced only in the job's own directory", () => {
   assert.deepEqual(replaced('foreign', { hasBirthTimes: false }), ['overwritten']);
-  assert.deepEqual(replaced('created', { hasBirthTimes: false }), ['overwritten', 'created', 'usersLog']);
+  assert.deepEqual(replaced('created', { hasBirthTimes: false }), [
+    'overwritten',
+    'created',
+    'usersLog',
+  ]);
 });

@@ -36,7 +36,7 @@ export const filesOfDroppedAttempt = (
   const isNew = (status: BigIntStats): boolean =>
     status.birthtimeNs > 0n
       ? Number(status.birthtimeNs) / 1e6 >= beganMs
-      : origin === 'created' && fileTimesOf(status).changedMs >= beganMs;
+      : origin === 'created' && fileTimesOf(status).modifiedMs >= beganMs;
   return [...tree.files]
     .filter(([, status]) => status.isFile())
     .filter(
@@ -82,18 +82,25 @@ export const giveNewInodes = async (
   control: Control,
 ): Promise<boolean> => {
   if (names.length === 0) return true;
-  const workspace = await startEntry(path);
+  const workspace = startEntry(path);
   const failures = new Map<string, unknown>();
   for (const name of names) {
     const file = pathIn(tree.root, name);
     try {
       const status = tree.files.get(name) as BigIntStats;
-      if (!(await replaceByCopy(file, status, workspace, control))) return false;
+      if (!(await replaceByCopy(file, status, await workspace, control))) return false;
     } catch (error) {
       ignoreFailure(error);
       failures.set(file, error);
     }
   }
+  // A file that a program of the user's created during the dropped attempt looks like the command's.
+  const inDirectory = names.filter((name) => name !== '.').map((name) => pathIn(path, name));
+  if (inDirectory.length > failures.size)
+    control.warn(
+      `replaced ${listFirstNames(inDirectory)} by copies, to shut out an earlier attempt; ` +
+        'restart any program of your own that was writing there',
+    );
   const [cause] = failures.values();
   if (failures.size > 0)
     control.warn(
