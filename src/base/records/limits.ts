@@ -95,7 +95,7 @@ export const SNAPSHOT_EVERY_DEFAULT = 1024;
  */
 export const SNAPSHOT_EVERY_FACTOR_MAX = 16;
 
-/** The heartbeat interval of an idle master. */
+/** The shortest heartbeat interval. An idle master on a file server uses a longer one. */
 export const HEARTBEAT_MS = 250;
 /** The shortest poll interval of a master that waits for a view. */
 export const RENDEZVOUS_POLL_MS = 25;

@@ -150,8 +150,8 @@ export const findDirectoryProblem = (path: string, status: Stats): string | null
   if (user !== 0 && status.uid !== user)
     return (
       `belongs to another user (uid ${status.uid}; yours is ${user}); ` +
-      'a job or group has only one user, so run as its owner, or start a separate job in a ' +
-      'directory of your own. To share a lock between users, use `flockstep lock`'
+      'to take over a stopped job, resume it in a copy (cp -a). Locks in a copy do not exclude ' +
+      'those in the original; to share a lock between users, use `flockstep lock`'
     );
   if ((status.mode & 0o002) !== 0)
     return ignoresModes(path)
