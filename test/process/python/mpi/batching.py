@@ -83,7 +83,7 @@ class Batching(unittest.TestCase):
         self.take_short_steps()
         self.send_seconds = 60
         self.send(0, b"a")
-        self.advance(0.1)
+        self.advance(1)
         self.assertEqual(self.batches, [[b"a"]])
 
 

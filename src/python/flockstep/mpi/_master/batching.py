@@ -21,8 +21,8 @@ from .._frames import MESSAGE, PIECE_BYTES, Frame
 # A frame, and its receivers by master.
 Routed = tuple[dict[int, list[int]], Frame]
 
-# Sends take longer than this only on an overloaded or unresponsive file server.
-_LIMIT_SECONDS_MAX = 0.02
+# A send takes tens of milliseconds on a busy host or server. Longer ones reflect an outage.
+_LIMIT_SECONDS_MAX = 0.1
 # Two, so that a program whose steps alternate between short and long is never held.
 _BURSTS_REMEMBERED = 2
 
