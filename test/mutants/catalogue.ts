@@ -30,6 +30,27 @@ export interface Mutant {
 
 export const MUTANTS: readonly Mutant[] = [
   {
+    name: 'any-free-lock-confirms-a-release',
+    file: 'host/lock/rules/protocol.ts',
+    text: 'listed.releaser === held.holder.nonce',
+    replacement: "listed.kind === 'free'",
+    tests: ['unit/host/lock-faults'],
+  },
+  {
+    name: 'an-uncertain-claim-stays-held',
+    file: 'host/lock/waiter.ts',
+    text: 'this.doubtful = held;',
+    replacement: '',
+    tests: ['unit/host/lock-faults'],
+  },
+  {
+    name: 'a-waiter-that-cannot-write-counts-silence',
+    file: 'host/lock/waiter.ts',
+    text: 'this.watch !== null && rules.isOverdue(this.watch)',
+    replacement: 'false',
+    tests: ['unit/host/lock-faults'],
+  },
+  {
     name: 'cached-absence-is-trusted',
     file: 'host/fs/file-stamp.ts',
     text: 'freshStatus(parent)',

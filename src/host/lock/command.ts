@@ -3,8 +3,13 @@
  * their environment, and the descendants of any process found so far.
  */
 import { readProcessEnvironment } from '../process/process-group.ts';
-import { readProcessTable, type ProcessState } from '../process/process-table.ts';
-import { signalEach } from '../process/process-tree.ts';
+import {
+  processState,
+  readProcessTable,
+  stateNow,
+  type ProcessState,
+} from '../process/process-table.ts';
+import { signalEach, treeOf } from '../process/process-tree.ts';
 import { pause } from './pause.ts';
 import type { Holder } from './rules/names.ts';
 
@@ -31,6 +36,19 @@ export class LockedCommand {
   /** Adds a process that may have cleared its environment. */
   add({ pid, startTicks }: ProcessId): void {
     this.known.set(pid, startTicks);
+  }
+
+  /**
+   * Remembers the present descendants, which are cheap to list. One that has lost its mark cannot
+   * be found once its parent has died.
+   */
+  trackDescendants(): ProcessId[] {
+    const alive = [...this.known].flatMap(
+      ([pid, startTicks]) => stateNow({ pid, startTicks })?.pid ?? [],
+    );
+    const found = treeOf(...alive).flatMap((pid) => processState(pid) ?? []);
+    this.known = new Map(found.map(({ pid, startTicks }) => [pid, startTicks]));
+    return found;
   }
 
   /** The pids of the live processes. */

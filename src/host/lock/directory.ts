@@ -1,9 +1,9 @@
-/** The file operations of a lock. None of them deletes anything that it did not create. */
+/** The file operations of a lock. They replace an empty directory, and delete nothing else. */
 import { constants } from 'node:fs';
 import * as fs from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { errnoOf } from '../../base/errors/errors.ts';
-import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
+import { errnoOf, NO_SPACE_ERRNOS } from '../../base/errors/errors.ts';
+import { ignoreFailure, onFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import { textOrEmpty } from '../process/small-file.ts';
 import { isMissing, unusable } from './failures.ts';
 import { randomNonce } from './identity.ts';
@@ -55,6 +55,11 @@ const discard = async (draft: string, name: string): Promise<void> => {
   await fs.rmdir(unused);
 };
 
+/** Whether an empty directory is evidently not meant to be replaced by a lock. */
+const isInOtherUse = async (realPath: string): Promise<boolean> =>
+  realPath === unlessFailing(() => process.cwd()) ||
+  (((await fs.stat(realPath).catch(unlessMissing))?.mode ?? 0) & STICKY) !== 0;
+
 export class LockDirectory {
   /** Absolute, so that the program may change its working directory. */
   readonly path: string;
@@ -100,6 +105,11 @@ export class LockDirectory {
     return 'token' in found ? found : null;
   }
 
+  /** When the file got this name, by the server's clock, or 0 if it has another. Only a hint. */
+  async renamedAtMs(state: State): Promise<number> {
+    return (await fs.stat(`${this.path}/${formatName(state)}`).catch(unlessMissing))?.ctimeMs ?? 0;
+  }
+
   /** False if `from` does not exist. After that or an error, the rename may still have happened. */
   async swap(from: State, to: State): Promise<boolean> {
     const renamed = fs.rename(`${this.path}/${formatName(from)}`, `${this.path}/${formatName(to)}`);
@@ -112,6 +122,12 @@ export class LockDirectory {
    */
   async create(first: Held): Promise<boolean> {
     const existing = await fs.realpath(this.path).catch(unlessMissing);
+    if (existing !== null && (await isInOtherUse(existing)))
+      throw unusable(
+        'E_DIRECTORY',
+        this.path,
+        'it is the working directory or sticky; choose a path inside it',
+      );
     const target = existing ?? this.path;
     const draft = `${dirname(target)}/.flockstep-lock-${randomNonce()}`;
     await fs.mkdir(draft, 0o700);
@@ -133,7 +149,10 @@ export class LockDirectory {
    */
   async refresh(): Promise<void> {
     const probe = `${this.path}/.probe-${randomNonce()}`;
-    await createEmpty(probe).catch(unlessMissing);
+    await createEmpty(probe).catch((error: unknown) => {
+      // A full quota does not stop heartbeats, which create nothing.
+      if (!NO_SPACE_ERRNOS.has(errnoOf(error) ?? '')) unlessMissing(error);
+    });
     await fs.unlink(probe).catch(unlessMissing);
   }
 }

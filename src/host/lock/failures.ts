@@ -12,12 +12,15 @@ export const isSystemError = (error: unknown): error is NodeJS.ErrnoException =>
 export const isMissing = (error: unknown): boolean =>
   ['ENOENT', 'ESTALE'].includes(errnoOf(error) ?? '');
 
-const NO_PERMISSION = 'you do not have permission to write there';
+const NO_PERMISSION = 'you need write permission for it, or for its parent to create it';
 const NO_SPACE = 'the disk is full or a quota is exceeded';
 const NO_DESCRIPTOR = 'too many files are open';
 const CAUSES: Readonly<Record<string, readonly [ErrorCode, string]>> = {
   ENOENT: ['E_DIRECTORY', 'its parent directory does not exist'],
-  ENOTDIR: ['E_DIRECTORY', 'a lock is a directory, but this path or one above it is a file'],
+  ENOTDIR: [
+    'E_DIRECTORY',
+    'this path or one above it is a file, and a lock is a directory; choose a new path',
+  ],
   EACCES: ['E_DIRECTORY', NO_PERMISSION],
   EPERM: ['E_DIRECTORY', NO_PERMISSION],
   EROFS: ['E_DIRECTORY', 'the file system is read-only'],

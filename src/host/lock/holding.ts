@@ -15,7 +15,6 @@ export class Holding {
   private readonly keeper: Keeper;
   private readonly loss = new AbortController();
   private readonly releasing = new AbortController();
-  private line = '';
 
   /** `program` is the keeper's script. */
   constructor(tenure: Tenure, program: string) {
@@ -42,10 +41,9 @@ export class Holding {
     return lockError('E_LIMIT', text, { path });
   }
 
-  /** Tells the keeper which process to wait for if this one dies. */
-  announce({ pid, startTicks }: ProcessId): void {
-    this.line = `${pid} ${startTicks}`;
-    this.keeper.tell(this.line);
+  /** Names the processes that the keeper must wait for if this one dies. */
+  announce(processes: readonly ProcessId[]): void {
+    this.keeper.announce(processes);
   }
 
   /** Null if the lock was held throughout. */
@@ -71,7 +69,8 @@ export class Holding {
       if (signal.aborted) return;
       if (outcome === 'deleted' || outcome === 'taken') this.lose(outcome);
       await this.keeper.start();
-      this.keeper.tell(this.line);
+      // The keeper may succeed where this process fails, as when it has run out of descriptors.
+      if (outcome !== 'retry') this.keeper.reassure();
     }
   }
 }

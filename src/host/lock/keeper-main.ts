@@ -22,10 +22,10 @@ const { holder } = tenure.held;
 const command = holder.scope === 'command' ? new LockedCommand(holder) : null;
 let isHolderBeating = false;
 
-/** A line is empty, or has the pid and the start time of the command. */
+/** A line has `PID:START` for each known process of the command. */
 const noteCommand = (line: string): void => {
-  const [pid, startTicks] = line.split(' ').map(Number);
-  if (pid && startTicks) command?.add({ pid, startTicks });
+  for (const [, pid, startTicks] of line.matchAll(/(\d+):(\d+)/g))
+    command?.add({ pid: Number(pid), startTicks: Number(startTicks) });
 };
 
 const onLine = (line: string): void => {

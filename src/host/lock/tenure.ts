@@ -38,7 +38,8 @@ export class Tenure {
     return 'unconfirmed';
   }
 
-  private async advance(step: (held: Held) => State): Promise<Outcome> {
+  /** Makes one transition, without retrying through errors. */
+  async advance(step: (held: Held) => State): Promise<Outcome> {
     try {
       return await this.rename(step);
     } catch (error) {

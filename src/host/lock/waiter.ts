@@ -48,9 +48,9 @@ export class Waiter {
   obstacle(): string {
     if (this.outage !== null) return `the file system reports ${this.outage.errno}`;
     const { watch, listedAtMs } = this;
-    if (watch === null || listedAtMs === null || performance.now() - listedAtMs > UNANSWERED_MS)
+    if (listedAtMs === null || performance.now() - listedAtMs > UNANSWERED_MS)
       return 'the file system is not responding';
-    if (watch.state.kind === 'free') return 'another process acquired it first';
+    if (watch?.state.kind !== 'held') return 'it is changing hands';
     const held = `it is held by ${describeHolder(watch.state.holder)}`;
     if (!rules.isOverdue(watch)) return held;
     const [silent, ttl] = [watch.silentMs, watch.state.holder.ttlMs].map(wholeSeconds);
@@ -69,7 +69,7 @@ export class Waiter {
       return await this.poll(signal);
     } catch (error) {
       const { doubtful, directory } = this;
-      if (doubtful) await directory.swap(doubtful, rules.abandon(doubtful)).catch(ignoreFailure);
+      if (doubtful) await new Tenure(directory, doubtful).advance(rules.abandon);
       throw explainFailure(directory.path, error);
     }
   }
@@ -112,17 +112,20 @@ export class Waiter {
   }
 
   private async attempt(): Promise<Tenure | 'busy' | 'wait'> {
+    // A waiter can read during an NFSv4 grace period, but the holder cannot send heartbeats. The
+    // refresh then blocks or fails as they do, so that time does not count as silence.
+    const isSuspect = this.watch !== null && rules.isOverdue(this.watch);
+    const isDue = isSuspect && performance.now() - this.refreshedAtMs >= REFRESH_MS;
+    const failure = isDue ? await this.refresh().catch((error: Error) => error) : undefined;
+    if (failure) this.listedAtMs = null;
     const outcome = await this.act(await this.look());
+    if (failure && outcome === 'wait') throw failure;
     this.outage = null;
     return outcome;
   }
 
   /** Lists the directory. Null if the lock does not exist. */
   private async look(): Promise<rules.Watch | null> {
-    // A waiter can read during an NFSv4 grace period, but the holder cannot send heartbeats. The
-    // refresh then blocks or fails as they do, so that time does not count as silence.
-    const isSuspect = this.watch !== null && rules.isOverdue(this.watch);
-    if (isSuspect && performance.now() - this.refreshedAtMs >= REFRESH_MS) await this.refresh();
     const state = await this.directory.read();
     const nowMs = performance.now();
     this.watch = state && rules.observe(this.watch, state, nowMs - (this.listedAtMs ?? nowMs));
@@ -140,12 +143,20 @@ export class Waiter {
     const { state } = watch;
     if (state.kind === 'free') return this.take(state);
     this.refuseReentry(state.holder);
-    const decision = rules.decide(watch, this.holder, processStatus(state.holder, this.holder));
+    const decision = rules.decide(watch, this.holder, await this.statusOf(state));
     if (decision !== 'claim') return decision;
     const outcome = await this.take(state);
     if (outcome !== 'wait' && !rules.isHeldBy(state, this.holder))
       this.plan.log(`took over lock ${this.directory.path} from ${describeHolder(state.holder)}`);
     return outcome;
+  }
+
+  /** A process can outlive its name, if an outage kept it from freeing the lock. */
+  private async statusOf(held: Held): Promise<rules.ProcessStatus> {
+    const status = processStatus(held.holder, this.holder);
+    if (status !== 'running' || this.plan.deadlineMs > 0) return status;
+    const ageMs = Math.abs(Date.now() - (await this.directory.renamedAtMs(held)));
+    return ageMs < rules.overdueMs(held.holder.ttlMs) ? status : 'unknown';
   }
 
   private refuseReentry(owner: Holder): void {

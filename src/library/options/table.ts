@@ -632,7 +632,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       69 PATH is unusable; 65 its mount is unsafe; 126 or 127 CMD cannot be started.`),
     flags: ['deadline', 'ttl', 'quiet', 'json'],
     meanings: {
-      quiet: 'do not report a long wait or a takeover',
+      quiet: 'do not report a long wait, a missed deadline or a takeover',
       json: 'without CMD: print the holder as JSON',
     },
     schema: 'flockstep-lock-v1',

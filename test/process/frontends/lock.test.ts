@@ -44,6 +44,14 @@ for (const signal of ['SIGTERM', 'SIGKILL'] as const)
     assert.equal((await wrapper.ended).status, signal === 'SIGTERM' ? 143 : null);
   });
 
+test('a killed command keeps the lock for as long as its child runs, even without the mark', async (context) => {
+  const { start, run } = lockProject(context);
+  const wrapper = start(locked(STUBBORN.replace('echo $$', 'sleep 3; echo $PPID')));
+  process.kill(await wrapper.acquired(), 'SIGKILL');
+  await waitUntil(() => wrapper.words().includes('keeping the lock'), 'the notice');
+  assert.equal((await run(TRY)).status, 75);
+});
+
 test('a command whose lock is lost is killed, even if its wrapper is gone', async (context) => {
   const { cwd, start } = lockProject(context);
   const wrapper = start(locked('trap "" TERM; echo $$; exec sleep 3600', '--ttl', '2'));

@@ -40,7 +40,7 @@ for (const [index, language] of LANGUAGES.entries()) {
 
     test('a keeper is replaced, beats for a suspended holder and frees a dead one @gate', async (context) => {
       const { cwd, start, survivors } = lockProject(context);
-      const first = start(holder(language, { ttl: 1 }));
+      const first = start(holder(language, { ttl: 3 }));
       await first.acquired();
       const keepers = (): number[] =>
         childrenOf(first.pid).filter((pid) =>
@@ -115,6 +115,8 @@ for (const [index, language] of LANGUAGES.entries()) {
         if (language === 'command') assert.deepEqual([status, stderr.split('\n').length], [69, 2]);
       }
       assert.deepEqual(tree(), before);
+      const inside = await run(holder(language, { path: '.' }), { cwd: join(cwd, 'empty') });
+      assert.match(inside.stderr, /working directory.*E_DIRECTORY/);
       assert.equal((await run(holder(language, { path: 'empty/' }))).status, 0);
     });
 

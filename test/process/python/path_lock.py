@@ -185,6 +185,22 @@ with flockstep.Lock({self.path!r}, ttl=3600):
                 time.sleep(0.01)
             self.assertEqual(self.state(), "free")
 
+    def test_single_tries_recover_a_name_that_a_running_process_has_left_behind(self):
+        with Lock(self.path, ttl=1):
+            [name] = [each for each in os.listdir(self.path) if each.startswith("v1")]
+        real_rename(f"{self.path}/{os.listdir(self.path)[0]}", f"{self.path}/{name}")
+        time.sleep(0.5)
+        with Lock(self.path, deadline=0):
+            pass
+
+    def test_a_file_that_takes_the_place_of_the_keepers_pipe_is_left_alone(self):
+        program = f"""import contextlib, flockstep, os
+with contextlib.suppress(flockstep.FlockstepError), flockstep.Lock({self.path!r}):
+    os.closerange(3, 256)
+    files = [open({self.path!r} + str(number), "w") for number in range(4)]
+print(sum(os.fstat(file.fileno()).st_size for file in files))"""
+        self.assertEqual(subprocess.check_output([sys.executable, "-c", program]), b"0\n")
+
     def test_invalid_arguments_are_refused(self):
         for path, options in [("", {}), (3, {}), ("a\0", {}), ("a", {"deadline": -1}),
                               ("a", {"deadline": "5"}), ("a", {"deadline": True}),

@@ -7,7 +7,7 @@ const TOOLS: readonly Tool[] = [
   ...(['proper-lockfile', 'FileLock', 'SoftFileLock', 'SoftReadWriteLock'] as const),
 ];
 const EXCLUSION_MS = 5_000;
-const TAKEOVER_MS = 150_000;
+const TAKEOVER_MS = 120_000;
 
 type Start = (client: 0 | 1, action: Action) => Promise<Contender>;
 type Situation = (start: Start, rig: Pick<Rig, 'clients'>, tool: Tool) => Promise<string>;
@@ -75,9 +75,11 @@ const nfsRequests: Situation = async (start, { clients: [client] }) => {
   return `${await count()}, or ${first} in the first run`;
 };
 
-const SITUATIONS = { acquisitionTime, nfsRequests, killedHolder, busyHolder };
-/** These mostly wait, so all tools go through them at once. */
-const CONCURRENT = new Set(['busyHolder']);
+const SITUATIONS = { nfsRequests, killedHolder, busyHolder, acquisitionTime };
+
+/** The trials that take long and mostly wait run at the same time. */
+const mostlyWaits = (situation: string, tool: Tool): boolean =>
+  situation === 'busyHolder' || (situation === 'killedHolder' && /^(Soft|proper)/.test(tool));
 
 /** Prints a line for each situation and tool. `only` selects situations and tools by name. */
 export const compareLocks = async (
@@ -103,7 +105,7 @@ export const compareLocks = async (
         for (const { running } of started) if (!running.isOver()) await running.kill();
       }
     };
-    if (CONCURRENT.has(situation)) await Promise.all(tools.map(observe));
-    else for (const tool of tools) await observe(tool);
+    for (const tool of tools) if (!mostlyWaits(situation, tool)) await observe(tool);
+    await Promise.all(tools.filter((tool) => mostlyWaits(situation, tool)).map(observe));
   }
 };

@@ -94,7 +94,7 @@ def once() -> None:
 
 
 def measure() -> None:
-    seconds = statistics.median(timeit.repeat(once, number=1, repeat=200))
+    seconds = statistics.median(timeit.repeat(once, number=1, repeat=20))
     report("lock-ms", 1000 * seconds)
 
 

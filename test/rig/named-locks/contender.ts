@@ -16,7 +16,7 @@ import {
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const [tool, action, directory = '', prefix] = process.argv.slice(2);
-const REPEATS = 200;
+const REPEATS = 20;
 /** The lock on a path has no queue, so a program that never pauses would starve the others. */
 const PAUSE_MS = 200;
 

@@ -11,6 +11,8 @@ import { Contender } from './contenders.ts';
 const RACER = ['/usr/bin/python3', join(repository, 'test/rig/named-locks/racer.py')];
 const FIRST_GUEST = '10.231.0.21';
 const CREATIONS_PER_RACE = 0.1;
+/** A round on CephFS takes seconds, which it spends waiting for the metadata server's tick. */
+const CEPH_LANES = 50;
 const INCREMENTS_PER_STEP = 10;
 /** Longer than the default TTL, and than the grace period of an NFS server. */
 const RESTART_MS = 110_000;
@@ -18,15 +20,18 @@ const RESTART_MS = 110_000;
 const say = (text: string): void => console.error(`  ${text}`);
 
 /** Returns whether every round had exactly one winner. */
-const race = async (rig: Rig, races: number): Promise<boolean> => {
+const race = async (rig: Rig, races: number, lanes: number): Promise<boolean> => {
   const [a, b] = rig.clients;
-  await output(a, ['mkdir', join(a.directory, 'race')]);
+  const directories = Array.from({ length: lanes }, (_, lane) => join(a.directory, `race/${lane}`));
+  await output(a, ['mkdir', '-p', ...directories]);
   const address = rig.isSlow ? FIRST_GUEST : '127.0.0.1';
   const run = (client: Client, role: string): Promise<string> =>
     output(client, [
       ...inDirectory(mkdtempSync(join(client.local, 'racer-'))),
       ...[...RACER, role, address, join(client.directory, 'race')],
-      ...[`${races}`, `${Math.ceil(races * CREATIONS_PER_RACE)}`],
+      ...[lanes, races / lanes, (races * CREATIONS_PER_RACE) / lanes].map(
+        (count) => `${Math.ceil(count)}`,
+      ),
     ]);
   const [text] = await Promise.all([run(a, 'listen'), run(b, 'connect')]);
   say(`race: ${text.trim()}`);
@@ -102,7 +107,7 @@ const assertRefused = async (client: Client): Promise<void> => {
 
 /** SMB is refused whatever its races show, because other servers need not behave like Samba. */
 export const raceAndCount = async (rig: Rig, name: string, races: number): Promise<void> => {
-  const isExact = await race(rig, races);
+  const isExact = await race(rig, races, name.startsWith('ceph') ? CEPH_LANES : 1);
   if (name.startsWith('smb')) return assertRefused(rig.clients[0]);
   assert.ok(isExact, 'a race did not have exactly one winner');
   await countExactly(rig);

@@ -8,6 +8,7 @@ import { newHolder } from '../../../src/host/lock/identity.ts';
 import { claim, release } from '../../../src/host/lock/rules/protocol.ts';
 import { Waiter } from '../../../src/host/lock/waiter.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
+import { waitUntil } from '../../support/wait.ts';
 
 const failure = (code: string): Error =>
   Object.assign(new Error(code), { code, syscall: 'rename' });
@@ -88,6 +89,24 @@ for (const call of ['list', 'refresh'] as const)
     await assert.rejects(take(faulty, 2_000), { code: 'E_EXCHANGE', message: /reports EIO/ });
     assert.equal(await tenure.end(release), null);
   });
+
+test('a waiter that cannot refresh still takes a lock that is released', async (context) => {
+  const { real, faulty, take } = setUp(context);
+  const tenure = await take(real);
+  context.mock.method(faulty, 'refresh', () =>
+    tenure.end(release).then(() => Promise.reject(failure('EIO'))),
+  );
+  assert.equal((await take(faulty, 60_000)).held.token, tenure.held.token + 1);
+});
+
+test('single tries recover a name that a running process has left behind', async (context) => {
+  const { real } = setUp(context);
+  const plan = { deadlineMs: 0, enclosing: [], log: () => {} };
+  const attempt = () =>
+    new Waiter(real, newHolder(1000, 'process'), plan).claim(new AbortController().signal);
+  await attempt();
+  await waitUntil(() => attempt().then(Boolean, () => false), 'a takeover');
+});
 
 test('of many processes that create a lock at once, one succeeds and none leaves a draft', async (context) => {
   const { path, real } = setUp(context);

@@ -3,6 +3,7 @@ import { writeSync } from 'node:fs';
 import {
   errnoOf,
   ERRORS,
+  hasCode,
   isFlockstepError,
   messageOf,
   withStoreError,
@@ -10,6 +11,7 @@ import {
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { acquire } from '../../../host/lock/acquire.ts';
+import { Holding } from '../../../host/lock/holding.ts';
 import { pause } from '../../../host/lock/pause.ts';
 import { parseLockArguments, type LockArguments } from './arguments.ts';
 import { inheritedDescriptors } from './descriptors.ts';
@@ -39,11 +41,12 @@ const holdAndRun = async (parsed: LockArguments): Promise<Ending> => {
   onSignals((name) => interruption.abort(name));
   const request = { deadlineMs, ttlMs, signal, log, scope: 'command', enclosing: [] } as const;
   const holding = await acquire(path, request).catch((error: unknown) => {
-    if (signal.aborted && error === signal.reason) return null;
+    if (signal.aborted && error === signal.reason)
+      return { status: null, signal: error as NodeJS.Signals, startError: null };
+    if (isQuiet && hasCode(error, 'E_EXCHANGE')) return exited(error.exitCode);
     throw error;
   });
-  if (holding === null)
-    return { status: null, signal: signal.reason as NodeJS.Signals, startError: null };
+  if (!(holding instanceof Holding)) return holding;
   const ending = await runLocked({ words: command, stdio, log }, holding);
   const errno = errnoOf(ending.startError);
   if (errno !== undefined) say(`cannot run ${command[0]}: ${START_FAILURES[errno] ?? errno}`);

@@ -19,6 +19,7 @@ export type Ending = Pick<ChildEnd, 'status' | 'signal' | 'startError'>;
 
 /** These ask the whole command to end. The others are messages for its first process. */
 const ENDING_SIGNALS = new Set(['SIGTERM', 'SIGHUP', 'SIGINT', 'SIGQUIT']);
+const TRACK_MS = 250;
 const LEFTOVER_NOTICE_MS = 3_000;
 
 /** Calls `onSignal` for each signal that would otherwise end this process. */
@@ -71,8 +72,9 @@ export const runLocked = async (invocation: Invocation, holding: Holding): Promi
   const first = child.process.pid === undefined ? null : processState(child.process.pid);
   if (first !== null) {
     command.add(first);
-    holding.announce(first);
+    holding.announce([first]);
   }
+  const tracker = setInterval(() => holding.announce(command.trackDescendants()), TRACK_MS);
   let isInterrupted = false;
   onSignals((signal) => {
     if (!ENDING_SIGNALS.has(signal)) return child.signal(signal);
@@ -82,6 +84,7 @@ export const runLocked = async (invocation: Invocation, holding: Holding): Promi
   });
   holding.signal.addEventListener('abort', () => void command.terminate());
   const ending = await child.ended;
+  clearInterval(tracker);
   if (!isInterrupted && ending.signal === null && !holding.signal.aborted) return ending;
   const notice = setTimeout(() => {
     const pids = command.search().join(', ');

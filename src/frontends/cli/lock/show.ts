@@ -15,7 +15,9 @@ const textOf = (state: State | null): string => {
   if (state === null) return 'free (not created yet)';
   if (state.kind === 'free') return 'free';
   const isDead = processStatus(state.holder, newHolder(TTL_MS.fallback, 'process')) === 'dead';
-  return `held by ${describeHolder(state.holder)}${isDead ? ', which has exited' : ''}`;
+  const held = `held by ${describeHolder(state.holder)}`;
+  if (!isDead) return held;
+  return `${held}, which has exited${state.holder.scope === 'command' ? ', but whose command may still run' : ''}`;
 };
 
 export const describeLock = async (path: string, isJson: boolean): Promise<string> => {

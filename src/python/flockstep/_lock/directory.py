@@ -1,4 +1,4 @@
-"""The file operations of a lock. None of them deletes anything that it did not create."""
+"""The file operations of a lock. They replace an empty directory, and delete nothing else."""
 from __future__ import annotations
 
 import errno
@@ -72,6 +72,13 @@ def _discard(draft: str, name: str) -> None:
     os.rmdir(unused)
 
 
+def _is_in_other_use(real_path: str) -> bool:
+    """Whether an empty directory is evidently not meant to be replaced by a lock."""
+    with suppress(OSError):
+        return bool(os.stat(real_path).st_mode & stat.S_ISVTX) or real_path == os.getcwd()
+    return False
+
+
 class LockDirectory:
     def __init__(self, path: str) -> None:
         # `..` is left for the kernel to resolve, because it may follow a symbolic link.
@@ -111,6 +118,11 @@ class LockDirectory:
             raise unusable("E_RECORD", self.path, "a newer release of flockstep wrote it; upgrade")
         return found if isinstance(found, State) else None
 
+    def renamed_at(self, state: State) -> float:
+        """When the file got this name, by the server's clock, or 0 if it has another. A hint."""
+        status = _unless_missing(os.stat, f"{self.path}/{format_name(state)}")
+        return float(status.st_ctime) if status else 0
+
     def swap(self, old: State, new: State) -> bool:
         """False if `old` is missing. After that or an error, the rename may still have happened."""
         paths = (f"{self.path}/{format_name(state)}" for state in (old, new))
@@ -124,6 +136,9 @@ class LockDirectory:
         """
         exists = os.path.exists(self.path)
         target = os.path.realpath(self.path) if exists else self.path
+        if exists and _is_in_other_use(target):
+            cause = "it is the working directory or sticky; choose a path inside it"
+            raise unusable("E_DIRECTORY", self.path, cause)
         parent = os.path.dirname(target)
         draft = f"{parent}/.flockstep-lock-{random_nonce()}"
         os.mkdir(draft, 0o700)
@@ -146,5 +161,10 @@ class LockDirectory:
         one clock tick.
         """
         probe = f"{self.path}/.probe-{random_nonce()}"
-        _unless_missing(_create_empty, probe)
+        try:
+            _create_empty(probe)
+        except OSError as error:
+            # A full quota does not stop heartbeats, which create nothing.
+            if error.errno not in (*MISSING, errno.ENOSPC, errno.EDQUOT):
+                raise
         _unless_missing(os.unlink, probe)

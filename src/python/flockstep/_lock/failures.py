@@ -5,12 +5,15 @@ import errno
 
 from .._flockstep_error import FlockstepError
 
-_NO_PERMISSION = ("E_DIRECTORY", "you do not have permission to write there")
+_NO_PERMISSION = ("E_DIRECTORY", "you need write permission for it, or for its parent to create it")
+_IS_FILE = (
+    "E_DIRECTORY", "this path or one above it is a file, and a lock is a directory; choose a new path"
+)
 _NO_SPACE = ("E_NO_SPACE", "the disk is full or a quota is exceeded")
 _NO_DESCRIPTOR = ("E_LIMIT", "too many files are open")
 _CAUSES = {
     "ENOENT": ("E_DIRECTORY", "its parent directory does not exist"),
-    "ENOTDIR": ("E_DIRECTORY", "a lock is a directory, but this path or one above it is a file"),
+    "ENOTDIR": _IS_FILE,
     "EACCES": _NO_PERMISSION,
     "EPERM": _NO_PERMISSION,
     "EROFS": ("E_DIRECTORY", "the file system is read-only"),

@@ -136,7 +136,9 @@ class Holding:
                 return outcome
             with suppress(OSError):
                 keeper.start()
-            keeper.tell("")
+            # The keeper may succeed where this process fails, as when it has no descriptor left.
+            if outcome != "retry":
+                keeper.tell("")
         return None
 
 

@@ -36,6 +36,7 @@ class Keeper:
         self._pid: int | None = None
         # The holder keeps both ends, so that writing to a dead keeper cannot raise SIGPIPE.
         self._pipe: tuple[int, ...] = ()
+        self._pipe_status: os.stat_result
 
     def start(self) -> None:
         """Starts the process unless it is running. Raises OSError."""
@@ -43,12 +44,14 @@ class Keeper:
             return
         self.hand_over()
         self._pipe = os.pipe()
+        self._pipe_status = os.fstat(self._pipe[1])
         os.set_blocking(self._pipe[1], False)
         path, held = self._tenure.directory.path, self._tenure.held
         seconds = rules.overdue_ms(self._tenure.holder.ttl_ms) / 1000
         standby = [SHELL, "-c", LOCK_STANDBY, "lock-keeper", str(seconds)]
         keeper = [sys.executable, "-S", "-c", _PROGRAM, _ROOT, path, format_name(held)]
-        words = standby + keeper if os.path.exists(SHELL) else keeper
+        # BusyBox's timeout cannot wait for less than a second.
+        words = standby + keeper if seconds >= 1 and os.path.exists(SHELL) else keeper
         environment = {name: value for name, value in os.environ.items() if name != "PYTHONPATH"}
         self._pid = os.posix_spawn(words[0], words, environment, setpgroup=0, file_actions=[
             (os.POSIX_SPAWN_DUP2, self._pipe[0], 0),
@@ -59,7 +62,7 @@ class Keeper:
 
     def tell(self, line: str) -> None:
         with suppress(OSError):
-            if self._pipe:
+            if self._pipe and self._is_pipe(self._pipe[1]):
                 os.write(self._pipe[1], f"{line}\n".encode())
 
     def dismiss(self) -> None:
@@ -69,8 +72,15 @@ class Keeper:
     def hand_over(self) -> None:
         """Closes the pipe. Unless it was dismissed, the keeper then frees the lock."""
         pipe, self._pipe = self._pipe, ()
-        for descriptor in pipe:
+        for descriptor in filter(self._is_pipe, pipe):
             os.close(descriptor)
+
+    def _is_pipe(self, descriptor: int) -> bool:
+        """False if the program has closed the descriptor, and perhaps opened a file of its own."""
+        try:
+            return os.path.samestat(os.fstat(descriptor), self._pipe_status)
+        except OSError:
+            return False
 
     def await_exit(self) -> None:
         """Waits briefly, so that the program does not find an unknown child after its block."""

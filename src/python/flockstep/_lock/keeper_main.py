@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 import select
+import signal
 
 from .._constants import LOCK_DISMISSAL
 from . import rules
@@ -17,6 +18,9 @@ from .tenure import Tenure
 
 
 def keep(path: str, name: str) -> None:
+    # A batch system signals every process of a job, and the keeper must outlive the holder.
+    signal.pthread_sigmask(signal.SIG_BLOCK, signal.valid_signals())
+    os.chdir("/")
     held = parse_name(name)
     assert held is not None
     tenure = Tenure(LockDirectory(path), held)

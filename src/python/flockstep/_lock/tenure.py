@@ -23,19 +23,20 @@ class Tenure:
         self.held = held
 
     def beat(self) -> str:
-        return self._advance(rules.heartbeat)
+        return self.advance(rules.heartbeat)
 
     def end(self, free: Callable[[State], State]) -> str | None:
         """Frees the lock, and retries through errors for one TTL. Returns the loss, if any."""
         retry_ms = min(RETRY_MS_MAX, rules.heartbeat_ms(self.holder.ttl_ms))
         for _ in range(0, self.holder.ttl_ms, retry_ms):
-            outcome = self._advance(free)
+            outcome = self.advance(free)
             if outcome != "retry":
                 return None if outcome in ("done", "released") else outcome
             time.sleep(retry_ms / 1000)
         return "unconfirmed"
 
-    def _advance(self, step: Callable[[State], State]) -> str:
+    def advance(self, step: Callable[[State], State]) -> str:
+        """Makes one transition, without retrying through errors."""
         try:
             return self._rename(step)
         except OSError:

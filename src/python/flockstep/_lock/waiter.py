@@ -56,11 +56,10 @@ class Waiter:
         outage, watch, listed_at = self._outage, self._watch, self._listed_at
         if outage is not None:
             return f"the file system reports {outage[0]}"
-        if watch is None or listed_at is None or time.monotonic() - listed_at > UNANSWERED_SECONDS:
+        if listed_at is None or time.monotonic() - listed_at > UNANSWERED_SECONDS:
             return "the file system is not responding"
-        owner = watch.state.holder
-        if owner is None:
-            return "another process acquired it first"
+        if watch is None or (owner := watch.state.holder) is None:
+            return "it is changing hands"
         held = f"it is held by {describe_holder(owner)}"
         if not rules.is_overdue(watch):
             return held
@@ -77,8 +76,7 @@ class Waiter:
             return self._poll(stop)
         except Exception as error:
             if self._doubtful is not None:
-                with suppress(OSError):
-                    self.directory.swap(self._doubtful, rules.abandon(self._doubtful))
+                Tenure(self.directory, self._doubtful).advance(rules.abandon)
             if isinstance(error, OSError):
                 raise explain_failure(self.directory.path, error) from None
             raise
@@ -121,17 +119,23 @@ class Waiter:
         return error
 
     def _attempt(self) -> Tenure | str:
+        # A waiter can read during an NFSv4 grace period, but the holder cannot send heartbeats. The
+        # refresh then blocks or fails as they do, so that time does not count as silence.
+        is_suspect = self._watch is not None and rules.is_overdue(self._watch)
+        failure = None
+        if is_suspect and time.monotonic() - self._refreshed_at >= REFRESH_SECONDS:
+            try:
+                self._refresh()
+            except OSError as error:
+                failure, self._listed_at = error, None
         outcome = self._act(self._look())
+        if failure is not None and outcome == "wait":
+            raise failure
         self._outage = None
         return outcome
 
     def _look(self) -> rules.Watch | None:
         """Lists the directory. None if the lock does not exist."""
-        # A waiter can read during an NFSv4 grace period, but the holder cannot send heartbeats. The
-        # refresh then blocks or fails as they do, so that time does not count as silence.
-        is_suspect = self._watch is not None and rules.is_overdue(self._watch)
-        if is_suspect and time.monotonic() - self._refreshed_at >= REFRESH_SECONDS:
-            self._refresh()
         state = self.directory.read()
         now = time.monotonic()
         elapsed_ms = 0 if self._listed_at is None else 1000 * (now - self._listed_at)
@@ -150,13 +154,21 @@ class Waiter:
         if owner is None:
             return self._take(watch.state)
         self._refuse_reentry(owner)
-        decision = rules.decide(watch, self.holder, process_status(owner, self.holder))
+        decision = rules.decide(watch, self.holder, self._status_of(watch.state, owner))
         if decision != "claim":
             return decision
         outcome = self._take(watch.state)
         if isinstance(outcome, Tenure) and owner.nonce != self.holder.nonce:
             log(f"took over lock {self.directory.path} from {describe_holder(owner)}")
         return outcome
+
+    def _status_of(self, held: State, owner: Holder) -> str:
+        """A process can outlive its name, if an outage kept it from freeing the lock."""
+        status = process_status(owner, self.holder)
+        if status != "running" or self.deadline > 0:
+            return status
+        age_ms = 1000 * abs(time.time() - self.directory.renamed_at(held))
+        return status if age_ms < rules.overdue_ms(owner.ttl_ms) else "unknown"
 
     def _refuse_reentry(self, owner: Holder) -> None:
         # A batch job inherits the environment of the command that submitted it, but is not in it.
