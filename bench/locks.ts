@@ -46,7 +46,11 @@ const measureGrowth = async (directory: string): Promise<void> => {
 
 const compareLocally = (directory: string): Promise<void> => {
   const client = foreignClient('local', directory, join(directory, 'events'));
-  return compareLocks({ clients: [client, client] }, 'auto', ['acquisitionTime', 'killedHolder']);
+  return compareLocks({ clients: [client, client] }, 'auto', [
+    'acquisitionTime',
+    'killedHolder',
+    'busyHolder',
+  ]);
 };
 
 const [subject = 'local', ...only] = process.argv.slice(2);

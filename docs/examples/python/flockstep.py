@@ -304,7 +304,7 @@ def through_outages(path: str, step: Callable[[], _Answer], *, writes: bool = Fa
                 time.sleep(_PROBE_INTERVAL_SECONDS)
                 waited_seconds += _PROBE_INTERVAL_SECONDS
                 if waited_seconds == _WARNING_SECONDS:
-                    _warn_of_wait(known, error, _timeout_seconds - waited_seconds)
+                    _warn_of_wait(repr(known), error, _timeout_seconds - waited_seconds)
             # The outage may have ended just before the probe, so only a second failure is final.
             if waited_seconds >= _timeout_seconds or (is_confirming and waited_seconds == before):
                 raise
@@ -312,6 +312,23 @@ def through_outages(path: str, step: Callable[[], _Answer], *, writes: bool = Fa
         else:
             working.add(directory)
             return answer
+
+
+def through_full_disk(step: Callable[[], _Answer], work_seconds: float) -> _Answer:
+    """Repeats `step` while the disk is full, for as long as the work that it stores has taken."""
+    waited_seconds = 0
+    while True:
+        try:
+            return step()
+        except OSError as error:
+            is_full = error.errno in (errno.ENOSPC, errno.EDQUOT)
+            if not is_full or waited_seconds + 1 > min(work_seconds, _timeout_seconds):
+                raise
+            if waited_seconds == _WARNING_SECONDS:
+                left_seconds = min(work_seconds, _timeout_seconds) - waited_seconds
+                _warn_of_wait("the job's directory", error, left_seconds)
+        time.sleep(1)
+        waited_seconds += 1
 
 
 def status_if_present(path: str, *, follows_links: bool = True) -> os.stat_result | None:
@@ -387,13 +404,13 @@ def _write_probe(path: str) -> None:
             os.unlink(path)
 
 
-def _warn_of_wait(directory: str, error: OSError, left_seconds: float) -> None:
+def _warn_of_wait(place: str, error: OSError, left_seconds: float) -> None:
     minutes, seconds = divmod(int(left_seconds), 60)
     left = f"{minutes}m {seconds}s" if minutes else f"{seconds}s"
     # Standard error may be a file on the same server.
     with contextlib.suppress(OSError, ValueError):
         print(
-            f"flockstep: warning: Python cannot use {directory!r} ({error.strerror}); "
+            f"flockstep: warning: Python cannot use {place} ({error.strerror}); "
             f"waiting up to {left} more (--outage-timeout)",
             file=sys.stderr, flush=True,
         )
@@ -1163,6 +1180,7 @@ class Transfer:
         # The agent names it in `open`.
         self.prefix = ""
         self.lines, self._numbers = lines, itertools.count(1)
+        self._began = time.monotonic()
 
     def fields(
         self, name: str, value: object, bytes_max: int = INLINE_BYTES_MAX,
@@ -1248,8 +1266,13 @@ class Transfer:
             tried.append(f"{self.prefix}{next(self._numbers)}.value")
             return _write_value(tried[-1], chunks, copies, Checksums(algorithms))
 
+        def write_again() -> Json:
+            while tried:
+                _remove_file(tried.pop())
+            return through_outages(self.prefix, write_new_file, writes=True)
+
         try:
-            packed = through_outages(self.prefix, write_new_file, writes=True)
+            packed = through_full_disk(write_again, time.monotonic() - self._began)
             tried.pop()
             return packed
         except OSError as error:

@@ -4,7 +4,7 @@ import * as fs from 'node:fs';
 import { hostname, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { childrenOf, signalEach, withDescendants } from '../../support/processes.ts';
+import { childrenOf, procFile, signalEach, withDescendants } from '../../support/processes.ts';
 import { waitUntil } from '../../support/wait.ts';
 import { holder, LANGUAGES, lockCommand, lockProject, python } from '../lock-helpers.ts';
 import { missingPrograms, repository } from '../targets/support.ts';
@@ -43,9 +43,7 @@ for (const [index, language] of LANGUAGES.entries()) {
       const first = start(holder(language, { ttl: 3 }));
       await first.acquired();
       const keepers = (): number[] =>
-        childrenOf(first.pid).filter((pid) =>
-          /keeper/.test(fs.readFileSync(`/proc/${pid}/cmdline`, 'utf8')),
-        );
+        childrenOf(first.pid).filter((pid) => /keeper/.test(procFile(pid, 'cmdline')));
       const [killed = assert.fail()] = keepers();
       process.kill(killed, 'SIGKILL');
       await waitUntil(() => keepers().some((pid) => pid !== killed), 'a new keeper');
