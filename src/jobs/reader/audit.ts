@@ -36,13 +36,7 @@ import {
   TRANSACTION_BYTES_MAX,
 } from '../../base/records/limits.ts';
 import { isTableName, outputLayout } from '../../base/records/output-layout.ts';
-import {
-  JOB,
-  STORED_REQUEST,
-  TRANSACTION,
-  VIEW,
-  type View,
-} from '../../base/records/record-kinds.ts';
+import { JOB, STORED_REQUEST, TRANSACTION, VIEW } from '../../base/records/record-kinds.ts';
 import { RESULT, RESULT_BYTES_MAX, type Result } from '../../base/records/result.ts';
 import { runToCompletion, decodeSnapshot } from '../../runner/ledger/rules/snapshot.ts';
 import { latestViewNumber } from '../../coordinator/members/rules/view.ts';

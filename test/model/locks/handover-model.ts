@@ -12,7 +12,7 @@ import {
 } from '../../../src/coordinator/group/locks/rules/table.ts';
 import type { Model, Move } from '../slots/search.ts';
 
-export interface HandoverOptions {
+interface HandoverOptions {
   /** The members of view 1. Any other may join a later view, or found one alone. */
   readonly founders: readonly string[];
   readonly viewChanges: number;

@@ -34,6 +34,12 @@ export interface AuditedViews {
   readonly collected: number;
 }
 
+interface ViewAudit {
+  readonly views: AuditedViews;
+  readonly retired: ReadonlySet<string>;
+  readonly findings: readonly InspectionFinding[];
+}
+
 /**
  * Checks the views in a listing of `views/`, starting after the last `gc --retire`. Returns the
  * readable ones by number, the epochs of the retired jobs, and the violations.
@@ -42,11 +48,7 @@ export const auditViews = (
   names: readonly string[],
   /** Returns the view, the reason why it is invalid, or null if it is absent. */
   read: (path: string) => View | string | null,
-): {
-  readonly views: AuditedViews;
-  readonly retired: ReadonlySet<string>;
-  readonly findings: readonly InspectionFinding[];
-} => {
+): ViewAudit => {
   const retired = new Set<string>();
   const views = new Map<number, View>();
   const findings: InspectionFinding[] = [];
