@@ -277,6 +277,18 @@ export interface StepPreview {
   readonly problems: readonly string[];
   /** The paths of `--with` whose content differs from that of the last run. */
   readonly changed: readonly string[];
+  /** The upstream steps that would have to run first. */
+  readonly awaited: readonly AwaitedStep[];
+}
+
+export interface AwaitedStep {
+  readonly name: string;
+  /** True if it has never run, and false if it is outdated. */
+  readonly isNew: boolean;
+  /** Whether it would give this step items that are not known yet. */
+  readonly hasUnknownItems: boolean;
+  /** The origins of this step's items that depend on what it would compute. */
+  readonly dependents: ReadonlySet<string> | 'all';
 }
 
 /** An item's upstream results, and the directory (`path`) in which to place their files. */

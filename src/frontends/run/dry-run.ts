@@ -23,6 +23,9 @@ import {
   type ClassifiedPath,
 } from '../../runner/changes/rules/path-classes.ts';
 import { actionLines, outputWarnings, pathLines, classifiedPathsIn } from './dry-run-paths.ts';
+import { earlierStepFields, earlierStepLines } from './dry-run-steps.ts';
+import { PreviewNote } from './earlier-previews.ts';
+import type { NoticeFormatter } from './notices.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { NOT_RUN } from '../../base/records/items/failure-reasons.ts';
 
@@ -37,16 +40,12 @@ const namesLines = (title: string, { count, first }: Names): string[] => [
 ];
 
 /** Notices about results that the run would keep even though they are lost or outdated. */
-const noticesOf = ({ job }: RunPreview, { master }: Settings): string[] => {
-  const invocation = {
-    isSubmitted: false,
-    isRunning: false,
-    hasRerun: master.rerun !== undefined,
-    hasOnly: master.scope !== undefined,
-  };
-  return job === undefined
-    ? []
-    : [...warningsOfRun(job.notices, invocation), ...describeDoubts(job.doubts)];
+const noticesOf = ({ job }: RunPreview, formatter: NoticeFormatter): string[] => {
+  if (job === undefined) return [];
+  const doubts = describeDoubts(job.doubts).map((text) => ({ text, subject: text }));
+  return [...warningsOfRun(job.notices, false), ...doubts].flatMap(
+    ({ text, ...fields }) => formatter.format(text, fields) ?? [],
+  );
 };
 
 const summaryLines = (
@@ -55,19 +54,19 @@ const summaryLines = (
 ): string[] => {
   const all = plural(items, 'item');
   const { pending, failed } = job?.counts ?? { pending: items, failed: 0 };
-  const others = pending > toRun ? `, ${pending - toRun} excluded by --only` : '';
+  const excluded = pending - toRun + (job?.excluded ?? 0);
+  const others = excluded > 0 ? `, ${excluded} excluded by --only` : '';
   const truncationNote = toRun > first.length ? ` (showing the first ${first.length})` : '';
   if (job === undefined) return [`${all}${others}${truncationNote}; nothing was run`];
   const failures = failed === 0 ? '' : `, ${failed} failed (--retry-failed runs them again)`;
   return [
     ...first
       .filter(({ refusal }) => refusal === undefined)
-      .map(({ name, path, reason }) => `would run: ${name ?? path}: ${reason}`),
-    ...namesLines('done', job.done),
-    ...namesLines('failed', job.failed),
+      .map(({ name, path, reason }) => printable(`would run: ${name ?? path}: ${reason}`)),
+    ...[...namesLines('done', job.done), ...namesLines('failed', job.failed)].map(printable),
     ...notices,
     ...outsideSelectionLines(job.counts),
-    `${all}: ${items - pending - failed} done${failures}${others}, ` +
+    `${all}: ${items - pending - failed - job.excluded} done${failures}${others}, ` +
       `${toRun} would run${truncationNote}; nothing was run`,
   ];
 };
@@ -84,7 +83,7 @@ const warnOfDirectory = (path: string): void => {
 
 const recordOf = (
   { items, toRun, job, planned }: RunPreview,
-  lists: Pick<DryRun, 'commands' | 'refused'>,
+  lists: Pick<DryRun, 'commands' | 'refused' | 'earlierSteps'>,
   paths: readonly ClassifiedPath[],
 ): DryRun => {
   const { pending, failed } = job?.counts ?? { pending: items, failed: 0 };
@@ -111,17 +110,25 @@ const recordOf = (
  * Performs the dry run and resolves to its exit status. As in a real run, that is 1 if any input or
  * its command is refused.
  */
-export const dryRun = async (settings: Settings): Promise<number> => {
+export const dryRun = async (settings: Settings, formatter: NoticeFormatter): Promise<number> => {
   const { master, quiet, json } = settings;
   const notify = (text: string): Promise<void> => printNotice(printable(text));
   const log: Log = {
     ...silentLog,
     info: (_, text) => void (quiet || notify(text)),
-    warn: (_, text) => void notify(text),
+    warn: (fields, text) => {
+      const lines = formatter.format(text, fields);
+      if (lines !== null) void printNotice(lines);
+    },
   };
   const shown = settings.isVerbose ? Infinity : SHOWN;
-  const preview = await previewHost({ ...settings, log }, master, shown);
-  for (const text of preview.earlierProblems ?? []) await notify(text);
+  const note = new PreviewNote();
+  const preview = await previewHost({ ...settings, log }, master, shown, (_, item) =>
+    note.add(item),
+  );
+  await note.leave(settings, preview);
+  for (const text of [...(preview.earlierProblems ?? []), ...earlierStepLines(preview)])
+    await notify(text);
   if (!quiet) for (const path of [settings.output, settings.dir]) warnOfDirectory(path);
   const expand = commandExpander(master, namesFile);
   const commands: DryRun['commands'] = [];
@@ -149,9 +156,9 @@ export const dryRun = async (settings: Settings): Promise<number> => {
   for (const line of quiet ? [] : pathLines(paths, preview, shown, hasSetup)) await notify(line);
   for (const line of actionLines(preview, shown)) await notify(line);
   for (const text of await outputWarnings(preview, settings)) printWarning(text);
-  const notices = noticesOf(preview, settings);
-  for (const line of quiet ? notices : summaryLines(preview, notices)) await notify(line);
-  const record = recordOf(preview, { commands, refused }, paths);
+  const notices = noticesOf(preview, formatter);
+  for (const line of quiet ? notices : summaryLines(preview, notices)) await printNotice(line);
+  const record = recordOf(preview, { commands, refused, ...earlierStepFields(preview) }, paths);
   if (json) await printJson(record);
   return record.exitCode;
 };

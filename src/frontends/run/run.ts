@@ -16,7 +16,7 @@ import {
 import type { MasterMessage } from '../../base/records/generated/master-message.ts';
 import { stoppedEarly, type MasterOutcome } from '../../coordinator/members/events.ts';
 import { openHost } from '../../library/api/master.ts';
-import { resolveOnlyScope } from '../../library/api/scope.ts';
+import { resolveOnlyScope } from '../../library/api/only/scope.ts';
 import { runMaster } from '../../runner/master/master.ts';
 import { silentLog, type Log, type LogSwitches } from '../../base/ports/log.ts';
 import { ProgressPrinter } from '../../display/text/progress.ts';
@@ -31,6 +31,7 @@ import {
 import { printable } from '../../base/strings/words.ts';
 import { withRepeatableLists } from './lists.ts';
 import { prepareTouchCommandLine, touchJob } from './touch.ts';
+import { withEarlierPreviews } from './earlier-previews.ts';
 import { dryRun } from './dry-run.ts';
 import { withResources } from './resource-flags.ts';
 import { noticeOfMemoryFlag } from '../../library/options/item-needs.ts';
@@ -51,6 +52,8 @@ import {
   describeUnreportedFailures,
   runLocalMasters,
 } from './local-masters.ts';
+import { NoticeFormatter } from './notices.ts';
+import type { NoticeFields } from '../../runner/plan/advice.ts';
 import { entryText, Notes } from './notes.ts';
 import { wantsMetricsOrNotify, MetricsAndNotify, type MayNotify } from './metrics-and-notify.ts';
 import { countAcceptedAtLimits } from './limit-ends.ts';
@@ -89,15 +92,18 @@ const lineOf = (fields: Record<string, unknown>, message: string, isVerbose: boo
 const createTerminalLog = (
   progress: ProgressPrinter,
   { quiet, isVerbose, isEmbedded = false, progress: mode }: Settings,
+  notices: NoticeFormatter,
 ): Log => ({
   ...silentLog,
   info: ({ isForPeople, isProgress }: LogSwitches, message) => {
     if (isProgress === true && mode === 'none') return;
     if (!quiet && isForPeople === true) progress.print(printable(message));
   },
-  warn: (fields: LogSwitches, message) => {
-    if (!quiet || isEmbedded || fields.overridesQuiet === true)
-      progress.print(`warning: ${lineOf(fields, message, isVerbose)}`);
+  warn: (fields: LogSwitches & NoticeFields, message) => {
+    if (quiet && !isEmbedded && fields.overridesQuiet !== true) return;
+    const isNotice = (fields.subject ?? fields.suggestions) !== undefined;
+    const text = isNotice ? notices.format(message, fields) : lineOf(fields, message, isVerbose);
+    if (text !== null) progress.print(`warning: ${text}`);
   },
   error: ({ trace = [], ...fields }: { trace?: readonly string[] }, message) =>
     progress.print([lineOf(fields, message, isVerbose), ...trace.map(printable)].join('\n  ')),
@@ -227,6 +233,7 @@ const unlessStopped = <T>(work: Promise<T>, drain: AbortSignal): Promise<T> =>
 interface RequestedOutput {
   readonly outputs: ItemOutputOptions | null;
   readonly flags: FlagValues;
+  readonly notices: NoticeFormatter;
   /** Called when root has joined the job. */
   readonly onJoined: (epoch: string) => void;
 }
@@ -350,7 +357,10 @@ const runOne = async (
   let outcome: MasterOutcome;
   let thrown: unknown;
   try {
-    const host = { ...settings, log: notes.wrap(createTerminalLog(progress, settings)) };
+    const host = {
+      ...settings,
+      log: notes.wrap(createTerminalLog(progress, settings, wanted.notices)),
+    };
     const ports = await unlessStopped(openHost(host, master), stop.drain);
     const run = leavingWhenIdle(hooks.around?.(runMaster) ?? runMaster, flags);
     const scope = createStopScope(settings, stop.drain);
@@ -457,6 +467,22 @@ const recordCommandLine = (parsed: Parsed, settings: Settings, epoch: string): v
     storeCommandLine(parsed, settings, { epoch, folder: layout.state(epoch) });
 };
 
+/** Prepares the lists, and finds out which items `--only` selects. */
+const withSelectedItems = async (
+  given: Settings,
+  { values }: Parsed,
+  { isTouch, printsNotices }: { readonly isTouch: boolean; readonly printsNotices: boolean },
+): Promise<Settings> => {
+  const settings = await withRepeatableLists(given, [values.input ?? []].flat());
+  if (isTouch) return resolveOnlyScope(settings, { purpose: 'touch' });
+  if (values['dry-run'] === true)
+    return resolveOnlyScope(withEarlierPreviews(settings), { purpose: 'check' });
+  const notify = (text: string): void => {
+    if (printsNotices && !settings.quiet) void printNotice(printable(text));
+  };
+  return resolveOnlyScope(settings, { purpose: 'run', notify });
+};
+
 /** The entry point of both `run` and `master`. Resolves to the exit status. */
 export const runOrMaster = async (
   commandLine: Parsed,
@@ -481,10 +507,9 @@ export const runOrMaster = async (
     parsed.values,
     place,
   );
-  const settings = await resolveOnlyScope(
-    await withRepeatableLists(given, [parsed.values.input ?? []].flat()),
-  );
-  const printsNotices = settings.parent === null && (settings.master.rank ?? 0) === 0;
+  const printsNotices = given.parent === null && (given.master.rank ?? 0) === 0;
+  const settings = await withSelectedItems(given, parsed, { isTouch, printsNotices });
+  const notices = new NoticeFormatter(parsed, settings);
   const memoryUnitNotice = printsNotices && !settings.quiet ? noticeOfMemoryFlag(parsed) : null;
   if (bindingWarning !== null && printsNotices) printWarning(bindingWarning);
   for (const text of printsNotices
@@ -497,7 +522,7 @@ export const runOrMaster = async (
   if (settings.exportTo !== null && parsed.values.allocation === undefined)
     checkExport(settings.exportTo, settings);
   if (parsed.values['dry-run'] === true)
-    return isTouch ? touchJob(settings, null) : dryRun(settings);
+    return isTouch ? touchJob(settings, null) : dryRun(settings, notices);
   if (notice !== null && printsNotices && !settings.quiet) await printNotice(notice);
   if (settings.master.continuesSelection === true && printsNotices && !settings.quiet)
     await printNotice('no inputs specified: continuing with those of the last run');
@@ -509,6 +534,7 @@ export const runOrMaster = async (
   const requested = {
     outputs: requestedOutput(parsed.values, hasSinglePrinter),
     flags: parsed.values,
+    notices,
     onJoined: (epoch: string) => recordCommandLine(parsed, settings, epoch),
   };
   if (isTouch) return touchJob(settings, (quiet, own) => runOne(quiet, requested, own));

@@ -33,6 +33,7 @@ import type { MasterHooks } from './hooks.ts';
  */
 const IGNORED: readonly FlagName[] = [
   'masters',
+  'rerun',
   'retry-failed',
   'max-failures',
   'export',
@@ -54,11 +55,10 @@ const NOT_IN_EXPLORATION = '--touch cannot be used in an exploration';
  */
 export const prepareTouchCommandLine = (parsed: Parsed): Parsed => {
   const { values, flags } = parsed;
-  const conflicting = (['rerun', 'watch', 'feedback'] as const).find((name) => values[name]);
-  if (conflicting !== undefined)
-    refuseUsage(
-      `--touch cannot be used with --${conflicting}: repeat the command without --${conflicting}`,
-    );
+  const conflicting = (['watch', 'feedback'] as const).find((name) => values[name]);
+  if (conflicting !== undefined) refuseUsage(`--touch cannot be used with --${conflicting}`);
+  if (values.rerun !== undefined && values.rerun !== 'changed')
+    refuseUsage(`--touch cannot be used with --rerun ${values.rerun}`);
   if (isExploring(parsed)) refuseUsage(NOT_IN_EXPLORATION);
   const ignored = Object.fromEntries(IGNORED.map((name) => [name, undefined]));
   return { ...parsed, values: { ...values, ...ignored }, flags: { ...flags, touch: undefined } };

@@ -20,10 +20,13 @@ import type { Submission } from '../../base/records/record-kinds.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import { warningsOfRun } from '../../runner/plan/advice.ts';
 import type { SubmitOrder } from './order.ts';
+import { earlierStepLines } from '../run/dry-run-steps.ts';
+import { PreviewNote } from '../run/earlier-previews.ts';
 import { awaitedJobs } from './step.ts';
 import { notComparedTexts } from '../../runner/changes/rules/path-classes.ts';
 
 const REFUSALS_SHOWN = 10;
+const DEPENDENTS_SHOWN = 10;
 /**
  * The maximum number of input directories that fit in a submission, the record that `submit`
  * stores.
@@ -79,17 +82,29 @@ const factsOf = ({ input, nullSeparated, copies }: Settings, { items, job }: Run
  * inputs and changed files are reported as warnings, and other remarks as notices.
  */
 export const checkOrder = async (order: SubmitOrder, isDryRun = false): Promise<Checked> => {
-  const { settings, step, directory, inform, warn } = order;
+  const { settings, step, directory, inform, warn, notices } = order;
   const awaited = step === null ? [] : await awaitedJobs(step);
   const log: Log = {
     ...silentLog,
     info: (_, text) => inform(text),
-    warn: (_, text) => warn(text),
+    warn: (fields, text) => {
+      const lines = notices.format(text, fields);
+      if (lines !== null) warn(...lines.split('\n  '));
+    },
   };
   const unfinished = new CheckedItems();
-  const preview = await previewHost({ ...settings, log }, settings.master, 1, (_, item) =>
-    unfinished.add(item),
+  const note = isDryRun ? new PreviewNote() : null;
+  const preview = await previewHost(
+    { ...settings, log },
+    settings.master,
+    isDryRun ? DEPENDENTS_SHOWN : 1,
+    (_, item) => {
+      unfinished.add(item);
+      note?.add(item);
+    },
   );
+  await note?.leave(settings, preview);
+  for (const text of earlierStepLines(preview)) warn(text);
   const { items, first, refused, job, earlierProblems = [] } = preview;
   if (awaited.length === 0) for (const text of earlierProblems) warn(text);
   const facts = factsOf(settings, preview);
@@ -101,7 +116,7 @@ export const checkOrder = async (order: SubmitOrder, isDryRun = false): Promise<
   // process-wide state.
   if (isMainThread) loadFlock();
   if (settings.clusterKey !== null) readClusterKey(settings.clusterKey);
-  for (const values of first) {
+  for (const values of first.slice(0, 1)) {
     const expansion = commandExpander(settings.master, namesFile)(values);
     if ('refusal' in expansion) warn(`${values.name ?? values.path}: ${expansion.refusal}`);
   }
@@ -113,13 +128,7 @@ export const checkOrder = async (order: SubmitOrder, isDryRun = false): Promise<
         'refused inputs will not run',
     );
   if (job !== undefined) {
-    const invocation = {
-      isSubmitted: true,
-      isRunning: !isDryRun,
-      hasRerun: settings.master.rerun !== undefined,
-      hasOnly: settings.only !== undefined,
-    };
-    for (const text of warningsOfRun(job.notices, invocation)) warn(text);
+    for (const { text, ...fields } of warningsOfRun(job.notices, !isDryRun)) log.warn(fields, text);
     const skipsSetup = settings.equipment?.setup !== undefined && !settings.master.rerun;
     for (const text of notComparedTexts([], { skipsSetup })) inform(text);
   }

@@ -11,7 +11,8 @@ import { latestView } from '../../coordinator/members/stored-view.ts';
 
 const SCHEMA = 'flockstep-submit-v1';
 
-const warn = (text: string): void => void printMessage(`flockstep: ${printable(text)}\n`);
+const warn = (...lines: string[]): void =>
+  void printMessage(`flockstep: ${lines.map(printable).join('\n  ')}\n`);
 
 /**
  * Runs `submit`, and resolves to its exit status. With `expectsItems`, the caller will add items

@@ -92,7 +92,7 @@ export const submit = async (options: SubmitOptions): Promise<Job> => {
   if (parsed.values['dry-run'] === true)
     refuseUsage('submit() does not support dry runs; unset FLOCKSTEP_DRY_RUN');
   const lines = [...warnings, ...findUnusedOptions(parsed)].map((text) => `warning: ${text}`);
-  const warn = (text: string): void => void lines.push(text);
+  const warn = (...message: string[]): void => void lines.push(...message);
   try {
     const submitter = { warn, standardInput: sources.list, directory, variables };
     await submitOrder(await prepareOrder(parsed, submitter));

@@ -18,7 +18,9 @@ import { exactEnvironment, workingDirectory } from '../../host/process/raw-bytes
 import { isCoordination } from '../../jobs/reader/locate.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
-import { resolveOnlyScope } from '../../library/api/scope.ts';
+import { withEarlierPreviews } from '../run/earlier-previews.ts';
+import { NoticeFormatter } from '../run/notices.ts';
+import { resolveOnlyScope } from '../../library/api/only/scope.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import { checkExport } from '../run/final-export.ts';
 import { checkForScriptBuilds } from '../../host/fuzzing/coverage/hidden-builds.ts';
@@ -60,13 +62,14 @@ export interface Submitter {
   readonly directory?: string;
   readonly variables?: NodeJS.ProcessEnv;
   /** Called with each message for the user. */
-  readonly warn: (text: string) => void;
+  readonly warn: (...lines: string[]) => void;
   /** Replaces the standard input of this process. */
   readonly standardInput?: Buffer;
 }
 
 export interface SubmitOrder extends Pick<Submitter, 'warn'> {
   /** Like `warn`, but silent with `--quiet`. */
+  readonly notices: NoticeFormatter;
   readonly inform: Submitter['warn'];
   /** The working directory and environment, captured at the time of the call. */
   readonly directory: string;
@@ -195,7 +198,10 @@ export const prepareOrder = async (
     sourcesOfItems(parsed).inputs,
     standardInput,
   );
-  const settings = await resolveOnlyScope(listed);
+  const settings = await resolveOnlyScope(
+    values['dry-run'] === true ? withEarlierPreviews(listed) : listed,
+    { purpose: 'check' },
+  );
   const { nodes = 1, 'max-replacements': replacementsMax = 0 } = values;
   const logs = join(settings.output, ALLOCATION_LOGS);
   const system = chosenSystem(values['batch-system']);
@@ -211,6 +217,7 @@ export const prepareOrder = async (
   return {
     warn,
     inform: inform,
+    notices: new NoticeFormatter(parsed, settings),
     ...work,
     environment,
     settings,

@@ -41,8 +41,8 @@ export const refreshUpstreamInputs = async (
 /** The names of the upstream jobs that are still in progress. */
 export const awaitedJobs = async (step: ResolvedStep): Promise<string[]> => {
   const names = new Set<string>();
-  for (const { name, directory } of jobsOf(step))
-    if (isJobActive(await readActivity(directory))) names.add(name);
+  for (const { name, directory, isNew } of jobsOf(step))
+    if (!isNew && isJobActive(await readActivity(directory))) names.add(name);
   return [...names];
 };
 

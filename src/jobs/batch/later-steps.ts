@@ -38,10 +38,18 @@ interface LaterStep {
   readonly upstreamName: string;
 }
 
-const readLaterStep = async (directory: RealDirectory, file: string): Promise<LaterStep | null> => {
+/** Opens the step that has registered itself with `file`. Null if it is gone. */
+export const openRegisteredStep = (
+  directory: RealDirectory,
+  file: string,
+): RealDirectory | null => {
   const bytes = directory.readFresh(`${layout.laterSteps}/${file}`, RECORD_BYTES_MAX) ?? [];
   const [relative = '', path = ''] = Buffer.from(bytes).toString().split('\0');
-  const downstream = followLink(directory, { relative, path });
+  return followLink(directory, { relative, path });
+};
+
+const readLaterStep = async (directory: RealDirectory, file: string): Promise<LaterStep | null> => {
+  const downstream = openRegisteredStep(directory, file);
   const submission = downstream && (await StoredSubmission.open(downstream));
   if (submission?.isClosed !== false || submission.record.user !== process.getuid?.()) return null;
   const upstreamRoot = realpathSync(directory.root);

@@ -1,4 +1,8 @@
 /** Decides which results of a step are outdated because of changes in its upstream steps. */
+import { unlessExpectedFailure } from '../../base/errors/expected-failures.ts';
+import type { Parameters } from '../../base/records/items/item.ts';
+import { valuesOf } from '../../base/records/items/values.ts';
+import { ItemNames } from '../../base/template/item-names.ts';
 import type { InputFacts } from '../../runner/plan/versions.ts';
 import { type StepRecord } from '../reader/step-record.ts';
 import type { NamedItem } from './earlier-results.ts';
@@ -30,6 +34,34 @@ const byName =
     const words = multiplies === true ? (name ?? '').split(' ') : [name];
     return words.map((_, at) => items.get(words.slice(0, at + 1).join(' '))).find(Boolean)?.reason;
   };
+
+/**
+ * Matches the items of a step with `--name`, by giving each replaced item the names that the step
+ * would give it.
+ */
+const byTemplate = ({ items }: ReplacedResults, template: string): OutdatedExplainer => {
+  const inherited = new Set(
+    [...items.values()].flatMap(({ parameters }) => parameters.map(({ name }) => name)),
+  );
+  // The template may also use columns from the step's own values, or from other upstream jobs.
+  const reasonsByRow = new Map<string, Map<string | null, string>>();
+  return ({ name, parameters = [] }) => {
+    const row = valuesOf(parameters).filter(
+      ({ name: column }) => !inherited.has(column) && template.includes(`{${column}`),
+    );
+    const nameOf = (earlier: string, columns: Parameters): string | null =>
+      unlessExpectedFailure(() => new ItemNames(template).take(earlier, [...columns, ...row], ''));
+    const key = JSON.stringify(row);
+    const reasons =
+      reasonsByRow.get(key) ??
+      new Map(
+        Array.from(items, ([earlier, item]) => [nameOf(earlier, item.parameters), item.reason]),
+      );
+    reasonsByRow.set(key, reasons);
+    // A name that cannot be derived may be any item's.
+    return reasons.get(name ?? '') ?? reasons.get(null);
+  };
+};
 
 const byGroup = (
   { items, whyOtherItems }: ReplacedResults,
@@ -65,5 +97,9 @@ export const createOutdatedExplainer = (
   if (replaced.items.size === 0 && replaced.whyOtherItems === undefined) return null;
   if (!itemSourcesOf(record).includes(link)) return forAll(replaced);
   if (record.gathers) return byGroup(replaced, record);
-  return record.nameTemplate === undefined ? byName(replaced, record) : forAll(replaced);
+  const { nameTemplate } = record;
+  if (nameTemplate === undefined) return byName(replaced, record);
+  return replaced.whyOtherItems === undefined
+    ? byTemplate(replaced, nameTemplate)
+    : forAll(replaced);
 };

@@ -20,7 +20,11 @@ type KnownItem = Pick<UpstreamRow, 'name' | 'origin' | 'parameters'>;
  * items if it is queued. Returns none if the items of its latest run are not known yet, because
  * those of the previous run may have different columns.
  */
-const knownItemsOf = async ({ directory }: EarlierJob, count: number): Promise<KnownItem[]> => {
+const knownItemsOf = async (
+  { directory, isNew }: EarlierJob,
+  count: number,
+): Promise<KnownItem[]> => {
+  if (isNew) return [];
   const activity = await readActivity(directory);
   const known: KnownItem[] = [];
   if (isJobActive(activity)) {

@@ -197,7 +197,7 @@ export const declaredOutputsOpener = (): ((
 export const earlierResultFinder = (step: ResolvedStep): Protected['earlierResultAt'] => {
   const declaredIn = declaredOutputsOpener();
   return async (path, includesAncestors) => {
-    for (const job of jobsOf(step)) {
+    for (const job of jobsOf(step).filter(({ isNew }) => !isNew)) {
       const result =
         (await (await declaredIn(job))?.findOverlappingPath(path, includesAncestors)) ?? null;
       if (result !== null) return `${result}, a result of ${job.name}`;

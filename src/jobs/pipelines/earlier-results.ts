@@ -14,7 +14,7 @@ import { endedResult } from '../reader/results/rows.ts';
 import { openCount } from '../reader/rules/why.ts';
 import { readStep, type Problem, type StepEnd } from '../reader/step-record.ts';
 import { LedgerFollower } from '../../runner/ledger/follower.ts';
-import { lastSelection } from '../../runner/ledger/selection/selections.ts';
+import { lastListedSelection, lastSelection } from '../../runner/ledger/selection/selections.ts';
 import type { EndedItem, ItemChange } from '../../runner/ledger/shard/follower.ts';
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
@@ -35,8 +35,10 @@ import {
   readUpstreamProblems,
   describeRefusedInput,
 } from './problems.ts';
-import { goneError, type EarlierJob } from './step.ts';
+import { goneError, itemSourcesOf, type EarlierJob } from './step.ts';
 import { invariant } from '../../base/errors/assert.ts';
+import { itemStateIn, wasStarted } from '../../runner/plan/plan.ts';
+import { findPredecessors } from '../../runner/plan/versions.ts';
 import { shardOf } from '../../runner/ledger/rules/ledger.ts';
 import { hasStoredFiles, readLinkTargets } from './earlier-files.ts';
 
@@ -107,6 +109,24 @@ export const upstreamRowOf = (ended: EndedItem): UpstreamRow => {
   };
 };
 
+/** What a step needs from an upstream job. `EarlierResults` documents the members. */
+export type UpstreamResults = Pick<
+  EarlierResults,
+  'job' | 'activity' | 'hasEnded' | 'changedKeys' | 'keys' | 'rowsOf' | 'poll' | 'conclude'
+>;
+
+interface ReadingOptions {
+  readonly keyedBy: 'name' | 'origin';
+  readonly warn: (text: string) => void;
+  /**
+   * With `--only`, the names of the job's items that it selects. Any other item that waits because
+   * its input has changed is represented by its previous result.
+   */
+  readonly named?: ReadonlySet<string> | undefined;
+  /** The `endings` that this step recorded about the job in its last run. */
+  readonly lastEndings?: string | undefined;
+}
+
 export class EarlierResults {
   readonly job: EarlierJob;
   /** The job's activity as of the last poll. */
@@ -120,6 +140,7 @@ export class EarlierResults {
   readonly changedKeys = new Set<string>();
   private readonly keyedBy: 'name' | 'origin';
   private readonly warn: (text: string) => void;
+  private readonly options: ReadingOptions;
   private readonly follower: LedgerFollower;
   private readonly members: MemberWatch;
   private readonly records: ResultRecords;
@@ -135,11 +156,14 @@ export class EarlierResults {
   private isLedgerCurrent = false;
   private hasWarnedOfTruncation = false;
   private idleSinceMs: number | null = null;
+  /** The waiting items that are represented by their previous results. Null until they are known. */
+  private represented: Set<string> | null = null;
 
-  constructor(job: EarlierJob, keyedBy: 'name' | 'origin', warn: (text: string) => void) {
+  constructor(job: EarlierJob, options: ReadingOptions) {
     this.job = job;
-    this.keyedBy = keyedBy;
-    this.warn = warn;
+    this.options = options;
+    this.keyedBy = options.keyedBy;
+    this.warn = options.warn;
     this.follower = new LedgerFollower(portsOf(job.directory));
     this.members = new MemberWatch(portsOf(job.directory));
     this.records = new ResultRecords(job.output);
@@ -201,6 +225,8 @@ export class EarlierResults {
     // The ledger has just caught up with the job's latest selection. Until now, `rowsOf` hid all
     // results from the caller, so report them all as new.
     if (this.isLedgerCurrent && !wasCurrent) for (const key of this.keys) this.changedKeys.add(key);
+    if (this.isLedgerCurrent && epoch !== null && !isJobActive(activity))
+      await this.usePreviousResults(epoch);
     if (this.isLedgerCurrent) await this.readOutputs(isJobActive(activity), signal);
     const after = isJobActive(activity) ? activity : await readActivity(directory);
     const isIdle = !isJobActive(after) && after.position === activity.position;
@@ -227,6 +253,25 @@ export class EarlierResults {
     for (const item of [...before.keys(), ...this.corrected.keys()]) {
       const row = this.rows.get(item);
       if (row !== undefined) this.changedKeys.add(row[this.keyedBy]);
+    }
+  }
+
+  private async usePreviousResults(epoch: string): Promise<void> {
+    const { directory } = this.job;
+    const { named } = this.options;
+    if (named === undefined || this.represented !== null) return;
+    const states = this.follower.states();
+    const { isIncomplete } = await lastSelection(directory, epoch);
+    const predecessors = isIncomplete ? [] : await findPredecessors(portsOf(directory), states);
+    this.represented = new Set();
+    for (const [item, predecessor] of predecessors) {
+      const [row, state] = [this.rows.get(predecessor.item), itemStateIn(states, item)];
+      // A command that has started may have overwritten the previous output.
+      if (row === undefined || state === undefined || wasStarted(state) || named.has(row.name))
+        continue;
+      row.isCurrent = true;
+      this.updateUnread(row);
+      this.represented.add(item);
     }
   }
 
@@ -325,12 +370,17 @@ export class EarlierResults {
       return 'was submitted with other inputs and nothing to run; `flockstep run` with those inputs records them';
     if (state === null || !this.isLedgerCurrent) return 'stopped before it listed its inputs';
     if (state.phase === 'done') return null;
-    const left = openCount(state.items);
-    if (left === 0) return 'stopped before it had all its inputs';
+    const represented = this.represented ?? new Set();
+    const left = openCount(state.items) - represented.size;
+    if (left === 0) return represented.size > 0 ? null : 'stopped before it had all its inputs';
     const names = this.follower
       .states()
       .flatMap(({ items, pending, leased, committing }) =>
-        [leased, committing, pending].flatMap(([first, second]) =>
+        [
+          leased,
+          committing,
+          represented.size === 0 ? pending : [...pending].filter((item) => !represented.has(item)),
+        ].flatMap(([first, second]) =>
           [first, second].flatMap((item) =>
             item === undefined ? [] : (items.get(item)?.name ?? item),
           ),
@@ -358,12 +408,25 @@ export class EarlierResults {
 
   /**
    * Warns about done items outside the last selection. A job may have been run on several sets of
-   * inputs, and only the last set is current.
+   * inputs, and only the last set is current. A step that has run before warns only about items
+   * that the job has just dropped from its own inputs.
    */
-  private warnOfLeftOut(): void {
+  private async warnOfLeftOut(endings: string): Promise<void> {
+    const { directory } = this.job;
+    const { lastEndings } = this.options;
+    const states = this.follower.states();
     const rows = [...this.rows.values()];
     const current = new Set(rows.filter((row) => row.isCurrent).map(({ origin }) => origin));
-    const others = rows.filter(({ isFailed, origin }) => !isFailed && !current.has(origin));
+    let others = rows.filter(({ isFailed, origin }) => !isFailed && !current.has(origin));
+    if (others.length > 0 && lastEndings !== undefined) {
+      if (endings === lastEndings || itemSourcesOf(await readStep(directory)).length > 0) return;
+      const previous = await lastListedSelection(
+        directory,
+        this.follower.epoch ?? '',
+        states[0]?.selection,
+      );
+      others = others.filter(({ item }) => (itemStateIn(states, item)?.selection ?? 0) >= previous);
+    }
     const names = [...new Map(others.map(({ origin, name }) => [origin, name])).values()];
     if (names.length > 0)
       this.warn(
@@ -406,7 +469,8 @@ export class EarlierResults {
     const fail = (text: string): void => void problems.push(problem('failed', text));
     const refusal = await describeRefusedInput(activity);
     if (refusal !== null) fail(`${name} ${refusal}`);
-    if (why === null && problems.length === 0) this.warnOfLeftOut();
+    const endings = await itemOutcomesDigest(activity, this.follower.states());
+    if (why === null && problems.length === 0) await this.warnOfLeftOut(endings);
     if (why !== null) problems.push(problem('unfinished', `${name} ${why}`));
     else if (lost.length > 0)
       fail(
@@ -417,7 +481,6 @@ export class EarlierResults {
         `${plural(failed.length, 'item')} failed in ${name}: ${namesText(failed)} ` +
           '(--retry-failed in that step runs them again)',
       );
-    const endings = await itemOutcomesDigest(activity, this.follower.states());
     const refused = refusal === null ? [] : [REFUSED_INPUT];
     const missing = [...lacking, ...refused, ...(await this.readInheritedMissing())];
     return { read: { position: activity.position, endings }, problems, missing };

@@ -2,10 +2,13 @@
 import type { EnteredJob, ScanShare } from '../../base/ports/inputs.ts';
 import { type Log, FOR_PEOPLE } from '../../base/ports/log.ts';
 import { RealClock } from '../../host/process/clock.ts';
-import { isJobActive } from './activity.ts';
-import type { EarlierResults } from './earlier-results.ts';
+import { isJobActive, readActivity, type JobActivity } from './activity.ts';
+import { EarlierResults, type UpstreamResults } from './earlier-results.ts';
+import { ForecastResults, type Forecast } from './forecast.ts';
+import type { ItemScope } from '../../runner/ledger/rules/scope.ts';
+import type { NoticeFields } from '../../runner/plan/advice.ts';
 import type { StepStorage } from './lists.ts';
-import type { ResolvedStep } from './step.ts';
+import type { EarlierJob, ResolvedStep } from './step.ts';
 
 /** The bounds of the polling interval, which grows while there are no new results. */
 const POLL_MS = { least: 250, most: 4_000 };
@@ -21,19 +24,65 @@ export interface ScanContext {
   readonly job: EnteredJob | null;
   readonly log: Log;
   /** Prints each distinct warning once, even with --quiet. */
-  readonly warn: (text: string) => void;
+  readonly warn: (text: string, fields?: NoticeFields) => void;
+  readonly scope?: ItemScope | undefined;
+  /** In a dry run, what the upstream jobs that are new or outdated would compute. */
+  readonly forecasts?: ReadonlyMap<EarlierJob, Forecast> | undefined;
+  /** The `endings` of each upstream job, by its name, as the step's last run has recorded them. */
+  readonly lastEndings?: ReadonlyMap<string, string> | undefined;
   /** This master's share of the inputs to list, with the scan's abort signal and callbacks. */
   readonly share: ScanShare;
   /** Runs a file operation, and retries it after a file server outage. */
   readonly persist: NonNullable<ScanShare['persist']>;
 }
 
+const waitingText = ({ name }: EarlierJob, { kind }: JobActivity): string =>
+  `waiting for results from '${name}', which is ${kind}`;
+
+/** Waits until none of the jobs is running, queued or paused. */
+export const awaitUpstreamEnd = async (
+  jobs: readonly EarlierJob[],
+  notify: (text: string) => void,
+): Promise<void> => {
+  for (const job of jobs) {
+    let shown = '';
+    for (let pauseMs = POLL_MS.least; ; pauseMs = Math.min(POLL_MS.most, POLL_GROWTH * pauseMs)) {
+      const activity = await readActivity(job.directory);
+      if (!isJobActive(activity)) break;
+      const text = waitingText(job, activity);
+      if (text !== shown) notify((shown = text));
+      await new RealClock().sleep(pauseMs);
+    }
+  }
+};
+
+export const openUpstream = (
+  job: EarlierJob,
+  keyedBy: 'name' | 'origin',
+  { warn, scope, forecasts, lastEndings }: ScanContext,
+): UpstreamResults => {
+  const options = {
+    keyedBy,
+    warn,
+    named: scope?.upstream?.get(job.directory.root),
+    lastEndings: lastEndings?.get(job.name),
+  };
+  const forecast = forecasts?.get(job);
+  if (forecast === undefined) return new EarlierResults(job, options);
+  return new ForecastResults(
+    job,
+    job.isNew ? null : new EarlierResults(job, options),
+    forecast,
+    keyedBy,
+  );
+};
+
 /**
  * Yields after each poll. Each job's `changedKeys` set then identifies the items with new results,
  * and is cleared when the generator resumes.
  */
 export async function* followUpstreamJobs(
-  earlier: readonly EarlierResults[],
+  earlier: readonly UpstreamResults[],
   { storage, log, persist, share: { signal } }: ScanContext,
 ): AsyncGenerator<void> {
   const clock = new RealClock();
@@ -46,7 +95,7 @@ export async function* followUpstreamJobs(
     if (storage === null || earlier.every(({ hasEnded }) => hasEnded)) return;
     for (const { job, activity } of earlier) {
       if (activity === null || !isJobActive(activity)) continue;
-      const text = `waiting for results from '${job.name}', which is ${activity.kind}`;
+      const text = waitingText(job, activity);
       if (!logged.has(text)) log.info(FOR_PEOPLE, text);
       logged.add(text);
     }

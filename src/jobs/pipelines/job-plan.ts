@@ -4,6 +4,7 @@
  */
 import { isExpectedFailure, onFailure } from '../../base/errors/expected-failures.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
+import { HASHED_BYTES_MAX } from '../../base/records/limits.ts';
 import { printable } from '../../base/strings/words.ts';
 import { countsOf } from '../../runner/ledger/rules/counts.ts';
 import {
@@ -154,10 +155,12 @@ const replacedIn = async (plan: JobPlan): Promise<ReplacedResults> => {
   const { name, job, facts, whyOtherItems } = plan;
   const items: ReplacedResults['items'] = new Map();
   if (!mayHaveChanges(facts)) return { items, whyOtherItems };
-  await visitCurrent(job, ({ item, input, state }) => {
+  const hasPredecessor = (item: string): boolean => facts.predecessors.has(item);
+  const add = ({ item, input, state }: StoredItem): void => {
     const found = planItem(item, state, facts);
+    // With --only, a later step may have read the predecessor of a waiting item.
     const isUnchanged =
-      found.state !== 'outdated' && found.state !== 'edited' && found.state !== 'lost';
+      !['outdated', 'edited', 'lost'].includes(found.state) && !hasPredecessor(item);
     // If an input has reverted to an older version, the next run reuses that version's stored
     // result. The item then counts as up to date, but downstream steps still receive a different
     // result, so report the change of input.
@@ -166,7 +169,8 @@ const replacedIn = async (plan: JobPlan): Promise<ReplacedResults> => {
     const inherited = reasons.find(({ kind }) => kind === 'earlier-step')?.text;
     const reason = inherited ?? describeOutdatedStep(name, reasonsText(reasons));
     items.set(input.name ?? item, { parameters: input.parameters ?? [], reason });
-  });
+  };
+  await visitCurrent(job, add, hasPredecessor);
   return { items, whyOtherItems };
 };
 
@@ -237,6 +241,18 @@ export class PlanReader {
     return { ...own, ...unread, name, earlier, unreadable, whyOtherItems };
   }
 }
+
+/**
+ * A run checks an upstream step's input files only if the step has at most this many items, because
+ * each costs a file server request.
+ */
+const COMPARED_BY_RUN_MAX = 1000;
+
+/** Creates the reader with which a run examines its upstream steps. */
+export const createReaderForRun = (): PlanReader =>
+  new PlanReader({
+    earlierBytesMax: (items) => (items > COMPARED_BY_RUN_MAX ? 0 : HASHED_BYTES_MAX),
+  });
 
 /** Formats the warning for an unreadable upstream step. Rethrows programming errors. */
 export const unreadableText = (error: unknown): string => {

@@ -2,10 +2,9 @@
  * Builds the messages that read-only commands print about outdated, lost and edited results, from
  * the job's plan (the computed state of each item). These messages never affect the exit status.
  */
-import { HASHED_BYTES_MAX } from '../../base/records/limits.ts';
 import { printable } from '../../base/strings/words.ts';
 import { collectDoubts, describeDoubts } from '../../runner/changes/rules/doubts.ts';
-import { purposeText } from '../../runner/plan/advice.ts';
+import { purposeText, type PlanWarning } from '../../runner/plan/advice.ts';
 import { buildPlanNotices } from '../../runner/plan/notices.ts';
 import { mayHaveChanges } from '../../runner/plan/plan.ts';
 import { hasReason } from '../../runner/plan/reasons.ts';
@@ -13,7 +12,7 @@ import { locateJob } from '../reader/locate.ts';
 import { isAnyMasterAlive, readLosses } from '../reader/states/job-facts.ts';
 import { SuggestedCommands } from '../reader/states/suggested-commands.ts';
 import type { NamedJob } from './earlier-states.ts';
-import { PlanReader, itemPlanIn, unreadableText, type JobPlan } from './job-plan.ts';
+import { createReaderForRun, itemPlanIn, unreadableText, type JobPlan } from './job-plan.ts';
 
 export interface PlanMessage {
   /**
@@ -24,13 +23,9 @@ export interface PlanMessage {
   readonly text: string;
   /** One line per remedy, such as "to keep it: flockstep run …". */
   readonly remedies: readonly string[];
+  /** What the step that the message concerns would call it in its own run (`NoticeFields`). */
+  readonly subject?: string;
 }
-
-/**
- * A run checks an upstream step's input files only if the step has at most this many items, because
- * each costs a file server request.
- */
-const COMPARED_BY_RUN_MAX = 1000;
 
 const RERUN_LATER_STEPS_ADVICE = 'then run the later steps again in order, with --rerun changed';
 
@@ -85,9 +80,10 @@ const ownMessages = async (plan: JobPlan, isEarlier: boolean): Promise<PlanMessa
     ...notices
       .filter(({ reasons }) => !(isEarlier && hasReason(reasons, 'earlier-step')))
       .filter(({ state }) => !(isRunning && state === 'waiting'))
-      .map(({ state, count, text, advice }): PlanMessage => ({
+      .map(({ state, count, text, subject: items, advice }): PlanMessage => ({
         kind: state === 'lost' || state === 'edited' ? state : 'outdated',
         text,
+        subject: items,
         remedies: isRunning
           ? []
           : advice.map((each) => `${purposeText(each, count)}: ${commands.commandFor(each)}`),
@@ -128,8 +124,9 @@ const messagesOfEarlier = async (plan: JobPlan): Promise<PlanMessage[]> => {
   const { doubted, gone } = collectDoubts(facts.states, facts.verdicts);
   const step = `the earlier step '${name}'`;
   return [
-    ...messages.map(({ text, remedies }): PlanMessage => ({
+    ...messages.map(({ text, remedies, subject = text }): PlanMessage => ({
       kind: 'outdated',
+      subject,
       text: `in ${step}, ${text}`,
       remedies: [...remedies, RERUN_LATER_STEPS_ADVICE],
     })),
@@ -137,10 +134,14 @@ const messagesOfEarlier = async (plan: JobPlan): Promise<PlanMessage[]> => {
     ...describeDoubts(
       { doubted, unlisted: [], gone: [] },
       `the command line that ran '${name}'`,
-    ).map((text) => messageWithoutRemedy('doubt', `in ${step}, ${text}`)),
-    ...describeDoubts({ doubted: [], unlisted: [], gone }).map((text) =>
-      messageWithoutRemedy('doubt', `in ${step}, flockstep ${text}`),
-    ),
+    ).map((text) => ({
+      ...messageWithoutRemedy('doubt', `in ${step}, ${text}`),
+      subject: describeDoubts({ doubted, unlisted: [], gone: [] }).join(),
+    })),
+    ...describeDoubts({ doubted: [], unlisted: [], gone }).map((text) => ({
+      ...messageWithoutRemedy('doubt', `in ${step}, flockstep ${text}`),
+      subject: text,
+    })),
   ];
 };
 
@@ -166,16 +167,24 @@ export const messagesOfPlan = async (plan: JobPlan): Promise<PlanMessage[]> => [
  * Returns the warnings that a step prints about these upstream jobs, such as that their results are
  * outdated.
  */
-export const warningsOfEarlierSteps = async (jobs: readonly NamedJob[]): Promise<string[]> => {
-  const reader = new PlanReader({
-    earlierBytesMax: (items) => (items > COMPARED_BY_RUN_MAX ? 0 : HASHED_BYTES_MAX),
-  });
+export const warningsOfEarlierSteps = async (jobs: readonly NamedJob[]): Promise<PlanWarning[]> => {
+  const reader = createReaderForRun();
   try {
     const plans: (JobPlan | null)[] = [];
     for (const job of jobs) plans.push(await reader.readEarlier(job));
-    const messages = await messagesOfSteps(plans.filter((plan) => plan !== null));
-    return messages.flatMap(({ text, remedies }) => [text, ...remedies]).map(printable);
+    const warnings: PlanWarning[] = [];
+    for (const plan of inStepOrder(plans.filter((each) => each !== null)))
+      for (const message of await messagesOfEarlier(plan)) {
+        const { text, remedies, subject = text } = message;
+        warnings.push({
+          text: printable(text),
+          remedies,
+          subject,
+          earlierStep: plan.job.directory.root,
+        });
+      }
+    return warnings;
   } catch (error) {
-    return [unreadableText(error)];
+    return [{ text: unreadableText(error) }];
   }
 };

@@ -7,6 +7,7 @@ import { storeStep, type Problem, type StepEnd } from '../reader/step-record.ts'
 import type { ScanEntry } from '../../base/ports/inputs.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { ScanContext } from './following.ts';
+import { announceStep } from './related-jobs.ts';
 import { storeList } from './lists.ts';
 import { warningsOfEarlierSteps } from './plan-messages.ts';
 import { distinctProblems } from './problems.ts';
@@ -50,7 +51,9 @@ const conclude = async (
 ): Promise<Problem[]> => {
   const { step, storage, warn, persist } = context;
   const problems = distinctProblems([...findings.problems, ...(versions.end?.problems ?? [])]);
-  for (const text of await persist(() => warningsOfEarlierSteps(jobsOf(step)))) warn(text);
+  const existing = jobsOf(step).filter(({ isNew }) => !isNew);
+  for (const { text, ...fields } of await persist(() => warningsOfEarlierSteps(existing)))
+    warn(text, fields);
   const list = missing.length > 0 && { missing: await persist(() => storeList(storage, missing)) };
   await storeStepRecord(context, versions, {
     read: [...read, ...(versions.end?.read ?? [])],
@@ -65,6 +68,7 @@ export async function* scanStep(context: ScanContext, sources: Sources): AsyncGe
   const isRoot = share.rank === 0;
   if (isRoot) await storeStepRecord(context);
   else if (step.from.length > 0) return;
+  if (isRoot && context.storage !== null) await announceStep(step, context.storage.directory);
   const versions = await sources.versions();
   if (versions === null) return;
   const isBlocked = tagOf(versions) === null;

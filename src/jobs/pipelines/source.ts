@@ -37,12 +37,14 @@ import {
   type SharedVersions,
 } from './shared/versions.ts';
 import { allEntries } from './step-inputs.ts';
-import type { OwnDirectories, ResolvedStep } from './step.ts';
+import { jobsOf, type EarlierJob, type OwnDirectories, type ResolvedStep } from './step.ts';
+import { readForecasts } from './forecast.ts';
+import { onFailure } from '../../base/errors/expected-failures.ts';
 import { findUsedColumns, type StepCommand } from './used-columns.ts';
 import { valuesOf } from '../../base/records/items/values.ts';
 import { invariant } from '../../base/errors/assert.ts';
 import { resolveFinalLink, isCoordination } from '../reader/locate.ts';
-import { readStep, type Problem } from '../reader/step-record.ts';
+import { readStep, type Problem, type StepRecord } from '../reader/step-record.ts';
 import { NOT_COUNTED } from '../../base/records/items/failure-reasons.ts';
 
 /**
@@ -84,7 +86,8 @@ type Scan = (share: ScanShare) => AsyncIterable<ScanEntry>;
  * The step's settings and caches, which last as long as the process. The inherited `directory` and
  * `output` are this step's coordination and output directories, which need not exist yet.
  */
-interface StepState extends Pick<ScanContext, 'step' | 'log' | 'warn'>, OwnDirectories {
+interface StepState
+  extends Pick<ScanContext, 'step' | 'log' | 'warn' | 'scope' | 'lastEndings'>, OwnDirectories {
   readonly source: StepCommand;
   readonly onValues: (parameters: Parameters) => void;
   /** The prepared `--with` inputs, by epoch and selection. */
@@ -94,7 +97,15 @@ interface StepState extends Pick<ScanContext, 'step' | 'log' | 'warn'>, OwnDirec
   /** The upstream problems and `--with` versions that the last scan found. */
   problems?: readonly Problem[];
   versions?: SharedVersions | null;
+  /** In a dry run, what the upstream jobs would compute, and the items that depend on each. */
+  forecasts?: ScanContext['forecasts'];
+  readonly dependents: Map<EarlierJob, Set<string>>;
 }
+
+const readLastRecord = async (directory: string): Promise<StepRecord | null> =>
+  isCoordination(directory)
+    ? readStep(openCoordinationForReading(resolveFinalLink(directory)))
+    : null;
 
 /**
  * For a dry run, lists the upstream problems and the `--with` inputs changed since the last run.
@@ -104,12 +115,12 @@ const previewOf = async ({
   directory,
   problems = [],
   versions,
+  forecasts = new Map(),
+  dependents,
 }: StepState): Promise<StepPreview> => {
-  const isCompared = step.shared.length > 0 && isCoordination(directory);
-  const last = isCompared
-    ? await readStep(openCoordinationForReading(resolveFinalLink(directory)))
-    : null;
-  const changed = step.shared.filter(({ name }) => {
+  const last = step.shared.length > 0 ? await readLastRecord(directory) : null;
+  const changed = step.shared.filter(({ name, job }) => {
+    if (job !== null && forecasts.has(job)) return false;
     const [before, now] = [last, versions].map((all) =>
       all?.with?.find((each) => each.name === name),
     );
@@ -118,6 +129,16 @@ const previewOf = async ({
   return {
     problems: problems.map(({ text }) => text),
     changed: changed.map(({ name, given }) => `${given} (${describeWithOption(name)})`),
+    awaited: Array.from(forecasts, ([job, { hasUnknownItems }]) => {
+      const isShared = !step.from.includes(job);
+      return {
+        name: job.name,
+        isNew: job.isNew === true,
+        hasUnknownItems:
+          hasUnknownItems && !isShared && !(step.gathers && step.groupBy === undefined),
+        dependents: isShared ? 'all' : (dependents.get(job) ?? new Set()),
+      };
+    }),
   };
 };
 
@@ -156,6 +177,8 @@ class StepInJob implements EnteredStep {
   async *scan(share: ScanShare, own: Scan): AsyncGenerator<ScanEntry> {
     const { state, job } = this;
     const { persist = (action) => action() } = share;
+    if (state.step.previewOf !== undefined)
+      state.forecasts ??= await readForecasts(state.step, state.scope);
     const context = {
       ...state,
       job,
@@ -168,6 +191,11 @@ class StepInJob implements EnteredStep {
       rows: () => this.rows(context, own),
       own: () => own(share),
       onValues: state.onValues,
+      onDependent: ({ origin }, earlier) =>
+        state.dependents.set(
+          earlier,
+          (state.dependents.get(earlier) ?? new Set<string>()).add(origin),
+        ),
       withKey: (input) => this.withKey(input),
       findUsedColumns: () => findUsedColumns(state.source),
       onProblems: (problems) => (state.problems = problems),
@@ -241,20 +269,37 @@ class StepInJob implements EnteredStep {
   }
 }
 
-export const stepSource = (
+/** Reads how the step's last run found its upstream jobs. Only a notice depends on this. */
+const readLastEndings = async (directory: string): Promise<Map<string, string>> => {
+  const { from = [], end } = (await readLastRecord(directory).catch(onFailure(null))) ?? {};
+  return new Map(end?.read.map(({ endings }, at) => [from[at]?.name ?? '', endings]));
+};
+
+export const stepSource = async (
   step: ResolvedStep,
   own: OwnDirectories,
-  source: StepCommand,
+  source: StepCommand & Pick<ScanContext, 'scope'>,
   log: Log,
   namesFile: NamesFile,
-): StepSource => {
+): Promise<StepSource> => {
   const warned = new Set<string>();
-  const warn = (text: string): void => {
-    if (!warned.has(text)) log.warn(DESPITE_QUIET, text);
+  const warn: ScanContext['warn'] = (text, fields) => {
+    if (!warned.has(text)) log.warn({ ...DESPITE_QUIET, ...fields }, text);
     warned.add(text);
   };
   const onValues = valuesChecker(source, log, namesFile);
-  const state: StepState = { ...own, step, source, log, warn, onValues, prepared: new Map() };
+  const state: StepState = {
+    ...own,
+    step,
+    source,
+    log,
+    warn,
+    onValues,
+    prepared: new Map(),
+    dependents: new Map(),
+    scope: source.scope,
+    lastEndings: jobsOf(step).length === 0 ? undefined : await readLastEndings(own.directory),
+  };
   return {
     hasResults: step.from.length > 0,
     enter: (job, epoch) => new StepInJob(state, job, epoch),

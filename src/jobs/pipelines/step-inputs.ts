@@ -6,13 +6,14 @@
  * Items cannot be removed from a selection. If an upstream result is replaced after it has become
  * an item, the step therefore ends as unfinished, and its next run makes a new selection.
  */
+import { hash } from 'node:crypto';
 import { yieldIfDue } from '../../host/fs/listing.ts';
 import type { Problem, StepEnd } from '../reader/step-record.ts';
 import type { FoundInput, ScanEntry } from '../../base/ports/inputs.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
 import { plural } from '../../base/strings/words.ts';
 import { Corrections, type CorrectionSources } from './corrections.ts';
-import { EarlierResults, type Conclusion, type NamedItem } from './earlier-results.ts';
+import type { Conclusion, NamedItem, UpstreamResults } from './earlier-results.ts';
 import {
   groupResults,
   groupValueOf,
@@ -27,7 +28,9 @@ import {
 } from './items.ts';
 import { isUnfinished, namesText, problem } from './problems.ts';
 import { numberIn } from '../../base/records/items/values.ts';
-import { followUpstreamJobs, type ScanContext } from './following.ts';
+import { followUpstreamJobs, openUpstream, type ScanContext } from './following.ts';
+import { isForecastRow } from './forecast.ts';
+import type { EarlierJob } from './step.ts';
 import { Product } from './product.ts';
 
 export interface ItemSources extends CorrectionSources {
@@ -35,6 +38,8 @@ export interface ItemSources extends CorrectionSources {
   readonly rows: () => Promise<readonly ScanEntry[] | null>;
   /** Called with the parameters of each item. */
   readonly onValues: (parameters: Parameters) => void;
+  /** In a dry run, called for each item that awaits new results of the `--from` job. */
+  readonly onDependent?: (item: StepItem, job: EarlierJob) => void;
 }
 
 /** The combined conclusions about all `--from` jobs. `read` has one entry per job. */
@@ -54,7 +59,7 @@ export const inputsAmong = (entries: readonly ScanEntry[]): FoundInput[] =>
 export class StepScan {
   private readonly context: ScanContext;
   private readonly sources: ItemSources;
-  private readonly earlier: readonly EarlierResults[];
+  private readonly earlier: readonly UpstreamResults[];
   /** The name of each upstream job's subdirectory in `{}`. Empty if there is only one job. */
   private readonly labels: readonly string[];
   private readonly corrections: Corrections;
@@ -65,13 +70,13 @@ export class StepScan {
   private missing: NamedItem[] = [];
 
   constructor(context: ScanContext, sources: ItemSources) {
-    const { step, warn } = context;
+    const { step } = context;
     this.context = context;
     this.sources = sources;
     this.labels = subdirectoryNamesOf(step);
     this.corrections = new Corrections(context, sources);
     const keyedBy = step.from.length === 1 ? 'origin' : 'name';
-    this.earlier = step.from.map((job) => new EarlierResults(job, keyedBy, warn));
+    this.earlier = step.from.map((job) => openUpstream(job, keyedBy, context));
   }
 
   /**
@@ -93,7 +98,11 @@ export class StepScan {
     const matches = await this.allMatches();
     const groups = step.gathers ? this.completeGroups(matches) : null;
     for (const group of groups ?? [])
-      yield* this.offer(await persist(() => itemOfGroup(group, this.labels, storage)), product);
+      yield* this.offer(
+        await persist(() => itemOfGroup(group, this.labels, storage)),
+        product,
+        group.matches,
+      );
     await share.flush?.('all');
     const expected = (groups ?? matches).length * product.itemsPerResult;
     if (storage !== null && ((await job?.countSelected?.()) ?? 0) > expected) {
@@ -125,14 +134,34 @@ export class StepScan {
     for (const match of matches.toSorted(
       ([a], [b]) => numberIn(a.parameters) - numberIn(b.parameters) || 0,
     ))
-      yield* this.offer(itemOfMatch(match, this.labels), product);
+      yield* this.offer(itemOfMatch(match, this.labels), product, [match]);
   }
 
-  private async *offer(base: StepItem, product: Product): AsyncGenerator<ScanEntry> {
-    if (this.offered.has(base.id)) return;
-    this.offered.add(base.id);
+  /** In a dry run, the `--from` jobs whose next run would affect an item made of these results. */
+  private awaitedBy(matches: readonly MatchedResults[]): EarlierJob[] {
+    const { step, forecasts } = this.context;
+    if (forecasts === undefined) return [];
+    return step.from.filter((job, at) => {
+      const forecast = forecasts.get(job);
+      if (forecast === undefined) return false;
+      if (step.gathers && (forecast.hasUnknownItems || forecast.changesItems)) return true;
+      return matches.some((match) => isForecastRow(match[at] ?? match[0]));
+    });
+  }
+
+  private async *offer(
+    found: StepItem,
+    product: Product,
+    matches: readonly MatchedResults[],
+  ): AsyncGenerator<ScanEntry> {
+    if (this.offered.has(found.id)) return;
+    this.offered.add(found.id);
+    const awaited = this.awaitedBy(matches);
+    // A group may change although all its known members stay the same.
+    const base = awaited.length === 0 ? found : { ...found, id: hash('sha256', found.id) };
     for (const input of product.itemsOf(base)) {
       this.sources.onValues(input.parameters);
+      for (const job of awaited) this.sources.onDependent?.(input, job);
       if (!(await this.corrections.tryReuse(input))) yield* this.yieldIfIncluded(input);
     }
   }

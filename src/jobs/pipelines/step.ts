@@ -4,7 +4,9 @@ import { resolve, join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { StoredSubmission } from '../batch/submission.ts';
 import { isUnnamed } from '../../base/records/shared-names.ts';
-import type { RealDirectory } from '../../host/fs/directory.ts';
+import { COORDINATION_DIRECTORY } from '../../host/fs/job-links.ts';
+import type { EarlierPreview } from './forecast.ts';
+import { RealDirectory } from '../../host/fs/directory.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { requireUtf8RealPath } from '../../host/process/raw-bytes.ts';
 import { isCoordination, locateJob, locateResults } from '../reader/locate.ts';
@@ -36,6 +38,11 @@ export interface StepOptions extends Grouping {
   /** The `--from` directories, as the user typed them. */
   readonly from: readonly string[];
   readonly shared?: readonly Pick<Shared, 'name' | 'given'>[];
+  /**
+   * Set in a dry run, which assumes that the upstream jobs run first, even if they do not exist
+   * yet. Returns what the dry run of the job in this coordination directory has found.
+   */
+  readonly previewOf?: ((directory: string) => EarlierPreview | null) | undefined;
 }
 
 /**
@@ -46,6 +53,8 @@ export interface EarlierJob {
   readonly name: string;
   readonly directory: RealDirectory;
   readonly output: string;
+  /** Only in a dry run: the job does not exist, so its directories must not be read. */
+  readonly isNew?: true;
 }
 
 /** The file, directory or job specified by one `--with` option. */
@@ -63,7 +72,7 @@ export interface StepTable extends Pick<Shared, 'given' | 'path'> {
   readonly sha256: string;
 }
 
-export interface ResolvedStep extends Grouping {
+export interface ResolvedStep extends Grouping, Pick<StepOptions, 'previewOf'> {
   readonly tables?: readonly StepTable[];
   readonly from: readonly EarlierJob[];
   readonly shared: readonly Shared[];
@@ -140,6 +149,16 @@ const earlierJobAt = (name: string, path: string): EarlierJob => {
   return { name, directory, output: locateResults(path, {}).output };
 };
 
+const newJobAt = (name: string): EarlierJob => {
+  const output = realPathOf(resolve(name));
+  return {
+    name,
+    output,
+    directory: new RealDirectory(join(output, COORDINATION_DIRECTORY)),
+    isNew: true,
+  };
+};
+
 const awaitJob = async (name: string): Promise<EarlierJob> => {
   requireUtf8RealPath('--from', name);
   for (let waitedMs = 0; ; waitedMs += POLL_INTERVAL_MS) {
@@ -211,12 +230,15 @@ const mayBecomeJob = async (path: string): Promise<boolean> => {
 const openShared = async (
   { name, given }: Pick<Shared, 'name' | 'given'>,
   own: OwnDirectories,
+  allowsNew: boolean,
 ): Promise<Shared> => {
   const option = isUnnamed(name) ? `--with ${given}` : `--with ${name}=${given}`;
   requireUtf8RealPath('--with', given);
   const path = resolve(given);
   if (isWithin(own.output, path) || isWithin(own.directory, path))
     refuseUsage(`${option}: this job writes to that path, but a job cannot read its own results`);
+  if (allowsNew && !isUnnamed(name) && !existsNow(path))
+    return { name, given, path, job: newJobAt(given) };
   for (
     let waitedMs = 0;
     waitedMs < START_TIMEOUT_MS && (await mayBecomeJob(path));
@@ -259,18 +281,19 @@ export const openStep = async (
   options: StepOptions,
   own: OwnDirectories,
 ): Promise<ResolvedStep> => {
+  const allowsNew = options.previewOf !== undefined;
   const from: EarlierJob[] = [];
   for (const name of options.from) {
     if (resolve(name) === own.output)
       refuseUsage(`--from ${name}: a job cannot read its own results`);
-    const job = await awaitJob(name);
+    const job = allowsNew && (await mayBecomeJob(name)) ? newJobAt(name) : await awaitJob(name);
     if (from.some(({ directory }) => directory.root === job.directory.root))
       refuseUsage(`--from ${name}: this job is specified twice`);
-    await checkNoCycle(job, own.directory, `--from ${name}`);
+    if (!job.isNew) await checkNoCycle(job, own.directory, `--from ${name}`);
     from.push(job);
   }
   const shared: Shared[] = [];
-  for (const each of options.shared ?? []) shared.push(await openShared(each, own));
+  for (const each of options.shared ?? []) shared.push(await openShared(each, own, allowsNew));
   return { ...options, from, shared };
 };
 
@@ -312,6 +335,16 @@ export const findStepToResume = async (dir: string): Promise<ResolvedStep | null
   return record.from.length === 0 ? null : stepOfRecord(directory, record);
 };
 
+/** Describes how a step's items derive from its upstream jobs, as its record would. */
+export const shapeOf = (step: ResolvedStep): StepRecord => {
+  const { from: _from, shared, tables: _tables, previewOf: _previewOf, ...grouping } = step;
+  return {
+    ...grouping,
+    from: jobsOf(step).map(({ name, directory }) => ({ name, path: directory.root, relative: '' })),
+    with: shared.map(({ job, ...each }) => ({ ...each, relative: '', isJob: job !== null })),
+  };
+};
+
 /**
  * Converts a step to the record that is stored in its coordination directory, `own`. Paths are also
  * stored relative to that directory, so that the pipeline can be moved as a whole.
@@ -321,7 +354,7 @@ export const recordOf = (
   own: RealDirectory,
   versions: readonly Pick<SharedLink, 'name' | 'version'>[] = [],
 ): StepRecord => {
-  const { shared, tables = [], ...options } = step;
+  const { shared, tables = [], previewOf: _, ...options } = step;
   const relativePathOf = (path: string): string => relative(realpathSync(own.root), path) || '.';
   const links = shared.map(({ job, ...each }): SharedLink => {
     const version = versions.find(({ name }) => name === each.name)?.version;

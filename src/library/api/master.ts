@@ -100,7 +100,7 @@ export const corpusOptions = async (
   return {
     ...fileOptions,
     ...(step && {
-      step: stepSource(step, directoriesOf(host), options, log, namesFile),
+      step: await stepSource(step, directoriesOf(host), options, log, namesFile),
       outputs: createDeclaredOutputs(host, options, fileOptions, earlierResultFinder(step)),
     }),
     values,

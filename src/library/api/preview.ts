@@ -14,17 +14,19 @@ import {
   createPreviewInputs,
   scanInputs,
   type OnPendingItem,
+  type PendingItem,
   type Preview,
   type PreviewOptions,
 } from '../../host/inputs/preview.ts';
 import { countInScope, isInScope, type ItemScope } from '../../runner/ledger/rules/scope.ts';
 import { buildPlanNotices, type PlanNotice } from '../../runner/plan/notices.ts';
-import { planItem, type PlanFacts } from '../../runner/plan/plan.ts';
+import { planItem, rerunDecisionOf, type PlanFacts } from '../../runner/plan/plan.ts';
 import { reasonsText } from '../../runner/plan/reasons.ts';
 import { findPredecessors } from '../../runner/plan/versions.ts';
+import { withAwaitedSteps, type EarlierStep } from './awaited-steps.ts';
 import { searchPathOf } from './command-ports.ts';
 import { corpusOptions } from './master.ts';
-import type { HostOptions } from '../options/host-options.ts';
+import type { HostOptions, StepHostOptions } from '../options/host-options.ts';
 import type { FoundInput, InputPort, ListedValues, TimeMarks } from '../../base/ports/inputs.ts';
 import { silentLog, type Log } from '../../base/ports/log.ts';
 import { catalogInMemory } from '../../base/ports/sources.ts';
@@ -58,7 +60,7 @@ import { CorrectedInputs } from '../../runner/ledger/selection/corrected-inputs.
 import type { MasterOptions } from '../../runner/master/options.ts';
 import { previewRevision } from '../../runner/ledger/selection/revisions.ts';
 import { PathComparison } from '../../host/inputs/paths/path-states.ts';
-import type { Doubts } from '../../runner/ledger/rules/rerun-decision.ts';
+import type { Doubts } from '../../runner/changes/rules/rerun-decision.ts';
 import {
   checkCanContinue,
   lastSelection,
@@ -69,7 +71,6 @@ import { checkCommand } from '../../host/workers/command/check.ts';
 import { programsOf, textsAsPrograms } from '../../host/workers/command/programs.ts';
 import { identityRuleOf } from '../../base/records/legacy/identity-rule.ts';
 import { commandIdentity } from '../../base/template/template.ts';
-import { mergeRerunDecisions } from '../../runner/changes/rules/finished.ts';
 import { realStore } from '../../jobs/store/store-port.ts';
 import { declarationsOf } from '../../base/template/declared-paths.ts';
 import type { RealCorpus } from '../../host/inputs/corpus.ts';
@@ -84,6 +85,7 @@ import {
   findAbandonedRevision,
   countUnreplacedResults,
 } from '../../runner/ledger/selection/abandoned-rerun.ts';
+import { hasResult } from '../../runner/ledger/rules/selection.ts';
 import { restoreRetained } from '../../runner/ledger/rules/retained.ts';
 
 /** The size of a set of inputs, and a sample of their names. */
@@ -96,6 +98,8 @@ export interface Names {
 export interface RunPreview extends Preview {
   /** Why the upstream steps are incomplete. */
   readonly earlierProblems?: readonly string[];
+  /** The upstream steps that would have to run first. */
+  readonly earlierSteps?: readonly EarlierStep[];
   /** Omitted if the output directory holds no job yet. */
   readonly job?: {
     /** The job's item counts as they would be once the run had listed all its inputs. */
@@ -103,6 +107,10 @@ export interface RunPreview extends Preview {
     /** Names of the inputs that would not run again. */
     readonly done: Names;
     readonly failed: Names;
+    /** The number of done items that `--only` excludes although they are not up to date. */
+    readonly excluded: number;
+    /** Whether the run would leave out items of the previous run. */
+    readonly dropsItems: boolean;
     /**
      * Messages for the user about outdated results. The run would either keep such a result or, if
      * its input has changed, replace it by running a new item.
@@ -162,13 +170,20 @@ const selectInputs = async (
   selector: Selector,
   namesMax: number,
   reopened: Map<string, ItemState>,
+  isExcluded: (item: string, state: ItemState) => boolean,
 ): Promise<
-  Pick<Preview, 'refused'> & { done: Names; failed: Names; oldest: number; listed: ListedValues[] }
+  Pick<Preview, 'refused'> & {
+    excluded: number;
+    done: Names;
+    failed: Names;
+    oldest: number;
+    listed: ListedValues[];
+  }
 > => {
   const listed: ListedValues[] = [];
   const done: Names = { count: 0, first: [] };
   const failed: Names = { count: 0, first: [] };
-  let oldest = Infinity;
+  let [oldest, excluded] = [Infinity, 0];
   const corrected = new CorrectedInputs(selector);
   const stateOf = (item: NewItem): ItemState | undefined => selector.stateOf(selector.keyOf(item));
   const select = async (items: readonly NewItem[]): Promise<void> => {
@@ -183,10 +198,11 @@ const selectInputs = async (
     }
     await corrected.withdrawFailed(items);
     for (const item of items) {
-      const phase = stateOf(item)?.phase;
-      if (phase !== 'done' && phase !== 'committing' && phase !== 'failed') continue;
-      const names = phase === 'failed' ? failed : done;
-      if (names.count++ < namesMax) names.first.push(item.name ?? item.item);
+      const state = stateOf(item);
+      if (state === undefined || (!hasResult(state) && state.phase !== 'failed')) continue;
+      const names = state.phase === 'failed' ? failed : done;
+      if (names === done && isExcluded(selector.keyOf(item), state)) excluded += 1;
+      else if (names.count++ < namesMax) names.first.push(item.name ?? item.item);
     }
   };
   const batch: NewItem[] = [];
@@ -197,7 +213,7 @@ const selectInputs = async (
   };
   const refused = await scanInputs(corpus, take, knownInputsLookup(selector, selector.count));
   await select(batch);
-  return { done, failed, refused, oldest, listed };
+  return { done, failed, excluded, refused, oldest, listed };
 };
 
 type Pending = ItemState & { readonly item: string };
@@ -405,7 +421,9 @@ const describePlan = async (
   const mayName = !feedback && explore === undefined && host.watch !== true;
   const isForcedRerun = rerun === 'all' && scope === undefined;
   return {
-    notices: isForcedRerun ? [] : await buildPlanNotices(ports, facts, { mayNameItems: mayName }),
+    notices: isForcedRerun
+      ? []
+      : await buildPlanNotices(ports, facts, { mayNameItems: mayName, scope }),
     failures: countInScope(scope, states, 'failed'),
     doubts: collectDoubts(states, verdicts),
   };
@@ -436,8 +454,9 @@ const previewInJob = async (
   const restoresResults = continued === null && restoreRetained(states).size > 0;
   const evaluated = await evaluateJob({ ports, epoch, states }, previewedRun.host, options);
   const { judgement } = evaluated;
-  const verdicts = rerun === 'changed' ? mergeRerunDecisions(judgement) : undefined;
-  const rerunRule = { outdated: judgement.outdated, verdicts, scope };
+  const isOutdated = rerunDecisionOf(judgement);
+  const hasChanged = rerun === 'changed' ? isOutdated : undefined;
+  const rerunRule = { outdated: judgement.outdated, hasChanged, scope };
   const storedStates = storedPositionsOf(states);
   const end = await readLogEnd(ports, epoch);
   const heldCancellations = await readHeldCancels(ports, end);
@@ -456,7 +475,13 @@ const previewInJob = async (
   const run = { epoch, selection, inputOptions: corpus.inputOptions() };
   await selectRequested({ ports, run, selector }, end, options);
   const reopened = new Map<string, ItemState>();
-  const { refused, oldest, ...summary } = await selectInputs(corpus, selector, count, reopened);
+  const { refused, oldest, ...summary } = await selectInputs(
+    corpus,
+    selector,
+    count,
+    reopened,
+    (item, state) => scope !== undefined && isOutdated(item, state),
+  );
   if (continued !== null && retryFailed) await selector.retryFailed();
   if (continued === null) await warnOfAbandonedRerun(evaluated);
   if (onOpen !== undefined) reportUnfinished(states, onOpen, scope);
@@ -474,6 +499,7 @@ const previewInJob = async (
       counts: countsOf(states),
       isSameSelection: !previousSelection.isIncomplete && hasSameItems && hasSameRefusalStatus,
       restoresResults,
+      dropsItems: items < previousSelection.items,
       ...summary,
       timeMarks,
       ...(await describePlan(evaluated, facts, previewedRun)),
@@ -489,7 +515,7 @@ const previewInJob = async (
  * has to run. Throws the same errors as openHost.
  */
 export const previewHost = async (
-  host: HostOptions,
+  host: StepHostOptions,
   options: MasterOptions,
   count: number,
   onOpen?: OnPendingItem,
@@ -503,9 +529,16 @@ export const previewHost = async (
   };
   checkCommand(options, searchPathOf(host));
   const stored = await findStoredJob(inputs.directory, host.log ?? silentLog);
+  const open: PendingItem[] = [];
+  const noteOpen: OnPendingItem = (parameters, item) => {
+    open.push(item);
+    onOpen?.(parameters, item);
+  };
+  const visit = host.step?.previewOf === undefined ? onOpen : noteOpen;
   const found = await (stored === null
-    ? preview(inputs, count, onOpen, options.scope)
-    : previewInJob(stored, { inputs, options, host }, count, onOpen));
+    ? preview(inputs, count, visit, options.scope)
+    : previewInJob(stored, { inputs, options, host }, count, visit));
   const step = await inputs.step?.previewed();
-  return step === undefined ? found : { ...found, earlierProblems: step.problems };
+  if (step === undefined) return found;
+  return { ...withAwaitedSteps(found, step.awaited, open, count), earlierProblems: step.problems };
 };

@@ -5,7 +5,7 @@
 import type { CheckDeclaredPath, PathComparisonPort } from '../../base/ports/inputs.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { LostAttempts, StorePort } from '../../base/ports/store.ts';
-import type { RerunDecision } from '../ledger/rules/rerun-decision.ts';
+import type { RerunDecision } from './rules/rerun-decision.ts';
 import type { FinishedFacts, LimitMismatches } from './rules/finished.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import { findLimitMismatch, type CommandLimits } from './rules/command-limits.ts';

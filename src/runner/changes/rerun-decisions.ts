@@ -26,7 +26,7 @@ import { visitFinishedItems, type FoundCompletion } from '../ledger/finished-ite
 import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
 import type { RevisionRequest } from '../ledger/rules/revisions.ts';
 import { pathsExemptedBy, PathRule, withDeclared } from './rules/path-rule.ts';
-import type { RerunDecision, Doubts } from '../ledger/rules/rerun-decision.ts';
+import type { RerunDecision, Doubts } from './rules/rerun-decision.ts';
 import { editedPrograms, hasSetup, isFromSetup } from '../ledger/rules/programs.ts';
 import { JobPaths, type ComparedAttempt } from './rules/job-paths.ts';
 import { isSelected } from '../ledger/rules/selection.ts';

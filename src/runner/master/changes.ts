@@ -4,7 +4,7 @@
  */
 import type { Ledger } from '../ledger/ledger.ts';
 import type { JobRevision } from '../ledger/rules/revisions.ts';
-import type { RerunDecision } from '../ledger/rules/rerun-decision.ts';
+import type { RerunDecision } from '../changes/rules/rerun-decision.ts';
 import {
   hasUnfinished,
   isMarked,
@@ -19,10 +19,10 @@ import { readCurrentPrograms, type DependenciesContext } from '../changes/attemp
 import { warningsOfRun } from '../plan/advice.ts';
 import { changeEvents } from '../plan/events.ts';
 import { buildPlanNotices } from '../plan/notices.ts';
-import { mayHaveChanges, type PlanFacts } from '../plan/plan.ts';
+import { mayHaveChanges, rerunDecisionOf, type PlanFacts } from '../plan/plan.ts';
 import { findPredecessors } from '../plan/versions.ts';
 import type { Membership } from './membership.ts';
-import { mergeRerunDecisions, type FinishedFacts } from '../changes/rules/finished.ts';
+import { NOTHING_FOUND, type FinishedFacts } from '../changes/rules/finished.ts';
 import { isResident } from '../../base/template/resident.ts';
 import type { FindConflict, ListedValues, OutputChanges } from '../../base/ports/inputs.ts';
 import type { Lease } from '../../base/records/items/item.ts';
@@ -62,8 +62,8 @@ export interface ListedRun {
 }
 
 export class Changes {
-  /** The per-item decisions for `--rerun changed`. Populated before any input is selected. */
-  private readonly verdicts = new Map<string, RerunDecision>();
+  /** The plan's decisions for `--rerun changed`. Made before any input is selected. */
+  private hasChanged: NonNullable<RerunRule['hasChanged']> = () => false;
   /**
    * The `{#}` of each done item. Needed only in a rerun whose commands use `{#}`, and populated
    * before any input is selected.
@@ -135,20 +135,24 @@ export class Changes {
   }
 
   /**
-   * Returns the maps that the ledger consults when it reruns items. They are empty until `load`
-   * populates them. Call this once, before `load`.
+   * Returns what the ledger consults when it reruns items. It is complete only after `load`. Call
+   * this once, before `load`.
    */
-  rerunRule({ revisions }: JobRevision): Pick<RerunRule, 'verdicts' | 'numbers'> {
+  rerunRule(revision: JobRevision): Pick<RerunRule, 'hasChanged' | 'numbers'> {
+    const { revisions } = revision;
     const { options } = this.firstMembership;
     // Check earlier versions of the command for `{#}` too, because the user may return to one.
     const wasNumbered = revisions.some(({ command }) => command.includes('{#}'));
     if (options.rerun !== undefined && (wasNumbered || usesNumber(options)))
       this.numbers = new Map();
-    return { verdicts: this.verdicts, numbers: this.numbers };
+    if (revisions.at(-1)?.rerun !== 'changed') return { numbers: this.numbers };
+    // A master that cannot compare files never loads anything, and goes by the commands alone.
+    this.hasChanged = rerunDecisionOf({ ...revision, ...NOTHING_FOUND });
+    return { hasChanged: (item, state) => this.hasChanged(item, state), numbers: this.numbers };
   }
 
   /**
-   * Notes where the ledger ended before this run, and populates the maps that `rerunRule` returned.
+   * Notes where the ledger ended before this run, and completes the rule that `rerunRule` returned.
    * Call this once the ledger is recovered.
    */
   async load(ledger: Ledger): Promise<void> {
@@ -190,14 +194,11 @@ export class Changes {
 
   private async loadRerunDecisions(ledger: Ledger): Promise<void> {
     const evaluation = await this.evaluate(ledger);
-    const verdicts = evaluation === null ? [] : mergeRerunDecisions(evaluation);
-    this.verdicts.clear();
-    for (const [item, decision] of verdicts) {
-      // A joining master must not rerun items that the others have already run in this run.
-      const ranInThisRun =
-        !ledger.isFounder && ledger.item(item)?.round === this.revision().revision;
-      if (!ranInThisRun) this.verdicts.set(item, decision);
-    }
+    if (evaluation === null) return;
+    const hasChanged = rerunDecisionOf(evaluation);
+    // A joining master must not rerun items that the others have already run in this run.
+    const ownRevision = ledger.isFounder ? null : this.revision().revision;
+    this.hasChanged = (item, state) => state.round !== ownRevision && hasChanged(item, state);
   }
 
   /**
@@ -257,12 +258,7 @@ export class Changes {
         doubted !== undefined && this.earlierResults?.verdicts.get(item)?.token !== token;
       const verdicts = new Map([...latestDecisions].filter(isNew));
       if ([...verdicts.values()].some(({ edited }) => edited.length > 0)) {
-        const before = this.earlierResults ?? {
-          ...this.revision(),
-          verdicts,
-          losses: new Map(),
-          misfits: new Map(),
-        };
+        const before = this.earlierResults ?? { ...this.revision(), ...NOTHING_FOUND };
         await this.reportPlan(ledger, {
           ...before,
           verdicts: new Map([...before.verdicts, ...verdicts]),
@@ -271,7 +267,7 @@ export class Changes {
       decisionMaps.push(latestDecisions);
     }
     for (const text of describeDoubts(collectDoubts(ledger.states(), ...decisionMaps)))
-      ports.log.warn(DESPITE_QUIET, text);
+      ports.log.warn({ ...DESPITE_QUIET, subject: text }, text);
   }
 
   /**
@@ -364,7 +360,10 @@ export class Changes {
     if (text !== null && (hasNothingToDo || !this.wasInterrupted)) log.info(FOR_PEOPLE, text);
   }
 
-  /** Finds the previous versions of the edited table rows that this run computes. */
+  /**
+   * Finds the previous versions of the edited table rows that this run computes. With `--only`, it
+   * finds those of all edited inputs, because most keep waiting.
+   */
   private async editedRows(
     ledger: Ledger,
     { first, hasNothingToDo }: ListedRun,
@@ -373,8 +372,8 @@ export class Changes {
     const hasColumns = first.some(
       ({ parameters, from }) => from === undefined && valuesOf(parameters).length > 0,
     );
-    const isRequested = options.rerun === 'all' || options.scope !== undefined;
-    if (this.isNewJob || hasNothingToDo || !hasColumns || isRequested) return new Map();
+    const mayHaveEditedRows = hasColumns && !hasNothingToDo && options.rerun !== 'all';
+    if (this.isNewJob || !(mayHaveEditedRows || options.scope !== undefined)) return new Map();
     await ledger.catchUp();
     return findPredecessors(ports, ledger.states(), this.positionsAtStart);
   }
@@ -396,24 +395,19 @@ export class Changes {
     await ledger.catchUp();
     facts.states = ledger.states();
     const mayNameItems = !options.feedback && options.explore === undefined && !this.isWatching;
-    const notices = await buildPlanNotices(ports, facts, { mayNameItems, isRunning: true });
+    const { scope } = options;
+    const notices = await buildPlanNotices(ports, facts, { mayNameItems, isRunning: true, scope });
     const { events, warnings } = this.reported;
     for (const event of notices.length === 0 ? [] : changeEvents(facts)) {
       const key = JSON.stringify([event.edited, event.misfits]);
       if (!events.has(key)) control.onEvent(event);
       events.add(key);
     }
-    const runOptions = {
-      isSubmitted: options.submission !== undefined,
-      hasRerun: options.rerun !== undefined,
-      hasOnly: options.scope !== undefined,
-      isRunning: true,
-    };
-    for (const text of warningsOfRun(
-      notices.filter((each) => !warnings.has(each.text)),
-      runOptions,
-    ))
-      ports.log.warn({ ...DESPITE_QUIET, ...FOR_PEOPLE }, text);
+    const unreported = notices.filter(
+      (each) => !warnings.has(each.text) && (scope === undefined || each.state !== 'waiting'),
+    );
+    for (const { text, ...fields } of warningsOfRun(unreported, true))
+      ports.log.warn({ ...DESPITE_QUIET, ...FOR_PEOPLE, ...fields }, text);
     for (const { text } of notices) warnings.add(text);
   }
 

@@ -1,9 +1,29 @@
 /**
- * Formats advice about outdated results as changes to the command line that the user just typed.
+ * Turns notices about outdated results into warnings with advice. The advice consists of options.
+ * Whoever prints a warning knows the command line, and completes them to commands.
  */
-import { shellLine } from '../../base/template/expansion.ts';
 import type { Advice, PlanNotice } from './notices.ts';
 import { hasReason } from './reasons.ts';
+
+/** Advice with the words that introduce its command, such as "to keep them". */
+export interface Suggestion extends Advice {
+  readonly label: string;
+}
+
+/** The log fields of a warning about results. */
+export type NoticeFields = {
+  readonly suggestions?: readonly Suggestion[];
+  /** Lines of advice that are already complete. */
+  readonly remedies?: readonly string[];
+  /** Identifies the notice among those about one job, whichever step words it. */
+  readonly subject?: string;
+  /** The coordination directory of the earlier step that the notice concerns, if any. */
+  readonly earlierStep?: string;
+};
+
+export interface PlanWarning extends NoticeFields {
+  readonly text: string;
+}
 
 /** Formats the purpose of the advice, such as "to keep them" or "to rerun the first 20". */
 export const purposeText = ({ purpose, first }: Advice, count: number): string => {
@@ -16,60 +36,17 @@ export const purposeText = ({ purpose, first }: Advice, count: number): string =
   return `to ${purpose} ${count === 1 ? 'it' : 'them'}`;
 };
 
-/** What the advice needs to know about the command line that the user typed. */
-export interface TypedCommandLine {
-  /** The command was `submit`, which lacks `--touch`, so the advice must suggest `run`. */
-  readonly isSubmitted: boolean;
-  /**
-   * The command line had `--rerun`. The advice must tell the user to remove it, because it cannot
-   * be combined with `--touch`.
-   */
-  readonly hasRerun: boolean;
-  /** The command line had `--only`, which the advice must tell the user to remove. */
-  readonly hasOnly?: boolean;
-}
-
 /**
- * Builds the "repeat the command with ..." text. The options come last, so that they are easy to
- * copy.
- */
-export const repeatText = ({ purpose, options }: Advice, commandLine: TypedCommandLine): string => {
-  if (options.length === 0) return 'repeat the command';
-  const mustUseRun = purpose === 'keep' && commandLine.isSubmitted;
-  const omitted = [
-    ...(mustUseRun ? ['the batch options (such as --nodes)'] : []),
-    ...(commandLine.hasRerun ? ['--rerun'] : []),
-    ...(commandLine.hasOnly === true ? ['your current --only'] : []),
-  ];
-  return (
-    `repeat the command${mustUseRun ? ' as `flockstep run`' : ''}` +
-    (omitted.length === 0 ? ' with ' : ` without ${omitted.join(' or ')}, adding `) +
-    shellLine(options)
-  );
-};
-
-/**
- * Formats one warning per notice. The state `waiting` means that this run will recompute the items
+ * Returns one warning per notice. The state `waiting` means that this run will recompute the items
  * anyway. Such items get a warning only if the cause is an edited table row.
  */
-export const warningsOfRun = (
-  notices: readonly PlanNotice[],
-  commandLine: TypedCommandLine & { readonly isRunning: boolean },
-): string[] =>
-  notices.flatMap(({ state, count, reasons, text, advice }) => {
-    // If the job is already rerunning the items, the user must stop it to keep their old results.
-    // The output of any failed rerun must be deleted too, or `--touch --only` would accept it as a
-    // result.
-    const stopFirstText =
-      state === 'waiting' && commandLine.isRunning
-        ? 'stop the job now, delete any output files that a failed rerun wrote, and then '
-        : '';
-    const remedies = advice
-      .filter(({ purpose }) => state !== 'waiting' || purpose === 'keep')
-      .map(
-        (each) => `${purposeText(each, count)}, ${stopFirstText}${repeatText(each, commandLine)}`,
-      );
+export const warningsOfRun = (notices: readonly PlanNotice[], isRunning: boolean): PlanWarning[] =>
+  notices.flatMap(({ state, count, reasons, text, subject, advice }) => {
     const isEditedRow = hasReason(reasons, 'columns') && !hasReason(reasons, 'input');
     if (state === 'waiting' && !isEditedRow) return [];
-    return [text, ...remedies].join('; ');
+    const stopFirst = state === 'waiting' && isRunning ? ', stop the job and run' : '';
+    const suggestions = advice
+      .filter(({ purpose }) => state !== 'waiting' || purpose === 'keep')
+      .map((each) => ({ ...each, label: purposeText(each, count) + stopFirst }));
+    return { text, subject, suggestions };
   });

@@ -11,6 +11,7 @@ import { shellLine } from '../../base/template/expansion.ts';
 import { visitFinishedItems, type FoundCompletion } from '../ledger/finished-items.ts';
 import { countsOf } from '../ledger/rules/counts.ts';
 import { dependsOnSetup, isFromSetup } from '../ledger/rules/programs.ts';
+import { isInScope, type ItemScope } from '../ledger/rules/scope.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
 import {
   mayHaveChanges,
@@ -38,6 +39,8 @@ export interface PlanNotice {
   /** The first item's reasons. The other items have reasons of the same kinds. */
   readonly reasons: readonly Reason[];
   readonly text: string;
+  /** The part of `text` that names the items and their reasons. */
+  readonly subject: string;
   readonly advice: readonly Advice[];
 }
 
@@ -60,6 +63,8 @@ export interface NoticeOptions {
    * they were before the run, even if it has already started them.
    */
   readonly isRunning?: boolean;
+  /** The run's `--only`. It does not recompute the other items, even if their input has changed. */
+  readonly scope?: ItemScope | undefined;
 }
 
 /** A selected item with its plan. `name` is null until it is known. */
@@ -104,7 +109,10 @@ const UNSTARTED = { phase: 'pending', attempts: 0, interruptions: 0, losses: 0 }
  * that would remedy it. Skips new items, because there may be millions and they all have the same
  * plan.
  */
-function* plansOfSelection(facts: PlanFacts, { isRunning }: NoticeOptions): Generator<PlannedItem> {
+function* plansOfSelection(
+  facts: PlanFacts,
+  { isRunning, scope }: NoticeOptions,
+): Generator<PlannedItem> {
   const { states, predecessors } = facts;
   for (const { items, selection } of states)
     for (const [item, state] of items.started())
@@ -116,7 +124,9 @@ function* plansOfSelection(facts: PlanFacts, { isRunning }: NoticeOptions): Gene
       isRunning === true && wasStarted(state)
         ? planItem(item, { ...state, ...UNSTARTED }, { ...facts, losses: new Map() })
         : planItem(item, state, facts);
-    yield { item, plan, name: successor.name ?? null };
+    const name = successor.name ?? null;
+    const isExcluded = plan.state === 'waiting' && !isInScope(scope, state);
+    yield { item, plan: isExcluded ? { ...plan, state: 'outdated' } : plan, name };
   }
 }
 
@@ -130,7 +140,7 @@ export const countedResults = (count: number, state: ItemPlan['state']): string 
 
 const nameOf = ({ item, name }: PlannedItem): string => name || item.slice(0, 12);
 
-const textOf = (group: Group): string => {
+const describeGroup = (group: Group): Pick<PlanNotice, 'text' | 'subject'> => {
   const [{ plan }] = group;
   const common = reasonsText(plan.reasons);
   const items = group.every((each) => reasonsText(each.plan.reasons) === common)
@@ -141,7 +151,8 @@ const textOf = (group: Group): string => {
     before === undefined
       ? ''
       : `; ${nameOf(group[0])} ran ${JSON.stringify(before.slice(0, COMMAND_CHARACTERS_SHOWN))}`;
-  return printable(`${countedResults(group.length, plan.state)}: ${items}${command}`);
+  const text = printable(`${countedResults(group.length, plan.state)}: ${items}${command}`);
+  return { text, subject: items };
 };
 
 /** Builds advice that adds `--only NAME` to `options` for as many of the group's items as fit. */
@@ -244,7 +255,7 @@ export const buildPlanNotices = async (
     state: group[0].plan.state,
     count: group.length,
     reasons: group[0].plan.reasons,
-    text: textOf(group),
+    ...describeGroup(group),
     advice: adviceFor(group, totals, options).filter(
       ({ purpose }) => purpose === 'rerun' || !needsSetup,
     ),

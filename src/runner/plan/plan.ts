@@ -9,7 +9,7 @@ import type { FinishedFacts } from '../changes/rules/finished.ts';
 import { hasUndeclaredOutput } from '../changes/undeclared-outputs.ts';
 import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
 import { editedPrograms } from '../ledger/rules/programs.ts';
-import { editedFor } from '../ledger/rules/rerun-decision.ts';
+import { editedFor } from '../changes/rules/rerun-decision.ts';
 import type { JobRevision } from '../ledger/rules/revisions.ts';
 import { hasResult } from '../ledger/rules/selection.ts';
 import {
@@ -290,4 +290,19 @@ const planOfListed = (item: string, state: ItemState, facts: PlanFacts): ItemPla
 export const planItem = (item: string, state: ItemState, facts: PlanFacts): ItemPlan => {
   const plan = planOfListed(item, state, facts);
   return facts.inputs?.get(item)?.isDropped === true ? { ...plan, remedies: [] } : plan;
+};
+
+/** What is known about the results before a run has listed its inputs. */
+export type ResultFacts = Omit<PlanFacts, 'states' | 'predecessors' | 'inputs'>;
+
+/**
+ * Returns a test for whether `--rerun changed` runs a finished item again. A changed input needs no
+ * such decision, because it becomes a new item.
+ */
+export const rerunDecisionOf = (
+  found: ResultFacts,
+): ((item: string, state: ItemState) => boolean) => {
+  const facts: PlanFacts = { ...found, states: [], predecessors: new Map() };
+  if (!mayHaveChanges(facts)) return () => false;
+  return (item, state) => planItem(item, state, facts).remedies.includes('rerun-changed');
 };

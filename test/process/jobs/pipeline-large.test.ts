@@ -34,7 +34,10 @@ test(`with ${ITEMS} upstream items, a step's file requests scale with new result
   const output = await makeLargeJob(shell.path, { items: ITEMS + NEW, done: ITEMS });
   const own = { directory: join(shell.path, 'none'), output: join(shell.path, 'none') };
   const { from } = await openStep({ from: [output], gathers: false, allowsFailed: false }, own);
-  const results = new EarlierResults(from[0] ?? assert.fail(), 'origin', assert.fail);
+  const results = new EarlierResults(from[0] ?? assert.fail(), {
+    keyedBy: 'origin',
+    warn: assert.fail,
+  });
   shell.write('hold');
   // One item stays unfinished, so that the job is still running at every poll.
   const script =

@@ -43,7 +43,10 @@ const pollStalledRun = async (
 ): Promise<EarlierResults> => {
   const output = join(shell.path, 'a');
   const directory = openCoordinationForReading(join(output, '.flockstep'));
-  const results = new EarlierResults({ name: 'a', directory, output }, 'origin', assert.fail);
+  const results = new EarlierResults(
+    { name: 'a', directory, output },
+    { keyedBy: 'origin', warn: assert.fail },
+  );
   const { child, ended } = shell.start(...line);
   while (!existsSync(directory.hostPath(layout.view(2))) && child.exitCode === null) await sleep(1);
   child.kill('SIGSTOP');

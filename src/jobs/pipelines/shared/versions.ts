@@ -23,8 +23,8 @@ import { HASHED_BYTES_MAX } from '../../../base/records/limits.ts';
 import { RealClock } from '../../../host/process/clock.ts';
 import { latestView } from '../../../coordinator/members/stored-view.ts';
 import { isJobActive } from '../activity.ts';
-import { EarlierResults, type Conclusion } from '../earlier-results.ts';
-import { followUpstreamJobs, type ScanContext } from '../following.ts';
+import type { Conclusion, UpstreamResults } from '../earlier-results.ts';
+import { followUpstreamJobs, openUpstream, type ScanContext } from '../following.ts';
 import { itemOfGroup, referencesOf, type MatchedResults } from '../items.ts';
 import { readStepList, storeList, type StepStorage } from '../lists.ts';
 import { distinctProblems, isUnfinished, problem } from '../problems.ts';
@@ -44,8 +44,8 @@ export interface SharedVersions extends Pick<StepRecord, 'end'> {
 }
 
 /**
- * A dummy version that matches no item. A dry run uses it for a job that is still running, whose
- * results are going to change.
+ * A dummy version that matches no item. A dry run uses it for a job that is running, new or outdated,
+ * whose results are going to change.
  */
 const PENDING_VERSION: Version = { digest: '0'.repeat(64) };
 
@@ -147,12 +147,13 @@ const versionOfPath = async (shared: Shared, context: ScanContext): Promise<Vers
  * result is placed directly in the `{NAME}` directory; otherwise each gets a subdirectory.
  */
 const versionOfJob = async (
-  results: EarlierResults,
+  results: UpstreamResults,
   { problems, missing }: Conclusion,
-  storage: StepStorage | null,
+  { storage, forecasts }: ScanContext,
 ): Promise<Version | null> => {
   if (results.activity !== null && isJobActive(results.activity)) return PENDING_VERSION;
   if (missing.length > 0 || isUnfinished(problems)) return null;
+  if (forecasts?.has(results.job) === true) return PENDING_VERSION;
   const matches = [...results.keys].flatMap((key) =>
     results.rowsOf(key).map((row): MatchedResults => [row]),
   );
@@ -167,8 +168,8 @@ const versionOfJob = async (
 
 /** Null if the scan was aborted. */
 const findVersions = async (context: ScanContext): Promise<Required<SharedVersions> | null> => {
-  const { step, storage, persist, share, warn } = context;
-  const earlier = step.shared.map(({ job }) => job && new EarlierResults(job, 'origin', warn));
+  const { step, storage, persist, share } = context;
+  const earlier = step.shared.map(({ job }) => job && openUpstream(job, 'origin', context));
   const polls = followUpstreamJobs(
     earlier.filter((each) => each !== null),
     context,
@@ -183,7 +184,7 @@ const findVersions = async (context: ScanContext): Promise<Required<SharedVersio
       results && (await persist(() => results.conclude({ mayWrite: storage !== null })));
     const version = await persist(() =>
       results && conclusion
-        ? versionOfJob(results, conclusion, storage)
+        ? versionOfJob(results, conclusion, context)
         : versionOfPath(shared, context),
     );
     if (conclusion !== null) conclusions.push(conclusion);

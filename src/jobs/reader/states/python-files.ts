@@ -23,7 +23,10 @@ import {
 } from '../../../host/inputs/paths/path-states.ts';
 import { freshStat } from '../../../host/inputs/paths/statuses.ts';
 import { shardOf, type ShardState } from '../../../runner/ledger/rules/ledger.ts';
-import type { RerunDecision, RerunDecisions } from '../../../runner/ledger/rules/rerun-decision.ts';
+import type {
+  RerunDecision,
+  RerunDecisions,
+} from '../../../runner/changes/rules/rerun-decision.ts';
 import { errnoOf } from '../../../base/errors/errors.ts';
 import {
   ignoreFailure,

@@ -1,20 +1,26 @@
 /** Builds the commands that messages suggest to the user, from the job's stored command line. */
 import type { Loss } from '../../../base/ports/store.ts';
+import type { CommandLine } from '../../../base/records/generated/command-line.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { shellLine } from '../../../base/template/expansion.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
-import { repeatText } from '../../../runner/plan/advice.ts';
 import type { Advice } from '../../../runner/plan/notices.ts';
 import { locateJob } from '../locate.ts';
 import { JobReader } from '../open.ts';
-import { readStoredLine } from '../stored-line.ts';
+import { readStoredLine, workingDirectoryOfJob } from '../stored-line.ts';
 import { hasCalls } from './python-files.ts';
 
 /**
  * The limit for a command in `remakeText`. A longer one would not fit in an item's failure reason.
  */
 const REMAKE_CHARACTERS_MAX = 300;
-const COMMAND_CHARACTERS_MAX = 2000;
+/** A longer command could not be pasted into a terminal. */
+export const COMMAND_CHARACTERS_MAX = 4000;
+
+/** The substitute for a command that is too long to show, or that cannot be reconstructed. */
+export const repeatText = ({ purpose, options }: Advice): string =>
+  `repeat the ${purpose === 'keep' ? '`flockstep run` ' : ''}command` +
+  (options.length === 0 ? '' : ` with ${shellLine(options)}`);
 
 /** The options that `submit` has and `run` lacks. Each takes a value. */
 export const BATCH_OPTIONS: readonly string[] = [
@@ -33,6 +39,21 @@ export const BATCH_OPTIONS: readonly string[] = [
 
 /** One word as `shellLine` quotes it. */
 const QUOTED_WORD = /(?:\$'(?:\\.|[^'\\])*'|'[^']*'|\\.|[^\s'\\])+/g;
+
+/**
+ * The stored command line of a moved or copied job can be repeated only if the working directory
+ * has moved with it. It must not name the old place either, or it would run the original.
+ */
+const directoryToRepeatIn = (
+  job: JobReader,
+  line: CommandLine['line'],
+  repeatable: string,
+): string | null => {
+  if (line.job === job.directory.root) return line.directory;
+  const directory = workingDirectoryOfJob(job);
+  const namesJobAbsolutely = / --(?:output|dir) \W*\//.test(repeatable);
+  return directory === line.directory || namesJobAbsolutely ? null : directory;
+};
 
 export class SuggestedCommands {
   private readonly name: string | null;
@@ -62,9 +83,7 @@ export class SuggestedCommands {
     this.command = command;
     this.options = words.slice(0, end).filter((word) => word !== '--retry-failed');
     this.operands = words.slice(end);
-    // In a copied job, the stored command line would run the original, so it cannot be suggested.
-    this.directory =
-      repeatable !== undefined && line?.job === directory.root ? line.directory : null;
+    this.directory = line && repeatable ? directoryToRepeatIn(job, line, repeatable) : null;
   }
 
   /** Whether the job supports `--only` and `--touch`. */
@@ -76,8 +95,7 @@ export class SuggestedCommands {
   /** Returns a shell command or, if none can be given, a description of what to run. */
   commandFor(advice: Advice): string {
     if (this.isPythonJob) return this.scriptText('changed');
-    const typed = { isSubmitted: this.command === 'submit', hasRerun: false };
-    return this.buildShellCommand(advice, COMMAND_CHARACTERS_MAX) ?? repeatText(advice, typed);
+    return this.buildShellCommand(advice, COMMAND_CHARACTERS_MAX) ?? repeatText(advice);
   }
 
   /** Returns the text that follows "to remake it, " in a message. */

@@ -15,8 +15,17 @@ import type { RealDirectory } from '../../../host/fs/directory.ts';
 import { writeHint } from '../../../host/fs/job-links.ts';
 import { openForReading } from '../../../host/fs/open.ts';
 import { lastCommand } from '../../../runner/ledger/selection/revisions.ts';
-import { flagNamesOf, textsOf } from '../../options/job-spec.ts';
-import type { Parsed } from '../../options/parse.ts';
+import { flagNamesOf, pickFlags, textsOf } from '../../options/job-spec.ts';
+import type { FlagName } from '../../options/flags.ts';
+import { COMMANDS } from '../../options/table.ts';
+import {
+  COMMAND_CHARACTERS_MAX,
+  repeatText,
+} from '../../../jobs/reader/states/suggested-commands.ts';
+import type { Advice } from '../../../runner/plan/notices.ts';
+import { readSpec, type Parsed } from '../../options/parse.ts';
+import { fromArguments } from '../../options/arguments.ts';
+import { splitWords } from '../../../base/strings/words.ts';
 import { AGENT_COMMAND, type Settings } from '../../options/settings.ts';
 import { RealClock } from '../../../host/process/clock.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
@@ -25,7 +34,11 @@ import { COMMAND_LINE, type CommandLine } from '../../../base/records/generated/
 import type { Status } from '../../../base/records/generated/status.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
-import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
+import {
+  ignoreFailure,
+  onFailure,
+  unlessExpectedFailure,
+} from '../../../base/errors/expected-failures.ts';
 import { readStoredLine } from '../../../jobs/reader/stored-line.ts';
 
 type Line = CommandLine['line'];
@@ -51,7 +64,10 @@ const forAllItems = (parsed: Parsed): Parsed => {
   };
 };
 
-const formatCommandLine = ({ command, flags, typed, operands }: Parsed): string => {
+const formatCommandLine = (
+  { command, flags, typed, operands }: Parsed,
+  added: readonly string[] = [],
+): string => {
   const options = flagNamesOf(flags)
     // Omit a --notify that came from the environment. It may contain a secret URL, and is not
     // needed to resume the job.
@@ -61,7 +77,37 @@ const formatCommandLine = ({ command, flags, typed, operands }: Parsed): string 
         ? `--${name}`
         : textsOf(flags, name).flatMap((text) => [`--${name}`, text]),
     );
-  return shellLine(['flockstep', command.name, ...options, '--', ...operands]);
+  return shellLine(['flockstep', command.name, ...added, ...options, '--', ...operands]);
+};
+
+/** The flags that advice replaces, and those that `run` and `submit` add for their masters. */
+const NOT_IN_ADVICE: ReadonlySet<FlagName> = new Set([
+  'only',
+  'rerun',
+  'retry-failed',
+  'touch',
+  'dry-run',
+  'parent',
+  'allocation',
+  'stored-input',
+]);
+
+/** Returns the user's command line with the options of `advice`. */
+export const commandForAdvice = (parsed: Parsed, advice: Advice): string => {
+  const isChild = parsed.values.parent !== undefined;
+  // Only `run` has --touch.
+  const name = isChild || advice.purpose === 'keep' ? 'run' : parsed.command.name;
+  const command = COMMANDS.find((each) => each.name === name) ?? parsed.command;
+  const given = isChild
+    ? { ...parsed.flags, masters: parsed.flags.size, 'run-id': undefined, progress: undefined }
+    : parsed.flags;
+  const names = command.flags.filter((flag) => !NOT_IN_ADVICE.has(flag));
+  const flags = pickFlags(
+    given,
+    flagNamesOf(given).filter((flag) => names.includes(flag)),
+  );
+  const line = formatCommandLine({ ...parsed, command, flags }, advice.options);
+  return line.length <= COMMAND_CHARACTERS_MAX ? line : repeatText(advice);
 };
 
 /**
@@ -114,6 +160,17 @@ export const storeCommandLine = (
     // A real storage problem will also affect the job's other files, and is reported there.
     ignoreFailure(error);
   }
+};
+
+/** Reads the job's last command line that can be repeated. Null if there is none. */
+export const readRepeatableLine = (
+  directory: RealDirectory,
+  epoch: string | null,
+): Parsed | null => {
+  const [, name, ...words] = splitWords(readStoredLine(directory, epoch)?.repeatable ?? '') ?? [];
+  return name === undefined
+    ? null
+    : unlessExpectedFailure(() => readSpec(name, fromArguments(name, words), {}));
 };
 
 /**

@@ -5,7 +5,7 @@ import { DIRECTORY_NAMES_MAX } from '../../../base/records/limits.ts';
 import { compareNames } from '../../../base/strings/name-order.ts';
 import { listFirstNames } from '../../../base/strings/words.ts';
 import { shardOf, type ShardState } from '../../ledger/rules/ledger.ts';
-import type { Doubts, RerunDecisions } from '../../ledger/rules/rerun-decision.ts';
+import type { Doubts, RerunDecisions } from './rerun-decision.ts';
 import { hasResult, isSelected } from '../../ledger/rules/selection.ts';
 
 /**

@@ -4,7 +4,7 @@
  */
 import type { LostAttempts } from '../../../base/ports/store.ts';
 import type { JobRevision } from '../../ledger/rules/revisions.ts';
-import { type RerunDecisions } from '../../ledger/rules/rerun-decision.ts';
+import { type RerunDecisions } from './rerun-decision.ts';
 
 /**
  * Maps each item whose last attempt would have ended differently under the current limits to that
@@ -24,18 +24,8 @@ export interface FinishedFacts extends Pick<JobRevision, 'changes'> {
   readonly misfits: LimitMismatches;
 }
 
-/**
- * Merges changed files, changed limits and lost output into one map, so that `--rerun changed`
- * reruns every outdated or lost item.
- */
-export const mergeRerunDecisions = ({
-  verdicts,
-  losses,
-  misfits,
-}: FinishedFacts): RerunDecisions => {
-  const all = new Map(verdicts);
-  for (const [item, { token, reason }] of misfits) all.set(item, { token, edited: [reason] });
-  for (const [item, { token, loss }] of losses)
-    if (loss.state === 'lost') all.set(item, { token, edited: [loss.reason] });
-  return all;
+export const NOTHING_FOUND: Omit<FinishedFacts, 'changes'> = {
+  verdicts: new Map(),
+  losses: new Map(),
+  misfits: new Map(),
 };

@@ -7,7 +7,7 @@ import type { FoundPath, PathKind } from '../../../base/ports/inputs.ts';
 import type { ComparedPath } from '../../../base/records/items/item.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { EXPANDED } from '../../../base/template/shell/syntax.ts';
-import type { Doubts, RerunDecision } from '../../ledger/rules/rerun-decision.ts';
+import type { Doubts, RerunDecision } from './rerun-decision.ts';
 import { classOf, type ClassifiedPath, type PathReason } from './path-classes.ts';
 import { isWithinAny, PathRule } from './path-rule.ts';
 

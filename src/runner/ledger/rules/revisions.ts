@@ -31,7 +31,7 @@ export interface JobRevision {
   readonly revision: number;
   /** All revisions up to this one, oldest first. */
   readonly revisions: readonly RevisionRequest[];
-  /** The revisions whose finished items run again in this one. */
+  /** The revisions whose finished items run again in this one, even if nothing has changed. */
   readonly outdated: ReadonlySet<number>;
   /** The earlier revisions that had a different command, by number. */
   readonly changes: ReadonlyMap<number, CommandChange>;
@@ -100,8 +100,7 @@ export const jobRevisionOf = (revisions: readonly RevisionRequest[]): JobRevisio
     .toReversed()) {
     const change = changeOf(earlier, present);
     if (change !== null) changes.set(index + 1, change);
-    if (present.rerun === 'all' || (present.rerun === 'changed' && change !== null))
-      outdated.add(index + 1);
+    if (present.rerun === 'all') outdated.add(index + 1);
   }
   return { revision: revisions.length, revisions, outdated, changes };
 };

@@ -1,6 +1,7 @@
 /**
- * Implements `--only`. The scope is the set of inputs that `--only` names. The run's selection
- * still contains all its inputs, but only items in the scope are claimed or rerun [P-324].
+ * Implements `--only`. The scope is the set of inputs that `--only` names, and of those that
+ * depend on named items of earlier steps. The run's selection still
+ * contains all its inputs, but only items in the scope are claimed or rerun [P-324].
  */
 import { inputIdentityOf } from '../../../base/records/items/item-input.ts';
 import { countsOf } from './counts.ts';
@@ -14,6 +15,11 @@ export interface ItemScope {
   readonly identities: ReadonlySet<string>;
   /** The identities that were named without a wildcard. */
   readonly exact?: ReadonlySet<string>;
+  /**
+   * For each upstream job, by its coordination directory, the names of the items that are named or
+   * depend on named ones.
+   */
+  readonly upstream?: ReadonlyMap<string, ReadonlySet<string>>;
   /** A digest of the names as they were typed, used to recognize a run with the same `--only`. */
   readonly digest: string;
   /**

@@ -13,7 +13,6 @@ import { inputOf, withInput, type ItemInput } from '../../../base/records/items/
 import type { ItemState, OperationOf, Parameters } from '../../../base/records/items/item.ts';
 import { ITEM_NUMBER, numberIn, valuesOf } from '../../../base/records/items/values.ts';
 import { positionOf } from './order.ts';
-import { editedFor, type RerunDecisions } from './rerun-decision.ts';
 import { merged } from '../../../base/errors/merged.ts';
 
 export const isSelected = (item: Pick<ItemState, 'selection'>, selection: number): boolean =>
@@ -47,11 +46,11 @@ export const selectItem = (
 export interface RerunRule {
   /**
    * Finished items run again if they last ran under one of these revisions (versions of the
-   * command).
+   * command), whether or not anything has changed.
    */
   readonly outdated?: ReadonlySet<number> | undefined;
-  /** Per-item decisions, which override `outdated`. */
-  readonly verdicts?: RerunDecisions | undefined;
+  /** For `--rerun changed`: whether the plan (runner/plan) reruns this finished item. */
+  readonly hasChanged?: ((key: string, item: ItemState) => boolean) | undefined;
   /** Items that failed in an earlier selection run again. */
   readonly retriesFailed?: boolean | undefined;
   /** A done item that runs again does not retain its result. */
@@ -71,10 +70,8 @@ export const retainsResult = (key: string, found: ItemInput, rule: RerunRule): b
 /**
  * Whether `rule` requires this item to be rerun. The caller must check that the item is finished.
  */
-export const isOutdated = (key: string, item: ItemState, rule: RerunRule): boolean => {
-  const edited = editedFor(rule.verdicts, key, item);
-  return edited === undefined ? rule.outdated?.has(item.round ?? 0) === true : edited.length > 0;
-};
+export const isOutdated = (key: string, item: ItemState, rule: RerunRule): boolean =>
+  rule.outdated?.has(item.round ?? 0) === true || rule.hasChanged?.(key, item) === true;
 
 /**
  * The operation needed to bring an existing item into the run, or null if none is needed. 'again'

@@ -123,9 +123,9 @@ export class Selector {
       const state = parent === null ? undefined : this.stateOf(parent);
       return state === undefined || isSelected(state, this.selection);
     });
-    const { outdated, verdicts, retriesFailed, numbers, scope } = this.options;
+    const { outdated, hasChanged, retriesFailed, numbers, scope } = this.options;
     const inputs = wanted.map((item) => this.withIdentityRule(item));
-    const rule = { outdated, verdicts, retriesFailed, numbers };
+    const rule = { outdated, hasChanged, retriesFailed, numbers };
     // With `--only`, items outside the scope are selected under an empty rule, so none is rerun.
     if (scope === undefined) return this.addWithDescendants(inputs, rule, signal);
     const tally = emptyTally();
@@ -175,10 +175,10 @@ export class Selector {
    * need individual handling, such as a rerun.
    */
   async reselect(list: SelectedList): Promise<boolean> {
-    const { outdated, verdicts, retriesFailed, filesOf, heldCancels } = this.options;
-    const exceptions = [outdated, verdicts, await heldCancels?.()];
+    const { outdated, hasChanged, retriesFailed, filesOf, heldCancels } = this.options;
+    const exceptions = [outdated, await heldCancels?.()];
     if (exceptions.some((each) => (each?.size ?? 0) > 0)) return false;
-    if (retriesFailed === true || filesOf !== undefined) return false;
+    if (retriesFailed === true || (hasChanged ?? filesOf) !== undefined) return false;
     if (list.selection > this.selection || !(await isIntact(this.ledger, list))) return false;
     if (list.selection === this.selection) return true;
     this.isReselecting = true;
@@ -190,8 +190,8 @@ export class Selector {
    * Adds or selects files that an exploration has kept, whether or not their parent is selected.
    */
   async adopt(items: readonly NewItem[]): Promise<SelectionCounts> {
-    const { outdated, verdicts, retriesFailed } = this.options;
-    return this.selectItems(items, { outdated, verdicts, retriesFailed });
+    const { outdated, hasChanged, retriesFailed } = this.options;
+    return this.selectItems(items, { outdated, hasChanged, retriesFailed });
   }
 
   /** Selects an item and, if it is finished, discards its result and runs it again. */

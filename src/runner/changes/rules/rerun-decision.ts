@@ -1,5 +1,5 @@
 /**
- * The result of change detection for a finished item, which runner/changes passes to the ledger.
+ * The result of change detection for a finished item, from which runner/plan derives its state.
  */
 import type { ItemState } from '../../../base/records/items/item.ts';
 
@@ -18,7 +18,7 @@ export interface Doubts {
 
 /**
  * Whether the result of the attempt with this lease token is outdated. If an attempt has no
- * `RerunDecision`, the ledger checks only whether it ran an outdated version of the command.
+ * `RerunDecision`, the plan checks only whether it ran an outdated version of the command.
  */
 export interface RerunDecision extends Partial<Doubts> {
   readonly token: number;

@@ -1,24 +1,17 @@
-/**
- * Finds the items that the names given to `--only` refer to. This happens before the job is
- * modified.
- */
-import { hash } from 'node:crypto';
+/** Finds the items of one job that the names given to `--only` refer to. */
 import { resolve } from 'node:path';
-import { silentLog } from '../../base/ports/log.ts';
-import { groupBy } from '../../base/records/collections.ts';
-import type { ItemState } from '../../base/records/items/item.ts';
-import { itemsMatching, refuseUnmatched } from '../../jobs/reader/results/item-patterns.ts';
-import type { Searchable } from '../../jobs/reader/results/item-query.ts';
-import { visitFinishedItems } from '../../runner/ledger/finished-items.ts';
-import type { ItemScope } from '../../runner/ledger/rules/scope.ts';
-import { isSelected } from '../../runner/ledger/rules/selection.ts';
-import { inputIdentity, type InputFacts } from '../../runner/plan/versions.ts';
-import { newItemOf } from '../../runner/scheduler/input-import.ts';
-import type { Settings } from '../options/settings.ts';
-import { listInCopy, type ListedCopy } from './listed-copy.ts';
+import { groupBy } from '../../../base/records/collections.ts';
+import type { ItemState } from '../../../base/records/items/item.ts';
+import { itemsMatching } from '../../../jobs/reader/results/item-patterns.ts';
+import type { Searchable } from '../../../jobs/reader/results/item-query.ts';
+import { visitFinishedItems } from '../../../runner/ledger/finished-items.ts';
+import { isSelected } from '../../../runner/ledger/rules/selection.ts';
+import type { InputFacts } from '../../../runner/plan/versions.ts';
+import { newItemOf } from '../../../runner/scheduler/input-import.ts';
+import type { ListedCopy } from '../listed-copy.ts';
 
 /** An item that a name given to `--only` could match. */
-interface Candidate extends Searchable, Pick<InputFacts, 'byName'> {
+export interface Candidate extends Searchable, Pick<InputFacts, 'byName'> {
   readonly origin?: string;
   /**
    * The item was selected by an earlier run, but not by this one, and the upstream pipeline step is
@@ -71,36 +64,21 @@ const fileLookup = ({ inputs, corpus, selector }: ListedCopy): ((path: string) =
   };
 };
 
-/**
- * Adds the set of items that `--only` matches to the settings. This reads the input lists, so they
- * must not be pipes. Throws E_USAGE if a name matches no item.
- */
-export const resolveOnlyScope = async (settings: Settings): Promise<Settings> => {
-  const { only, master } = settings;
-  if (only === undefined) return settings;
-  const copy = await listInCopy({ ...settings, log: silentLog }, master, {
-    hashesLargeFiles: false,
-  });
+export interface ListedItems {
+  readonly candidates: readonly [string, Candidate][];
+  /** Finds the items for one value of `--only`. Throws E_USAGE if it is ambiguous. */
+  readonly match: (query: string) => { readonly items: Candidate[]; readonly isGlob: boolean };
+}
+
+export const listedItemsOf = async (copy: ListedCopy): Promise<ListedItems> => {
   const candidates = await findCandidates(copy);
   const candidatesByName = groupBy(candidates, ([, { name }]) => name);
   const itemsOfFile = fileLookup(copy);
-  const exact: Candidate[] = [];
-  const named = only.flatMap((query) => {
-    const { items, isGlob } = itemsMatching(candidatesByName.get(query) ?? candidates, query);
-    const found = items.length > 0 ? items : itemsOfFile(query);
-    if (!isGlob || items.length === 0) exact.push(...found);
-    return found.length > 0 ? found : refuseUnmatched(candidates, query);
-  });
-  const identitiesOf = (items: readonly Candidate[]): Set<string> =>
-    new Set(items.flatMap((each) => inputIdentity(each) ?? []));
-  const identities = identitiesOf(named);
-  const scope: ItemScope = {
-    identities,
-    exact: identitiesOf(exact),
-    hasRefused: named.some(({ isRefused }) => isRefused),
-    digest: hash('sha256', JSON.stringify(only.toSorted())).slice(0, 32),
-    awaitsEarlierStep:
-      identitiesOf(named.filter(({ isAwaited }) => !isAwaited)).size < identities.size,
+  return {
+    candidates,
+    match: (query) => {
+      const found = itemsMatching(candidatesByName.get(query) ?? candidates, query);
+      return found.items.length > 0 ? found : { items: itemsOfFile(query), isGlob: false };
+    },
   };
-  return { ...settings, master: { ...master, scope } };
 };

@@ -1,0 +1,34 @@
+/** The part of `--dry-run` that reports on earlier steps that would have to run first. */
+import type { DryRun } from '../../base/records/generated/dry-run.ts';
+import { plural } from '../../base/strings/words.ts';
+import type { RunPreview } from '../../library/api/preview.ts';
+
+export const earlierStepLines = ({ earlierSteps = [] }: RunPreview): string[] =>
+  earlierSteps.flatMap(({ name, isNew, hasUnknownItems, dependents: { count, first } }) => {
+    if (count === 0 && !hasUnknownItems && !isNew) return [];
+    const more = count > first.length ? ` and ${count - first.length} more` : '';
+    const verb = count === 1 ? 'depends' : 'depend';
+    const condition = isNew ? '' : ', and would run if its output changes';
+    return [
+      `the earlier step '${name}' ${isNew ? 'has not run yet' : 'is outdated'}`,
+      ...(count === 0
+        ? []
+        : [`${plural(count, 'item')} ${verb} on it${condition}: ${first.join(', ')}${more}`]),
+      ...(hasUnknownItems
+        ? [`its results will add ${count === 0 ? '' : 'more '}items that are not known yet`]
+        : []),
+    ].join('; ');
+  });
+
+export const earlierStepFields = ({ earlierSteps }: RunPreview): Pick<DryRun, 'earlierSteps'> =>
+  earlierSteps === undefined
+    ? {}
+    : {
+        earlierSteps: earlierSteps.map(({ name, isNew, hasUnknownItems, dependents }) => ({
+          name,
+          state: isNew ? 'new' : 'outdated',
+          dependents: dependents.count,
+          names: dependents.first,
+          hasUnknownItems,
+        })),
+      };

@@ -1,0 +1,46 @@
+/**
+ * Passes what a dry run has found to the dry runs of later steps in the same session. They could not
+ * otherwise see a new step's items, or an edit to an earlier step's command line.
+ */
+import { realPathOf } from '../../host/fs/paths.ts';
+import type { PendingItem } from '../../host/inputs/preview.ts';
+import { SessionNotes } from '../../host/process/session-notes.ts';
+import { latestRunOf, type EarlierPreview } from '../../jobs/pipelines/forecast.ts';
+import type { RunPreview } from '../../library/api/preview.ts';
+import type { Settings } from '../../library/options/settings.ts';
+
+/** Later steps learn about this many items. They count any others as unknown. */
+const ITEMS_MAX = 100_000;
+
+const notesOf = ({ dir }: Settings): SessionNotes<EarlierPreview> =>
+  new SessionNotes('preview-1', realPathOf(dir));
+
+/** Makes a step's preview include the effects of running its earlier steps first. */
+export const withEarlierPreviews = (settings: Settings): Settings => {
+  if (settings.step === undefined) return settings;
+  const notes = notesOf(settings);
+  return { ...settings, step: { ...settings.step, previewOf: (job) => notes.take(job) } };
+};
+
+/** Collects the items that would run, for the dry runs of later steps. */
+export class PreviewNote {
+  private readonly items: EarlierPreview['items'][number][] = [];
+
+  add({ name, origin, parameters = [] }: PendingItem): void {
+    if (name !== null && this.items.length < ITEMS_MAX)
+      this.items.push({ name, origin: origin ?? name, parameters });
+  }
+
+  async leave(settings: Settings, { toRun, job, earlierSteps = [] }: RunPreview): Promise<void> {
+    const { items } = this;
+    const only = settings.master.scope?.digest;
+    notesOf(settings).leave(realPathOf(settings.dir), {
+      run: await latestRunOf(settings.dir),
+      items,
+      hasUnknownItems:
+        items.length < toRun || earlierSteps.some(({ hasUnknownItems }) => hasUnknownItems),
+      changesItems: job?.dropsItems === true,
+      ...(only !== undefined && { only }),
+    });
+  }
+}

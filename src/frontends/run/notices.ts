@@ -1,0 +1,60 @@
+/**
+ * Words the warnings about results for the terminal. Each piece of advice becomes a complete command
+ * on its own line. A step omits a notice that an earlier step of the same script has just printed.
+ */
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
+import { printable } from '../../base/strings/words.ts';
+import { openCoordinationForReading } from '../../host/fs/open.ts';
+import { realPathOf } from '../../host/fs/paths.ts';
+import { SessionNotes } from '../../host/process/session-notes.ts';
+import { commandForAdvice, readRepeatableLine } from '../../library/api/status/command-line.ts';
+import type { Parsed } from '../../library/options/parse.ts';
+import type { Settings } from '../../library/options/settings.ts';
+import type { NoticeFields } from '../../runner/plan/advice.ts';
+
+export class NoticeFormatter {
+  private readonly parsed: Parsed;
+  private readonly settings: Settings;
+  /** The subjects of the notices that this session has seen, by job. */
+  private readonly printed = new Map<string, string[]>();
+  private notes: SessionNotes<readonly string[]> | undefined;
+
+  constructor(parsed: Parsed, settings: Settings) {
+    this.parsed = parsed;
+    this.settings = settings;
+  }
+
+  /** Returns the printable lines of a warning, or null if it would only repeat an earlier step. */
+  format(text: string, fields: NoticeFields): string | null {
+    if (this.isRepeated(fields)) return null;
+    const { suggestions = [], remedies = [] } = fields;
+    const advice = suggestions.map(
+      (each) => `${each.label}: ${commandForAdvice(this.typedLine, each)}`,
+    );
+    return [text, ...advice, ...remedies].map(printable).join('\n  ');
+  }
+
+  /** In a batch job, the user has typed the `submit` command that the job has stored. */
+  private get typedLine(): Parsed {
+    const { parsed, settings } = this;
+    if (parsed.values.allocation === undefined) return parsed;
+    return (
+      unlessFailing(() => readRepeatableLine(openCoordinationForReading(settings.dir), null)) ??
+      parsed
+    );
+  }
+
+  private isRepeated({ subject, earlierStep }: NoticeFields): boolean {
+    if (subject === undefined) return false;
+    const { dir, parent } = this.settings;
+    const own = realPathOf(dir);
+    this.notes ??= new SessionNotes('notices-1', own, parent ?? process.pid);
+    const job = earlierStep ?? own;
+    const inherited = earlierStep === undefined ? [] : (this.notes.take(job) ?? []);
+    if (inherited.includes(subject)) return true;
+    const subjects = [...(this.printed.get(job) ?? inherited), subject];
+    this.printed.set(job, subjects);
+    this.notes.leave(job, subjects);
+    return false;
+  }
+}

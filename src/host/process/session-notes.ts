@@ -1,0 +1,94 @@
+/**
+ * Lets one command leave a note about a job for later commands of the same login session, such as
+ * the next steps of a pipeline's script. The notes are in the host's registry (registry.ts), because
+ * a dry run must not write to the job. They affect only what is printed, so errors are ignored.
+ */
+import { hash, randomBytes } from 'node:crypto';
+import {
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
+import { parseJson } from '../../base/strings/json.ts';
+import { processState } from './process-table.ts';
+import { openRegistry } from './registry.ts';
+
+const LIFETIME_MS = 24 * 3_600_000;
+
+interface StoredNote<Content> {
+  readonly content: Content;
+  /** The jobs whose commands have already used the note. */
+  readonly readers: readonly string[];
+}
+
+export class SessionNotes<Content> {
+  private readonly kind: string;
+  private readonly ownJob: string;
+  private readonly pid: number;
+  private readonly taken = new Map<string, Content | null>();
+
+  /**
+   * `kind` names the format of the content. A job is identified by the real path of its
+   * coordination directory. `pid` is a process of the session.
+   */
+  constructor(kind: string, ownJob: string, pid = process.pid) {
+    this.kind = kind;
+    this.ownJob = ownJob;
+    this.pid = pid;
+  }
+
+  /** Replaces the note about a job. */
+  leave(job: string, content: Content): void {
+    this.write(job, { content, readers: [this.ownJob] });
+    unlessFailing(() => this.removeExpired());
+  }
+
+  /**
+   * Returns the note about a job, unless an earlier command for our own job has used it. A step
+   * that is repeated on its own therefore gets none.
+   */
+  take(job: string): Content | null {
+    if (!this.taken.has(job)) {
+      const text = unlessFailing(() => readFileSync(this.pathOf(job), 'utf8'));
+      const note = parseJson(text ?? '') as StoredNote<Content> | undefined;
+      const isNew = note !== undefined && !note.readers.includes(this.ownJob);
+      if (isNew) this.write(job, { ...note, readers: [...note.readers, this.ownJob] });
+      this.taken.set(job, isNew ? note.content : null);
+    }
+    return this.taken.get(job) ?? null;
+  }
+
+  private get directory(): string {
+    return join(openRegistry(), 'notes');
+  }
+
+  private pathOf(job: string): string {
+    const session = processState(this.pid)?.session ?? 0;
+    const key = [this.kind, session, processState(session)?.startTicks, job];
+    return join(this.directory, hash('sha256', JSON.stringify(key)).slice(0, 32));
+  }
+
+  private write(job: string, note: StoredNote<Content>): void {
+    unlessFailing(() => {
+      mkdirSync(this.directory, { recursive: true });
+      const temporary = join(this.directory, randomBytes(8).toString('hex'));
+      writeFileSync(temporary, JSON.stringify(note));
+      renameSync(temporary, this.pathOf(job));
+    });
+  }
+
+  private removeExpired(): void {
+    const { directory } = this;
+    for (const name of readdirSync(directory)) {
+      const { mtimeMs = Infinity } =
+        statSync(join(directory, name), { throwIfNoEntry: false }) ?? {};
+      if (mtimeMs < Date.now() - LIFETIME_MS) rmSync(join(directory, name), { force: true });
+    }
+  }
+}
