@@ -145,7 +145,7 @@ def flags_of(options: Mapping[str, object]) -> Iterator[str]:
             continue
         if value is True:
             yield flag
-        elif name in ("input", "include", "exclude"):
+        elif name in ("input", "include", "exclude", "only"):
             yield from (f"{flag}={each}" for each in values)
         else:
             separator = " " if name in ("batch_option", "sbatch") else ","

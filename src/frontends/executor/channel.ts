@@ -28,7 +28,8 @@ type Message =
   | { readonly type: 'ready' }
   | { readonly type: 'running'; readonly id: number }
   | ({ readonly type: 'ended' } & Pick<ExecutorCall, 'id' | 'name'> & ExecutorOutcome)
-  | { readonly type: 'broken'; readonly code: string; readonly text: string };
+  /** `broken` fails the open calls. `refused` comes after the last call, and fails the shutdown. */
+  | { readonly type: 'broken' | 'refused'; readonly code: string; readonly text: string };
 
 const MESSAGES_PER_LINE = 1_000;
 /**

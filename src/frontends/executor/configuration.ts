@@ -50,8 +50,6 @@ export const UNSUPPORTED_FLAGS: readonly FlagName[] = [
   'workdir',
   'placeholder',
   'dry-run',
-  'touch',
-  'only',
   'accept-exit',
   'epoch',
   'cluster-key',
@@ -86,6 +84,9 @@ export class ExecutorConfiguration {
   /** The flag values that the program supplied, without the executor's overrides. */
   readonly values: FlagValues;
   readonly output: string;
+  /** The values of `only=`, or null without that option. */
+  readonly only: readonly string[] | null;
+  readonly touches: boolean;
   private readonly commandName: 'submit' | 'master';
   private readonly spec: JobSpec;
 
@@ -104,10 +105,20 @@ export class ExecutorConfiguration {
         refuseUsage(`${keyword} applies only to batch jobs and requires nodes=`);
     }
     this.commandName = this.hasNodes ? 'submit' : 'master';
-    const given = fromArguments(this.commandName, words);
+    this.touches = names.includes('touch');
+    const given = fromArguments(
+      this.commandName,
+      words.filter((word) => word !== '--touch'),
+    );
     this.spec = {
       // Drop the rerun flags, because the executor itself decides whether each call runs again.
-      flags: { ...DEFAULTS, ...given.flags, rerun: undefined, 'retry-failed': undefined },
+      flags: {
+        ...DEFAULTS,
+        ...given.flags,
+        rerun: undefined,
+        'retry-failed': undefined,
+        only: undefined,
+      },
       operands: [
         ...given.operands,
         RESIDENT_MARK,
@@ -117,6 +128,11 @@ export class ExecutorConfiguration {
     };
     this.values = readSpec(this.commandName, given, exactEnvironment()).values;
     this.output = this.values.output ?? '';
+    const { only, rerun, 'retry-failed': retriesFailed = false } = this.values;
+    this.only = only === undefined ? null : [only].flat();
+    if (this.only !== null && rerun === undefined && !retriesFailed && !this.touches)
+      refuseUsage('only= requires rerun=, retry_failed=True or touch=True');
+    if (this.touches && rerun === 'all') refuseUsage('touch=True cannot be used with rerun="all"');
   }
 
   /**

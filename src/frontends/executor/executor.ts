@@ -22,13 +22,15 @@ import { deferred } from '../../base/async/queues.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { PYTHON_DIRECTORY } from '../../base/records/items/python-call.ts';
 import { outcomeFromError } from '../run/run.ts';
+import { listFirstNames, plural, printable } from '../../base/strings/words.ts';
+import { printNotice } from '../terminal/output.ts';
 import { Channel, type ExecutorRequest } from './channel.ts';
 import { storeReusedCallKeys, takeOverCalls } from './earlier-calls.ts';
 import { EditedOutputs } from './edited-outputs.ts';
 import { countsOf } from '../../runner/ledger/rules/counts.ts';
 import { ExecutorConfiguration } from './configuration.ts';
 import { LocalMaster } from './local-master.ts';
-import { OpenCalls } from './open-calls.ts';
+import { OpenCalls, type NamedCall } from './open-calls.ts';
 import { CallRequests } from './requests.ts';
 import type { Runner, RunnerEvents } from './runner.ts';
 import { SubmittedNodes } from './submitted-nodes.ts';
@@ -62,6 +64,7 @@ interface OpenedJob {
 }
 
 class Session {
+  private readonly configuration: ExecutorConfiguration;
   private readonly channel: Channel;
   private readonly directory: RealDirectory;
   private readonly runner: Runner;
@@ -111,6 +114,7 @@ class Session {
     this.isResumed = selection > 0;
     shareLedger(directory, () => (this.masterLedger.length > 0 ? this.masterLedger : states()));
     const ports = portsOf(directory);
+    this.configuration = configuration;
     this.channel = channel;
     this.directory = directory;
     this.runner = configuration.hasNodes
@@ -156,6 +160,27 @@ class Session {
     }
     await runner.end(this.phase === 'leave');
     if (!runner.isDetached || this.isIdle) await this.edited.settle();
+    await this.conclude().catch((cause: unknown) => {
+      const { error } = outcomeFromError(cause);
+      channel.send({ type: 'refused', code: error?.code ?? '', text: error?.message ?? '' });
+    });
+  }
+
+  /** Completes `touch=` and `only=`. A script that has left early may lack calls that it named. */
+  private async conclude(): Promise<void> {
+    const { touches, values } = this.configuration;
+    if (this.phase === 'close') this.calls.checkNames();
+    const accepted = await this.calls.storeAccepted();
+    if (touches && values.quiet !== true)
+      await printNotice(`${plural(accepted, 'result')} accepted as up to date; nothing was run`);
+    const { withheld } = this.calls;
+    if (withheld.length > 0)
+      await printNotice(
+        printable(
+          `warning: ${plural(withheld.length, 'call')} without a result did not run: ` +
+            listFirstNames(withheld),
+        ),
+      );
   }
 
   /**
@@ -221,10 +246,24 @@ class Session {
     while (inbox.length > 0) {
       const requests = inbox.slice(0, CALLS_AT_ONCE);
       calls.expireFiles();
-      const added = requests.filter((request) => request.type === 'call');
+      const added = requests
+        .filter((request) => request.type === 'call')
+        .map((call) => calls.identify(call));
       do await calls.readAhead(added);
       while (!calls.canAdd(added));
-      for (const request of requests) this.receive(request);
+      // Results are accepted before a request that follows them can end the session.
+      const accepting: Promise<void>[] = [];
+      for (const request of requests) {
+        if (request.type !== 'call') {
+          if (accepting.length > 0) await Promise.all(accepting.splice(0));
+          this.receive(request);
+        } else if (this.phase !== 'leave') {
+          const accepted = calls.add(added.shift() as NamedCall);
+          if (accepted) accepting.push(accepted);
+        }
+      }
+      await Promise.all(accepting);
+      this.events.onNews();
       await yieldIfDue();
       inbox.splice(0, requests.length);
     }
@@ -240,11 +279,10 @@ class Session {
     }, REUSE_FLUSH_MS_MAX).unref();
   }
 
-  private receive(request: ExecutorRequest): void {
+  private receive(request: Exclude<ExecutorRequest, { type: 'call' }>): void {
     if (this.phase === 'leave') return;
     try {
-      if (request.type === 'call') this.calls.add(request);
-      else if (request.type === 'close' || request.type === 'leave') this.end(request.type);
+      if (request.type === 'close' || request.type === 'leave') this.end(request.type);
       else if (request.type === 'cancel') this.calls.cancel(request.ids);
       else setTimeout(() => this.receive({ ...request, type: 'cancel' }), ABANDON_DELAY_MS);
       this.events.onNews();

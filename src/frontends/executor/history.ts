@@ -31,6 +31,8 @@ export interface CallChoice {
 export interface StoredCalls {
   /** Whether an earlier program has added the item. */
   readonly has: (item: string) => boolean;
+  /** The other version of the code for which `touch=True` has accepted the item's result. */
+  readonly acceptedVersion: (item: string) => string | undefined;
   /** Looks up a done item by its key. */
   readonly done: (item: string) => EndedItem;
   /** Returns an item's stored outcome, or null if its record is not yet visible on this host. */
@@ -80,7 +82,9 @@ export class CallHistory {
       (a, b) => generationIn(b) - generationIn(a),
     );
     return {
-      own: newestFirst.find((item) => versionIn(item) === version),
+      own: newestFirst.find(
+        (item) => versionIn(item) === version || this.stored.acceptedVersion(item) === version,
+      ),
       latest: newestFirst.find((item) => !this.failures.has(item)),
     };
   }
@@ -96,6 +100,34 @@ export class CallHistory {
     const failure = this.failures.get(item);
     if (failure === undefined) return this.stored.done(item);
     return this.retriesFailed ? undefined : failure;
+  }
+
+  /** Returns the stored item for a call that must not run, if there is one. */
+  storedItemOf(call: ExecutorCall): EndedItem | undefined {
+    const { own, latest } = this.findNewestFinished(call);
+    const item = own ?? (call.isVariant ? undefined : latest);
+    return item === undefined ? undefined : (this.failures.get(item) ?? this.stored.done(item));
+  }
+
+  /** Whether the call has had another finished attempt since `item`. */
+  hasLaterAttempt(item: string): boolean {
+    const all = this.finishedByIdentity.get(identityIn(item)) ?? [];
+    return all.some((other) => generationIn(other) > generationIn(item));
+  }
+
+  /** Like `choose`, for a call that must not run. Null if it has no stored outcome. */
+  chooseStored(call: ExecutorCall): CallChoice | null {
+    const kept = this.storedItemOf(call);
+    if (kept === undefined) return null;
+    const outcome = this.stored.read(kept, call);
+    if (kept.status === 'failed')
+      return { item: kept.item, kept, outcome: outcome && { ...outcome, doubt: 'failure' } };
+    return {
+      item: kept.item,
+      kept,
+      outcome,
+      isOlder: kept.item !== this.findNewestFinished(call).latest,
+    };
   }
 
   /** Chooses the item for a call: a finished one to reuse, or one to run. */

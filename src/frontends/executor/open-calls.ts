@@ -22,6 +22,7 @@ import type { ExecutorCall } from './call.ts';
 import { CallHistory, type CallChoice } from './history.ts';
 import type { ExecutorConfiguration } from './configuration.ts';
 import { Outcomes, type ExecutorOutcome } from './outcomes.ts';
+import { NamedCalls } from './named-calls.ts';
 import type { CallRequests } from './requests.ts';
 import { CALLS_AT_ONCE, PythonFiles } from '../../jobs/reader/states/python-files.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
@@ -45,6 +46,12 @@ interface OpenCall extends Pick<CallChoice, 'item' | 'failedToken'> {
   /** The position, in the job's request log, of the request that added the call. */
   position?: number;
   isRunning?: true;
+}
+
+/** A submitted call, before it is known whether it runs. */
+export interface NamedCall extends Pick<OpenCall, 'call' | 'name'> {
+  /** False if `only=` excludes the call. */
+  readonly isNamed: boolean;
 }
 
 interface EndedCall extends OpenCall {
@@ -143,9 +150,14 @@ export class OpenCalls {
   private readonly inherited = new Map<string, string>();
   /** Finished calls whose records are not yet visible on this host. */
   private readonly undelivered: EndedCall[] = [];
+  private readonly named: NamedCalls | null;
+  private readonly touches: boolean;
+  private acceptedCount = 0;
+  /** The names of the calls that have no outcome, and that `only=` or `touch=` kept from running. */
+  readonly withheld: string[] = [];
 
   constructor(
-    { output, values }: ExecutorConfiguration,
+    { output, values, only, touches }: ExecutorConfiguration,
     channel: Channel,
     requests: CallRequests,
     {
@@ -158,7 +170,10 @@ export class OpenCalls {
     this.requests = requests;
     this.files = new PythonFiles(output, states, selection);
     this.outcomes = new Outcomes(output, this.files);
+    this.named = only && new NamedCalls(only, states);
+    this.touches = touches;
     this.history = new CallHistory(values, {
+      acceptedVersion: (item) => this.outcomes.accepted.versionOf(item),
       has: (item) =>
         this.inherited.get(identityIn(item)) === item ||
         this.shardOf(item)?.items.has(item) === true,
@@ -198,8 +213,15 @@ export class OpenCalls {
     this.files.expire();
   }
 
+  /** Gives a call its name. Call this once for each, in the order of submission. */
+  identify(call: ExecutorCall): NamedCall {
+    const times = incrementCount(this.nameCounts, call.name);
+    const name = times === 1 ? call.name : `${call.name} (${times})`;
+    return { call, name, isNamed: this.named?.includes(call, name) ?? true };
+  }
+
   /** Concurrently prefetches the stored outcomes that `add` will need for these calls. */
-  readAhead(calls: readonly ExecutorCall[]): Promise<void> {
+  readAhead(calls: readonly NamedCall[]): Promise<void> {
     return this.outcomes.prefetchStored(this.reusableItemsOf(calls));
   }
 
@@ -207,21 +229,44 @@ export class OpenCalls {
    * Whether everything that `add` needs has been prefetched. This can be false after `readAhead`,
    * if an earlier program's call finished in the meantime.
    */
-  canAdd(calls: readonly ExecutorCall[]): boolean {
+  canAdd(calls: readonly NamedCall[]): boolean {
     return this.reusableItemsOf(calls).every((ended) => this.outcomes.hasPrefetched(ended));
   }
 
-  add(call: ExecutorCall): void {
-    const times = incrementCount(this.nameCounts, call.name);
-    const name = times === 1 ? call.name : `${call.name} (${times})`;
-    const { kept, outcome, isOlder, ...choice } = this.history.choose(call);
+  /** Returns a promise only if the call's result has to be accepted first. */
+  add({ call, name, isNamed }: NamedCall): Promise<void> | void {
+    const chosen =
+      isNamed && !this.touches ? this.history.choose(call) : this.history.chooseStored(call);
+    if (chosen === null) {
+      this.withheld.push(name);
+      return this.send({ call, name }, { line: '', withheldBy: isNamed ? 'touch' : 'only' });
+    }
+    const { kept, outcome, isOlder, ...choice } = chosen;
     const open: OpenCall = { call, name, ...choice };
     if (kept === undefined) return this.run(open);
     if (isOlder === true) this.requests.markVersionReused(kept.epoch, call.version);
     if (kept.state.phase === 'done') this.requests.reuse(open.item, name);
     else this.requests.select(itemOf(open));
+    if (this.touches && isNamed && kept.status === 'done' && outcome?.doubt !== undefined) {
+      const wasRerun = this.history.hasLaterAttempt(kept.item) || this.inherited.has(call.identity);
+      return this.outcomes.accept(kept, call, outcome, wasRerun).then((accepted) => {
+        if (accepted.doubt === undefined) this.acceptedCount += 1;
+        this.send(open, accepted);
+      });
+    }
     if (outcome) this.send(open, outcome);
     else this.undelivered.push({ ...open, ended: kept, sinceMs: performance.now() });
+  }
+
+  /** Stores what `touch=True` has accepted, and resolves to the number of those results. */
+  async storeAccepted(): Promise<number> {
+    await this.outcomes.accepted.store((item) => this.shardOf(item)?.items.has(item) === true);
+    return this.acceptedCount;
+  }
+
+  /** Throws E_USAGE if a value of `only=` has matched no call. */
+  checkNames(): void {
+    this.named?.checkAllMatched();
   }
 
   /** Records the position, in the job's request log, of the request that added these items. */
@@ -286,8 +331,12 @@ export class OpenCalls {
     }
   }
 
-  private reusableItemsOf(calls: readonly ExecutorCall[]): EndedItem[] {
-    return calls.flatMap((call) => this.history.predictReusedItem(call) ?? []);
+  private reusableItemsOf(calls: readonly NamedCall[]): EndedItem[] {
+    const { history, touches } = this;
+    return calls.flatMap(
+      ({ call, isNamed }) =>
+        (isNamed && !touches ? history.predictReusedItem(call) : history.storedItemOf(call)) ?? [],
+    );
   }
 
   private forget({ call, item }: OpenCall): void {
@@ -329,7 +378,7 @@ export class OpenCalls {
     this.run({ call, name, item: callKeyOf(call.identity, call.version, generationIn(item) + 1) });
   }
 
-  private send({ call, name }: OpenCall, outcome: ExecutorOutcome): void {
+  private send({ call, name }: Pick<OpenCall, 'call' | 'name'>, outcome: ExecutorOutcome): void {
     this.channel.send({ type: 'ended', id: call.id, name, ...outcome });
   }
 }

@@ -20,6 +20,7 @@ import { outputLayout } from '../../base/records/output-layout.ts';
 import { inlineBytesOf, stagedFilesOf, type Result } from '../../base/records/result.ts';
 import { plural } from '../../base/strings/words.ts';
 import type { PythonFiles, Differences } from '../../jobs/reader/states/python-files.ts';
+import { TouchedCalls } from '../../jobs/reader/states/touched-calls.ts';
 import { Losses } from '../../jobs/store/lost-results.ts';
 import type { ExecutorCall } from './call.ts';
 
@@ -56,6 +57,8 @@ export interface ExecutorOutcome {
   readonly warnings?: number | null;
   /** If the result is lost, the reason. */
   readonly loss?: string;
+  /** Set if the call has no outcome, and this option keeps it from running. */
+  readonly withheldBy?: 'only' | 'touch';
   readonly doubt?: Doubt;
   /** If `doubt` is 'file': one of the files that changed. */
   readonly file?: string;
@@ -140,6 +143,7 @@ export class Outcomes {
   private readonly records: ResultRecords;
   private readonly losses: Losses;
   private readonly files: PythonFiles;
+  readonly accepted: TouchedCalls;
   private prefetched = new Map<string, Reading>();
 
   constructor(output: string, files: PythonFiles, records = new ResultRecords(output)) {
@@ -147,6 +151,7 @@ export class Outcomes {
     this.records = records;
     this.losses = new Losses(output);
     this.files = files;
+    this.accepted = new TouchedCalls(output);
   }
 
   /**
@@ -199,6 +204,28 @@ export class Outcomes {
   }
 
   /**
+   * Accepts a stored result as up to date for `call`, and returns the outcome without its doubt.
+   * Returns the outcome as it is if the result cannot be accepted. If the call `wasRerun` since,
+   * changed output may be what that attempt left, so it is not accepted.
+   */
+  async accept(
+    { item, token }: EndedItem,
+    call: ExecutorCall,
+    outcome: ExecutorOutcome,
+    wasRerun: boolean,
+  ): Promise<ExecutorOutcome> {
+    const fields = parseOutcomeFields(outcome.line);
+    const files = fields && (await this.files.describeChanges(fields));
+    if (files === null) return outcome;
+    if (wasRerun && files.some(({ kind }) => kind === 'written' || kind === 'filled'))
+      return outcome;
+    const { version, argv, shared } = call;
+    this.accepted.add({ item, token, version, argv, shared, files });
+    const { doubt: _doubt, file: _file, functions: _functions, ...accepted } = outcome;
+    return accepted;
+  }
+
+  /**
    * Reads the result records of these items in bulk, keyed by item. The map omits the following
    * items, which `readAll` then looks up individually:
    * - Items whose record is not at its usual location.
@@ -244,7 +271,8 @@ export class Outcomes {
         (isFinished ? this.records.ofFinished(ended) : this.records.ofEnded(ended));
       const lines = record === 'unseen' ? null : await this.lastLinesOf(record);
       const expectsOutcomeLine = record !== 'unseen' && hasOutcomeLine(record);
-      const fields = expectsOutcomeLine ? parseOutcomeFields(lines?.at(-1) ?? '') : null;
+      const reported = expectsOutcomeLine ? parseOutcomeFields(lines?.at(-1) ?? '') : null;
+      const fields = reported && this.accepted.applyTo(reported, ended);
       const differences = fields
         ? await this.files.differences(fields, isPreexisting && status === 'done')
         : NO_DIFFERENCES;
@@ -291,7 +319,8 @@ export class Outcomes {
     const outputs = this.files.changedOutputs(ended.item, differences);
     this.files.noteOutputs(fields);
     const stored = pythonCallOf(record ?? {});
-    if (fields.edited === true || versionIn(ended.item) !== call.version)
+    const versions = [versionIn(ended.item), this.accepted.versionOf(ended.item)];
+    if (fields.edited === true || !versions.includes(call.version))
       return { ...reported, doubt: 'code', functions: [stored?.function ?? null, call.function] };
     if ((fields.argv ?? call.argv) !== call.argv) return { ...reported, doubt: 'argv' };
     // `shared` records which parts of the arguments are the same object (aliasing). Version 0.1.0

@@ -13,6 +13,19 @@ import flockstep
 from flockstep._store import Store
 from support import lines, note, run, write
 
+SWEEP = """
+import flockstep
+
+def fit(name):
+    with open(name + ".in") as source, open(name + ".out", "w") as target:
+        target.write(source.read() * ({factor}))
+    with open("ran", "a") as log:
+        log.write(name)
+    return {factor!r}
+
+with flockstep.Executor(workers=1, rerun="changed", {options}) as pool:
+    list(pool.map(fit, "ab"))
+"""
 SCRIPT = """
     import dataclasses, flockstep, model
     @dataclasses.dataclass
@@ -91,6 +104,47 @@ class Stored(unittest.TestCase):
                     pool.submit(subprocess.check_call, ["sh", "-c", script, target]).result()
             self.assertEqual([lines(file), lines(f"{file}.yours")], [["made"], ["corrected"]])
             self.assertFalse(os.path.exists(f"{file}.yours2"))
+
+    def test_only_runs_no_call_but_those_that_it_names(self):
+        def gains_run(gains, **options):
+            before = len(lines("made")) if os.path.exists("made") else 0
+            with flockstep.Executor(workers=1, **options) as pool:
+                futures = [pool.submit(save, gain) for gain in gains]
+            return len(lines("made")) - before, [type(it.exception()) for it in futures]
+
+        done = type(None)
+        gains_run([1, 2, 12])
+        self.assertEqual(gains_run([1, 2], rerun="all", only="save(2)"), (1, [done, done]))
+        self.assertEqual(
+            gains_run([1, 2, 12, 3], rerun="all", only=["save(*2)"]),
+            (2, [done, done, done, flockstep.CallFailed]),
+        )
+        for options in ({"only": "save(1)"}, {"only": "safe(1)", "rerun": "all"}):
+            with self.assertRaisesRegex(flockstep.FlockstepError, "E_USAGE"):
+                gains_run([1], **options)
+
+    def test_touch_accepts_an_edit_of_the_code_an_input_or_an_output(self):
+        def sweep(options):
+            write("sweep.py", SWEEP.format(options=options, factor=factor))
+            write("ran", "")
+            result = run(sys.executable, "sweep.py")
+            return "".join(lines("ran")), "outdated" in result.stderr
+
+        factor = "2"
+        write("a.in", "1")
+        write("b.in", "1")
+        self.assertEqual(sweep(""), ("ab", False))
+        factor = "1 + 1"
+        for name in ("a.in", "a.out", "b.out"):
+            write(name, "corrected")
+        self.assertEqual(sweep("touch=True, only='*a*'"), ("", True))
+        self.assertEqual(sweep(""), ("b", False))
+        self.assertEqual(lines("a.out"), ["corrected"])
+        states = run("flockstep", "results", "--current", "--columns", "state").stdout
+        self.assertEqual(states.split(), ["up-to-date"] * 2)
+        write("a.in", "3")
+        self.assertEqual(sweep(""), ("a", False))
+        self.assertEqual(lines("a.out.yours"), ["corrected"])
 
     def test_the_calls_of_a_moved_job_stay_up_to_date(self):
         for output in ("first", "moved"):

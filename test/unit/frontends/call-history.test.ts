@@ -90,6 +90,7 @@ const chooseAfter = async (context: TestContext, status: EndedItem['status'], ch
   const history = new CallHistory(change.flags ?? {}, {
     has: (item) => item === change.unfinished,
     done: () => ended,
+    acceptedVersion: () => undefined,
     read: (...stored) => outcomes.ofStored(...stored),
   });
   history.note(ended);

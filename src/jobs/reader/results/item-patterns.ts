@@ -10,7 +10,7 @@ import { inputIdentity, type InputFacts } from '../../../runner/plan/versions.ts
 import { findAmong, rejectAmbiguousQuery, type Searchable } from './item-query.ts';
 
 /** As in a shell's `case`, `*` also matches slashes and leading dots. */
-const globExpression = (glob: string): RegExp | null => {
+export const globExpression = (glob: string): RegExp | null => {
   const source = glob.replaceAll(/\*+|\?|\[[!^]?[^\]]+\]|\\?./gsu, (part) => {
     if (part.startsWith('*')) return '.*';
     if (part === '?') return '.';

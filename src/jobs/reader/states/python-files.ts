@@ -10,12 +10,13 @@ import { readdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { ItemEntries } from '../../../base/ports/store.ts';
 import { hashFile, sha256OfFile } from '../../../host/fs/content.ts';
-import { existsNow, freshStatusAsync, fileTimesOf } from '../../../host/fs/file-stamp.ts';
+import { existsNow, freshStatusAsync, fileTimesOf, stampOf } from '../../../host/fs/file-stamp.ts';
 import { pooledInputCalls } from '../../../host/fs/input-calls.ts';
 import { yieldIfDue } from '../../../host/fs/listing.ts';
 import { withInputSlot } from '../../../host/fs/sync-slots.ts';
 import { namedFileOf } from '../../../host/inputs/named-files.ts';
 import {
+  digestsOf,
   filesExcept,
   hasDigests,
   readPathState,
@@ -43,6 +44,8 @@ import type { NamedFile } from '../../../base/records/items/item.ts';
 import { matchesStamp, parseStamp } from '../../../base/records/items/stamp.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { itemStateIn } from '../../../runner/plan/plan.ts';
+import type { TouchedCall } from '../../../base/records/generated/touched-calls.ts';
+import { TouchedCalls } from './touched-calls.ts';
 import { shortDigest } from '../../store/file-digests.ts';
 import { outcomeFieldsOf } from '../../store/pickles.ts';
 import { ResultRecords } from '../../store/records.ts';
@@ -160,19 +163,25 @@ const isAsWritten = async (path: string, file: UsedFile, status: BigIntStats): P
   return shortDigest((await sha256OfFile(bytesOfText(path))) ?? '') === digest;
 };
 
-const compareListing = async (path: string, [, digest]: UsedFile): Promise<Comparison> => {
+/** Returns the digest of a directory's names, or null if it cannot be listed. */
+const digestOfListing = async (path: string): Promise<string | null> => {
   // The last path component may be a pattern with one `*`.
   const [start = '', end] = Buffer.from(bytesOfText(basename(path)))
     .toString('latin1')
     .split('*');
   const directory = bytesOfText(end === undefined ? path : dirname(path));
   const all = await readdir(directory, 'latin1').catch(onFailure(null));
-  if (all === null) return 'absent';
+  if (all === null) return null;
   const names = all.filter(
     (name) => end === undefined || (name.startsWith(start) && name.endsWith(end)),
   );
   const visible = names.filter((name) => !/^(?:\.|__pycache__)/.test(name)).toSorted();
-  const now = hash('sha256', Buffer.from(visible.join('/'), 'latin1'));
+  return hash('sha256', Buffer.from(visible.join('/'), 'latin1'));
+};
+
+const compareListing = async (path: string, [, digest]: UsedFile): Promise<Comparison> => {
+  const now = await digestOfListing(path);
+  if (now === null) return 'absent';
   return now.startsWith(digest) ? 'same' : 'changed';
 };
 
@@ -201,6 +210,39 @@ const compareDirectory = (now: PathState | null, [, stamp]: UsedFile): Compariso
   const [digest = '', coarse] = stamp.split(' ');
   const stored = coarse === undefined ? {} : { digest, coarse };
   return hasDigests(filesExcept(now.listing, []), stored) ? 'same' : 'changed';
+};
+
+/** As in the worker, larger files are recorded without a digest. */
+const DIGESTED_BYTES_MAX = 64 * 2 ** 20;
+
+type AcceptedFile = TouchedCall['files'][number];
+
+/** Describes a path as a call would record it now. Null if that is impossible. */
+const describeNow = async (
+  kind: Kind,
+  path: string,
+): Promise<Pick<AcceptedFile, 'stamp' | 'content'> | null> => {
+  const name = bytesOfText(path);
+  if (kind === 'listed') {
+    const stamp = await digestOfListing(path);
+    return stamp === null ? null : { stamp };
+  }
+  if (kind === 'links') {
+    const target = await pooledInputCalls.readlink(name).catch(onFailure(null));
+    return target && { stamp: hash('sha256', target) };
+  }
+  const { status, listing } = (await readPathState(path, freshStat)) ?? {};
+  if (kind === 'directories' || kind === 'filled') {
+    const { digest, coarse } = listing ? digestsOf(filesExcept(listing, [])) : {};
+    return listing ? { stamp: digest === undefined ? 'empty' : `${digest} ${coarse}` } : null;
+  }
+  if (status?.isFile() !== true) return null;
+  const { bytes, modifiedNs } = stampOf(status);
+  const found = await hashFile(name, { maxBytes: DIGESTED_BYTES_MAX, follow: true });
+  return {
+    stamp: `${bytes} ${modifiedNs}`,
+    ...(found.kind === 'content' && { content: shortDigest(found.sha256) }),
+  };
 };
 
 const COMPARE = {
@@ -288,6 +330,23 @@ export class PythonFiles {
     };
     const inputs = (await find(INPUTS)).map(({ name }) => name);
     return { inputs, outputs: withOutputs ? await find(OUTPUTS) : [] };
+  }
+
+  /**
+   * Describes the present state of the call's files that have changed, for `touch=True`. Null if
+   * that cannot make its result up to date, as when an output is missing.
+   */
+  async describeChanges(fields: OutcomeFields): Promise<AcceptedFile[] | null> {
+    const changes: AcceptedFile[] = [];
+    for (const kind of [...INPUTS, ...OUTPUTS])
+      for (const file of fields[kind] ?? []) {
+        const difference = await this.differenceOf(kind, file, fields);
+        if (difference === null) continue;
+        const now = await withInputSlot(() => describeNow(kind, difference.path));
+        if (now === null) return null;
+        changes.push({ kind, path: file[0], ...now });
+      }
+    return changes;
   }
 
   /**
@@ -475,8 +534,9 @@ export const findOutdatedCalls = async (
   const decisions = new Map<string, RerunDecision>();
   if (output === null || !hasCalls(output)) return decisions;
   const files = new PythonFiles(output, () => states);
+  const accepted = new TouchedCalls(output);
   const evaluate = async ({ item, token, fields }: FinishedCall): Promise<void> => {
-    const differences = await files.differences(fields, true);
+    const differences = await files.differences(accepted.applyTo(fields, { item, token }), true);
     const edited = [...differences.inputs, ...files.changedOutputs(item, differences)];
     if (edited.length > 0) decisions.set(item, { token, edited });
   };

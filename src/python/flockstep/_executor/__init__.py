@@ -88,6 +88,18 @@ def check_count(name: str, value: object) -> None:
         raise ValueError(f"{name} must be None or > 0")
 
 
+def names_in(only: str | Iterable[str] | None) -> list[str] | None:
+    """Returns the value of `only` as a list. An empty one is refused, lest every call run."""
+    if only is None:
+        return None
+    names = [only] if isinstance(only, str) else list(only)
+    if not all(isinstance(name, str) for name in names):
+        raise TypeError('only must be a name such as "f(1)", or a list of names')
+    if not names:
+        raise ValueError("only must name at least one call")
+    return names
+
+
 class SubmittedFuture(Future[T]):
     """`cancel` succeeds only after `prevent` has made sure that the call never begins."""
 
@@ -128,6 +140,14 @@ class Executor(concurrent.futures.Executor):
             See docs/reference/python-package.md#with-nodes.
         rerun: Which stored calls run again. `"changed"` selects those that are outdated or lost. By
             default, an outdated result is returned with a `ResumeWarning`.
+        only: Restricts `rerun`, `retry_failed` or `touch` to the calls with these names, such as
+            `"simulate(10)"`, or to those that match a glob with `*` or `?`. No other call runs,
+            even one that uses their results: its future has the stored outcome, or raises
+            `CallFailed` if there is none. If a name has matched no call, `shutdown` raises
+            `FlockstepError`.
+        touch: Runs nothing, and accepts outdated results as up to date, along with any edits to
+            their output files. This overrides `rerun="changed"`. The future of a call without a
+            stored outcome raises `CallFailed`.
         max_workers: An alias for `workers`.
         max_tasks_per_child: Replaces each worker after this many calls. Unlimited by default.
         mp_context: Ignored. Accepted for compatibility with `ProcessPoolExecutor`.
@@ -138,7 +158,7 @@ class Executor(concurrent.futures.Executor):
     Raises:
         FlockstepError: The job cannot be opened. The code is `E_USAGE` if an option is invalid or
             does not apply to an executor, such as `input` or `cluster_key`.
-        ValueError: `workers` or `max_tasks_per_child` is below 1.
+        ValueError: `workers` or `max_tasks_per_child` is below 1, or `only` is empty.
         TypeError: `initializer` is not callable, or `max_tasks_per_child` is not an integer.
     """
 
@@ -151,6 +171,8 @@ class Executor(concurrent.futures.Executor):
         initargs: Iterable[Any] = (),
         nodes: int | None = None,
         rerun: Literal["changed", "failed", "all"] | None = None,
+        only: str | Iterable[str] | None = None,
+        touch: bool = False,
         max_workers: int | None = None,
         max_tasks_per_child: int | None = None,
         mp_context: object = None,
@@ -166,6 +188,7 @@ class Executor(concurrent.futures.Executor):
         check_count("max_tasks_per_child", max_tasks_per_child)
         if initializer is not None and not callable(initializer):
             raise TypeError("initializer must be a callable")
+        names = names_in(only)
         self._output = job_path(output)
         self._store = Store(self._output)
         self._starts = Starts(self._store)
@@ -181,11 +204,13 @@ class Executor(concurrent.futures.Executor):
         self._warning_counts: list[int | None] = []
         self._is_shut_down = self._is_leaving = False
         self._cause: tuple[str, str] | None = None
+        self._refusal: FlockstepError | None = None
         self._ready, self._ended = threading.Event(), threading.Event()
         caller = sys._getframe(1)
         self._place = (caller.f_code.co_filename, caller.f_lineno)
         options = {**options, "workers": workers, "nodes": nodes, "rerun": rerun}
         set_outage_timeout(outage_timeout_seconds(options))
+        options.update(only=names, touch=bool(touch))
         self._connection = Connection(self._output, options)
         self._reader = threading.Thread(target=self._read, name="flockstep-reader", daemon=True)
         atexit.register(self._at_exit)
@@ -280,6 +305,10 @@ class Executor(concurrent.futures.Executor):
                 the calls before it exits.
             cancel_futures: Cancels the calls that have not started. Right after `submit`, that may
                 be every call.
+
+        Raises:
+            FlockstepError: A name in `only` has matched no call, or the results that `touch` has
+                accepted cannot be stored.
         """
         if os.getpid() != self._pid:
             return
@@ -292,6 +321,9 @@ class Executor(concurrent.futures.Executor):
             self._functions.states.check_large_values()
             if wait:
                 self._await_end()
+        refusal, self._refusal = self._refusal, None
+        if refusal is not None:
+            raise refusal
 
     def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
         if kind is not None and (self._has_nodes or issubclass(kind, KeyboardInterrupt)):
@@ -407,6 +439,10 @@ class Executor(concurrent.futures.Executor):
                     self._start(message["id"])
                 elif message["type"] == "ended":
                     self._settle(message)
+                elif message["type"] == "refused":
+                    self._refusal = FlockstepError(message["code"], message["text"])
+                    if self._is_leaving:
+                        print(f"flockstep: {self._refusal}", file=sys.stderr)
                 else:
                     self._cause = (message["code"], message["text"])
         finally:
@@ -482,6 +518,11 @@ class Executor(concurrent.futures.Executor):
             self._warned.add(text)
 
     def _error_of(self, ended: dict[str, Any], outcome: dict[str, Any]) -> BaseException:
+        if "withheldBy" in ended:
+            return CallFailed(
+                f"{ended['name']} has no stored result, and {ended['withheldBy']}= keeps it from "
+                "running"
+            )
         if "failure" not in ended:
             cause = ended.get("loss", "its record is missing")
             return CallFailed(f"the result of {ended['name']} is lost: {cause}; {REMEDY}")
