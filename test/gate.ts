@@ -160,6 +160,7 @@ const REGRESSIONS: readonly Entry[] = [
   ['process/jobs/pipeline', '@gate'],
   ['process/runner/unchanged-list'],
   ['process/jobs/pipeline-sources', '@gate'],
+  ['process/jobs/whole-pipeline', '@gate'],
   ['process/jobs/slurm-warning', '@gate'],
   ['process/jobs/start-marks'],
   ['process/jobs/store', '@gate'],

@@ -333,9 +333,15 @@ export interface StartingAttempt extends Lease {
 }
 
 /** The declared paths that a command created, or the reason why its attempt failed. */
+/** Warns that declared paths may contain leftovers from before the command. */
+export interface LeftoverNotice {
+  readonly text: string;
+  /** Completes the text with a command: the user's own, with these options. */
+  readonly rerun: { readonly label: string; readonly options: readonly string[] };
+}
+
 export type MadeOutcome =
-  /** `notice` warns that the paths may contain leftovers from before the command. */
-  { readonly made: MadePath[]; readonly notice?: string } | { readonly failure: string };
+  { readonly made: MadePath[]; readonly notice?: LeftoverNotice } | { readonly failure: string };
 
 /**
  * Checks which of its declared paths a command created. Call this after the command has succeeded.
@@ -381,13 +387,14 @@ export interface AttemptControl {
  * - `notice`: a warning, if the path holds another item's result but may be overwritten.
  * - `wasAttempted`: true if the ledger shows an earlier attempt that declared the path or a
  *   directory above it.
+ * - `isRetry`: true if the item's previous attempt did not succeed.
  */
 export type FindConflict = (declared: {
   readonly template: string;
   readonly path: string;
 }) => Promise<
   | { readonly refusal: string }
-  | { readonly notice?: string; readonly wasAttempted?: boolean }
+  | { readonly notice?: string; readonly wasAttempted?: boolean; readonly isRetry?: boolean }
   | null
 >;
 

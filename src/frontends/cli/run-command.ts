@@ -23,6 +23,7 @@ import { placementOf } from '../../jobs/site/launcher.ts';
 import { exactArguments, exactEnvironment } from '../../host/process/raw-bytes.ts';
 import { startReadingLine } from '../terminal/reading-line.ts';
 import type { withUserCommand } from './user-command.ts';
+import { restoreOnlyGlob } from './expanded-glob.ts';
 import { version } from './version.ts';
 import { streams, type Streams } from '../terminal/streams.ts';
 import { mapUncaughtErrors } from '../../host/process/stack-traces.ts';
@@ -110,7 +111,7 @@ const dispatchCommand = async (commands: Commands, words: readonly string[]): Pr
     // `--placement` is an internal option, with which flockstep.mpi asks how many tasks the
     // launcher started.
     if (words.join() === '--placement') return await printPlacement();
-    const result = parse(words, exactEnvironment(), printWarning);
+    const result = parse(restoreOnlyGlob(words), exactEnvironment(), printWarning);
     if (result.kind === 'version') {
       await printData(`flockstep ${version()}\n`);
       return 0;

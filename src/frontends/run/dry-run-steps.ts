@@ -1,4 +1,5 @@
 /** The part of `--dry-run` that reports on earlier steps that would have to run first. */
+import { existsSync } from 'node:fs';
 import type { DryRun } from '../../base/records/generated/dry-run.ts';
 import { plural } from '../../base/strings/words.ts';
 import type { RunPreview } from '../../library/api/preview.ts';
@@ -9,8 +10,9 @@ export const earlierStepLines = ({ earlierSteps = [] }: RunPreview): string[] =>
     const more = count > first.length ? ` and ${count - first.length} more` : '';
     const verb = count === 1 ? 'depends' : 'depend';
     const condition = isNew ? '' : ', and would run if its output changes';
+    const state = existsSync(name) ? 'has not run yet' : 'does not exist yet';
     return [
-      `the earlier step '${name}' ${isNew ? 'has not run yet' : 'is outdated'}`,
+      `the earlier step '${name}' ${isNew ? state : 'is outdated'}`,
       ...(count === 0
         ? []
         : [`${plural(count, 'item')} ${verb} on it${condition}: ${first.join(', ')}${more}`]),

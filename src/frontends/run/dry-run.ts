@@ -12,11 +12,10 @@ import { namesFile } from '../../host/inputs/named-files.ts';
 import { assertValid } from '../../base/records/envelope.ts';
 import { DRY_RUN, type DryRun } from '../../base/records/generated/dry-run.ts';
 import { findDirectoryProblem } from '../../host/fs/open.ts';
-import { warningsOfRun } from '../../runner/plan/advice.ts';
+import { warningsOfDoubts, warningsOfRun } from '../../runner/plan/advice.ts';
 import { NEW } from '../../runner/plan/reasons.ts';
 import { printData, printJson, printNotice, printWarning } from '../terminal/output.ts';
 import type { Settings } from '../../library/options/settings.ts';
-import { describeDoubts } from '../../runner/changes/rules/doubts.ts';
 import {
   classOf,
   describePathReason,
@@ -42,7 +41,7 @@ const namesLines = (title: string, { count, first }: Names): string[] => [
 /** Notices about results that the run would keep even though they are lost or outdated. */
 const noticesOf = ({ job }: RunPreview, formatter: NoticeFormatter): string[] => {
   if (job === undefined) return [];
-  const doubts = describeDoubts(job.doubts).map((text) => ({ text, subject: text }));
+  const doubts = warningsOfDoubts(job.doubts);
   return [...warningsOfRun(job.notices, false), ...doubts].flatMap(
     ({ text, ...fields }) => formatter.format(text, fields) ?? [],
   );

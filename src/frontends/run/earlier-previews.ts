@@ -5,7 +5,8 @@
 import { realPathOf } from '../../host/fs/paths.ts';
 import type { PendingItem } from '../../host/inputs/preview.ts';
 import { SessionNotes } from '../../host/process/session-notes.ts';
-import { latestRunOf, type EarlierPreview } from '../../jobs/pipelines/forecast.ts';
+import type { EarlierPreview } from '../../jobs/pipelines/earlier-preview.ts';
+import { latestRunOf } from '../../jobs/pipelines/forecast.ts';
 import type { RunPreview } from '../../library/api/preview.ts';
 import type { Settings } from '../../library/options/settings.ts';
 

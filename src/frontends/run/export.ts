@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { plural, printable } from '../../base/strings/words.ts';
 import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
 import { printNotice, printWarning } from '../terminal/output.ts';
-import { leftoverText } from '../../jobs/export/leftovers.ts';
+import { hasJustDroppedItems, leftoverText } from '../../jobs/export/leftovers.ts';
 import { Export, type ExportSource } from '../../jobs/export/export.ts';
 
 const NAMES_SHOWN = 10;
@@ -69,11 +69,16 @@ export const exportResults = async (
     [...guard.kept],
   );
   for (const [kind, directories] of exporter.leftovers()) {
-    const text = await leftoverText(kind, await exporter.losses.job(), {
+    const job = await exporter.losses.job();
+    // A quiet run mentions a removed input only once.
+    if (kind === 'earlier' && source.isQuiet === true && !(await hasJustDroppedItems(job)))
+      continue;
+    const { text, remedy } = await leftoverText(kind, job, {
       output: source.output,
       typed: destinationAsTyped,
     });
     warnAboutPaths(text, destinationAsTyped, [...directories]);
+    if (remedy !== undefined) await printNotice(printable(remedy));
   }
   const overwritten = await exporter.countOverwritten();
   if (overwritten > 0)

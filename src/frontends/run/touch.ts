@@ -24,7 +24,7 @@ import type { Settings } from '../../library/options/settings.ts';
 import { isExploring } from '../../library/options/unused.ts';
 import { fetchFinishedItems } from '../../runner/ledger/finished-items.ts';
 import { isFromSetup } from '../../runner/ledger/rules/programs.ts';
-import { printJson, printNotice } from '../terminal/output.ts';
+import { printJson, printNotice, printWarning } from '../terminal/output.ts';
 import type { MasterHooks } from './hooks.ts';
 
 /**
@@ -232,6 +232,12 @@ export const touchJob = async (
     ...(settings.quiet ? [] : linesOf(report, runOne === null, settings)),
   ])
     await printNotice(printable(line));
+  if (touch.shielded.length > 0)
+    printWarning(
+      `the result of ${listFirstNames(touch.shielded)} ${runOne === null ? 'would be' : 'is'} kept ` +
+        `in ${settings.outputAsTyped} although its input has changed, so a correction in an earlier ` +
+        'step does not reach it. To pass a correction on, use --touch only in that earlier step',
+    );
   if (settings.json) await printJson(report);
   return report.exitCode;
 };

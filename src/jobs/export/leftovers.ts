@@ -32,6 +32,14 @@ export const hasUnlistedInputs = async ({ directory, view }: JobReader): Promise
   return isIncomplete && selection > 1;
 };
 
+/** Whether the last run left out a done item that the run before it had selected. */
+export const hasJustDroppedItems = async (job: JobReader | null): Promise<boolean> =>
+  job === null ||
+  (await job.ledger()).states.some(({ items, selection }) => {
+    const [first] = items.doneWhere((entry) => items.done.selection(entry) === selection - 1);
+    return first !== undefined;
+  });
+
 /**
  * What a leftover directory holds:
  *
@@ -51,20 +59,23 @@ export const leftoverText = async (
   kind: LeftoverKind,
   job: JobReader | null,
   { output, typed }: { readonly output: string; readonly typed: string },
-): Promise<string> => {
+): Promise<{ readonly text: string; readonly remedy?: string }> => {
   if (kind === 'older')
-    return 'these directories still hold older results, because their items are unfinished or were not exported';
+    return {
+      text: 'these directories still hold older results, because their items are unfinished or were not exported',
+    };
   if (kind === 'foreign')
-    return (
-      'these directories were left in place, because they hold results of another job ' +
-      '(possibly a retired or deleted one)'
-    );
+    return {
+      text:
+        'these directories were left in place, because they hold results of another job ' +
+        '(possibly a retired or deleted one)',
+    };
   const text =
     'these directories were left in place, though their items are not in the latest selection';
   if (job === null || (await hasUnlistedInputs(job)) || (await whyItemsAreMissing(job)) !== null)
-    return text;
+    return { text };
   const relativeOutput = relative('.', output);
   const outputArgument = /^(?:\.\.|-|$)/.test(relativeOutput) ? output : relativeOutput;
   const pruneCommand = `flockstep results ${shellWords([outputArgument, '--done', '--current', '--export', typed])}`;
-  return `${text} (\`${pruneCommand}\` removes them)`;
+  return { text, remedy: `to remove them: ${pruneCommand}` };
 };

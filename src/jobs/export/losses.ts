@@ -26,11 +26,14 @@ import { SMALL_CONTENT_BYTES_MAX } from '../store/file-digests.ts';
 
 const NAMES_SHOWN = 10;
 
+/** Why a result cannot be used. An unreadable file may be intact, and a rerun would not replace it. */
+type Obstacle = Loss | { readonly state: 'unreadable'; readonly reason: string };
+
 type Source = ResultsDirs & { readonly epoch: string | null };
 
 export class ExportLosses {
   /** The lost results found so far, each with its item's name. */
-  readonly found: { readonly name: string; readonly loss: Loss }[] = [];
+  readonly found: { readonly name: string; readonly loss: Obstacle }[] = [];
   private readonly source: Source;
   /** The destination of the export. Null if the results are only printed. */
   private readonly tree: ExportTree | null;
@@ -115,9 +118,9 @@ export class ExportLosses {
     return this.records.ofFinished({ epoch: job.view.epoch, item, token }) === null;
   }
 
-  note({ name, item, status, current }: ItemResult, loss: Loss): void {
+  note({ name, item, status, current }: ItemResult, loss: Obstacle): void {
     if (status === 'failed' || !current) this.hasSkippableLoss = true;
-    this.hasCurrentLoss ||= current;
+    this.hasCurrentLoss ||= current && loss.state !== 'unreadable';
     this.found.push({ name: name ?? item, loss });
   }
 
@@ -126,18 +129,25 @@ export class ExportLosses {
    * verified by reading it, unless it will be hard-linked and its size and modification time match
    * the record.
    */
-  async check(record: Result): Promise<Loss | null> {
+  async check(record: Result): Promise<Obstacle | null> {
     const { output } = this.source;
-    const reasons = await mapConcurrently(
+    const faults = await mapConcurrently(
       storedContentsOf(record, output),
       lanesFor(callsFor(output)),
       async (content) => {
         const problem = await this.findProblem(content);
-        return problem === null ? null : `${content.label} ${problem.text}`;
+        return problem && { ...content, ...problem };
       },
     );
-    const reason = reasons.find((each) => each !== null);
-    return reason === undefined ? null : this.losses.explain(record, reason);
+    const lost = faults.find((each) => each !== null && each.kind !== 'unreadable');
+    if (lost) return this.losses.explain(record, `${lost.label} ${lost.text}`);
+    const unread = faults.find((each) => each !== null);
+    if (!unread) return null;
+    const path = join(output, unread.path);
+    return {
+      state: 'unreadable',
+      reason: `${unread.label} ${unread.text}; check the permissions of ${path}`,
+    };
   }
 
   private async findProblem(content: StoredContent): Promise<ContentFault | null> {

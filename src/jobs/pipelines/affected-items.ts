@@ -30,9 +30,17 @@ export interface ReplacedResults {
  */
 const byName =
   ({ items }: ReplacedResults, { multiplies }: StepRecord): OutdatedExplainer =>
-  ({ name }) => {
+  ({ name, parameters = [] }) => {
     const words = multiplies === true ? (name ?? '').split(' ') : [name];
-    return words.map((_, at) => items.get(words.slice(0, at + 1).join(' '))).find(Boolean)?.reason;
+    const prefixes = words.map((_, at) => words.slice(0, at + 1).join(' '));
+    // A name does not end in the middle of a value, such as the sample "ann 2".
+    const first = prefixes.findLastIndex((prefix) =>
+      parameters.some(({ value }) => value === prefix),
+    );
+    return prefixes
+      .slice(Math.max(first, 0))
+      .map((prefix) => items.get(prefix))
+      .find(Boolean)?.reason;
   };
 
 /**

@@ -5,30 +5,11 @@
 import { hash } from 'node:crypto';
 import { findJob } from '../reader/open.ts';
 import { isCoordination, resolveFinalLink } from '../reader/locate.ts';
-import { visitCurrent } from '../reader/states/current-items.ts';
-import { planItem } from '../../runner/plan/plan.ts';
-import { onFailure } from '../../base/errors/expected-failures.ts';
 import { groupBy } from '../../base/records/collections.ts';
-import type { ItemScope } from '../../runner/ledger/rules/scope.ts';
 import type { JobActivity } from './activity.ts';
-import type { Conclusion, NamedItem, UpstreamResults, UpstreamRow } from './earlier-results.ts';
-import { createReaderForRun, type JobPlan } from './job-plan.ts';
-import { jobsOf, type EarlierJob, type ResolvedStep } from './step.ts';
-
-type ComingItem = NamedItem & { readonly origin: string };
-
-/** What the dry run of an upstream job has found. */
-export interface EarlierPreview {
-  /** Identifies the job's last real run at that time. */
-  readonly run: string;
-  /** The items that would run. */
-  readonly items: readonly ComingItem[];
-  readonly hasUnknownItems: boolean;
-  /** Whether the job would lose items. */
-  readonly changesItems: boolean;
-  /** The digest of its `--only`. */
-  readonly only?: string;
-}
+import type { ComingItem, EarlierPreview } from './earlier-preview.ts';
+import type { Conclusion, UpstreamResults, UpstreamRow } from './earlier-results.ts';
+import type { EarlierJob, ResolvedStep } from './step.ts';
 
 /** What an upstream job's next run would compute. */
 export type Forecast = Pick<EarlierPreview, 'items' | 'hasUnknownItems' | 'changesItems'>;
@@ -43,57 +24,13 @@ const NO_CONCLUSION: Conclusion = {
 export const latestRunOf = async (dir: string): Promise<string> =>
   (isCoordination(dir) ? await findJob(resolveFinalLink(dir)) : null)?.view.digest ?? '';
 
-/** Returns the preview of a job, unless the job has run since. */
+/** Returns the preview of the job in `dir`, unless the job has run since. */
 export const currentPreviewOf = async (
   { previewOf }: Pick<ResolvedStep, 'previewOf'>,
-  { directory }: Pick<EarlierJob, 'directory'>,
+  dir: string,
 ): Promise<EarlierPreview | null> => {
-  const preview = previewOf?.(directory.root) ?? null;
-  return preview !== null && preview.run === (await latestRunOf(directory.root)) ? preview : null;
-};
-
-/** The items that the job's command line would run with `--rerun changed`. */
-const dueItemsIn = async ({ job, facts }: JobPlan): Promise<ComingItem[]> => {
-  const items: ComingItem[] = [];
-  await visitCurrent(
-    job,
-    ({ item, input, state }) => {
-      const { remedies } = planItem(item, state, facts);
-      const name = input.name ?? item;
-      if (remedies.includes('run') || remedies.includes('rerun-changed'))
-        items.push({ name, origin: input.origin ?? name, parameters: input.parameters ?? [] });
-    },
-    () => true,
-  );
-  return items;
-};
-
-/** Returns the forecasts of the upstream jobs that are new or would change. */
-export const readForecasts = async (
-  step: ResolvedStep,
-  scope: ItemScope | undefined,
-): Promise<Map<EarlierJob, Forecast>> => {
-  const reader = createReaderForRun();
-  const forecasts = new Map<EarlierJob, Forecast>();
-  for (const job of jobsOf(step)) {
-    const preview = await currentPreviewOf(step, job);
-    // An unreadable job is reported when the step reads it.
-    const plan = job.isNew ? null : await reader.readEarlier(job).catch(onFailure(null));
-    const named = scope?.upstream?.get(job.directory.root);
-    const due = (plan ? await dueItemsIn(plan) : []).filter(
-      ({ name }) => named?.has(name) !== false,
-    );
-    const all = [...due, ...(preview?.items ?? [])];
-    const forecast = {
-      items: [...new Map(all.map((item) => [item.origin, item])).values()],
-      hasUnknownItems: preview?.hasUnknownItems ?? job.isNew === true,
-      changesItems:
-        preview?.changesItems ?? (scope === undefined && plan?.whyOtherItems !== undefined),
-    };
-    if (job.isNew || forecast.items.length > 0 || forecast.hasUnknownItems || forecast.changesItems)
-      forecasts.set(job, forecast);
-  }
-  return forecasts;
+  const preview = previewOf?.(dir) ?? null;
+  return preview !== null && preview.run === (await latestRunOf(dir)) ? preview : null;
 };
 
 export const isForecastRow = ({ output }: UpstreamRow): boolean => output === UNKNOWN_OUTPUT;

@@ -3,8 +3,9 @@
  * the job's plan (the computed state of each item). These messages never affect the exit status.
  */
 import { printable } from '../../base/strings/words.ts';
-import { collectDoubts, describeDoubts } from '../../runner/changes/rules/doubts.ts';
-import { purposeText, type PlanWarning } from '../../runner/plan/advice.ts';
+import { collectDoubts } from '../../runner/changes/rules/doubts.ts';
+import type { Doubts } from '../../runner/changes/rules/rerun-decision.ts';
+import { purposeText, warningsOfDoubts, type PlanWarning } from '../../runner/plan/advice.ts';
 import { buildPlanNotices } from '../../runner/plan/notices.ts';
 import { mayHaveChanges } from '../../runner/plan/plan.ts';
 import { hasReason } from '../../runner/plan/reasons.ts';
@@ -117,6 +118,16 @@ const withStoredLosses = async (plan: JobPlan): Promise<JobPlan> => {
   };
 };
 
+const doubtMessages = ({ job, name }: JobPlan, doubts: Doubts, prefix = ''): PlanMessage[] =>
+  warningsOfDoubts(doubts).map(({ text, suggestions = [] }) => ({
+    kind: 'doubt',
+    subject: text,
+    text: prefix + text,
+    remedies: suggestions.map(
+      (each) => `${each.label}: ${new SuggestedCommands(job, name).commandFor(each)}`,
+    ),
+  }));
+
 const messagesOfEarlier = async (plan: JobPlan): Promise<PlanMessage[]> => {
   const { name, facts } = plan;
   const hasMessages = (await ownMessages(plan, true)).length > 0;
@@ -131,17 +142,8 @@ const messagesOfEarlier = async (plan: JobPlan): Promise<PlanMessage[]> => {
       remedies: [...remedies, RERUN_LATER_STEPS_ADVICE],
     })),
     ...plan.unreadable.map((text) => messageWithoutRemedy('outdated', text)),
-    ...describeDoubts(
-      { doubted, unlisted: [], gone: [] },
-      `the command line that ran '${name}'`,
-    ).map((text) => ({
-      ...messageWithoutRemedy('doubt', `in ${step}, ${text}`),
-      subject: describeDoubts({ doubted, unlisted: [], gone: [] }).join(),
-    })),
-    ...describeDoubts({ doubted: [], unlisted: [], gone }).map((text) => ({
-      ...messageWithoutRemedy('doubt', `in ${step}, flockstep ${text}`),
-      subject: text,
-    })),
+    ...doubtMessages(plan, { doubted, unlisted: [], gone: [] }, `in ${step}, `),
+    ...doubtMessages(plan, { doubted: [], unlisted: [], gone }, `in ${step}, flockstep `),
   ];
 };
 
@@ -157,9 +159,7 @@ export const messagesOfPlan = async (plan: JobPlan): Promise<PlanMessage[]> => [
   ...(await messagesOfSteps(plan.earlier)),
   ...plan.unreadable.map((text) => messageWithoutRemedy('outdated', text)),
   ...(await ownMessages(plan, false)),
-  ...describeDoubts(collectDoubts(plan.facts.states, plan.facts.verdicts)).map((text) =>
-    messageWithoutRemedy('doubt', text),
-  ),
+  ...doubtMessages(plan, collectDoubts(plan.facts.states, plan.facts.verdicts)),
   ...(inStepOrder([plan]).every(({ isComplete }) => isComplete) ? [] : [INPUTS_NOT_COMPARED]),
 ];
 

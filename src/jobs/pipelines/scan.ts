@@ -8,6 +8,7 @@ import type { ScanEntry } from '../../base/ports/inputs.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { ScanContext } from './following.ts';
 import { announceStep } from './related-jobs.ts';
+import { currentPreviewOf } from './forecast.ts';
 import { storeList } from './lists.ts';
 import { warningsOfEarlierSteps } from './plan-messages.ts';
 import { distinctProblems } from './problems.ts';
@@ -53,7 +54,9 @@ const conclude = async (
   const problems = distinctProblems([...findings.problems, ...(versions.end?.problems ?? [])]);
   const existing = jobsOf(step).filter(({ isNew }) => !isNew);
   for (const { text, ...fields } of await persist(() => warningsOfEarlierSteps(existing)))
-    warn(text, fields);
+    // The dry run of that step has already said what is outdated there.
+    if (!fields.earlierStep || (await currentPreviewOf(step, fields.earlierStep)) === null)
+      warn(text, fields);
   const list = missing.length > 0 && { missing: await persist(() => storeList(storage, missing)) };
   await storeStepRecord(context, versions, {
     read: [...read, ...(versions.end?.read ?? [])],

@@ -38,7 +38,7 @@ import {
 } from './shared/versions.ts';
 import { allEntries } from './step-inputs.ts';
 import { jobsOf, type EarlierJob, type OwnDirectories, type ResolvedStep } from './step.ts';
-import { readForecasts } from './forecast.ts';
+import { readForecasts } from './read-forecasts.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
 import { findUsedColumns, type StepCommand } from './used-columns.ts';
 import { valuesOf } from '../../base/records/items/values.ts';

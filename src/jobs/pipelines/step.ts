@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { StoredSubmission } from '../batch/submission.ts';
 import { isUnnamed } from '../../base/records/shared-names.ts';
 import { COORDINATION_DIRECTORY } from '../../host/fs/job-links.ts';
-import type { EarlierPreview } from './forecast.ts';
+import type { EarlierPreview } from './earlier-preview.ts';
 import { RealDirectory } from '../../host/fs/directory.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { requireUtf8RealPath } from '../../host/process/raw-bytes.ts';

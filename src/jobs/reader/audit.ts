@@ -79,6 +79,8 @@ export interface ResultFinding extends InspectionFinding {
   readonly isUnfinished?: true;
   /** Set if the item is done but has no result record. */
   readonly isRecordMissing?: true;
+  /** The file exists and may be intact, so a rerun would not replace it. */
+  readonly isUnreadable?: boolean;
 }
 
 export interface Audit {

@@ -1,21 +1,20 @@
 /** Adds to a step's preview which of its items depend on earlier steps that have yet to run. */
 import type { AwaitedStep } from '../../base/ports/inputs.ts';
 import { compareNames } from '../../base/strings/name-order.ts';
-import type { PendingItem } from '../../host/inputs/preview.ts';
-import type { Names, RunPreview } from './preview.ts';
+import type { PendingItem, Preview } from '../../host/inputs/preview.ts';
 
 export interface EarlierStep extends Omit<AwaitedStep, 'dependents'> {
   /** The items that would run, and that depend on what the step would compute. */
-  readonly dependents: Names;
+  readonly dependents: { readonly count: number; readonly first: string[] };
 }
 
 /** `open` lists all items that would run. At most `namesMax` dependents are named for each step. */
-export const withAwaitedSteps = (
-  preview: RunPreview,
+export const withAwaitedSteps = <Found extends Preview>(
+  preview: Found,
   awaited: readonly AwaitedStep[],
   open: readonly PendingItem[],
   namesMax: number,
-): RunPreview => {
+): Found & { readonly earlierSteps?: readonly EarlierStep[] } => {
   if (awaited.length === 0) return preview;
   const awaitedByName = new Map<string, string[]>();
   const earlierSteps = awaited.map(({ dependents, ...step }) => {

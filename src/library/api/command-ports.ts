@@ -3,6 +3,10 @@
  * run no commands, so they do not load this module.
  */
 import { realpath } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { onFailure } from '../../base/errors/expected-failures.ts';
+import { openCoordinationForReading } from '../../host/fs/open.ts';
+import { listsOfPipeline } from './pipeline-lists.ts';
 import type { CorpusOptions } from '../../host/inputs/corpus.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { Log } from '../../base/ports/log.ts';
@@ -25,7 +29,7 @@ import { fileWordsOf } from '../../base/template/file-words.ts';
 import { listFilesBesideScripts } from '../../host/workers/command/neighbours.ts';
 import { listCompanionFiles } from '../../jobs/pipelines/shared/files.ts';
 import { deferred } from '../../base/async/queues.ts';
-import { openJobPorts } from './host.ts';
+import { directoriesOf, openJobPorts } from './host.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { outageTimeoutOf } from '../../coordinator/members/outage-policy.ts';
 
@@ -58,6 +62,8 @@ const killGraceOf = (
   return { killGraceMs: fittingMs };
 };
 
+const withoutOption = (word: string): string => word.replace(/^--[a-z-]+=/, '');
+
 /**
  * Builds the ports that find the programs and files on which the command depends, so that changes
  * to them can be detected. The worker pool calls `onSetUp` with the environment that `--setup`
@@ -65,8 +71,9 @@ const killGraceOf = (
  */
 const dependencyPorts = (
   options: MasterOptions,
-  { equipment: { setup } = {} }: HostOptions,
+  host: HostOptions,
 ): Pick<MasterPorts, 'programs' | 'versions'> & Required<Pick<PoolOptions, 'onSetUp'>> => {
+  const setup = host.equipment?.setup;
   let setupEnvironment: Readonly<NodeJS.ProcessEnv> | undefined;
   const { promise: setUp, resolve: markSetUp } = deferred();
   // The files named PATH.* next to each `--with` path, such as its index.
@@ -83,10 +90,21 @@ const dependencyPorts = (
         companions,
       ),
   });
-  const knownPaths = [...Object.values(options.shared ?? {}), ...companions, ...process.argv];
+  const knownPaths = [
+    ...Object.values(options.shared ?? {}),
+    ...companions,
+    ...process.argv.map(withoutOption),
+  ];
   const port = {
     ...baseDependencies,
-    besideScripts: async () => listFilesBesideScripts(await findPrograms(), knownPaths),
+    besideScripts: async () => {
+      const files = await listFilesBesideScripts(await findPrograms(), knownPaths);
+      if (files.length === 0) return files;
+      // The step that reads a sample sheet tracks it for the whole pipeline.
+      const own = openCoordinationForReading(directoriesOf(host).directory);
+      const lists = await listsOfPipeline(own).catch(onFailure<string[]>([]));
+      return files.filter(({ name }) => !lists.includes(resolve(name)));
+    },
   };
   return {
     versions: setup === undefined ? port : { ...port, setUp },

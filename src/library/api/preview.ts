@@ -429,6 +429,28 @@ const describePlan = async (
   };
 };
 
+const selectorOfCopy = async (
+  { ports, job }: StoredJob,
+  { states, corpus, next }: Awaited<ReturnType<typeof copyJob>>,
+  rule: Omit<Parameters<typeof ledgerCopy>[1], 'view'>,
+  { retryFailed = false, feedback }: PreviewedRun['options'],
+  end: Awaited<ReturnType<typeof readLogEnd>>,
+): Promise<Selector> => {
+  const heldCancellations = await readHeldCancels(ports, end);
+  const selector = new Selector(
+    {
+      ...rule,
+      retriesFailed: retryFailed,
+      heldCancels: () => Promise.resolve(heldCancellations),
+      ...(feedback ? { filesOf: (...result) => corpus.resultFiles(...result) } : {}),
+    },
+    ledgerCopy(states, { view: next, ...rule }, ports.log),
+  );
+  selector.identity = identityRuleOf(job);
+  corpus.enterJob(enteredJob(selector));
+  return selector;
+};
+
 /** Previews a run of an existing job, by replaying the start of the run on a copy of its ledger. */
 const previewInJob = async (
   stored: StoredJob,
@@ -440,7 +462,8 @@ const previewInJob = async (
   const { epoch } = job;
   const { inputs, options } = previewedRun;
   warnOfConflictingOptions(job, options, ports.log);
-  const { states, corpus, next } = await copyJob(stored, inputs);
+  const copy = await copyJob(stored, inputs);
+  const { states, corpus, next } = copy;
   const timeMarks = countsOf(states).leased > 0 ? null : timeMarksOf(ports.directory, epoch, null);
   const previousSelection = {
     ...(await lastSelection(ports.directory, epoch)),
@@ -450,7 +473,7 @@ const previewInJob = async (
   const continued = corpus.namesInputs() ? null : previousSelection;
   if (continued !== null) checkCanContinue(continued);
   const selection = continued?.selection ?? next;
-  const { rerun = null, retryFailed = false, feedback, scope } = options;
+  const { rerun = null, retryFailed = false, scope } = options;
   const restoresResults = continued === null && restoreRetained(states).size > 0;
   const evaluated = await evaluateJob({ ports, epoch, states }, previewedRun.host, options);
   const { judgement } = evaluated;
@@ -459,19 +482,7 @@ const previewInJob = async (
   const rerunRule = { outdated: judgement.outdated, hasChanged, scope };
   const storedStates = storedPositionsOf(states);
   const end = await readLogEnd(ports, epoch);
-  const heldCancellations = await readHeldCancels(ports, end);
-  const selector = new Selector(
-    {
-      selection,
-      ...rerunRule,
-      retriesFailed: retryFailed,
-      heldCancels: () => Promise.resolve(heldCancellations),
-      ...(feedback ? { filesOf: (...result) => corpus.resultFiles(...result) } : {}),
-    },
-    ledgerCopy(states, { view: next, selection, ...rerunRule }, ports.log),
-  );
-  selector.identity = identityRuleOf(job);
-  corpus.enterJob(enteredJob(selector));
+  const selector = await selectorOfCopy(stored, copy, { selection, ...rerunRule }, options, end);
   const run = { epoch, selection, inputOptions: corpus.inputOptions() };
   await selectRequested({ ports, run, selector }, end, options);
   const reopened = new Map<string, ItemState>();

@@ -391,7 +391,7 @@ const FAILURES = {
   only: flag(
     text('ITEM'),
     'restrict --rerun, --retry-failed or --touch to this item, or to those that match a glob; ' +
-      'no other item runs; may be repeated',
+      'in a pipeline, their dependents run too; may be repeated',
     { many: true, notForAgent, notFromEnvironment: true },
   ),
   epoch: flag(

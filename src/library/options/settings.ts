@@ -51,7 +51,7 @@ export interface Settings extends StepHostOptions {
   readonly isEmbedded?: boolean;
   /** Whether to exit with status 0 instead of 75 after a requested stop. */
   readonly stoppedOk: boolean;
-  /** The values of `--only`, which library/api/scope.ts resolves to items. */
+  /** The values of `--only`, which library/api/only/scope.ts resolves to items. */
   readonly only?: readonly string[];
   readonly progress: 'auto' | 'live' | 'lines' | 'none';
   /** Process id of the `run` that started this master, or null. */

@@ -30,6 +30,9 @@ interface Identity {
 /** The item that wants to write a path. Its counters show whether it has run before. */
 type Claimant = Identity & Partial<Pick<ItemState, 'attempts' | 'interruptions' | 'losses'>>;
 
+const isRetried = ({ attempts = 0, interruptions = 0, losses = 0 }: Claimant): boolean =>
+  attempts > 1 || interruptions + losses > 0;
+
 interface Owner extends Identity {
   readonly token: number;
   /** An absolute path. */
@@ -162,7 +165,8 @@ export class DeclaredOwners {
           ),
         };
       }
-      return { wasAttempted };
+      const isRetry = isRetried(item) || this.attempted.get(absolute)?.hasOutput === false;
+      return { wasAttempted, isRetry };
     };
   }
 
@@ -186,7 +190,7 @@ export class DeclaredOwners {
    */
   private async checkOwnership(
     { item, token, path, made }: Owner,
-    { attempts = 0, interruptions = 0, losses = 0 }: Claimant,
+    claimant: Claimant,
   ): Promise<'selected' | 'set-aside' | null> {
     const shard = this.states[shardOf(item, this.states.length)];
     const state = shard?.items.get(item);
@@ -195,8 +199,7 @@ export class DeclaredOwners {
     // Output normally still belongs to its owner even if it has been modified. The exception is
     // when the item that wants the path is being retried. Its previous attempt was allowed to write
     // there, so assume that the file comes from that attempt rather than from the owner.
-    const isRetry = attempts > 1 || interruptions + losses > 0;
-    if (problem === 'missing' || (problem !== null && isRetry)) return null;
+    if (problem === 'missing' || (problem !== null && isRetried(claimant))) return null;
     return isSelected(state, shard?.selection ?? 0) ? 'selected' : 'set-aside';
   }
 

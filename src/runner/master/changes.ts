@@ -11,12 +11,12 @@ import {
   markDependencies,
   readRerunDecisions,
 } from '../changes/rerun-decisions.ts';
-import { describeDoubts, collectDoubts } from '../changes/rules/doubts.ts';
+import { collectDoubts } from '../changes/rules/doubts.ts';
 import { checkNewerNeighbours } from '../changes/newer-neighbours.ts';
 import { messageOf, isProgrammingError } from '../../base/errors/errors.ts';
 import type { Program } from '../../base/records/record-kinds.ts';
 import { readCurrentPrograms, type DependenciesContext } from '../changes/attempt-dependencies.ts';
-import { warningsOfRun } from '../plan/advice.ts';
+import { warningsOfDoubts, warningsOfRun } from '../plan/advice.ts';
 import { changeEvents } from '../plan/events.ts';
 import { buildPlanNotices } from '../plan/notices.ts';
 import { mayHaveChanges, rerunDecisionOf, type PlanFacts } from '../plan/plan.ts';
@@ -266,8 +266,10 @@ export class Changes {
       }
       decisionMaps.push(latestDecisions);
     }
-    for (const text of describeDoubts(collectDoubts(ledger.states(), ...decisionMaps)))
-      ports.log.warn({ ...DESPITE_QUIET, subject: text }, text);
+    for (const { text, ...fields } of warningsOfDoubts(
+      collectDoubts(ledger.states(), ...decisionMaps),
+    ))
+      ports.log.warn({ ...DESPITE_QUIET, ...fields }, text);
   }
 
   /**

@@ -2,6 +2,8 @@
  * Turns notices about outdated results into warnings with advice. The advice consists of options.
  * Whoever prints a warning knows the command line, and completes them to commands.
  */
+import { describeDoubts } from '../changes/rules/doubts.ts';
+import type { Doubts } from '../changes/rules/rerun-decision.ts';
 import type { Advice, PlanNotice } from './notices.ts';
 import { hasReason } from './reasons.ts';
 
@@ -50,3 +52,18 @@ export const warningsOfRun = (notices: readonly PlanNotice[], isRunning: boolean
       .map((each) => ({ ...each, label: purposeText(each, count) + stopFirst }));
     return { text, subject, suggestions };
   });
+
+const RERUN_DOUBTED: Suggestion = {
+  purpose: 'rerun',
+  label: 'if you made the change yourself',
+  options: ['--rerun', 'all'],
+};
+
+export const warningsOfDoubts = (doubts: Doubts): PlanWarning[] => [
+  ...describeDoubts({ doubted: doubts.doubted, unlisted: [], gone: [] }).map((text) => ({
+    text,
+    subject: text,
+    suggestions: [RERUN_DOUBTED],
+  })),
+  ...describeDoubts({ ...doubts, doubted: [] }).map((text) => ({ text, subject: text })),
+];

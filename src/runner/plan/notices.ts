@@ -11,7 +11,7 @@ import { shellLine } from '../../base/template/expansion.ts';
 import { visitFinishedItems, type FoundCompletion } from '../ledger/finished-items.ts';
 import { countsOf } from '../ledger/rules/counts.ts';
 import { dependsOnSetup, isFromSetup } from '../ledger/rules/programs.ts';
-import { isInScope, type ItemScope } from '../ledger/rules/scope.ts';
+import type { ItemScope } from '../ledger/rules/scope.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
 import {
   mayHaveChanges,
@@ -24,6 +24,7 @@ import {
   type Remedy,
 } from './plan.ts';
 import { hasReason, reasonsText, type Reason } from './reasons.ts';
+import { inputIdentity } from './versions.ts';
 
 export interface Advice {
   readonly purpose: 'rerun' | 'keep';
@@ -125,7 +126,8 @@ function* plansOfSelection(
         ? planItem(item, { ...state, ...UNSTARTED }, { ...facts, losses: new Map() })
         : planItem(item, state, facts);
     const name = successor.name ?? null;
-    const isExcluded = plan.state === 'waiting' && !isInScope(scope, state);
+    const isExcluded =
+      plan.state === 'waiting' && scope?.identities.has(inputIdentity(successor) ?? '') === false;
     yield { item, plan: isExcluded ? { ...plan, state: 'outdated' } : plan, name };
   }
 }

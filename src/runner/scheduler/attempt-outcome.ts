@@ -6,6 +6,7 @@
  * A stage is the attempt's private directory. It holds {out}, and any stdout or stderr that is too
  * long to store inline.
  */
+import type { NoticeFields } from '../plan/advice.ts';
 import { hasSpooledOutput, type CommittableAttempt, type CommitPath } from '../commit/commit.ts';
 import { FlockstepError, NO_SPACE_ERRNOS, boundedText } from '../../base/errors/errors.ts';
 import type { FailureCause, Interruption } from '../../base/records/items/item.ts';
@@ -147,7 +148,8 @@ export class AttemptOutcome {
       if ('failure' in found) reason = found.failure;
       else if (found.made.length > 0) {
         result = { ...result, versions: { ...result.versions, made: found.made } };
-        this.warnOnce('leftover', found.notice);
+        const { text, rerun } = found.notice ?? {};
+        this.warnOnce('leftover', text, rerun && { suggestions: [{ purpose: 'rerun', ...rerun }] });
       }
     }
     const isStopped = reason !== null && decodeAttemptFailure(reason) === 'stopped';
@@ -221,10 +223,11 @@ export class AttemptOutcome {
   warnOnce(
     subject: 'overrun' | 'leftover' | 'replaced' | 'takeover',
     text: string | undefined,
+    fields?: NoticeFields,
   ): void {
     if (text === undefined || this.warned.has(subject)) return;
     this.warned.add(subject);
-    this.context.warn?.(text);
+    this.context.warn?.(text, fields);
   }
 
   private async isStageLost({ item, token }: Lease): Promise<boolean> {

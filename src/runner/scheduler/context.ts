@@ -1,4 +1,5 @@
 /** The dependencies of one master's work loop. */
+import type { NoticeFields } from '../plan/advice.ts';
 import type { ScanEntry } from '../../base/ports/inputs.ts';
 import type { LogSwitches } from '../../base/ports/log.ts';
 import type { Clock } from '../../base/ports/clock.ts';
@@ -53,7 +54,7 @@ export interface WorkContext {
   readonly isSilent?: () => boolean;
   /** True if the master's time limit has made it kill its commands. */
   readonly isTimeUp?: () => boolean;
-  readonly warn?: (text: string, switches?: LogSwitches) => void;
+  readonly warn?: (text: string, fields?: LogSwitches & NoticeFields) => void;
   /**
    * Starts the worker pool, if its start was deferred. It is called once, as soon as the job has an
    * unfinished item.

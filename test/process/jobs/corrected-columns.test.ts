@@ -34,7 +34,7 @@ test('a step keeps its results when an unused column is corrected, and passes th
   assert.match((await shell.expect(0, `${second[0]} --dry-run`, second[1])).stderr, /0 would run/);
   shell.remove('ran');
   const { stderr } = await shell.expect(0, ...second);
-  assert.match(stderr, /item ann will not be rerun, .*\(remark\)\. .*--rerun all/);
+  assert.match(stderr, /item ann will not be rerun, .*\(remark\)\n.*: flockstep run --rerun all /);
   assert.deepEqual(shell.lines('ran'), []);
   await shell.expect(75, 'wait c');
   const { stdout } = await shell.expect(0, 'results b --csv --columns input,remark');

@@ -199,8 +199,8 @@ test('when two results have the same name, an export adds a suffix to the older 
   };
   for (const name of ['v1/a', 'v1/gone', 'v2/a', 'v2/b']) shell.write(name, `${name}\n`);
   await exportFrom('v1');
-  const [, advised = '', aside = ''] =
-    /`flockstep (.*)` removes them\): (e\/a~\w+), e\/gone\n$/.exec(await exportFrom('v2')) ?? [];
+  const [, aside = '', advised = ''] =
+    /: (e\/a~\w+), e\/gone\n.*to remove them: flockstep (.*)\n$/.exec(await exportFrom('v2')) ?? [];
   assert.deepEqual(
     [shell.lines('e/a/stdout'), shell.lines(`${aside}/stdout`)],
     [['v2/a'], ['v1/a']],

@@ -161,7 +161,7 @@ test('a rejected input counts as failed in every downstream step and in wait unt
   shell.remove('in/bob');
   symlinkSync('none', join(shell.path, 'in/bob'));
   await shell.expect(1, ...first);
-  assert.doesNotMatch((await shell.expect(1, ...second)).stderr, /removes them/);
+  assert.doesNotMatch((await shell.expect(1, ...second)).stderr, /to remove them/);
   assert.match((await shell.expect(1, ...gather)).stderr, /a has refused.*nothing is gathered/);
   assert.match(
     (await shell.expect(0, 'status c')).stdout,

@@ -109,7 +109,9 @@ test('if a rerun caused by a new table column is stopped, --touch marks all but 
   await shell.untilLines('ran', 1);
   await shell.expect(0, 'stop --output one --now');
   const [, options] =
-    /column batch has changed.* with (--touch .*)/.exec((await running.ended).stderr) ?? [];
+    /column batch has changed.*\n.*: flockstep run (--touch(?: --only \S+)+)/.exec(
+      (await running.ended).stderr,
+    ) ?? [];
   shell.remove('hold');
   assert.match((await shell.expect(0, `${ONE} ${options}`, script)).stderr, /2 accepted/);
   assert.deepEqual(await ranBy(shell, 0, ONE, script), ['ann']);

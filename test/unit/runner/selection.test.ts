@@ -161,7 +161,7 @@ test('P-160: a command recorded in format 2 without program digests inherits the
   assert.equal(continuesRevision(old, request('a'), false), false, 'the programs are recorded');
   assert.equal(jobRevisionOf([old, request('a')]).changes.size, 0);
   const { outdated, changes } = jobRevisionOf([old, request('a'), request('b', 'changed')]);
-  assert.deepEqual([[...outdated], [...changes.keys()].toSorted()], [[0], [1, 2]]);
+  assert.deepEqual([[...outdated], [...changes.keys()].toSorted((a, b) => a - b)], [[0], [1, 2]]);
   assert.deepEqual(changes.get(1)?.edited, ['./p']);
   assert.equal(continuesRevision(request('b', 'changed'), request('b', 'changed'), false), true);
   assert.equal(continuesRevision(request('b', 'changed'), request('b', 'changed'), true), false);

@@ -162,9 +162,14 @@ const evaluateLosses = async (
   const findings = audit.findings.filter(
     ({ isRecordMissing, items = [] }) => !isRecordMissing || !replaced.has(items[0]),
   );
-  const losses = findings.filter(({ root, isUnfinished }) => root === 'output' && !isUnfinished);
+  const losses = findings.filter(
+    ({ root, isUnfinished, isUnreadable }) =>
+      root === 'output' && !isUnfinished && isUnreadable !== true,
+  );
   const earlier = losses.flatMap(({ items = [] }) => items.filter(isEarlier));
   const advice: string[] = [];
+  if (findings.some(({ isUnreadable }) => isUnreadable))
+    advice.push('files that cannot be read may be intact: check their permissions');
   if (losses.some(({ items }) => items?.every(isEarlier) !== true))
     advice.push(`to remake the lost results, ${remakeAdvice(job, 'the job', 'lost')}`);
   if (earlier.some((item) => !replaced.has(item)))

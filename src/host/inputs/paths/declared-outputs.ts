@@ -40,6 +40,7 @@ interface Refusal {
 export type OutputPlan = Refusal | { readonly actions: readonly PlannedAction[] };
 
 interface Examined {
+  readonly isRetry: boolean;
   readonly paths: readonly DeclaredPath[];
   /**
    * The existing content of each path that the item must create, except for paths nested in
@@ -108,7 +109,7 @@ export class DeclaredOutputs {
     if ('refusal' in examined) return refused(examined.refusal);
     const expansion = await this.values.lookUp(() => this.expand(item));
     if ('refusal' in expansion) return expansion;
-    const { paths, outputs, notice } = examined;
+    const { paths, outputs, notice, isRetry } = examined;
     const warn = (text: string): void => control.warn(printable(escapeRawBytes(text)));
     const attemptOptions = { ...control, warn, records, cleans: this.cleans };
     const attempts: OutputAttempt[] = [];
@@ -135,6 +136,7 @@ export class DeclaredOutputs {
       workdir: expansion.directory,
       read: possibleInputPathsOf(item).map((text) => resolve(text)),
       name: item.name,
+      isRetry,
       lastBytes: (path) => outputs.find((old) => old.path === path)?.record?.files?.[0]?.bytes,
       isForeign: (path) =>
         outputs.some((old) => old.path === path && undeletableFilesIn(old).length > 0),
@@ -160,6 +162,7 @@ export class DeclaredOutputs {
     const own = paths.filter(({ kind }) => kind === 'own');
     const outputs = new Map<string, OldOutput>();
     let notice: string | undefined;
+    let isRetry = false;
     for (const declared of own) {
       const { template, path, isMisplacedByValue } = declared;
       if (cleans && isMisplacedByValue === true)
@@ -172,6 +175,7 @@ export class DeclaredOutputs {
       const conflict = exists ? await conflictOf?.(declared) : null;
       if (conflict && 'refusal' in conflict) return conflict;
       notice ??= conflict?.notice;
+      isRetry ||= conflict?.isRetry === true;
       if (own.some((outer) => resolve(path).startsWith(`${resolve(outer.path)}/`))) continue;
       const wasAttempted = conflict?.wasAttempted === true;
       const old = await examineOutput(tree, records, { cleans, wasAttempted }).catch(
@@ -188,6 +192,6 @@ export class DeclaredOutputs {
       ).catch(describeFailure('cannot examine', path));
       if (refusal !== null) return { refusal };
     }
-    return { paths, outputs: [...outputs.values()], notice };
+    return { paths, outputs: [...outputs.values()], notice, isRetry };
   }
 }

@@ -10,7 +10,6 @@ import type { BigIntStats } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { DeclaredPath } from '../../../base/template/declared-paths.ts';
-import { shellLine } from '../../../base/template/expansion.ts';
 import { directoryOf } from '../../fs/file-names.ts';
 import {
   changeBetween,
@@ -22,7 +21,12 @@ import {
   renewedStatAsync,
 } from '../../fs/file-stamp.ts';
 import { makeInputDirectory } from '../../fs/input-calls.ts';
-import type { CheckDeclaredPath, FindMade, MadeOutcome } from '../../../base/ports/inputs.ts';
+import type {
+  CheckDeclaredPath,
+  FindMade,
+  LeftoverNotice,
+  MadeOutcome,
+} from '../../../base/ports/inputs.ts';
 import { errnoOf, hasCode } from '../../../base/errors/errors.ts';
 import type { MadePath } from '../../../base/records/items/item.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
@@ -131,6 +135,29 @@ const hasOnlyWorkdir = (
   isAtOrBelow(resolve(workdir), resolve(path)) &&
   [...(listing?.keys() ?? [])].every((below) => isAtOrBelow(relative(path, workdir), below));
 
+/** Enough to recognise a second copy of some output, but short of a timestamp in its header. */
+const RESTART_BYTES = 8;
+
+/** Whether the command appears to have added its output to the old content of a file. */
+const wasAppendedTo = async (
+  path: string,
+  [old, now]: readonly [BigIntStats, BigIntStats],
+  { lastBytes, isRetry }: Preparation,
+): Promise<boolean> => {
+  if (!old.isFile() || !isSameFile(old, now) || old.size === 0n || old.size >= now.size)
+    return false;
+  // If the file has grown back to the size that it had after the last attempt, the command has
+  // restored a truncated file.
+  if (lastBytes(path) === Number(now.size)) return false;
+  const [name, oldBytes] = [bytesOfText(path), Number(old.size)];
+  if ((await headDigestOf(path, old)) !== (await hashFileHead(name, oldBytes))) return false;
+  if (!isRetry) return true;
+  // A complete output naturally begins with what an unfinished attempt wrote. It is wrong only if
+  // it starts over at that point.
+  const bytes = Math.min(oldBytes, RESTART_BYTES);
+  return (await hashFileHead(name, bytes)) === (await hashFileHead(name, bytes, oldBytes));
+};
+
 /**
  * Returns a warning if the path appears to retain some of its content from before the command, and
  * otherwise null.
@@ -140,44 +167,38 @@ const describeLeftovers = async (
   before: PathSnapshot,
   after: PathSnapshot,
   { mayClean, ...preparation }: Preparation & { readonly mayClean: boolean },
-): Promise<string | null> => {
+): Promise<LeftoverNotice | null> => {
   const { name } = preparation;
   const isForeign = preparation.isForeign(path);
-  // Build the rerun options to suggest in the warning. If the leftover is a user's file, the
-  // problem probably concerns just this item, so include `--only`. If it is the job's own old
-  // output, every item is likely to be affected.
-  const rerun = shellLine(['--rerun', 'all', ...(isForeign && name ? [`--only=${name}`] : [])]);
-  const cleanAdvice = mayClean
-    ? `repeat the command with --clean ${rerun}`
-    : `move ${path} aside and repeat the command with ${rerun}`;
+  // A user's file probably concerns just this item. The job's own old output is likely to affect
+  // every item.
+  const rerun = ['--rerun', 'all', ...(isForeign && name ? [`--only=${name}`] : [])];
+  const cleaning = (condition: string): LeftoverNotice['rerun'] =>
+    mayClean
+      ? { label: condition, options: ['--clean', ...rerun] }
+      : { label: `${condition}, move it aside and run`, options: rerun };
   const unchanged = filesExcept(before.listing ?? new Map(), []).filter(([below, status]) => {
     const now = after.listing?.get(below);
     return now !== undefined && changeBetween(status, now) === 'none' && !isBackupCopy(below);
   });
   const [first] = unchanged.map(([below]) => below).toSorted();
-  // Do not suggest `--clean` for a user's file, which may be a hand-written input that the command
-  // needs.
-  const advice = isForeign
-    ? 'To exclude your own files, limit --makes to what the command writes. ' +
-      `If you edited them while the command was running, also rerun with ${rerun}`
-    : `If the path holds old output, ${cleanAdvice}`;
-  if (first !== undefined)
-    return (
+  if (first !== undefined) {
+    const text =
       `still has ${plural(unchanged.length, 'file')} from before the command ran, ` +
-      `such as ${first}, which will count as part of the result. ${advice}`
-    );
-  const [old, now] = [before.status, after.status];
-  if (!old.isFile() || !isSameFile(old, now) || old.size === 0n || old.size >= now.size)
-    return null;
-  // Do not warn if the file has grown back to the size that it had after the last attempt. The
-  // command has then restored a truncated file rather than appended to a complete one.
-  if (preparation.lastBytes(path) === Number(now.size)) return null;
-  const wasAppendedTo =
-    (await headDigestOf(path, old)) === (await hashFileHead(bytesOfText(path), Number(old.size)));
-  return wasAppendedTo
-    ? 'still begins with the content that it had before the command ran, so it may include ' +
-        `old output. If the command appends to this file, ${cleanAdvice}`
-    : null;
+      `such as ${first}, which will count as part of the result`;
+    // Do not suggest `--clean` for a user's file, which may be a hand-written input.
+    return isForeign
+      ? {
+          text: `${text}. To exclude your own files, limit --makes to what the command writes`,
+          rerun: { label: 'if you edited them while the command was running', options: rerun },
+        }
+      : { text, rerun: cleaning('if the path holds old output') };
+  }
+  if (!(await wasAppendedTo(path, [before.status, after.status], preparation))) return null;
+  return {
+    text: 'still begins with the content that it had before the command ran, so it may include old output',
+    rerun: cleaning('if the command appends to this file'),
+  };
 };
 
 /** Information about the item that is needed to check its declared paths. */
@@ -191,6 +212,8 @@ export interface Preparation {
   readonly lastBytes: (path: string) => number | undefined;
   /** The item's name, for the `--only` option that a warning may suggest. */
   readonly name: string | null | undefined;
+  /** Whether the item's previous attempt did not succeed. */
+  readonly isRetry: boolean;
 }
 
 /**
@@ -207,7 +230,7 @@ const findMade = async (
   const made: MadePath[] = [];
   // Messages suggest `--clean` only if every path is derived from the item through a placeholder.
   const mayClean = paths.every(({ kind, isFixed }) => kind !== 'common' && isFixed !== true);
-  let notice: string | undefined;
+  let notice: LeftoverNotice | undefined;
   for (const [at, declared] of paths.entries()) {
     const { template, path, kind } = declared;
     if (kind === 'common') continue;
@@ -230,7 +253,10 @@ const findMade = async (
         ? null
         : await describeLeftovers(path, old, now, { ...preparation, mayClean });
     if (leftoverWarning !== null)
-      notice ??= printable(escapeRawBytes(`${path} (--makes) ${leftoverWarning}`));
+      notice ??= {
+        ...leftoverWarning,
+        text: printable(escapeRawBytes(`${path} (--makes) ${leftoverWarning.text}`)),
+      };
     if (kind === 'own') made.push(await recordOf(declared, now));
   }
   return { made, ...(notice !== undefined && { notice }) };

@@ -161,10 +161,14 @@ export const readPathState = async (
   return { status, ...(await listBelow(path, statusOf, scope)) };
 };
 
-export const hashFileHead = async (path: Buffer, bytes: number): Promise<string | undefined> => {
+export const hashFileHead = async (
+  path: Buffer,
+  bytes: number,
+  from = 0,
+): Promise<string | undefined> => {
   const calls = await callsForInput(path);
   const head = Buffer.allocUnsafe(Math.min(bytes, HEAD_BYTES));
-  const read = (descriptor: number): Promise<number> => calls.read(descriptor, head, 0);
+  const read = (descriptor: number): Promise<number> => calls.read(descriptor, head, from);
   const count = await withOpened(calls, path, FOLLOWING_FLAGS, read).catch(onFailure(null));
   return count === head.length ? hash('sha256', head).slice(0, 32) : undefined;
 };

@@ -14,6 +14,9 @@ const YEAR = /^(?:19|20)\d\d$/;
  * prefix, or a file extension.
  */
 const DATA_PATTERNS = [/^\d+([-/])\d+\1\d+/, /^(\.{0,2}\/|[a-z]+:\/\/)/, /(\.[a-z][a-z\d]{0,4})$/i];
+const USUAL_NAME = /^sample[ _-]?(?:id|name)?$/i;
+/** Words that stand in for a missing number. */
+const NO_VALUE = /^(?:n\/?[ad]|nan|null|none|inf|unknown|missing|x)$/i;
 /** The number of rows below a candidate header that are compared with it. */
 const ROWS_COMPARED = 100;
 
@@ -66,6 +69,16 @@ const findDataCell = (row: RawRow, below: readonly RawRow[]): string | undefined
   const areYears = hasYearHeadings(names, below);
   // Ignore repeats of the row, because concatenated files repeat their header.
   const others = below.filter(({ cells }) => cells.join() !== row.cells.join());
+  // A name may happen to be a value too, such as Y above Y and N. That does not count if another
+  // cell is clearly a name.
+  const isClearName = (name: string, at: number): boolean => {
+    const column = columnOf(others, at);
+    if (column.includes(name) || !/^[a-z]/i.test(name) || NO_VALUE.test(name)) return false;
+    return (
+      USUAL_NAME.test(name) || (column.length > 1 && column.every((cell) => NUMBER.test(cell)))
+    );
+  };
+  const mayRepeat = names.some(isClearName);
   return names.find((name, at) => {
     if (NUMBER.test(name)) return !areYears;
     const column = columnOf(others, at);
@@ -73,7 +86,7 @@ const findDataCell = (row: RawRow, below: readonly RawRow[]): string | undefined
       const part = kind.exec(name)?.[1];
       return part !== undefined && column.some((cell) => kind.exec(cell)?.[1] === part);
     };
-    return column.includes(name) || DATA_PATTERNS.some(isAlike);
+    return (!mayRepeat && column.includes(name)) || DATA_PATTERNS.some(isAlike);
   });
 };
 

@@ -61,7 +61,9 @@ export const auditContents = async (
         show();
         if (problem?.kind === 'missing') return;
         files += 1;
-        if (problem !== null) findings.set(path, { path, text: `${owner} ${problem.text}`, items });
+        if (problem === null) return;
+        const finding = { path, text: `${owner} ${problem.text}`, items };
+        findings.set(path, { ...finding, isUnreadable: problem.kind === 'unreadable' });
       },
     );
   } finally {

@@ -109,7 +109,7 @@ class ScopeSearch {
     const reaches: Reach[] = [];
     for (const job of step === null ? [] : jobsOf(step)) {
       const reach = job.isNew ? NO_REACH : await finder.reachOf(job.directory);
-      const preview = step && (await currentPreviewOf(step, job));
+      const preview = step && (await currentPreviewOf(step, job.directory.root));
       // The dry run of that step has accepted the same names.
       const isPreviewed = preview?.only === this.digest;
       if (isPreviewed) for (const query of this.only) finder.matched.add(query);

@@ -107,7 +107,7 @@ export const commandForAdvice = (parsed: Parsed, advice: Advice): string => {
     flagNamesOf(given).filter((flag) => names.includes(flag)),
   );
   const line = formatCommandLine({ ...parsed, command, flags }, advice.options);
-  return line.length <= COMMAND_CHARACTERS_MAX ? line : repeatText(advice);
+  return line.length <= COMMAND_CHARACTERS_MAX && !readsPipe(line) ? line : repeatText(advice);
 };
 
 /**

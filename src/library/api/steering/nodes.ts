@@ -18,6 +18,8 @@ import { raisedNeeds, type ItemNeeds } from '../../../base/records/items/needs.t
 import { plural, printable } from '../../../base/strings/words.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { holdLaterSteps, startLaterSteps } from '../../../jobs/batch/later-steps.ts';
+import { SuggestedCommands } from '../../../jobs/reader/states/suggested-commands.ts';
+import { specOf } from './queued.ts';
 
 export interface NodeChange {
   /** Messages for the user about what was done or failed. */
@@ -143,6 +145,20 @@ const countUnfinishedItems = async (directory: RealDirectory): Promise<number> =
   return open === 0 ? Infinity : open;
 };
 
+const describeRestricted = async (directory: RealDirectory): Promise<NodeChange> => {
+  const job = await findJob(directory);
+  const line =
+    job && new SuggestedCommands(job, null).commandFor({ purpose: 'rerun', options: [] });
+  return {
+    lines: [
+      'no batch job was submitted, because the last submission was limited by --only',
+      ...(line === null ? [] : [`to run the remaining items: ${line}`]),
+    ],
+    isPartial: false,
+    fields: { batchJobsSubmitted: 0 },
+  };
+};
+
 const onlyIfChanged = (change: NodeChange): NodeChange | null =>
   change.lines.length > 0 ? change : null;
 
@@ -176,7 +192,10 @@ const requestNodesOrThrow = async (
   const atLeast = awaitsFirstMaster ? Infinity : await countUnfinishedItems(directory);
   if (!latestSubmission.isClosed)
     return updateBatchJobs(latestSubmission, { atLeast: Math.max(1, atLeast) });
-  const next = atLeast === 0 ? null : await createFollowUp(latestSubmission);
+  if (atLeast === 0) return null;
+  // A follow-up would repeat --only, and so run none of the other items.
+  if (specOf(latestSubmission).flags.only !== undefined) return describeRestricted(directory);
+  const next = await createFollowUp(latestSubmission);
   return next && updateBatchJobs(next, { atLeast });
 };
 

@@ -45,6 +45,8 @@ export class Touch {
   readonly items: TouchedItem[] = [];
   /** The inputs that were rejected, each with the reason. */
   readonly refused: { readonly name: string; readonly text: string }[] = [];
+  /** The accepted items that the change in an earlier step's output will now never reach. */
+  readonly shielded: string[] = [];
   /** True once every input has been dealt with. */
   isComplete = false;
   private readonly host: HostOptions;
@@ -144,6 +146,10 @@ export class Touch {
       const reasonForLeaving =
         decision.action === 'leave' ? decision.reason : await store(item, state, decision);
       const name = input.name ?? item.item;
+      const isOfOldInput =
+        decision.action !== 'leave' && decision.earlier?.isOfPredecessor === true;
+      const isNamedInStep = item.from !== undefined && isNamedExactly(this.options.scope, item);
+      if (reasonForLeaving === null && isOfOldInput && isNamedInStep) this.shielded.push(name);
       decided[at] =
         reasonForLeaving === null
           ? { name, action: decision.action, reason: decision.reason }

@@ -8,21 +8,13 @@ import { shardOf, type ShardState } from '../../ledger/rules/ledger.ts';
 import type { Doubts, RerunDecisions } from './rerun-decision.ts';
 import { hasResult, isSelected } from '../../ledger/rules/selection.ts';
 
-/**
- * Returns one warning for each kind of path that could not be checked. `commandPhrase` is the
- * phrase by which the warnings refer to the job's command line, such as "the run" in "repeat the
- * run with --rerun all".
- */
-export const describeDoubts = (
-  { doubted, unlisted, gone }: Doubts,
-  commandPhrase = 'the run',
-): string[] =>
+/** Returns one warning for each kind of path that could not be checked. */
+export const describeDoubts = ({ doubted, unlisted, gone }: Doubts): string[] =>
   [
     doubted.length > 0 &&
       `${listFirstNames(doubted)} changed while the command ran, so the results that depend on ` +
         `${doubted.length === 1 ? 'it' : 'them'} are in doubt and may be outdated. ` +
-        `If the command made the change, declare its output with --makes. ` +
-        `If you made the change yourself, repeat ${commandPhrase} with --rerun all`,
+        `If the command made the change, declare its output with --makes`,
     unlisted.length > 0 &&
       `changes in ${listFirstNames(unlisted)} will not cause a rerun, because a directory with ` +
         `over ${DIRECTORY_NAMES_MAX} entries or many changed files is too large to track. ` +

@@ -1,0 +1,53 @@
+/** Predicts what the upstream jobs of a step would compute, from their plans and their dry runs. */
+import { onFailure } from '../../base/errors/expected-failures.ts';
+import type { ItemScope } from '../../runner/ledger/rules/scope.ts';
+import { planItem } from '../../runner/plan/plan.ts';
+import { visitCurrent } from '../reader/states/current-items.ts';
+import type { ComingItem } from './earlier-preview.ts';
+import { currentPreviewOf, type Forecast } from './forecast.ts';
+import { createReaderForRun, type JobPlan } from './job-plan.ts';
+import { jobsOf, type EarlierJob, type ResolvedStep } from './step.ts';
+
+/** The items that the job's command line would run with `--rerun changed`. */
+const dueItemsIn = async ({ job, facts }: JobPlan): Promise<ComingItem[]> => {
+  const items: ComingItem[] = [];
+  await visitCurrent(
+    job,
+    ({ item, input, state }) => {
+      const { remedies } = planItem(item, state, facts);
+      const name = input.name ?? item;
+      if (remedies.includes('run') || remedies.includes('rerun-changed'))
+        items.push({ name, origin: input.origin ?? name, parameters: input.parameters ?? [] });
+    },
+    () => true,
+  );
+  return items;
+};
+
+/** Returns the forecasts of the upstream jobs that are new or would change. */
+export const readForecasts = async (
+  step: ResolvedStep,
+  scope: ItemScope | undefined,
+): Promise<Map<EarlierJob, Forecast>> => {
+  const reader = createReaderForRun();
+  const forecasts = new Map<EarlierJob, Forecast>();
+  for (const job of jobsOf(step)) {
+    const preview = await currentPreviewOf(step, job.directory.root);
+    // An unreadable job is reported when the step reads it.
+    const plan = job.isNew ? null : await reader.readEarlier(job).catch(onFailure(null));
+    const named = scope?.upstream?.get(job.directory.root);
+    const due = (plan ? await dueItemsIn(plan) : []).filter(
+      ({ name }) => named?.has(name) !== false,
+    );
+    const all = [...due, ...(preview?.items ?? [])];
+    const forecast = {
+      items: [...new Map(all.map((item) => [item.origin, item])).values()],
+      hasUnknownItems: preview?.hasUnknownItems ?? job.isNew === true,
+      changesItems:
+        preview?.changesItems ?? (scope === undefined && plan?.whyOtherItems !== undefined),
+    };
+    if (job.isNew || forecast.items.length > 0 || forecast.hasUnknownItems || forecast.changesItems)
+      forecasts.set(job, forecast);
+  }
+  return forecasts;
+};
