@@ -18,9 +18,13 @@ const ALLOWED = [
   'src/host/fs/mount/facts.ts',
   // Identifies the Node binary and a bundle on this host, before any bundle is loaded.
   'src/host/loader/code-cache.ts',
+  // Estimates a heartbeat's age. The lock on a path must not load host/fs.
+  'src/host/lock/directory.ts',
   // Looks up a file in /proc/locks, and the layering rules forbid it to import from host/fs.
   'src/host/process/process-facts.ts',
   'src/python/flockstep/_file_stamp.py',
+  // The counterpart of host/lock/directory.ts.
+  'src/python/flockstep/_lock/directory.py',
   // Compares the files that the clients of one NFS server have opened.
   'src/python/flockstep/mpi/_rank/files/mounts.py',
   // Recognizes an inherited pipe, which is never on a shared file system.

@@ -141,7 +141,9 @@ export class ViewMonitor {
     const { ports, view } = this.membership;
     const names = unlessExpectedFailure(() => ports.directory.listFresh(layout.views));
     if (names === null) return false;
-    if (latestViewNumber(names) <= view.view) return true;
+    const latest = latestViewNumber(names);
+    // A listing without this view, as of a bare mount point, proves nothing.
+    if (latest <= view.view) return latest === view.view;
     this.isSuperseded = true;
     ports.wakeup.nudge();
     return false;
