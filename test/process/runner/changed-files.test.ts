@@ -151,7 +151,7 @@ test('a file that changed while its command ran causes warnings until --makes or
   write('edit.sh', 'echo $1 >>ran; [ -e calm ] || echo more >>$1');
   const run = (...more: string[]) =>
     call('run', '--quiet', ...more, '--', 'sh', 'edit.sh', ':::', 'data');
-  const doubt = /data changed while .* in doubt .* --makes.* --rerun all/;
+  const doubt = /data changed while .* in doubt .* --makes\n.* --rerun all/;
   assert.match((await run()).stderr, doubt);
   const again = await run('--rerun', 'changed');
   assert.deepEqual([again.ran, doubt.test(again.stderr)], ['', true]);

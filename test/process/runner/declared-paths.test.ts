@@ -231,7 +231,7 @@ test('messages about a --makes path do not suggest --clean if the path has no pl
   await shell.expect(0, gather, 'cat {}/*/stdout >>total');
   assert.match(
     (await shell.expect(0, gather, 'cat {}/*/stdout >>total')).stderr,
-    /appends to this file, move total aside/,
+    /appends to this file, move it aside/,
   );
   assert.doesNotMatch((await shell.expect(1, gather, 'true {}')).stderr, /--clean/);
 });

@@ -104,7 +104,7 @@ test('an edited script is reported, and --rerun changed runs its items again onc
   assert.deepEqual(outcomeOf(reported), [0, 'c']);
   assert.match(
     reported.stderr,
-    /1 result is outdated: .*\.\/work\.sh has changed.*--rerun changed/,
+    /1 result is outdated: .*\.\/work\.sh has changed.*\n.*--rerun changed/,
   );
   assert.deepEqual(outcomeOf(await project.run('--rerun changed', values('a', 'c'))), [0, 'a']);
   const plain = await project.run('', values('a', 'b', 'c'));
