@@ -156,8 +156,10 @@ test('a file that changed while its command ran causes warnings until --makes or
   const again = await run('--rerun', 'changed');
   assert.deepEqual([again.ran, doubt.test(again.stderr)], ['', true]);
   assert.match((await call('results')).stderr, doubt);
-  const later = await call('run', '--from', 'flockstep-out', '--output', 'later', '--', 'true');
-  assert.match(later.stderr, doubt);
+  const later = () => call('run', '--from', 'flockstep-out', '--output', 'later', '--', 'true');
+  // The next step does not repeat the warning, unless it is run again on its own.
+  assert.doesNotMatch((await later()).stderr, doubt);
+  assert.match((await later()).stderr, doubt);
   const declared = await run('--rerun', 'changed', '--makes', '{}');
   assert.deepEqual([declared.ran, declared.stderr], ['', '']);
   assert.equal((await call('results')).stderr, '');
