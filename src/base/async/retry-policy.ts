@@ -176,8 +176,7 @@ export class RetryPolicy {
   /** Repeats a step that has failed with `firstError`, if and while it lacks space. */
   async #awaitSpace<T>(step: () => T | Promise<T>, firstError: unknown): Promise<T> {
     const { clock, signal, fullDisk } = this.#options;
-    if (fullDisk === undefined || !lacksSpace(firstError) || this.#abandoned.has(firstError))
-      throw firstError;
+    if (fullDisk === undefined) throw firstError;
     const waiter = {};
     let hasSucceeded = false;
     try {

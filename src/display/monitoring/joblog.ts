@@ -10,8 +10,7 @@ import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { lacksSpace } from '../../base/async/full-disk.ts';
 import { invariant } from '../../base/errors/assert.ts';
-import { errnoOf, outageOf, storeError, type FlockstepError } from '../../base/errors/errors.ts';
-import { isFullDiskErrno } from '../../base/errors/file-failure.ts';
+import { outageOf, storeError, type FlockstepError } from '../../base/errors/errors.ts';
 import { closeQuietly } from '../../host/fs/read.ts';
 import { appendLines, isClosedPipe, writeAll } from '../../host/fs/user-files.ts';
 import type { JoblogLock } from './joblog-lock.ts';
@@ -128,8 +127,7 @@ export class Joblog {
         return await this.appendUnderLock(lock);
       } catch (error) {
         if (outageOf(error) === 'ended') continue;
-        const isFull = isFullDiskErrno(errnoOf(error) ?? null) || lacksSpace(error);
-        if (!isFull || isLastTry) throw error;
+        if (isLastTry || !lacksSpace(storeError('write to', this.path, error))) throw error;
         if (!this.isClosing) await sleep(FULL_DISK_POLL_MS);
       }
     }
