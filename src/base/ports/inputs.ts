@@ -332,7 +332,6 @@ export interface StartingAttempt extends Lease {
   readonly out: string | null;
 }
 
-/** The declared paths that a command created, or the reason why its attempt failed. */
 /** Warns that declared paths may contain leftovers from before the command. */
 export interface LeftoverNotice {
   readonly text: string;
@@ -340,6 +339,7 @@ export interface LeftoverNotice {
   readonly rerun: { readonly label: string; readonly options: readonly string[] };
 }
 
+/** The declared paths that a command created, or the reason why its attempt failed. */
 export type MadeOutcome =
   { readonly made: MadePath[]; readonly notice?: LeftoverNotice } | { readonly failure: string };
 

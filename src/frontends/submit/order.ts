@@ -68,8 +68,8 @@ export interface Submitter {
 }
 
 export interface SubmitOrder extends Pick<Submitter, 'warn'> {
-  /** Like `warn`, but silent with `--quiet`. */
   readonly notices: NoticeFormatter;
+  /** Like `warn`, but silent with `--quiet`. */
   readonly inform: Submitter['warn'];
   /** The working directory and environment, captured at the time of the call. */
   readonly directory: string;

@@ -3,8 +3,8 @@
  * staging directories and temporary files, and the lock files of past views [P-147].
  *
  * Guarantee: files of current members and of masters waiting to join are never touched. View
- * records are left to `gc`. Each pass
- * removes a bounded number of files, and a failed pass is only logged.
+ * records are left to `gc`. Each pass removes a bounded number of files, and a failed pass is only
+ * logged.
  *
  * The cleanup is best effort. Staging directories of leases that were taken back before this
  * master started, and files of unknown origin, are left to `gc`.
