@@ -26,6 +26,8 @@ export interface ProcessState {
   readonly parent: number;
   readonly group: number;
   readonly session: number;
+  /** The foreground process group of its terminal, or -1 if it has none. */
+  readonly foregroundGroup: number;
   /** The wait(2) status of a zombie. 0 if the kernel hides it from this user. */
   readonly waitStatus: number;
   /** Bit n - 1 is set if the process has a handler for signal n, up to 31. */
@@ -54,6 +56,7 @@ export const processState = (pid: number): ProcessState | null => {
     parent: Number(field(4)),
     group: Number(field(5)),
     session: Number(field(6)),
+    foregroundGroup: Number(field(8)),
     waitStatus: Number(field(52)),
     caughtSignals: Number(field(34)),
     ignoredSignals: Number(field(33)),

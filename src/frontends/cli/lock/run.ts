@@ -6,7 +6,6 @@ import type { Holding } from '../../../host/lock/holding.ts';
 import { Child, type ChildEnd } from '../../../host/process/child.ts';
 import { processState } from '../../../host/process/process-table.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
-import { textOrEmpty } from '../../../host/process/small-file.ts';
 import { ignoresHangup, listen } from '../../terminal/stop-signals.ts';
 
 export interface Invocation {
@@ -34,9 +33,8 @@ export const onSignals = (onSignal: (signal: NodeJS.Signals) => void): (() => vo
 
 /** Whether a terminal's Ctrl-C reaches this process group, and so the command too. */
 const isInForeground = (): boolean => {
-  const stat = textOrEmpty('/proc/self/stat');
-  const [, , group, , , foregroundGroup] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return group === foregroundGroup;
+  const own = processState(process.pid);
+  return own?.group === own?.foregroundGroup;
 };
 
 export const statusOf = ({ status, signal, startError }: Ending): number => {

@@ -357,10 +357,13 @@ const CAUSE_BY_PROCESS_STATE = {
   unknown: 'silent-master',
 } as const;
 
-/** Masters that have stopped sending heartbeats without recording an exit. */
+/** Whether a master has stopped sending heartbeats without recording an exit. */
+export const isSilentMaster = (master: MasterFacts): boolean =>
+  !master.isAlive && !hasMasterExited(master);
+
 const silentMasters = ({ masters, memberTtlMs }: JobDiagnosis): WhyCause[] =>
   masters
-    .filter((master) => !master.isAlive && !hasMasterExited(master))
+    .filter(isSilentMaster)
     .toSorted((a, b) => b.held - a.held || Number(b.locks !== null) - Number(a.locks !== null))
     .map((master) => ({
       kind: CAUSE_BY_PROCESS_STATE[master.process],
@@ -545,8 +548,9 @@ const workingGroups = (job: JobDiagnosis): WhyCause[] => {
 };
 
 const causesWhileRunning = ({ readMs }: WhyFacts, job: JobDiagnosis): WhyCause[] => {
-  const awaited = silentMasters(job).filter(isAwaited);
-  const silent = silentMasters(job).filter((cause) => !isAwaited(cause));
+  const allSilent = silentMasters(job);
+  const awaited = allSilent.filter(isAwaited);
+  const silent = allSilent.filter((cause) => !isAwaited(cause));
   const hasKnownReason = ({ kind }: WhyCause): boolean => kind !== 'silent-master';
   // No proof can succeed without an awaited master, so that master is the cause.
   const proof = awaited.length === 0 ? blockingProofs(job) : [];

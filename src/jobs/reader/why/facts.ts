@@ -16,20 +16,20 @@ import { delayLeftMs } from '../../../runner/ledger/rules/retry-waits.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { RECORD_BYTES_MAX } from '../../../base/records/limits.ts';
 import type { View } from '../../../base/records/record-kinds.ts';
-import type {
-  DelayedItem,
-  RunningItem,
-  JobDiagnosis,
-  NoteFacts,
-  FreeSpace,
-  WhyFacts,
-  FailedProof,
+import {
+  isSilentMaster,
+  type DelayedItem,
+  type RunningItem,
+  type JobDiagnosis,
+  type NoteFacts,
+  type FreeSpace,
+  type WhyFacts,
+  type FailedProof,
 } from '../rules/why.ts';
 import type { LeaseSurvey } from '../../../runner/ledger/leases.ts';
 import { findJobWithPorts, portsOf, type JobReader, type OnStep } from '../open.ts';
 import type { JobDirs } from '../locate.ts';
 import { readRecentCommands, readMasterNotes, type RecentCommands, readOutages } from './logs.ts';
-import { hasMasterExited } from '../../../coordinator/members/rules/register.ts';
 import { isOutOfSpace } from '../space-probe.ts';
 import { arrivedMasters, isGoneHere, masterFacts, watchMembers } from './masters.ts';
 import { readRecentDelays } from '../../../coordinator/proof/delays.ts';
@@ -231,8 +231,7 @@ export const gatherFacts = async (
     arrivedMasters(directory, view),
     reader === null ? null : jobFacts(reader, onStep),
   ]);
-  const hasSilentMaster = job?.masters.some((each) => !each.isAlive && !hasMasterExited(each));
-  if (hasSilentMaster === true && isOutOfSpace(directory))
+  if (job?.masters.some(isSilentMaster) === true && isOutOfSpace(directory))
     spaces.push({ path: dirs.dir, freeBytes: 0, freeFiles: null });
   return {
     dir: dirs.dir,
