@@ -1,8 +1,11 @@
 /**
  * Tests named locks with random programs that contend for two locks on a slow, faulty file system.
  * Meanwhile, members are added, killed, or paused until they are evicted, hosts sleep with their
- * clocks stopped, and sometimes all stall as in an outage. Half of the faults target root. A member is considered current if it is in the
- * newest view on the simulated server.
+ * clocks stopped, and sometimes all stall as in an outage. Half of the faults target root. A member
+ * is considered current if it is in the newest view on the simulated server.
+ *
+ * The seed also sets the size of the group, because a member that is alone has no peer whose
+ * heartbeat could tell it that it has been replaced.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -15,6 +18,7 @@ import { drawFaultPlan, NO_FAULTS, type FaultPlan } from '../../src/testing/sim/
 
 const TTL_MS = 4_000;
 const CLIENTS = 3;
+const SIZES = [4, 1, 2] as const;
 const NAMES = ['a', 'b'];
 const FAULTS = ['kill', 'evict', 'leave', 'outage', 'stall', 'sleep'] as const;
 
@@ -33,10 +37,13 @@ class History {
   private readonly lastTokens = new Map<string, number>();
   private readonly healthy = new Set<TestMember>();
   private readonly tasks = new Set<Promise<unknown>>();
+  /** The number of healthy members below which another one is added. */
+  private readonly sizeMin: number;
   private isOver = false;
 
   constructor(cluster: TestCluster, seed: number) {
     this.cluster = cluster;
+    this.sizeMin = Math.min(cluster.members.length, CLIENTS);
     this.random = new SeededRandom(`locks ${seed}`);
     for (const member of cluster.members) this.startProgram(member);
   }
@@ -47,7 +54,7 @@ class History {
     for (const { fault } of faults.toSorted((a, b) => a.order - b.order)) {
       await cluster.sleep(random.below(TTL_MS));
       await this.inject(fault);
-      while (this.healthy.size < 3) this.startProgram(await cluster.add());
+      while (this.healthy.size < this.sizeMin) this.startProgram(await cluster.add());
       if (random.chance(0.5)) await this.awaitProgress();
     }
     this.isOver = true;
@@ -67,7 +74,8 @@ class History {
   private async inject(fault: (typeof FAULTS)[number]): Promise<void> {
     const { random } = this;
     const members = [...this.healthy].toSorted((a, b) => a.rank - b.rank);
-    const victim = random.pick(random.chance(0.5) ? members.slice(0, 1) : members.slice(1));
+    const targetsRoot = random.chance(0.5) || members.length === 1;
+    const victim = random.pick(targetsRoot ? members.slice(0, 1) : members.slice(1));
     if (fault === 'outage') return this.pause(this.cluster.members, 3 * TTL_MS);
     if (fault === 'stall') return this.pause([victim], random.below(TTL_MS / 2));
     if (fault === 'sleep') return this.suspendHostOf(victim);
@@ -168,10 +176,10 @@ const drawFaults = (seed: number): FaultPlan => {
 };
 
 const firstSeed = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
-for (let seed = firstSeed; seed < firstSeed + amount('FLOCKSTEP_SEEDS', 2, 200); seed += 1)
+for (let seed = firstSeed; seed < firstSeed + amount('FLOCKSTEP_SEEDS', 3, 200); seed += 1)
   test(`P-265: no two current members hold the same lock at once, and tokens increase (seed ${seed})`, async (context) => {
     const cluster = await startCluster({
-      masters: 4,
+      masters: SIZES[(seed - 1) % SIZES.length] as number,
       clients: CLIENTS,
       join: true,
       seed,

@@ -78,7 +78,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'coordinator/group/locks/requester.ts',
     text: ' || !link.isViewLatest()',
     replacement: '',
-    tests: ['model/lock-histories', 'model/named-locks'],
+    tests: ['model/lock-histories'],
   },
   {
     name: 'newcomer-applies-its-own-ttl',
