@@ -683,6 +683,8 @@ export interface DependenciesPort {
   outputChanges?(marks: TimeMarks): OutputChanges;
   /** Checks whether a `--makes` path has gone missing or changed since its attempt. */
   readonly faultOfMade: CheckDeclaredPath;
+  /** True only if the path could be examined, and matches its record. */
+  readonly isProvablyIntact?: (made: MadePath) => Promise<boolean>;
   /** Whether a value is the path of an existing file of any kind. */
   readonly namesFile: (value: string) => boolean;
 }

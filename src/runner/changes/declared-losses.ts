@@ -50,6 +50,7 @@ interface CheckerContext extends WriterSources {
 const LOSS_MESSAGES = {
   missing: 'is missing',
   edited: 'has changed',
+  'edited-after-takeover': 'was changed, perhaps by an attempt that had been taken over',
   'other-version': 'was written for another version of the input',
   overwritten: 'was overwritten by a later attempt',
 };
@@ -58,6 +59,7 @@ const makeLoss = (path: string, problem: keyof typeof LOSS_MESSAGES): Loss => ({
   state: 'lost',
   reason: `${escapeRawBytes(path)} ${LOSS_MESSAGES[problem]}`,
   ...((problem === 'edited' || problem === 'other-version') && { change: problem }),
+  ...(problem === 'edited-after-takeover' && { change: 'edited' }),
 });
 
 /**
@@ -206,7 +208,7 @@ export const withDeclaredLosses = async (
       const opened = await withRetry(ports.directory, () =>
         readRecordOnce(ports.directory, file, DECLARED_OUTPUT, OUTPUT_RECORD_BYTES_MAX),
       );
-      return opened.ok ? opened.value.item : undefined;
+      return opened.ok ? opened.value : undefined;
     },
     isExpandable: declared.items !== undefined,
     declarationAfter: (revision, template) => {

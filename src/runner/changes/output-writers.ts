@@ -2,6 +2,7 @@
  * Determines whether a changed `--makes` path was edited by the user or written by another item's
  * command.
  */
+import type { DeclaredOutput } from '../../base/records/generated/declared-output.ts';
 import type { AttemptResult } from '../../base/records/items/item.ts';
 import type { DeclaredPath } from '../../base/template/declared-paths.ts';
 import type { FoundCompletion } from '../ledger/finished-items.ts';
@@ -16,11 +17,13 @@ export interface WriterSources {
   /** Expands the current `--makes` templates for an attempt. */
   readonly declaredBy: (result: AttemptResult, item: string) => DeclaredPath[];
   /**
-   * Returns the item that most recently started a command with this `--makes` path. It comes from
-   * the path's own record file, and so includes killed attempts, which leave no result in the
+   * Describes the attempt that most recently started a command with this `--makes` path. This comes
+   * from the path's own record file, and so includes killed attempts, which leave no result in the
    * ledger.
    */
-  readonly recordedWriter: (path: string) => Promise<string | undefined>;
+  readonly recordedWriter: (
+    path: string,
+  ) => Promise<Pick<DeclaredOutput, 'item' | 'isTakeover'> | undefined>;
 }
 
 interface Attempts {
@@ -49,19 +52,22 @@ export class OutputWriters {
   /**
    * Determines why a path no longer matches an attempt's record. It counts as 'edited' by the user
    * if no other item wrote it last. Otherwise it is 'other-version' if the writer is another
-   * version of the same input, and 'overwritten' if the writer is any other item.
+   * version of the same input, and 'overwritten' if the writer is any other item. After a takeover,
+   * an edit cannot be told from a late write of the dropped attempt [P-334].
    */
   async causeOfChange(
     path: string,
     { item, result }: CompletionRecord,
-  ): Promise<'edited' | 'other-version' | 'overwritten'> {
+  ): Promise<'edited' | 'edited-after-takeover' | 'other-version' | 'overwritten'> {
     const { last, done } = await (this.attempts ??= this.readAttempts());
-    const others = [await this.sources.recordedWriter(path), last.get(path)?.item]
+    const recorded = await this.sources.recordedWriter(path);
+    const others = [recorded?.item, last.get(path)?.item]
       .flatMap((writer) => (writer === undefined || writer === item ? [] : [done.get(writer)]))
       // Ignore copies of this same attempt, which `--touch --only` creates for a new version of the
       // input.
       .filter((other) => other?.name !== result.name || other?.startedAt !== result.startedAt);
-    if (others.length === 0) return 'edited';
+    if (others.length === 0)
+      return recorded?.isTakeover === true ? 'edited-after-takeover' : 'edited';
     return others.every((other) => other?.name === result.name) ? 'other-version' : 'overwritten';
   }
 

@@ -208,7 +208,7 @@ export class LateWrites {
 
   private async isUnchanged({ made = [] }: AttemptResult): Promise<boolean> {
     for (const path of made)
-      if ((await this.ports.versions?.faultOfMade(path)) !== null) return false;
+      if ((await this.ports.versions?.isProvablyIntact?.(path)) !== true) return false;
     return true;
   }
 }

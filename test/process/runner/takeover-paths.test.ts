@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
+import { command } from '../../support/command.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import {
   capture,
@@ -63,8 +64,13 @@ describe('a takeover', { concurrency: true, timeout: 300_000 }, () => {
   });
 
   it('P-334: a returning master repairs a file that its command reopened, although it was never suspended @mutants', async (context) => {
-    const { first, read } = await takeOver(context, 'echo late >>x.txt');
+    const { cwd, first, read } = await takeOver(context, 'echo late >>x.txt');
     assert.equal(read('x.txt'), 'whole\nlate\n');
+    const status = await command(['status', 'out'], { cwd });
+    assert.match(
+      status.stdout,
+      /x\.txt was changed, perhaps by an attempt that had been taken over/,
+    );
     first.child.kill('SIGCONT');
     assert.equal((await first.ended).status, 0, first.words());
     assert.equal(read('x.txt'), 'whole\n');

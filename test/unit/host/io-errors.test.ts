@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { blockingCalls, pooledCalls } from '../../../src/host/fs/file-calls.ts';
 import { DeclaredOutputs } from '../../../src/host/inputs/paths/declared-outputs.ts';
-import { checkDeclaredPath } from '../../../src/host/inputs/paths/made-paths.ts';
+import { checkDeclaredPath, isProvablyIntact } from '../../../src/host/inputs/paths/made-paths.ts';
 import { PathRecorder } from '../../../src/host/inputs/paths/path-recorder.ts';
 import { PathComparison } from '../../../src/host/inputs/paths/path-states.ts';
 import { put } from '../support/inputs.ts';
@@ -49,8 +49,10 @@ for (const [what, pattern] of [
     repair();
     const found = await prepared.findMade(false);
     assert.ok('made' in found);
+    assert.equal(await isProvablyIntact(found.made[0]!), true);
     breakPaths(t, pattern);
     assert.equal(await checkDeclaredPath(found.made[0]!), null);
+    assert.equal(await isProvablyIntact(found.made[0]!), false);
     assert.deepEqual(warnings, []);
   });
 

@@ -1,8 +1,12 @@
-/** Tests which files in a declared directory are replaced by copies at a takeover. */
+/** Tests which files of a declared path are replaced by copies at a takeover, and how. */
 import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { statSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { filesOfDroppedAttempt } from '../../../src/host/inputs/paths/new-inodes.ts';
+import { filesOfDroppedAttempt, giveNewInodes } from '../../../src/host/inputs/paths/new-inodes.ts';
 import type { OldOutput } from '../../../src/host/inputs/paths/old-output.ts';
+import { readTree } from '../../../src/host/inputs/paths/trees.ts';
+import { enterNewDirectory } from '../support/line.ts';
 
 const BEGAN_MS = 100;
 /** The times at which each file was created and last changed. */
@@ -41,4 +45,17 @@ test("P-352: without birth times, unrecorded files are replaced only in the job'
     'created',
     'usersLog',
   ]);
+});
+
+test("P-352: the copy keeps the file's ACL, so that its group gains no access", async (context) => {
+  enterNewDirectory(context);
+  writeFileSync('result', 'partial', { mode: 0o600 });
+  if (spawnSync('setfacl', ['-m', 'user:12345:rw', 'result']).status !== 0)
+    return context.skip('needs setfacl (Debian package acl) and a file system with ACLs');
+  const readAcl = (): string => execFileSync('getfacl', ['result'], { encoding: 'utf8' });
+  const [acl, { ino }] = [readAcl(), statSync('result')];
+  const old = { path: 'result', tree: await readTree('result') } as OldOutput;
+  await giveNewInodes(old, ['.'], { isWanted: async () => true, warn: assert.fail });
+  assert.notEqual(statSync('result').ino, ino);
+  assert.equal(readAcl(), acl);
 });

@@ -18,7 +18,7 @@ import { ProgramFileWatch } from './program-watch.ts';
 import { findPaths } from './found-paths.ts';
 import { targetsOfAll } from '../../../base/template/redirections.ts';
 import { outputChanges } from './output-changes.ts';
-import { checkDeclaredPath } from './made-paths.ts';
+import { checkDeclaredPath, isProvablyIntact } from './made-paths.ts';
 
 /**
  * The maximum number of recorded paths (`paths` in schemas/shared.json), and the maximum total
@@ -131,6 +131,7 @@ export const realDependencies = (
       ),
     outputChanges,
     faultOfMade: checkDeclaredPath,
+    isProvablyIntact,
     namesFile: paths.namesFile,
   };
 };

@@ -330,3 +330,8 @@ const compareDeclaredPath: CheckDeclaredPath = async ({ name: path, file, direct
  */
 export const checkDeclaredPath: CheckDeclaredPath = (made, since) =>
   compareDeclaredPath(made, since).catch(onFailure(null));
+
+/** Unlike `checkDeclaredPath`, this does not give a path that cannot be examined the benefit of the doubt. */
+export const isProvablyIntact = async (made: MadePath): Promise<boolean> =>
+  made.directory?.unlisted !== true &&
+  (await compareDeclaredPath(made).catch(onFailure('changed'))) === null;

@@ -15,6 +15,7 @@ import { listFirstNames } from '../../../base/strings/words.ts';
 import { renameWithRetry, unlinkQuietly } from '../../fs/durable.ts';
 import { fileTimesOf, isSameFile } from '../../fs/file-stamp.ts';
 import { temporaryName } from '../../fs/user-files.ts';
+import { Child } from '../../process/child.ts';
 import { copyPrivately } from './kept-copies.ts';
 import type { OldOutput } from './old-output.ts';
 import { startEntry } from './saved-files.ts';
@@ -45,6 +46,20 @@ export const filesOfDroppedAttempt = (
     .map(([name]) => name);
 };
 
+/**
+ * Gives `copy` the mode and the ACL of `file`. Node cannot read an ACL, and the mode alone would
+ * grant the file's group whatever the ACL's mask allows. Only GNU cp has these options.
+ */
+const copyPermissions = async (
+  file: string,
+  copy: string,
+  { mode }: BigIntStats,
+): Promise<void> => {
+  const args = ['--attributes-only', '--preserve=mode', '--', file, copy];
+  const { status } = await new Child('cp', args, { stdio: 'ignore' }).ended;
+  if (status !== 0) await chmod(bytesOfText(copy), Number(mode & 0o777n));
+};
+
 /** Resolves to false if the attempt is no longer wanted. */
 const replaceByCopy = async (
   file: string,
@@ -58,10 +73,11 @@ const replaceByCopy = async (
     return now !== null && isSameFile(status, now);
   };
   if (!(await isInPlace())) return true;
-  const copy = bytesOfText(`${workspace}/${temporaryName()}`);
+  const copyName = `${workspace}/${temporaryName()}`;
+  const copy = bytesOfText(copyName);
   try {
     await copyPrivately(bytesOfText(file), copy, status);
-    await chmod(copy, Number(status.mode & 0o777n));
+    await copyPermissions(file, copyName, status);
     if (!(await isWanted())) return false;
     if (await isInPlace()) await renameWithRetry(copy, bytesOfText(file));
     return true;

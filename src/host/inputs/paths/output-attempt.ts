@@ -155,7 +155,13 @@ export const startOutputAttempt = async (
         // The command may have only updated its timestamp, and might be unable to recreate it if it
         // were later deleted.
         const files = listed.filter(({ name }) => cleans || !intact?.has(name));
-        return { item, origin, files, ...(after.files.size === 0 && { empty: true }) };
+        return {
+          item,
+          origin,
+          files,
+          ...(after.files.size === 0 && { empty: true }),
+          ...(isTakeover === true && { isTakeover }),
+        };
       }),
   };
 };

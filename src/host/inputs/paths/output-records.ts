@@ -30,7 +30,7 @@ import { cachedStat, freshStat } from './statuses.ts';
 const WRITE_FLAGS =
   constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_NOFOLLOW;
 
-type Contents = Pick<DeclaredOutput, 'item' | 'origin' | 'files' | 'empty'>;
+type Contents = Pick<DeclaredOutput, 'item' | 'origin' | 'files' | 'empty' | 'isTakeover'>;
 
 /** The record of one attempt. */
 interface OpenRecord {
