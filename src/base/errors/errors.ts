@@ -417,13 +417,20 @@ export class FlockstepError extends Error {
   }
 }
 
+// `flockstep/lock` is bundled with its own copy of the class, so `instanceof` must check the brand.
+Object.defineProperty(FlockstepError, Symbol.hasInstance, {
+  value(this: unknown, value: unknown): boolean {
+    if (this === FlockstepError) return isFlockstepError(value);
+    return Function.prototype[Symbol.hasInstance].call(this, value);
+  },
+});
+
 export function refuseUsage(message: string): never {
   throw new FlockstepError('E_USAGE', message);
 }
 
 /**
- * Whether `value` is a FlockstepError. Unlike `instanceof`, it also accepts one from another copy
- * of the package.
+ * Whether `value` is a FlockstepError, including one from another copy of the package.
  */
 export const isFlockstepError = (value: unknown): value is FlockstepError =>
   typeof value === 'object' && value !== null && BRAND in value;

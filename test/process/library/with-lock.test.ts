@@ -4,6 +4,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { FlockstepError } from 'flockstep';
 import { withLock } from 'flockstep/lock';
 import { temporaryDirectory } from '../../support/fs.ts';
 
@@ -78,4 +79,12 @@ test('invalid arguments are refused', async () => {
   ];
   for (const call of calls)
     await assert.rejects(withLock(...(call as Parameters<typeof withLock>)), { code: 'E_USAGE' });
+});
+
+test("an error is an instance of the main entry point's class, but not of a subclass", async (context) => {
+  const path = join(temporaryDirectory(context), 'missing/a.lock');
+  const error = await withLock(path, () => {}).catch((thrown: unknown) => thrown);
+  class OwnError extends FlockstepError {}
+  assert.deepEqual([error instanceof FlockstepError, error instanceof OwnError], [true, false]);
+  assert.ok(new OwnError('E_USAGE', '') instanceof OwnError);
 });
