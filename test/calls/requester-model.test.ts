@@ -17,9 +17,9 @@ import { did } from './requester-row.ts';
 import { work, type Handle, type RequesterWorld, type WorldWish } from './requester-world.ts';
 import { openWorld } from './requester-worlds.ts';
 import type { Injection } from './scripted-replier.ts';
-import { isLong } from '../support/long.ts';
+import { amount, isLong } from '../support/long.ts';
 
-fc.configureGlobal({ seed: 1 });
+fc.configureGlobal({ seed: amount('FLOCKSTEP_FIRST_SEED', 1, 1) });
 
 type Action =
   | { kind: 'call'; isGuarded: boolean; steps: number; deadlineMs: number }

@@ -12,10 +12,10 @@ import {
   SeededRandom,
   type SimulatedWorld,
 } from '../../src/testing/sim/index.ts';
-import { amount } from '../support/long.ts';
+import { seeds } from '../support/long.ts';
 import { outcomeOf, startMaster, startMasters, treeCommand, type Started } from './cluster.ts';
 
-const SEEDS = amount('FLOCKSTEP_SEEDS', 3, 1_000);
+const SEEDS = seeds(3, 1_000);
 const TTL_MS = 30_000;
 
 /** Sets up a job with too many items to finish during the test. */
@@ -74,7 +74,7 @@ const play = async (seed: number): Promise<void> => {
 };
 
 test('when all masters are asked to leave, they exit promptly and one of them reports the outcome', async () => {
-  for (let seed = 1; seed <= SEEDS; seed += 1) await play(seed);
+  for (const seed of SEEDS) await play(seed);
 });
 
 test('both masters exit promptly if the second is asked to leave while root is publishing its own departure @mutants', () =>

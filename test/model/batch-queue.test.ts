@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MISSING_MS } from '../../src/jobs/batch/rules/queue-plan.ts';
 import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
-import { isLong } from '../support/long.ts';
+import { isLong, seeds } from '../support/long.ts';
 import { BatchWorld, CALM, WORK_MS, type Weather } from './batch-world.ts';
 
 const SEEDS = isLong ? 1_000 : 8;
@@ -30,7 +30,7 @@ const forSeeds = async (
   count: number,
   run: (batch: BatchWorld, world: SimulatedWorld) => Promise<void>,
 ): Promise<void> => {
-  for (let seed = 1; seed <= count; seed += 1)
+  for (const seed of seeds(count, count))
     await simulate({ seed, clients: 3 }, async (world) => {
       const batch = new BatchWorld(world, 1 + (seed % NODES_MAX), seed % 2 === 0);
       await run(batch, world);

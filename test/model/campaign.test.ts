@@ -13,7 +13,7 @@ import {
   type SimulatedWorld,
 } from '../../src/testing/sim/index.ts';
 import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
-import { amount } from '../support/long.ts';
+import { amount, assertReached } from '../support/long.ts';
 import {
   assertTokensGrow,
   outcomeOf,
@@ -100,7 +100,7 @@ test(`${SEEDS} seeds: every item is published exactly once under delays, stale a
       assert.equal(outcomes[0]?.summary?.verified, clients > 1);
     });
   }
-  assert.ok(completed > SEEDS / 2, `${completed} of ${SEEDS} worlds could be qualified`);
+  assertReached(completed > SEEDS / 2, `${completed} of ${SEEDS} worlds could be qualified`);
 });
 
 test(`${SEEDS} seeds: when one master is killed, the others complete the job`, async () => {
@@ -138,7 +138,7 @@ test(`${SEEDS} seeds: when one master is killed, the others complete the job`, a
       assert.equal(published(world).length, ITEMS);
     });
   }
-  assert.ok(tookOver > SEEDS / 8, `${tookOver} kills came in the middle`);
+  assertReached(tookOver > SEEDS / 8, `${tookOver} kills came in the middle`);
 });
 
 for (const seed of [1, 2])

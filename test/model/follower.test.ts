@@ -22,7 +22,7 @@ import { compareNames } from '../../src/base/strings/name-order.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { JobHistory } from '../support/job-history.ts';
 import { EPOCH, incarnationOf } from '../support/ledger-world.ts';
-import { amount } from '../support/long.ts';
+import { assertReached, seeds } from '../support/long.ts';
 import {
   AWAITS_NEW_CONTENT,
   AWAITS_RERUN,
@@ -30,7 +30,7 @@ import {
 } from '../../src/jobs/reader/results/retained.ts';
 import { hasRetained } from '../../src/runner/ledger/rules/retained.ts';
 
-const SEEDS = amount('FLOCKSTEP_SEEDS', 2, 300);
+const SEEDS = seeds(2, 300);
 const STEPS = 150;
 const STATUS = {
   pending: 'waiting',
@@ -122,7 +122,7 @@ class Consumer {
 
 test('a ledger follower sees all finished items at any polling rate, even when resumed from a saved position', async () => {
   let retired = 0;
-  for (let seed = 1; seed <= SEEDS; seed++) {
+  for (const seed of SEEDS) {
     const history = await begin(seed);
     const { world } = history;
     const paces = [0.5, 0.03].flatMap((chance) =>
@@ -143,7 +143,7 @@ test('a ledger follower sees all finished items at any polling rate, even when r
     await new Consumer(history).check();
     retired += world.retired;
   }
-  assert.ok(retired >= 5 * SEEDS, `${retired} segments were retired`);
+  assertReached(retired >= 5 * SEEDS.length, `${retired} segments were retired`);
 });
 
 /** Computes the expected rows by brute force, comparing each row with every other. */
@@ -242,7 +242,7 @@ test('the result listing matches a full ledger replay, whether its cache is fres
   const output = temporaryDirectory(t);
   const built = t.mock.method(ListingBuilder.prototype, 'finish').mock;
   let fromStored = 0;
-  for (let seed = 1; seed <= SEEDS; seed++) {
+  for (const seed of SEEDS) {
     const history = await begin(1000 + seed);
     for (let step = 0; step < STEPS; step++) {
       await history.step();
@@ -255,7 +255,7 @@ test('the result listing matches a full ledger replay, whether its cache is fres
     }
     await history.kill();
   }
-  assert.ok(fromStored >= SEEDS, `${fromStored} answers came from a stored listing`);
+  assertReached(fromStored >= SEEDS.length, `${fromStored} answers came from a stored listing`);
 });
 
 test('a process that follows the ledger reads each new transaction once and never rereads older ones', async () => {

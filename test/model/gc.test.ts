@@ -21,7 +21,7 @@ import {
 } from '../../src/testing/sim/index.ts';
 import { appendRequest } from '../../src/runner/steering/log.ts';
 import { storeRetry } from '../../src/runner/steering/store.ts';
-import { amount } from '../support/long.ts';
+import { amount, assertReached } from '../support/long.ts';
 import { startGc, type StartedGc } from '../support/simulated-gc.ts';
 import { putInputs } from '../support/simulated.ts';
 import { outcomeOf, published, startMaster, type Started } from './cluster.ts';
@@ -439,7 +439,7 @@ test('no result loses a file and no master fails when gc and masters stall or di
         ).length;
     });
   }
-  assert.ok(SEEDS < 6 || revocations > 0, 'the storms reach the fence');
+  assertReached(SEEDS < 6 || revocations > 0, 'the storms reach the fence');
 });
 
 for (const [part, isKept] of [

@@ -8,7 +8,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { amount } from '../support/long.ts';
+import { amount, hasFreshSeeds } from '../support/long.ts';
 import { casesOf, describeHistory } from './groups/cases.ts';
 import { check } from './groups/checker.ts';
 import { drawProgram, PROGRAMS } from './groups/programs/programs.ts';
@@ -27,7 +27,7 @@ const SEARCHED_SEEDS = 300;
 
 const FIRST_SEED = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
 /** The number of seeds to run. 0 runs `STORED_SEEDS`, and each correct program once. */
-const SEED_COUNT = amount('FLOCKSTEP_SEEDS', 0, 1_000);
+const SEED_COUNT = amount('FLOCKSTEP_SEEDS', hasFreshSeeds ? PROGRAMS.length : 0, 1_000);
 const seedsFromFirst = (length: number): number[] => range(length).map((at) => FIRST_SEED + at);
 const SEEDS = SEED_COUNT === 0 ? STORED_SEEDS : seedsFromFirst(SEED_COUNT);
 
@@ -69,7 +69,7 @@ for (const seed of seedsFromFirst(SEED_COUNT || PROGRAMS.length)) {
   });
 }
 
-if (SEED_COUNT === 0 || SEED_COUNT >= PROGRAMS.length)
+if (!hasFreshSeeds && (SEED_COUNT === 0 || SEED_COUNT >= PROGRAMS.length))
   test('the randomly generated group programs and faults together exercise every expected scenario', async (context) => {
     assert.ok('barrier' in counts, 'the histories have been counted');
     const hasFewRefusals = (): boolean => refusedMounts <= triedSeeds.size / 20;

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deferred } from '../../src/base/async/queues.ts';
 import { startCluster, type TestMember } from '../../src/testing/index.ts';
-import { amount } from '../support/long.ts';
+import { seeds } from '../support/long.ts';
 
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
 
@@ -17,7 +17,7 @@ const take = {
   reduce: (next: number, count: number) => next + count,
 } as const;
 
-for (const seed of range(amount('FLOCKSTEP_SEEDS', 2, 40)))
+for (const seed of seeds(2, 40, 0))
   test(`P-260: journaled RPC calls to a departing member are either answered or refused, seed ${seed}`, async (context) => {
     const memberOf = () => ({ procedures: { take } });
     const cluster = await startCluster({ masters: 2, clients: 2, seed, memberOf });

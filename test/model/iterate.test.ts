@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Cluster, IterationError } from '../../src/group.ts';
 import { decideAfterMeeting } from '../../src/coordinator/group/iterate/meeting.ts';
-import { amount } from '../support/long.ts';
+import { seeds } from '../support/long.ts';
 import { ROUNDS, withTrial, type Outcome, type State, type Trial } from './iterate/program.ts';
 
 const FILE = 20_000;
@@ -334,7 +334,7 @@ test('a map that follows iterate is recomputed if the final state has changed', 
     assert.deepEqual(await run(await restart(trial), 2), [12]);
   }));
 
-for (let seed = 1; seed <= amount('FLOCKSTEP_SEEDS', 2, 300); seed += 1)
+for (const seed of seeds(2, 300))
   test(`iterate completes while members join and die under random faults, seed ${seed}`, () => {
     const faults = { drawn: { visibilityMsMax: 200, budget: 5 } };
     const settings = { masters: 2, seed, faults, bytes: (seed % 2) * FILE, options: upTo(10) };

@@ -27,6 +27,7 @@ import {
   someResult,
   World,
 } from '../support/ledger-world.ts';
+import { assertReached } from '../support/long.ts';
 
 const { FLOCKSTEP_FIRST_SEED = 1, FLOCKSTEP_SEEDS, FLOCKSTEP_TEST_LONG } = process.env;
 const SEEDS = Number(FLOCKSTEP_SEEDS ?? (FLOCKSTEP_TEST_LONG === '1' ? 500 : 6));
@@ -180,7 +181,8 @@ test('cached ledger reads match a full replay after crashes and with missing, st
     });
   t.diagnostic(JSON.stringify({ ...totals, ...kept }));
   if (SEEDS >= 6)
-    for (const [name, count] of Object.entries({ ...totals, ...kept })) assert.ok(count > 0, name);
+    for (const [name, count] of Object.entries({ ...totals, ...kept }))
+      assertReached(count > 0, name);
 });
 
 /**

@@ -17,9 +17,9 @@ import {
   type Faults,
   type Life,
 } from '../support/ledger-world.ts';
-import { amount } from '../support/long.ts';
+import { assertReached, seeds } from '../support/long.ts';
 
-const SEEDS = amount('FLOCKSTEP_SEEDS', 12, 200);
+const SEEDS = seeds(12, 200);
 const ITEMS = 40;
 const SHARDS = 3;
 
@@ -212,13 +212,13 @@ const worlds: [string, Partial<Faults>][] = [
 ];
 
 for (const [name, faults] of worlds)
-  test(`the ledger stays consistent across four views while dropped masters keep writing, ${SEEDS} seeds: ${name}`, async () => {
+  test(`the ledger stays consistent across four views while dropped masters keep writing, ${SEEDS.length} seeds: ${name}`, async () => {
     let refused = 0;
-    for (let seed = 1; seed <= SEEDS; seed++)
+    for (const seed of SEEDS)
       try {
         refused += (await storm(seed, faults)).zombieRefused;
       } catch (error) {
         throw new Error(`seed ${seed}: ${String(error)}`, { cause: error });
       }
-    assert.ok(refused > 0, 'some leavers were refused');
+    assertReached(refused > 0, 'some leavers were refused');
   });

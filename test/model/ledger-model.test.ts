@@ -11,6 +11,7 @@ import { applyTransaction, emptyShard } from '../../src/runner/ledger/rules/ledg
 import { prepareTransaction, type LedgerRequest } from '../../src/runner/ledger/rules/requests.ts';
 import { checkStep, imageOf } from '../support/ledger-steps.ts';
 import { incarnationOf, itemOf, newItem, someResult } from '../support/ledger-world.ts';
+import { amount } from '../support/long.ts';
 
 const epoch = 'e'.repeat(64);
 const MASTERS = 3;
@@ -237,6 +238,6 @@ test('the ledger matches a reference model on random request sequences', () => {
       const runner = new Runner();
       for (const action of sequence) runner.run(action);
     }),
-    { seed: 1, numRuns: 1500 },
+    { seed: amount('FLOCKSTEP_FIRST_SEED', 1, 1), numRuns: 1500 },
   );
 });

@@ -13,7 +13,7 @@ import { hasCode } from '../../src/base/errors/errors.ts';
 import type { View } from '../../src/base/records/record-kinds.ts';
 import { startCluster, type TestCluster, type TestMember } from '../../src/testing/index.ts';
 import { SeededRandom } from '../../src/testing/sim/random.ts';
-import { amount } from '../support/long.ts';
+import { seeds } from '../support/long.ts';
 import { drawFaultPlan, NO_FAULTS, type FaultPlan } from '../../src/testing/sim/faults.ts';
 
 const TTL_MS = 4_000;
@@ -175,8 +175,7 @@ const drawFaults = (seed: number): FaultPlan => {
       };
 };
 
-const firstSeed = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
-for (let seed = firstSeed; seed < firstSeed + amount('FLOCKSTEP_SEEDS', 3, 200); seed += 1)
+for (const seed of seeds(3, 200))
   test(`P-265: no two current members hold the same lock at once, and tokens increase (seed ${seed})`, async (context) => {
     const cluster = await startCluster({
       masters: SIZES[(seed - 1) % SIZES.length] as number,

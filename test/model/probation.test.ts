@@ -13,7 +13,7 @@ import {
   type SimulatedWorld,
 } from '../../src/testing/sim/index.ts';
 import { golden } from '../support/golden.ts';
-import { amount } from '../support/long.ts';
+import { seeds } from '../support/long.ts';
 import { overriding } from '../support/overriding.ts';
 import { outcomeOf, published, startMaster, startMasters, type Started } from './cluster.ts';
 
@@ -163,7 +163,7 @@ const loneAmong = (seed: number, bad: FaultPlan['locks'], joiners: readonly numb
   });
 
 test('P-197: the only member is blamed if two joiners on different clients fail the lock proof against it', async (t) => {
-  for (let seed = 0; seed < amount('FLOCKSTEP_SEEDS', 1, 20); seed += 1) {
+  for (const seed of seeds(1, 20, 0)) {
     const blaming = await loneAmong(seed, [{ mode: 'client-local', client: 0 }], [1, 2]);
     assert.equal(blaming.length, 1);
     assert.match(blaming[0] ?? '', /2 different mounts have now failed this test with host-0/);

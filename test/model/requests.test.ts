@@ -7,13 +7,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { simulate } from '../../src/testing/sim/index.ts';
 import { sha256 } from '../support/fs.ts';
-import { amount } from '../support/long.ts';
+import { assertReached, seeds } from '../support/long.ts';
 import type { Intent } from '../support/requests-history.ts';
 import { describeTally, runRequests, type Tally } from '../support/requests-run.ts';
 import type { Trouble } from '../support/requests-troubles.ts';
 import { SteeredJob, TTL_MS, type JobPlan } from '../support/requests-world.ts';
 
-const SEEDS = amount('FLOCKSTEP_SEEDS', 10, 1_000);
+const SEEDS = seeds(10, 1_000);
 
 const EVENTS = [
   ...['stop', 'stop-now', 'pause', 'resume', 'cancel', 'add', 'add-retry', 'retry', 'gc'].map(
@@ -36,9 +36,9 @@ const EVENTS = [
 
 test('exit statuses of random control commands and gc match their effects, even when processes stall or die', async (context) => {
   const tally: Tally = new Map();
-  for (let seed = 1; seed <= SEEDS; seed += 1) await runRequests(seed, tally);
+  for (const seed of SEEDS) await runRequests(seed, tally);
   context.diagnostic(describeTally(tally));
-  for (const what of EVENTS) assert.ok((tally.get(what) ?? 0) > 0, `${what} has happened`);
+  for (const what of EVENTS) assertReached((tally.get(what) ?? 0) > 0, `${what} has happened`);
 });
 
 const inJob = (plan: Partial<JobPlan>, body: (job: SteeredJob) => Promise<void>) => () =>

@@ -6,12 +6,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { CorpusPort } from '../../src/base/ports/corpus.ts';
 import { simulate, type SimulatedCommand } from '../../src/testing/sim/index.ts';
-import { amount } from '../support/long.ts';
+import { seeds } from '../support/long.ts';
 import { outcomeOf, startMaster, startMasters, treeCommand, type Started } from './cluster.ts';
 
 const DEPTH = 3;
 const LEAVES = 2 ** DEPTH;
-const SEEDS = amount('FLOCKSTEP_SEEDS', 2, 40);
+const SEEDS = seeds(2, 40);
 
 const without = (name: string, corpus: CorpusPort): CorpusPort => {
   const scan = corpus.scan.bind(corpus);
@@ -24,7 +24,7 @@ const without = (name: string, corpus: CorpusPort): CorpusPort => {
 
 test('P-164: a resumed run processes exactly the descendants of the selected inputs, even if a master dies', async () => {
   let killed = 0;
-  for (let seed = 1; seed <= SEEDS; seed++)
+  for (const seed of SEEDS)
     await simulate({ seed, clients: 3 }, async (world) => {
       for (const name of ['a', 'b', 'c']) world.files.put(`input/${name}`, Buffer.from(name));
       const tree = treeCommand(DEPTH);
@@ -66,5 +66,5 @@ test('P-164: a resumed run processes exactly the descendants of the selected inp
       const wrong = [...ran].filter((text) => text.startsWith('c') || text.length <= DEPTH);
       assert.deepEqual([ran.size, wrong], [2 * LEAVES, []], `seed ${seed}`);
     });
-  assert.equal(killed, SEEDS);
+  assert.equal(killed, SEEDS.length);
 });

@@ -6,7 +6,7 @@
  */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { isLong } from '../support/long.ts';
+import { assertReached, hasFreshSeeds, isLong, seeds } from '../support/long.ts';
 import {
   describeTally,
   FULL_STORM,
@@ -17,17 +17,20 @@ import {
   type Lie,
 } from '../support/storm-run.ts';
 
+const orFresh = (stored: readonly number[]): readonly number[] =>
+  hasFreshSeeds ? seeds(stored.length, stored.length) : stored;
+
 /** Seeds that have exposed bugs. storm-findings.test.ts has a focused test for each bug. */
-const FOUND = isLong ? [14, 26, 98, 122] : [14, 98];
+const FOUND = orFresh(isLong ? [14, 26, 98, 122] : [14, 98]);
 /** The size of the other storms. */
 const SIZE = isLong ? FULL_STORM : SMALL_STORM;
 /** One seed for each kind of broken lock: client-local and always granted. */
-const LIES = [1, 2];
+const LIES = orFresh([1, 2]);
 /**
  * Seeds for storms on three clients where in-place rewrites are delayed. Masters then write each
  * update to a new file, which is more expensive.
  */
-const LATE = isLong ? [1, 2] : [1];
+const LATE = orFresh(isLong ? [1, 2] : [1]);
 
 const storms = async (
   context: TestContext,
@@ -43,24 +46,27 @@ const storms = async (
 
 test(`${FOUND.length} seeds: under random faults, every item is published once and never has two valid leases`, async (context) => {
   const { completed, again } = await storms(context, FOUND, () => null, FULL_STORM);
-  assert.ok(
+  assertReached(
     completed > FOUND.length / 2,
     `${completed} of ${FOUND.length} jobs ended by quiescence`,
   );
-  assert.ok(again > 0, 'somebody held leases when it was struck');
+  assertReached(again > 0, 'somebody held leases when it was struck');
 });
 
 test('when in-place rewrites are slow, masters use the fresh-name write mode and publish every item once', async (context) => {
   const tally = newTally();
   for (const seed of LATE) await strike(seed, tally, null, 'rewrites-late', SIZE);
   context.diagnostic(describeTally(tally));
-  assert.ok(tally.fresh > 0, 'registers travelled under fresh names');
+  assertReached(tally.fresh > 0, 'registers travelled under fresh names');
 });
 
 test(`${LIES.length} seeds: no item is leased twice when shard locks break mid-run without being detected`, async (context) => {
   const { completed, happened } = await storms(context, LIES, (seed) => lieOf(seed, false));
   assert.equal(happened.get('lie'), LIES.length);
-  assert.ok(completed > LIES.length / 2, `${completed} of ${LIES.length} jobs ended by quiescence`);
+  assertReached(
+    completed > LIES.length / 2,
+    `${completed} of ${LIES.length} jobs ended by quiescence`,
+  );
 });
 
 test(`${LIES.length} seeds: no item is leased twice when all locks break mid-run`, async (context) => {

@@ -17,9 +17,9 @@ import type { NewItem } from '../../src/runner/ledger/rules/requests.ts';
 import { Selector } from '../../src/runner/ledger/selection/selector.ts';
 import { History, SHARDS } from '../support/ledger-history.ts';
 import { claimSome, EPOCH, incarnationOf, ORIGIN, someResult } from '../support/ledger-world.ts';
+import { assertReached, seeds } from '../support/long.ts';
 
-const { FLOCKSTEP_SEEDS, FLOCKSTEP_TEST_LONG } = process.env;
-const SEEDS = Number(FLOCKSTEP_SEEDS ?? (FLOCKSTEP_TEST_LONG === '1' ? 200 : 6));
+const SEEDS = seeds(6, 200);
 const RUNS = 14;
 const LISTED = 24;
 const JOB = { epoch: EPOCH, shards: SHARDS, origin: ORIGIN, deltasUntil: Infinity };
@@ -75,7 +75,7 @@ const someRule = (history: History, view: number) => {
 
 test('when the input list is unchanged, reusing the previous selection gives the same ledger as selecting each item again', async () => {
   const seen = { reselected: 0, refused: 0 };
-  for (let seed = 1; seed <= SEEDS; seed++) {
+  for (const seed of SEEDS) {
     const history = new History(seed);
     const { world } = history;
     const list = Array.from({ length: LISTED }, (_, index) => history.someInput(index));
@@ -111,7 +111,7 @@ test('when the input list is unchanged, reusing the previous selection gives the
       }
     }
   }
-  assert.ok(seen.reselected > 2 * SEEDS && seen.refused > 2 * SEEDS, JSON.stringify(seen));
+  assertReached(Math.min(seen.reselected, seen.refused) > 2 * SEEDS.length, JSON.stringify(seen));
 });
 
 test('a run does not reuse the previous selection if a master of the previous run added an item after the input list was scanned', async () => {

@@ -14,7 +14,7 @@ import {
 } from '../../src/testing/sim/index.ts';
 import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
 import type { MasterOptions } from '../../src/runner/master/options.ts';
-import { amount } from '../support/long.ts';
+import { amount, assertReached } from '../support/long.ts';
 import {
   assertTokensGrow,
   published,
@@ -155,5 +155,5 @@ for (const spare of ['first', 'last'] as const)
     let done = 0;
     for (let seed = FIRST; seed < FIRST + SEEDS; seed++)
       if ((await run(seed, spare))[0]?.exitCode === 0) done++;
-    assert.ok(done > SEEDS / 2, `${done} of ${SEEDS} jobs were completed`);
+    assertReached(done > SEEDS / 2, `${done} of ${SEEDS} jobs were completed`);
   });

@@ -1,3 +1,5 @@
+import assert from 'node:assert/strict';
+
 /**
  * Whether tests run in their long, more thorough form. `npm run test:all` sets
  * FLOCKSTEP_TEST_LONG=1.
@@ -16,3 +18,19 @@ export const inLongForm = <const T>(...variants: T[]): T[] => (isLong ? variants
 
 /** The `skip` option of a test that has no short form. .ci/expected-skips.txt lists this reason. */
 export const skipUnlessLong = !isLong && 'runs only in the long form';
+
+/**
+ * The seeds of a randomized test. FLOCKSTEP_SEEDS overrides their number, and FLOCKSTEP_FIRST_SEED
+ * the first of them, which is how `npm run soak` supplies fresh ones.
+ */
+export const seeds = (short: number, long: number, first = 1): number[] =>
+  Array.from(
+    { length: amount('FLOCKSTEP_SEEDS', short, long) },
+    (_, index) => amount('FLOCKSTEP_FIRST_SEED', first, first) + index,
+  );
+
+export const hasFreshSeeds = process.env['FLOCKSTEP_FIRST_SEED'] !== undefined;
+
+/** Checks that a test's default seeds have reached a rare event. Fresh seeds need not reach it. */
+export const assertReached = (isReached: boolean, what: string): void =>
+  assert.ok(isReached || hasFreshSeeds, what);

@@ -82,6 +82,8 @@ export interface LyingSettings {
   readonly 'whole-seconds'?: 1;
   /** Makes every modification fail with this errno. */
   readonly changes?: 'EROFS' | 'ENOSPC' | 'EDQUOT' | 'EIO' | 'EACCES';
+  /** Makes every operation fail with this errno. */
+  readonly errors?: 'EIO' | 'EACCES' | 'ESTALE';
   /** Blocks all operations until this setting is removed. */
   readonly frozen?: 1;
 }

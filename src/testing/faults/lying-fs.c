@@ -35,6 +35,7 @@
  *   links-one 1       every file reports one link
  *   whole-seconds 1   times are truncated to seconds
  *   changes E...      every change fails with this errno (EROFS ENOSPC EDQUOT EIO EACCES)
+ *   errors E...       every operation fails with this errno (EIO EACCES ESTALE)
  *   frozen 1          all operations block until this setting is removed
  *
  * A client sees its own changes at once, and those of others when its cache expires. A file that is
@@ -70,7 +71,7 @@ static struct settings {
   int areNamesLocal;
   long contentMs, attributesMs, absentMs, listingMs, replacedMs, linksOne, wholeSeconds, frozen;
   long closeToOpen, largeInodes;
-  int changes;
+  int changes, errors;
 } settings = {.locks = "honest"};
 
 static const struct {
@@ -192,6 +193,7 @@ static void take(struct settings *next, const char *word, const char *value) {
   else if (!strcmp(word, "links-one")) next->linksOne = atol(value);
   else if (!strcmp(word, "whole-seconds")) next->wholeSeconds = atol(value);
   else if (!strcmp(word, "changes")) next->changes = errnoNamed(value);
+  else if (!strcmp(word, "errors")) next->errors = errnoNamed(value);
   else if (!strcmp(word, "frozen")) next->frozen = atol(value);
   else fprintf(stderr, "lying-fs: unknown word %s\n", word);
 }
@@ -222,6 +224,7 @@ static int begin(int isChange) {
     if (fuse_interrupted()) return -EINTR;
     usleep(NAP_US);
   }
+  if (settings.errors) return -settings.errors;
   return isChange ? -settings.changes : 0;
 }
 #define BEGIN(isChange)                                                                            \

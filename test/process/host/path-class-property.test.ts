@@ -8,7 +8,7 @@ import { chmodSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { DIRECTORY_NAMES_MAX } from '../../../src/base/records/limits.ts';
 import { SeededRandom } from '../../../src/testing/sim/random.ts';
-import { amount } from '../../support/long.ts';
+import { seeds } from '../../support/long.ts';
 import { put } from '../../unit/support/inputs.ts';
 import { enterNewDirectory, Line } from '../../unit/support/line.ts';
 import { tagIf } from '../../support/tags.ts';
@@ -123,7 +123,7 @@ const commandOf = (paths: readonly Path[], root: string, random: SeededRandom): 
   return ['sh', '-c', [...statements, 'true'].join('; '), ...words];
 };
 
-for (let seed = 0; seed < amount('FLOCKSTEP_SEEDS', LINES_OF_A_ROUND, 100); seed += 1)
+for (const seed of seeds(LINES_OF_A_ROUND, 100, 0))
   test(`editing a file that the command names outdates the result, unless the run warned that it does not track that file, seed ${seed}${tagIf(seed === 0 || seed === 3, '@gate')}`, async (context) => {
     const root = enterNewDirectory(context);
     const paths = pathsOf(seed);

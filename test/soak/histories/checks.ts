@@ -1,0 +1,73 @@
+/** Checks a history's record against what flockstep promises. Each check returns its violations. */
+import type { Entry } from './witness.ts';
+
+const isFault = (entry: Entry, ...kinds: string[]): boolean =>
+  entry.event === 'fault-begins' && kinds.includes(entry.words[0] ?? '');
+
+/** A command may be cut short only if its host dies, or another host starts the same item. */
+export const findNeedlessKills = (entries: readonly Entry[]): string[] =>
+  entries.flatMap(({ host, event, words: [item, attempt] }, at) => {
+    if (event !== 'start') return [];
+    const later = entries.slice(at);
+    const isExplained = later.some((each) =>
+      each.host === host
+        ? (each.event === 'end' && each.words[1] === attempt) || isFault(each, 'kill')
+        : each.event === 'start' && each.words[0] === item,
+    );
+    return isExplained ? [] : [`attempt ${attempt} at item ${item} was killed without cause`];
+  });
+
+export interface Excuse {
+  readonly status: number;
+  /** One of these must have struck the program's host while it ran. */
+  readonly faults: readonly string[];
+}
+
+/**
+ * A program may fail only with one of the `excuses`, or if its host's mount fails before it has
+ * begun to work, because an error at startup is reported at once.
+ */
+export const findNeedlessFailures = (
+  entries: readonly Entry[],
+  excuses: readonly Excuse[],
+): string[] =>
+  entries.flatMap(({ host, event, words: [status] }, at) => {
+    if (event !== 'exit' || status === '0') return [];
+    const own = entries.slice(0, at).filter((each) => each.host === host);
+    const run = own.slice(own.findLastIndex((each) => each.event === 'launch'));
+    const startedAt = run.findIndex((each) => each.event === 'start');
+    const startup = startedAt === -1 ? run : run.slice(0, startedAt);
+    const isExcused =
+      run.some((each) => isFault(each, 'kill')) ||
+      startup.some((each) => isFault(each, 'errors', 'full-disk')) ||
+      excuses.some(
+        (excuse) =>
+          status === `${excuse.status}` && run.some((each) => isFault(each, ...excuse.faults)),
+      );
+    return isExcused ? [] : [`the program on ${host} exited with ${status} without cause`];
+  });
+
+/** Blocks that ended without an error must have run one after another, with rising tokens. */
+export const findOverlaps = (entries: readonly Entry[]): string[] => {
+  const keyOf = ({ host, words }: Entry): string => `${host} ${words[0]}`;
+  const successes = new Set(entries.filter(({ event }) => event === 'succeed').map(keyOf));
+  const violations = successes.size === 0 ? ['no block succeeded'] : [];
+  let holder: Entry | null = null;
+  let lastToken = 0;
+  for (const entry of entries.filter((each) => successes.has(keyOf(each)))) {
+    if (entry.event === 'leave') holder = null;
+    if (entry.event !== 'enter') continue;
+    const token = Number(entry.words[0]);
+    if (holder !== null) violations.push(`${keyOf(entry)} entered during ${keyOf(holder)}`);
+    if (token <= lastToken) violations.push(`token ${token} follows ${lastToken}`);
+    [holder, lastToken] = [entry, token];
+  }
+  return violations;
+};
+
+/** `text` must be the complete output of one attempt of work.sh. */
+export const findDamage = (text: string, item: number, rows: number): string[] => {
+  const [attempt] = text.split(' ');
+  const expected = Array.from({ length: rows }, (_, row) => `${attempt} ${item} ${row + 1}\n`);
+  return text === expected.join('') ? [] : [`the output of item ${item} is damaged:\n${text}`];
+};

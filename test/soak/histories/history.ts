@@ -1,0 +1,106 @@
+/**
+ * Plays a plan with real processes. Each host acts like a patient user: it starts the workload's
+ * program, and starts it again, once the host is healthy, until it has succeeded.
+ */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { buildLyingFileSystem, type LyingMount } from '../../../src/testing/faults/index.ts';
+import { buildClockLibrary, Host, type Site } from './host.ts';
+import { endOf, type Plan } from './plan.ts';
+import { Witness } from './witness.ts';
+import { WORKLOADS } from './workloads.ts';
+
+const POLL_MS = 250;
+const RESTART_MS = 2_000;
+/** After an outage, the survivors wait 150 s for a master that may merely be late to reconnect. */
+const ENDING_MS = 420_000;
+
+export class History {
+  readonly backing: string;
+  readonly witness: Witness;
+  private readonly plan: Plan;
+  private readonly root: string;
+  private readonly mounts: LyingMount[] = [];
+  private readonly hosts: Host[] = [];
+  private readonly closing = new AbortController();
+
+  constructor(plan: Plan, root: string) {
+    this.plan = plan;
+    this.root = root;
+    this.backing = join(root, 'disk');
+    this.witness = new Witness(join(root, 'witness'));
+    writeFileSync(join(root, 'plan.json'), JSON.stringify(plan, null, 2));
+  }
+
+  /** Resolves to false if the programs have not finished long after the last fault. */
+  async play(): Promise<boolean> {
+    await this.createHosts();
+    const working = this.until(() => this.witness.read().some(({ event }) => event === 'start'));
+    const programs = this.hosts.map(async (host, index) => {
+      const joinsAtMs = this.plan.joinsAtMs[index] ?? null;
+      if (joinsAtMs !== null) await working.then(() => this.sleep(joinsAtMs));
+      await this.runUntilSuccess(host);
+    });
+    const faults = working.then(() => this.injectFaults());
+    const limitMs = Math.max(...this.plan.faults.map(endOf)) + ENDING_MS;
+    return Promise.race([
+      Promise.all([...programs, faults]).then(() => true),
+      this.sleep(limitMs).then(() => false),
+    ]);
+  }
+
+  async close(): Promise<void> {
+    this.closing.abort();
+    for (const host of this.hosts) host.kill();
+    for (const mount of this.mounts) await mount.unmount();
+  }
+
+  private async createHosts(): Promise<void> {
+    const { root, backing, witness } = this;
+    const shared = join(root, 'shared');
+    for (const directory of [backing, shared]) mkdirSync(directory);
+    const site: Site = { root, shared, witness, clockLibrary: buildClockLibrary(root) };
+    const fileSystem = buildLyingFileSystem(root);
+    for (const index of this.plan.joinsAtMs.keys()) {
+      const name = `node${index}`;
+      const point = join(root, name);
+      mkdirSync(point);
+      const mount = await fileSystem.mount({ backing, point });
+      this.mounts.push(mount);
+      this.hosts.push(new Host(name, site, mount));
+    }
+  }
+
+  private async injectFaults(): Promise<void> {
+    const { signal } = this.closing;
+    await Promise.all(
+      this.plan.faults.map(async (fault) => {
+        await this.sleep(fault.atMs);
+        await Promise.all(fault.hosts.map((index) => this.hosts[index]!.suffer(fault, signal)));
+      }),
+    );
+    // The workloads stretch their work until this file exists, so that every fault strikes some.
+    writeFileSync(`${this.witness.path}.calm`, '');
+  }
+
+  private async runUntilSuccess(host: Host): Promise<void> {
+    for (;;) {
+      await this.until(() => host.isHealthy);
+      this.witness.note(host.name, 'launch');
+      const status = await host.run(WORKLOADS[this.plan.workload].argv(this.plan));
+      this.closing.signal.throwIfAborted();
+      this.witness.note(host.name, 'exit', status ?? 'killed');
+      if (status === 0) return;
+      await this.sleep(RESTART_MS);
+    }
+  }
+
+  private sleep(ms: number): Promise<unknown> {
+    return sleep(ms, null, { signal: this.closing.signal });
+  }
+
+  private async until(condition: () => boolean): Promise<void> {
+    while (!condition()) await this.sleep(POLL_MS);
+  }
+}

@@ -1,0 +1,70 @@
+/** Draws a history from a seed: its hosts, its timeouts, and when each fault begins and ends. */
+import type { LyingSettings } from '../../../src/testing/faults/index.ts';
+import { SeededRandom } from '../../../src/testing/sim/random.ts';
+
+export const WORKLOAD_NAMES = ['job', 'pipeline', 'iterate', 'group lock', 'path lock'] as const;
+export type WorkloadName = (typeof WORKLOAD_NAMES)[number];
+
+/** These affect a host's mount, and so may strike all hosts at once. */
+const SERVER_FAULTS = ['pause', 'errors', 'full disk'] as const;
+const HOST_FAULTS = ['kill', 'suspension', 'sleep'] as const;
+const ERRNOS = ['EIO', 'EACCES', 'ESTALE'] as const;
+
+export const DEFAULT_TTL_MS = 30_000;
+const SHORT_TTL_MS = 10_000;
+const CHANCE_OF_DEFAULTS = 0.25;
+
+export interface Fault {
+  readonly kind: (typeof SERVER_FAULTS)[number] | (typeof HOST_FAULTS)[number];
+  readonly hosts: readonly number[];
+  /** Counted from the first sign of work. */
+  readonly atMs: number;
+  /** For a kill, the time until the host is back. */
+  readonly durationMs: number;
+  readonly errno?: NonNullable<LyingSettings['errors']>;
+}
+
+export interface Plan {
+  readonly seed: number;
+  readonly workload: WorkloadName;
+  readonly ttlMs: number;
+  /** For each host, when it starts its program, counted like `Fault.atMs`. Null: at once. */
+  readonly joinsAtMs: readonly (number | null)[];
+  readonly faults: readonly Fault[];
+}
+
+const drawFault = (random: SeededRandom, hosts: readonly number[], ttlMs: number): Fault => {
+  const kind = random.pick([...SERVER_FAULTS, ...HOST_FAULTS]);
+  const strikesAll = SERVER_FAULTS.some((each) => each === kind) && random.chance(0.5);
+  return {
+    kind,
+    hosts: strikesAll ? hosts : [random.pick(hosts)],
+    atMs: random.below(4 * ttlMs),
+    // Most faults outlast the TTL, because little happens otherwise.
+    durationMs: Math.round(random.between({ min: 0.3 * ttlMs, max: ttlMs + 40_000 })),
+    ...(kind === 'errors' && { errno: random.pick(ERRNOS) }),
+  };
+};
+
+/** Consecutive seeds take the workloads in turn. */
+export const drawPlan = (seed: number): Plan => {
+  const random = new SeededRandom(`history ${seed}`);
+  const ttlMs = random.chance(CHANCE_OF_DEFAULTS) ? DEFAULT_TTL_MS : SHORT_TTL_MS;
+  const hosts = random.chance(0.6) ? [0, 1] : [0, 1, 2];
+  const faults = Array.from({ length: 1 + random.below(4) }, () => drawFault(random, hosts, ttlMs));
+  return {
+    seed,
+    workload: WORKLOAD_NAMES[seed % WORKLOAD_NAMES.length]!,
+    ttlMs,
+    joinsAtMs: hosts.map((host) =>
+      host > 0 && random.chance(0.4) ? random.below(5 * ttlMs) : null,
+    ),
+    faults: faults.toSorted((a, b) => a.atMs - b.atMs),
+  };
+};
+
+export const endOf = ({ atMs, durationMs }: Fault): number => atMs + durationMs;
+
+export const describePlan = ({ workload, ttlMs, joinsAtMs, faults }: Plan): string =>
+  `${workload} on ${joinsAtMs.length} hosts with a TTL of ${ttlMs / 1000} s, through ` +
+  faults.map(({ kind }) => kind).join(', ');
