@@ -37,6 +37,7 @@ import type {
   RootRequest,
 } from './round-coordinator.ts';
 import { CARRIED_BYTES_MAX } from './value-store.ts';
+import { traitsOf } from './collective-kinds.ts';
 
 type Exchange = AgentRequestOf<'exchange'>;
 type Exchanged = AgentMessageOf<'exchanged'>;
@@ -93,7 +94,10 @@ export const withoutRecoverAdvice = (message: string): string =>
  * at the root of a `scatter`, and otherwise one.
  */
 const lineValuesOf = ({ kind, payload, packed, shares = [] }: Exchange): LineValue[] =>
-  (kind === 'scatter' && shares.length > 0 ? shares : [{ payload, packed }]).map((share) => ({
+  (traitsOf(kind).flow === 'shares-from-root' && shares.length > 0
+    ? shares
+    : [{ payload, packed }]
+  ).map((share) => ({
     json: share.payload,
     packed: share.packed,
   }));
@@ -101,12 +105,12 @@ const lineValuesOf = ({ kind, payload, packed, shares = [] }: Exchange): LineVal
 /** Validates the root rank and the number of scatter values. Throws E_USAGE. */
 const checkRoot = ({ kind, root, shares }: Exchange, size: number, rank: number): void => {
   if (root === undefined) return;
-  if (!['broadcast', 'gather', 'scatter'].includes(kind))
-    refuseUsage(`${kind} does not take a root rank`);
+  const { flow } = traitsOf(kind);
+  if (flow === 'all-to-all') refuseUsage(`${kind} does not take a root rank`);
   if (root >= size) refuseUsage(`${kind}: ${noSuchRankText(root, size)}`);
-  if (kind === 'scatter' && root === rank && shares?.length !== size)
+  if (flow === 'shares-from-root' && root === rank && shares?.length !== size)
     refuseUsage(
-      `scatter needs one value for each of the ${size} members, not ${shares?.length ?? 0}`,
+      `${kind} needs one value for each of the ${size} members, not ${shares?.length ?? 0}`,
     );
 };
 
@@ -271,10 +275,11 @@ export class Collectives {
     checkRoot(request, roster.ids.length, roster.ids.indexOf(rosters.ownId));
     const given = lineValuesOf(request);
     const isEmpty = ({ json, packed }: LineValue): boolean => (json ?? packed ?? null) === null;
-    if (kind === 'barrier' && given.every(isEmpty)) return PLAIN_BARRIER;
+    const traits = traitsOf(kind);
+    if (traits.values === 'optional' && given.every(isEmpty)) return PLAIN_BARRIER;
     const carry = (value: LineValue) => store.carry(value, CARRIED_BYTES_MAX / given.length);
     const values = await Promise.all(given.map(carry));
-    if (kind === 'allreduce' && reducer !== undefined) values.push(reducerValue(reducer));
+    if (traits.values === 'reduced' && reducer !== undefined) values.push(reducerValue(reducer));
     return { kind, root, values };
   }
 

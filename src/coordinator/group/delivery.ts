@@ -8,6 +8,7 @@ import { reductionInputs, isReducedOnce, type Reductions } from './reductions.ts
 import type { Roster } from './rosters.ts';
 import type { Part } from './round-coordinator.ts';
 import type { Carried, Receipt } from './value-store.ts';
+import { traitsOf } from './collective-kinds.ts';
 
 export type CollectiveAnswer = Omit<AgentMessageOf<'exchanged'>, 'type' | 'id'>;
 
@@ -27,13 +28,18 @@ export interface CompletedRound {
 
 /** The value that the member `reader` gets from the member `writer`, if any. */
 const valueFor = (parts: readonly Part[], reader: number, writer: number): Carried | undefined => {
-  const { kind, root = null } = parts[reader] ?? {};
+  const { kind = '', root = null } = parts[reader] ?? {};
   const { values = [] } = parts[writer] ?? {};
-  if (root === null) return values[0];
-  if (kind === 'gather') return reader === root ? values[0] : undefined;
-  if (writer !== root) return undefined;
-  if (kind === 'scatter') return values[reader];
-  return reader === root ? undefined : values[0];
+  switch (root === null ? 'all-to-all' : traitsOf(kind).flow) {
+    case 'all-to-all':
+      return values[0];
+    case 'to-root':
+      return reader === root ? values[0] : undefined;
+    case 'from-root':
+      return writer === root && reader !== root ? values[0] : undefined;
+    case 'shares-from-root':
+      return writer === root ? values[reader] : undefined;
+  }
 };
 
 /**

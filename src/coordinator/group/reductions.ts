@@ -14,6 +14,7 @@ import type { GroupRequest } from '../../base/records/generated/group-request.ts
 import { Condition } from '../../base/async/waiting.ts';
 import { defineRepeatableProcedure, type GroupContext } from './context.ts';
 import type { Carried } from './value-store.ts';
+import { traitsOf } from './collective-kinds.ts';
 
 /** One member's contribution to a collective. */
 type Part = Extract<GroupRequest, { type: 'give' }>['part'];
@@ -39,6 +40,8 @@ export const reducerValue = (digest: string): Carried => ({ text: JSON.stringify
 const reducerOf = ({ values: [, reducer] }: Part): string | null =>
   reducer !== undefined && 'text' in reducer ? reducer.text : null;
 
+const isReduction = ({ kind }: Part): boolean => traitsOf(kind).values === 'reduced';
+
 export const reductionInputs = (parts: readonly Part[]): Carried[] =>
   parts.flatMap(({ values }) => values.slice(0, 1));
 
@@ -50,7 +53,7 @@ export const isReducedOnce = (parts: readonly Part[]): boolean => {
   const reducers = new Set(parts.map(reducerOf));
   return (
     parts.length >= MEMBERS_MIN &&
-    parts.every(({ kind }) => kind === 'allreduce') &&
+    parts.every(isReduction) &&
     reducers.size === 1 &&
     !reducers.has(null) &&
     reductionInputs(parts).some((value) => 'file' in value)
@@ -63,7 +66,7 @@ export const isReducedOnce = (parts: readonly Part[]): boolean => {
  * most of the data that root publishes.
  */
 export const withoutUnusedReducers = (parts: readonly Part[]): readonly Part[] =>
-  parts[0]?.kind === 'allreduce' && !isReducedOnce(parts)
+  parts[0] !== undefined && isReduction(parts[0]) && !isReducedOnce(parts)
     ? parts.map((part) => ({ ...part, values: part.values.slice(0, 1) }))
     : parts;
 

@@ -20,6 +20,7 @@ import {
 } from '../../coordinator/wire/messages.ts';
 import type { ObservedMembership } from './membership.ts';
 import { checkProcedureName } from './procedures.ts';
+import type { CollectiveKind } from '../../coordinator/group/collective-kinds.ts';
 import { withoutMiddle, REASON_CHARACTERS_MAX } from '../../coordinator/wire/reasons.ts';
 import {
   INLINE_BYTES_MAX,
@@ -38,8 +39,7 @@ import {
 import { ignoreRequestFailure, type WaitOptions } from '../../coordinator/wire/wait.ts';
 
 export interface Collective {
-  /** The operation, such as `barrier` or `allreduce`. */
-  readonly kind: string;
+  readonly kind: CollectiveKind;
   readonly root?: number;
   /** The digest of an allreduce's reducer. */
   readonly reducer?: string;
@@ -136,7 +136,7 @@ export class GroupClient {
   }
 
   async allreduce<T>(value: T, reducer: Reducer<T>, options: WaitOptions): Promise<T> {
-    const collective = { kind: 'allreduce', value, reducer: reducerDigest(reducer) };
+    const collective = { kind: 'allreduce', value, reducer: reducerDigest(reducer) } as const;
     const answer = await this.runCollective(collective, options);
     const { receipt, reduction } = answer;
     // Normally, each member reads all values and reduces them itself. To save reads, the agent may
