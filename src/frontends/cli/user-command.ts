@@ -17,7 +17,7 @@ const startsRun = ({ command, values }: Parsed): boolean =>
 /**
  * The warning for when Node is PID 1 in a container, where it cannot reap orphaned processes. This
  * happens only if `node main.js` is run directly, because the `flockstep` wrapper script
- * (pack/launcher.ts) avoids it.
+ * (shell-launcher.ts) avoids it.
  */
 const PID_1_WARNING =
   'Node is PID 1 in this container and cannot reap orphaned processes, so zombies may ' +

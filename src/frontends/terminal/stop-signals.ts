@@ -27,7 +27,7 @@ const LATE_DEBUGGER_MS = 250;
  * Whether this process was started with HUP ignored, as by nohup(1).
  *
  * This cannot be checked directly, because Node restores the default action for HUP at startup. The
- * shell script at the top of main.js (pack/launcher.ts) therefore checks before it starts Node, and
+ * shell script at the top of main.js (shell-launcher.ts) therefore checks before it starts Node, and
  * sets FLOCKSTEP_NOHUP. Running `node main.js` skips that script, so also test for a side effect of
  * nohup: if standard input was a terminal, it is replaced with a write-only descriptor.
  */

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { standaloneLauncher } from '../../tools/pack/launcher.ts';
+import { standaloneLauncher } from '../../../src/host/process/shell-launcher.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { cleanEnvironment, CLI } from '../../support/processes.ts';
 import { isRoot } from '../batch/ordinary-user.ts';

@@ -13,7 +13,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
 import { packageFile, packageRoot } from '../../../dist/src/host/process/package-files.js';
-import { COMMAND_HEADER } from '../../../dist/test/tools/pack/launcher.js';
+import { COMMAND_HEADER } from '../../../dist/src/host/process/shell-launcher.js';
 import { libraryFs } from './library-fs.mjs';
 
 const compiled = join(packageRoot(), 'dist/src');

@@ -79,20 +79,19 @@ const STEPS = {
     inputs: () => filesIn('src', /\.(ts|json)$/),
     build: () => compile('src', ['src']),
   },
-  // Tests compile against the declarations of src, so editing a function's body skips this step.
-  test: {
-    isPartial: unchecked,
-    inputs: () => ['test', 'bench', 'dist/src'].flatMap((directory) => filesIn(directory, /\.ts$/)),
-    build: () => compile('test', ['test', 'bench']),
-  },
   bundles: {
     isPartial: unit,
     inputs: () => [
       ...filesIn('src', /^(?!src\/python\/)|\.json$/),
       ...filesIn('dist/src', /\.d\.ts$/),
-      'dist/test/tools/pack/launcher.js',
     ],
     build: () => run(`${TOOLS}/bundle.mjs`, ...(unit ? ['--helpers'] : [])),
+  },
+  // Tests compile against the declarations of src, so editing a function's body skips this step.
+  test: {
+    isPartial: unchecked,
+    inputs: () => ['test', 'bench', 'dist/src'].flatMap((directory) => filesIn(directory, /\.ts$/)),
+    build: () => compile('test', ['test', 'bench']),
   },
 };
 

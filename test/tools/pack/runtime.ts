@@ -15,7 +15,7 @@ import {
 } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import { requirementsOf, type Requirements } from './binaries.ts';
-import { standaloneLauncher } from './launcher.ts';
+import { standaloneLauncher } from '../../../src/host/process/shell-launcher.ts';
 
 export const PROJECT = resolve(import.meta.dirname, '../../../..');
 export const MANIFEST = JSON.parse(readFileSync(join(PROJECT, 'package.json'), 'utf8')) as Record<

@@ -3,7 +3,7 @@
  * SIGHUP to be ignored, because Node resets that at startup. The shell also sets the size of the
  * thread pool.
  */
-import { SIZE_POOL_IN_SHELL } from '../../../src/host/process/thread-pool.ts';
+import { SIZE_POOL_IN_SHELL } from './thread-pool.ts';
 
 const SIZE_POOL = `case \${1-} in run|explore|master|executor) ${SIZE_POOL_IN_SHELL};; esac`;
 
