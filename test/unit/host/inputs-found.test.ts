@@ -322,3 +322,9 @@ test('symlink chains are followed, and symlink loops are reported', async (t) =>
   assert.deepEqual(namesOf(entries).toSorted(), ['chain', 'file', 'link']);
   assert.deepEqual(refusedIn(entries), ['loop: is a loop of symbolic links']);
 });
+
+test('a JSON file that is taken for a list suggests passing its directory', async (t) => {
+  const { root, corpus } = fixture(t);
+  put(root, { 'seed.json': '{"a": 1, "b": 2}\n' });
+  assert.match(JSON.stringify(await scan(corpus(join(root, 'seed.json')))), /pass its directory/);
+});

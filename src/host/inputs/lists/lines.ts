@@ -49,7 +49,7 @@ const notAListError = (listName: string, why: string): FlockstepError =>
   new FlockstepError(
     'E_USAGE',
     `${abbreviateName(listName)}: not a list of paths (${why}); ` +
-      '--input expects a directory, or text with one path per line',
+      'to use this file as an input, pass its directory to --input',
   );
 
 /** Reads and decodes the whole stream, enforcing the size limits as data arrives. */

@@ -238,6 +238,7 @@ export class ListedInputs {
 }
 
 const CAUSES: readonly (readonly [RegExp, string])[] = [
+  [/^[{[<]/, '--input reads a file as a list of paths: to use the file itself, pass its directory'],
   [/^(["'`]).*\1$/, 'quotes count as part of the name: leave them out'],
   [/^~/, 'only a shell expands "~": use the full path'],
   [/^(?:#|\/\/|%|--)/, 'lists cannot contain comments: remove the line'],
