@@ -10,6 +10,7 @@ import { reportPathOf, type Bug } from '../../jobs/reader/exploration/bugs.ts';
 import { formatCrashFrame, bugTitleOf } from '../../base/records/exploration/bugs.ts';
 import type { Campaign } from '../../base/records/exploration/entry.ts';
 import { findingsText, limitTexts, formatBugTitle } from '../text/campaign.ts';
+import type { ListedBug } from '../text/findings.ts';
 import { plural, shellWords } from '../../base/strings/words.ts';
 import { countText } from './headline.ts';
 import { momentText, zoneText } from '../text/time.ts';
@@ -23,6 +24,10 @@ export interface BugFacts {
   /** Oldest first. */
   readonly bugs: readonly Bug[];
   readonly campaign: Campaign;
+  /** The smallest input that triggers the bug, and the command that runs the target on it. */
+  readonly reproducerOf: (
+    bug: Bug,
+  ) => Pick<ListedBug, 'input' | 'bytes' | 'isMinimized' | 'command'>;
   /** Output directory. */
   readonly place: string;
   /** The beginning of a file in the output directory; null if it cannot be read. */
@@ -73,7 +78,8 @@ const headingOf = (bug: Bug): string => {
   return bug.kind === 'unreproduced' ? `Not reproduced: ${title}` : title;
 };
 
-const renderBug = (bug: Bug, report: readonly Markup[]): Markup => {
+const renderBug = (bug: Bug, facts: BugFacts, report: readonly Markup[]): Markup => {
+  const { input, bytes, isMinimized, command } = facts.reproducerOf(bug);
   const { id, frames, count, inputs, foundAt, fixedAt, movedTo, smallest } = bug;
   const row = (name: string, ...values: MarkupChild[]): Markup[] => [
     tag('dt', name),
@@ -98,7 +104,12 @@ const renderBug = (bug: Bug, report: readonly Markup[]): Markup => {
             'its inputs now trigger a different bug: ',
             tag('code', movedTo.join(', ')),
           )),
-      ...row('smallest', tag('code', smallest.path), ` (${plural(smallest.bytes, 'byte')})`),
+      ...row(
+        isMinimized ? 'minimized' : 'smallest',
+        tag('code', input),
+        ` (${plural(bytes, 'byte')})`,
+      ),
+      ...(command === null ? [] : row('reproduce', tag('code', command))),
     ),
     ...report,
   );
@@ -115,7 +126,7 @@ export const renderBugsSection = (facts: BugFacts): string => {
     tag('h2 id="bugs-title"', 'Bugs'),
     tag('p', [findingsText(campaign), ...limitTexts(campaign)].map((text) => `${text}.`).join(' ')),
     ...shown.map((bug, index) =>
-      renderBug(bug, renderBugReport(bug, facts, index < REPORTS_SHOWN)),
+      renderBug(bug, facts, renderBugReport(bug, facts, index < REPORTS_SHOWN)),
     ),
     ...(bugs.length > shown.length
       ? [tag('p', more, findingsCommand(place), ' lists them all.')]

@@ -142,8 +142,15 @@ const bugOf = (more: Partial<Bug> = {}): Bug => {
   };
 };
 
+const reproducerOf = () => ({
+  input: 'out/bugs/minimized',
+  bytes: 2,
+  isMinimized: true,
+  command: './app out/bugs/minimized',
+});
+
 const sectionOf = (bugs: Bug[], readHead: BugFacts['readHead'] = () => Buffer.from('the stack')) =>
-  renderBugsSection({ bugs, campaign: GROUPED, place: 'out', readHead });
+  renderBugsSection({ bugs, campaign: GROUPED, place: 'out', readHead, reproducerOf });
 
 test('the HTML report lists open bugs first, each with details and a collapsible crash report', () => {
   const others = [
@@ -161,8 +168,9 @@ test('the HTML report lists open bugs first, each with details and a collapsible
     'Moved: SEGV',
   ]);
   const [, open = ''] = html.split('<article');
-  for (const fact of [ID, '>main<', 'SIGABRT', '1,200 times, first 19', 'crashes/ab', '3 bytes'])
+  for (const fact of [ID, '>main<', 'SIGABRT', '1,200 times, first 19'])
     assert.ok(open.includes(fact), fact);
+  assert.match(open, /minimized.*2 bytes.*reproduce.*\.\/app out\/bugs\/minimized/);
   assert.match(open, /<details><summary>Report<\/summary><pre>the stack<\/pre><\/details>/);
   assert.equal(sectionOf([]), '');
 });

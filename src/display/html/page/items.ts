@@ -127,14 +127,14 @@ const columnsOf = (data: ReportData): Column[] => {
     })),
     column('exit', 'outcome', 'exit minor', indexedCells(items.outcome, outcomes)),
     column('took', 'took', 'number', numberCells(items.took, formatTrimmedDuration)),
-    column('tries', 'attempts', 'number tries minor', numberCells(items.attempts, String)),
-    column('host', 'host', 'host minor', indexedCells(items.host, hosts)),
-    column('began', 'start', 'began minor', began),
     ...usage
       .filter(({ key }) => items[key].some((value) => value >= 0))
       .map(({ title, key, text }) =>
         column(title, key, 'number usage minor', numberCells(items[key], text)),
       ),
+    column('tries', 'attempts', 'number tries minor', numberCells(items.attempts, String)),
+    column('host', 'host', 'host minor', indexedCells(items.host, hosts)),
+    column('began', 'start', 'began minor', began),
   ];
 };
 

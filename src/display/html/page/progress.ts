@@ -9,6 +9,7 @@ import {
   axisOf,
   chartBox,
   colourOf,
+  meanTimeSeries,
   timeSeries,
   type TimeCharts,
   type TimeChart,
@@ -100,7 +101,10 @@ export const progressSection = (
       label: `Concurrent commands: ${oneDecimal(totals.atOnce)} on average.`,
       height: 130,
       data: [at, [...progress.running]],
-      options: countOptions(series('concurrent commands', 'busy', oneDecimal, totals.atOnce)),
+      options: {
+        ...countOptions(),
+        series: [meanTimeSeries, series('concurrent commands', 'busy', oneDecimal, totals.atOnce)],
+      },
     });
   };
   return { element, draw };

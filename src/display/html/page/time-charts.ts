@@ -187,3 +187,9 @@ export const timeSeries: uPlot.Series = {
   label: 'at',
   value: (_, seconds) => (seconds === null ? 'the end' : momentText(seconds * 1000)),
 };
+
+/** The x series of a chart whose legend otherwise shows a mean, rather than the last value. */
+export const meanTimeSeries: uPlot.Series = {
+  label: 'time',
+  value: (_, seconds) => (seconds === null ? 'mean of the whole job' : momentText(seconds * 1000)),
+};

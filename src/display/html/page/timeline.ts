@@ -143,6 +143,17 @@ const drawBands = (plot: uPlot, bands: readonly Band[], from: number): void => {
     }
 };
 
+/** How each kind of event is marked, and what the legend calls it. */
+const MARKERS: Readonly<
+  Record<JobEvent['kind'], { readonly colour: string; readonly label: string }>
+> = {
+  view: { colour: 'quiet', label: 'masters changed' },
+  proof: { colour: 'quiet', label: 'lock proof' },
+  loss: { colour: 'loss', label: 'master lost' },
+  outage: { colour: 'outage', label: 'outage' },
+  end: { colour: 'text', label: 'run aborted' },
+};
+
 /**
  * Marks each event with a vertical line. Lock proofs get only a short tick, because they are
  * frequent.
@@ -154,9 +165,9 @@ const drawEvents = (plot: uPlot, events: readonly JobEvent[], from: number): voi
     const left = Math.round(plot.valToPos((from + at) / 1000, 'x', true));
     if (left < bbox.left || left > bbox.left + bbox.width) continue;
     const isShort = kind === 'proof';
-    context.fillStyle = colourOf(kind === 'loss' || kind === 'end' ? 'failed' : 'quiet');
+    context.fillStyle = colourOf(MARKERS[kind].colour);
     const height = isShort ? 5 * devicePixelRatio : bbox.height;
-    context.fillRect(left, bbox.top, devicePixelRatio, height);
+    context.fillRect(left, bbox.top, 2 * devicePixelRatio, height);
   }
 };
 
@@ -204,7 +215,13 @@ const eventList = ({ events, from }: ReportData): HTMLElement[] => {
   );
 };
 
-const legend = (): HTMLElement =>
+const markerKey = (kind: JobEvent['kind']): ElementChild[] => {
+  const key = el('span', { class: `key marker ${kind}`, 'aria-hidden': 'true' });
+  key.style.background = `var(--${MARKERS[kind].colour})`;
+  return [key, `${MARKERS[kind].label} `];
+};
+
+const legend = ({ events }: ReportData): HTMLElement =>
   el(
     'p',
     { class: 'legend' },
@@ -212,6 +229,7 @@ const legend = (): HTMLElement =>
       el('span', { class: `key ${kind}`, 'aria-hidden': 'true' }),
       `${kind === 'retried' ? 'failed attempt (retried)' : kind} `,
     ]),
+    ...[...new Set(events.flatMap(({ at, kind }) => (at === null ? [] : kind)))].flatMap(markerKey),
   );
 
 interface PointerTarget {
@@ -307,7 +325,7 @@ export const timelineSection = (
   const element = section(
     'timeline',
     'Workers',
-    legend(),
+    legend(data),
     container,
     readout,
     chartDataTable('Worker activity by host', columns, hostActivityRows(hosts, wallMs)),

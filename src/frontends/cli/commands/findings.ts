@@ -1,17 +1,10 @@
 /** `findings`: lists the bugs of an exploration, shows one of them, or minimizes their inputs. */
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { bugsOf, reportPathOf, type Bug } from '../../../jobs/reader/exploration/bugs.ts';
+import { bugsOf, type Bug } from '../../../jobs/reader/exploration/bugs.ts';
 import { locateResults, type ResultsDirs } from '../../../jobs/reader/locate.ts';
-import { reproducerOf } from '../../../jobs/reader/exploration/minimized.ts';
 import { relocateBuild, missingPathsOf } from '../../../jobs/reader/exploration/moved-build.ts';
 import { errnoOf, refuseUsage } from '../../../base/errors/errors.ts';
-import {
-  ignoreFailure,
-  unlessExpectedFailure,
-  unlessFailing,
-} from '../../../base/errors/expected-failures.ts';
-import { splitType } from '../../../base/records/exploration/bugs.ts';
+import { ignoreFailure, unlessExpectedFailure } from '../../../base/errors/expected-failures.ts';
 import { NO_TOTALS } from '../../../base/records/exploration/entry.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import type { Findings } from '../../../base/records/generated/findings.ts';
@@ -25,14 +18,12 @@ import {
   type FindingsView,
   type ListedBug,
 } from '../../../display/text/findings.ts';
-import { withFormerVariables } from '../../../host/fuzzing/crashes/former-variables.ts';
-import { hintOf } from '../../../host/fuzzing/crashes/hints.ts';
-import { invocationOf, reproducingCommand } from '../../../host/fuzzing/crashes/invocation.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { namedDirs, typedDirs } from '../job-dirs.ts';
 import { printData, printNotice, printRecord, printWarning } from '../../terminal/output.ts';
 import { NO_MASTER_STARTED } from '../../../library/api/steering/queued.ts';
 import { minimizeEach, type Minimization } from './findings-minimize.ts';
+import { toListedBug } from './listed-bug.ts';
 import { openExplorationReader } from './results-findings.ts';
 
 const STATE_ORDER: readonly ListedBug['state'][] = [
@@ -68,43 +59,6 @@ const findBugByIdPrefix = (typed: string, bugs: readonly Bug[], { output }: Resu
         'specify more of the id',
     );
   return found[0] ?? refuseUsage(`the job in ${output} has no bug ${JSON.stringify(typed)}`);
-};
-
-/** Derives advice about an open bug from its crash report. Returns undefined if there is none. */
-const hintFor = (bug: Bug, output: string, build: CoverageBuild | null): string | undefined => {
-  if (build === null || bugStateOf(bug) !== 'open') return undefined;
-  const { traits } = invocationOf(build, bug.smallest.isOfSanitizerBuild);
-  const report = reportPathOf(bug);
-  const text =
-    report === null ? '' : unlessFailing(() => readFileSync(join(output, report), 'utf8'));
-  // Omit the hint if the report is unreadable. The bug's detail view warns about that.
-  return text === null ? undefined : hintOf(bug, text, traits);
-};
-
-const toListedBug = (bug: Bug, output: string, build: CoverageBuild | null): ListedBug => {
-  const { id, type, frames, count, foundAt, fixedAt, inputs, smallest } = bug;
-  const reproducer = reproducerOf(output, bug, build);
-  const report = reportPathOf(bug);
-  const buildForBug = build && withFormerVariables(build, smallest.variables);
-  const hint = hintFor(bug, output, build);
-  return {
-    id,
-    state: bugStateOf(bug),
-    ...splitType(type),
-    frames,
-    count,
-    kept: inputs.length,
-    foundAt,
-    fixedAt,
-    movedTo: [...bug.movedTo],
-    lines: [...(bug.lines ?? [])],
-    ...(hint && { hint }),
-    ...reproducer,
-    report: report === null ? null : join(output, report),
-    command:
-      buildForBug &&
-      reproducingCommand(buildForBug, reproducer.input, smallest.isOfSanitizerBuild, type),
-  };
 };
 
 const withReport = (bug: ListedBug): ListedBug => {

@@ -16,6 +16,7 @@ import { replaceRestricted } from '../../../host/fs/user-files.ts';
 import { PlanReader } from '../../../jobs/pipelines/job-plan.ts';
 import { bugsOf } from '../../../jobs/reader/exploration/bugs.ts';
 import { coverageHistory } from '../../../jobs/reader/exploration/campaign.ts';
+import { relocateBuild } from '../../../jobs/reader/exploration/moved-build.ts';
 import { locateResults } from '../../../jobs/reader/locate.ts';
 import { openResults } from '../../../jobs/batch/queued-job.ts';
 import type { ListOptions } from '../../../jobs/reader/results/job-listing.ts';
@@ -28,6 +29,7 @@ import { outdatedTexts } from '../../../library/api/status/outdated.ts';
 import { printData, printNotice } from '../../terminal/output.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { namedDirs } from '../job-dirs.ts';
+import { toListedBug } from './listed-bug.ts';
 import { readHead } from '../../../host/fs/tail.ts';
 import { packageFile } from '../../../host/process/package-files.ts';
 import { isClosingLine } from '../../../base/strings/failure-message.ts';
@@ -48,7 +50,7 @@ type Facts = Omit<ReportFacts, 'madeAt' | 'place'> & {
   /** Messages about outdated and lost results. */
   readonly outdated?: readonly string[];
   /** The bugs and statistics of an exploration. Absent for other jobs. */
-  readonly found?: Pick<BugFacts, 'bugs' | 'campaign'>;
+  readonly found?: Pick<BugFacts, 'bugs' | 'campaign' | 'reproducerOf'>;
 };
 
 /**
@@ -64,6 +66,15 @@ const messageReader = (output: string): ((result: ItemResult) => string) => {
     const record = (records ??= new ResultRecords(output)).of(result);
     return record === null ? result.lastLine : lines.messageOf(record);
   };
+};
+
+const readBugs = async (
+  job: Parameters<typeof bugsOf>[0],
+  output: string,
+): Promise<Pick<BugFacts, 'bugs' | 'reproducerOf'>> => {
+  const { bugs, build: stored } = await bugsOf(job);
+  const build = stored && relocateBuild(stored, output);
+  return { bugs, reproducerOf: (bug) => toListedBug(bug, output, build) };
 };
 
 /**
@@ -109,7 +120,7 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
     };
   const { commands, ...records } = recordsOf(job.directory, job.view.epoch);
   const { campaign } = state;
-  const found = campaign && { campaign, bugs: (await bugsOf(job)).bugs };
+  const found = campaign && { campaign, ...(await readBugs(job, options.output)) };
   return {
     ...common,
     state: queuedState ?? REPORT_STATE_BY_PHASE[state.phase],
