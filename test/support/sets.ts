@@ -77,6 +77,7 @@ export const select = (names: readonly string[]): Selection => {
 
 /** The files that spend minutes waiting for a batch system, a file server or a timeout, longest first. */
 export const WAITING: readonly string[] = [
+  'soak/histories',
   'process/jobs/slurm-events',
   'process/docs/manual',
   'process/jobs/scenarios-slurm',
