@@ -24,6 +24,11 @@ export interface ExecutorCall {
    * the variables that it uses. If so, the call must not reuse a result from another `version`.
    */
   readonly isVariant: boolean;
+  /**
+   * With `only=`: the script had already read the result of a selected call, so the arguments may
+   * derive from it.
+   */
+  readonly followsSelected?: boolean;
   /** The two command-line arguments from which the worker loads the function and its arguments. */
   readonly function: string;
   readonly arguments: string;

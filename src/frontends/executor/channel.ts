@@ -9,7 +9,14 @@ import { forEachLine } from '../../base/strings/lines.ts';
 import type { ExecutorOutcome } from './outcomes.ts';
 import type { ExecutorCall } from './call.ts';
 
+/** With `touch=True`, the outputs of one executor's calls, which the program tells the next one. */
+interface Written {
+  readonly type: 'written';
+  readonly paths: readonly string[];
+}
+
 export type ExecutorRequest =
+  | Written
   | ({ readonly type: 'call' } & ExecutorCall)
   /**
    * `cancel` cancels the calls at once. `abandon` means that the program has stopped waiting for
@@ -25,9 +32,12 @@ export type ExecutorRequest =
   | { readonly type: 'leave' };
 
 type Message =
+  | Written
   | { readonly type: 'ready' }
   | { readonly type: 'running'; readonly id: number }
-  | ({ readonly type: 'ended' } & Pick<ExecutorCall, 'id' | 'name'> & ExecutorOutcome)
+  /** `isSelected` is set if `only=` names the call, or one on which it depends. */
+  | ({ readonly type: 'ended'; readonly isSelected?: true } & Pick<ExecutorCall, 'id' | 'name'> &
+      ExecutorOutcome)
   /** `broken` fails the open calls. `refused` comes after the last call, and fails the shutdown. */
   | { readonly type: 'broken' | 'refused'; readonly code: string; readonly text: string };
 

@@ -171,6 +171,7 @@ class Session {
     const { touches, values } = this.configuration;
     if (this.phase === 'close') this.calls.checkNames();
     const accepted = await this.calls.storeAccepted();
+    if (touches) this.channel.send({ type: 'written', paths: this.calls.written.all });
     if (touches && values.quiet !== true)
       await printNotice(`${plural(accepted, 'result')} accepted as up to date; nothing was run`);
     const { withheld } = this.calls;
@@ -283,6 +284,7 @@ class Session {
     if (this.phase === 'leave') return;
     try {
       if (request.type === 'close' || request.type === 'leave') this.end(request.type);
+      else if (request.type === 'written') this.calls.written.add(request.paths);
       else if (request.type === 'cancel') this.calls.cancel(request.ids);
       else setTimeout(() => this.receive({ ...request, type: 'cancel' }), ABANDON_DELAY_MS);
       this.events.onNews();

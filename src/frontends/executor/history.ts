@@ -130,8 +130,11 @@ export class CallHistory {
     };
   }
 
-  /** Chooses the item for a call: a finished one to reuse, or one to run. */
-  choose(call: ExecutorCall): CallChoice {
+  /**
+   * Chooses the item for a call: a finished one to reuse, or one to run. An outdated call that
+   * `isDependent` on a named one runs again in any case, like a later step whose input has changed.
+   */
+  choose(call: ExecutorCall, isDependent = false): CallChoice {
     const { identity, version } = call;
     const { own, latest } = this.findNewestFinished(call);
     this.finishedByIdentity.delete(identity);
@@ -139,7 +142,7 @@ export class CallHistory {
     if (failure !== undefined) return this.chooseAfterFailure(failure, call);
     if (latest === undefined) return { item: callKeyOf(identity, version, 0) };
     const rerunChoice = { item: callKeyOf(identity, version, generationIn(latest) + 1) };
-    const rerunsChanged = this.rerun === 'changed';
+    const rerunsChanged = this.rerun === 'changed' || isDependent;
     // If the job already has an item with the key in `rerunChoice`, an earlier script began to
     // rerun this call, and was interrupted. Finish that rerun even without --rerun. Otherwise, this
     // script would get new results for the calls that were rerun in time, and old results for the

@@ -23,6 +23,7 @@ import { CallHistory, type CallChoice } from './history.ts';
 import type { ExecutorConfiguration } from './configuration.ts';
 import { Outcomes, type ExecutorOutcome } from './outcomes.ts';
 import { NamedCalls } from './named-calls.ts';
+import { WrittenPaths } from './written-paths.ts';
 import type { CallRequests } from './requests.ts';
 import { CALLS_AT_ONCE, PythonFiles } from '../../jobs/reader/states/python-files.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
@@ -46,11 +47,13 @@ interface OpenCall extends Pick<CallChoice, 'item' | 'failedToken'> {
   /** The position, in the job's request log, of the request that added the call. */
   position?: number;
   isRunning?: true;
+  /** False if `only=` excludes the call. */
+  readonly isSelected: boolean;
 }
 
 /** A submitted call, before it is known whether it runs. */
 export interface NamedCall extends Pick<OpenCall, 'call' | 'name'> {
-  /** False if `only=` excludes the call. */
+  /** False if `only=` does not name the call. */
   readonly isNamed: boolean;
 }
 
@@ -152,6 +155,10 @@ export class OpenCalls {
   private readonly undelivered: EndedCall[] = [];
   private readonly named: NamedCalls | null;
   private readonly touches: boolean;
+  /** `only="*"`, with which `touch=True` accepts even a changed output of another call. */
+  private readonly namesEverything: boolean;
+  /** With `only=` or `touch=True`, the outputs of the selected calls that have ended so far. */
+  readonly written = new WrittenPaths();
   private acceptedCount = 0;
   /** The names of the calls that have no outcome, and that `only=` or `touch=` kept from running. */
   readonly withheld: string[] = [];
@@ -172,6 +179,7 @@ export class OpenCalls {
     this.outcomes = new Outcomes(output, this.files);
     this.named = only && new NamedCalls(only, states);
     this.touches = touches;
+    this.namesEverything = only?.includes('*') === true;
     this.history = new CallHistory(values, {
       acceptedVersion: (item) => this.outcomes.accepted.versionOf(item),
       has: (item) =>
@@ -235,19 +243,30 @@ export class OpenCalls {
 
   /** Returns a promise only if the call's result has to be accepted first. */
   add({ call, name, isNamed }: NamedCall): Promise<void> | void {
+    const isDependent = !isNamed && !this.touches && this.isDependent(call);
+    const isSelected = isNamed || isDependent;
     const chosen =
-      isNamed && !this.touches ? this.history.choose(call) : this.history.chooseStored(call);
+      isSelected && !this.touches
+        ? this.history.choose(call, isDependent)
+        : this.history.chooseStored(call);
     if (chosen === null) {
       this.withheld.push(name);
       return this.send({ call, name }, { line: '', withheldBy: isNamed ? 'touch' : 'only' });
     }
     const { kept, outcome, isOlder, ...choice } = chosen;
-    const open: OpenCall = { call, name, ...choice };
+    const open: OpenCall = { call, name, isSelected, ...choice };
     if (kept === undefined) return this.run(open);
     if (isOlder === true) this.requests.markVersionReused(kept.epoch, call.version);
     if (kept.state.phase === 'done') this.requests.reuse(open.item, name);
     else this.requests.select(itemOf(open));
-    if (this.touches && isNamed && kept.status === 'done' && outcome?.doubt !== undefined) {
+    if (
+      this.touches &&
+      isNamed &&
+      kept.status === 'done' &&
+      outcome?.doubt !== undefined &&
+      !this.missesCorrection(kept)
+    ) {
+      this.written.add(this.outcomes.outputsOf(outcome));
       const wasRerun = this.history.hasLaterAttempt(kept.item) || this.inherited.has(call.identity);
       return this.outcomes.accept(kept, call, outcome, wasRerun).then((accepted) => {
         if (accepted.doubt === undefined) this.acceptedCount += 1;
@@ -339,6 +358,22 @@ export class OpenCalls {
     );
   }
 
+  /**
+   * Whether a call depends on a selected one: it reads a file of such a call, or it has new arguments
+   * and the script has read such a result.
+   */
+  private isDependent(call: ExecutorCall): boolean {
+    const stored = this.history.storedItemOf(call);
+    if (stored === undefined) return call.followsSelected === true;
+    return this.outcomes.inputsOf(stored, 'all').some((path) => this.written.affects(path));
+  }
+
+  /** Whether accepting the result would hide a change in the output of a selected call. */
+  private missesCorrection(stored: EndedItem): boolean {
+    const changed = this.namesEverything ? [] : this.outcomes.inputsOf(stored, 'changed');
+    return changed.some((path) => this.written.affects(path));
+  }
+
   private forget({ call, item }: OpenCall): void {
     this.byId.delete(call.id);
     this.byItem.delete(item);
@@ -369,16 +404,23 @@ export class OpenCalls {
    * visible, so the call is queued again until RECORD_VISIBILITY_TIMEOUT_MS has passed.
    */
   private deliver(open: EndedCall, outcome: ExecutorOutcome | null): void {
-    const { call, name, item, sinceMs } = open;
+    const { call, name, item, isSelected, sinceMs } = open;
     if (outcome === null && performance.now() - sinceMs < RECORD_VISIBILITY_TIMEOUT_MS)
       return void this.undelivered.push(open);
     if (outcome?.doubt !== 'argv') return this.send(open, outcome ?? { line: '' });
     // The result depends on `sys.argv`, but the item was added by an earlier script, and ran with
     // different command-line arguments. Run the call again as a new item.
-    this.run({ call, name, item: callKeyOf(call.identity, call.version, generationIn(item) + 1) });
+    const next = callKeyOf(call.identity, call.version, generationIn(item) + 1);
+    this.run({ call, name, isSelected, item: next });
   }
 
-  private send({ call, name }: Pick<OpenCall, 'call' | 'name'>, outcome: ExecutorOutcome): void {
-    this.channel.send({ type: 'ended', id: call.id, name, ...outcome });
+  private send(
+    { call, name, isSelected }: Pick<OpenCall, 'call' | 'name'> & Partial<OpenCall>,
+    outcome: ExecutorOutcome,
+  ): void {
+    const isFollowed = isSelected === true && (this.named !== null || this.touches);
+    if (isFollowed) this.written.add(this.outcomes.outputsOf(outcome));
+    const marked = isFollowed && !this.touches && { isSelected };
+    this.channel.send({ type: 'ended', id: call.id, name, ...marked, ...outcome });
   }
 }

@@ -203,6 +203,19 @@ export class Outcomes {
     return loss === null ? this.evaluate(ended, call, reading) : { line: '', loss: loss.reason };
   }
 
+  /** The paths that a prefetched call has read: all of them, or those that have changed since. */
+  inputsOf({ item }: EndedItem, which: 'all' | 'changed'): string[] {
+    const { fields, differences = NO_DIFFERENCES } = this.prefetched.get(item) ?? {};
+    if (which === 'changed') return differences.inputs.map(({ path }) => path);
+    return fields ? this.files.pathsOf(fields, 'inputs') : [];
+  }
+
+  /** The paths that the call with this outcome has written. */
+  outputsOf({ line }: ExecutorOutcome): string[] {
+    const fields = parseOutcomeFields(line);
+    return fields ? this.files.pathsOf(fields, 'outputs') : [];
+  }
+
   /**
    * Accepts a stored result as up to date for `call`, and returns the outcome without its doubt.
    * Returns the outcome as it is if the result cannot be accepted. If the call `wasRerun` since,
@@ -328,7 +341,7 @@ export class Outcomes {
     // unchanged. JSON arguments have no aliasing.
     const shared = fields.shared ?? (stored?.arguments.startsWith('[') === true ? '' : call.shared);
     if (shared !== call.shared) return { ...reported, doubt: 'sharing' };
-    const file = differences.inputs[0] ?? outputs[0];
+    const file = differences.inputs[0]?.name ?? outputs[0];
     return file === undefined ? reported : { ...reported, doubt: 'file', file };
   }
 }

@@ -26,6 +26,37 @@ def fit(name):
 with flockstep.Executor(workers=1, rerun="changed", {options}) as pool:
     list(pool.map(fit, "ab"))
 """
+STAGES = """
+import flockstep
+
+def log(name):
+    with open("ran", "a") as ran:
+        ran.write(name + " ")
+
+def fit(name):
+    log(name)
+    with open(name + ".in") as source, open(name + ".out", "w") as target:
+        return target.write(source.read())
+
+def copy(name):
+    log("copy-" + name)
+    with open(name + ".out") as source, open(name + ".copy", "w") as target:
+        target.write(source.read())
+
+def join():
+    log("join")
+    with open("a.copy") as a, open("b.copy") as b:
+        return a.read() + b.read()
+
+def total(sizes):
+    log("total")
+    return sum(sizes)
+
+with flockstep.Executor(workers=1, rerun="changed", {options}) as pool:
+    sizes = list(pool.map(fit, "ab"))
+    list(pool.map(copy, "ab"))
+    print(pool.submit(join).result(), pool.submit(total, sizes).result())
+"""
 SCRIPT = """
     import dataclasses, flockstep, model
     @dataclasses.dataclass
@@ -122,6 +153,32 @@ class Stored(unittest.TestCase):
         for options in ({"only": "save(1)"}, {"only": "safe(1)", "rerun": "all"}):
             with self.assertRaisesRegex(flockstep.FlockstepError, "E_USAGE"):
                 gains_run([1], **options)
+
+    def stages(self, options=""):
+        write("stages.py", STAGES.format(options=options))
+        write("ran", "")
+        printed = run(sys.executable, "stages.py").stdout.strip()
+        return " ".join(lines("ran")).strip(), printed
+
+    def test_only_also_runs_the_calls_that_read_the_files_or_the_result_of_a_named_one(self):
+        for name in "ab":
+            write(name + ".in", "1")
+        self.stages()
+        for name in "ab":
+            write(name + ".in", "22")
+        self.assertEqual(self.stages("only='fit(*b*)'"), ("b copy-b join total", "122 3"))
+        self.assertEqual(self.stages(), ("a copy-a join total", "2222 4"))
+
+    def test_touch_passes_a_correction_on_to_the_calls_that_read_it(self):
+        for name in "ab":
+            write(name + ".in", "1")
+        self.stages()
+        write("a.out", "7")
+        self.stages("touch=True")
+        self.assertEqual(self.stages(), ("copy-a join", "71 2"))
+        write("a.out", "8")
+        self.stages("touch=True, only='*'")
+        self.assertEqual(self.stages(), ("", "71 2"))
 
     def test_touch_accepts_an_edit_of_the_code_an_input_or_an_output(self):
         def sweep(options):

@@ -113,8 +113,8 @@ interface Write {
 
 /** The differences between a call's recorded files and the current ones. */
 export interface Differences {
-  /** The names of the changed files, directories and links that the call read. */
-  readonly inputs: readonly string[];
+  /** The changed files, directories and links that the call read. */
+  readonly inputs: readonly Difference[];
   /**
    * The changed outputs. Other calls may also write them, which `changedOutputs` takes into
    * account.
@@ -328,7 +328,7 @@ export class PythonFiles {
       );
       return found.length === 0 ? [] : (await Promise.all(found)).filter((each) => each !== null);
     };
-    const inputs = (await find(INPUTS)).map(({ name }) => name);
+    const inputs = await find(INPUTS);
     return { inputs, outputs: withOutputs ? await find(OUTPUTS) : [] };
   }
 
@@ -357,6 +357,20 @@ export class PythonFiles {
     return outputs
       .filter(({ path, isGone }) => isGone || !this.isShared(item, path))
       .map(({ name }) => name);
+  }
+
+  /** The present paths of what a call has read, or of what it has written. */
+  pathsOf(fields: OutcomeFields, role: 'inputs' | 'outputs'): string[] {
+    // A directory that the call has only added to is represented by those files.
+    const files =
+      role === 'inputs'
+        ? INPUTS.flatMap((kind) => fields[kind] ?? [])
+        : [
+            ...(fields.written ?? []),
+            ...(fields.produced ?? []),
+            ...(fields.filled ?? []).filter(wasCreatedByCall),
+          ];
+    return files.map((file) => this.pathNow(file, fields));
   }
 
   /**
@@ -537,7 +551,10 @@ export const findOutdatedCalls = async (
   const accepted = new TouchedCalls(output);
   const evaluate = async ({ item, token, fields }: FinishedCall): Promise<void> => {
     const differences = await files.differences(accepted.applyTo(fields, { item, token }), true);
-    const edited = [...differences.inputs, ...files.changedOutputs(item, differences)];
+    const edited = [
+      ...differences.inputs.map(({ name }) => name),
+      ...files.changedOutputs(item, differences),
+    ];
     if (edited.length > 0) decisions.set(item, { token, edited });
   };
   const batch: FinishedCall[] = [];

@@ -39,6 +39,9 @@ keep_stored_names(job, outcome)
 
 T = TypeVar("T")
 
+# The outputs of the calls that executors with `touch=True` have seen in this process.
+TOUCHED_OUTPUTS: set[str] = set()
+
 DOUBTS = {
     "code": (
         "stored results of {}() are outdated: the function, a dependency, a global variable or "
@@ -100,7 +103,22 @@ def names_in(only: str | Iterable[str] | None) -> list[str] | None:
     return names
 
 
-class SubmittedFuture(Future[T]):
+class CallFuture(Future[T]):
+    """Sets `on_read`, if there is one, when the script reads the outcome."""
+
+    on_read: threading.Event | None = None
+
+    def result(self, timeout: float | None = None) -> T:
+        try:
+            return super().result(timeout)
+        finally:
+            if self.on_read is not None:
+                self.on_read.set()
+            # Otherwise an exception's traceback would keep its own future alive.
+            del self
+
+
+class SubmittedFuture(CallFuture[T]):
     """`cancel` succeeds only after `prevent` has made sure that the call never begins."""
 
     def __init__(self, prevent: Callable[[], bool]) -> None:
@@ -141,13 +159,15 @@ class Executor(concurrent.futures.Executor):
         rerun: Which stored calls run again. `"changed"` selects those that are outdated or lost. By
             default, an outdated result is returned with a `ResumeWarning`.
         only: Restricts `rerun`, `retry_failed` or `touch` to the calls with these names, such as
-            `"simulate(10)"`, or to those that match a glob with `*` or `?`. No other call runs,
-            even one that uses their results: its future has the stored outcome, or raises
-            `CallFailed` if there is none. If a name has matched no call, `shutdown` raises
+            `"simulate(10)"`, or to those that match a glob with `*` or `?`. The calls that depend
+            on them run too: those that read their files, and those with new arguments that the
+            script submits after reading their results. Any other future has the stored outcome, or
+            raises `CallFailed` if there is none. If a name has matched no call, `shutdown` raises
             `FlockstepError`.
         touch: Runs nothing, and accepts outdated results as up to date, along with any edits to
-            their output files. This overrides `rerun="changed"`. The future of a call without a
-            stored outcome raises `CallFailed`.
+            their output files. A call that reads an edited output stays outdated, unless `only` is
+            `"*"` or names that call alone. This overrides `rerun="changed"`. The future of a call
+            without a stored outcome raises `CallFailed`.
         max_workers: An alias for `workers`.
         max_tasks_per_child: Replaces each worker after this many calls. Unlimited by default.
         mp_context: Ignored. Accepted for compatibility with `ProcessPoolExecutor`.
@@ -196,7 +216,8 @@ class Executor(concurrent.futures.Executor):
         self._pid = os.getpid()
         self._lock = threading.RLock()
         self._numbers = itertools.count()
-        self._open: dict[int, Future[Any]] = {}
+        self._open: dict[int, CallFuture[Any]] = {}
+        self._selected_was_read = threading.Event()
         self._identities: dict[int, str] = {}
         self._occurrences: collections.Counter[str] = collections.Counter()
         self._notices = Notices()
@@ -221,6 +242,8 @@ class Executor(concurrent.futures.Executor):
                 raise FlockstepError(*self._cause)
             note_working(self._output, is_writable=True)
             self._starts.clear()
+            if touch:
+                self._connection.send(type="written", paths=list(TOUCHED_OUTPUTS))
             self._functions = Functions(
                 self._store, self._notices, initializer, tuple(initargs), max_tasks_per_child
             )
@@ -367,7 +390,7 @@ class Executor(concurrent.futures.Executor):
     ) -> tuple[int, Future[Any]]:
         self._check_open()
         number = next(self._numbers)
-        future: Future[Any] = Future()
+        future: CallFuture[Any] = CallFuture()
         try:
             if is_exposed:
                 self._starts.prepare()
@@ -380,6 +403,8 @@ class Executor(concurrent.futures.Executor):
             self._check_open()
             self._identities[number] = call["identity"] = self._numbered(call["identity"])
             self._open[number] = future
+            if self._selected_was_read.is_set():
+                call["followsSelected"] = True
             self._connection.send(type="call", id=number, **call)
         return number, future
 
@@ -426,7 +451,7 @@ class Executor(concurrent.futures.Executor):
             self._identities.pop(number, None)
             return False
 
-    def _take(self, number: int) -> Future[Any] | None:
+    def _take(self, number: int) -> CallFuture[Any] | None:
         with self._lock:
             return self._open.pop(number) if self._start(number) else None
 
@@ -439,6 +464,8 @@ class Executor(concurrent.futures.Executor):
                     self._start(message["id"])
                 elif message["type"] == "ended":
                     self._settle(message)
+                elif message["type"] == "written":
+                    TOUCHED_OUTPUTS.update(message["paths"])
                 elif message["type"] == "refused":
                     self._refusal = FlockstepError(message["code"], message["text"])
                     if self._is_leaving:
@@ -478,6 +505,8 @@ class Executor(concurrent.futures.Executor):
         if future is None:
             return
         self._starts.forget(identity)
+        if "isSelected" in ended:
+            future.on_read = self._selected_was_read
         outcome = parse(ended["line"])
         try:
             self._report_doubts(ended, outcome)
