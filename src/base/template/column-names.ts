@@ -36,6 +36,8 @@ const ASSIGNMENT = /(?:^|[;&({]|\b(?:do|then|export|local|my)\b) *\$?(\w+) *=|\b
 /** The variables that a command reads, and does not set itself. */
 export const variablesReadBy = (command: readonly string[]): string[] =>
   command.flatMap((argument) => {
+    // `search` is much cheaper than `matchAll`, and a glob may have added thousands of arguments.
+    if (argument.search(VARIABLE) < 0) return [];
     const assigned = Array.from(
       argument.matchAll(ASSIGNMENT),
       ([, name, loopVariable]) => name ?? loopVariable,

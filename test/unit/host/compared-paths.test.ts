@@ -312,6 +312,19 @@ test('a file used by many concurrent commands is checked once, and checked again
   assert.deepEqual(await Promise.all([run(), run()]), [version, version]);
 });
 
+test('the paths of a long command are examined only until its record is full', async (t) => {
+  jobOf(t, 'x');
+  edit('a', 'b', 'c');
+  const { mock } = t.mock.method(FileFinder.prototype, 'exists');
+  const paths = ['a', 'word', 'b', 'c'].map((name) => ({ name, isLikePath: false, outputs: [] }));
+  const watch = await new PathRecorder().begin(paths, 2);
+  assert.equal(mock.callCount(), 3);
+  assert.deepEqual(
+    (await watch.paths(false)).map(({ name }) => name),
+    ['a', 'b'],
+  );
+});
+
 test('file records stored by older releases still detect changes', async (t) => {
   const { last, verdicts } = jobOf(t, 'x');
   edit('read', 'made', 'value', 'rewritten');

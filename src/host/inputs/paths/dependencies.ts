@@ -95,6 +95,8 @@ export const realDependencies = (
     const programs = watch().versions.map(({ path }) => tidyPath(textOfBytes(path)));
     const files = await recorder.begin(
       named.filter(({ name, exemption }) => exemption === undefined && !programs.includes(name)),
+      // One more shows that the list is truncated.
+      PATHS_MAX + 1,
     );
     const unnamed = await recorder.begin(unnamedAmong(edited, named));
     return {

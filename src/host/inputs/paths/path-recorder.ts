@@ -48,6 +48,7 @@ import { retryInputRead } from '../../fs/content.ts';
 import { hasCode } from '../../../base/errors/errors.ts';
 import { handledElsewhere, ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { BoundedMap } from '../../../base/async/bounded-map.ts';
+import { mapConcurrently } from '../../../base/async/concurrency.ts';
 import { Batcher } from '../../../base/async/queues.ts';
 
 const CREATED_PATHS_MAX = 65_536;
@@ -67,6 +68,14 @@ const CHANGED_FILES_MAX = 512;
  * threshold by one.
  */
 const LOOKUPS_PER_LISTING = 16;
+
+/** Bounds the memory that a command with thousands of paths needs. */
+const PATHS_AT_ONCE = 256;
+
+interface Watch extends FilesOfCommand {
+  /** Whether the path gets an entry whatever the command does. */
+  readonly hasEntry: boolean;
+}
 
 type Snapshot = Promise<PathState | null>;
 type Status = BigIntStats | undefined;
@@ -171,13 +180,25 @@ export class PathRecorder {
     this.upToDate.clear();
   }
 
-  /** Takes the initial snapshots. Await this before the command starts. */
-  async begin(paths: readonly NamedPath[]): Promise<FilesOfCommand> {
-    const watches = await Promise.all(paths.map((path) => this.watchDespiteErrors(path)));
+  /**
+   * Takes the initial snapshots. Await this before the command starts. The caller needs only the
+   * first `entriesMax` entries, so the paths after those are not examined.
+   */
+  async begin(paths: readonly NamedPath[], entriesMax = Infinity): Promise<FilesOfCommand> {
+    const watches: Watch[] = [];
+    for (let entries = 0; entries < entriesMax && watches.length < paths.length;) {
+      const count = Math.min(PATHS_AT_ONCE, entriesMax - entries);
+      const batch = paths.slice(watches.length, watches.length + count);
+      const begun = await Promise.all(batch.map((path) => this.watchDespiteErrors(path)));
+      entries += begun.filter(({ hasEntry }) => hasEntry).length;
+      watches.push(...begun);
+    }
     return {
       end: () => watches.forEach((watch) => watch.end()),
       paths: async (hasFailed) => {
-        const all = (await Promise.all(watches.map((watch) => watch.paths(hasFailed)))).flat();
+        const all = (
+          await mapConcurrently(watches, PATHS_AT_ONCE, (watch) => watch.paths(hasFailed))
+        ).flat();
         for (const { name, during } of hasFailed ? all : [])
           if (during === 'created') this.created.set(name, true);
         return all;
@@ -189,7 +210,7 @@ export class PathRecorder {
    * A path that cannot be examined gets an entry that no existing file matches. The result then
    * counts as outdated, and the path is not mistaken for output that the command created.
    */
-  private async watchDespiteErrors(path: NamedPath): Promise<FilesOfCommand> {
+  private async watchDespiteErrors(path: NamedPath): Promise<Watch> {
     const { name, place } = path;
     const unknownState = (error: unknown): ComparedPath[] => {
       if (!hasCode(error, 'E_STORE')) throw error;
@@ -197,11 +218,11 @@ export class PathRecorder {
       return [{ name, ...(place !== undefined && { place }) }];
     };
     try {
-      const { end, paths } = await this.watch(path);
-      return { end, paths: (hasFailed) => paths(hasFailed).catch(unknownState) };
+      const { end, paths, hasEntry } = await this.watch(path);
+      return { end, hasEntry, paths: (hasFailed) => paths(hasFailed).catch(unknownState) };
     } catch (error) {
       const entries = unknownState(error);
-      return { end: () => undefined, paths: async () => entries };
+      return { end: () => undefined, hasEntry: true, paths: async () => entries };
     }
   }
 
@@ -210,7 +231,7 @@ export class PathRecorder {
    * path has a `place` (the column or command position that it comes from) only if it depends on
    * the item. An entry's `during` says whether the command created or changed the path.
    */
-  private async watch(path: NamedPath): Promise<FilesOfCommand> {
+  private async watch(path: NamedPath): Promise<Watch> {
     const { name, place, outputs } = path;
     // Other commands may name the path too if it is the same for all items, or has been seen
     // before.
@@ -226,6 +247,8 @@ export class PathRecorder {
     await Promise.all(files.map(([below, status]) => headDigestOf(`${name}/${below}`, status)));
     let atEnd: Snapshot | undefined;
     return {
+      hasEntry:
+        before === null ? path.isLikePath : before.status.isFile() || before.listing !== undefined,
       end: () => {
         if (isShared || before === null || before.listing === null) return;
         const enters = (below: string): boolean =>
