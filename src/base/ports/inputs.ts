@@ -29,6 +29,11 @@ export interface FoundInput {
   readonly id: string;
   /** The item's key in the ledger, if the key depends on more than the content. */
   readonly key?: string;
+  /**
+   * For a step's item, computes the `id` that it would have with other column values, to recognize
+   * an item that has changed only in its values. Absent if it inherits no columns from upstream.
+   */
+  readonly idWith?: (values: Parameters) => string;
   readonly bytes: number;
   /** The file's modification time. Omitted if it cannot be trusted to identify this content. */
   readonly modifiedNs?: string;
@@ -275,6 +280,8 @@ export interface StepSource {
 export interface StepPreview {
   /** Why the upstream steps are incomplete. */
   readonly problems: readonly string[];
+  /** Why the upstream steps would remain unfinished, even if this step does not need all results. */
+  readonly unfinished: readonly string[];
   /** The paths of `--with` whose content differs from that of the last run. */
   readonly changed: readonly string[];
   /** The upstream steps that would have to run first. */
@@ -335,8 +342,10 @@ export interface StartingAttempt extends Lease {
 /** Warns that declared paths may contain leftovers from before the command. */
 export interface LeftoverNotice {
   readonly text: string;
-  /** Completes the text with a command: the user's own, with these options. */
-  readonly rerun: { readonly label: string; readonly options: readonly string[] };
+  /** Advice to rerun the named items, or else all, with `others` as further options. */
+  readonly rerun: { readonly label: string } & Readonly<
+    Record<'names' | 'others', readonly string[]>
+  >;
 }
 
 /** The declared paths that a command created, or the reason why its attempt failed. */
@@ -357,7 +366,8 @@ export type FindMade = (isAtLimit: boolean) => Promise<MadeOutcome>;
  */
 export type PreparedPaths =
   | {
-      readonly findMade: FindMade;
+      /** Absent if the run declares no paths. */
+      readonly findMade?: FindMade;
       /** Call this as soon as the command has ended in any way, or is not going to start. */
       readonly recordEnd?: () => Promise<void>;
       readonly notice?: string;

@@ -30,6 +30,8 @@ export interface TextContext {
   readonly logsOptions: readonly string[];
   /** The flockstep command whose help a usage error refers to, such as "run". */
   readonly commandName?: string;
+  /** The command that runs the failed items again. */
+  readonly retryCommand?: string | undefined;
   /** Whether the run used `--only`. */
   readonly hasOnly?: boolean;
   /** Also show the epoch, the proof of the lock and the work of each master. */
@@ -200,7 +202,7 @@ const failedRows = (report: Report, context: TextContext): string[] => {
         'the failed items need results that an earlier step has lost. Before retrying, ' +
         printable(advice),
     ),
-    'run them again:   the same command with --retry-failed',
+    `run them again:   ${context.retryCommand ?? 'the same command with --retry-failed'}`,
   ];
 };
 

@@ -45,6 +45,28 @@ export const buildWhyRecord = (
   };
 };
 
+const CAUSES_WITH_COMMANDS = new Set([
+  'finished',
+  'nobody-works',
+  'earlier-step',
+  'allocations-ended',
+]);
+/** The maximum length that the schema allows. */
+const REMEDY_CHARACTERS_MAX = 4096;
+
+/** Adds the commands that complete the job to the remedy of the cause that they concern. */
+export const whyWithCommands = (why: Why, lines: readonly string[]): Why => {
+  const concerned = why.causes.find(({ cause }) => CAUSES_WITH_COMMANDS.has(cause));
+  let remedy = concerned?.remedy ?? '';
+  for (const line of lines) {
+    const longer = `${remedy}\n  ${line}`;
+    if (longer.length > REMEDY_CHARACTERS_MAX) break;
+    remedy = longer;
+  }
+  const causes = why.causes.map((each) => (each === concerned ? { ...each, remedy } : each));
+  return { ...why, causes };
+};
+
 /**
  * The record to print when reading the job hangs. `step` describes the operation that did not
  * return within `waitedMs`.

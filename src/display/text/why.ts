@@ -94,10 +94,9 @@ const shortList = (names: readonly string[]): string => abridgeList(names, HOSTS
 const hostList = (hosts: readonly AbsentHost[]): string =>
   shortList(hosts.map((it) => `${it.host} (pid ${it.pid}, ${durationText(it.agoMs)} ago)`));
 
-/** Advice on how to run the items that a `--touch` or `--only` run left unfinished. */
+/** Introduces the command that runs the items that a `--touch` or `--only` run left unfinished. */
 export const resumeText = (restriction: '--touch' | '--only'): string =>
-  'To run the remaining items, repeat the command without ' +
-  `${restriction === '--only' ? '--only or --rerun' : restriction}.`;
+  `Run the items that ${restriction} left unfinished.`;
 
 const lastMessage = (reported: string, code: string): string =>
   reported === ''
@@ -278,8 +277,7 @@ const DESCRIBERS: { readonly [K in WhyCause['kind']]: Describe<K> } = {
     remedy:
       failed === 0
         ? ''
-        : `${inlineCommand(lacksLogs ? 'results' : 'logs', '--failed', ...typed)} shows why. ` +
-          'To rerun the failed items, repeat the run with --retry-failed.',
+        : `${inlineCommand(lacksLogs ? 'results' : 'logs', '--failed', ...typed)} shows why.`,
   }),
   'disk-full': ({ path, said }) => ({
     text: [

@@ -47,10 +47,14 @@ const noticesOf = ({ job }: RunPreview, formatter: NoticeFormatter): string[] =>
   );
 };
 
-const summaryLines = (
-  { items, toRun, first, job }: RunPreview,
-  notices: readonly string[],
-): string[] => {
+/** Says why each listed command would run. In a new job, they all have the same reason. */
+const reasonLines = ({ first, job }: RunPreview): string[] =>
+  first
+    .filter(({ refusal }) => job !== undefined && refusal === undefined)
+    .map(({ name, path, reason }) => printable(`would run: ${name ?? path}: ${reason}`));
+
+const summaryLines = (preview: RunPreview, notices: readonly string[]): string[] => {
+  const { items, toRun, first, job } = preview;
   const all = plural(items, 'item');
   const { pending, failed } = job?.counts ?? { pending: items, failed: 0 };
   const excluded = pending - toRun + (job?.excluded ?? 0);
@@ -59,9 +63,7 @@ const summaryLines = (
   if (job === undefined) return [`${all}${others}${truncationNote}; nothing was run`];
   const failures = failed === 0 ? '' : `, ${failed} failed (--retry-failed runs them again)`;
   return [
-    ...first
-      .filter(({ refusal }) => refusal === undefined)
-      .map(({ name, path, reason }) => printable(`would run: ${name ?? path}: ${reason}`)),
+    ...reasonLines(preview),
     ...[...namesLines('done', job.done), ...namesLines('failed', job.failed)].map(printable),
     ...notices,
     ...outsideSelectionLines(job.counts),
@@ -156,7 +158,8 @@ export const dryRun = async (settings: Settings, formatter: NoticeFormatter): Pr
   for (const line of actionLines(preview, shown)) await notify(line);
   for (const text of await outputWarnings(preview, settings)) printWarning(text);
   const notices = noticesOf(preview, formatter);
-  for (const line of quiet ? notices : summaryLines(preview, notices)) await printNotice(line);
+  const essentials = [...(json ? [] : reasonLines(preview)), ...notices];
+  for (const line of quiet ? essentials : summaryLines(preview, notices)) await printNotice(line);
   const record = recordOf(preview, { commands, refused, ...earlierStepFields(preview) }, paths);
   if (json) await printJson(record);
   return record.exitCode;

@@ -14,13 +14,21 @@ import type { Settings } from '../../library/options/settings.ts';
 const ITEMS_MAX = 100_000;
 
 const notesOf = ({ dir }: Settings): SessionNotes<EarlierPreview> =>
-  new SessionNotes('preview-1', realPathOf(dir));
+  new SessionNotes('preview-2', realPathOf(dir));
+
+/** The output directories of the jobs that have been previewed, in any session. */
+const previewedOutputs = new SessionNotes<true>('previewed-1', '', null);
 
 /** Makes a step's preview include the effects of running its earlier steps first. */
 export const withEarlierPreviews = (settings: Settings): Settings => {
   if (settings.step === undefined) return settings;
   const notes = notesOf(settings);
-  return { ...settings, step: { ...settings.step, previewOf: (job) => notes.take(job) } };
+  const step: Settings['step'] = {
+    ...settings.step,
+    previewOf: (job) => notes.take(job),
+    wasPreviewed: (output) => previewedOutputs.peek(output) === true,
+  };
+  return { ...settings, step };
 };
 
 /** Collects the items that would run, for the dry runs of later steps. */
@@ -32,16 +40,22 @@ export class PreviewNote {
       this.items.push({ name, origin: origin ?? name, parameters });
   }
 
-  async leave(settings: Settings, { toRun, job, earlierSteps = [] }: RunPreview): Promise<void> {
+  async leave(settings: Settings, preview: RunPreview): Promise<void> {
+    const { toRun, job, earlierSteps = [], earlierUnfinished = [] } = preview;
     const { items } = this;
     const only = settings.master.scope?.digest;
+    if (job === undefined) previewedOutputs.leave(realPathOf(settings.output), true);
     notesOf(settings).leave(realPathOf(settings.dir), {
       run: await latestRunOf(settings.dir),
       items,
       hasUnknownItems:
         items.length < toRun || earlierSteps.some(({ hasUnknownItems }) => hasUnknownItems),
       changesItems: job?.dropsItems === true,
-      ...(only !== undefined && { only }),
+      ...(only !== undefined && {
+        only,
+        leftOut: job?.leftOut ?? preview.items - toRun,
+        earlierUnfinished,
+      }),
     });
   }
 }

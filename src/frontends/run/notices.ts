@@ -11,6 +11,7 @@ import { commandForAdvice, readRepeatableLine } from '../../library/api/status/c
 import type { Parsed } from '../../library/options/parse.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import type { NoticeFields } from '../../runner/plan/advice.ts';
+import { onlyOption } from '../../runner/plan/notices.ts';
 
 export class NoticeFormatter {
   private readonly parsed: Parsed;
@@ -31,7 +32,15 @@ export class NoticeFormatter {
     const advice = suggestions.map(
       (each) => `${each.label}: ${commandForAdvice(this.typedLine, each)}`,
     );
-    return [text, ...advice, ...remedies].map(printable).join('\n  ');
+    return [text, ...remedies, ...advice].map(printable).join('\n  ');
+  }
+
+  /** The command that retries the failed items. Undefined if a launcher must start the masters. */
+  retryCommand(): string | undefined {
+    const line = this.typedLine;
+    if (line.command.name === 'master') return undefined;
+    const options = ['--retry-failed', ...(this.settings.only ?? []).flatMap(onlyOption)];
+    return printable(commandForAdvice(line, { purpose: 'rerun', options }));
   }
 
   /** In a batch job, the user has typed the `submit` command that the job has stored. */

@@ -78,7 +78,7 @@ import { EndedItems, type ItemOutputOptions } from '../../display/monitoring/end
 import { suspendWithCommands } from './suspension.ts';
 import { SharedTerminal, hasColour, createProgressPrinter } from './terminal.ts';
 import { workingDirectory } from '../../host/process/raw-bytes.ts';
-import { handOverToDownstreamSteps, checkUpstreamOutcome } from './step.ts';
+import { handOverToDownstreamSteps, checkUpstreamOutcome, printNextCommands } from './step.ts';
 import { storeCommandLine } from '../../library/api/status/command-line.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { MasterHooks } from './hooks.ts';
@@ -157,12 +157,13 @@ interface Presentation {
   readonly monitoring: MetricsAndNotify | null;
   /** The exception that ended the run, if any. It may carry advice, which a report cannot hold. */
   readonly thrown: unknown;
+  readonly notices: NoticeFormatter;
 }
 
 const finalText = (
   settings: Settings,
   report: Report,
-  { part, thrown }: Presentation,
+  { part, thrown, notices }: Presentation,
   limitEnds: TextContext['limitEnds'],
 ): string => {
   const { error, view, exitCode } = report;
@@ -181,7 +182,8 @@ const finalText = (
   // A failure to write output is reflected in the exit status shown here. Its message is printed
   // separately afterwards.
   const shown = { ...report, exitCode: withWriteFailures(report).exitCode };
-  return render(shown, { ...contextOf(settings, report), limitEnds });
+  const retryCommand = report.failed > 0 ? notices.retryCommand() : undefined;
+  return render(shown, { ...contextOf(settings, report), limitEnds, retryCommand });
 };
 
 /**
@@ -193,6 +195,9 @@ const finishJob = async (settings: Settings, report: Report): Promise<ExportFail
   await removeEmptyStages(settings.output);
   return settings.exportTo === null ? null : exportAtEnd(settings.exportTo, settings);
 };
+
+const isUpstreamError = (code?: string): boolean =>
+  code === 'E_EARLIER_FAILED' || code === 'E_EARLIER_UNFINISHED';
 
 /** Prints this process's part of the report and returns its exit status. */
 const conclude = async (
@@ -212,8 +217,11 @@ const conclude = async (
   if (settings.json && part !== 'failure')
     await printJsonDeferringFailure(withWriteFailures(final));
   const limitEnds = part === 'whole' ? await countAcceptedAtLimits(settings, report) : null;
-  if (settings.isEmbedded !== true)
+  if (settings.isEmbedded !== true) {
     await printMessage(finalText(settings, final, presentation, limitEnds));
+    if (part === 'whole' && isUpstreamError(report.error?.code))
+      await printNextCommands(settings.dir);
+  }
   const last = withWriteFailures(final);
   const plain = { ...plainContext(settings), limitEnds };
   await monitoring?.end(last, part === 'whole' ? textReport(last, plain) : null);
@@ -409,7 +417,7 @@ const runOne = async (
   if (part === 'whole') outputs?.reportUnprinted(report);
   const failure = part === 'whole' ? await finishJob(settings, report) : null;
   if (failure !== null) hooks.onOutcome?.({ ...outcome, ...failure });
-  return conclude(settings, { ...report, ...failure }, { part, monitoring, thrown });
+  return conclude(settings, { ...report, ...failure }, { ...wanted, part, monitoring, thrown });
 };
 
 /**
@@ -418,7 +426,7 @@ const runOne = async (
  */
 const runMany = async (
   settings: Settings,
-  { outputs: requested, flags, onJoined }: RequestedOutput,
+  { outputs: requested, flags, notices, onJoined }: RequestedOutput,
 ): Promise<number> => {
   const startedMs = performance.now();
   let report: Report | null;
@@ -453,7 +461,11 @@ const runMany = async (
     stop.dispose();
   }
   const failure = await finishJob(settings, report);
-  return conclude(settings, { ...report, ...failure }, { part: 'whole', monitoring, thrown });
+  return conclude(
+    settings,
+    { ...report, ...failure },
+    { part: 'whole', monitoring, thrown, notices },
+  );
 };
 
 /**
@@ -522,7 +534,7 @@ export const runOrMaster = async (
   if (settings.exportTo !== null && parsed.values.allocation === undefined)
     checkExport(settings.exportTo, settings);
   if (parsed.values['dry-run'] === true)
-    return isTouch ? touchJob(settings, null) : dryRun(settings, notices);
+    return isTouch ? touchJob(settings, notices, null) : dryRun(settings, notices);
   if (notice !== null && printsNotices && !settings.quiet) await printNotice(notice);
   if (settings.master.continuesSelection === true && printsNotices && !settings.quiet)
     await printNotice('no inputs specified: continuing with those of the last run');
@@ -537,7 +549,7 @@ export const runOrMaster = async (
     notices,
     onJoined: (epoch: string) => recordCommandLine(parsed, settings, epoch),
   };
-  if (isTouch) return touchJob(settings, (quiet, own) => runOne(quiet, requested, own));
+  if (isTouch) return touchJob(settings, notices, (quiet, own) => runOne(quiet, requested, own));
   if (settings.localMasters > 1) return runMany(settings, requested);
   return runOne({ ...settings, isEmbedded: hooks.isEmbedded === true }, requested, hooks);
 };

@@ -10,7 +10,9 @@ import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import { silentLog } from '../../base/ports/log.ts';
 import { RetryPolicy } from '../../base/async/retry-policy.ts';
 import { upstreamErrorOf, readUpstreamProblems } from '../../jobs/pipelines/problems.ts';
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
+import { readNextCommands } from '../../jobs/pipelines/next-commands.ts';
+import { printMessage } from '../terminal/output.ts';
 
 /**
  * Calls `use` with the job's coordination directory, retrying file errors for as long as a master
@@ -24,6 +26,13 @@ const withDirectory = <T>(
   const { signal } = new AbortController();
   const policy = new RetryPolicy({ clock: new RealClock(), memberTtlMs, log: silentLog, signal });
   return policy.retry(() => use(openCoordinationForReading(dir)));
+};
+
+/** Prints the commands that complete the job in `dir` and its earlier steps. */
+export const printNextCommands = async (dir: string): Promise<void> => {
+  const directory = unlessFailing(() => openCoordinationForReading(dir));
+  for (const line of directory ? await readNextCommands(directory) : [])
+    await printMessage(`  ${line}\n`);
 };
 
 /** Turns a successful outcome into an error if an upstream step is incomplete. */

@@ -9,6 +9,7 @@ import { assertValid } from '../../base/records/envelope.ts';
 import { TOUCH, type TouchedItem, type TouchReport } from '../../base/records/generated/touch.ts';
 import { ABSENT_PROGRAM, FROM_SETUP } from '../../base/records/items/item.ts';
 import { layout } from '../../base/records/layout.ts';
+import { compareNames } from '../../base/strings/name-order.ts';
 import { listFirstNames, plural, printable } from '../../base/strings/words.ts';
 import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
@@ -17,6 +18,7 @@ import { programsOf } from '../../host/workers/command/programs.ts';
 import { isJobActive, readActivity } from '../../jobs/pipelines/activity.ts';
 import { isCoordination } from '../../jobs/reader/locate.ts';
 import type { JobReader } from '../../jobs/reader/open.ts';
+import type { LeaveRemedy } from '../../library/api/touch/decisions.ts';
 import { Touch } from '../../library/api/touch/touch.ts';
 import type { FlagName } from '../../library/options/flags.ts';
 import type { Parsed } from '../../library/options/parse.ts';
@@ -24,8 +26,11 @@ import type { Settings } from '../../library/options/settings.ts';
 import { isExploring } from '../../library/options/unused.ts';
 import { fetchFinishedItems } from '../../runner/ledger/finished-items.ts';
 import { isFromSetup } from '../../runner/ledger/rules/programs.ts';
-import { printJson, printNotice, printWarning } from '../terminal/output.ts';
+import { purposeText, type PlanWarning, type Suggestion } from '../../runner/plan/advice.ts';
+import { adviceNaming, countedResults, describeItems } from '../../runner/plan/notices.ts';
+import { printJson, printNotice } from '../terminal/output.ts';
 import type { MasterHooks } from './hooks.ts';
+import type { NoticeFormatter } from './notices.ts';
 
 /**
  * These flags matter only when commands run. They are ignored, so that --touch can be added to the
@@ -197,12 +202,46 @@ const linesOf = (
   ];
 };
 
+const suggestionFor = (names: readonly string[], remedy: LeaveRemedy): Suggestion => {
+  const sorted = names.toSorted(compareNames);
+  const advice =
+    remedy === 'name'
+      ? adviceNaming(sorted, 'keep', ['--touch'])
+      : adviceNaming(sorted, 'rerun', ['--rerun', remedy]);
+  return { ...advice, label: purposeText(advice, names.length) };
+};
+
+const passedOnWarning = ({ passedOn }: Touch, { outputAsTyped }: Settings): PlanWarning => {
+  const sorted = passedOn.toSorted((a, b) => compareNames(a.name, b.name));
+  const names = sorted.map(({ name }) => name);
+  const subject = describeItems(sorted);
+  return {
+    text:
+      `in ${outputAsTyped}, ${countedResults(names.length, 'outdated')}: ${subject}. ` +
+      'The correction takes effect when this step and the later ones run',
+    subject,
+    suggestions: [suggestionFor(names, 'changed'), suggestionFor(names, 'name')],
+  };
+};
+
+/** One notice for each kind of skipped item that the user can do something about. */
+const noticesOfSkipped = ({ remedies }: Touch): PlanWarning[] =>
+  (['name', 'changed', 'all'] as const)
+    .filter((remedy) => remedies[remedy].length > 0)
+    .map((remedy) => ({
+      text:
+        `${listFirstNames(remedies[remedy].toSorted(compareNames))} ` +
+        (remedy === 'name' ? 'can be accepted only by name' : 'must run again'),
+      suggestions: [suggestionFor(remedies[remedy], remedy)],
+    }));
+
 /**
  * Performs `--touch`, prints its report, and resolves to the exit status. `runOne` runs the master,
  * and is null for a dry run.
  */
 export const touchJob = async (
   settings: Settings,
+  formatter: NoticeFormatter,
   runOne: ((settings: Settings, hooks: MasterHooks) => Promise<unknown>) | null,
 ): Promise<number> => {
   await checkJob(settings);
@@ -232,12 +271,12 @@ export const touchJob = async (
     ...(settings.quiet ? [] : linesOf(report, runOne === null, settings)),
   ])
     await printNotice(printable(line));
-  if (touch.shielded.length > 0)
-    printWarning(
-      `the result of ${listFirstNames(touch.shielded)} ${runOne === null ? 'would be' : 'is'} kept ` +
-        `in ${settings.outputAsTyped} although its input has changed, so a correction in an earlier ` +
-        'step does not reach it. To pass a correction on, use --touch only in that earlier step',
-    );
+  for (const { text, ...fields } of settings.quiet ? [] : noticesOfSkipped(touch))
+    await printNotice(formatter.format(text, fields) ?? text);
+  if (touch.passedOn.length > 0) {
+    const { text, ...fields } = passedOnWarning(touch, settings);
+    await printNotice(`warning: ${formatter.format(text, fields)}`);
+  }
   if (settings.json) await printJson(report);
   return report.exitCode;
 };

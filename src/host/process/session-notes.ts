@@ -1,7 +1,7 @@
 /**
  * Lets one command leave a note about a job for later commands of the same login session, such as
  * the next steps of a pipeline's script. The notes are in the host's registry (registry.ts), because
- * a dry run must not write to the job. They affect only what is printed, so errors are ignored.
+ * a dry run must not write to the job. Each command works without them, so errors are ignored.
  */
 import { hash, randomBytes } from 'node:crypto';
 import {
@@ -30,14 +30,15 @@ interface StoredNote<Content> {
 export class SessionNotes<Content> {
   private readonly kind: string;
   private readonly ownJob: string;
-  private readonly pid: number;
+  private readonly pid: number | null;
   private readonly taken = new Map<string, Content | null>();
 
   /**
    * `kind` names the format of the content. A job is identified by the real path of its
-   * coordination directory. `pid` is a process of the session.
+   * coordination directory. `pid` is a process of the session, or null to share the notes among
+   * all sessions on this host.
    */
-  constructor(kind: string, ownJob: string, pid = process.pid) {
+  constructor(kind: string, ownJob: string, pid: number | null = process.pid) {
     this.kind = kind;
     this.ownJob = ownJob;
     this.pid = pid;
@@ -55,8 +56,7 @@ export class SessionNotes<Content> {
    */
   take(job: string): Content | null {
     if (!this.taken.has(job)) {
-      const text = unlessFailing(() => readFileSync(this.pathOf(job), 'utf8'));
-      const note = parseJson(text ?? '') as StoredNote<Content> | undefined;
+      const note = this.read(job);
       const isNew = note !== undefined && !note.readers.includes(this.ownJob);
       if (isNew) this.write(job, { ...note, readers: [...note.readers, this.ownJob] });
       this.taken.set(job, isNew ? note.content : null);
@@ -64,12 +64,22 @@ export class SessionNotes<Content> {
     return this.taken.get(job) ?? null;
   }
 
+  /** Returns the note about a job, even if it has been used. */
+  peek(job: string): Content | null {
+    return this.read(job)?.content ?? null;
+  }
+
+  private read(job: string): StoredNote<Content> | undefined {
+    const text = unlessFailing(() => readFileSync(this.pathOf(job), 'utf8'));
+    return parseJson(text ?? '') as StoredNote<Content> | undefined;
+  }
+
   private get directory(): string {
     return join(openRegistry(), 'notes');
   }
 
   private pathOf(job: string): string {
-    const session = processState(this.pid)?.session ?? 0;
+    const session = this.pid === null ? 0 : (processState(this.pid)?.session ?? 0);
     const key = [this.kind, session, processState(session)?.startTicks, job];
     return join(this.directory, hash('sha256', JSON.stringify(key)).slice(0, 32));
   }

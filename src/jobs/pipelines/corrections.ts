@@ -17,7 +17,7 @@ import { LedgerFollower } from '../../runner/ledger/follower.ts';
 import { storeCorrectedValues } from '../reader/corrected-values.ts';
 import { portsOf } from '../reader/open.ts';
 import { endedResult } from '../reader/results/rows.ts';
-import type { Suggestion } from '../../runner/plan/advice.ts';
+import { forcedRerun } from '../../runner/plan/advice.ts';
 import type { ScanContext } from './following.ts';
 import { type StepItem } from './items.ts';
 import { namesText } from './problems.ts';
@@ -34,12 +34,6 @@ interface DoneItem {
   readonly content: string;
   readonly parameters: Parameters;
 }
-
-const RERUN_ALL: Suggestion = {
-  purpose: 'rerun',
-  label: 'if it reads them from environment variables',
-  options: ['--rerun', 'all'],
-};
 
 /** Dummy file metadata, because a step's items have no input file. */
 const NO_FILE_METADATA = { bytes: 0, modifiedNs: '0' };
@@ -115,7 +109,7 @@ export class Corrections {
           `${names.length === 1 ? 'item' : 'items'} ${namesText(names)} will not be rerun, ` +
             `because the command does not use the columns that changed (${namesText(columns)})`,
         ),
-        { suggestions: [RERUN_ALL] },
+        { suggestions: [forcedRerun('if it reads them from environment variables')] },
       );
     }
     return items;

@@ -18,4 +18,8 @@ export interface EarlierPreview {
   readonly changesItems: boolean;
   /** The digest of its `--only`. */
   readonly only?: string;
+  /** The number of items that `--only` would leave without a result. */
+  readonly leftOut?: number;
+  /** With `--only`, why the job's own earlier steps would remain unfinished. */
+  readonly earlierUnfinished?: readonly string[];
 }

@@ -11,6 +11,7 @@ import { portsOf } from '../reader/open.ts';
 import { ResultRecords } from '../store/records.ts';
 import { ContentIndex } from '../store/content-index.ts';
 import { endedResult } from '../reader/results/rows.ts';
+import { remakeAdvice } from '../reader/states/suggested-commands.ts';
 import { openCount } from '../reader/rules/why.ts';
 import { readStep, type Problem, type StepEnd } from '../reader/step-record.ts';
 import { LedgerFollower } from '../../runner/ledger/follower.ts';
@@ -444,8 +445,9 @@ export class EarlierResults {
     const { name, directory } = this.job;
     const index = new ContentIndex(directory, this.follower.epoch ?? '');
     if (mayWrite) await index.discard();
-    const verify = `\`${shellWords(['flockstep', 'verify', name, '--contents'])}\` and then `;
-    return `${index.list().parts.length > 0 ? verify : ''}--rerun changed in that step recreates them`;
+    const verify = `run \`${shellWords(['flockstep', 'verify', name, '--contents'])}\`, then `;
+    const remake = remakeAdvice(this.activity?.job ?? null, name, 'lost');
+    return `to remake them, ${index.list().parts.length > 0 ? verify : ''}${remake}`;
   }
 
   /**
@@ -477,10 +479,7 @@ export class EarlierResults {
         `${name} has lost the results of ${namesText(lost)} (${await this.adviceForLost(mayWrite)})`,
       );
     if (failed.length > 0)
-      fail(
-        `${plural(failed.length, 'item')} failed in ${name}: ${namesText(failed)} ` +
-          '(--retry-failed in that step runs them again)',
-      );
+      fail(`${plural(failed.length, 'item')} failed in ${name}: ${namesText(failed)}`);
     const refused = refusal === null ? [] : [REFUSED_INPUT];
     const missing = [...lacking, ...refused, ...(await this.readInheritedMissing())];
     return { read: { position: activity.position, endings }, problems, missing };

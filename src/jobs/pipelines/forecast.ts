@@ -9,10 +9,21 @@ import { groupBy } from '../../base/records/collections.ts';
 import type { JobActivity } from './activity.ts';
 import type { ComingItem, EarlierPreview } from './earlier-preview.ts';
 import type { Conclusion, UpstreamResults, UpstreamRow } from './earlier-results.ts';
+import { problem } from './problems.ts';
 import type { EarlierJob, ResolvedStep } from './step.ts';
 
 /** What an upstream job's next run would compute. */
-export type Forecast = Pick<EarlierPreview, 'items' | 'hasUnknownItems' | 'changesItems'>;
+export interface Forecast extends Pick<
+  EarlierPreview,
+  'items' | 'hasUnknownItems' | 'changesItems'
+> {
+  /** Why the job would still be unfinished after that run. */
+  readonly unfinished: readonly string[];
+}
+
+/** Whether the run would change the job's results. */
+export const changesResults = ({ items, hasUnknownItems, changesItems }: Forecast): boolean =>
+  items.length > 0 || hasUnknownItems || changesItems;
 
 const UNKNOWN_OUTPUT = hash('sha256', 'not computed yet');
 const NO_CONCLUSION: Conclusion = {
@@ -55,15 +66,17 @@ export class ForecastResults implements UpstreamResults {
   /** Null if the job has never run. */
   private readonly present: UpstreamResults | null;
   private readonly coming: ReadonlyMap<string, UpstreamRow[]>;
+  private readonly unfinished: readonly string[];
 
   constructor(
     job: EarlierJob,
     present: UpstreamResults | null,
-    { items }: Forecast,
+    { items, unfinished }: Forecast,
     keyedBy: 'name' | 'origin',
   ) {
     this.job = job;
     this.present = present;
+    this.unfinished = unfinished;
     this.coming = groupBy(items.map(rowOf), (row) => row[keyedBy]);
   }
 
@@ -89,7 +102,10 @@ export class ForecastResults implements UpstreamResults {
     const names = new Set([...this.coming.values()].flat().map(({ name }) => name));
     return {
       read,
-      problems: problems.filter(({ kind }) => kind !== 'unfinished'),
+      problems: [
+        ...problems.filter(({ kind }) => kind !== 'unfinished'),
+        ...this.unfinished.map((text) => problem('unfinished', text)),
+      ],
       missing: missing.filter(({ name }) => !names.has(name)),
     };
   }

@@ -42,12 +42,6 @@ export interface ResultGroup<M = MatchedResults> extends NamedItem {
 export type StepItem = FoundInput &
   NamedItem & {
     readonly origin: string;
-    /**
-     * Computes the `id` that the item would have with other column values, so that corrections.ts
-     * can recognize an item that has changed only in its values. Absent if the item inherits no
-     * columns from upstream.
-     */
-    readonly idWith?: (values: Parameters) => string;
   };
 
 /**

@@ -5,7 +5,12 @@
 import { printable } from '../../base/strings/words.ts';
 import { collectDoubts } from '../../runner/changes/rules/doubts.ts';
 import type { Doubts } from '../../runner/changes/rules/rerun-decision.ts';
-import { purposeText, warningsOfDoubts, type PlanWarning } from '../../runner/plan/advice.ts';
+import {
+  purposeText,
+  warningsOfDoubts,
+  type PlanWarning,
+  type Suggestion,
+} from '../../runner/plan/advice.ts';
 import { buildPlanNotices } from '../../runner/plan/notices.ts';
 import { mayHaveChanges } from '../../runner/plan/plan.ts';
 import { hasReason } from '../../runner/plan/reasons.ts';
@@ -14,6 +19,7 @@ import { isAnyMasterAlive, readLosses } from '../reader/states/job-facts.ts';
 import { SuggestedCommands } from '../reader/states/suggested-commands.ts';
 import type { NamedJob } from './earlier-states.ts';
 import { createReaderForRun, itemPlanIn, unreadableText, type JobPlan } from './job-plan.ts';
+import { THIS_STEP } from './problems.ts';
 
 export interface PlanMessage {
   /**
@@ -26,9 +32,9 @@ export interface PlanMessage {
   readonly remedies: readonly string[];
   /** What the step that the message concerns would call it in its own run (`NoticeFields`). */
   readonly subject?: string;
+  /** Whether the remedies concern an earlier step, so that the later ones must run afterwards. */
+  readonly affectsLaterSteps?: true;
 }
-
-const RERUN_LATER_STEPS_ADVICE = 'then run the later steps again in order, with --rerun changed';
 
 const messageWithoutRemedy = (kind: PlanMessage['kind'], text: string): PlanMessage => ({
   kind,
@@ -128,7 +134,31 @@ const doubtMessages = ({ job, name }: JobPlan, doubts: Doubts, prefix = ''): Pla
     ),
   }));
 
-const messagesOfEarlier = async (plan: JobPlan): Promise<PlanMessage[]> => {
+/** Returns the plans in dependency order, without duplicates. */
+const inStepOrder = (plans: readonly JobPlan[]): JobPlan[] => [
+  ...new Set(plans.flatMap((plan) => [...inStepOrder(plan.earlier), plan])),
+];
+
+const updateOf = (name: string): Suggestion => ({
+  purpose: 'rerun',
+  label: `then, to update ${name}`,
+  options: ['--rerun', 'changed'],
+});
+
+/** The commands for those of `steps` that come after `plan`. */
+const laterStepLines = (plan: JobPlan, steps: readonly JobPlan[]): string[] =>
+  steps
+    .filter(({ earlier }) => inStepOrder(earlier).includes(plan))
+    .map(({ job, name }) => {
+      const update = updateOf(name);
+      return `${update.label}: ${new SuggestedCommands(job, name).commandFor(update)}`;
+    });
+
+/** `steps` are the plans of the whole pipeline, in order. */
+const messagesOfEarlier = async (
+  plan: JobPlan,
+  steps: readonly JobPlan[],
+): Promise<PlanMessage[]> => {
   const { name, facts } = plan;
   const hasMessages = (await ownMessages(plan, true)).length > 0;
   const messages = hasMessages ? await ownMessages(await withStoredLosses(plan), true) : [];
@@ -139,7 +169,8 @@ const messagesOfEarlier = async (plan: JobPlan): Promise<PlanMessage[]> => {
       kind: 'outdated',
       subject,
       text: `in ${step}, ${text}`,
-      remedies: [...remedies, RERUN_LATER_STEPS_ADVICE],
+      remedies: [...remedies, ...laterStepLines(plan, steps)],
+      affectsLaterSteps: true,
     })),
     ...plan.unreadable.map((text) => messageWithoutRemedy('outdated', text)),
     ...doubtMessages(plan, { doubted, unlisted: [], gone: [] }, `in ${step}, `),
@@ -147,16 +178,15 @@ const messagesOfEarlier = async (plan: JobPlan): Promise<PlanMessage[]> => {
   ];
 };
 
-/** Returns the plans in dependency order, without duplicates. */
-const inStepOrder = (plans: readonly JobPlan[]): JobPlan[] => [
-  ...new Set(plans.flatMap((plan) => [...inStepOrder(plan.earlier), plan])),
-];
-
-const messagesOfSteps = async (plans: readonly JobPlan[]): Promise<PlanMessage[]> =>
-  (await Promise.all(inStepOrder(plans).map(messagesOfEarlier))).flat();
+const messagesOfSteps = async (last: JobPlan): Promise<PlanMessage[]> => {
+  const steps = inStepOrder([last]);
+  return (
+    await Promise.all(steps.slice(0, -1).map((plan) => messagesOfEarlier(plan, steps)))
+  ).flat();
+};
 
 export const messagesOfPlan = async (plan: JobPlan): Promise<PlanMessage[]> => [
-  ...(await messagesOfSteps(plan.earlier)),
+  ...(await messagesOfSteps(plan)),
   ...plan.unreadable.map((text) => messageWithoutRemedy('outdated', text)),
   ...(await ownMessages(plan, false)),
   ...doubtMessages(plan, collectDoubts(plan.facts.states, plan.facts.verdicts)),
@@ -173,12 +203,14 @@ export const warningsOfEarlierSteps = async (jobs: readonly NamedJob[]): Promise
     const plans: (JobPlan | null)[] = [];
     for (const job of jobs) plans.push(await reader.readEarlier(job));
     const warnings: PlanWarning[] = [];
-    for (const plan of inStepOrder(plans.filter((each) => each !== null)))
-      for (const message of await messagesOfEarlier(plan)) {
-        const { text, remedies, subject = text } = message;
+    const steps = inStepOrder(plans.filter((each) => each !== null));
+    for (const plan of steps)
+      for (const message of await messagesOfEarlier(plan, steps)) {
+        const { text, remedies, subject = text, affectsLaterSteps } = message;
         warnings.push({
           text: printable(text),
           remedies,
+          ...(affectsLaterSteps && { suggestions: [updateOf(THIS_STEP)] }),
           subject,
           earlierStep: plan.job.directory.root,
         });

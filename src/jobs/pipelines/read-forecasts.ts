@@ -1,10 +1,11 @@
 /** Predicts what the upstream jobs of a step would compute, from their plans and their dry runs. */
 import { onFailure } from '../../base/errors/expected-failures.ts';
+import { plural } from '../../base/strings/words.ts';
 import type { ItemScope } from '../../runner/ledger/rules/scope.ts';
-import { planItem } from '../../runner/plan/plan.ts';
+import { countUnrepresented, planItem } from '../../runner/plan/plan.ts';
 import { visitCurrent } from '../reader/states/current-items.ts';
 import type { ComingItem } from './earlier-preview.ts';
-import { currentPreviewOf, type Forecast } from './forecast.ts';
+import { changesResults, currentPreviewOf, type Forecast } from './forecast.ts';
 import { createReaderForRun, type JobPlan } from './job-plan.ts';
 import { jobsOf, type EarlierJob, type ResolvedStep } from './step.ts';
 
@@ -24,7 +25,7 @@ const dueItemsIn = async ({ job, facts }: JobPlan): Promise<ComingItem[]> => {
   return items;
 };
 
-/** Returns the forecasts of the upstream jobs that are new or would change. */
+/** Returns the forecasts of the upstream jobs that are new, would change or would stay unfinished. */
 export const readForecasts = async (
   step: ResolvedStep,
   scope: ItemScope | undefined,
@@ -40,13 +41,18 @@ export const readForecasts = async (
       ({ name }) => named?.has(name) !== false,
     );
     const all = [...due, ...(preview?.items ?? [])];
+    const leftOut =
+      preview?.leftOut ??
+      (plan && named ? countUnrepresented(plan.facts, ({ name }) => !named.has(name ?? '')) : 0);
+    const own = `--only would leave ${plural(leftOut, 'item')} of ${job.name} without a result`;
     const forecast = {
+      unfinished: [...(preview?.earlierUnfinished ?? []), ...(leftOut > 0 ? [own] : [])],
       items: [...new Map(all.map((item) => [item.origin, item])).values()],
       hasUnknownItems: preview?.hasUnknownItems ?? job.isNew === true,
       changesItems:
         preview?.changesItems ?? (scope === undefined && plan?.whyOtherItems !== undefined),
     };
-    if (job.isNew || forecast.items.length > 0 || forecast.hasUnknownItems || forecast.changesItems)
+    if (job.isNew || changesResults(forecast) || forecast.unfinished.length > 0)
       forecasts.set(job, forecast);
   }
   return forecasts;

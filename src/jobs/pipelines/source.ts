@@ -38,6 +38,7 @@ import {
 } from './shared/versions.ts';
 import { allEntries } from './step-inputs.ts';
 import { jobsOf, type EarlierJob, type OwnDirectories, type ResolvedStep } from './step.ts';
+import { changesResults, type Forecast } from './forecast.ts';
 import { readForecasts } from './read-forecasts.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
 import { findUsedColumns, type StepCommand } from './used-columns.ts';
@@ -115,7 +116,7 @@ const previewOf = async ({
   directory,
   problems = [],
   versions,
-  forecasts = new Map(),
+  forecasts = new Map<EarlierJob, Forecast>(),
   dependents,
 }: StepState): Promise<StepPreview> => {
   const last = step.shared.length > 0 ? await readLastRecord(directory) : null;
@@ -126,10 +127,20 @@ const previewOf = async ({
     );
     return before?.version?.digest !== now?.version?.digest;
   });
+  // The items that `--only` leaves out upstream hold up only a step that needs every result.
+  const leftOut = step.from.flatMap((job) => forecasts.get(job)?.unfinished ?? []);
+  const describe = ({ text }: Problem): string | [] => {
+    if (!leftOut.includes(text)) return text;
+    return step.gathers ? `nothing would be gathered, because ${text}` : [];
+  };
+  const changing = [...forecasts].filter(
+    ([job, forecast]) => job.isNew || changesResults(forecast),
+  );
   return {
-    problems: problems.map(({ text }) => text),
+    problems: problems.flatMap(describe),
+    unfinished: problems.filter(({ kind }) => kind === 'unfinished').map(({ text }) => text),
     changed: changed.map(({ name, given }) => `${given} (${describeWithOption(name)})`),
-    awaited: Array.from(forecasts, ([job, { hasUnknownItems }]) => {
+    awaited: changing.map(([job, { hasUnknownItems }]) => {
       const isShared = !step.from.includes(job);
       return {
         name: job.name,

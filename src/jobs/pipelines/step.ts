@@ -43,6 +43,11 @@ export interface StepOptions extends Grouping {
    * yet. Returns what the dry run of the job in this coordination directory has found.
    */
   readonly previewOf?: ((directory: string) => EarlierPreview | null) | undefined;
+  /**
+   * Set in a dry run. A missing `--with` path stands for a new step only if a dry run has recently
+   * previewed a job with that output directory.
+   */
+  readonly wasPreviewed?: ((output: string) => boolean) | undefined;
 }
 
 /**
@@ -230,15 +235,17 @@ const mayBecomeJob = async (path: string): Promise<boolean> => {
 const openShared = async (
   { name, given }: Pick<Shared, 'name' | 'given'>,
   own: OwnDirectories,
-  allowsNew: boolean,
+  wasPreviewed: StepOptions['wasPreviewed'],
 ): Promise<Shared> => {
   const option = isUnnamed(name) ? `--with ${given}` : `--with ${name}=${given}`;
   requireUtf8RealPath('--with', given);
   const path = resolve(given);
   if (isWithin(own.output, path) || isWithin(own.directory, path))
     refuseUsage(`${option}: this job writes to that path, but a job cannot read its own results`);
-  if (allowsNew && !isUnnamed(name) && !existsNow(path))
-    return { name, given, path, job: newJobAt(given) };
+  if (wasPreviewed !== undefined && !isUnnamed(name) && (await mayBecomeJob(path))) {
+    const job = newJobAt(given);
+    if (wasPreviewed(job.output)) return { name, given, path, job };
+  }
   for (
     let waitedMs = 0;
     waitedMs < START_TIMEOUT_MS && (await mayBecomeJob(path));
@@ -278,7 +285,7 @@ const openShared = async (
  * paths of the step's own directories. Throws E_USAGE and E_EARLIER_GONE.
  */
 export const openStep = async (
-  options: StepOptions,
+  { wasPreviewed, ...options }: StepOptions,
   own: OwnDirectories,
 ): Promise<ResolvedStep> => {
   const allowsNew = options.previewOf !== undefined;
@@ -293,7 +300,7 @@ export const openStep = async (
     from.push(job);
   }
   const shared: Shared[] = [];
-  for (const each of options.shared ?? []) shared.push(await openShared(each, own, allowsNew));
+  for (const each of options.shared ?? []) shared.push(await openShared(each, own, wasPreviewed));
   return { ...options, from, shared };
 };
 

@@ -19,8 +19,14 @@ import {
   type PreviewOptions,
 } from '../../host/inputs/preview.ts';
 import { countInScope, isInScope, type ItemScope } from '../../runner/ledger/rules/scope.ts';
+import { AFTER_ABANDONED_RERUN } from '../../runner/plan/advice.ts';
 import { buildPlanNotices, type PlanNotice } from '../../runner/plan/notices.ts';
-import { planItem, rerunDecisionOf, type PlanFacts } from '../../runner/plan/plan.ts';
+import {
+  countUnrepresented,
+  planItem,
+  rerunDecisionOf,
+  type PlanFacts,
+} from '../../runner/plan/plan.ts';
 import { reasonsText } from '../../runner/plan/reasons.ts';
 import { findPredecessors } from '../../runner/plan/versions.ts';
 import { withAwaitedSteps, type EarlierStep } from './awaited-steps.ts';
@@ -98,6 +104,8 @@ export interface Names {
 export interface RunPreview extends Preview {
   /** Why the upstream steps are incomplete. */
   readonly earlierProblems?: readonly string[];
+  /** Why the upstream steps would remain unfinished, even if this step does not need all results. */
+  readonly earlierUnfinished?: readonly string[];
   /** The upstream steps that would have to run first. */
   readonly earlierSteps?: readonly EarlierStep[];
   /** Omitted if the output directory holds no job yet. */
@@ -109,6 +117,8 @@ export interface RunPreview extends Preview {
     readonly failed: Names;
     /** The number of done items that `--only` excludes although they are not up to date. */
     readonly excluded: number;
+    /** The number of items that `--only` would leave without any result. */
+    readonly leftOut: number;
     /** Whether the run would leave out items of the previous run. */
     readonly dropsItems: boolean;
     /**
@@ -379,7 +389,7 @@ const warnOfAbandonedRerun = async (job: EvaluatedJob): Promise<void> => {
   const { ports, epoch, states, judgement } = job;
   const revision = await findAbandonedRevision(ports, epoch, judgement.revisions);
   const text = revision === null ? null : countUnreplacedResults(states, revision).text;
-  if (text !== null) ports.log.warn({}, text);
+  if (text !== null) ports.log.warn({ ...AFTER_ABANDONED_RERUN }, text);
 };
 
 /**
@@ -510,6 +520,7 @@ const previewInJob = async (
       counts: countsOf(states),
       isSameSelection: !previousSelection.isIncomplete && hasSameItems && hasSameRefusalStatus,
       restoresResults,
+      leftOut: scope ? countUnrepresented(facts, (state) => !isInScope(scope, state)) : 0,
       dropsItems: items < previousSelection.items,
       ...summary,
       timeMarks,
@@ -551,5 +562,9 @@ export const previewHost = async (
     : previewInJob(stored, { inputs, options, host }, count, visit));
   const step = await inputs.step?.previewed();
   if (step === undefined) return found;
-  return { ...withAwaitedSteps(found, step.awaited, open, count), earlierProblems: step.problems };
+  return {
+    ...withAwaitedSteps(found, step.awaited, open, count),
+    earlierProblems: step.problems,
+    earlierUnfinished: step.unfinished,
+  };
 };

@@ -36,14 +36,25 @@ export interface DependenciesContext {
    * abandoned, so that it can stop waiting.
    */
   readonly conflictOf?: (lease: Lease, isOver: () => boolean) => FindConflict;
+  /** Whether any revision has `--makes` paths, so that there may be backups to protect. */
+  readonly hadDeclaredPaths?: () => boolean;
   /** Resolves when it is known which results are outdated, or when the signal is aborted. */
   readonly beforeScan?: (signal: AbortSignal) => Promise<void>;
 }
 
+const RERUN_AFTERWARDS = {
+  purpose: 'rerun',
+  label: 'to rerun the items that used an older one, after this run',
+  options: ['--rerun', 'changed'],
+} as const;
+
 export interface RecorderContext {
   readonly clock: Pick<Clock, 'now' | 'sleep'>;
   readonly corpus: Pick<InputPort, 'hasChanged'>;
-  readonly warn?: (text: string) => void;
+  readonly warn?: (
+    text: string,
+    fields?: { readonly suggestions: (typeof RERUN_AFTERWARDS)[] },
+  ) => void;
 }
 
 /**
@@ -168,8 +179,8 @@ export class DependencyRecorder {
       if ((baseline?.sha256 ?? sha256) === sha256 || this.reportedPrograms.has(name)) continue;
       this.reportedPrograms.add(name);
       this.context.warn?.(
-        `${name} changed during the run, so results were computed from different versions of it; ` +
-          'after this run, use --rerun changed to rerun the items that used an older version',
+        `${name} changed during the run, so results were computed from different versions of it`,
+        { suggestions: [RERUN_AFTERWARDS] },
       );
     }
     return differingPrograms;

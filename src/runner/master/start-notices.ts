@@ -11,6 +11,7 @@ import {
   countUnreplacedResults,
   markReported,
 } from '../ledger/selection/abandoned-rerun.ts';
+import { AFTER_ABANDONED_RERUN } from '../plan/advice.ts';
 import { DESPITE_QUIET } from '../../base/ports/log.ts';
 
 export class StartNotices {
@@ -61,7 +62,8 @@ export class StartNotices {
     if (revision === null) return;
     await ledger.catchUp();
     const unreplaced = countUnreplacedResults(ledger.states(), revision);
-    if (unreplaced.text !== null) ports.log.warn(DESPITE_QUIET, unreplaced.text);
+    if (unreplaced.text !== null)
+      ports.log.warn({ ...DESPITE_QUIET, ...AFTER_ABANDONED_RERUN }, unreplaced.text);
     await markReported(ports, view.epoch, revision, unreplaced);
   }
 

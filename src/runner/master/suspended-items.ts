@@ -6,7 +6,7 @@ import { DESPITE_QUIET, type Log } from '../../base/ports/log.ts';
 import type { Lease } from '../../base/records/items/item.ts';
 import { outageDurationText } from '../../base/strings/outage-text.ts';
 import { listFirstNames } from '../../base/strings/words.ts';
-import { shellLine } from '../../base/template/expansion.ts';
+import { forcedRerun } from '../plan/advice.ts';
 
 export class SuspendedItems {
   private readonly names = new Set<string>();
@@ -26,9 +26,8 @@ export class SuspendedItems {
         ? `the command for ${listFirstNames(names)} was suspended for ${duration}`
         : `the commands for ${listFirstNames(names)} were suspended for up to ${duration}`;
     log.warn(
-      DESPITE_QUIET,
-      `${subject}. A program with a time limit of its own may have given up early; if so, ` +
-        `repeat the run with --rerun all ${shellLine(names.map((name) => `--only=${name}`))}`,
+      { ...DESPITE_QUIET, suggestions: [forcedRerun('if so', names)] },
+      `${subject}. A program with a time limit of its own may have given up early`,
     );
   }
 }

@@ -4,7 +4,7 @@
  */
 import { describeDoubts } from '../changes/rules/doubts.ts';
 import type { Doubts } from '../changes/rules/rerun-decision.ts';
-import type { Advice, PlanNotice } from './notices.ts';
+import { adviceNaming, type Advice, type PlanNotice } from './notices.ts';
 import { hasReason } from './reasons.ts';
 
 /** Advice with the words that introduce its command, such as "to keep them". */
@@ -30,11 +30,10 @@ export interface PlanWarning extends NoticeFields {
 /** Formats the purpose of the advice, such as "to keep them" or "to rerun the first 20". */
 export const purposeText = ({ purpose, first }: Advice, count: number): string => {
   if (first !== undefined)
-    return purpose === 'rerun'
-      ? `to rerun the first ${first} (as many as fit in one command; omit --only to rerun ` +
-          'everything that has changed)'
-      : `to ${purpose} the first ${first} (as many as fit in one command; the rest are ` +
-          'listed afterwards)';
+    return (
+      `to ${purpose} the first ${first} (as many as fit in one command; the rest are ` +
+      'listed afterwards)'
+    );
   return `to ${purpose} ${count === 1 ? 'it' : 'them'}`;
 };
 
@@ -53,17 +52,29 @@ export const warningsOfRun = (notices: readonly PlanNotice[], isRunning: boolean
     return { text, subject, suggestions };
   });
 
-const RERUN_DOUBTED: Suggestion = {
-  purpose: 'rerun',
-  label: 'if you made the change yourself',
-  options: ['--rerun', 'all'],
+/**
+ * Suggests running items again although they count as up to date: the named ones, or else all.
+ * `others` are further options for that run.
+ */
+export const forcedRerun = (
+  label: string,
+  names: readonly string[] = [],
+  others: readonly string[] = [],
+): Suggestion => {
+  const advice = adviceNaming(names, 'rerun', [...others, '--rerun', 'all']);
+  const part = advice.first === undefined ? '' : ` (for the first ${advice.first})`;
+  return { ...advice, label: label + part };
+};
+
+export const AFTER_ABANDONED_RERUN: NoticeFields = {
+  suggestions: [forcedRerun('to run every item again')],
 };
 
 export const warningsOfDoubts = (doubts: Doubts): PlanWarning[] => [
   ...describeDoubts({ doubted: doubts.doubted, unlisted: [], gone: [] }).map((text) => ({
     text,
     subject: text,
-    suggestions: [RERUN_DOUBTED],
+    suggestions: [forcedRerun('if you made the change yourself')],
   })),
   ...describeDoubts({ ...doubts, doubted: [] }).map((text) => ({ text, subject: text })),
 ];

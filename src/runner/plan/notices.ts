@@ -142,12 +142,17 @@ export const countedResults = (count: number, state: ItemPlan['state']): string 
 
 const nameOf = ({ item, name }: PlannedItem): string => name || item.slice(0, 12);
 
+/** Names the first few items with their reasons, such as "ann, bob (ref has changed)". */
+export const describeItems = (items: readonly { name: string; reason: string }[]): string =>
+  items.every(({ reason }) => reason === items[0]?.reason)
+    ? `${listFirstNames(items.map(({ name }) => name))} (${items[0]?.reason})`
+    : listFirstNames(items.map(({ name, reason }) => `${name} (${reason})`));
+
 const describeGroup = (group: Group): Pick<PlanNotice, 'text' | 'subject'> => {
   const [{ plan }] = group;
-  const common = reasonsText(plan.reasons);
-  const items = group.every((each) => reasonsText(each.plan.reasons) === common)
-    ? `${listFirstNames(group.map(nameOf))} (${common})`
-    : listFirstNames(group.map((each) => `${nameOf(each)} (${reasonsText(each.plan.reasons)})`));
+  const items = describeItems(
+    group.map((each) => ({ name: nameOf(each), reason: reasonsText(each.plan.reasons) })),
+  );
   const before = plan.reasons.find(({ kind }) => kind === 'command')?.before;
   const command =
     before === undefined
@@ -157,16 +162,19 @@ const describeGroup = (group: Group): Pick<PlanNotice, 'text' | 'subject'> => {
   return { text, subject: items };
 };
 
-/** Builds advice that adds `--only NAME` to `options` for as many of the group's items as fit. */
-const adviceWithOnly = (
-  group: Group,
+export const onlyOption = (name: string): string[] =>
+  name.startsWith('-') ? [`--only=${name}`] : ['--only', name];
+
+/** Builds advice that adds `--only NAME` to `options` for as many of the names as fit. */
+export const adviceNaming = (
+  names: readonly string[],
   purpose: Advice['purpose'],
   options: readonly string[],
 ): Advice => {
   const named = [...options];
   let characters = 0;
-  for (const [at, name] of group.map(nameOf).entries()) {
-    const words = name.startsWith('-') ? [`--only=${name}`] : ['--only', name];
+  for (const [at, name] of names.entries()) {
+    const words = onlyOption(name);
     characters += shellLine(words).length + 1;
     if (at > 0 && characters > NAMES_CHARACTERS_MAX) return { purpose, options: named, first: at };
     named.push(...words);
@@ -196,7 +204,7 @@ const adviceFor = (
     // unknown until a run lists the inputs.
     if (isExact || !mayNameItems || hasReason(reasons, 'renamed'))
       return { purpose: 'rerun', options };
-    return adviceWithOnly(group, 'rerun', ['--rerun', 'changed']);
+    return adviceNaming(group.map(nameOf), 'rerun', ['--rerun', 'changed']);
   };
   const buildKeepAdvice = (): Advice => {
     // By default, the advice names each item with `--only`. It may use a short form instead,
@@ -205,7 +213,7 @@ const adviceFor = (
     // - If all inputs were examined, it is used as soon as there are more than a few names.
     // - If new inputs may have been missed, it is used only if the names do not fit in one command.
     // - If changed inputs may have been missed, it is never used.
-    const byName = adviceWithOnly(group, 'keep', ['--touch']);
+    const byName = adviceNaming(group.map(nameOf), 'keep', ['--touch']);
     const hasExaminedAll = unseen === undefined || hasReason(reasons, 'columns');
     const isTooLong = hasExaminedAll ? group.length > NAMES_SHOWN : byName.first !== undefined;
     if (isTooLong && unseen !== 'changed-inputs') {

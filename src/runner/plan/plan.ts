@@ -209,6 +209,23 @@ export const wasStarted = ({
   losses = 0,
 }: ItemState): boolean => phase !== 'pending' || attempts + interruptions + losses > 0;
 
+/**
+ * Counts the waiting items that `--only` excludes, and for which later steps have no previous result
+ * to use instead [P-370].
+ */
+export const countUnrepresented = (
+  { states, predecessors }: PlanFacts,
+  isExcluded: (state: ItemState) => boolean,
+): number => {
+  let count = 0;
+  for (const { pending, items } of states)
+    for (const item of pending) {
+      const state = items.get(item) as ItemState;
+      if (isExcluded(state) && (!predecessors.has(item) || wasStarted(state))) count += 1;
+    }
+  return count;
+};
+
 /** Plans an unfinished item that is a new version of an input that already has a result. */
 const planOfSuccessor = (
   state: ItemState,

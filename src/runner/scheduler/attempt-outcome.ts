@@ -6,7 +6,7 @@
  * A stage is the attempt's private directory. It holds {out}, and any stdout or stderr that is too
  * long to store inline.
  */
-import type { NoticeFields } from '../plan/advice.ts';
+import { forcedRerun, type NoticeFields } from '../plan/advice.ts';
 import { hasSpooledOutput, type CommittableAttempt, type CommitPath } from '../commit/commit.ts';
 import { FlockstepError, NO_SPACE_ERRNOS, boundedText } from '../../base/errors/errors.ts';
 import type { FailureCause, Interruption } from '../../base/records/items/item.ts';
@@ -149,7 +149,11 @@ export class AttemptOutcome {
       else if (found.made.length > 0) {
         result = { ...result, versions: { ...result.versions, made: found.made } };
         const { text, rerun } = found.notice ?? {};
-        this.warnOnce('leftover', text, rerun && { suggestions: [{ purpose: 'rerun', ...rerun }] });
+        this.warnOnce(
+          'leftover',
+          text,
+          rerun && { suggestions: [forcedRerun(rerun.label, rerun.names, rerun.others)] },
+        );
       }
     }
     const isStopped = reason !== null && decodeAttemptFailure(reason) === 'stopped';

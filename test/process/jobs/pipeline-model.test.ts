@@ -367,7 +367,8 @@ class Pipeline {
       outputs.set(step, made);
       shell.remove('ran');
       const status = made.size === whole[step] ? 0 : trouble?.kind === 'fail' ? 1 : 75;
-      const isExact = !this.isDisturbed && excused.length === 0;
+      // A dry run assumes that an unfinished earlier step is completed first.
+      const isExact = !this.isDisturbed && excused.length === 0 && status !== 75;
       await this.execute(step, status, made.size, isExact ? due.length : null);
       const ran = shell.lines('ran');
       const commandOf = ({ name, text }: Input): string => `${step} ${name} ${text}`;

@@ -64,3 +64,12 @@ test('a deleted submit directory is not misreported as a missing program', async
     /removed does not exist/,
   );
 });
+
+test('resume after submit --only takes no batch job, and prints the command for the other items', (context) => {
+  const { run, lines } = setUp(context);
+  run(`set -e; flockstep submit --rerun changed --only ann --output a -- echo ::: ann bob
+    begin $(cut -d"|" -f1 queue); flockstep wait a; cp queue before
+    flockstep resume a >said 2>&1`);
+  assert.deepEqual(lines('queue'), lines('before'));
+  assert.match(lines('said').join('\n'), /remaining items: flockstep submit --output a -- echo/);
+});

@@ -94,3 +94,22 @@ test('job files follow the umask but are never world-writable', { skip }, (conte
   assert.equal(lstatSync(closed.output).mode & 0o777, 0o700);
   assert.deepEqual(withBits(closed.output, 0o077), []);
 });
+
+test(
+  'an unreadable stored file is not called lost, and no rerun is advised',
+  { skip },
+  (context) => {
+    const fixture = makeFixture(context, 0);
+    const asColleague = (...words: string[]) => say(fixture, asUser, String(COLLEAGUE), ...words);
+    say(fixture, CLI, 'run', '--output', 'out', '--', 'sh', '-c', 'echo {} >{out}/f', ':::', 'ann');
+    execFileSync('sh', ['-c', 'chmod -R a+rwX .; find out/files -type f -exec chmod 0 {} +'], {
+      cwd: fixture.path,
+    });
+    for (const line of ['results out --export named', 'verify out --contents']) {
+      const { status, stderr } = asColleague(...line.split(' '));
+      assert.notEqual(status, 0, line);
+      assert.match(stderr, /permissions/);
+      assert.doesNotMatch(stderr, /--rerun|lost/);
+    }
+  },
+);

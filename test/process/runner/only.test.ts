@@ -75,8 +75,14 @@ test('P-324: items outside --only do not run or affect the exit status', async (
   shell.write('ok-ann');
   assert.deepEqual(await run(0, '--retry-failed --only ann'), ['ann']);
   assert.deepEqual(await run(1, '--rerun all --only b* --only #1 --masters 2'), ['ann', 'bob']);
-  assert.match((await shell.expect(1, 'why')).stdout, /without\s--only/);
-  assert.match((await shell.expect(75, 'wait')).stderr, /without --only/);
+  assert.match(
+    (await shell.expect(1, 'why')).stdout,
+    /to run the remaining and the failed items: flockstep run --retry-failed/,
+  );
+  assert.match(
+    (await shell.expect(75, 'wait')).stderr,
+    /flockstep run --retry-failed --masters 2 --each-line/,
+  );
   assert.deepEqual(await run(1, '--quiet'), ['new']);
 });
 

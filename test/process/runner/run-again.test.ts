@@ -17,7 +17,7 @@ test('a changed command is reported, and finished items are rerun only with --re
   const left = await runToEnd(fixture, echo('NEW'));
   const reported = left.words.split('\n').filter((line) => line.includes('command has changed'));
   assert.equal(reported.length, 1, left.words);
-  assert.match(reported[0] ?? '', /3 results are outdated.*echo OLD.*--rerun changed/);
+  assert.match(left.words, /3 results are outdated.*echo OLD.*\n.*flockstep run --rerun changed/);
   const mixed = { '0.txt': 'OLD\n', '1.txt': 'OLD\n', '2.txt': 'OLD\n', 'new.txt': 'NEW\n' };
   assert.deepEqual(printedIn(fixture.output), mixed);
   assert.deepEqual([left.status, left.report.attempts], [0, 1]);

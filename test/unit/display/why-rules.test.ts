@@ -368,11 +368,11 @@ test('after exit status 70, flockstep why prints the cause before the suggested 
   assert.match(textsOf({ ...BROKEN_LOCK, abort: stop }), /\nRun the same command again/);
 });
 
-test('flockstep why suggests rerunning without --touch if --touch left items unfinished', () => {
+test('flockstep why says that --touch left items unfinished', () => {
   const abort = { rank: 0, code: 'E_INTERRUPTED', text: 'stopped after --touch with 2 items left' };
   assert.match(
     textsOf({ masters: FAILED, abort }),
-    /\nTo run the remaining items, repeat the command without --touch\.$/,
+    /\nRun the items that --touch left unfinished\.$/,
   );
 });
 

@@ -18,6 +18,7 @@ import {
   printNotice,
   printWarning,
 } from '../../terminal/output.ts';
+import { printNextCommands } from '../../run/step.ts';
 import { countsText, WaitProgress } from './wait-progress.ts';
 
 /** Warns about outdated and lost results, which the counts include under "done". */
@@ -66,5 +67,6 @@ export const wait = async (parsed: Parsed): Promise<number> => {
       await printMessage(`${line}\n`);
   }
   if (error !== null) await printMessage(errorText(error));
+  if (exitCode !== 0) await printNextCommands(dir);
   return exitCode;
 };

@@ -13,7 +13,12 @@ import {
   messageOf,
 } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
-import { hangingRecord, buildWhyRecord, formatWhy } from '../../../display/text/why-record.ts';
+import {
+  hangingRecord,
+  buildWhyRecord,
+  formatWhy,
+  whyWithCommands,
+} from '../../../display/text/why-record.ts';
 import { assertValid } from '../../../base/records/envelope.ts';
 import { WHY, type Why } from '../../../base/records/generated/why.ts';
 import { processState } from '../../../host/process/process-table.ts';
@@ -27,6 +32,7 @@ import type { JobReader } from '../../../jobs/reader/open.ts';
 import { readRanks } from '../../../jobs/reader/mpi-ranks.ts';
 import type { MpiRanks } from '../../../base/records/generated/mpi-ranks.ts';
 import { gatherFacts } from '../../../jobs/reader/why/facts.ts';
+import { readNextCommands } from '../../../jobs/pipelines/next-commands.ts';
 import { readEarlierSteps } from '../../../jobs/pipelines/overview.ts';
 import { whyWithSteps } from '../../../display/text/steps.ts';
 import { excludeHostAdviceOf } from '../../../jobs/batch/systems/known.ts';
@@ -76,7 +82,8 @@ const diagnose = async (parsed: Parsed, announceStage: (what: string) => void): 
   record = whyWithAllocations(record, allocations, excludeHostAdviceOf);
   record = whyWithQueued(record, await readQueuedFacts(directory));
   announceStage("reading the directories of the pipeline's earlier steps");
-  return whyWithSteps(record, await readEarlierSteps(directory), allocations);
+  record = whyWithSteps(record, await readEarlierSteps(directory), allocations);
+  return isRunning ? record : whyWithCommands(record, await readNextCommands(directory));
 };
 
 /** Runs the diagnosis in the child process, and reports to the parent on standard output. */

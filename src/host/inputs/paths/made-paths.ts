@@ -172,11 +172,11 @@ const describeLeftovers = async (
   const isForeign = preparation.isForeign(path);
   // A user's file probably concerns just this item. The job's own old output is likely to affect
   // every item.
-  const rerun = ['--rerun', 'all', ...(isForeign && name ? [`--only=${name}`] : [])];
+  const rerun = { names: isForeign && name ? [name] : [], others: [] };
   const cleaning = (condition: string): LeftoverNotice['rerun'] =>
     mayClean
-      ? { label: condition, options: ['--clean', ...rerun] }
-      : { label: `${condition}, move it aside and run`, options: rerun };
+      ? { ...rerun, label: condition, others: ['--clean'] }
+      : { ...rerun, label: `${condition}, move it aside and run` };
   const unchanged = filesExcept(before.listing ?? new Map(), []).filter(([below, status]) => {
     const now = after.listing?.get(below);
     return now !== undefined && changeBetween(status, now) === 'none' && !isBackupCopy(below);
@@ -190,7 +190,7 @@ const describeLeftovers = async (
     return isForeign
       ? {
           text: `${text}. To exclude your own files, limit --makes to what the command writes`,
-          rerun: { label: 'if you edited them while the command was running', options: rerun },
+          rerun: { ...rerun, label: 'if you edited them while the command was running' },
         }
       : { text, rerun: cleaning('if the path holds old output') };
   }

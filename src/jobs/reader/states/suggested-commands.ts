@@ -94,7 +94,8 @@ export class SuggestedCommands {
 
   /** Returns a shell command or, if none can be given, a description of what to run. */
   commandFor(advice: Advice): string {
-    if (this.isPythonJob) return this.scriptText('changed');
+    if (this.isPythonJob)
+      return this.scriptText(advice.options.includes('--retry-failed') ? 'failed' : 'changed');
     return this.buildShellCommand(advice, COMMAND_CHARACTERS_MAX) ?? repeatText(advice);
   }
 

@@ -94,6 +94,7 @@ class ScopeSearch {
     return {
       identities,
       exact: identitiesOf(matches.flatMap(({ items, isGlob }) => (isGlob ? [] : items))),
+      isEverything: this.only.includes('*'),
       upstream: this.namesIn(upstream),
       hasRefused: named.some(({ isRefused }) => isRefused),
       digest,

@@ -30,8 +30,7 @@ import { readEarlierSteps, problemsOfResults } from '../../../jobs/pipelines/ove
 import { statusWithSteps } from '../../../display/text/steps.ts';
 import { upstreamErrorOf, describeRefusedInput } from '../../../jobs/pipelines/problems.ts';
 import { isJobActive, readActivity } from '../../../jobs/pipelines/activity.ts';
-import { decodeFinalMessage } from '../../../base/records/items/item.ts';
-import { readMasterNotes } from '../../../jobs/reader/why/logs.ts';
+import { restrictionOfLastRun } from '../../../jobs/pipelines/next-commands.ts';
 import { resumeText } from '../../../display/text/why.ts';
 
 const POLL_MS = 500;
@@ -97,22 +96,15 @@ const outcomeOfJob = ({ state, items, abort, epoch, group }: Status): WaitOutcom
 };
 
 /**
- * If the last run used `--only` or `--touch`, advises running without that option. The default
+ * If the last run used `--only` or `--touch`, says so instead of giving advice. The default
  * advice, to repeat the command, would leave the same items unfinished.
  */
 const withResumeAdvice = (
   error: FlockstepError | null,
   job: JobReader | null,
 ): FlockstepError | null => {
-  const root = job?.view.members[0];
-  if (error?.code !== 'E_INTERRUPTED' || job === null || root === undefined) return error;
-  const notes = readMasterNotes(
-    { root: job.directory.root, epoch: job.view.epoch },
-    root.incarnation,
-  );
-  const { restriction } = decodeFinalMessage(
-    notes.findLast(({ kind }) => kind === 'ended')?.text ?? '',
-  );
+  if (error?.code !== 'E_INTERRUPTED' || job === null) return error;
+  const restriction = restrictionOfLastRun(job);
   if (restriction === null) return error;
   return new FlockstepError(error.code, error.message, {
     details: { remedy: resumeText(restriction) },

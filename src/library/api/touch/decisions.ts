@@ -4,7 +4,7 @@
  * Nothing is modified here, so a dry run reaches the same decisions.
  */
 import { resolve } from 'node:path';
-import type { ListedValues } from '../../../base/ports/inputs.ts';
+import type { FoundInput, ListedValues } from '../../../base/ports/inputs.ts';
 import type { AttemptResult, ItemState, MadePath } from '../../../base/records/items/item.ts';
 import type { Result } from '../../../base/records/result.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
@@ -30,6 +30,7 @@ import {
   reasonsText,
   type Reason,
 } from '../../../runner/plan/reasons.ts';
+import { hasOtherUpstreamOutput } from './same-script.ts';
 import type { EvaluatedJob } from '../preview.ts';
 import type { OwnDirectories } from '../../../jobs/pipelines/step.ts';
 
@@ -55,9 +56,15 @@ export interface TouchAction {
   };
 }
 
+/** How to deal with an item that was left alone: name it exactly, or run it with this `--rerun`. */
+export type LeaveRemedy = 'name' | 'changed' | 'all';
+
 interface LeaveDecision {
   readonly action: 'leave';
   readonly reason: string;
+  /** The result could be accepted, but that would keep an earlier step's change from reaching it. */
+  readonly passesChangeOn?: true;
+  readonly remedy?: LeaveRemedy;
 }
 
 const NO_MAKES_PATH_TEXT =
@@ -65,10 +72,19 @@ const NO_MAKES_PATH_TEXT =
   'output to accept';
 
 const UNCHANGED_FAILURE_TEXT =
-  'it failed, and its --makes output may be what the failed attempt left; ' +
-  'to adopt that, pass its exact name to --only';
+  'it failed, and its --makes output may be what the failed attempt left';
 
-const leave = (reason: string): LeaveDecision => ({ action: 'leave', reason });
+const leave = (reason: string, remedy?: LeaveRemedy): LeaveDecision => ({
+  action: 'leave',
+  reason,
+  ...(remedy && { remedy }),
+});
+
+interface Naming {
+  readonly input: FoundInput;
+  readonly isNamedExactly: boolean;
+  readonly followsEarlierStep: boolean;
+}
 
 type PlannedJob = EvaluatedJob & { readonly facts: PlanFacts };
 
@@ -112,13 +128,14 @@ export class TouchDecisions {
 
   /**
    * Decides what to do with one item. Returns null if its result is up to date, or if `gc` removed
-   * its files. `isNamedExactly` is true if `--only` names the item without a wildcard.
+   * its files. `isNamedExactly` is true if `--only` names the item without a wildcard, and
+   * `followsEarlierStep` if its names were meant for an earlier step (same-script.ts).
    */
   async decide(
     item: string,
     state: ItemState,
     values: ListedValues,
-    isNamedExactly: boolean,
+    { input, isNamedExactly, followsEarlierStep }: Naming,
   ): Promise<TouchAction | LeaveDecision | null> {
     const { job, areNamed } = this;
     if (job === null) return this.adopt(item, values, false);
@@ -128,20 +145,24 @@ export class TouchDecisions {
     // an item that was named with `--only`.
     const allows = (remedy: 'touch' | 'adopt'): boolean =>
       remedies.includes(remedy) || (areNamed && remedies.includes(`${remedy}-only`));
-    if (allows('touch')) return this.accept({ item, state, values }, reasons, job);
+    if (allows('touch')) {
+      const predecessor = followsEarlierStep ? job.facts.predecessors.get(item) : undefined;
+      if (predecessor && (predecessor.hasOtherWith || hasOtherUpstreamOutput(input, predecessor)))
+        return { ...leave(reasonsText(reasons)), passesChangeOn: true };
+      return this.accept({ item, state, values }, reasons, job);
+    }
     if (allows('adopt')) {
       const decision = await this.adopt(item, values, plannedState === 'failed');
       if (decision.action === 'leave' || plannedState !== 'failed' || isNamedExactly)
         return decision;
-      return (await this.wasRepaired(state, decision)) ? decision : leave(UNCHANGED_FAILURE_TEXT);
+      return (await this.wasRepaired(state, decision))
+        ? decision
+        : leave(UNCHANGED_FAILURE_TEXT, 'name');
     }
-    const hint = remedies.includes('touch-only')
-      ? '; --touch keeps the old result for a changed input only if you name the item with ' +
-        '--only'
-      : '';
     if (plannedState === 'failed')
       return leave((state.cancelled ? CANCELLED_BY_USER : FAILED).text);
-    return leave(hasReason(reasons, 'new') ? NO_MAKES_PATH_TEXT : reasonsText(reasons) + hint);
+    if (hasReason(reasons, 'new')) return leave(NO_MAKES_PATH_TEXT);
+    return leave(reasonsText(reasons), remedies.includes('touch-only') ? 'name' : undefined);
   }
 
   /**
@@ -202,10 +223,7 @@ export class TouchDecisions {
     const result =
       predecessor?.result ?? (await (this.attempts ??= this.readAttempts(job))).get(item);
     if (result === undefined)
-      return leave(
-        'the stored result is incomplete and cannot be accepted; run the item again with ' +
-          '--rerun changed',
-      );
+      return leave('the stored result is incomplete and cannot be accepted', 'changed');
     this.results ??= new ResultRecords(this.output);
     const attempt = { epoch: job.epoch, item, token: state.grants };
     const record =
@@ -216,8 +234,8 @@ export class TouchDecisions {
     const loss = state.record === '' ? null : this.losses.checkRecord(record);
     if (loss !== null)
       return leave(
-        `the stored result is no longer intact (${loss.reason}); ` +
-          `run the item again with --rerun ${loss.state === 'freed' ? 'all' : 'changed'}`,
+        `the stored result is no longer intact (${loss.reason})`,
+        loss.state === 'freed' ? 'all' : 'changed',
       );
     const { content = own.item, parameters } = predecessor ? own.state : result;
     const values = { ...own.values, id: content, ...(parameters && { parameters }) };

@@ -16,7 +16,8 @@ import type { HostOptions } from '../../options/host-options.ts';
 import { directoriesOf } from '../host.ts';
 import { listInCopy } from '../listed-copy.ts';
 import { evaluateJob, planFactsOf, type EvaluatedJob } from '../preview.ts';
-import { TouchDecisions } from './decisions.ts';
+import { TouchDecisions, type LeaveRemedy } from './decisions.ts';
+import { ScriptCorrections } from './same-script.ts';
 import { createTouchStore, type TouchStore } from './store.ts';
 import { forEachConcurrently } from '../../../base/async/concurrency.ts';
 
@@ -45,8 +46,10 @@ export class Touch {
   readonly items: TouchedItem[] = [];
   /** The inputs that were rejected, each with the reason. */
   readonly refused: { readonly name: string; readonly text: string }[] = [];
-  /** The accepted items that the change in an earlier step's output will now never reach. */
-  readonly shielded: string[] = [];
+  /** The items that were left to run, so that a correction in an earlier step reaches them. */
+  readonly passedOn: Pick<TouchedItem, 'name' | 'reason'>[] = [];
+  /** The names of the items that were left alone, by what the user can do about them. */
+  readonly remedies: Readonly<Record<LeaveRemedy, string[]>> = { name: [], changed: [], all: [] };
   /** True once every input has been dealt with. */
   isComplete = false;
   private readonly host: HostOptions;
@@ -82,13 +85,10 @@ export class Touch {
           this.host,
           this.options,
         );
-        await this.touchAll(
-          job,
-          selector,
-          corpus,
-          createTouchStore(job, ports, listed),
-          control.drain,
-        );
+        await this.touchAll(job, selector, corpus, createTouchStore(job, ports, listed), {
+          isDryRun: false,
+          signal: control.drain,
+        });
       },
     };
     return [
@@ -107,7 +107,7 @@ export class Touch {
       (await evaluateJob({ ports: stored.ports, epoch: stored.job.epoch, states }, host, options));
     for (const input of copy.inputs) this.inputs.push(input);
     this.refused.push(...copy.refused);
-    await this.touchAll(job, selector, corpus, async () => null);
+    await this.touchAll(job, selector, corpus, async () => null, { isDryRun: true });
   }
 
   private async touchAll(
@@ -115,7 +115,7 @@ export class Touch {
     selector: Selector,
     corpus: InputPort,
     store: TouchStore,
-    signal?: AbortSignal,
+    { isDryRun, signal }: { readonly isDryRun: boolean; readonly signal?: AbortSignal | undefined },
   ): Promise<void> {
     const decisions = new TouchDecisions(
       job && { ...job, facts: await planFactsOf(job) },
@@ -123,6 +123,9 @@ export class Touch {
       directoriesOf(this.host),
     );
     const { seen } = this;
+    const { scope } = this.options;
+    const corrections = new ScriptCorrections(directoriesOf(this.host).directory, scope, isDryRun);
+    const followsEarlierStep = await corrections.begin();
     const decided: (TouchedItem | undefined)[] = [];
     await forEachConcurrently(this.inputs.entries(), ITEMS_AT_ONCE, async ([at, input]) => {
       const item = selector.itemOf(newItemOf(input));
@@ -131,25 +134,22 @@ export class Touch {
         signal?.aborted === true ||
         state === undefined ||
         values === undefined ||
-        !isInScope(this.options.scope, item) ||
+        !isInScope(scope, item) ||
         seen.has(item.item)
       )
         return;
       seen.add(item.item);
-      const decision = await decisions.decide(
-        item.item,
-        state,
-        values,
-        isNamedExactly(this.options.scope, item),
-      );
+      const naming = { input, isNamedExactly: isNamedExactly(scope, item), followsEarlierStep };
+      const decision = await decisions.decide(item.item, state, values, naming);
       if (decision === null) return;
+      if (decision.action === 'accept-edit' || decision.action === 'adopt')
+        await corrections.note();
       const reasonForLeaving =
         decision.action === 'leave' ? decision.reason : await store(item, state, decision);
       const name = input.name ?? item.item;
-      const isOfOldInput =
-        decision.action !== 'leave' && decision.earlier?.isOfPredecessor === true;
-      const isNamedInStep = item.from !== undefined && isNamedExactly(this.options.scope, item);
-      if (reasonForLeaving === null && isOfOldInput && isNamedInStep) this.shielded.push(name);
+      if (decision.action === 'leave' && decision.passesChangeOn)
+        this.passedOn.push({ name, reason: decision.reason });
+      if (decision.action === 'leave' && decision.remedy) this.remedies[decision.remedy].push(name);
       decided[at] =
         reasonForLeaving === null
           ? { name, action: decision.action, reason: decision.reason }

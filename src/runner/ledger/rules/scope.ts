@@ -15,6 +15,8 @@ export interface ItemScope {
   readonly identities: ReadonlySet<string>;
   /** The identities that were named without a wildcard. */
   readonly exact?: ReadonlySet<string>;
+  /** Whether one of the names is `*`. */
+  readonly isEverything?: boolean;
   /**
    * For each upstream job, by its coordination directory, the names of the items that are named or
    * depend on named ones.

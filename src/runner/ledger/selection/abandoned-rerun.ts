@@ -70,8 +70,7 @@ export const countUnreplacedResults = (
     }
   const text =
     `the last --rerun all did not finish, so this run keeps ` +
-    `${plural(count, 'result')} from before that rerun; ` +
-    'to run every item again, pass --rerun all';
+    `${plural(count, 'result')} from before that rerun`;
   return { count, hasUnselected, text: count > reported ? text : null };
 };
 
