@@ -174,6 +174,8 @@ export const layout = {
     `epochs/${epoch}/made/${key.slice(0, 2)}/${key}.json`,
   /** Records the `--makes` paths at which the user's own files have been backed up. */
   savedPaths: (epoch: string): SharedPath => `epochs/${epoch}/made/saved`,
+  /** Notes of the `--makes` paths next to which each item has permanent backups. */
+  backedUpPaths: (epoch: string): SharedPath => `epochs/${epoch}/made/kept`,
   /** The records that list a pipeline step's upstream jobs (jobs/reader/step-record.ts). */
   steps: (epoch: string): SharedPath => `epochs/${epoch}/steps`,
   step: (epoch: string, selection: number): SharedPath => `epochs/${epoch}/steps/${selection}`,

@@ -56,6 +56,7 @@ import {
   possibleInputPathsOf,
   type DeclaredOutputs,
   type OutputPlan,
+  holdFormerBackups,
 } from './paths/declared-outputs.ts';
 import { OutputRecords } from './paths/output-records.ts';
 import type { CommandValues } from '../../base/template/expansion.ts';
@@ -305,7 +306,8 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     conflictOf?: FindConflict,
     control?: AttemptControl,
   ): Promise<PreparedPaths | null> {
-    if (this.settings.outputs === undefined) return { findMade: async () => ({ made: [] }) };
+    if (this.settings.outputs === undefined)
+      return holdFormerBackups(attempt, this.outputRecords, [], control);
     return this.settings.outputs.prepare(attempt, this.outputRecords, conflictOf, control);
   }
 

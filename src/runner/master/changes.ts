@@ -125,6 +125,8 @@ export class Changes {
         programs: () => this.revision().revisions.at(-1)?.programs ?? [],
         mark: (kind) => markDependencies(ports, view.epoch, kind),
         conflictOf: (lease, isOver) => this.conflictOf(lease, isOver),
+        hadDeclaredPaths: () =>
+          this.revision().revisions.some(({ declared }) => declared !== undefined),
         ...(awaitsSetup && { beforeScan: (signal: AbortSignal) => this.reloadAfterSetup(signal) }),
       }
     );

@@ -107,7 +107,7 @@ export class AttemptStart {
     if (prepared === null) return this.cancelStart(worker, lease, out !== null);
     const input = { ...found, ...prepared };
     const { findDamage, edited } = laidOut && 'findDamage' in laidOut ? laidOut : {};
-    const { findMade, recordEnd } = prepared && 'findMade' in prepared ? prepared : {};
+    const { findMade, recordEnd } = prepared && !('refusal' in prepared) ? prepared : {};
     this.parts.contents.prefetch(this.parts.queue.leases.slice(0, pool.size));
     // A command must not start if this master may have been evicted, and so lost the lease. Any
     // file call can hang for long enough to cause that, so `awaitMayStart` runs both before and
@@ -150,8 +150,8 @@ export class AttemptStart {
   }
 
   /**
-   * Prepares the item's `--makes` paths for the command. Resolves to undefined without `--makes`,
-   * and to null if the command is not going to start.
+   * Prepares the item's `--makes` paths for the command. Resolves to undefined if the job has never had
+   * any, and to null if the command is not going to start.
    */
   private async prepareDeclared(
     lease: Lease,
@@ -159,7 +159,8 @@ export class AttemptStart {
     { isOver, isWanted }: Readonly<Record<'isOver' | 'isWanted', () => boolean>>,
   ): Promise<PreparedPaths | null | undefined> {
     const { corpus, options, dependencies, awaitMayStart, warn } = this.context;
-    if (options.makes === undefined) return undefined;
+    if (options.makes === undefined && dependencies?.hadDeclaredPaths?.() !== true)
+      return undefined;
     // If command starts are staggered, wait for this lease's turn before preparing the paths, so
     // that the old output stays in place until the command is about to run.
     const { turns } = this.parts.slots;
@@ -182,7 +183,8 @@ export class AttemptStart {
       },
     );
     if (prepared && 'notice' in prepared) this.parts.outcome.warnOnce('replaced', prepared.notice);
-    if (isTakeover && prepared) this.parts.outcome.warnOnce('takeover', takeoverWarning(lease));
+    if (isTakeover && prepared && options.makes)
+      this.parts.outcome.warnOnce('takeover', takeoverWarning(lease));
     return prepared;
   }
 

@@ -29,11 +29,12 @@ const editSamples = (shell: Shell, text: string): void => {
 const runSteps = async (
   shell: Shell,
   options = '',
+  steps: readonly (readonly [string, string, ...string[]])[] = STEPS,
 ): Promise<{ ran: string[]; said: string; printed: string[] }> => {
   shell.remove('ran');
   let said = '';
   const printed: string[] = [];
-  for (const [step, ...command] of STEPS) {
+  for (const [step, ...command] of steps) {
     const line = `run${options} --quiet --rerun changed ${step}`;
     const { stdout, stderr } = await shell.expect(0, line, ...command);
     said += stderr;
@@ -99,18 +100,110 @@ test('--touch --only * makes a copied project up to date, even if the shell expa
   assert.deepEqual([ran, said], [[], '']);
 });
 
-test('--touch --only warns if it keeps a correction from reaching a later step', async (context) => {
+const CORRECTABLE = [
+  ['--output one --table sheet.csv --name {sample} --makes out/{sample}', 'echo 1 >out/{sample}'],
+  ['--output two --from one', 'echo {dose} $(cat out/{sample})'],
+  ['--output all --from two --gather --export final', 'cat {}/*/stdout'],
+] as const;
+
+test('--touch --only, given to every step, passes a correction on and accepts a changed column', async (context) => {
   const shell = new Shell(context);
-  const first = ['--output one --makes out/{}', 'echo 1 >out/{}', ':::', 'ann'] as const;
-  const second = ['--output two --from one', 'cat out/{1}'] as const;
-  const run = async (options: string, [step, ...command]: readonly [string, ...string[]]) =>
-    (await shell.expect(0, `run --quiet${options} ${step}`, command[0], ...command.slice(1)))
-      .stderr;
-  await run('', first);
-  await run('', second);
+  const run = async (options = ''): Promise<string> =>
+    (await runSteps(shell, options, CORRECTABLE)).said;
+  shell.write('sheet.csv', 'sample,dose\nann,5\nbob,6\n');
+  await run();
   shell.write('out/ann', '99\n');
-  await run(' --touch --only ann', first);
-  assert.match(await run(' --touch --only ann', second), /does not reach it/);
+  for (const _ of ['once', 'again'])
+    assert.match(await run(' --touch --only ann'), /in two, 1 result is outdated: ann/);
+  await run();
+  assert.deepEqual(shell.lines('final/all/stdout'), ['5 99', '6 1']);
+
+  shell.write('sheet.csv', 'sample,dose\nann,5.0\nbob,6\n');
+  assert.doesNotMatch(await run(' --touch --only ann'), /in two/);
+  await run();
+  assert.deepEqual(shell.lines('final/all/stdout'), ['5 99', '6 1']);
+
+  shell.write('out/bob', '77\n');
+  await run(' --touch --only bob');
+  await runSteps(shell, ' --touch --only bob', [CORRECTABLE[1]]);
+  await run();
+  assert.deepEqual(shell.lines('final/all/stdout'), ['5 99', '6 1'], 'the step alone keeps it');
+});
+
+test('--dry-run --only promises a gather only if the other samples have results', async (context) => {
+  const shell = newProject(context);
+  const preview = async (name: string): Promise<number[]> =>
+    (await runSteps(shell, ` --dry-run --json --only ${name}`)).printed.map(
+      (text) => (JSON.parse(text) as { toRun: number }).toRun,
+    );
+  assert.deepEqual(await preview('genome'), [1, 2, 2, 1], 'every sample depends on the genome');
+  await runSteps(shell);
+  editSamples(shell, 'edited');
+  assert.deepEqual(await preview('ann'), [0, 1, 1, 1]);
+  shell.write('samples.csv', 'sample,reads\nann,ann.fq\nbob,bob.fq\ncarl,bob.fq\n');
+  const { said, printed } = await runSteps(shell, ' --dry-run --only ann');
+  assert.equal(printed.at(-1), '');
+  assert.equal(said.match(/--only would leave 1 item of aligned without a result/g)?.length, 1);
+  assert.match(said, /would run: ann: it depends on aligned/, 'reasons are shown despite --quiet');
+});
+
+test('a dry run refuses a --with path that is neither there nor a previewed step', async (context) => {
+  const shell = newProject(context);
+  await runSteps(shell, ' --dry-run', [STEPS[0]]);
+  await shell.expect(0, 'run --dry-run --output b --with ref=index', 'ls {ref}', ':::', 'a');
+  await shell.expect(2, 'run --dry-run --output b --with ref=indx', 'ls {ref}', ':::', 'a');
+});
+
+test('run, wait and why print the commands that complete a pipeline', async (context) => {
+  const shell = new Shell(context);
+  const first = ['--max-attempts 1 --output one', 'test -e {}', ':::', 'ann', 'bob'] as const;
+  const [options, ...command] = first;
+  shell.write('ann');
+  const failed = await shell.expect(1, `run ${options}`, ...command);
+  assert.match(failed.stderr, /^run them again: +flockstep run --retry-failed .* ::: ann bob$/m);
+  const later = await shell.expect(1, 'run --output two --from one', 'true');
+  const commands =
+    /^ {2}to retry the failed items of one: flockstep run --retry-failed .*\n {2}then, to update this step: flockstep run .*--output two/m;
+  assert.match(later.stderr, commands);
+  assert.match((await shell.expect(1, 'wait two')).stderr, commands);
+  assert.match((await shell.expect(1, 'why two')).stdout, commands);
+
+  await shell.expect(
+    0,
+    'run --rerun changed --only ann --output part',
+    'true',
+    ':::',
+    'ann',
+    'bob',
+  );
+  const rest = /^ {2}to run the remaining items: flockstep run --output part -- /m;
+  assert.match((await shell.expect(75, 'wait part')).stderr, rest);
+  assert.match((await shell.expect(1, 'why part')).stdout, rest);
+});
+
+test('a command that removes its directory spares the backups of paths that it no longer declares', async (context) => {
+  const shell = new Shell(context);
+  const run = (makes: string): Promise<unknown> =>
+    shell.expect(
+      0,
+      `run --rerun all${makes}`,
+      'rm -rf runs/{}; mkdir -p runs/{}/deep; echo 1 | tee runs/{}/fit >runs/{}/deep/fit',
+      ':::',
+      'ann',
+    );
+  await run(' --makes runs/{}/fit');
+  shell.write('runs/ann/fit', 'corrected\n');
+  for (const makes of [' --makes runs/{}/fit', ' --makes runs/{}/deep/fit', '']) {
+    await run(makes);
+    assert.deepEqual(shell.lines('runs/ann/fit.yours'), ['corrected'], makes);
+  }
+  shell.remove('runs/ann/fit.yours');
+  await run('');
+  assert.deepEqual(readdirSync(`${shell.path}/runs/ann`).toSorted(), ['deep', 'fit']);
+  assert.deepEqual(
+    readdirSync(shell.path).filter((name) => name.startsWith('.flockstep-')),
+    [],
+  );
 });
 
 test('a retry that rewrites its partial output is not accused of appending', async (context) => {

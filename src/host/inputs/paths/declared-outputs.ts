@@ -61,6 +61,35 @@ const describeFailure =
 
 const refused = (why: string): Refusal => ({ refusal: NOT_RUN + escapeRawBytes(why) });
 
+const warnerOf =
+  (control?: AttemptControl) =>
+  (text: string): void =>
+    control?.warn(printable(escapeRawBytes(text)));
+
+/** Holds the item's backups outside the paths that it declares now (former-backups.ts). */
+export const holdFormerBackups = (
+  { name }: Pick<CommandValues, 'name'>,
+  { formerBackups }: OutputRecords,
+  declared: readonly string[],
+  control?: AttemptControl,
+): Promise<Refusal | { readonly recordEnd: () => Promise<void> }> =>
+  formerBackups.hold(name ?? '', declared, warnerOf(control)).then(
+    (recordEnd) => ({ recordEnd }),
+    (error: unknown) =>
+      refused(describeFailure('cannot protect the backups of', name ?? '')(error)),
+  );
+
+const noteBackups = async (
+  { name }: CommandValues,
+  old: OldOutput,
+  { earlierBackups, formerBackups }: OutputRecords,
+): Promise<void> => {
+  const mayHaveBackups =
+    undeletableFilesIn(old).length > 0 ||
+    (!old.isNew && (await earlierBackups.listed(old.path)).length > 0);
+  if (mayHaveBackups) await formerBackups.note(name ?? '', old.path);
+};
+
 export class DeclaredOutputs {
   private readonly pathsOf: DeclaredPaths;
   private readonly values = new PathValues();
@@ -110,11 +139,19 @@ export class DeclaredOutputs {
     const expansion = await this.values.lookUp(() => this.expand(item));
     if ('refusal' in expansion) return expansion;
     const { paths, outputs, notice, isRetry } = examined;
-    const warn = (text: string): void => control.warn(printable(escapeRawBytes(text)));
-    const attemptOptions = { ...control, warn, records, cleans: this.cleans };
+    const former = await holdFormerBackups(
+      item,
+      records,
+      outputs.map(({ path }) => path),
+      control,
+    );
+    if ('refusal' in former) return former;
+    const attemptOptions = { ...control, warn: warnerOf(control), records, cleans: this.cleans };
     const attempts: OutputAttempt[] = [];
     const recordEnd = async (): Promise<void> => {
       await Promise.all(attempts.map((attempt) => attempt.end()));
+      await former.recordEnd();
+      for (const old of outputs) await noteBackups(item, old, records).catch(ignoreFailure);
     };
     const giveUp = async (why?: string): Promise<Refusal | null> => {
       await recordEnd();

@@ -25,6 +25,7 @@ import { closeWith, isGone, openWith, readWholeFile } from '../../fs/read.ts';
 import { temporaryName } from '../../fs/user-files.ts';
 import { SavedPaths } from '../saved-paths.ts';
 import { EarlierBackups } from './earlier-backups.ts';
+import { FormerBackups } from './former-backups.ts';
 import { cachedStat, freshStat } from './statuses.ts';
 
 const WRITE_FLAGS =
@@ -80,6 +81,7 @@ export class OutputRecords {
   /** Tracks the paths that have temporary backups (saved-files.ts). */
   readonly saved: SavedPaths;
   readonly earlierBackups = new EarlierBackups();
+  readonly formerBackups: FormerBackups;
   private readonly directory: string;
   private readonly epoch: string;
   /**
@@ -96,6 +98,11 @@ export class OutputRecords {
     this.directory = directory;
     this.epoch = epoch;
     this.saved = new SavedPaths(`${directory}/${layout.savedPaths(epoch)}`);
+    this.formerBackups = new FormerBackups(
+      `${directory}/${layout.backedUpPaths(epoch)}`,
+      this.saved,
+      this.earlierBackups,
+    );
   }
 
   /** Returns a key for the path within this job, which stays the same if the project is moved. */
