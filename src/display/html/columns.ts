@@ -30,7 +30,7 @@ export interface EarlierAttempt {
  */
 export interface ReportFacts extends Pick<
   ReportData,
-  'madeAt' | 'place' | 'state' | 'commands' | 'machines' | 'proof' | 'coverage' | 'bugs'
+  'madeAt' | 'place' | 'state' | 'resume' | 'commands' | 'machines' | 'proof' | 'coverage' | 'bugs'
 > {
   /** Iterated twice, so that the results need not be held in memory. */
   readonly results: Iterable<ItemResult>;

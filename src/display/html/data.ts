@@ -102,6 +102,8 @@ export interface ReportData {
   /** Output directory. */
   readonly place: string;
   readonly state: ReportJobState;
+  /** The command that resumes a stopped job. */
+  readonly resume?: string;
   readonly items: ItemColumns;
   /**
    * Maps an item's index to the argument that identifies it to `flockstep logs`. Present only for

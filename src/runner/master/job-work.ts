@@ -354,6 +354,7 @@ export class JobWork {
       emit: control.onEvent,
       markRefused: (text) => markRefused(directory, view.epoch, this.parts.run.selection, text),
       markSuspension: () => directory.makeDirectory(capabilityMark('suspended-attempts')),
+      onTakeover: (lease) => membership.lateWrites.noteTakeover(lease),
       onSuspendedResult: (...result) => membership.suspendedItems.add(...result),
       attempts: control.attempts,
       onScanned: control.touch?.note,

@@ -15,10 +15,10 @@ import type { CommandResult } from '../../base/ports/workers.ts';
 import { inputOf, type ItemInput } from '../../base/records/items/item-input.ts';
 import type { AttemptResult, Lease } from '../../base/records/items/item.ts';
 import { listFirstNames } from '../../base/strings/words.ts';
-import { shellLine } from '../../base/template/expansion.ts';
 import { visitFinishedItems } from '../ledger/finished-items.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
+import { forcedRerun, type NoticeFields } from '../plan/advice.ts';
 import { overlapWith, type DroppedCommand } from './rules/late-writes.ts';
 
 const POLL_MS = 2_000;
@@ -40,15 +40,21 @@ interface Suspect extends DroppedCommand {
 
 const keyOf = ({ item, token }: LeaseId): string => `${item} ${token}`;
 
-const nameOf = ({ input }: Suspect): string => input.name ?? input.item.slice(0, 12);
+const nameOfItem = ({ item, name }: Pick<NewItem, 'item' | 'name'>): string =>
+  name ?? item.slice(0, 12);
 
-const rerunAdvice = (suspects: readonly Suspect[]): string =>
-  'To be safe, repeat the run with --rerun all ' +
-  shellLine(suspects.map((suspect) => `--only=${nameOf(suspect)}`));
+const nameOf = ({ input }: Suspect): string => nameOfItem(input);
+
+const withRerun = (label: string, names: readonly string[]): NoticeFields => ({
+  ...DESPITE_QUIET,
+  suggestions: [forcedRerun(label, names)],
+});
 
 export class LateWrites {
   private readonly ports: Ports;
   private readonly suspects = new Map<string, Suspect>();
+  /** The names of the items that this master has taken over from others. */
+  private readonly takenOver = new Set<string>();
   /** Until when the last heartbeat rules out an eviction, if this host's clock keeps running. */
   private lastHeartbeat = { safeUntilMs: Number.POSITIVE_INFINITY, limitsPermit: false };
 
@@ -133,16 +139,34 @@ export class LateWrites {
     }
   }
 
-  /** Call this if the master exits before it has checked the items. */
-  warnOfUnchecked(): void {
+  /** Neither a permit nor a new inode stops a daemon from opening a path again [P-352]. */
+  noteTakeover(lease: Lease): void {
+    if (this.takenOver.size === 0)
+      this.ports.log.warn(
+        DESPITE_QUIET,
+        `taking over ${nameOfItem(lease)} from a master that died or stopped responding; if its ` +
+          'commands have started work elsewhere, as `docker run` and `ssh` do, end that work now',
+      );
+    this.takenOver.add(nameOfItem(lease));
+  }
+
+  /** Names the items that this master has taken over, or has not had time to check. */
+  warnAtExit(): void {
     if (this.isPending) this.warnOfDoubt([...this.suspects.values()]);
+    if (this.takenOver.size === 0) return;
+    const names = [...this.takenOver];
+    this.ports.log.warn(
+      withRerun('if so, end that work and run', names),
+      `the output of ${listFirstNames(names)} may mix two attempts, if the lost master's commands ` +
+        'went on working after the takeover',
+    );
   }
 
   private warnOfDoubt(suspects: readonly Suspect[]): void {
     this.ports.log.warn(
-      DESPITE_QUIET,
+      withRerun('to be safe', suspects.map(nameOf)),
       `the output of ${listFirstNames(suspects.map(nameOf))} may mix two attempts, because this ` +
-        `master's command may have written to it after a takeover. ${rerunAdvice(suspects)}`,
+        "master's command may have written to it after a takeover",
     );
   }
 
@@ -175,10 +199,10 @@ export class LateWrites {
     const neededKill = result?.signal === 'SIGKILL' || result?.leftoversKilled === true;
     if (wasKnown && (result === null || neededKill || result.exitStatus === 255))
       this.ports.log.warn(
-        DESPITE_QUIET,
+        withRerun('once that has ended', [nameOf(suspect)]),
         `the output of ${nameOf(suspect)} may mix two attempts: its dropped command may not have ` +
           'passed TERM on, so work that it started elsewhere, such as a container, may still be ' +
-          `running. ${rerunAdvice([suspect])}, once that has ended`,
+          'running',
       );
   }
 

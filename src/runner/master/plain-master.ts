@@ -84,7 +84,7 @@ export const runPlainMaster = (
     clusterKey: keyFingerprint(ports.calls.clusterKey),
   }).finally(() => {
     timeLimit.dispose();
-    lateWrites.warnOfUnchecked();
+    lateWrites.warnAtExit();
     suspendedItems.warn(ports.log);
   });
 };

@@ -225,7 +225,7 @@ export class AttemptOutcome {
    * - `leftover`: a notice from inspecting those paths after the command.
    */
   warnOnce(
-    subject: 'overrun' | 'leftover' | 'replaced' | 'takeover',
+    subject: 'overrun' | 'leftover' | 'replaced',
     text: string | undefined,
     fields?: NoticeFields,
   ): void {

@@ -28,12 +28,6 @@ import { onFailure } from '../../base/errors/expected-failures.ts';
  */
 const TURN_POLL_MS = 250;
 
-/** Neither a permit nor a new inode stops such work from opening the path again [P-352]. */
-const takeoverWarning = ({ name, item }: Lease): string =>
-  `taking over ${name ?? item.slice(0, 12)} from a master that died or stopped responding. If its ` +
-  'command is still at work, as one started by `docker run` or `ssh` can be, the --makes paths of ' +
-  "that master's items may mix two attempts; end that work, and rerun those items";
-
 /** The parts of the scheduler (work.ts) that starting an attempt needs. */
 interface Parts {
   readonly admission: ResourceAdmission | null;
@@ -183,8 +177,7 @@ export class AttemptStart {
       },
     );
     if (prepared && 'notice' in prepared) this.parts.outcome.warnOnce('replaced', prepared.notice);
-    if (isTakeover && prepared && options.makes)
-      this.parts.outcome.warnOnce('takeover', takeoverWarning(lease));
+    if (isTakeover && prepared && options.makes) this.context.onTakeover?.(lease);
     return prepared;
   }
 

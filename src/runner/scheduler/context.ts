@@ -37,6 +37,8 @@ export interface WorkContext {
   readonly markRefused?: (text: string) => Promise<void>;
   /** Creates the marker that must exist before a result with `suspendedMs` is stored. */
   readonly markSuspension?: () => Promise<void>;
+  /** Called before an attempt at `--makes` paths whose previous attempt was lost with its master. */
+  readonly onTakeover?: (lease: Lease) => void;
   /** Called when a result with `suspendedMs` has been published. */
   readonly onSuspendedResult?: (lease: Lease, suspendedMs: number) => void;
   /**

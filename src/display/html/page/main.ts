@@ -40,8 +40,7 @@ const header = (data: ReportData, totals: Totals): HTMLElement[] => {
     finished: '',
     queued: 'The job is waiting for its nodes. ',
     running: 'The job is still running: the charts omit commands that have not finished. ',
-    stopped:
-      'No master was running when this report was written; rerun the original command to resume the job. ',
+    stopped: 'No master was running when this report was written. ',
     unknown:
       "Masters are not shown, because the job's coordination records are no longer " +
       'available. ',
@@ -54,6 +53,9 @@ const header = (data: ReportData, totals: Totals): HTMLElement[] => {
       { class: 'quiet' },
       `${began}${notes[state]}Report generated ${momentText(madeAt)} (${zoneText(madeAt)}).`,
     ),
+    ...(data.resume === undefined
+      ? []
+      : [el('p', {}, 'To resume the job: ', el('code', {}, data.resume))]),
     el(
       'dl',
       { class: 'figures' },

@@ -23,6 +23,7 @@ import type { ListOptions } from '../../../jobs/reader/results/job-listing.ts';
 import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
 import { withProgress } from '../../../base/async/reading-progress.ts';
 import { recordsOf } from '../../../jobs/reader/records.ts';
+import { SuggestedCommands } from '../../../jobs/reader/states/suggested-commands.ts';
 import { readState, type JobState } from '../../../jobs/reader/state.ts';
 import { listingWithPlan } from '../../../library/api/planned-listing.ts';
 import { outdatedTexts } from '../../../library/api/status/outdated.ts';
@@ -121,9 +122,13 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
   const { commands, ...records } = recordsOf(job.directory, job.view.epoch);
   const { campaign } = state;
   const found = campaign && { campaign, ...(await readBugs(job, options.output)) };
+  const reportState = queuedState ?? REPORT_STATE_BY_PHASE[state.phase];
   return {
     ...common,
-    state: queuedState ?? REPORT_STATE_BY_PHASE[state.phase],
+    state: reportState,
+    ...(reportState === 'stopped' && {
+      resume: new SuggestedCommands(job, null).commandFor({ purpose: 'rerun', options: [] }),
+    }),
     events: (endedAt) => collectJobEvents({ ...records, losses }, endedAt),
     commands,
     machines: groupMachines(records.views, records.evidence),
