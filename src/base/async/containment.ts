@@ -7,6 +7,7 @@
  * ordinary error into a message to its peers, which would otherwise see only a timeout.
  */
 import { boundedText, errnoOf, FlockstepError, isProgrammingError } from '../errors/errors.ts';
+import { lockFailure, type FailureKind } from '../errors/failure-kinds.ts';
 import type { Clock } from '../ports/clock.ts';
 import { BEGAN_LATE, NOT_RETURNED } from '../records/timeout-texts.ts';
 import { ignoreFailure, callForeign } from '../errors/expected-failures.ts';
@@ -87,7 +88,13 @@ const sleepInTwoParts = async (clock: Clock, ms: number, signal: AbortSignal): P
  * a hang. `onLateError` receives the error of an operation that fails after the deadline.
  */
 export const boundedBy =
-  (clock: Clock, untilMs: number, fairMs = 0, onLateError = ignoreFailure): Bounded =>
+  (
+    clock: Clock,
+    untilMs: number,
+    fairMs = 0,
+    onLateError = ignoreFailure,
+    hangKind: FailureKind = 'file-call-hung',
+  ): Bounded =>
   async (what, operation, cleanUpLateResult) => {
     const hadEnoughTime = clock.now() + fairMs <= untilMs;
     const running = operation();
@@ -103,7 +110,10 @@ export const boundedBy =
       const winner = await Promise.race([running, expiry]);
       if (winner !== EXPIRED) return winner as Awaited<typeof running>;
       running.then(cleanUpLateResult).catch(onLateError);
-      throw new FlockstepError('E_LOCK', operationTimeoutMessage(what, hadEnoughTime));
+      throw lockFailure(
+        hadEnoughTime ? hangKind : 'timeout',
+        operationTimeoutMessage(what, hadEnoughTime),
+      );
     } finally {
       // Pass a reason, because `abort()` would otherwise construct an exception with a stack trace,
       // which is slow.

@@ -10,12 +10,8 @@ import { boundedText, TEXT_CHARACTERS_MAX } from '../strings/error-text.ts';
 import { type LockOption } from '../records/lock-kinds.ts';
 import { decodeMountEscapes } from './escapes.ts';
 import { LOCK_TEXTS } from '../records/lock-texts.ts';
-import {
-  decodeProofFailure,
-  isSlow,
-  type FailureKind,
-  type ProofFailure,
-} from '../records/proof-failure.ts';
+import { isSlow, type FailureKind } from '../errors/failure-kinds.ts';
+import { decodeProofFailure, type DecodedFailure } from '../records/proof-failure.ts';
 
 export type MountDescription = HostFacts['mount'];
 
@@ -237,7 +233,7 @@ export interface Suspicion {
  */
 export const suspicionOf = (
   facts: ReadonlyMap<number, HostFacts>,
-  { kind }: ProofFailure,
+  { kind }: DecodedFailure,
 ): Suspicion | null => {
   const hosts = new Set([...facts.values()].map(({ host }) => host));
   const byRank = [...facts].toSorted(([a], [b]) => a - b);

@@ -1,3 +1,5 @@
+import type { FailureKind } from '../errors/failure-kinds.ts';
+
 /**
  * The result of an exchange: a barrier at which every master contributes one payload and receives
  * those of all masters. Each phase of a lock proof ends in an exchange.
@@ -16,6 +18,8 @@ export type ExchangeResult =
   | {
       readonly ok: false;
       readonly error: string;
+      /** Default: `other`. */
+      readonly failureKind?: FailureKind;
       /** The error code of the peer whose failure ended the exchange, if one did. */
       readonly code?: string;
       /**

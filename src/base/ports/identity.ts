@@ -3,6 +3,7 @@
  * local probes (single-host checks of the file operations that flockstep needs).
  */
 import type { ErrorCode } from '../errors/errors.ts';
+import type { FailureCause } from '../errors/failure-kinds.ts';
 import type { LockKind } from '../records/lock-kinds.ts';
 
 export interface ClientIdentity {
@@ -59,6 +60,14 @@ export interface Capability {
   readonly roots: readonly RootIdentity[];
 }
 
+/** A failure on this master's own host, which it reports in the first phase of a lock proof. */
+export interface LocalFailure {
+  /** One line. */
+  readonly text: string;
+  readonly cause: FailureCause;
+  readonly errno?: string | undefined;
+}
+
 /** What a master has found out about its own host, without involving the other masters. */
 export interface LocalObservation {
   /** Null if it could not be established; `localError` then gives the reason. */
@@ -66,6 +75,8 @@ export interface LocalObservation {
   readonly identity: ClientIdentity | null;
   /** All local failures so far, joined, or '' if there were none. */
   readonly localError: string;
+  /** The cause of the first local failure. */
+  readonly localCause?: FailureCause;
   /**
    * The error code with which this master exits because of `localError`. Default: E_NOT_QUALIFIED.
    */

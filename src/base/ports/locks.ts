@@ -6,6 +6,7 @@
  * process. With `--lock names`, a lock is not released if its holder dies, so callers must not wait
  * for one indefinitely.
  */
+import type { FailureKind } from '../errors/failure-kinds.ts';
 import type { SharedPath } from './directory.ts';
 import type { LockKind } from '../records/lock-kinds.ts';
 
@@ -18,7 +19,13 @@ export type LockOutcome =
    * pseudo-errnos for a call that never returned, and for a lock that was lost when the process
    * holding it exited.
    */
-  | { readonly kind: 'failed'; readonly errno: string; readonly text: string };
+  | {
+      readonly kind: 'failed';
+      readonly errno: string;
+      readonly text: string;
+      /** Set with a pseudo-errno. */
+      readonly failureKind?: FailureKind;
+    };
 
 /** (st_dev, st_ino) as decimal strings, compared only on the client that observed them. */
 export interface FileIdentity {

@@ -11,7 +11,7 @@ import type { HybridContext, HybridPort } from './hybrid.ts';
 import type { Reach } from './reach.ts';
 import type { Wakeup } from './wakeup.ts';
 import type { Random } from './random.ts';
-import type { IdentityPort, MemberProcess } from './identity.ts';
+import type { IdentityPort, LocalFailure, MemberProcess } from './identity.ts';
 import type { WorkerPool } from './workers.ts';
 import type { JournalFiles } from './journal.ts';
 import type { ClusterKey } from '../records/cluster-key.ts';
@@ -34,9 +34,9 @@ export interface ControlPorts {
   readonly identity: IdentityPort;
   /**
    * Checks on this host alone that the file operations needed for a lock type (by default flock)
-   * work. Returns '' if all checks pass, and otherwise the failure in one line.
+   * work. Returns null if all checks pass.
    */
-  readonly probes: (kind?: LockKind) => Promise<string>;
+  readonly probes: (kind?: LockKind) => Promise<LocalFailure | null>;
   /**
    * Observers of the job's coordination and output directories, which must not be replaced after
    * they have been probed.

@@ -185,3 +185,6 @@ export const DIRECTORY_NAMES_MAX = 1000;
 export const OUTAGE_MS_MIN = 10_000;
 /** The minimum, default (`fallback`) and maximum of `--outage-timeout`. */
 export const OUTAGE_TIMEOUT_MS = { least: 1_000, fallback: 30 * 60_000, most: 7 * 86_400_000 };
+
+/** With fewer free processes and threads than this, the lock process cannot start. */
+export const THREADS_OF_LOCK_PROCESS = 8;

@@ -1,8 +1,7 @@
 /**
- * The message fragments that proof-failure.ts uses to classify a failed lock proof.
+ * The message fragments that proof-failure.ts uses to explain a failed lock proof.
  *
- * They are part of the stored format and must not change: peers report failures only as text and
- * may run a different release, and `why` reads the text from stored evidence.
+ * They must not change, because `why` reads them from stored evidence.
  */
 import type { LockKind } from './lock-kinds.ts';
 

@@ -1,51 +1,18 @@
 /**
- * Decodes the error text of a failed lock proof or probe (a file system check on a single host)
- * into typed facts. Masters exchange and store a failure only as text, possibly across releases. No
- * other module inspects that text.
+ * Decodes the error text of a failed lock proof or probe (a file system check on a single host), in
+ * order to explain it. Stored records, and peers of releases before 0.6.0, have only this text. A
+ * running master takes its decisions from the typed causes of base/errors/failure-kinds.ts.
  */
+import type { FailureKind, ProofFailure } from '../errors/failure-kinds.ts';
 import { isFullDisk, serverErrnoIn } from '../errors/file-failure.ts';
+import { THREADS_OF_LOCK_PROCESS } from './limits.ts';
 import { KERNEL_KINDS } from './lock-kinds.ts';
 import { LOCK_TEXTS, lockCallFailed, lockHangs } from './lock-texts.ts';
 import { BEGAN_LATE, NOT_RETURNED, TIMED_OUT } from './timeout-texts.ts';
 
-export type FailureKind =
-  /** A master did not answer in time, or earlier steps used up the time. */
-  | 'timeout'
-  /** A file call was still running at the deadline. */
-  | 'file-call-hung'
-  /** A call on a lock file was still running at the deadline. */
-  | 'lock-call-hung'
-  /**
-   * The client has no connection to its server, and fails calls instead of blocking, as GlusterFS
-   * does.
-   */
-  | 'disconnected'
-  /** Two processes held the same lock. */
-  | 'granted-twice'
-  /** The mount does not implement this type of lock. */
-  | 'lock-unsupported'
-  /** A lock call failed with ENOLCK, as it does if the NFS lock daemon is unreachable. */
-  | 'no-lock-service'
-  /**
-   * The process and thread limit prevented the lock process (the helper that makes lock calls) from
-   * starting.
-   */
-  | 'task-limit'
-  /** The lock process exited, which does not imply a problem with the mount. */
-  | 'lock-process-lost'
-  | 'full-disk'
-  | 'other';
-
-export interface ProofFailure {
-  readonly kind: FailureKind;
-  /** The master and the phase that failed, if the text names them. */
-  readonly origin: { readonly rank: number; readonly phase: string } | null;
+export interface DecodedFailure extends ProofFailure {
   /** The text without its origin. */
   readonly detail: string;
-  /** The failure comes from a single-host check (probe) that makes a lock call. */
-  readonly isFromLockProbe: boolean;
-  /** Both flock and fcntl have failed. */
-  readonly hasTriedBothLocks: boolean;
   /**
    * The failure involves a lock, data read under a lock, or a remount, so mount options may explain
    * it.
@@ -54,9 +21,6 @@ export interface ProofFailure {
   /** A master has already appended the likely cause. */
   readonly hasLikelyCause: boolean;
 }
-
-/** With fewer free processes and threads than this, the lock process cannot start. */
-const THREADS_OF_LOCK_PROCESS = 8;
 
 const ORIGIN = /^master (\d+) (.+?) failed: (.*)$/s;
 /** Written by host/process/task-limits.ts. */
@@ -95,13 +59,13 @@ const kindOf = (text: string): FailureKind => {
   return includesAny(text, processEnded, LOCK_TEXTS.processGone) ? 'lock-process-lost' : 'other';
 };
 
-export const decodeProofFailure = (text: string): ProofFailure => {
+export const decodeProofFailure = (text: string): DecodedFailure => {
   const { wrongState, probe, taking, staleData, remounted } = LOCK_TEXTS;
   const [, rank, phase = '', detail = text] = ORIGIN.exec(text) ?? [];
   const kind = kindOf(text);
   return {
     kind,
-    origin: rank === undefined ? null : { rank: Number(rank), phase },
+    ...(rank !== undefined && { origin: { rank: Number(rank), phase } }),
     detail,
     isFromLockProbe: text.includes(probe),
     hasTriedBothLocks: text.includes(LOCK_TEXTS.bothFailed),
@@ -123,25 +87,3 @@ export const renewalFailureText = (generation: bigint, cause: string): string =>
 /** Extracts the cause from a `renewalFailureText`. Any other message is returned unchanged. */
 export const causeOfRenewalFailure = (message: string): string =>
   message.replace(/^.*?proving the lock again failed[^:]*: /, '');
-
-/** Removes the name of the failed lock call from the text of a `task-limit` failure. */
-export const causeOfTaskLimit = (text: string): string =>
-  text.replace(/^.*(?=the lock process )/, '');
-
-/**
- * Whether a longer deadline could help. A hung lock call does not count, because it may never
- * return.
- */
-export const isSlow = ({ kind }: ProofFailure): boolean =>
-  kind === 'timeout' || kind === 'file-call-hung';
-
-/** Whether a master or the server gave no answer, as opposed to a wrong one. */
-export const isUnanswered = (failure: ProofFailure): boolean =>
-  isSlow(failure) || failure.kind === 'lock-call-hung' || failure.kind === 'disconnected';
-
-/**
- * Whether this lock type is host-local or unavailable, so that another type is worth trying. A hang
- * or any other failure indicates a broken mount, which switching types would only hide.
- */
-export const isLocalOrMissing = ({ kind }: ProofFailure): boolean =>
-  kind === 'granted-twice' || kind === 'lock-unsupported' || kind === 'no-lock-service';

@@ -1,5 +1,5 @@
 /**
- * The error texts of missed deadlines. proof-failure.ts recognises a peer's timeout by these texts,
+ * The error texts of missed deadlines. proof-failure.ts recognises a stored timeout by these texts,
  * so they must not change.
  */
 import { LOCK_TEXTS } from './lock-texts.ts';

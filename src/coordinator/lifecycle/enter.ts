@@ -46,7 +46,6 @@ import { rendezvous, type Joined } from '../members/rendezvous.ts';
 import { runHeartbeat } from './heartbeat.ts';
 import { failedMasterOutcome } from './outcome.ts';
 import { latestView } from '../members/stored-view.ts';
-import { decodeProofFailure } from '../../base/records/proof-failure.ts';
 import { within } from '../../base/async/waiting.ts';
 
 export interface EntryContext<O = MembershipOptions, P = ControlPorts> {
@@ -258,7 +257,7 @@ const probeLocally = async (entry: EntryContext): Promise<LocalLock> => {
   // A joiner normally gives up here if a probe failed. A failed lock probe is the exception: the
   // joiner goes on to its trial lock proof with root (probation), so that the members learn of the
   // failure.
-  if (!decodeProofFailure(local.observation.localError).isFromLockProbe)
+  if (local.observation.localCause?.isFromLockProbe !== true)
     checkMayJoin(options, local.observation);
   return local;
 };

@@ -252,7 +252,7 @@ const nextMembership = async (
     rank,
     peers: next,
     observation: await observeHost({
-      localError: null,
+      localFailure: null,
       capability: { known: observation.capability },
       identity: ports.identity,
     }),

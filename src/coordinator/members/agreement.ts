@@ -9,13 +9,12 @@ import {
   knownCode,
   type ErrorCode,
 } from '../../base/errors/errors.ts';
-import type { Exchange } from '../../base/ports/exchange.ts';
+import type { Exchange, ExchangeResult } from '../../base/ports/exchange.ts';
 import {
   isPayloadBarrier,
   type PayloadBarrier,
 } from '../../base/records/generated/payload-barrier.ts';
 import type { FirstError } from './membership.ts';
-import { decodeProofFailure } from '../../base/records/proof-failure.ts';
 
 /** The values that root distributes at a barrier. */
 export type RootValues = Pick<PayloadBarrier, 'shards' | 'round' | 'selection'>;
@@ -59,11 +58,11 @@ export const agree = async (
  * the generic E_CONTROL.
  */
 export const exchangeError = (
-  result: { readonly error: string; readonly code?: string },
+  result: Extract<ExchangeResult, { ok: false }>,
   defaultCode: ErrorCode,
 ): FlockstepError => {
   if (result.code !== undefined) return new FlockstepError(knownCode(result.code), result.error);
-  const isSlow = defaultCode === 'E_CONTROL' && decodeProofFailure(result.error).kind === 'timeout';
+  const isSlow = defaultCode === 'E_CONTROL' && result.failureKind === 'timeout';
   return new FlockstepError(isSlow ? 'E_SLOW' : defaultCode, result.error);
 };
 

@@ -22,7 +22,7 @@ import type { Peers } from './peers.ts';
 import type { OwnRegister } from './register.ts';
 import { prefetchRegisters } from './parallel-reads.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
-import { decodeProofFailure } from '../../base/records/proof-failure.ts';
+import { kindOfCode, type FailureKind } from '../../base/errors/failure-kinds.ts';
 
 export interface ExchangeContext extends Pick<ControlPorts, 'directory' | 'clock' | 'wakeup'> {
   readonly rank: number;
@@ -107,6 +107,13 @@ const pollUntil = async <T>(
 
 type Failed = Extract<ExchangeResult, { ok: false }>;
 
+const timedOut = (error: string): Failed => ({
+  ok: false,
+  error,
+  failureKind: 'timeout',
+  silent: true,
+});
+
 /**
  * The failed result if the exchange has been interrupted or a peer reports a failure; otherwise
  * null. If `onlyRank` is given, a failure counts only if it is that rank's. `silent` marks a
@@ -118,20 +125,29 @@ const checkForFailure = (context: ExchangeContext, onlyRank?: number): Failed | 
   const failure = context.peers.failure(context.countsFailure);
   if (failure === null || (onlyRank !== undefined && failure.rank !== onlyRank)) return null;
   const { rank, text, code } = failure;
-  return { ok: false, error: `master ${rank} failed: ${text}`, code };
+  return {
+    ok: false,
+    error: `master ${rank} failed: ${text}`,
+    code,
+    failureKind: kindOfCode(code),
+  };
 };
 
 /**
- * Builds the result of a phase that root has declared failed. Root's decision carries only the
- * error text, so the error code is read from the failed peer's register.
+ * Builds the result of a phase that root has declared failed. Root's decision carries no
+ * error code, so that is read from the failed peer's register.
  */
-const failedDecision = (context: ExchangeContext, error: string): Failed => {
-  const isTimeout = decodeProofFailure(error).kind === 'timeout';
+const failedDecision = (
+  context: ExchangeContext,
+  error: string,
+  failureKind: FailureKind,
+): Failed => {
+  const isTimeout = failureKind === 'timeout';
   if (isTimeout) context.peers.pollWatched();
   else context.peers.pollAll();
   const code = context.peers.failure(context.countsFailure)?.code;
-  if (code !== undefined) return { ok: false, error, code };
-  return isTimeout ? { ok: false, error, silent: true } : { ok: false, error };
+  if (code !== undefined) return { ok: false, error, failureKind, code };
+  return isTimeout ? timedOut(error) : { ok: false, error, failureKind };
 };
 
 /**
@@ -142,7 +158,7 @@ const failedDecision = (context: ExchangeContext, error: string): Failed => {
 const publishDecision = async (
   { own, directory }: ExchangeContext,
   { token, phase }: PhaseKey,
-  outcome: { readonly records: readonly object[] } | { readonly error: string },
+  outcome: { readonly records: readonly object[] } | Failed,
 ): Promise<void> => {
   const isFailed = 'error' in outcome;
   const previousDecision = own.current.decision;
@@ -162,6 +178,7 @@ const publishDecision = async (
         ]
       : [],
     error: isFailed ? boundedText(outcome.error) : '',
+    ...(isFailed && { failureKind: outcome.failureKind ?? 'other' }),
     records: isFailed ? [] : [...outcome.records],
   };
   if (own.fits({ decision })) own.update({ decision });
@@ -236,12 +253,12 @@ const exchangeAsRoot = async (
       [...missing].map((rank) => context.peers.get(rank)),
     ),
   );
-  const verdict = pollResult ?? { ok: false, error: timeoutTextOfRoot([...missing]), silent: true };
+  const verdict = pollResult ?? timedOut(timeoutTextOfRoot([...missing]));
   // An interrupted exchange gets no decision: each peer detects the reason by itself.
   if (pollResult !== null && pollResult !== 'complete' && pollResult.silent === true)
     return pollResult;
   if (verdict !== 'complete') {
-    await publishDecision(context, key, { error: verdict.error });
+    await publishDecision(context, key, verdict);
     return verdict;
   }
   await publishDecision(context, key, { records: records.map((record) => ({ ...record })) });
@@ -269,12 +286,13 @@ const exchangeAsPeer = async (
     if (decision === null) {
       return checkForFailure(context, 0);
     }
-    if (decision.kind === 'failed') return failedDecision(context, decision.error);
+    if (decision.kind === 'failed')
+      return failedDecision(context, decision.error, decision.failureKind);
     if (decision.kind === 'records') return { ok: true, payloads: decision.records };
     const records = readPayloadFile(context, decision.digest);
     return records === null ? null : { ok: true, payloads: records };
   });
-  return found ?? { ok: false, error: TIMEOUT_TEXT_OF_PEER, silent: true };
+  return found ?? timedOut(TIMEOUT_TEXT_OF_PEER);
 };
 
 /**

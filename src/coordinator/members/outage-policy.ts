@@ -1,6 +1,6 @@
 /** How long a master waits for a file server that does not respond [P-330]. */
 import { OUTAGE_TIMEOUT_MS } from '../../base/records/limits.ts';
-import { isUnanswered, type ProofFailure } from '../../base/records/proof-failure.ts';
+import { isUnanswered, type FailureCause } from '../../base/errors/failure-kinds.ts';
 import { MEMBERSHIP_DEFAULTS } from './options.ts';
 
 export interface OutageOptions {
@@ -48,7 +48,7 @@ export const suspensionTimeoutOf = (options: OutageOptions): number =>
   Math.max(outageTimeoutOf(options) ?? 0, viewChangeMs(options) + reconnectMsOf(options));
 
 /** Whether a proof that failed during the run should be repeated once the disk has space [P-337]. */
-export const awaitsSpace = ({ kind }: ProofFailure, options: OutageOptions): boolean =>
+export const awaitsSpace = ({ kind }: FailureCause, options: OutageOptions): boolean =>
   kind === 'full-disk' && ridesOutOutages(options);
 
 /**
@@ -58,7 +58,7 @@ export const awaitsSpace = ({ kind }: ProofFailure, options: OutageOptions): boo
  * will recur in the next proof.
  */
 export const isInconclusive = (
-  failure: ProofFailure,
+  failure: FailureCause,
   options: OutageOptions,
   wasStalled: boolean,
 ): boolean => {

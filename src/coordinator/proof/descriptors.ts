@@ -13,6 +13,7 @@ import type {
   LockDescriptor,
   LockOutcome,
 } from '../../base/ports/locks.ts';
+import { kindOfLockCall, lockFailure } from '../../base/errors/failure-kinds.ts';
 import { layout } from '../../base/records/layout.ts';
 import { LOCK_FAILURES } from './rules/messages.ts';
 import { retryProofStep } from '../../base/async/retry-policy.ts';
@@ -59,8 +60,14 @@ export const callForEach = async <T, R>(
 export const sameFile = (left: FileIdentity, right: FileIdentity): boolean =>
   left.device === right.device && left.inode === right.inode;
 
-export const describeLockOutcome = (outcome: LockOutcome): string =>
-  outcome.kind === 'failed' ? `failed: ${outcome.text}` : outcome.kind;
+/** The error for an unexpected outcome of a lock call. `message` formats the outcome's description. */
+export const lockOutcomeError = (
+  outcome: LockOutcome,
+  message: (state: string) => string,
+): FlockstepError =>
+  outcome.kind === 'failed'
+    ? lockFailure(kindOfLockCall(outcome), message(`failed: ${outcome.text}`))
+    : lockFailure('other', message(outcome.kind));
 
 interface Closable {
   close(): Promise<void>;
@@ -104,6 +111,8 @@ interface DescriptorSources extends Pick<ControlPorts, 'locks' | 'clock'> {
 export class ProofDescriptors {
   /** Runs a local operation, and fails it if it has not finished by the deadline. */
   readonly bounded: Bounded;
+  /** The same, for an operation on a lock file. */
+  readonly boundedLockCall: Bounded;
   readonly #sources: DescriptorSources;
   readonly #proved: ProvedFiles;
   /** The content that every lock file must have. */
@@ -121,7 +130,9 @@ export class ProofDescriptors {
     this.#proved = sources.proved ?? emptyProvedFiles();
     this.#record = lockRecord(sources.epoch);
     this.#untilMs = deadlineMs - marginMs;
-    this.bounded = boundedBy(clock, this.#untilMs, budgetMs * FAIR_FRACTION);
+    const fairMs = budgetMs * FAIR_FRACTION;
+    this.bounded = boundedBy(clock, this.#untilMs, fairMs);
+    this.boundedLockCall = boundedBy(clock, this.#untilMs, fairMs, ignoreFailure, 'lock-call-hung');
   }
 
   /** Opens the state root at the start of a proof, and checks that it is the one proved before. */
@@ -151,8 +162,12 @@ export class ProofDescriptors {
   }
 
   /** Opens a descriptor and tracks it. One that arrives after `closeAll` is closed at once. */
-  async #openTracked<T extends Closable>(what: string, opening: () => Promise<T>): Promise<T> {
-    const opened = await this.bounded(what, opening, (late) => late.close());
+  async #openTracked<T extends Closable>(
+    what: string,
+    opening: () => Promise<T>,
+    bounded = this.bounded,
+  ): Promise<T> {
+    const opened = await bounded(what, opening, (late) => late.close());
     if (!this.#isClosed) this.#open.add(opened);
     else opened.close().catch(ignoreFailure);
     return opened;
@@ -186,7 +201,11 @@ export class ProofDescriptors {
     const name = layout.clusterLock(view, file);
     const before = this.#proved.locks.get(name);
     const open = (): Promise<LockDescriptor> =>
-      this.#openTracked(`opening the ${LOCK_TEXTS.lockFile}`, () => anchor.openLock(name));
+      this.#openTracked(
+        `opening the ${LOCK_TEXTS.lockFile}`,
+        () => anchor.openLock(name),
+        this.boundedLockCall,
+      );
     const verifiesContent = before === undefined || isReopening;
     const opening = (): Promise<LockDescriptor> =>
       this.#retry(verifiesContent ? async () => this.#verifyContent(await open()) : open);
@@ -208,7 +227,7 @@ export class ProofDescriptors {
   }
 
   async #verifyContent(descriptor: LockDescriptor): Promise<LockDescriptor> {
-    const content = await this.bounded(`reading the ${LOCK_TEXTS.lockFile}`, () =>
+    const content = await this.boundedLockCall(`reading the ${LOCK_TEXTS.lockFile}`, () =>
       descriptor.read(),
     );
     if (Buffer.compare(content, this.#record) === 0) return descriptor;

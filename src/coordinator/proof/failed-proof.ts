@@ -14,7 +14,7 @@ import {
 import { HEARTBEAT_MS } from '../../base/records/limits.ts';
 import type { ProofResult } from './rules/result.ts';
 import type { ViewMembership } from '../members/membership.ts';
-import { decodeProofFailure, isSlow } from '../../base/records/proof-failure.ts';
+import { isSlow } from '../../base/errors/failure-kinds.ts';
 
 /**
  * How long to wait after a timeout for a peer to report the real cause. A short wait is enough,
@@ -37,7 +37,7 @@ export const diagnoseFailedProof = async (
   /** Whether a peer's failure with this code ends all masters. By default every failure does. */
   countsFailure?: (code: string) => boolean,
 ): Promise<FlockstepError> => {
-  const failure = decodeProofFailure(result.error);
+  const { failure } = result;
   const isTimeout = isSlow(failure);
   if (isTimeout) await ports.clock.sleep(PEER_REPORT_MS);
   const polled = peers.pollWatched();

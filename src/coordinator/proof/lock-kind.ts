@@ -3,30 +3,25 @@
  * view's first proof [P-103, P-104].
  *
  * Guarantee: each type that is tried gets a complete proof. A failed proof gives all masters the
- * same error, and that error alone determines whether they fall back to fcntl (see
- * base/records/proof-failure.ts), so they all try the same types. If they did diverge, the proof
+ * same cause, and that cause alone determines whether they fall back to fcntl (see
+ * base/errors/failure-kinds.ts), so they all try the same types. If they did diverge, the proof
  * would fail, because the masters finish by comparing a digest that covers the lock type.
  */
 import { boundedWithSuffix } from '../../base/strings/error-text.ts';
 import { kindsToTry, type LockKind, type LockOption } from '../../base/records/lock-kinds.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import { retryOutcome, withRetry } from '../../base/async/retry-policy.ts';
-import { serverErrnoIn } from '../../base/errors/file-failure.ts';
 import { mustPropagate } from '../../base/async/containment.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { Exchange } from '../../base/ports/exchange.ts';
-import type { LocalObservation } from '../../base/ports/identity.ts';
+import type { LocalFailure, LocalObservation } from '../../base/ports/identity.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
 import { LockChoice } from '../members/lock-choice.ts';
 import { readNewestEvidence } from './evidence.ts';
 import { observeHost } from './observation.ts';
 import { failedResult, type ProofResult } from './rules/result.ts';
-import {
-  decodeProofFailure,
-  isLocalOrMissing,
-  isUnanswered,
-} from '../../base/records/proof-failure.ts';
+import { isLocalOrMissing, isUnanswered, OTHER_CAUSE } from '../../base/errors/failure-kinds.ts';
 
 /**
  * Truncating a probe error to this length leaves room for the appended advice, and for the rank
@@ -42,16 +37,18 @@ type ProbePorts = Pick<ControlPorts, 'probes' | 'roots' | 'identity' | 'locks' |
  */
 const probe = (ports: ProbePorts, kind: LockKind): Promise<LocalObservation> => {
   const isSupported = (ports.locks.kinds ?? ['flock']).includes(kind);
-  const probeWithRetry = (): Promise<string> =>
+  const probeWithRetry = (): Promise<LocalFailure | null> =>
     retryOutcome(
       (step) => withRetry(ports.directory, step),
       () => ports.probes(kind),
-      serverErrnoIn,
+      (failure) => failure?.errno ?? null,
     );
-  const run = async (): Promise<string> =>
-    isSupported ? probeWithRetry() : `this program does not support --lock ${kind}`;
+  const run = async (): Promise<LocalFailure | null> =>
+    isSupported
+      ? probeWithRetry()
+      : { text: `this program does not support --lock ${kind}`, cause: OTHER_CAUSE };
   const capability = { probe: run, roots: ports.roots, kind };
-  return observeHost({ localError: null, capability, identity: ports.identity });
+  return observeHost({ localFailure: null, capability, identity: ports.identity });
 };
 
 /**
@@ -88,13 +85,14 @@ export const probeAtStart = async (
     return { lock, observation: await probe(ports, lock.kind) };
   };
   const first = await probeWithPreference(option);
-  if (option !== 'auto' || !isLocalOrMissing(decodeProofFailure(first.observation.localError)))
-    return first;
+  const { localCause: cause = OTHER_CAUSE } = first.observation;
+  if (option !== 'auto' || !isLocalOrMissing(cause)) return first;
   if (await joinsByNames()) return probeWithPreference('names');
   const second = await probeWithPreference('fcntl');
   if (second.observation.localError === '') return second;
   const localError = `${first.observation.localError.slice(0, LOCAL_ERROR_CHARACTERS_MAX)}${LOCK_TEXTS.bothFailed}`;
-  return { ...first, observation: { ...first.observation, localError } };
+  const localCause = { ...cause, hasTriedBothLocks: true };
+  return { ...first, observation: { ...first.observation, localError, localCause } };
 };
 
 /**
@@ -108,7 +106,7 @@ const observationFor = async (
   if (kind === lock.probedFirst) return observation;
   const known = lock.probedLater.get(kind);
   if (known !== undefined)
-    return observeHost({ localError: null, capability: { known }, identity: ports.identity });
+    return observeHost({ localFailure: null, capability: { known }, identity: ports.identity });
   const probed = await probe(ports, kind);
   if (probed.capability !== null) lock.probedLater.set(kind, probed.capability);
   return probed;
@@ -147,12 +145,12 @@ export const proveSomeKind = async (
     return failedResult({ generation: 0n, capability: null, phases: [], elapsedMs: 0 }, { error });
   }
   const first = await run(kind);
-  const failure = decodeProofFailure(first.error);
+  const { failure } = first;
   // Do not fall back to fcntl if the error comes from a host whose local probes have already failed
   // with both lock types.
-  if (fallback === undefined || failure.hasTriedBothLocks || !isLocalOrMissing(failure))
+  if (fallback === undefined || failure.hasTriedBothLocks === true || !isLocalOrMissing(failure))
     return first;
   const second = await run(fallback);
-  if (second.clean || isUnanswered(decodeProofFailure(second.error))) return second;
+  if (second.clean || isUnanswered(second.failure)) return second;
   return { ...first, error: boundedWithSuffix(first.error, LOCK_TEXTS.bothFailed) };
 };

@@ -64,8 +64,12 @@ export const parseLatestNonce = (bytes: Uint8Array): string | null => {
   return latest?.nonce ?? null;
 };
 
-/** For each read method: null if it returned the nonce, otherwise what was wrong. */
-export type NonceReadings = Readonly<Record<ReadMethod, string | null>>;
+export interface NonceReadings {
+  /** For each read method: null if it returned the nonce, otherwise what was wrong. */
+  readonly problems: Readonly<Record<ReadMethod, string | null>>;
+  /** The first error that a read has thrown, if any. */
+  readonly error: unknown;
+}
 
 export type NoncePorts = Pick<ControlPorts, 'directory' | 'random'>;
 
@@ -142,10 +146,21 @@ export class NonceFiles {
 
   /** Reads the nonce once by each method, without waiting. The caller must hold the lock. */
   read(file: string, nonce: string): NonceReadings {
-    return {
-      reopen: this.#tryRead(() => this.#readByReopening(file, nonce)),
-      'fresh-name': this.#tryRead(() => this.#readByFreshName(nonce)),
+    const errors: unknown[] = [];
+    const tryRead = (read: () => string | null): string | null => {
+      try {
+        return read();
+      } catch (error) {
+        if (mustPropagate(error)) throw error;
+        errors.push(error);
+        return describe(error);
+      }
     };
+    const problems = {
+      reopen: tryRead(() => this.#readByReopening(file, nonce)),
+      'fresh-name': tryRead(() => this.#readByFreshName(nonce)),
+    };
+    return { problems, error: errors[0] };
   }
 
   /** Removes the freshly named file that the last `write` created. */
@@ -215,16 +230,6 @@ export class NonceFiles {
     const opened = openRecord(bytes, NONCE);
     if (!opened.ok) return `content is damaged: ${opened.reason}`;
     return opened.value.nonce === nonce ? null : 'content is foreign';
-  }
-
-  /** Runs a read, and returns an ordinary error as text instead of throwing it. */
-  #tryRead(read: () => string | null): string | null {
-    try {
-      return read();
-    } catch (error) {
-      if (mustPropagate(error)) throw error;
-      return describe(error);
-    }
   }
 
   #filePath = (name: string): string => `${this.#root}/${name}.file`;

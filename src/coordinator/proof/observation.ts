@@ -11,11 +11,13 @@ import {
   type IdentityPort,
   type Capability,
   type RootIdentity,
+  type LocalFailure,
   type LocalObservation,
   operationsFor,
 } from '../../base/ports/identity.ts';
 import type { RootObserver } from '../../base/ports/locks.ts';
-import { boundedText, isFlockstepError } from '../../base/errors/errors.ts';
+import { boundedText, hasCode } from '../../base/errors/errors.ts';
+import { kindOfError, OTHER_CAUSE } from '../../base/errors/failure-kinds.ts';
 import {
   isClientId,
   failedResult,
@@ -35,16 +37,24 @@ export const observeRoots = async (roots: readonly RootObserver[]): Promise<Root
   return observed;
 };
 
+/** The failure for a thrown error. Its message begins with `prefix`. */
+export const localFailureOf = (error: unknown, prefix: string): LocalFailure => ({
+  text: boundedText(`${prefix}: ${describe(error)}`),
+  cause: { kind: kindOfError(error) },
+});
+
+export const otherFailure = (text: string): LocalFailure => ({ text, cause: OTHER_CAUSE });
+
 export interface InputSources {
   /** The failure of an earlier local step, or null. */
-  readonly localError: string | null;
+  readonly localFailure: LocalFailure | null;
   /**
-   * At startup: the local probes, which return '' or a failure, and the roots that they test
+   * At startup: the local probes, and the roots that they test
    * [P-40]. For later proofs: the capability found at startup, because the probes run only once.
    */
   readonly capability:
     | {
-        readonly probe: () => Promise<unknown>;
+        readonly probe: () => Promise<LocalFailure | null>;
         readonly roots: readonly RootObserver[];
         readonly kind?: LockKind;
       }
@@ -57,57 +67,59 @@ export interface InputSources {
  * one does not prevent querying the other.
  */
 export const observeHost = async (sources: InputSources): Promise<LocalObservation> => {
-  const errors = sources.localError === null ? [] : [sources.localError];
+  const failures = sources.localFailure === null ? [] : [sources.localFailure];
   let isDiskFull = false;
-  const capability = await observeCapability(sources.capability, errors, () => (isDiskFull = true));
-  const identity = observeIdentity(sources.identity, errors);
-  if (capability === null && errors.length === 0)
-    errors.push('local filesystem capability is unavailable');
-  const observed = { capability, identity, localError: boundedText(errors.join('; ')) };
+  const capability = await observeCapability(
+    sources.capability,
+    failures,
+    () => (isDiskFull = true),
+  );
+  const identity = observeIdentity(sources.identity, failures);
+  if (capability === null && failures.length === 0)
+    failures.push(otherFailure('local filesystem capability is unavailable'));
+  const localError = boundedText(failures.map(({ text }) => text).join('; '));
+  const [first] = failures;
+  const observed = { capability, identity, localError, ...(first && { localCause: first.cause }) };
   return isDiskFull ? { ...observed, localCode: 'E_NO_SPACE' } : observed;
 };
 
 const observeCapability = async (
   source: InputSources['capability'],
-  errors: string[],
+  failures: LocalFailure[],
   onNoSpace: () => void,
 ): Promise<Capability | null> => {
   if ('known' in source) {
     const known: unknown = source.known;
     if (known === null || known === undefined) return null;
     if (typeof known === 'object' && 'operations' in known && 'roots' in known) return source.known;
-    errors.push('filesystem capability input is invalid');
+    failures.push(otherFailure('filesystem capability input is invalid'));
     return null;
   }
   try {
     const failure = await source.probe();
-    if (failure === '')
+    if (failure === null)
       return { operations: operationsFor(source.kind), roots: await observeRoots(source.roots) };
-    errors.push(
-      typeof failure === 'string'
-        ? failure
-        : 'filesystem capability probe returned an invalid result',
-    );
+    failures.push(failure);
   } catch (error) {
     if (mustPropagate(error)) throw error;
-    if (isFlockstepError(error) && error.code === 'E_NO_SPACE') {
+    if (hasCode(error, 'E_NO_SPACE')) {
       onNoSpace();
-      errors.push(error.message);
+      failures.push({ text: error.message, cause: { kind: 'full-disk' } });
     } else {
-      errors.push(`filesystem capability probe raised: ${describe(error)}`);
+      failures.push(localFailureOf(error, 'filesystem capability probe raised'));
     }
   }
   return null;
 };
 
-const observeIdentity = (port: IdentityPort, errors: string[]): ClientIdentity | null => {
+const observeIdentity = (port: IdentityPort, failures: LocalFailure[]): ClientIdentity | null => {
   try {
     const observed: unknown = port.observe();
     if (isIdentity(observed)) return observed;
-    errors.push('client identity probe returned an invalid result');
+    failures.push(otherFailure('client identity probe returned an invalid result'));
   } catch (error) {
     if (mustPropagate(error)) throw error;
-    errors.push(`client identity probe raised: ${describe(error)}`);
+    failures.push(localFailureOf(error, 'client identity probe raised'));
   }
   return null;
 };
@@ -133,6 +145,7 @@ export const runProofCatchingErrors = async (
     const { capability: observed } = about.observation;
     const capability = isFileSystemCapability(observed) ? observed : null;
     const facts = { generation, capability, phases: [], elapsedMs: 0 };
-    return failedResult(facts, { error: `cluster lock qualification raised: ${describe(error)}` });
+    const { text, cause } = localFailureOf(error, 'cluster lock qualification raised');
+    return failedResult(facts, { error: text, failure: cause });
   }
 };

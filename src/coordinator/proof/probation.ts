@@ -26,7 +26,6 @@ import {
 } from './rules/probation.ts';
 import { proveSomeKind } from './lock-kind.ts';
 import type { ViewMembership } from '../members/membership.ts';
-import { decodeProofFailure } from '../../base/records/proof-failure.ts';
 import { isInconclusive } from '../members/outage-policy.ts';
 import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 
@@ -143,7 +142,7 @@ const examine = async (side: ProbationSide): Promise<ProbationDecision> => {
       }),
     );
     const facts = { hosts, clients: clientCount.clients, preference, failedClients: 1 };
-    const failure = decodeProofFailure(result.error);
+    const { failure } = result;
     const wasStalled = ports.clock.now() - deadlineMs >= OUTAGE_MS_MIN;
     const isUndecided = hasExchangeFailed || isInconclusive(failure, options, wasStalled);
     const decision = decideProbation(result, isUndecided, facts);

@@ -25,7 +25,10 @@ import {
   type ProofMember,
   type ProofPhase,
   type ProofProgress,
+  refuse,
+  type Refusal,
 } from './rules/phases.ts';
+import { OTHER_CAUSE } from '../../base/errors/failure-kinds.ts';
 import { membershipMessage, transcriptMessage } from './rules/messages.ts';
 import {
   failedResult,
@@ -40,10 +43,15 @@ import {
   type ResultFacts,
   type WriteDelay,
 } from './rules/result.ts';
-import { runProofCatchingErrors, observeRoots } from './observation.ts';
-import type { LocalObservation } from '../../base/ports/identity.ts';
+import {
+  localFailureOf,
+  observeRoots,
+  otherFailure,
+  runProofCatchingErrors,
+} from './observation.ts';
+import type { LocalFailure, LocalObservation } from '../../base/ports/identity.ts';
 import { ProofSteps, type ProofSources } from './steps.ts';
-import { describe, mustPropagate } from '../../base/async/containment.ts';
+import { mustPropagate } from '../../base/async/containment.ts';
 import { retryProofStep } from '../../base/async/retry-policy.ts';
 
 export interface ProofInput extends ProofSources {
@@ -85,6 +93,11 @@ export const prove = (input: ProofInput): Promise<ProofResult> =>
     }
   });
 
+const refusalOf = ({
+  error,
+  failureKind = 'other',
+}: Extract<ExchangeResult, { ok: false }>): Refusal => refuse(error, { kind: failureKind });
+
 const holdersIn = ({ locks }: ProofProgress): number[] => locks.map(({ holder }) => holder);
 
 /**
@@ -125,7 +138,7 @@ class ProofRun {
   async run(): Promise<ProofResult> {
     const { rank, members, observation, generation, isWhole = false } = this.#input;
     if (!areValidRanks(members, rank))
-      return this.#earlyFailedResult('invalid expected master topology');
+      return this.#earlyFailedResult(refuse('invalid expected master topology'));
     const localStartMs = this.#input.clock.now();
     const { client, synthetic } = observation.identity ?? {};
     const member = {
@@ -133,11 +146,11 @@ class ProofRun {
       client: isClientId(client) ? client : '',
       synthetic: synthetic === true,
     };
-    const message = membershipMessage(member, await this.#localError());
+    const message = membershipMessage(member, await this.#localFailure());
     const joined = await this.#exchange(MEMBERSHIP, message, localStartMs);
-    if (!joined.ok) return this.#earlyFailedResult(joined.error);
+    if (!joined.ok) return this.#earlyFailedResult(refusalOf(joined));
     const evaluation = evaluateMembership(members, joined.payloads, { generation, isWhole });
-    if (!evaluation.ok) return this.#earlyFailedResult(evaluation.error, evaluation.members);
+    if (!evaluation.ok) return this.#earlyFailedResult(evaluation, evaluation.members);
     const { progress } = evaluation;
     const { topology } = progress;
     this.#input.admitted?.(topology.members);
@@ -151,20 +164,22 @@ class ProofRun {
    * Why this master cannot take part in the proof, or null. Also checks that the job's directories
    * are unchanged.
    */
-  async #localError(): Promise<string | null> {
+  async #localFailure(): Promise<LocalFailure | null> {
     const { observation, generation, epoch, roots, lock } = this.#input;
-    const { capability, identity, localError } = observation;
+    const { capability, identity, localError, localCause = OTHER_CAUSE } = observation;
     const client = identity?.client;
     const error = preconditionError({ localError, generation, client, epoch, capability, lock });
-    if (error !== null || capability === null) return error;
+    if (error !== null) return { text: error, cause: localCause };
+    if (capability === null) return null;
     try {
       const observed = await retryProofStep(this.#input, () =>
         this.steps.bounded('observing the roots', () => observeRoots(roots)),
       );
-      return describeRootMismatch(capability.roots, observed);
+      const mismatch = describeRootMismatch(capability.roots, observed);
+      return mismatch === null ? null : otherFailure(mismatch);
     } catch (failure) {
       if (mustPropagate(failure)) throw failure;
-      return `the directories of the job cannot be read: ${describe(failure)}`;
+      return localFailureOf(failure, 'the directories of the job cannot be read');
     }
   }
 
@@ -174,9 +189,9 @@ class ProofRun {
       const localStartMs = this.#input.clock.now();
       const message = await this.steps.run(phase, progress);
       const exchanged = await this.#exchange(phase, message, localStartMs);
-      if (!exchanged.ok) return this.#failedResultAt(progress, exchanged.error);
+      if (!exchanged.ok) return this.#failedResultAt(progress, refusalOf(exchanged));
       const evaluation = evaluatePhase(progress, phase, exchanged.payloads);
-      if (!evaluation.ok) return this.#diagnoseFailedPhase(phase, progress, evaluation.error);
+      if (!evaluation.ok) return this.#diagnoseFailedPhase(phase, progress, evaluation);
       progress = evaluation.progress;
       if (phase === 'reacquired' && exchanged.receivedAtMs !== undefined)
         this.#delays = delaysIn(progress, localStartMs, exchanged.receivedAtMs);
@@ -195,17 +210,20 @@ class ProofRun {
   async #diagnoseFailedPhase(
     phase: ProofPhase,
     progress: ProofProgress,
-    error: string,
+    refusal: Refusal,
   ): Promise<ProofResult> {
-    if (phase !== 'excluded') return this.#failedResultAt(progress, error);
+    if (phase !== 'excluded') return this.#failedResultAt(progress, refusal);
     const exchanged = await this.#input.exchange(
       ATTESTATION,
       await this.steps.run(ATTESTATION, progress),
     );
     if (!exchanged.ok)
-      return this.#failedResultAt(progress, exchanged.silent === true ? exchanged.error : error);
+      return this.#failedResultAt(
+        progress,
+        exchanged.silent === true ? refusalOf(exchanged) : refusal,
+      );
     const attested = evaluatePhase(progress, ATTESTATION, exchanged.payloads);
-    return this.#failedResultAt(progress, attested.ok ? error : attested.error);
+    return this.#failedResultAt(progress, attested.ok ? refusal : attested);
   }
 
   /**
@@ -213,7 +231,8 @@ class ProofRun {
    * proof's digest (the transcript) [P-43, P-44].
    */
   async #commit(progress: ProofProgress): Promise<ProofResult> {
-    const earlyFailedResult = (error: string): ProofResult => this.#failedResultAt(progress, error);
+    const earlyFailedResult = (refused: Refusal): ProofResult =>
+      this.#failedResultAt(progress, refused);
     const { rank, epoch, generation, clock, observation, lock } = this.#input;
     // `ways` lists the read methods by which the readers saw the holders' writes.
     const { topology, counts, ways } = progress;
@@ -229,7 +248,7 @@ class ProofRun {
     const outcome = isRefused ? { error: refusal } : { transcript };
     const message = transcriptMessage(rank, generation, outcome);
     const exchanged = await this.#exchange(TRANSCRIPT_COMMIT, message, localStartMs);
-    if (!exchanged.ok) return earlyFailedResult(exchanged.error);
+    if (!exchanged.ok) return earlyFailedResult(refusalOf(exchanged));
     const evaluation = evaluateTranscripts(
       topology,
       { generation, transcript },
@@ -238,8 +257,8 @@ class ProofRun {
     // Report the shared error first, so that all masters name the same rank: the lowest whose check
     // failed. If this master's own check failed, the proof fails regardless of what the exchange
     // returned.
-    if (!evaluation.ok) return earlyFailedResult(evaluation.error);
-    if (isRefused) return earlyFailedResult(refusal);
+    if (!evaluation.ok) return earlyFailedResult(evaluation);
+    if (isRefused) return earlyFailedResult(refuse(refusal));
     this.#logPassed(TRANSCRIPT_COMMIT, progress);
     return verifiedResult(this.#facts(), { topology, holders, counts, ways, transcript });
   }
@@ -281,10 +300,10 @@ class ProofRun {
     };
   }
 
-  #failedResultAt(progress: ProofProgress, error: string): ProofResult {
+  #failedResultAt(progress: ProofProgress, refusal: Refusal): ProofResult {
     const { topology, counts, ways } = progress;
     return failedResult(this.#facts(), {
-      error,
+      ...refusal,
       members: topology.members,
       holders: holdersIn(progress),
       counts,
@@ -292,7 +311,7 @@ class ProofRun {
     });
   }
 
-  #earlyFailedResult(error: string, members: readonly ProofMember[] = []): ProofResult {
-    return failedResult(this.#facts(), { error, members });
+  #earlyFailedResult(refusal: Refusal, members: readonly ProofMember[] = []): ProofResult {
+    return failedResult(this.#facts(), { ...refusal, members });
   }
 }

@@ -53,7 +53,6 @@ import { measureVisibility } from './visibility.ts';
 import type { RenewalMetrics } from '../../base/records/generated/renewal-metrics.ts';
 import type { Visibility } from './rules/visibility.ts';
 import { proveSomeKind, type ProofAttempt } from './lock-kind.ts';
-import { decodeProofFailure } from '../../base/records/proof-failure.ts';
 import { awaitsSpace, isInconclusive, outageTimeoutOf } from '../members/outage-policy.ts';
 
 /** The totals of a master's renewals, reported once. */
@@ -243,7 +242,7 @@ export class Prover {
     if (outcome.clean) this.context.membership.lock.adopt(lock, isDecided);
     // A proof that overran its time limit by this much was held up by a stall or an outage.
     const wasStalled = outcome.elapsedMs - budgetMs >= OUTAGE_MS_MIN;
-    const failure = decodeProofFailure(outcome.error);
+    const { failure } = outcome;
     // A failed proof is inconclusive if it says nothing about the lock, for example because of an
     // outage. Treat it as a timeout, so that the proof is repeated in the next view.
     //
@@ -254,7 +253,7 @@ export class Prover {
     const mayRepeat =
       isInconclusive(failure, options, wasStalled) ||
       (!isAtStartup && awaitsSpace(failure, options));
-    if (!outcome.clean && !failure.isFromLockProbe && mayRepeat) this.hasTimedOut = true;
+    if (!outcome.clean && failure.isFromLockProbe !== true && mayRepeat) this.hasTimedOut = true;
     const result = this.withCause(outcome);
     this.firstProof = result;
     this.latest = result;

@@ -35,12 +35,13 @@ import {
 import { boundedBy, describe, mustPropagate } from '../../base/async/containment.ts';
 import { observedExchange } from '../members/exchange.ts';
 import type { ProvedFiles } from './descriptors.ts';
-import { observeHost } from './observation.ts';
+import type { LocalFailure } from '../../base/ports/identity.ts';
+import { localFailureOf, observeHost } from './observation.ts';
 import { prove } from './prove.ts';
 import type { ViewMembership } from '../members/membership.ts';
 import type { NonceFiles } from './nonce-files.ts';
 import { ROOT_CHANGE_CODES, detectRootChange } from './root-change.ts';
-import { decodeProofFailure, renewalFailureText } from '../../base/records/proof-failure.ts';
+import { renewalFailureText } from '../../base/records/proof-failure.ts';
 import { awaitsSpace, isInconclusive } from '../members/outage-policy.ts';
 import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 
@@ -228,7 +229,7 @@ export class Renewal {
       lock: this.firstProof.lock ?? 'flock',
       deadlineMs,
       observation: await observeHost({
-        localError: await this.tryHeartbeat(deadlineMs),
+        localFailure: await this.tryHeartbeat(deadlineMs),
         capability: { known: this.firstProof.capability },
         identity: ports.identity,
       }),
@@ -244,7 +245,7 @@ export class Renewal {
     this.state = failed(this.state, result.elapsedMs);
     this.failure = refusal;
     const text = renewalFailureText(generation, refusal);
-    const failure = decodeProofFailure(refusal);
+    const { failure } = result;
     const error =
       failure.kind === 'full-disk'
         ? new FlockstepError('E_NO_SPACE', boundedText(text))
@@ -262,16 +263,16 @@ export class Renewal {
 
   /**
    * Writes the heartbeat that precedes each renewal. It is not retried, because a failed attempt
-   * may have partly taken effect. Returns the error message, or null on success [P-93].
+   * may have partly taken effect. Returns the failure, or null on success [P-93].
    */
-  private async tryHeartbeat(untilMs: number): Promise<string | null> {
+  private async tryHeartbeat(untilMs: number): Promise<LocalFailure | null> {
     const { heartbeat, membership } = this.context;
     try {
       await boundedBy(membership.ports.clock, untilMs)('the heartbeat', heartbeat);
       return null;
     } catch (error) {
       if (mustPropagate(error)) throw error;
-      return boundedText(`pre-renewal work lease heartbeat failed: ${describe(error)}`);
+      return localFailureOf(error, 'pre-renewal work lease heartbeat failed');
     }
   }
 

@@ -32,11 +32,12 @@ import {
   callForEach,
   ProofDescriptors,
   sameFile,
-  describeLockOutcome,
+  lockOutcomeError,
   type ProvedFiles,
 } from './descriptors.ts';
 import { retryOutcome, retryProofStep } from '../../base/async/retry-policy.ts';
-import { serverErrnoIn } from '../../base/errors/file-failure.ts';
+import { storeErrnoOf } from '../../base/errors/errors.ts';
+import { kindOfError, lockFailure } from '../../base/errors/failure-kinds.ts';
 import { NonceFiles, type NonceReadings } from './nonce-files.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
@@ -54,7 +55,7 @@ const NAME_VISIBLE_MS_MAX = 6_000;
 
 /** The read methods that returned the expected nonce, which a null reading indicates. */
 const currentReadMethods = (readings: NonceReadings): ReadMethod[] =>
-  READ_METHODS.filter((way) => readings[way] === null);
+  READ_METHODS.filter((way) => readings.problems[way] === null);
 
 /** Unwraps a value that an earlier phase must have set. */
 const required = <T>(value: T | null | undefined): T => {
@@ -125,7 +126,7 @@ export class ProofSteps {
       return passedMessage(rank, await this.#step(phase, progress));
     } catch (error) {
       if (mustPropagate(error)) throw error;
-      return failedMessage(rank, describe(error));
+      return failedMessage(rank, describe(error), kindOfError(error));
     }
   }
 
@@ -207,7 +208,7 @@ export class ProofSteps {
     const { directory, epoch, view } = this.#input;
     const name = layout.clusterLock(view, file);
     const found = await retryProofStep(this.#input, () =>
-      this.bounded(`preparing the ${LOCK_TEXTS.lockFile}`, () =>
+      this.#descriptors.boundedLockCall(`preparing the ${LOCK_TEXTS.lockFile}`, () =>
         required(this.#root).prepareLock(name, lockRecord(epoch)),
       ),
     );
@@ -249,7 +250,7 @@ export class ProofSteps {
 
   async #take(lock: ProofLock, failure: (state: string) => string): Promise<undefined> {
     const outcome = await this.#tryExclusive(this.#lockOf(lock));
-    if (outcome.kind !== 'acquired') throw lockError(failure(describeLockOutcome(outcome)));
+    if (outcome.kind !== 'acquired') throw lockOutcomeError(outcome, failure);
   }
 
   /** Checks that this master is refused each of the locks that other masters hold. */
@@ -262,9 +263,9 @@ export class ProofSteps {
       return { lock, outcome };
     });
     for (const { lock, outcome } of tries) {
-      if (outcome.kind === 'acquired') throw lockError(LOCK_FAILURES.granted(lock.holder));
-      if (outcome.kind === 'failed')
-        throw lockError(LOCK_FAILURES.contending(describeLockOutcome(outcome)));
+      if (outcome.kind === 'acquired')
+        throw lockFailure('granted-twice', LOCK_FAILURES.granted(lock.holder));
+      if (outcome.kind === 'failed') throw lockOutcomeError(outcome, LOCK_FAILURES.contending);
     }
     await this.#takeFreeLock();
   }
@@ -297,8 +298,7 @@ export class ProofSteps {
     const outcome = await this.#tryExclusive(freeLock);
     await this.#descriptors.close(freeLock);
     if (outcome.kind === 'contended') throw lockError(LOCK_FAILURES.second);
-    if (outcome.kind === 'failed')
-      throw lockError(LOCK_FAILURES.free(describeLockOutcome(outcome)));
+    if (outcome.kind === 'failed') throw lockOutcomeError(outcome, LOCK_FAILURES.free);
   }
 
   /**
@@ -331,7 +331,7 @@ export class ProofSteps {
     let readings = await retryOutcome(
       (step) => retryProofStep(this.#input, step),
       async () => read(),
-      (found) => serverErrnoIn(Object.values(found).join()),
+      ({ error }) => storeErrnoOf(error),
     );
     // The holder's nonce may take as long to become visible as any other write, so a stale read is
     // not yet a failure [P-42]. The messages of the `released` phase show how long a write takes:
@@ -346,7 +346,8 @@ export class ProofSteps {
     }
     const ways = currentReadMethods(readings);
     await this.#unlock(lock);
-    if (ways.length === 0) throw lockError(LOCK_FAILURES.stale(readings));
+    if (ways.length === 0)
+      throw lockFailure(kindOfError(readings.error), LOCK_FAILURES.stale(readings.problems));
     return { ways };
   }
 
@@ -361,7 +362,7 @@ export class ProofSteps {
   }
 
   #tryExclusive(descriptor: LockDescriptor): Promise<LockOutcome> {
-    return this.bounded(LOCK_TEXTS.taking, () => descriptor.tryExclusive());
+    return this.#descriptors.boundedLockCall(LOCK_TEXTS.taking, () => descriptor.tryExclusive());
   }
 
   #lockOf({ file }: ProofLock): LockDescriptor {

@@ -18,11 +18,8 @@ import { duration, plural, shellWords } from '../../base/strings/words.ts';
 import { groupText, interruptionText } from './group.ts';
 import { abridgeList } from './format.ts';
 import { compact } from '../../base/records/collections.ts';
-import {
-  decodeProofFailure,
-  isLocalOrMissing,
-  causeOfRenewalFailure,
-} from '../../base/records/proof-failure.ts';
+import { decodeProofFailure, causeOfRenewalFailure } from '../../base/records/proof-failure.ts';
+import { isLocalOrMissing } from '../../base/errors/failure-kinds.ts';
 import { describeOutage } from './outages.ts';
 
 interface CauseText {

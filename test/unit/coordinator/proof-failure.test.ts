@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FlockstepError } from '../../../src/base/errors/errors.ts';
+import { lockFailure } from '../../../src/base/errors/failure-kinds.ts';
+import { TIMEOUT_TEXT_OF_PEER } from '../../../src/base/records/timeout-texts.ts';
+import { LOCK_FAILURES } from '../../../src/coordinator/proof/rules/messages.ts';
 import { layout } from '../../../src/base/records/layout.ts';
 import { runProofCatchingErrors, observeHost } from '../../../src/coordinator/proof/observation.ts';
 import type { ProofInput } from '../../../src/coordinator/proof/prove.ts';
@@ -323,9 +326,9 @@ test('observeHost queries each source once and returns failures as error text', 
   assert.ok(identity !== null && capability !== null);
   let probes = 0;
   let observations = 0;
-  const observe = (probe: () => unknown, identify: () => unknown) =>
+  const observe = (probe: () => null, identify: () => unknown) =>
     observeHost({
-      localError: null,
+      localFailure: null,
       capability: {
         probe: () => {
           probes++;
@@ -344,7 +347,7 @@ test('observeHost queries each source once and returns failures as error text', 
     throw new Error(text);
   };
   const good = await observe(
-    () => '',
+    () => null,
     () => identity,
   );
   assert.deepEqual(good, { capability, identity, localError: '' });
@@ -357,13 +360,10 @@ test('observeHost queries each source once and returns failures as error text', 
   assert.equal(both.capability, null);
   assert.equal(both.identity, null);
   const odd = await observe(
-    () => 7,
+    () => null,
     () => ({ client: '' }),
   );
-  assert.equal(
-    odd.localError,
-    'filesystem capability probe returned an invalid result; client identity probe returned an invalid result',
-  );
+  assert.equal(odd.localError, 'client identity probe returned an invalid result');
   const long = await observe(fail('f'.repeat(600)), fail('g'));
   assert.equal(long.localError.length, 512);
   await assert.rejects(
@@ -396,7 +396,7 @@ test('a renewal reuses the file system capabilities probed at startup', async ()
   const port = { observe: () => identity };
   const known = (value: unknown, localError: string | null = null) =>
     observeHost({
-      localError,
+      localFailure: localError === null ? null : { text: localError, cause: { kind: 'other' } },
       capability: { known: value as Capability | null },
       identity: port,
     });
@@ -413,4 +413,28 @@ test("P-39 if the holder's lock process dies, the proof blames that process rath
   });
   const [, , result] = outcome.results;
   assert.equal(result?.error, 'master 1 attested failed: the lock process ended with SIGKILL');
+});
+
+test('the kind of a failure reaches every master, whatever its message says', async () => {
+  const messages = ['something went wrong', LOCK_FAILURES.granted(0), TIMEOUT_TEXT_OF_PEER];
+  for (const kind of ['timeout', 'lock-call-hung', 'granted-twice', 'full-disk', 'other'] as const)
+    for (const text of messages) {
+      const failsInProbe = withInputs({ localError: text, localCause: { kind } });
+      const failsInPhase = (input: ProofInput): ProofInput => {
+        const locks = Object.create(input.locks);
+        locks.anchor = () => Promise.reject(lockFailure(kind, text));
+        return { ...input, locks };
+      };
+      for (const [phase, overrides] of [
+        ['local probe', failsInProbe],
+        ['prepare', failsInPhase],
+      ] as const) {
+        const { results } = await runGeneration({ masters: ['a', { client: 'b', overrides }] });
+        const expected = { kind, origin: { rank: 1, phase } };
+        assert.deepEqual(
+          results.map(({ failure }) => failure),
+          [expected, expected],
+        );
+      }
+    }
 });

@@ -102,9 +102,9 @@ test('a nonce read accepts only complete, current content from the expected writ
   const old = await writer.write();
   await writer.removeFreshFile();
   const nonce = await writer.write();
-  assert.deepEqual(reader.read(name, nonce), { reopen: null, 'fresh-name': null });
+  assert.deepEqual(reader.read(name, nonce).problems, { reopen: null, 'fresh-name': null });
   // The file's previous line still holds the old nonce, which must not be accepted.
-  assert.deepEqual(reader.read(name, old), {
+  assert.deepEqual(reader.read(name, old).problems, {
     reopen: 'content is stale',
     'fresh-name': 'name is not listed',
   });
@@ -113,11 +113,11 @@ test('a nonce read accepts only complete, current content from the expected writ
   assert.ok(inPlace && fresh);
   inPlace.content = Uint8Array.from(inPlace.content, () => 0);
   fresh.content = fresh.content.subarray(0, 40);
-  const damaged = reader.read(name, nonce);
+  const damaged = reader.read(name, nonce).problems;
   assert.equal(damaged.reopen, 'content is damaged');
   assert.match(damaged['fresh-name'] ?? '', /^content is damaged: truncated/);
   disk.files.delete(`${LITMUS}/${name}.file`);
-  assert.equal(reader.read(name, nonce).reopen, 'file is absent');
+  assert.equal(reader.read(name, nonce).problems.reopen, 'file is absent');
 });
 
 test("closing a proof's nonce file while it is still being opened leaves no file behind", async () => {

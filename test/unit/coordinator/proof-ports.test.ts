@@ -38,7 +38,7 @@ const simulated = (faults: Partial<FaultPlan>): Promise<ProofResult[]> =>
       master.run(async (ports) => {
         const { locks, directory, random, identity, roots } = ports;
         const observation = await observeHost({
-          localError: null,
+          localFailure: null,
           capability: { probe: ports.probes, roots },
           identity,
         });

@@ -243,7 +243,10 @@ test('a membership message must have a valid shape, rank and client ID', () => {
   assert.match(refused([{ ...words[0], client: 'a\0b' }, words[1]]), /from master 0$/);
   assert.match(refused([words[0]]), /^incomplete/);
   assert.equal(
-    refused([words[0], membershipMessage(member(2, ''), 'no boot id')]),
+    refused([
+      words[0],
+      membershipMessage(member(2, ''), { text: 'no boot id', cause: { kind: 'other' } }),
+    ]),
     'master 2 local probe failed: no boot id',
   );
 });

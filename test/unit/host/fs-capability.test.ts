@@ -56,7 +56,7 @@ describe('local probes', () => {
     assert.equal(await runLocalProbes(options), null);
     rmSync(`${root}/state`, { recursive: true });
     symlinkSync('.', `${root}/state`);
-    golden(test, await runLocalProbes(options));
+    golden(test, (await runLocalProbes(options))?.text);
   });
 });
 

@@ -8,6 +8,8 @@
  * for a current one [P-31]. A message with a different token or phase is treated as not yet
  * written.
  */
+import type { FailureKind } from '../../../base/errors/failure-kinds.ts';
+import { decodeProofFailure } from '../../../base/records/proof-failure.ts';
 import type { Frame } from '../../../base/records/record-kinds.ts';
 
 export interface PhaseKey {
@@ -29,7 +31,7 @@ export const contributionOf = (frame: Frame | null, key: PhaseKey): object | nul
 export type ExchangeDecision =
   | { readonly kind: 'records'; readonly records: readonly object[] }
   | { readonly kind: 'file'; readonly digest: string }
-  | { readonly kind: 'failed'; readonly error: string };
+  | { readonly kind: 'failed'; readonly error: string; readonly failureKind: FailureKind };
 
 /**
  * Root's decision for this phase, or null if it has not decided yet. `frame` is root's, and `size`
@@ -42,8 +44,11 @@ export const decisionOf = (
 ): ExchangeDecision | null => {
   const decision = frame?.decision;
   if (decision?.token !== key.token) return null;
-  if (decision.phase === key.phase)
-    return decision.ok ? recordsOf(decision, size) : { kind: 'failed', error: decision.error };
+  if (decision.phase === key.phase) {
+    if (decision.ok) return recordsOf(decision, size);
+    const { error, failureKind = decodeProofFailure(error).kind } = decision;
+    return { kind: 'failed', error, failureKind };
+  }
   // If a later phase has failed, its decision repeats the previous one for slow readers.
   const earlier = decision.earlier.find(({ phase }) => phase === key.phase);
   return earlier === undefined ? null : recordsOf(earlier, size);
@@ -56,6 +61,7 @@ const recordsOf = (
   size: number,
 ): ExchangeDecision => {
   if (decided.recordsDigest !== '') return { kind: 'file', digest: decided.recordsDigest };
-  if (decided.records.length !== size) return { kind: 'failed', error: INCOMPLETE_RESPONSE };
+  if (decided.records.length !== size)
+    return { kind: 'failed', error: INCOMPLETE_RESPONSE, failureKind: 'other' };
   return { kind: 'records', records: decided.records };
 };

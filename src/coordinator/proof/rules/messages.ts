@@ -3,6 +3,8 @@
  * failures.
  */
 import { check } from '../../../base/errors/assert.ts';
+import type { FailureKind } from '../../../base/errors/failure-kinds.ts';
+import type { LocalFailure } from '../../../base/ports/identity.ts';
 import type { Generation } from './digest.ts';
 import type { PayloadMembership } from '../../../base/records/generated/payload-membership.ts';
 import type { PayloadPhase } from '../../../base/records/generated/payload-phase.ts';
@@ -28,25 +30,30 @@ export const passedMessage = (
 });
 
 /** Reports that this master's part of a phase failed, which ends the proof on every master. */
-export const failedMessage = (rank: number, error: string): PayloadPhase => {
+export const failedMessage = (
+  rank: number,
+  error: string,
+  failureKind: FailureKind = 'other',
+): PayloadPhase => {
   check(error !== '', 'a failed lock proof must have an error message');
-  return { ...passedMessage(rank), ok: false, error: boundedText(error) };
+  return { ...passedMessage(rank), ok: false, error: boundedText(error), failureKind };
 };
 
 /**
- * The message of the first phase, which identifies this master's client. `localError` says why this
+ * The message of the first phase, which identifies this master's client. `failure` says why this
  * master cannot take part, or is null.
  */
 export const membershipMessage = (
   member: Pick<PayloadMembership, 'rank' | 'client' | 'synthetic'>,
-  localError: string | null,
+  failure: LocalFailure | null,
 ): PayloadMembership => ({
   schema: 'flockstep-payload-membership-v1',
   rank: member.rank,
   client: member.client,
   synthetic: member.synthetic,
-  localProbeOk: localError === null,
-  localError: boundedText(localError ?? ''),
+  localProbeOk: failure === null,
+  localError: boundedText(failure?.text ?? ''),
+  ...(failure && { cause: failure.cause }),
 });
 
 /** The message of the last phase, with the proof's digest, on which all masters must agree. */

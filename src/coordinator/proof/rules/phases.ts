@@ -34,7 +34,13 @@ import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import { phaseFailure } from '../../../base/records/lock-texts.ts';
 import { NAME_WON_TWICE } from './messages.ts';
 import type { Reach } from '../../../base/ports/reach.ts';
-import { decodeProofFailure, isUnanswered } from '../../../base/records/proof-failure.ts';
+import { decodeProofFailure } from '../../../base/records/proof-failure.ts';
+import {
+  isUnanswered,
+  OTHER_CAUSE,
+  type FailureCause,
+  type ProofFailure,
+} from '../../../base/errors/failure-kinds.ts';
 
 /**
  * Methods of reading another client's write: reopen a known name, or find a fresh name by listing.
@@ -267,10 +273,28 @@ export interface ProofProgress {
   readonly nonces: ReadonlyMap<number, string>;
 }
 
-type Refusal = { readonly ok: false; readonly error: string };
+export type Refusal = {
+  readonly ok: false;
+  readonly error: string;
+  readonly failure: ProofFailure;
+};
 export type PhaseEvaluation<T> = ({ readonly ok: true } & T) | Refusal;
 
-const refuse = (error: string): Refusal => ({ ok: false, error: boundedText(error) });
+export const refuse = (error: string, failure: ProofFailure = OTHER_CAUSE): Refusal => ({
+  ok: false,
+  error: boundedText(error),
+  failure,
+});
+const failureOfMaster = (
+  rank: number,
+  phase: string,
+  error: string,
+  cause: FailureCause,
+): Refusal =>
+  refuse(phaseFailure(rank, phase, error === '' ? 'no reason given' : error), {
+    ...cause,
+    origin: { rank, phase },
+  });
 const malformed = (rank: number): Refusal =>
   refuse(`malformed cluster exchange from master ${rank}`);
 
@@ -290,7 +314,7 @@ export const evaluateMembership = (
   { generation, isWhole }: { readonly generation: Generation; readonly isWhole: boolean },
 ):
   | { readonly ok: true; readonly progress: ProofProgress }
-  | { readonly ok: false; readonly error: string; readonly members: readonly ProofMember[] } => {
+  | (Refusal & { readonly members: readonly ProofMember[] }) => {
   if (payloads.length !== ranks.length) return { ...refuse(INCOMPLETE_RESPONSE), members: [] };
   const records: PayloadMembership[] = [];
   for (const [index, rank] of ranks.entries()) {
@@ -300,11 +324,10 @@ export const evaluateMembership = (
   }
   const members = records.map(({ rank, client, synthetic }) => ({ rank, client, synthetic }));
   const failed = records.find(({ localProbeOk }) => !localProbeOk);
-  if (failed !== undefined)
-    return {
-      ...refuse(phaseFailure(failed.rank, 'local probe', reasonOrDefault(failed.localError))),
-      members,
-    };
+  if (failed !== undefined) {
+    const { rank, localError, cause = decodeProofFailure(localError) } = failed;
+    return { ...failureOfMaster(rank, 'local probe', localError, cause), members };
+  }
   const topology = topologyOf(members);
   const locks = locksOf(topology.representatives, generation, isWhole);
   const initialProgress = {
@@ -316,7 +339,9 @@ export const evaluateMembership = (
   return { ok: true, progress: { topology, locks, ...initialProgress } };
 };
 
-const reasonOrDefault = (error: string): string => (error === '' ? 'no reason given' : error);
+const causeOf = ({ error, failureKind }: PayloadPhase): FailureCause => ({
+  kind: failureKind ?? decodeProofFailure(error).kind,
+});
 
 /**
  * Evaluates a phase. A malformed message is reported first, then the lowest rank's failure.
@@ -348,10 +373,9 @@ export const evaluatePhase = (
     messages.push(message);
   }
   const failures = messages.filter(({ ok }) => !ok);
-  const failed =
-    failures.find(({ error }) => !isUnanswered(decodeProofFailure(error))) ?? failures[0];
+  const failed = failures.find((message) => !isUnanswered(causeOf(message))) ?? failures[0];
   if (failed !== undefined)
-    return refuse(phaseFailure(failed.rank, phase, reasonOrDefault(failed.error)));
+    return failureOfMaster(failed.rank, phase, failed.error, causeOf(failed));
   return advance(progress, phase, messages);
 };
 
@@ -427,7 +451,7 @@ export const evaluateTranscripts = (
   }
   const failed = records.find(({ ok }) => !ok);
   if (failed !== undefined)
-    return refuse(phaseFailure(failed.rank, TRANSCRIPT_COMMIT, reasonOrDefault(failed.error)));
+    return failureOfMaster(failed.rank, TRANSCRIPT_COMMIT, failed.error, OTHER_CAUSE);
   const generation = own.generation.toString();
   const agreed = records.every(
     (record) => record.generation === generation && record.transcript === own.transcript,

@@ -16,11 +16,8 @@ import {
 import { type LockKind, type LockOption } from '../../../base/records/lock-kinds.ts';
 import { ATTESTATION } from './phases.ts';
 import type { ProofResult } from './result.ts';
-import {
-  decodeProofFailure,
-  isSlow,
-  type ProofFailure,
-} from '../../../base/records/proof-failure.ts';
+import { isSlow, type FailureCause } from '../../../base/errors/failure-kinds.ts';
+import { decodeProofFailure, type DecodedFailure } from '../../../base/records/proof-failure.ts';
 
 /**
  * The ranks within a probation, in which root is the examiner. A proof reports the error of the
@@ -58,7 +55,7 @@ const hostOf = ({ hosts }: ProbationFacts, rank: number): string =>
 const suspicionFromMounts = (
   { hosts }: ProbationFacts,
   ranks: readonly number[],
-  failure: ProofFailure,
+  failure: DecodedFailure,
 ): Suspicion | null =>
   suspicionOf(new Map([...hosts].filter(([rank]) => ranks.includes(rank))), failure);
 
@@ -75,7 +72,7 @@ const onHost = (host: string, rank: number): string =>
  */
 const describeCauseBetweenTwoMounts = (
   facts: ProbationFacts,
-  failure: ProofFailure,
+  failure: DecodedFailure,
 ): string | null => {
   const [candidateCause, rootCause] = [CANDIDATE, EXAMINER].map(
     (rank) => suspicionFromMounts(facts, [rank], failure)?.code,
@@ -94,7 +91,7 @@ const hasLocalOnlyLocks = ({ hosts, preference }: ProbationFacts, rank: number):
  * True if the lock was granted to both sides at once, and nothing shows that the candidate's mount,
  * rather than root's, is at fault.
  */
-export const mayBeRootsFault = (facts: ProbationFacts, failure: ProofFailure): boolean =>
+export const mayBeRootsFault = (facts: ProbationFacts, failure: FailureCause): boolean =>
   facts.clients === 1 && failure.kind === 'granted-twice' && !hasLocalOnlyLocks(facts, CANDIDATE);
 
 /**
@@ -103,7 +100,7 @@ export const mayBeRootsFault = (facts: ProbationFacts, failure: ProofFailure): b
  * Handing the job to the candidate might not help, because every host's mount may have the same
  * fault.
  */
-const describeSuspectMount = (facts: ProbationFacts, failure: ProofFailure): string => {
+const describeSuspectMount = (facts: ProbationFacts, failure: DecodedFailure): string => {
   const root = hostOf(facts, EXAMINER);
   const remedy = `stop the job and restart it without ${root}`;
   if (hasLocalOnlyLocks(facts, CANDIDATE))
@@ -121,7 +118,7 @@ const describeSuspectMount = (facts: ProbationFacts, failure: ProofFailure): str
   return "Either host's mount may be at fault, so check both with `flockstep doctor`";
 };
 
-const refusalText = (facts: ProbationFacts, failure: ProofFailure, detail: string): string => {
+const refusalText = (facts: ProbationFacts, failure: DecodedFailure, detail: string): string => {
   const refused = `host ${hostOf(facts, CANDIDATE)} cannot join`;
   const parts =
     facts.clients > 1
@@ -143,12 +140,16 @@ const refusalText = (facts: ProbationFacts, failure: ProofFailure, detail: strin
  * did not respond.
  */
 export const decideProbation = (
-  { clean, error, lock = 'flock' }: Pick<ProofResult, 'clean' | 'error' | 'lock'>,
+  {
+    clean,
+    error,
+    failure,
+    lock = 'flock',
+  }: Pick<ProofResult, 'clean' | 'error' | 'failure' | 'lock'>,
   isSilent: boolean,
   facts: ProbationFacts,
 ): ProbationDecision => {
   if (clean) return { kind: 'passed', lock };
-  const failure = decodeProofFailure(error);
   const { rank, phase = '' } = failure.origin ?? {};
   const isReportedByRoot = rank === EXAMINER;
   const isRootsOwnFailure = isReportedByRoot && !SHARED_PHASES.has(phase);
@@ -161,9 +162,10 @@ export const decideProbation = (
     isRootsOwnFailure
   )
     return { kind: 'undecided', why: error };
-  const detail = `${isReportedByRoot ? 'a member reported: ' : ''}${failure.detail.replace(
+  const described = { ...decodeProofFailure(error), ...failure };
+  const detail = `${isReportedByRoot ? 'a member reported: ' : ''}${described.detail.replace(
     / \(master \d[^)]*\)/,
     '',
   )}`;
-  return { kind: 'refused', text: refusalText(facts, failure, detail) };
+  return { kind: 'refused', text: refusalText(facts, described, detail) };
 };

@@ -7,6 +7,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { check } from '../../../base/errors/assert.ts';
+import { OTHER_CAUSE, type ProofFailure } from '../../../base/errors/failure-kinds.ts';
 import { isGeneration, type Generation } from './digest.ts';
 import { isHex256, type Hex256 } from '../../../base/records/ids.ts';
 import {
@@ -216,6 +217,8 @@ export interface ProofResult extends ProofEvidence, ResultFacts {
   /** The digest of the proof if verified, otherwise ''. */
   readonly transcript: string;
   readonly error: string;
+  /** The cause of `error`. Its kind is `other` if there is no error. */
+  readonly failure: ProofFailure;
 }
 
 /** The fields that every result has, whatever the outcome. */
@@ -258,6 +261,7 @@ export const verifiedResult = (
     scope: 'cross-client-files-v1',
     transcript: proof.transcript,
     error: '',
+    failure: OTHER_CAUSE,
   };
   check(
     validateProofEvidence(result) === null,
@@ -284,6 +288,7 @@ export const unverifiedResult = (facts: ResultFacts, topology: Topology): ProofR
     clean: true,
     scope: 'same-client-v1',
     error: '',
+    failure: OTHER_CAUSE,
   };
 };
 
@@ -291,6 +296,7 @@ export const failedResult = (
   facts: ResultFacts,
   failure: {
     readonly error: string;
+    readonly failure?: ProofFailure;
     readonly members?: readonly ProofMember[];
     readonly holders?: readonly number[];
     readonly counts?: Counts;
@@ -307,6 +313,7 @@ export const failedResult = (
   ways: failure.ways ?? [],
   ...UNPROVED,
   error: boundedText(failure.error === '' ? 'qualification failed' : failure.error),
+  failure: failure.failure ?? OTHER_CAUSE,
 });
 
 /**

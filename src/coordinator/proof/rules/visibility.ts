@@ -17,7 +17,7 @@ import {
 } from '../../../base/records/generated/payload-visibility.ts';
 import { VISIBILITY_DEADLINE_MS } from '../../../base/records/limits.ts';
 import { boundedText } from '../../../base/strings/error-text.ts';
-import type { PhaseEvaluation } from './phases.ts';
+import { refuse, type PhaseEvaluation } from './phases.ts';
 
 /**
  * The kinds of write, in the order of measurement. `created-name` is last because its readers list
@@ -104,7 +104,7 @@ export const applyVisibilityStep = (
   const messages = payloads.every(isMessageOf) ? payloads : null;
   const writerMessage = messages?.[step.writer];
   if (messages === null || writerMessage === undefined)
-    return { ok: false, error: `malformed messages in phase ${step.phase}` };
+    return refuse(`malformed messages in phase ${step.phase}`);
   const errors = new Map(step.act === 'prepare' ? [] : progress.errors);
   for (const { rank, error } of messages)
     if (error !== '' && !errors.has(rank)) errors.set(rank, error);

@@ -14,10 +14,17 @@
 import {
   FlockstepError,
   boundedText,
+  errnoOf,
   isFlockstepError,
   messageOf,
 } from '../../../base/errors/errors.ts';
+import {
+  kindOfError,
+  withFailureKind,
+  type FailureKind,
+} from '../../../base/errors/failure-kinds.ts';
 import { helperEnvironment } from '../../../base/records/helper-environment.ts';
+import { THREADS_OF_LOCK_PROCESS } from '../../../base/records/limits.ts';
 import { LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
 import { Child } from '../../process/child.ts';
 import {
@@ -28,7 +35,7 @@ import {
   type LockValues,
 } from './lock-messages.ts';
 import { packageFile } from '../../process/package-files.ts';
-import { withTaskLimit } from '../../process/task-limits.ts';
+import { tightestTaskLimit, withTaskLimit } from '../../process/task-limits.ts';
 import { pausingClock } from '../../../base/async/pausing-clock.ts';
 import { RealClock } from '../../process/clock.ts';
 import { errorTimeoutMs } from '../hangs/error-waits.ts';
@@ -54,22 +61,36 @@ const HUNG = 'ELOCKHANG';
 const GONE = LOCK_TEXTS.processGone;
 type OwnErrno = typeof HUNG | typeof GONE;
 
-const createFailure = (errno: OwnErrno, text: string): FlockstepError =>
-  new FlockstepError('E_LOCK', boundedText(text), { details: { errno } });
+const createFailure = (errno: OwnErrno, text: string, kind: FailureKind): FlockstepError =>
+  withFailureKind(kind, new FlockstepError('E_LOCK', boundedText(text), { details: { errno } }));
+
+/** Whether the limit on processes and threads explains why a lock process did not start. */
+const isAtTaskLimit = (startError: unknown): boolean => {
+  const limit = tightestTaskLimit();
+  return (
+    limit !== null && (limit.free < THREADS_OF_LOCK_PROCESS || errnoOf(startError) === 'EAGAIN')
+  );
+};
 
 /**
- * Returns the errno and message of a HUNG or GONE failure, or null for an error from the call
+ * Returns the errno, message and kind of a HUNG or GONE failure, or null for an error from the call
  * itself.
  */
 export const lockProcessFailureOf = (
   error: unknown,
-): { readonly errno: OwnErrno; readonly text: string } | null => {
+): {
+  readonly errno: OwnErrno;
+  readonly text: string;
+  readonly failureKind: FailureKind;
+} | null => {
   if (!isFlockstepError(error)) return null;
   const { errno } = error.details;
-  return errno === HUNG || errno === GONE ? { errno, text: error.message } : null;
+  return errno === HUNG || errno === GONE
+    ? { errno, text: error.message, failureKind: kindOfError(error) }
+    : null;
 };
 
-export const goneFailure = (text: string): FlockstepError => createFailure(GONE, text);
+export const goneFailure = (text: string): FlockstepError => createFailure(GONE, text, 'other');
 
 export interface LockProcessCall {
   readonly request: LockProcessRequest;
@@ -140,6 +161,7 @@ export class LockHelper {
   #reportedStartMs = 0;
   /** Why the process was abandoned, or null while it is in use. */
   #endReason: string | null = null;
+  #endKind: FailureKind = 'other';
   #watchdog: NodeJS.Timeout | null = null;
 
   constructor(options: HelperOptions) {
@@ -158,11 +180,12 @@ export class LockHelper {
     child.readLines((line) => this.#onAnswer(JSON.parse(line) as LockAnswer));
     void child.exited.then(() => options.onExit());
     void child.ended.then(({ status, signal, startError }) =>
-      this.giveUp(
-        startError === null
-          ? `ended with ${signal ?? `exit status ${status}`}`
-          : `could not be started: ${messageOf(startError)}`,
-      ),
+      startError === null
+        ? this.giveUp(`ended with ${signal ?? `exit status ${status}`}`, 'lock-process-lost')
+        : this.giveUp(
+            `could not be started: ${messageOf(startError)}`,
+            isAtTaskLimit(startError) ? 'task-limit' : 'other',
+          ),
     );
     child.keepAlive(false);
   }
@@ -212,9 +235,10 @@ export class LockHelper {
    * completes the sentence "the lock process …" in their errors. If `timeoutError` is given, the
    * call in progress fails with that error instead.
    */
-  giveUp(reason: string, timeoutError?: FlockstepError): void {
+  giveUp(reason: string, kind: FailureKind = 'other', timeoutError?: FlockstepError): void {
     if (this.#endReason !== null) return;
     this.#endReason = this.#isReady ? reason : withTaskLimit(reason);
+    this.#endKind = !this.#isReady && isAtTaskLimit(null) ? 'task-limit' : kind;
     if (this.#watchdog !== null) clearInterval(this.#watchdog);
     startingProcesses.delete(this.#child);
     outages.abandon(this);
@@ -235,7 +259,13 @@ export class LockHelper {
 
   #goneError({ what, request }: LockProcessCall): FlockstepError {
     const locksNote = 'handle' in request ? ', and every lock that it held is lost' : '';
-    return goneFailure(`${what}: the lock process ${this.#endReason ?? 'ended'}${locksNote}`);
+    // No call can start at the task limit, so naming this one would mislead.
+    const prefix = this.#endKind === 'task-limit' ? '' : `${what}: `;
+    return createFailure(
+      GONE,
+      `${prefix}the lock process ${this.#endReason ?? 'ended'}${locksNote}`,
+      this.#endKind,
+    );
   }
 
   #sendNext(): void {
@@ -328,6 +358,10 @@ export class LockHelper {
       return;
     }
     const text = `${call.what} ${LOCK_TEXTS.notReturned} within ${limitMs} ms: ${LOCK_TEXTS.serviceHangs}`;
-    this.giveUp(`was killed because ${text}`, createFailure(HUNG, text));
+    this.giveUp(
+      `was killed because ${text}`,
+      'lock-call-hung',
+      createFailure(HUNG, text, 'lock-call-hung'),
+    );
   }
 }

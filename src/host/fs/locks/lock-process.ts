@@ -14,6 +14,7 @@
  * That can take a long time if the kernel is waiting for a dead server.
  */
 import { invariant } from '../../../base/errors/assert.ts';
+import type { FailureKind } from '../../../base/errors/failure-kinds.ts';
 import type { SharedPath } from '../../../base/ports/directory.ts';
 import type {
   DirectoryAnchor,
@@ -197,8 +198,8 @@ export class LockProcess implements LockPort {
   }
 
   /** Kills the current processes, including any hanging calls. The next call starts a new one. */
-  giveUp(reason: string): void {
-    for (const helper of this.#helpers) helper.giveUp(reason);
+  giveUp(reason: string, kind?: FailureKind): void {
+    for (const helper of this.#helpers) helper.giveUp(reason, kind);
     this.#helpers = [];
   }
 

@@ -7,16 +7,33 @@
  */
 import { basename, dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { boundedText, messageOf } from '../../../base/errors/errors.ts';
+import {
+  boundedText,
+  FlockstepError,
+  messageOf,
+  storeErrnoOf,
+} from '../../../base/errors/errors.ts';
+import {
+  kindOfError,
+  kindOfLockCall,
+  withFailureKind,
+  type FailureKind,
+} from '../../../base/errors/failure-kinds.ts';
 import type { SharedPath } from '../../../base/ports/directory.ts';
-import type { LockDescriptor } from '../../../base/ports/locks.ts';
+import type { LockDescriptor, LockOutcome } from '../../../base/ports/locks.ts';
 import { LockProcess } from './lock-process.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { lockHangs } from '../../../base/records/lock-texts.ts';
 import { withinRealTime } from '../../process/clock.ts';
 
-export type WitnessAnswer = 'acquired' | 'contended' | { readonly failed: string };
+interface FailedAnswer {
+  readonly failed: string;
+  readonly kind: FailureKind;
+  readonly errno?: string | null;
+}
+
+export type WitnessAnswer = 'acquired' | 'contended' | FailedAnswer;
 
 export interface LockWitness {
   /** Makes one attempt. Calls must not overlap. */
@@ -26,10 +43,31 @@ export interface LockWitness {
 const hangText = (timeoutMs: number, kind: LockKind): string =>
   `no answer within ${timeoutMs} ms: ${lockHangs(kind)} on this mount`;
 
+const answerOf = (outcome: LockOutcome): WitnessAnswer =>
+  outcome.kind === 'failed'
+    ? { failed: boundedText(outcome.text), kind: kindOfLockCall(outcome) }
+    : outcome.kind;
+
+/** An error with the given message, and the cause of the answer if that is a failure. */
+export const answerError = (answer: WitnessAnswer, text: string): Error => {
+  if (typeof answer === 'string') return new Error(text);
+  const error = new FlockstepError('E_LOCK', text, {
+    details: { errno: answer.errno ?? undefined },
+  });
+  return withFailureKind(answer.kind, error);
+};
+
+/** Throws unless an attempt on an unlocked file has succeeded. */
+export const expectAcquired = (outcome: LockOutcome): void => {
+  const answer = answerOf(outcome);
+  if (answer === 'contended') throw new Error('an unlocked file was reported as locked');
+  if (answer !== 'acquired') throw answerError(answer, answer.failed);
+};
+
 const tryOnce = async (lock: LockDescriptor): Promise<WitnessAnswer> => {
   const outcome = await lock.tryExclusive();
   await lock.close();
-  return outcome.kind === 'failed' ? { failed: boundedText(outcome.text) } : outcome.kind;
+  return answerOf(outcome);
 };
 
 /**
@@ -47,11 +85,11 @@ export const createLockWitness = (
       const answer = await withinRealTime(timeoutMs, tryOnce(lock));
       if (answer !== undefined) return answer;
       const text = hangText(timeoutMs, kind);
-      locks.giveUp(`was killed (${text})`);
-      return { failed: text };
+      locks.giveUp(`was killed (${text})`, 'lock-call-hung');
+      return { failed: text, kind: 'lock-call-hung' };
     } catch (error) {
       ignoreFailure(error);
-      return { failed: boundedText(messageOf(error)) };
+      return { failed: messageOf(error), kind: kindOfError(error), errno: storeErrnoOf(error) };
     }
   },
 });
@@ -89,11 +127,7 @@ export const withLockInHelper = async <T>(
   const holder = new LockProcess({ root: dirname(hostPath), callTimeoutMs: timeoutMs });
   try {
     const lock = await holder.open(basename(hostPath), { create: false, kind });
-    const outcome = await lock.tryExclusive();
-    if (outcome.kind !== 'acquired')
-      throw new Error(
-        outcome.kind === 'failed' ? outcome.text : 'an unlocked file was reported as locked',
-      );
+    expectAcquired(await lock.tryExclusive());
     const value = await act();
     await lock.close();
     return value;

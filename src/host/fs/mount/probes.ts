@@ -30,6 +30,8 @@ import {
 import { loadFlock, tryFlock } from '../locks/flock.ts';
 import type { LockProcess } from '../locks/lock-process.ts';
 import {
+  answerError,
+  expectAcquired,
   answerText,
   askUntilFree,
   withLockInHelper,
@@ -38,15 +40,15 @@ import {
 } from '../locks/lock-witness.ts';
 import { removeGradually } from '../remove-gradually.ts';
 import { closeQuietly, readRegularFile } from '../read.ts';
-import { operationsFor, type LocalOperation } from '../../../base/ports/identity.ts';
+import {
+  operationsFor,
+  type LocalFailure,
+  type LocalOperation,
+} from '../../../base/ports/identity.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
-import {
-  causeOfTaskLimit,
-  decodeProofFailure,
-  type FailureKind,
-} from '../../../base/records/proof-failure.ts';
+import { kindOfError, lockFailure, type FailureKind } from '../../../base/errors/failure-kinds.ts';
 
 export interface ProbeOptions {
   /** The job's state directory, inside the coordination directory. Created if missing. */
@@ -130,9 +132,9 @@ const remedyOf = (stage: ProbeStage, kind: FailureKind): string | null => {
 /** Wraps the error of a stage in one that names the stage, the cause and, if known, the remedy. */
 const createProbeError = (stage: ProbeStage, error: unknown): FlockstepError => {
   ignoreFailure(error);
-  const { kind } = decodeProofFailure(messageOf(error));
+  const kind = kindOfError(error);
   if (kind === 'task-limit')
-    return new FlockstepError('E_LIMIT', causeOfTaskLimit(messageOf(error)), { cause: error });
+    return new FlockstepError('E_LIMIT', messageOf(error), { cause: error });
   const cause = isFlockstepError(error) ? error.details.errno : errnoOf(error);
   const errno = typeof cause === 'string' ? cause : undefined;
   const isFull = errno !== undefined && NO_SPACE_ERRNOS.has(errno);
@@ -194,8 +196,9 @@ const checkUnlink = async (path: string, directory: string): Promise<void> => {
 
 const expectContended = async ({ witness, timeoutMs }: ProbeContext): Promise<void> => {
   const answer = await witness.ask(timeoutMs);
-  if (answer === 'acquired') throw new Error(`another process ${LOCK_TEXTS.grantedLocally}`);
-  if (answer !== 'contended') throw new Error(answer.failed);
+  if (answer === 'acquired')
+    throw lockFailure('granted-twice', `another process ${LOCK_TEXTS.grantedLocally}`);
+  if (answer !== 'contended') throw answerError(answer, answer.failed);
 };
 
 /**
@@ -207,7 +210,8 @@ const checkExclusion = async (context: ProbeContext): Promise<void> => {
   await writeNewFile(lockFile, Buffer.of(), { durable: false, isOwn: true });
   const firstAnswer = await witness.ask(timeoutMs);
   if (firstAnswer !== 'acquired')
-    throw new Error(
+    throw answerError(
+      firstAnswer,
       firstAnswer === 'contended'
         ? 'a new test file was wrongly reported as already locked'
         : `could not lock a new test file: ${answerText(firstAnswer)}`,
@@ -216,11 +220,7 @@ const checkExclusion = async (context: ProbeContext): Promise<void> => {
     return withLockInHelper(lockFile, { kind, timeoutMs }, () => expectContended(context));
   const descriptor = openSync(lockFile, constants.O_RDWR | constants.O_NOFOLLOW);
   try {
-    const outcome = tryFlock(descriptor);
-    if (outcome.kind !== 'acquired')
-      throw new Error(
-        outcome.kind === 'failed' ? outcome.text : 'an unlocked file was reported as locked',
-      );
+    expectAcquired(tryFlock(descriptor));
     await expectContended(context);
     closeSync(descriptor);
   } catch (error) {
@@ -233,7 +233,8 @@ const checkExclusion = async (context: ProbeContext): Promise<void> => {
 const checkRelease = async (context: ProbeContext): Promise<void> => {
   const answer = await askUntilFree(context.witness, context.timeoutMs, context.releaseTimeoutMs);
   if (answer !== 'acquired')
-    throw new Error(
+    throw answerError(
+      answer,
       'could not lock a test file after its lock was released: ' +
         (answer === 'contended'
           ? 'the file system still reported it as locked'
@@ -304,11 +305,11 @@ export const probeCapabilities = async (options: ProbeOptions): Promise<void> =>
 };
 
 /**
- * Runs the probes for a master. Returns null if all pass, and otherwise a one-line failure to send
+ * Runs the probes for a master. Returns null if all pass, and otherwise the failure to send
  * to the peers. A full file system throws instead, because it does not make the mount unsuitable
  * and has its own exit status.
  */
-export const runLocalProbes = async (options: ProbeOptions): Promise<string | null> => {
+export const runLocalProbes = async (options: ProbeOptions): Promise<LocalFailure | null> => {
   try {
     await probeCapabilities(options);
     return null;
@@ -316,6 +317,9 @@ export const runLocalProbes = async (options: ProbeOptions): Promise<string | nu
     const isProbeFailure =
       isFlockstepError(error) && error.code !== 'E_INVARIANT' && error.code !== 'E_NO_SPACE';
     if (!isProbeFailure) throw error;
-    return messageOf(error);
+    const { probe, errno } = error.details;
+    const isFromLockProbe =
+      probe === 'advisory_lock_exclusion' || probe === 'advisory_lock_release';
+    return { text: messageOf(error), cause: { kind: kindOfError(error), isFromLockProbe }, errno };
   }
 };
