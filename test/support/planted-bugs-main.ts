@@ -9,7 +9,7 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import type { CoverageBuild } from '../../src/base/records/exploration/options.ts';
+import type { CoverageBuild } from '../../src/runner/findings/options.ts';
 import { CrashExaminer } from '../../src/host/fuzzing/crashes/examine.ts';
 import { invocationOf } from '../../src/host/fuzzing/crashes/invocation.ts';
 import { Processes } from '../../src/host/fuzzing/crashes/processes.ts';

@@ -9,9 +9,9 @@ import { projectFiles, projectRoot } from './files.ts';
 /** A file may import only from its own directory and from directories listed before it here. */
 const GROUPS: Readonly<Record<string, string>> = {
   python: '',
-  base: 'strings errors records ports async mounts template',
+  base: 'strings errors records ports async mounts',
   coordinator: 'members proof rpc wire group lifecycle',
-  runner: 'commit ledger changes plan explore scheduler steering master',
+  runner: 'template findings commit ledger changes plan explore scheduler steering master',
   host: 'process lock fs loader inputs workers doctor fuzzing',
   jobs: 'store reader export batch site pipelines gc',
   display: 'text html monitoring',
@@ -50,7 +50,7 @@ const UNSEEDED = new RegExp(
 const SEEDED_FILE = /^src\/(base|coordinator|runner)\//;
 
 /** Files that must be pure, which also rules out `async` and `await`. */
-const PURE_FILE = /^src\/base\/(?!ports\/|async\/)|\/rules\//;
+const PURE_FILE = /^src\/(base\/(?!ports\/|async\/)|runner\/(template|findings)\/)|\/rules\//;
 const WAITING = /\b(await|async)\b/;
 
 const PACKAGES: Readonly<Record<string, readonly string[]>> = {

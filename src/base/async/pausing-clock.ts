@@ -3,7 +3,7 @@
  * or a suspended process.
  *
  * Deadlines that are checked in another thread or process cannot share it. Those belong to the
- * watchdog (frontends/run/guard-main.ts, host/fs/hangs/pool-watch.ts and
+ * watchdog (host/fs/hangs/guard-main.ts, host/fs/hangs/pool-watch.ts and
  * python/flockstep/mpi/_master/guard.py) and to a command (host/workers/command/run-clock.ts).
  */
 import type { Clock } from '../ports/clock.ts';

@@ -4,8 +4,7 @@
  * in named batches. A file that crashes the target is examined, that is, run again to classify the
  * crash. Nothing here writes to the shared file system.
  */
-import type { CrashExamination, SanitizerCrash } from '../records/exploration/bugs.ts';
-import type { Finding, Measurement } from '../records/exploration/features.ts';
+import type { CrashExamination, SanitizerCrash, Finding, Measurement } from './exploration.ts';
 import type { Assignment } from './workers.ts';
 
 export interface LocalFile {

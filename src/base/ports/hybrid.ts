@@ -2,7 +2,7 @@
  * The interface for running AFL++ alongside an exploration: the shared sync directory, and this
  * host's fuzzers.
  */
-import type { CoverageEntry, KeptInput } from '../records/exploration/entry.ts';
+import type { CoverageEntry, KeptInput } from './exploration.ts';
 import type { View } from '../records/record-kinds.ts';
 import type { LocalFile } from './children.ts';
 import type { Clock } from './clock.ts';

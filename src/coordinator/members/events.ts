@@ -1,7 +1,7 @@
 /** The events that a master reports while it runs, and the outcome with which it ends. */
 import type { PayloadStatistics } from '../../base/records/generated/payload-statistics.ts';
 import type { RenewalMetrics } from '../../base/records/generated/renewal-metrics.ts';
-import type { Campaign, NewBugs } from '../../base/records/exploration/entry.ts';
+import type { Campaign, NewBugs } from '../../base/ports/exploration.ts';
 import { FlockstepError, type DeclaredDetails, type ErrorCode } from '../../base/errors/errors.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 import type { OutageEvent } from '../../base/ports/outages.ts';

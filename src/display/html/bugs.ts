@@ -7,8 +7,8 @@
  */
 import { tag, type MarkupChild, type Markup } from './markup.ts';
 import { reportPathOf, type Bug } from '../../jobs/reader/exploration/bugs.ts';
-import { formatCrashFrame, bugTitleOf } from '../../base/records/exploration/bugs.ts';
-import type { Campaign } from '../../base/records/exploration/entry.ts';
+import { formatCrashFrame, bugTitleOf } from '../../runner/findings/bugs.ts';
+import type { Campaign } from '../../base/ports/exploration.ts';
 import { findingsText, limitTexts, formatBugTitle } from '../text/campaign.ts';
 import type { ListedBug } from '../text/findings.ts';
 import { plural, shellWords } from '../../base/strings/words.ts';

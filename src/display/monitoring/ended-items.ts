@@ -24,7 +24,7 @@ import type { MasterMessage } from '../../base/records/generated/master-message.
 import { outputLayout, PRINT_DIRECTORY } from '../../base/records/output-layout.ts';
 import type { MasterEvent } from '../../coordinator/members/events.ts';
 import { createMarkers, type MasterId, type OutputFlag } from './output-gaps.ts';
-import { shellLineInDirectory, shellLine } from '../../base/template/expansion.ts';
+import { shellLineInDirectory, shellLine } from '../../runner/template/expansion.ts';
 import { hasRawBytes } from '../../base/strings/bytes.ts';
 import type { JobDirectories } from './notify.ts';
 import { compact } from '../../base/records/collections.ts';

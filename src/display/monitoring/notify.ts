@@ -10,7 +10,7 @@ import { withoutLauncher } from '../../host/workers/launcher-variables.ts';
 import { boundedText, messageOf } from '../../base/errors/errors.ts';
 import { duration, printable } from '../../base/strings/words.ts';
 import type { Report } from '../../jobs/reader/report-record.ts';
-import type { Campaign } from '../../base/records/exploration/entry.ts';
+import type { Campaign } from '../../base/ports/exploration.ts';
 import { bugCountOf, formatBugTitle } from '../text/campaign.ts';
 import { lastLine } from '../../base/strings/error-text.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';

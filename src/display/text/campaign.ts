@@ -2,7 +2,7 @@
  * Formats the statistics of an exploration for progress output, the final report, `status` and
  * `top`.
  */
-import type { Campaign, NewBugs } from '../../base/records/exploration/entry.ts';
+import type { Campaign, NewBugs } from '../../base/ports/exploration.ts';
 import type { Status } from '../../base/records/generated/status.ts';
 import { duration, plural, printable, shellWords } from '../../base/strings/words.ts';
 import { compact } from '../../base/records/collections.ts';

@@ -8,9 +8,8 @@ import {
   formatCrashFrame,
   STACK_OVERFLOW,
   bugTitleOf,
-  type CrashFrame,
-} from '../../base/records/exploration/bugs.ts';
-import type { Campaign } from '../../base/records/exploration/entry.ts';
+} from '../../runner/findings/bugs.ts';
+import type { CrashFrame, Campaign } from '../../base/ports/exploration.ts';
 import type { Findings } from '../../base/records/generated/findings.ts';
 import {
   plural,

@@ -325,7 +325,7 @@ export class ProgressPrinter {
    */
   #isShown(event: MasterEvent): boolean {
     if (event.kind === 'refused-input' || event.kind === 'resting') return true;
-    // The watchdog (frontends/run/guard.ts) prints these events, because it works even while the
+    // The watchdog (host/fs/hangs/guard.ts) prints these events, because it works even while the
     // event loop is blocked.
     if (event.kind === 'outage' || event.kind === 'recovered') return false;
     if (isDetail(event) && this.#options.isVerbose !== true) return false;

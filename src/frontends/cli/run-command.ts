@@ -5,7 +5,8 @@
 import { fstatSync } from 'node:fs';
 import { isFlockstepError, boundedText, type FlockstepError } from '../../base/errors/errors.ts';
 import { printPlacement } from './commands/placement.ts';
-import { exitWith, guardJob } from '../run/guard.ts';
+import { exitWith } from '../../host/fs/hangs/guard.ts';
+import { guardJob } from '../run/guard-job.ts';
 import { helpFor, overview } from './help/help.ts';
 import {
   beginOutput,

@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { basename, join } from 'node:path';
-import { RESIDENT_EXITED, RESIDENT_MARK } from '../../base/template/resident.ts';
+import { RESIDENT_EXITED, RESIDENT_MARK } from '../../runner/template/resident.ts';
 import { exactEnvironment, workingDirectory } from '../../host/process/raw-bytes.ts';
 import { refuseUsage, asStoreError } from '../../base/errors/errors.ts';
 import {

@@ -7,7 +7,7 @@
  */
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { RESIDENT_MARK } from '../../base/template/resident.ts';
+import { RESIDENT_MARK } from '../../runner/template/resident.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { makeDirectoriesDurable } from '../../host/fs/durable.ts';
 import { yieldIfDue } from '../../host/fs/listing.ts';

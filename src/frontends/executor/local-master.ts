@@ -6,7 +6,7 @@ import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import { deferred } from '../../base/async/queues.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { StoredRequest } from '../../base/records/record-kinds.ts';
-import { guardJob } from '../run/guard.ts';
+import { guardJob } from '../run/guard-job.ts';
 import { runOrMaster } from '../run/run.ts';
 import { eitherSignal, type MasterRunner } from '../run/idle.ts';
 import { withHold } from '../run/hold.ts';

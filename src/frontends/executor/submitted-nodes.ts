@@ -22,7 +22,7 @@ import { outages } from '../../host/fs/hangs/outages.ts';
 import { pausingClock } from '../../base/async/pausing-clock.ts';
 import { withDeadline } from '../../base/async/waiting.ts';
 import { RealClock } from '../../host/process/clock.ts';
-import { guardJob } from '../run/guard.ts';
+import { guardJob } from '../run/guard-job.ts';
 
 /** How long to wait for the masters to respond, not counting file server outages. */
 const ANSWER_TIMEOUT_MS = 120_000;

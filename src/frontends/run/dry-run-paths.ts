@@ -12,8 +12,8 @@ import {
 } from '../../runner/changes/rules/path-classes.ts';
 import { JobPaths } from '../../runner/changes/rules/job-paths.ts';
 import { plural } from '../../base/strings/words.ts';
-import { fileWordsOf } from '../../base/template/file-words.ts';
-import { sharedTargetWarning, targetsOfAll } from '../../base/template/redirections.ts';
+import { fileWordsOf } from '../../runner/template/file-words.ts';
+import { sharedTargetWarning, targetsOfAll } from '../../runner/template/redirections.ts';
 import { outputChanges } from '../../host/inputs/paths/output-changes.ts';
 import { describeChangedOutput, examinePaths } from '../../runner/changes/path-notices.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';

@@ -6,8 +6,12 @@ import { outsideSelectionLines } from '../../display/text/selection-text.ts';
 import { plural, printable } from '../../base/strings/words.ts';
 import { silentLog, type Log } from '../../base/ports/log.ts';
 import { previewHost, type Names, type RunPreview } from '../../library/api/preview.ts';
-import { commandExpander, shellLineInDirectory, shellLine } from '../../base/template/expansion.ts';
-import { resolveVerbatim } from '../../base/template/working-directory.ts';
+import {
+  commandExpander,
+  shellLineInDirectory,
+  shellLine,
+} from '../../runner/template/expansion.ts';
+import { resolveVerbatim } from '../../runner/template/working-directory.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
 import { assertValid } from '../../base/records/envelope.ts';
 import { DRY_RUN, type DryRun } from '../../base/records/generated/dry-run.ts';

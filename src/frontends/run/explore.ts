@@ -1,9 +1,9 @@
 /** Converts the exploration flags into settings. `explore` is `run` with these settings applied. */
 import { join, resolve } from 'node:path';
 import { existsSync } from 'node:fs';
-import type { ExploreOptions } from '../../base/records/exploration/options.ts';
+import type { ExploreOptions } from '../../runner/findings/options.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
-import { usesOut } from '../../base/template/expansion.ts';
+import { usesOut } from '../../runner/template/expansion.ts';
 import { hasRawBytes } from '../../base/strings/bytes.ts';
 import { openCoverageBuild } from '../../host/fuzzing/coverage/coverage-build.ts';
 import { AFL_INPUT, STDIN_PATH } from '../../host/fuzzing/coverage/harness.ts';

@@ -3,7 +3,7 @@
  * more calls.
  */
 import { join } from 'node:path';
-import { isResident } from '../../base/template/resident.ts';
+import { isResident } from '../../runner/template/resident.ts';
 import { freshStatus } from '../../host/fs/file-stamp.ts';
 import type { MasterEvent } from '../../coordinator/members/events.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';

@@ -18,7 +18,7 @@ import type { Launched } from '../../jobs/site/launcher.ts';
 import { memoryHere } from '../../jobs/site/memory.ts';
 import { localTaskCount } from '../../jobs/site/cpus.ts';
 import type { Settings } from '../../library/options/settings.ts';
-import { isResident } from '../../base/template/resident.ts';
+import { isResident } from '../../runner/template/resident.ts';
 
 const refuse = (message: string, remedy?: string): never => {
   throw new FlockstepError('E_RESOURCES', message, { details: { remedy } });

@@ -72,7 +72,8 @@ import { undoDefaultBinding } from '../../jobs/site/binding.ts';
 import { availableCpus, withTasksOfBlaunch } from '../../jobs/site/cpus.ts';
 import { checkResources } from '../../jobs/site/process-limits.ts';
 import { settingsOf, type Settings } from '../../library/options/settings.ts';
-import { guardEventLoop, guardStop } from './guard.ts';
+import { COMMAND_DEFAULTS } from '../../host/workers/command/options.ts';
+import { guardEventLoop, guardStop } from '../../host/fs/hangs/guard.ts';
 import { listenForStopRequests, type StopRequests } from '../terminal/stop-requests.ts';
 import { EndedItems, type ItemOutputOptions } from '../../display/monitoring/ended-items.ts';
 import { suspendWithCommands } from './suspension.ts';
@@ -334,7 +335,7 @@ const installGuards = (
   settings: Settings,
   stop: ReturnType<typeof listenForStopRequests>,
 ): (() => void) => {
-  guardStop(stop, settings.master.killGraceMs);
+  guardStop(stop, settings.master.killGraceMs ?? COMMAND_DEFAULTS.killGraceMs);
   const releaseEventLoop = guardEventLoop();
   const removeSuspendHandler = suspendWithCommands(settings.parent);
   return () => {

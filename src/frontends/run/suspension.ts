@@ -5,7 +5,7 @@
  */
 import { processState } from '../../host/process/process-table.ts';
 import { signalHosts } from '../../host/workers/host-process.ts';
-import { beat } from './guard.ts';
+import { beat } from '../../host/fs/hangs/guard.ts';
 
 const POLL_MS = 50;
 /** After receiving TSTP, how long a master waits for its parent `run` to become stopped. */

@@ -13,7 +13,7 @@ import { workingDirectory } from '../../host/process/raw-bytes.ts';
 import { parseInputSources } from '../../host/inputs/files/source.ts';
 import { publicCounts } from '../../runner/ledger/rules/counts.ts';
 import { silentLog, type Log } from '../../base/ports/log.ts';
-import { commandExpander } from '../../base/template/expansion.ts';
+import { commandExpander } from '../../runner/template/expansion.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import type { Submission } from '../../base/records/record-kinds.ts';

@@ -50,7 +50,7 @@ import { layout } from '../../base/records/layout.ts';
 import { findSpaceShortage } from '../fs/mount/free-space.ts';
 import type { Values } from './values/value-inputs.ts';
 import type { Lease } from '../../base/records/items/item.ts';
-import { sourceOf } from '../../base/template/declared-paths.ts';
+import { sourceOf } from '../../runner/template/declared-paths.ts';
 import { inputFileOf, textOfValues } from '../../base/records/items/values.ts';
 import {
   possibleInputPathsOf,
@@ -59,9 +59,9 @@ import {
   holdFormerBackups,
 } from './paths/declared-outputs.ts';
 import { OutputRecords } from './paths/output-records.ts';
-import type { CommandValues } from '../../base/template/expansion.ts';
+import type { CommandValues } from '../../runner/template/expansion.ts';
 import { PathOwners } from './paths/path-owners.ts';
-import { parseMakes, placeholdersIn } from '../../base/template/template.ts';
+import { parseMakes, placeholdersIn } from '../../runner/template/template.ts';
 import { inputFilterOf } from './files/filters.ts';
 
 /**

@@ -2,7 +2,7 @@
  * Previews a run's inputs for `--dry-run`: counts the items and describes the first few. It writes
  * nothing, and reads only a few files, however many there are.
  */
-import type { CommandValues } from '../../base/template/expansion.ts';
+import type { CommandValues } from '../../runner/template/expansion.ts';
 import type { InputPort, FoundInput, OpenedContent, ScanShare } from '../../base/ports/inputs.ts';
 import { ITEM_BYTES_MAX_DEFAULT } from '../../base/records/limits.ts';
 import { outputLayout, StageLayout } from '../../base/records/output-layout.ts';

@@ -50,7 +50,7 @@ import {
 import { PythonStarter } from './command/python-starter.ts';
 import type { HostActivity } from './command/spool-file.ts';
 import { ResidentStarter } from './command/resident-starter.ts';
-import { isResident } from '../../base/template/resident.ts';
+import { isResident } from '../../runner/template/resident.ts';
 import { withChanges } from './setup-shell.ts';
 import { LineSplitter } from '../../base/strings/lines.ts';
 import { mapUncaughtErrors } from '../process/stack-traces.ts';

@@ -19,8 +19,8 @@ import {
   storeErrorWithAdvice,
 } from '../../base/errors/errors.ts';
 import type { Assignment, CommandResult } from '../../base/ports/workers.ts';
-import { usesScratch } from '../../base/template/expansion.ts';
-import { resolveVerbatim } from '../../base/template/working-directory.ts';
+import { usesScratch } from '../../runner/template/expansion.ts';
+import { resolveVerbatim } from '../../runner/template/working-directory.ts';
 import { removeGradually } from '../fs/remove-gradually.ts';
 import { exactEnvironment } from '../process/raw-bytes.ts';
 import { checkCommand } from './command/check.ts';
@@ -42,7 +42,7 @@ import {
   type EnvironmentChanges,
 } from './setup-shell.ts';
 import { threadVariables } from './thread-variables.ts';
-import type { CommandSource } from '../../base/template/template.ts';
+import type { CommandSource } from '../../runner/template/template.ts';
 import { merged } from '../../base/errors/merged.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 

@@ -2,7 +2,7 @@
 import { unlessExpectedFailure } from '../../base/errors/expected-failures.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
 import { valuesOf } from '../../base/records/items/values.ts';
-import { ItemNames } from '../../base/template/item-names.ts';
+import { ItemNames } from '../../runner/template/item-names.ts';
 import type { InputFacts } from '../../runner/plan/versions.ts';
 import { type StepRecord } from '../reader/step-record.ts';
 import type { NamedItem } from './earlier-results.ts';

@@ -6,7 +6,7 @@ import { QueuedJob } from '../batch/queued-job.ts';
 import { portsOf } from '../reader/open.ts';
 import { LedgerFollower } from '../../runner/ledger/follower.ts';
 import type { FoundInput } from '../../base/ports/inputs.ts';
-import { rejectAmbiguousColumns } from '../../base/template/column-names.ts';
+import { rejectAmbiguousColumns } from '../../runner/template/column-names.ts';
 import { isJobActive, readActivity } from './activity.ts';
 import { upstreamRowOf, type UpstreamRow } from './earlier-results.ts';
 import { groupResults, parametersOf } from './items.ts';

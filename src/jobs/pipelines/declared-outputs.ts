@@ -10,7 +10,7 @@ import type { AttemptResult } from '../../base/records/items/item.ts';
 import {
   makesExpanderForAttempts,
   currentDeclarations,
-} from '../../base/template/declared-paths.ts';
+} from '../../runner/template/declared-paths.ts';
 import { pathsUpFrom } from '../../base/strings/paths.ts';
 import { listNamesSync } from '../../host/fs/read.ts';
 import { checkDeclaredPath } from '../../host/inputs/paths/made-paths.ts';

@@ -3,8 +3,8 @@
  * `:::` or table, and names the resulting items.
  */
 import { hash } from 'node:crypto';
-import { checkSharedNames } from '../../base/template/expansion.ts';
-import { ItemNames, NAME_CHARACTERS_MAX } from '../../base/template/item-names.ts';
+import { checkSharedNames } from '../../runner/template/expansion.ts';
+import { ItemNames, NAME_CHARACTERS_MAX } from '../../runner/template/item-names.ts';
 import type { FoundInput } from '../../base/ports/inputs.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import type { Parameters } from '../../base/records/items/item.ts';

@@ -7,8 +7,8 @@ import {
   shellSyntaxWarner,
   suspectPlaceholders,
   type NamesFile,
-} from '../../base/template/expansion.ts';
-import type { CommandSource } from '../../base/template/template.ts';
+} from '../../runner/template/expansion.ts';
+import type { CommandSource } from '../../runner/template/template.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import type {
   EnteredJob,

@@ -5,7 +5,7 @@
  */
 import { onFailure } from '../../base/errors/expected-failures.ts';
 import type { ItemNeeds } from '../../base/records/items/needs.ts';
-import type { CommandSource } from '../../base/template/template.ts';
+import type { CommandSource } from '../../runner/template/template.ts';
 import { readWholeFile } from '../../host/fs/read.ts';
 import { ELF_MAGIC } from '../../host/process/locate-program.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';

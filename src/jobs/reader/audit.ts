@@ -43,7 +43,7 @@ import { latestViewNumber } from '../../coordinator/members/rules/view.ts';
 import { findDamagedCompletions, isCompletionsFileName } from '../../runner/ledger/completions.ts';
 import { auditEvidence } from '../../coordinator/proof/evidence.ts';
 import { auditCoverage, type KeptFiles } from '../../runner/explore/audit.ts';
-import { COVERAGE_BYTES_MAX } from '../../base/records/exploration/entry.ts';
+import { COVERAGE_BYTES_MAX } from '../../runner/findings/entry.ts';
 import { COVERAGE } from '../../base/records/generated/coverage.ts';
 import { REQUEST_NAME } from '../../runner/steering/log.ts';
 import { PickleAudit } from '../store/pickles.ts';

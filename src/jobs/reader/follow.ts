@@ -17,7 +17,8 @@
  * The full state is reread only when the root master has exited or has not written an overview for
  * a long time.
  */
-import { campaignOf, type CoverageTotals } from '../../base/records/exploration/entry.ts';
+import { campaignOf } from '../../runner/findings/entry.ts';
+import type { CoverageTotals } from '../../base/ports/exploration.ts';
 import { layout } from '../../base/records/layout.ts';
 import { latestViewNumber } from '../../coordinator/members/rules/view.ts';
 import { PeerRegister, pollQuietly } from '../../coordinator/members/peers.ts';

@@ -7,7 +7,8 @@
  * stale as soon as it is read.
  */
 import { readLastCoverageEntry } from '../../runner/explore/log.ts';
-import { NO_TOTALS, type CoverageTotals } from '../../base/records/exploration/entry.ts';
+import { NO_TOTALS } from '../../runner/findings/entry.ts';
+import type { CoverageTotals } from '../../base/ports/exploration.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { readNewestRecords, type Iteration } from '../../coordinator/group/iterate/records.ts';
 import { layout } from '../../base/records/layout.ts';

@@ -9,7 +9,8 @@
  * - If it exited with every item done: the totals in its register (its state file).
  * - Otherwise: the ledger.
  */
-import { campaignOf, type Campaign } from '../../base/records/exploration/entry.ts';
+import { campaignOf } from '../../runner/findings/entry.ts';
+import type { Campaign } from '../../base/ports/exploration.ts';
 import { boundedText } from '../../base/errors/errors.ts';
 import { unlessExpectedFailure } from '../../base/errors/expected-failures.ts';
 import type { LedgerCounts } from '../../base/records/items/item.ts';

@@ -25,7 +25,7 @@ import type { ErrorWaitPolicy } from '../../host/fs/hangs/error-waits.ts';
 import { HostedWorkerPool, type PoolOptions } from '../../host/workers/pool.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 import type { HostOptions } from '../options/host-options.ts';
-import { fileWordsOf } from '../../base/template/file-words.ts';
+import { fileWordsOf } from '../../runner/template/file-words.ts';
 import { listFilesBesideScripts } from '../../host/workers/command/neighbours.ts';
 import { listCompanionFiles } from '../../jobs/pipelines/shared/files.ts';
 import { deferred } from '../../base/async/queues.ts';

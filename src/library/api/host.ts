@@ -26,7 +26,7 @@ import { realRandom } from '../../host/process/random.ts';
 import { findSpaceShortage } from '../../host/fs/mount/free-space.ts';
 import { filesOf } from '../../host/inputs/values/load.ts';
 import { DirectoryWakeup } from '../../host/fs/registers/wakeup.ts';
-import { usesDirectory, usesId } from '../../base/template/expansion.ts';
+import { usesDirectory, usesId } from '../../runner/template/expansion.ts';
 import { layout } from '../../base/records/layout.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import {
@@ -49,7 +49,7 @@ import { throwIfPurged } from '../../jobs/store/purge.ts';
 import { ContentIndex } from '../../jobs/store/content-index.ts';
 import type { Result } from '../../base/records/result.ts';
 import { forgetRenewedNames, renewDirectoryAsync } from '../../host/fs/name-cache.ts';
-import { declarationsOf } from '../../base/template/declared-paths.ts';
+import { declarationsOf } from '../../runner/template/declared-paths.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { OwnDirectories } from '../../jobs/pipelines/step.ts';
 import { waitThroughErrors } from '../../host/fs/hangs/error-waits.ts';

@@ -8,8 +8,8 @@
  * pass `:::` through.
  */
 import { readFile, stat } from 'node:fs/promises';
-import { commandIdentity } from '../../base/template/template.ts';
-import { HOW_TO_PASS } from '../../base/template/unnamed-values.ts';
+import { commandIdentity } from '../../runner/template/template.ts';
+import { HOW_TO_PASS } from '../../runner/template/unnamed-values.ts';
 import { isCoordination } from '../../jobs/reader/locate.ts';
 import { findJob } from '../../jobs/reader/open.ts';
 import { revisionRequest } from '../../runner/ledger/rules/revisions.ts';

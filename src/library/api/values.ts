@@ -2,12 +2,12 @@
  * Opens a job's value inputs (lines, tables and `:::` lists). Validates them, and the columns of a
  * pipeline step, before anything is stored.
  */
-import { isResident } from '../../base/template/resident.ts';
+import { isResident } from '../../runner/template/resident.ts';
 import { relative, resolve } from 'node:path';
-import { namesUsedBy } from '../../base/template/column-names.ts';
-import { shellSyntaxWarner } from '../../base/template/expansion.ts';
-import { textsWithColumns } from '../../base/template/template.ts';
-import { noticeOfUnnamed } from '../../base/template/unnamed-values.ts';
+import { namesUsedBy } from '../../runner/template/column-names.ts';
+import { shellSyntaxWarner } from '../../runner/template/expansion.ts';
+import { textsWithColumns } from '../../runner/template/template.ts';
+import { noticeOfUnnamed } from '../../runner/template/unnamed-values.ts';
 import { hashFile } from '../../host/fs/content.ts';
 import { cachedStatus } from '../../host/fs/file-stamp.ts';
 import { copyOf, type Copies } from '../../host/inputs/copies.ts';

@@ -1,6 +1,6 @@
 /** Builds the master options for `--makes`, `--clean` and `{rel}`. */
 import { relative, resolve } from 'node:path';
-import { parseMakes, placeholdersIn } from '../../base/template/template.ts';
+import { parseMakes, placeholdersIn } from '../../runner/template/template.ts';
 import { isWithinDirectory } from '../../host/inputs/files/origins.ts';
 import { inputPrefixesOf } from '../../host/inputs/files/source.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';

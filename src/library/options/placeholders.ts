@@ -1,5 +1,5 @@
 /** Warns about placeholders in the command that do not match the input options. */
-import { foreignPlaceholders } from '../../base/template/foreign-placeholders.ts';
+import { foreignPlaceholders } from '../../runner/template/foreign-placeholders.ts';
 import { parseValueSources } from '../../base/records/items/combinations.ts';
 import { leavesGroupsToCommand, splitOperands } from './groups.ts';
 import type { Parsed } from './parse.ts';

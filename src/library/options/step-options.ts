@@ -4,7 +4,7 @@ import type { StepOptions } from '../../jobs/pipelines/step.ts';
 import { isUnnamed, nameOfPath } from '../../base/records/shared-names.ts';
 import type { Parsed } from './parse.ts';
 import { isExploring } from './unused.ts';
-import { NAME_CHARACTERS_MAX } from '../../base/template/item-names.ts';
+import { NAME_CHARACTERS_MAX } from '../../runner/template/item-names.ts';
 import { PATH_NAME } from './values.ts';
 
 /**

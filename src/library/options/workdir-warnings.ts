@@ -3,8 +3,8 @@
  * where the user expects.
  */
 import { isAbsolute, resolve } from 'node:path';
-import { shellLine } from '../../base/template/expansion.ts';
-import { scriptsIn } from '../../base/template/shell/invocation.ts';
+import { shellLine } from '../../runner/template/expansion.ts';
+import { scriptsIn } from '../../runner/template/shell/invocation.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
 import { parseValueSources } from '../../base/records/items/combinations.ts';
 import { isAtOrBelow } from '../../base/strings/paths.ts';

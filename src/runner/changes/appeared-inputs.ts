@@ -4,7 +4,7 @@ import { type Log, DESPITE_QUIET } from '../../base/ports/log.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { plural, printable, shellWords } from '../../base/strings/words.ts';
-import type { CommandSource } from '../../base/template/template.ts';
+import type { CommandSource } from '../template/template.ts';
 
 export const describeAppearedFiles = (
   { first, count, declaration }: AppearedFiles,

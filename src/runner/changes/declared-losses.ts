@@ -12,10 +12,7 @@ import { readRecordOnce } from '../../base/async/record-reader.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { DECLARED_OUTPUT } from '../../base/records/generated/declared-output.ts';
 import { OUTPUT_RECORD_BYTES_MAX, outputKey } from '../../base/records/output-key.ts';
-import {
-  makesExpanderForAttempts,
-  currentDeclarations,
-} from '../../base/template/declared-paths.ts';
+import { makesExpanderForAttempts, currentDeclarations } from '../template/declared-paths.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { FoundCompletion } from '../ledger/finished-items.ts';
 import type { CompletionRecord } from '../ledger/completions.ts';

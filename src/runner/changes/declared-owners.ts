@@ -11,7 +11,7 @@ import type { AttemptResult, ItemState, MadePath } from '../../base/records/item
 import { inputFileOf, valuesOf } from '../../base/records/items/values.ts';
 import { pathsUpFrom, tidyPath } from '../../base/strings/paths.ts';
 import { printable } from '../../base/strings/words.ts';
-import { makesExpanderForAttempts } from '../../base/template/declared-paths.ts';
+import { makesExpanderForAttempts } from '../template/declared-paths.ts';
 import { visitFinishedItems, type FoundCompletion } from '../ledger/finished-items.ts';
 import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
 import type { RevisionRequest } from '../ledger/rules/revisions.ts';

@@ -4,7 +4,7 @@
  */
 import type { DeclaredOutput } from '../../base/records/generated/declared-output.ts';
 import type { AttemptResult } from '../../base/records/items/item.ts';
-import type { DeclaredPath } from '../../base/template/declared-paths.ts';
+import type { DeclaredPath } from '../template/declared-paths.ts';
 import type { FoundCompletion } from '../ledger/finished-items.ts';
 import type { CompletionRecord } from '../ledger/completions.ts';
 import { hasResult } from '../ledger/rules/selection.ts';

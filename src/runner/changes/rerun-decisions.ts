@@ -32,7 +32,7 @@ import { JobPaths, type ComparedAttempt } from './rules/job-paths.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
 import type { LedgerPorts } from '../ledger/types.ts';
 import { listWithRetry } from '../../base/async/record-reader.ts';
-import { makesExpanderForAttempts } from '../../base/template/declared-paths.ts';
+import { makesExpanderForAttempts } from '../template/declared-paths.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
 type Ports = Pick<LedgerPorts, 'directory' | 'clock' | 'log'>;

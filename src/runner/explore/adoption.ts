@@ -23,8 +23,8 @@
 import type { Ledger } from '../ledger/ledger.ts';
 import { shardOf } from '../ledger/rules/ledger.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
-import type { KeptInput } from '../../base/records/exploration/entry.ts';
-import { plainFinding } from '../../base/records/exploration/features.ts';
+import type { KeptInput } from '../../base/ports/exploration.ts';
+import { plainFinding } from '../findings/features.ts';
 import { RANKS } from './rules/evaluate.ts';
 
 export interface AdoptionContext {

@@ -5,12 +5,8 @@
  */
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { InspectionFinding } from '../../base/records/inspection.ts';
-import {
-  keptInputDirectory,
-  reportLocationOf,
-  type CoverageEntry,
-  type KeptInput,
-} from '../../base/records/exploration/entry.ts';
+import { keptInputDirectory, reportLocationOf } from '../findings/entry.ts';
+import type { CoverageEntry, KeptInput } from '../../base/ports/exploration.ts';
 import { layout } from '../../base/records/layout.ts';
 import { highestNumber, TRANSACTION_NAME } from '../../base/records/segment.ts';
 import { entryPath, startsSegment } from './log.ts';

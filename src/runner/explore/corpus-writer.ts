@@ -30,9 +30,9 @@ import {
   ENTRY_INPUTS_MAX,
   keptInputDirectory,
   reportLocationOf,
-  type KeptInput,
-} from '../../base/records/exploration/entry.ts';
-import type { ExploreOptions } from '../../base/records/exploration/options.ts';
+} from '../findings/entry.ts';
+import type { KeptInput } from '../../base/ports/exploration.ts';
+import type { ExploreOptions } from '../findings/options.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { Adoption, type AdoptionContext } from './adoption.ts';
 import { CoverageLog, readEntry, type NewEntry, type OnEntry } from './log.ts';

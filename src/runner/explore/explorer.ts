@@ -11,10 +11,11 @@
 import type { Lease } from '../ledger/ledger.ts';
 import type { LocalFile, MeasuredFile, MeasurementFailure } from '../../base/ports/children.ts';
 import type { Assignment, CommandResult } from '../../base/ports/workers.ts';
-import { byLocation } from '../../base/records/exploration/bugs.ts';
-import { campaignOf, type Campaign, type KeptInput } from '../../base/records/exploration/entry.ts';
-import { plainFinding } from '../../base/records/exploration/features.ts';
-import { KILLED, OUT_OF_MEMORY } from '../../base/records/exploration/memory.ts';
+import { byLocation } from '../findings/bugs.ts';
+import { campaignOf } from '../findings/entry.ts';
+import type { Campaign, KeptInput } from '../../base/ports/exploration.ts';
+import { plainFinding } from '../findings/features.ts';
+import { KILLED, OUT_OF_MEMORY } from '../findings/memory.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { ExecutorNotices } from './executor-notices.ts';
 import { formerFindings, unmeasuredFindings, type FormerFinding } from './former-findings.ts';

@@ -1,9 +1,9 @@
 /** Chooses the stored findings that the root master re-examines at the start of a run. */
 import type { LocalFile } from '../../base/ports/children.ts';
-import { isCoarse } from '../../base/records/exploration/coarse-bugs.ts';
-import type { CoverageEntry, KeptInput } from '../../base/records/exploration/entry.ts';
-import { plainFinding } from '../../base/records/exploration/features.ts';
-import type { CoverageBuild } from '../../base/records/exploration/options.ts';
+import { isCoarse } from '../findings/coarse-bugs.ts';
+import type { CoverageEntry, KeptInput } from '../../base/ports/exploration.ts';
+import { plainFinding } from '../findings/features.ts';
+import type { CoverageBuild } from '../findings/options.ts';
 import type { LocalCandidate } from './corpus-writer.ts';
 import type { BugStates } from './rules/bug-table.ts';
 

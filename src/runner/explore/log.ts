@@ -18,7 +18,8 @@ import {
   listWithRetry,
   type ReadPorts,
 } from '../../base/async/record-reader.ts';
-import { COVERAGE_BYTES_MAX, type CoverageEntry } from '../../base/records/exploration/entry.ts';
+import { COVERAGE_BYTES_MAX } from '../findings/entry.ts';
+import type { CoverageEntry } from '../../base/ports/exploration.ts';
 import { sealedDigest, sealRecord } from '../../base/records/envelope.ts';
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import { invariant } from '../../base/errors/assert.ts';

@@ -25,7 +25,7 @@ import type {
   MeasurementFailure,
 } from '../../base/ports/children.ts';
 import { pacer } from '../../base/async/pacer.ts';
-import { ENTRY_INPUTS_MAX } from '../../base/records/exploration/entry.ts';
+import { ENTRY_INPUTS_MAX } from '../findings/entry.ts';
 import { inputOf } from '../../base/records/items/item-input.ts';
 import type { CorpusWriterContext, LocalCandidate } from './corpus-writer.ts';
 import { RANKS } from './rules/evaluate.ts';

@@ -23,7 +23,7 @@ import { mayHaveChanges, rerunDecisionOf, type PlanFacts } from '../plan/plan.ts
 import { findPredecessors } from '../plan/versions.ts';
 import type { Membership } from './membership.ts';
 import { NOTHING_FOUND, type FinishedFacts } from '../changes/rules/finished.ts';
-import { isResident } from '../../base/template/resident.ts';
+import { isResident } from '../template/resident.ts';
 import type { FindConflict, ListedValues, OutputChanges } from '../../base/ports/inputs.ts';
 import type { Lease } from '../../base/records/items/item.ts';
 import { notComparedTexts } from '../changes/rules/path-classes.ts';
@@ -33,13 +33,13 @@ import {
   samplePaths,
   timeMarksOf,
 } from '../changes/path-notices.ts';
-import { sharedTargetWarning } from '../../base/template/redirections.ts';
+import { sharedTargetWarning } from '../template/redirections.ts';
 import { commandLimitsOf } from '../scheduler/attempt-limits.ts';
 import { DeclaredOwners } from '../changes/declared-owners.ts';
 import { evaluateResults, type ResultsEvaluation } from '../changes/evaluation.ts';
 import { WrittenPaths, checkRevertedInputs } from '../changes/undeclared-outputs.ts';
 import { FOR_PEOPLE, DESPITE_QUIET } from '../../base/ports/log.ts';
-import { usesNumber } from '../../base/template/expansion.ts';
+import { usesNumber } from '../template/expansion.ts';
 import type { RerunRule } from '../ledger/rules/selection.ts';
 import { lastListedSelection } from '../ledger/selection/selections.ts';
 import { plural } from '../../base/strings/words.ts';

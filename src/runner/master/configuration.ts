@@ -1,5 +1,5 @@
 /** The digests of the options on which all masters of a run must agree. */
-import { commandIdentity } from '../../base/template/template.ts';
+import { commandIdentity } from '../template/template.ts';
 import {
   RETRY_OPTIONS,
   sharedOptionsDigest,

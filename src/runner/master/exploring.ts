@@ -10,7 +10,7 @@ import { Exploration } from '../scheduler/exploration.ts';
 import { mayTakeWork, mayWrite } from '../scheduler/rules/gate.ts';
 import { measuringMsOf } from './deadline.ts';
 import type { CommandCode } from './job-work.ts';
-import { campaignOf } from '../../base/records/exploration/entry.ts';
+import { campaignOf } from '../findings/entry.ts';
 import type { Membership } from './membership.ts';
 
 /**

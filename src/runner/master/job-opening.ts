@@ -18,8 +18,8 @@ import {
   checkCanContinue,
   lastSelection,
 } from '../ledger/selection/selections.ts';
-import { commandIdentity } from '../../base/template/template.ts';
-import { declarationsOf } from '../../base/template/declared-paths.ts';
+import { commandIdentity } from '../template/template.ts';
+import { declarationsOf } from '../template/declared-paths.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { isLedgerDeferred, listShards } from '../ledger/deferred.ts';
 import { createLedgerOpener } from '../steering/ledger-opener.ts';

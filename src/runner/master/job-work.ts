@@ -37,7 +37,7 @@ import { MapCalls } from '../scheduler/map-calls.ts';
 import { contentTimeoutMs } from '../scheduler/pending-contents.ts';
 import { Scheduler } from '../scheduler/work.ts';
 import { feedbackWorkload, plainWorkload, type Workload } from '../scheduler/workload.ts';
-import { usesOut } from '../../base/template/expansion.ts';
+import { usesOut } from '../template/expansion.ts';
 import { locksOfKind } from '../../base/ports/locks.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import type { Share } from '../../base/records/items/input-share.ts';

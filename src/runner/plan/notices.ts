@@ -7,7 +7,7 @@ import { groupBy } from '../../base/records/collections.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { compareNames } from '../../base/strings/name-order.ts';
 import { listFirstNames, plural, printable } from '../../base/strings/words.ts';
-import { shellLine } from '../../base/template/expansion.ts';
+import { shellLine } from '../template/expansion.ts';
 import { visitFinishedItems, type FoundCompletion } from '../ledger/finished-items.ts';
 import { countsOf } from '../ledger/rules/counts.ts';
 import { dependsOnSetup, isFromSetup } from '../ledger/rules/programs.ts';

@@ -9,8 +9,8 @@ import {
   commandExpander,
   withAbsolutePaths,
   type CommandValues,
-} from '../../base/template/expansion.ts';
-import { resolveVerbatim } from '../../base/template/working-directory.ts';
+} from '../template/expansion.ts';
+import { resolveVerbatim } from '../template/working-directory.ts';
 import type { ResourceAdmission } from './admission.ts';
 import { enforcesMemory, limitsOf } from './attempt-limits.ts';
 import type { WorkContext } from './context.ts';

@@ -5,7 +5,7 @@
 import type { LimitName } from '../../base/records/items/accepted-ends.ts';
 import type { Lease } from '../../base/records/items/item.ts';
 import { NO_RESOURCES, limitAtStep, type ItemNeeds } from '../../base/records/items/needs.ts';
-import { isResident } from '../../base/template/resident.ts';
+import { isResident } from '../template/resident.ts';
 import type { CommandLimits } from '../changes/rules/command-limits.ts';
 import type { TaskOptions } from './options.ts';
 

@@ -2,7 +2,7 @@
  * The options that control how a master runs items and evaluates their attempts, with their
  * defaults.
  */
-import type { ExploreOptions } from '../../base/records/exploration/options.ts';
+import type { ExploreOptions } from '../findings/options.ts';
 import type { MaxFailures } from '../../base/records/failure-limit.ts';
 import type { AcceptedEnds } from '../../base/records/items/accepted-ends.ts';
 import type { FailureCause } from '../../base/records/items/item.ts';

@@ -3,8 +3,8 @@
  * returns the exit status of its last program, so output on stderr is the only sign that an earlier
  * program failed.
  */
-import { scriptsIn } from '../../base/template/shell/invocation.ts';
-import { Scanner } from '../../base/template/shell/scanner.ts';
+import { scriptsIn } from '../template/shell/invocation.ts';
+import { Scanner } from '../template/shell/scanner.ts';
 import type { Assignment, CommandResult } from '../../base/ports/workers.ts';
 import { lastOutputLine } from './attempt.ts';
 

@@ -198,7 +198,7 @@ test('Node processes are spawned only by the helpers that disable the SIGUSR1 de
   const starters = projectFiles()
     .filter((path) => /^src\/(?!testing\/).*\.ts$/.test(path))
     // This file uses `process.execPath` only as the base for `require`.
-    .filter((path) => path !== 'src/frontends/run/signal-counter.ts')
+    .filter((path) => path !== 'src/host/fs/hangs/signal-counter.ts')
     // This file only prints `process.execPath` in a message.
     .filter((path) => path !== 'src/frontends/cli/require-node.ts')
     .filter((path) => readFileSync(join(projectRoot, path), 'utf8').includes('process.execPath'));

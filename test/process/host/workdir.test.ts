@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { RESIDENT_MARK } from '../../../src/base/template/resident.ts';
+import { RESIDENT_MARK } from '../../../src/runner/template/resident.ts';
 import { command } from '../../support/command.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { setUp } from '../submit-fixture.ts';

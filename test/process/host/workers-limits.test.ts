@@ -7,7 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { whyTooLong } from '../../../src/base/template/expansion.ts';
+import { whyTooLong } from '../../../src/runner/template/expansion.ts';
 import { startLimits } from '../../../src/host/workers/command/check.ts';
 import { command as inProcess } from '../../support/command.ts';
 import { flockstep, makeFixture, reportIn, type Fixture } from '../cli-helpers.ts';

@@ -27,7 +27,7 @@ import type {
   WorkerPool,
 } from '../../../src/base/ports/workers.ts';
 import { contentDigest } from '../../../src/base/records/content.ts';
-import { commandExpander } from '../../../src/base/template/expansion.ts';
+import { commandExpander } from '../../../src/runner/template/expansion.ts';
 import { noResult } from '../../../src/runner/scheduler/attempt.ts';
 import type { MasterOutcome } from '../../../src/coordinator/members/events.ts';
 import { programsOf } from '../../../src/host/workers/command/programs.ts';

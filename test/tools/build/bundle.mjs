@@ -61,7 +61,7 @@ const makePrograms = async () => {
     supported: { 'dynamic-import': true },
   });
   await chmod(packageFile('main'), 0o755);
-  await makeCommonJs('guardThread', { entryPoints: ['src/frontends/run/guard-main.ts'] });
+  await makeCommonJs('guardThread', { entryPoints: ['src/host/fs/hangs/guard-main.ts'] });
   await makeCommonJs('lockKeeper', {
     entryPoints: ['src/host/lock/keeper-main.ts'],
   });

@@ -1,8 +1,8 @@
 /** Tests the expansion of `{rel}` and `--makes`, and which items may declare a given path. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { declaredPathsOf } from '../../../src/base/template/declared-paths.ts';
-import { commandExpander, type CommandValues } from '../../../src/base/template/expansion.ts';
+import { declaredPathsOf } from '../../../src/runner/template/declared-paths.ts';
+import { commandExpander, type CommandValues } from '../../../src/runner/template/expansion.ts';
 import { PathOwners } from '../../../src/host/inputs/paths/path-owners.ts';
 import type { ScanEntry } from '../../../src/base/ports/inputs.ts';
 

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { suspectPlaceholders } from '../../../src/base/template/expansion.ts';
+import { suspectPlaceholders } from '../../../src/runner/template/expansion.ts';
 
 /** Checks the command both as given and inside a shell script. */
 const expectUnknown = (command: readonly string[], expected: readonly string[]): void => {

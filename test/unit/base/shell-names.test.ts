@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import test, { type TestContext } from 'node:test';
 import * as fc from 'fast-check';
-import { commandExpander } from '../../../src/base/template/expansion.ts';
+import { commandExpander } from '../../../src/runner/template/expansion.ts';
 import { bytesOfText, textOfBytes } from '../../../src/base/strings/bytes.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { amount } from '../../support/long.ts';

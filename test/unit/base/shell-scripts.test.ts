@@ -10,8 +10,8 @@ import {
   programVaries,
   shellSyntaxWarner,
   usesOut,
-} from '../../../src/base/template/expansion.ts';
-import { commandIdentity } from '../../../src/base/template/template.ts';
+} from '../../../src/runner/template/expansion.ts';
+import { commandIdentity } from '../../../src/runner/template/template.ts';
 import { bytesOfText, textOfBytes } from '../../../src/base/strings/bytes.ts';
 import { golden } from '../../support/golden.ts';
 import { amount } from '../../support/long.ts';

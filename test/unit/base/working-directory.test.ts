@@ -1,9 +1,9 @@
 /** Tests how `--workdir` affects a command's arguments. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { commandExpander, usesOut, usesScratch } from '../../../src/base/template/expansion.ts';
-import { ItemNames } from '../../../src/base/template/item-names.ts';
-import { commandIdentity } from '../../../src/base/template/template.ts';
+import { commandExpander, usesOut, usesScratch } from '../../../src/runner/template/expansion.ts';
+import { ItemNames } from '../../../src/runner/template/item-names.ts';
+import { commandIdentity } from '../../../src/runner/template/template.ts';
 
 const HERE = '/here';
 const EXISTING = new Set(['a.txt', 'a b.txt', '1', 'cases', 'cases/', 'cases/a/', 'tree', 'tree/']);

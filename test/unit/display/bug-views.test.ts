@@ -5,7 +5,7 @@ import type { Bug } from '../../../src/jobs/reader/exploration/bugs.ts';
 import type { FindingInput } from '../../../src/jobs/reader/exploration/campaign.ts';
 import { BugNotices } from '../../../src/display/monitoring/bug-notices.ts';
 import type { JobNotification } from '../../../src/display/monitoring/notify.ts';
-import type { Campaign } from '../../../src/base/records/exploration/entry.ts';
+import type { Campaign } from '../../../src/base/ports/exploration.ts';
 import {
   BUGS_SHOWN,
   renderBugsSection,

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { catalogInMemory } from '../../../src/base/ports/sources.ts';
 import { itemVariablesOf } from '../../../src/base/records/items/values.ts';
-import { commandExpander } from '../../../src/base/template/expansion.ts';
+import { commandExpander } from '../../../src/runner/template/expansion.ts';
 import { Values } from '../../../src/host/inputs/values/value-inputs.ts';
 import { failsWith } from '../../support/fs.ts';
 import { fixture, linesNamedIn } from '../support/values.ts';

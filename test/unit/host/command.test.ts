@@ -11,7 +11,7 @@ import {
   shellLine,
   usesOut,
   whyInvalidCommand,
-} from '../../../src/base/template/expansion.ts';
+} from '../../../src/runner/template/expansion.ts';
 import { checkCommand } from '../../../src/host/workers/command/check.ts';
 import { locateProgram } from '../../../src/host/process/locate-program.ts';
 import { golden, goldenError } from '../../support/golden.ts';

@@ -7,8 +7,8 @@ import { hash } from 'node:crypto';
 import fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { fileWordsOf, type NamedPath } from '../../../src/base/template/file-words.ts';
-import type { CommandSource } from '../../../src/base/template/template.ts';
+import { fileWordsOf, type NamedPath } from '../../../src/runner/template/file-words.ts';
+import type { CommandSource } from '../../../src/runner/template/template.ts';
 import { realDependencies } from '../../../src/host/inputs/paths/dependencies.ts';
 import { FileFinder, PathRecorder } from '../../../src/host/inputs/paths/path-recorder.ts';
 import {

@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import type { CrashCause } from '../../../src/base/records/exploration/bugs.ts';
+import type { CrashCause } from '../../../src/base/ports/exploration.ts';
 import { isSameBug } from '../../../src/runner/explore/rules/bug-table.ts';
 import { classifyCrash, type CrashEvidence } from '../../../src/host/fuzzing/crashes/cause.ts';
 import { demangle } from '../../../src/host/fuzzing/crashes/elf-symbols.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeasuredFile } from '../../../src/base/ports/children.ts';
-import { HIT_COUNT_CLASSES } from '../../../src/base/records/exploration/features.ts';
+import { HIT_COUNT_CLASSES } from '../../../src/runner/findings/features.ts';
 import { examineBatch } from '../../../src/host/fuzzing/crashes/batch.ts';
 
 const ABORT = { kind: 'crash', signal: 'SIGABRT' } as const;

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync } from 'node:fs';
 import { test } from 'node:test';
-import type { CommandSource } from '../../../src/base/template/template.ts';
+import type { CommandSource } from '../../../src/runner/template/template.ts';
 import { DeclaredOutputs } from '../../../src/host/inputs/paths/declared-outputs.ts';
 import { fixture, namesOf, put, scan } from '../support/inputs.ts';
 import { enterNewDirectory, itemOf, Line, recordsOf } from '../support/line.ts';

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { test } from 'node:test';
-import { fileWordsOf } from '../../../src/base/template/file-words.ts';
-import { sharedTargetWarning, targetsOfAll } from '../../../src/base/template/redirections.ts';
+import { fileWordsOf } from '../../../src/runner/template/file-words.ts';
+import { sharedTargetWarning, targetsOfAll } from '../../../src/runner/template/redirections.ts';
 import { put } from '../support/inputs.ts';
 import { enterNewDirectory, itemOf, Line } from '../support/line.ts';
 

@@ -9,7 +9,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { BugTable } from '../../../src/runner/explore/rules/bug-table.ts';
-import { STACK_OVERFLOW } from '../../../src/base/records/exploration/bugs.ts';
+import { STACK_OVERFLOW } from '../../../src/runner/findings/bugs.ts';
 import { classifyCrash } from '../../../src/host/fuzzing/crashes/cause.ts';
 import { reportText } from '../../../src/host/fuzzing/crashes/examine.ts';
 import { hintOf, HINTS } from '../../../src/host/fuzzing/crashes/hints.ts';

@@ -18,7 +18,8 @@ import {
 } from '../../../src/runner/explore/rules/evaluate.ts';
 import { bugsOf, type Bug } from '../../../src/jobs/reader/exploration/bugs.ts';
 import { contentDigest } from '../../../src/base/records/content.ts';
-import { bugTitleOf, type CrashExamination } from '../../../src/base/records/exploration/bugs.ts';
+import { bugTitleOf } from '../../../src/runner/findings/bugs.ts';
+import type { CrashExamination } from '../../../src/base/ports/exploration.ts';
 import { EPOCH, incarnationOf, World } from '../../support/ledger-world.ts';
 
 const at = (type: string, name: string, line: number): CrashExamination => ({

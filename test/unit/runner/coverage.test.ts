@@ -14,8 +14,8 @@ import {
   type CorpusCandidate,
 } from '../../../src/runner/explore/rules/evaluate.ts';
 import { contentDigest } from '../../../src/base/records/content.ts';
-import type { CoverageEntry } from '../../../src/base/records/exploration/entry.ts';
-import { parseFeatures, parseMap } from '../../../src/base/records/exploration/features.ts';
+import type { CoverageEntry } from '../../../src/base/ports/exploration.ts';
+import { parseFeatures, parseMap } from '../../../src/runner/findings/features.ts';
 
 type Policy = Parameters<typeof evaluateCandidates>[2];
 

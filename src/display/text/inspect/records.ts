@@ -5,7 +5,7 @@
  * A register is the file in which a master publishes its current state. Each write is called a
  * frame, and frames alternate between the register's two lines.
  */
-import { COVERAGE_BYTES_MAX } from '../../../base/records/exploration/entry.ts';
+import { COVERAGE_BYTES_MAX } from '../../../runner/findings/entry.ts';
 import { verifyEvidence } from '../../../coordinator/proof/rules/evidence.ts';
 import {
   capacityOf,

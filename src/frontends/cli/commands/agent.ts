@@ -39,7 +39,14 @@ import { DATA, errorLine, printJson, printMessage, printWarning } from '../../te
 import type { Parsed } from '../../../library/options/parse.ts';
 import { settingsOf, withJoinByDefault, type Settings } from '../../../library/options/settings.ts';
 import { callDeadlineMs } from '../../../host/fs/hangs/deadline.ts';
-import { EXIT_MS, exitWith, guardEventLoop, guardExit, guardStop } from '../../run/guard.ts';
+import { COMMAND_DEFAULTS } from '../../../host/workers/command/options.ts';
+import {
+  EXIT_MS,
+  exitWith,
+  guardEventLoop,
+  guardExit,
+  guardStop,
+} from '../../../host/fs/hangs/guard.ts';
 import { listenForStopRequests } from '../../terminal/stop-requests.ts';
 import { LineSplitter } from '../../../base/strings/lines.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
@@ -309,7 +316,7 @@ export const agent = async (parsed: Parsed): Promise<number> => {
     reportOf: (outcome) =>
       settings.json ? reportOf(outcome, { run, elapsedMs: performance.now() - startedMs }) : null,
   });
-  guardStop(stop);
+  guardStop(stop, COMMAND_DEFAULTS.killGraceMs);
   const releaseEventLoop = guardEventLoop();
   const ended = new AbortController();
   let shutdownDeadline: Promise<void> | undefined;

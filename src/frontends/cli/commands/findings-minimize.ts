@@ -23,7 +23,7 @@ import {
   asStoreError,
 } from '../../../base/errors/errors.ts';
 import { isProgrammingError } from '../../../base/errors/expected-failures.ts';
-import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import { bugStateOf, type ListedBug } from '../../../display/text/findings.ts';
 import { withScratch } from '../../../host/fuzzing/coverage/scratch.ts';
 import { locateInOwnPath } from '../../../host/process/locate-program.ts';

@@ -5,8 +5,8 @@ import { locateResults, type ResultsDirs } from '../../../jobs/reader/locate.ts'
 import { relocateBuild, missingPathsOf } from '../../../jobs/reader/exploration/moved-build.ts';
 import { errnoOf, refuseUsage } from '../../../base/errors/errors.ts';
 import { ignoreFailure, unlessExpectedFailure } from '../../../base/errors/expected-failures.ts';
-import { NO_TOTALS } from '../../../base/records/exploration/entry.ts';
-import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import { NO_TOTALS } from '../../../runner/findings/entry.ts';
+import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import type { Findings } from '../../../base/records/generated/findings.ts';
 import { momentText } from '../../../display/text/time.ts';
 import {

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
-import { splitType } from '../../../base/records/exploration/bugs.ts';
-import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import { splitType } from '../../../runner/findings/bugs.ts';
+import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import { bugStateOf, type ListedBug } from '../../../display/text/findings.ts';
 import { withFormerVariables } from '../../../host/fuzzing/crashes/former-variables.ts';
 import { hintOf } from '../../../host/fuzzing/crashes/hints.ts';

@@ -16,7 +16,7 @@ import { placementOf, type Launched } from '../../../jobs/site/launcher.ts';
 import { printJson, printMessage } from '../../terminal/output.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { membershipOfMaster } from '../../../library/options/settings.ts';
-import { guardEventLoop } from '../../run/guard.ts';
+import { guardEventLoop } from '../../../host/fs/hangs/guard.ts';
 import { listenForStopRequests } from '../../terminal/stop-requests.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
 import { outcomeFromError } from '../../run/run.ts';

@@ -18,7 +18,7 @@ import {
   writeNewFile,
 } from '../../fs/durable.ts';
 import type { HybridContext } from '../../../base/ports/hybrid.ts';
-import type { CoverageEntry, KeptInput } from '../../../base/records/exploration/entry.ts';
+import type { CoverageEntry, KeptInput } from '../../../base/ports/exploration.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
 import { explorerName, namesIn } from './names.ts';
 

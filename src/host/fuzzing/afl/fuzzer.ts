@@ -5,7 +5,7 @@ import { Child } from '../../process/child.ts';
 import { exactEnvironment } from '../../process/raw-bytes.ts';
 import { withoutLauncher } from '../../workers/launcher-variables.ts';
 import type { HybridContext } from '../../../base/ports/hybrid.ts';
-import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import { formatCompactDuration } from '../../../base/strings/error-text.ts';
 import { boundedText, FlockstepError, messageOf } from '../../../base/errors/errors.ts';
 import { bareDriverArgv, harnessOf, impliedVariables, type Harness } from '../coverage/harness.ts';

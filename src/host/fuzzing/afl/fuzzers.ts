@@ -8,7 +8,7 @@
  * guarantee does not hold in the first seconds after a whole host resumes from suspension.
  */
 import type { HybridContext } from '../../../base/ports/hybrid.ts';
-import type { CoverageBuild, HybridOptions } from '../../../base/records/exploration/options.ts';
+import type { CoverageBuild, HybridOptions } from '../../../runner/findings/options.ts';
 import { Fuzzer } from './fuzzer.ts';
 import { explorerName, fuzzerName } from './names.ts';
 import { Seats, type Seat, type SeatView } from './seats.ts';

@@ -8,7 +8,7 @@ import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { makeDirectoryDurable } from '../../fs/durable.ts';
 import type { HybridContext, HybridPort } from '../../../base/ports/hybrid.ts';
-import type { ExploreOptions, HybridOptions } from '../../../base/records/exploration/options.ts';
+import type { ExploreOptions, HybridOptions } from '../../../runner/findings/options.ts';
 import { FlockstepError, messageOf } from '../../../base/errors/errors.ts';
 import type { View } from '../../../base/records/record-kinds.ts';
 import { Exporter } from './exporter.ts';

@@ -19,7 +19,7 @@ import { appendFile, readFile, stat } from 'node:fs/promises';
 import { makeDirectoriesDurable } from '../../fs/durable.ts';
 import { versionKey } from '../../fs/file-stamp.ts';
 import type { HybridContext } from '../../../base/ports/hybrid.ts';
-import type { Finding } from '../../../base/records/exploration/features.ts';
+import type { Finding } from '../../../base/ports/exploration.ts';
 import { messageOf } from '../../../base/errors/errors.ts';
 import { signalName } from '../../workers/command/starter.ts';
 import { explorerName, isEntry, namesIn } from './names.ts';

@@ -7,7 +7,7 @@ import { statSync, writeFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { hashFile } from '../../fs/content.ts';
 import { workingDirectory } from '../../process/raw-bytes.ts';
-import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { hasRawBytes } from '../../../base/strings/bytes.ts';
 import { locateInOwnPath, locateProgram } from '../../process/locate-program.ts';

@@ -3,7 +3,7 @@
  * variables and input redirection.
  */
 import type { Assignment } from '../../../base/ports/workers.ts';
-import { STDIN_SHELL, type ExploreOptions } from '../../../base/records/exploration/options.ts';
+import { STDIN_SHELL, type ExploreOptions } from '../../../runner/findings/options.ts';
 
 interface RunContext {
   readonly explore: ExploreOptions;

@@ -3,7 +3,7 @@
  * executable for marker strings.
  */
 import { createReadStream } from 'node:fs';
-import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import { asksForLeaks } from '../crashes/sanitizer-options.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 

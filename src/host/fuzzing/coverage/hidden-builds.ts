@@ -3,9 +3,9 @@
  * detects changes only in the program that the option names, so it would not notice when the target
  * is rebuilt.
  */
-import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import { printable } from '../../../base/strings/words.ts';
-import { INTERPRETER } from '../../../base/template/shell/script-commands.ts';
+import { INTERPRETER } from '../../../runner/template/shell/script-commands.ts';
 import { basename } from 'node:path';
 import { targetFileOf } from './coverage-build.ts';
 import { readMagicBytes } from '../../workers/command/programs.ts';

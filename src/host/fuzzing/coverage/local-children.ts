@@ -22,7 +22,7 @@ import type {
   MeasurementFailure,
 } from '../../../base/ports/children.ts';
 import type { Assignment } from '../../../base/ports/workers.ts';
-import type { ExploreOptions, CoverageBuild } from '../../../base/records/exploration/options.ts';
+import type { ExploreOptions, CoverageBuild } from '../../../runner/findings/options.ts';
 import { invariant } from '../../../base/errors/assert.ts';
 import { errnoOf, isFlockstepError, storeErrorWithAdvice } from '../../../base/errors/errors.ts';
 import { OUTPUT_FILES_MAX } from '../../../base/records/limits.ts';

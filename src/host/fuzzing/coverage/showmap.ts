@@ -17,13 +17,10 @@ import { Child, type ChildEnd } from '../../process/child.ts';
 import { exactEnvironment } from '../../process/raw-bytes.ts';
 import { withoutLauncher } from '../../workers/launcher-variables.ts';
 import type { MeasuredFile, MeasurementFailure } from '../../../base/ports/children.ts';
-import {
-  parseMap,
-  type Finding,
-  type Measurement,
-} from '../../../base/records/exploration/features.ts';
-import { KILLED, OUT_OF_MEMORY } from '../../../base/records/exploration/memory.ts';
-import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import { parseMap } from '../../../runner/findings/features.ts';
+import type { Finding, Measurement } from '../../../base/ports/exploration.ts';
+import { KILLED, OUT_OF_MEMORY } from '../../../runner/findings/memory.ts';
+import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import { boundedText, messageOf } from '../../../base/errors/errors.ts';
 import { createCapturePipes, type CapturePipe } from '../../workers/command/capture-pipe.ts';
 import { markedEnvironment } from '../../process/process-group.ts';

@@ -5,7 +5,8 @@
  */
 import { extname } from 'node:path';
 import type { MeasuredFile } from '../../../base/ports/children.ts';
-import { edgeOf, type Measurement } from '../../../base/records/exploration/features.ts';
+import { edgeOf } from '../../../runner/findings/features.ts';
+import type { Measurement } from '../../../base/ports/exploration.ts';
 import { plural, printable } from '../../../base/strings/words.ts';
 
 const RERUN_FILES_MAX = 8;

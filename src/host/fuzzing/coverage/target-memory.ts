@@ -7,7 +7,7 @@
  * server lack.
  */
 import { existsSync } from 'node:fs';
-import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import { watchMemory } from '../../workers/command/memory-watch.ts';
 import { childrenOf, signalEach, treeOf } from '../../process/process-tree.ts';
 

@@ -24,8 +24,9 @@ import type {
   SanitizerCrashes,
   MeasurementFailure,
 } from '../../../base/ports/children.ts';
-import { parseFeatures, type Measurement } from '../../../base/records/exploration/features.ts';
-import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import { parseFeatures } from '../../../runner/findings/features.ts';
+import type { Measurement } from '../../../base/ports/exploration.ts';
+import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import { errnoOf, NO_SPACE_ERRNOS, storeError } from '../../../base/errors/errors.ts';
 import { BatchExaminer } from '../crashes/batch.ts';
 import { createPrivateDirectory } from '../../workers/host-resources.ts';

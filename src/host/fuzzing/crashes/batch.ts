@@ -11,14 +11,11 @@ import type {
   SanitizerCrashes,
   MeasurementFailure,
 } from '../../../base/ports/children.ts';
-import {
-  groupingKeyOf,
-  failedCheckLineOf,
-  type SanitizerCrash,
-} from '../../../base/records/exploration/bugs.ts';
-import { edgeOf } from '../../../base/records/exploration/features.ts';
-import { OUT_OF_MEMORY } from '../../../base/records/exploration/memory.ts';
-import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import { groupingKeyOf, failedCheckLineOf } from '../../../runner/findings/bugs.ts';
+import type { SanitizerCrash } from '../../../base/ports/exploration.ts';
+import { edgeOf } from '../../../runner/findings/features.ts';
+import { OUT_OF_MEMORY } from '../../../runner/findings/memory.ts';
+import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import { boundedText, messageOf } from '../../../base/errors/errors.ts';
 import { LEAK } from './cause.ts';
 import { CrashExaminer } from './examine.ts';

@@ -7,9 +7,8 @@ import {
   groupingKeyOf,
   STACK_OVERFLOW,
   UNCAUGHT,
-  type CrashCause,
-  type CrashFrame,
-} from '../../../base/records/exploration/bugs.ts';
+} from '../../../runner/findings/bugs.ts';
+import type { CrashCause, CrashFrame } from '../../../base/ports/exploration.ts';
 import { parseAssertion, parseExceptionType, parseFailedCheck, parsePanic } from './messages.ts';
 import {
   checkFrames,

@@ -5,7 +5,7 @@
  */
 import type { Child } from '../../process/child.ts';
 import { treeOf } from '../../process/process-tree.ts';
-import { STACK_OVERFLOW } from '../../../base/records/exploration/bugs.ts';
+import { STACK_OVERFLOW } from '../../../runner/findings/bugs.ts';
 import { THROWN } from './cause.ts';
 import { KILL_WAIT_MS, type Processes } from './processes.ts';
 import { loadModule } from './symbolizer.ts';

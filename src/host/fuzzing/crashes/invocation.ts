@@ -5,13 +5,13 @@
 import { existsSync, readSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { versionKey } from '../../fs/file-stamp.ts';
-import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import { bytesOfText, replaceRawBytes } from '../../../base/strings/bytes.ts';
 import { shellWords } from '../../../base/strings/words.ts';
 import { AFL_INPUT, standaloneDriverWords, withExtension } from '../coverage/harness.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { withFileSync } from '../../fs/descriptors.ts';
-import { OUT_OF_MEMORY } from '../../../base/records/exploration/memory.ts';
+import { OUT_OF_MEMORY } from '../../../runner/findings/memory.ts';
 import { memoryLimitPrefix } from './out-of-memory.ts';
 import { sanitizerVariables } from './sanitizer-options.ts';
 

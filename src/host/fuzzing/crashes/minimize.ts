@@ -6,9 +6,10 @@
 import { hash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { bugTitleOf, type CrashCause } from '../../../base/records/exploration/bugs.ts';
-import { isRefinedBy } from '../../../base/records/exploration/coarse-bugs.ts';
-import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import { bugTitleOf } from '../../../runner/findings/bugs.ts';
+import type { CrashCause } from '../../../base/ports/exploration.ts';
+import { isRefinedBy } from '../../../runner/findings/coarse-bugs.ts';
+import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import { isSameBug } from '../../../runner/explore/rules/bug-table.ts';
 import { CrashExaminer } from './examine.ts';
 import { Processes } from './processes.ts';

@@ -2,7 +2,7 @@
  * Enforces the memory limit when a crash is rerun for diagnosis, and in the shell command that
  * users get for reproducing it.
  */
-import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import { sizeText } from '../../../base/strings/words.ts';
 import { watchMemory } from '../../workers/command/memory-watch.ts';
 import { signalEach } from '../../process/process-tree.ts';

@@ -4,7 +4,7 @@
  */
 import { hash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
-import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import { messageOf, refuseUsage } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import {

@@ -2,8 +2,9 @@
  * Parses the stack traces in a crash report, and selects the frames that belong to the user's code.
  */
 import { basename } from 'node:path';
-import { FRAMES_MAX, type CrashFrame } from '../../../base/records/exploration/bugs.ts';
-import { isFatalHelper, isLogging } from '../../../base/records/exploration/reporting-frames.ts';
+import { FRAMES_MAX } from '../../../runner/findings/bugs.ts';
+import type { CrashFrame } from '../../../base/ports/exploration.ts';
+import { isFatalHelper, isLogging } from '../../../runner/findings/reporting-frames.ts';
 import { printable } from '../../../base/strings/words.ts';
 
 export interface StackFrame {

@@ -11,11 +11,8 @@ import { chmod, copyFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { workingDirectory } from '../../process/raw-bytes.ts';
 import { removeGradually } from '../../fs/remove-gradually.ts';
-import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
-import {
-  isStartFailureStatus,
-  LOADER_ERROR,
-} from '../../../base/records/exploration/start-failure.ts';
+import type { CoverageBuild } from '../../../runner/findings/options.ts';
+import { isStartFailureStatus, LOADER_ERROR } from '../../../runner/findings/start-failure.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import {
   clearTargetDirectory,

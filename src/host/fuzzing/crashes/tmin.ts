@@ -5,7 +5,7 @@
  * therefore only a proposal, which may trigger a different bug or none.
  */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
-import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import { bareDriverArgv, harnessOf, type Harness } from '../coverage/harness.ts';
 import { returnMovedFiles, targetDirectory } from '../../workers/target-directory.ts';
 import { TargetMemory } from '../coverage/target-memory.ts';

@@ -10,8 +10,8 @@ import {
   declaredPathsOf,
   sourceOf,
   type DeclaredPaths,
-} from '../../../base/template/declared-paths.ts';
-import type { CommandValues } from '../../../base/template/expansion.ts';
+} from '../../../runner/template/declared-paths.ts';
+import type { CommandValues } from '../../../runner/template/expansion.ts';
 import { yieldIfDue } from '../../fs/listing.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { Declarations, Parameters } from '../../../base/records/items/item.ts';

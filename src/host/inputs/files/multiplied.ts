@@ -6,7 +6,7 @@
  * name. The root master scans on behalf of all masters, as it does in any job with values.
  */
 import { hash } from 'node:crypto';
-import { NAME_CHARACTERS_MAX, type ItemNames } from '../../../base/template/item-names.ts';
+import { NAME_CHARACTERS_MAX, type ItemNames } from '../../../runner/template/item-names.ts';
 import type {
   EnteredJob,
   FoundInput,

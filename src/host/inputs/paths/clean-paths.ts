@@ -4,8 +4,8 @@
  */
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { isAtOrBelow, pathsUpFrom } from '../../../base/strings/paths.ts';
-import type { DeclaredPath } from '../../../base/template/declared-paths.ts';
-import type { NamedPath } from '../../../base/template/file-words.ts';
+import type { DeclaredPath } from '../../../runner/template/declared-paths.ts';
+import type { NamedPath } from '../../../runner/template/file-words.ts';
 import { InputSelection, type InputFilter } from '../files/filters.ts';
 import { fixedPartOf } from './found-paths.ts';
 import { undeletableFilesIn, type OldOutput } from './old-output.ts';

@@ -9,15 +9,15 @@ import type { AttemptControl, FindConflict, PreparedPaths } from '../../../base/
 import { valuesOf } from '../../../base/records/items/values.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { printable } from '../../../base/strings/words.ts';
-import type { ItemValues } from '../../../base/template/command-words.ts';
+import type { ItemValues } from '../../../runner/template/command-words.ts';
 import {
   declaredPathsOf,
   type DeclaredPath,
   type DeclaredPaths,
-} from '../../../base/template/declared-paths.ts';
-import { commandExpander, type CommandValues } from '../../../base/template/expansion.ts';
-import { fileWordsOf, type FileWords } from '../../../base/template/file-words.ts';
-import type { CommandSource } from '../../../base/template/template.ts';
+} from '../../../runner/template/declared-paths.ts';
+import { commandExpander, type CommandValues } from '../../../runner/template/expansion.ts';
+import { fileWordsOf, type FileWords } from '../../../runner/template/file-words.ts';
+import type { CommandSource } from '../../../runner/template/template.ts';
 import { exactEnvironment } from '../../process/raw-bytes.ts';
 import { PathValues } from '../named-files.ts';
 import { findCleanConflict, type Protected } from './clean-paths.ts';

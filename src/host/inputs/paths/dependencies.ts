@@ -3,8 +3,8 @@
  * results (implements DependenciesPort on real files).
  */
 import { dirname, resolve } from 'node:path';
-import type { NamesFile } from '../../../base/template/expansion.ts';
-import type { FileWords, NamedPath } from '../../../base/template/file-words.ts';
+import type { NamesFile } from '../../../runner/template/expansion.ts';
+import type { FileWords, NamedPath } from '../../../runner/template/file-words.ts';
 import type { DependenciesPort } from '../../../base/ports/inputs.ts';
 import { EDITED_OUTPUT, type ComparedPath } from '../../../base/records/items/item.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
@@ -16,7 +16,7 @@ import { PathRecorder } from './path-recorder.ts';
 import { PathComparison } from './path-states.ts';
 import { ProgramFileWatch } from './program-watch.ts';
 import { findPaths } from './found-paths.ts';
-import { targetsOfAll } from '../../../base/template/redirections.ts';
+import { targetsOfAll } from '../../../runner/template/redirections.ts';
 import { outputChanges } from './output-changes.ts';
 import { checkDeclaredPath, isProvablyIntact } from './made-paths.ts';
 

@@ -9,7 +9,7 @@
 import type { BigIntStats } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { DeclaredPath } from '../../../base/template/declared-paths.ts';
+import type { DeclaredPath } from '../../../runner/template/declared-paths.ts';
 import { directoryOf } from '../../fs/file-names.ts';
 import {
   changeBetween,

@@ -3,7 +3,7 @@
  * each other's output.
  */
 import { dirname, resolve } from 'node:path';
-import { makesExpanderForItems } from '../../../base/template/declared-paths.ts';
+import { makesExpanderForItems } from '../../../runner/template/declared-paths.ts';
 import type { FoundInput, ScanEntry, ScanShare } from '../../../base/ports/inputs.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { Declarations } from '../../../base/records/items/item.ts';

@@ -13,7 +13,7 @@
  */
 import { readdir } from 'node:fs/promises';
 import type { BigIntStats } from 'node:fs';
-import type { NamedPath } from '../../../base/template/file-words.ts';
+import type { NamedPath } from '../../../runner/template/file-words.ts';
 import {
   changeBetween,
   fileStatusOf,
@@ -27,7 +27,7 @@ import {
 import type { FilesOfCommand } from '../../../base/ports/inputs.ts';
 import type { ComparedPath } from '../../../base/records/items/item.ts';
 import { DIRECTORY_NAMES_MAX } from '../../../base/records/limits.ts';
-import { EXPANDED } from '../../../base/template/shell/syntax.ts';
+import { EXPANDED } from '../../../runner/template/shell/syntax.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { isAtOrBelow } from '../../../base/strings/paths.ts';
 import { FileClocks } from '../files/file-clocks.ts';

@@ -14,7 +14,7 @@ import { fileStatusOf, identityKey, keyAcrossMounts, stampOf } from '../../fs/fi
 import { callsForInput } from '../../fs/input-calls.ts';
 import { examineEach, listEntryNames } from '../../fs/listing.ts';
 import { FOLLOWING_FLAGS, withOpened } from '../../fs/read.ts';
-import { matcherOf, type OutputPattern } from '../../../base/template/output-patterns.ts';
+import { matcherOf, type OutputPattern } from '../../../runner/template/output-patterns.ts';
 import type { PathComparisonPort } from '../../../base/ports/inputs.ts';
 import type { ComparedPath } from '../../../base/records/items/item.ts';
 import { matchesStamp } from '../../../base/records/items/stamp.ts';

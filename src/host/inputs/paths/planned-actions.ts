@@ -3,7 +3,7 @@
  * `--makes` paths.
  */
 import type { FindConflict, ListedItem } from '../../../base/ports/inputs.ts';
-import type { CommandValues } from '../../../base/template/expansion.ts';
+import type { CommandValues } from '../../../runner/template/expansion.ts';
 import type { RealCorpus } from '../corpus.ts';
 import type { PlannedAction } from './old-output.ts';
 

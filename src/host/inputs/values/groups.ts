@@ -3,7 +3,7 @@
  * rows of a table.
  */
 import { refuseUsage } from '../../../base/errors/errors.ts';
-import { nameByPosition, withRepeatsNumbered } from '../../../base/template/column-names.ts';
+import { nameByPosition, withRepeatsNumbered } from '../../../runner/template/column-names.ts';
 import { NUMBER } from './header.ts';
 import type { ValueLine, LoadedValues } from './loaded.ts';
 import { quoteCell } from './rows.ts';

@@ -1,8 +1,8 @@
 /** Selects the columns of a table, and derives their names from its header. */
 import type { Parameters } from '../../../base/records/items/item.ts';
 import { ITEM_NUMBER } from '../../../base/records/items/values.ts';
-import { nameByPosition, withRepeatsNumbered } from '../../../base/template/column-names.ts';
-import { possiblePlaceholders } from '../../../base/template/other-languages.ts';
+import { nameByPosition, withRepeatsNumbered } from '../../../runner/template/column-names.ts';
+import { possiblePlaceholders } from '../../../runner/template/other-languages.ts';
 import {
   countValues,
   isEmpty,

@@ -1,8 +1,8 @@
 /** Loads and validates the lines, table rows or combinations that become items. */
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import { Combinations, type ValueSource } from '../../../base/records/items/combinations.ts';
-import { suspectPlaceholders } from '../../../base/template/expansion.ts';
-import { positionBeyond } from '../../../base/template/foreign-placeholders.ts';
+import { suspectPlaceholders } from '../../../runner/template/expansion.ts';
+import { positionBeyond } from '../../../runner/template/foreign-placeholders.ts';
 import { FILE_COLUMN, VALUES_BYTES_MAX } from '../../../base/records/items/values.ts';
 import {
   columnsFromHeader,

@@ -5,8 +5,8 @@
  * placeholders can reveal which was meant, but parsing must not depend on them, because
  * `flockstep add` reads tables without a command.
  */
-import { parseCommand, placeholdersIn } from '../../../base/template/template.ts';
-import { positionBeyond } from '../../../base/template/foreign-placeholders.ts';
+import { parseCommand, placeholdersIn } from '../../../runner/template/template.ts';
+import { positionBeyond } from '../../../runner/template/foreign-placeholders.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { BUILT_IN_PLACEHOLDER } from './header.ts';
 

@@ -8,7 +8,7 @@
 import { randomUUID } from 'node:crypto';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { Parameters } from '../../../base/records/items/item.ts';
-import { nameByPosition, namesUsedBy } from '../../../base/template/column-names.ts';
+import { nameByPosition, namesUsedBy } from '../../../runner/template/column-names.ts';
 import { findHeader, isComment } from './header.ts';
 import { checkNames, namedColumns, numberedColumns, extraValuesOf } from './headings.ts';
 import { isEmpty, refuseLine as refuse, rowWidthOf, type RawRow } from './rows.ts';

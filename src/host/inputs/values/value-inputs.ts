@@ -43,9 +43,9 @@ import {
   namesUsedBy,
   rejectAmbiguousColumns,
   variablesReadBy,
-} from '../../../base/template/column-names.ts';
-import { checkSharedNames } from '../../../base/template/expansion.ts';
-import { ItemNames, NAME_CHARACTERS_MAX } from '../../../base/template/item-names.ts';
+} from '../../../runner/template/column-names.ts';
+import { checkSharedNames } from '../../../runner/template/expansion.ts';
+import { ItemNames, NAME_CHARACTERS_MAX } from '../../../runner/template/item-names.ts';
 
 /** A long loop yields to the event loop after this many entries, so that timers can run. */
 const ENTRIES_PER_TURN = 4096;

@@ -19,11 +19,11 @@ import {
   whyTooLong,
   shellLine,
   type StartLimits,
-} from '../../../base/template/expansion.ts';
-import { exportedFunction } from '../../../base/template/shell/script-commands.ts';
+} from '../../../runner/template/expansion.ts';
+import { exportedFunction } from '../../../runner/template/shell/script-commands.ts';
 import { markedEnvironment } from '../../process/process-group.ts';
 import { exactEnvironment, requireUtf8, workingDirectory } from '../../process/raw-bytes.ts';
-import type { CommandSource } from '../../../base/template/template.ts';
+import type { CommandSource } from '../../../runner/template/template.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { locateProgram, PATH_DEFAULT } from '../../process/locate-program.ts';
 import { renewName } from '../../fs/name-cache.ts';

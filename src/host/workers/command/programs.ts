@@ -20,7 +20,7 @@ import {
   commandNames,
   INTERPRETER,
   scriptCommands,
-} from '../../../base/template/shell/script-commands.ts';
+} from '../../../runner/template/shell/script-commands.ts';
 import { freshStatusAsync, cachedStatus } from '../../fs/file-stamp.ts';
 import { renewName } from '../../fs/name-cache.ts';
 import { functionsOf } from './shell-functions.ts';

@@ -12,7 +12,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
-import { resolveVerbatim } from '../../../base/template/working-directory.ts';
+import { resolveVerbatim } from '../../../runner/template/working-directory.ts';
 import { Child } from '../../process/child.ts';
 import type { AttemptUsage } from '../../../base/records/items/item.ts';
 import type { CapturePipe } from './capture-pipe.ts';

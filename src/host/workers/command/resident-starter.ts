@@ -14,7 +14,7 @@
  * process like any other command, and the next command gets a new process.
  */
 import type { Socket } from 'node:net';
-import { RESIDENT_EXITED, RESIDENT_MARK } from '../../../base/template/resident.ts';
+import { RESIDENT_EXITED, RESIDENT_MARK } from '../../../runner/template/resident.ts';
 import { Child } from '../../process/child.ts';
 import { forEachLine } from '../../../base/strings/lines.ts';
 import type { CapturePipe } from './capture-pipe.ts';

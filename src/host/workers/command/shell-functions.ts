@@ -7,7 +7,7 @@ import type { Environment } from '../../../base/records/environment.ts';
 import { ABSENT_PROGRAM, FUNCTION_PREFIX } from '../../../base/records/items/item.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
-import { commandNames, exportedFunction } from '../../../base/template/shell/script-commands.ts';
+import { commandNames, exportedFunction } from '../../../runner/template/shell/script-commands.ts';
 import { locateProgram } from '../../process/locate-program.ts';
 
 /**

@@ -8,8 +8,8 @@ import {
   signalGroupOf,
   type FindingGroup,
 } from '../../../runner/explore/rules/bug-table.ts';
-import type { BugState } from '../../../base/records/exploration/bugs.ts';
-import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import type { BugState } from '../../../base/ports/exploration.ts';
+import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import { FindingInputs, type FindingInput } from './campaign.ts';
 import type { JobReader } from '../open.ts';
 

@@ -4,12 +4,8 @@
  */
 import { entriesOf } from '../../../runner/explore/log.ts';
 import { idOf, signalGroupOf } from '../../../runner/explore/rules/bug-table.ts';
-import {
-  keptInputDirectory,
-  NO_TOTALS,
-  reportLocationOf,
-  type KeptInput,
-} from '../../../base/records/exploration/entry.ts';
+import { keptInputDirectory, NO_TOTALS, reportLocationOf } from '../../../runner/findings/entry.ts';
+import type { KeptInput } from '../../../base/ports/exploration.ts';
 import type { JobReader } from '../open.ts';
 
 export interface FindingInput extends Pick<KeptInput, 'name' | 'bytes' | 'parent' | 'source'> {

@@ -4,7 +4,7 @@
  */
 import { existsSync, lstatSync } from 'node:fs';
 import { join } from 'node:path';
-import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 import type { Bug } from './bugs.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';

@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
-import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 
 /** A path in an option such as --rules=/a/b, or in a list such as that of LD_LIBRARY_PATH. */

@@ -5,7 +5,7 @@
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { closestWord } from '../../../base/strings/closest.ts';
 import { baseName } from '../../../base/strings/paths.ts';
-import { shellLine } from '../../../base/template/expansion.ts';
+import { shellLine } from '../../../runner/template/expansion.ts';
 import { inputIdentity, type InputFacts } from '../../../runner/plan/versions.ts';
 import { findAmong, rejectAmbiguousQuery, type Searchable } from './item-query.ts';
 

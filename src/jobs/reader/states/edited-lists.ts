@@ -9,7 +9,7 @@ import { INPUT_LISTS } from '../../../base/records/generated/input-lists.ts';
 import type { Parameters } from '../../../base/records/items/item.ts';
 import { valuesOf } from '../../../base/records/items/values.ts';
 import { layout } from '../../../base/records/layout.ts';
-import { ItemNames } from '../../../base/template/item-names.ts';
+import { ItemNames } from '../../../runner/template/item-names.ts';
 import { sha256OfFile } from '../../../host/fs/content.ts';
 import type { Lists, LoadValuesArguments } from '../../../host/inputs/stored-lists.ts';
 import { lastSelection } from '../../../runner/ledger/selection/selections.ts';

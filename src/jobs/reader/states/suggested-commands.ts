@@ -2,7 +2,7 @@
 import type { Loss } from '../../../base/ports/store.ts';
 import type { CommandLine } from '../../../base/records/generated/command-line.ts';
 import { printable } from '../../../base/strings/words.ts';
-import { shellLine } from '../../../base/template/expansion.ts';
+import { shellLine } from '../../../runner/template/expansion.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
 import type { Advice } from '../../../runner/plan/notices.ts';
 import { locateJob } from '../locate.ts';

@@ -1,6 +1,6 @@
 /** `add`: finds and checks the new items on this host, and then stores the request for them. */
 import { hostname } from 'node:os';
-import { RESIDENT_MARK } from '../../../base/template/resident.ts';
+import { RESIDENT_MARK } from '../../../runner/template/resident.ts';
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import type { ControlAdded } from '../../../base/records/generated/control-added.ts';
 import { validateItemNeeds } from '../../../base/records/items/needs.ts';

@@ -5,7 +5,7 @@
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { FoundInput } from '../../../base/ports/inputs.ts';
 import { silentLog, type Log } from '../../../base/ports/log.ts';
-import { namesUsedBy, rejectAmbiguousColumns } from '../../../base/template/column-names.ts';
+import { namesUsedBy, rejectAmbiguousColumns } from '../../../runner/template/column-names.ts';
 import { isLocalFileSystem } from '../../../host/fs/mount/mount.ts';
 import { RealCorpus } from '../../../host/inputs/corpus.ts';
 import type { NewItem } from '../../../runner/ledger/rules/requests.ts';

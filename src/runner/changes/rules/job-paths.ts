@@ -6,7 +6,7 @@
 import type { FoundPath, PathKind } from '../../../base/ports/inputs.ts';
 import type { ComparedPath } from '../../../base/records/items/item.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
-import { EXPANDED } from '../../../base/template/shell/syntax.ts';
+import { EXPANDED } from '../../template/shell/syntax.ts';
 import type { Doubts, RerunDecision } from './rerun-decision.ts';
 import { classOf, type ClassifiedPath, type PathReason } from './path-classes.ts';
 import { isWithinAny, PathRule } from './path-rule.ts';

@@ -12,7 +12,7 @@
  * job's command.
  */
 import type { ComparedPath } from '../../../base/records/items/item.ts';
-import { matcherOf } from '../../../base/template/output-patterns.ts';
+import { matcherOf } from '../../template/output-patterns.ts';
 import { isAtOrBelow } from '../../../base/strings/paths.ts';
 import type { PathReason } from './path-classes.ts';
 

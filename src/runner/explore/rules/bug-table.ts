@@ -20,12 +20,14 @@ import {
   shortHash,
   failedCheckLineOf,
   bugTitleOf,
-  type BugState,
-  type CrashCause,
-} from '../../../base/records/exploration/bugs.ts';
-import { isRefinedBy } from '../../../base/records/exploration/coarse-bugs.ts';
-import type { CoverageTotals } from '../../../base/records/exploration/entry.ts';
-import type { Finding } from '../../../base/records/exploration/features.ts';
+} from '../../findings/bugs.ts';
+import type {
+  BugState,
+  CrashCause,
+  CoverageTotals,
+  Finding,
+} from '../../../base/ports/exploration.ts';
+import { isRefinedBy } from '../../findings/coarse-bugs.ts';
 
 /**
  * Whether two stack overflows count as the same runaway recursion. It is enough that their stacks

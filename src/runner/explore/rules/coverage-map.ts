@@ -7,13 +7,9 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import type { BugState } from '../../../base/records/exploration/bugs.ts';
-import {
-  NO_TOTALS,
-  type CoverageEntry,
-  type CoverageTotals,
-} from '../../../base/records/exploration/entry.ts';
-import { MAP_BYTES } from '../../../base/records/exploration/features.ts';
+import type { BugState, CoverageEntry, CoverageTotals } from '../../../base/ports/exploration.ts';
+import { NO_TOTALS } from '../../findings/entry.ts';
+import { MAP_BYTES } from '../../findings/features.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 type Snapshot = NonNullable<CoverageEntry['before']>;

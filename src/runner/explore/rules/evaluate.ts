@@ -8,26 +8,24 @@
  * later map of the same build. A master therefore needs the newest map only if it wants to keep
  * something.
  */
-import {
-  shortHash,
-  type CrashExamination,
-  type SanitizerCrash,
-  type BugState,
-} from '../../../base/records/exploration/bugs.ts';
-import {
-  INPUT_NAME_CHARACTERS_MAX,
-  type CoverageEntry,
-  type CoverageTotals,
-  type KeptInput,
-} from '../../../base/records/exploration/entry.ts';
+import { shortHash } from '../../findings/bugs.ts';
+import type {
+  CrashExamination,
+  SanitizerCrash,
+  BugState,
+  CoverageEntry,
+  CoverageTotals,
+  KeptInput,
+  Finding,
+  Measurement,
+} from '../../../base/ports/exploration.ts';
+import { INPUT_NAME_CHARACTERS_MAX } from '../../findings/entry.ts';
 import {
   edgeOf,
   findingSignature,
   signatureFeature,
   FIRST_SIGNATURE_FEATURE,
-  type Finding,
-  type Measurement,
-} from '../../../base/records/exploration/features.ts';
+} from '../../findings/features.ts';
 import {
   BugTable,
   canKeepMoreInputs,

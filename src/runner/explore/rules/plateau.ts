@@ -1,5 +1,5 @@
 /** Builds the message for a run that `--plateau` has ended. */
-import type { CoverageTotals } from '../../../base/records/exploration/entry.ts';
+import type { CoverageTotals } from '../../../base/ports/exploration.ts';
 import { formatCompactDuration } from '../../../base/strings/error-text.ts';
 import { plural } from '../../../base/strings/words.ts';
 

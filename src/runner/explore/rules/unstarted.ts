@@ -4,11 +4,8 @@
  */
 import type { CommandResult } from '../../../base/ports/workers.ts';
 import { boundedText } from '../../../base/errors/errors.ts';
-import { STDIN_SHELL } from '../../../base/records/exploration/options.ts';
-import {
-  isStartFailureStatus,
-  LOADER_ERROR,
-} from '../../../base/records/exploration/start-failure.ts';
+import { STDIN_SHELL } from '../../findings/options.ts';
+import { isStartFailureStatus, LOADER_ERROR } from '../../findings/start-failure.ts';
 
 /** Each backend of SymCC prints this before `main`. */
 const RUNTIME_BANNER = 'This is SymCC running with';

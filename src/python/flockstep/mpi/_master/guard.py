@@ -38,7 +38,7 @@ def remove_tree(directory: str) -> None:
 
 
 def call_deadline_seconds(options: Options) -> float:
-    """The agent's own deadline, as in frontends/run/guard.ts."""
+    """The agent's own deadline, as in host/fs/hangs/guard.ts."""
     short = max(member_ttl_seconds(options.timeouts) + MARGIN_SECONDS, DEADLINE_SECONDS_MIN)
     return outage_timeout_seconds(options.timeouts) or short
 

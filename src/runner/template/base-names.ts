@@ -3,7 +3,7 @@
  * for `cases/a/`, as in GNU parallel. Item and directory names must not be empty, so in those it
  * expands to `a`.
  */
-import type { Parameters } from '../records/items/item.ts';
+import type { Parameters } from '../../base/records/items/item.ts';
 
 /** Matches the text inside a basename placeholder, which ends in `/` or `/.` but not in `//`. */
 const BASE_NAME = /(?<!\/)\/\.?$/;

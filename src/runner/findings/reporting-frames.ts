@@ -2,7 +2,7 @@
  * Functions that only report an error. They appear in the stack traces of many unrelated bugs, so
  * they are useless for distinguishing bugs.
  */
-import type { CrashFrame } from './bugs.ts';
+import type { CrashFrame } from '../../base/ports/exploration.ts';
 
 const LOGGING = [
   /^google::(?:protobuf::internal::)?(?:LogMessage|LogFinisher|logging_fail|.*DumpStackTraceAndExit)/,

@@ -9,6 +9,7 @@
  * fuzzer.
  */
 import { hash } from 'node:crypto';
+import type { Finding, Measurement } from '../../base/ports/exploration.ts';
 
 const EDGES_MAX = 2 ** 22;
 export const HIT_COUNT_CLASSES = 8;
@@ -16,20 +17,9 @@ export const FIRST_SIGNATURE_FEATURE = EDGES_MAX * HIT_COUNT_CLASSES;
 const SIGNATURES_MAX = 2 ** 23;
 export const MAP_BYTES = (FIRST_SIGNATURE_FEATURE + SIGNATURES_MAX) / 8;
 
-export interface Finding {
-  readonly kind: 'crash' | 'hang';
-  readonly signal?: string;
-}
-
 /** Copies a finding without the extra fields that the coverage log stores with it. */
 export const plainFinding = ({ kind, signal }: Finding): Finding =>
   signal === undefined ? { kind } : { kind, signal };
-
-export interface Measurement {
-  /** Ascending, with one feature for each edge. Null if the input was not measured. */
-  readonly features: readonly number[] | null;
-  readonly finding?: Finding;
-}
 
 /** The lowest count of each class, as in AFL++. */
 const CLASS_STARTS = [1, 2, 3, 4, 8, 16, 32, 128];

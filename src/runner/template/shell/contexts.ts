@@ -34,7 +34,7 @@ import {
 import { Scanner } from './scanner.ts';
 import { ANYTHING, EXPANDED, PLACEHOLDER_MARK, isLiteral, sitesOf, variablesIn } from './syntax.ts';
 import type { Command, Redirection, Site, Word } from './syntax.ts';
-import { baseName } from '../../strings/paths.ts';
+import { baseName } from '../../../base/strings/paths.ts';
 
 const UNKNOWN_CONTEXT: ShellContext = { quoting: 'none', limits: [LIMITS.unknown] };
 /** How deeply scripts may be nested. Each level multiplies the quotes around a path. */

@@ -5,9 +5,9 @@
  * another Ctrl-C.
  */
 import { workerData } from 'node:worker_threads';
-import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
-import { BlockingCall } from '../../host/fs/hangs/blocking-call.ts';
-import { hangText, HANG_TICK_MS } from '../../host/fs/hangs/deadline.ts';
+import { OUTAGE_MS_MIN } from '../../../base/records/limits.ts';
+import { BlockingCall } from './blocking-call.ts';
+import { hangText, HANG_TICK_MS } from './deadline.ts';
 import { killForHang, noticeLine, SLOTS, warnOfOutage, type GuardData } from './guard-shared.ts';
 import { SignalCounter } from './signal-counter.ts';
 import { printInBackground } from './background-print.ts';

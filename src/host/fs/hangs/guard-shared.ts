@@ -4,10 +4,10 @@
  */
 import { close, closeSync, readdirSync, readlinkSync } from 'node:fs';
 import { isMainThread } from 'node:worker_threads';
-import { unlessFailing } from '../../base/errors/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { printInBackground } from './background-print.ts';
-import { outageText, waitingText } from '../../base/strings/outage-text.ts';
-import type { SlowCall } from '../../host/fs/hangs/outages.ts';
+import { outageText, waitingText } from '../../../base/strings/outage-text.ts';
+import type { SlowCall } from './outages.ts';
 
 /** Indexes into the shared array `GuardData.slots`. Booleans are stored as 0 or 1. */
 export const SLOTS = {

@@ -4,10 +4,10 @@
  * command's own output, are marked with an `Exemption`.
  */
 import { resolve } from 'node:path';
-import type { Environment } from '../records/environment.ts';
-import { textOfValues } from '../records/items/values.ts';
-import { HOST_PATH_BYTES_MAX } from '../records/limits.ts';
-import { isAtOrBelow, tidyPath } from '../strings/paths.ts';
+import type { Environment } from '../../base/records/environment.ts';
+import { textOfValues } from '../../base/records/items/values.ts';
+import { HOST_PATH_BYTES_MAX } from '../../base/records/limits.ts';
+import { isAtOrBelow, tidyPath } from '../../base/strings/paths.ts';
 import {
   wordsFinder,
   type CommandWords,

@@ -8,8 +8,8 @@
  */
 import { createRequire } from 'node:module';
 import { constants } from 'node:os';
-import { callForeign } from '../../base/errors/expected-failures.ts';
-import { textOrEmpty } from '../../host/process/small-file.ts';
+import { callForeign } from '../../../base/errors/expected-failures.ts';
+import { textOrEmpty } from '../../process/small-file.ts';
 
 interface SignalHandle {
   onsignal: () => void;

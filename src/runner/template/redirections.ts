@@ -1,7 +1,7 @@
 /** Finds the files to which an item's shell script redirects its output. */
-import type { RedirectTarget } from '../ports/inputs.ts';
-import { escapeRawBytes } from '../strings/bytes.ts';
-import { printable } from '../strings/words.ts';
+import type { RedirectTarget } from '../../base/ports/inputs.ts';
+import { escapeRawBytes } from '../../base/strings/bytes.ts';
+import { printable } from '../../base/strings/words.ts';
 import type { ItemValues } from './command-words.ts';
 import type { FileWords } from './file-words.ts';
 import { EXPANDED } from './shell/syntax.ts';

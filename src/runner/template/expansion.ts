@@ -26,11 +26,11 @@
  *
  * host/workers/command/check.ts checks whether the program exists.
  */
-import type { LogSwitches } from '../ports/log.ts';
-import type { Parameters } from '../records/items/item.ts';
-import { inputFileOf, valuesOf, itemVariablesOf } from '../records/items/values.ts';
-import { truncateToJsonBytes } from '../strings/error-text.ts';
-import { baseName } from '../strings/paths.ts';
+import type { LogSwitches } from '../../base/ports/log.ts';
+import type { Parameters } from '../../base/records/items/item.ts';
+import { inputFileOf, valuesOf, itemVariablesOf } from '../../base/records/items/values.ts';
+import { truncateToJsonBytes } from '../../base/strings/error-text.ts';
+import { baseName } from '../../base/strings/paths.ts';
 import {
   holdsSyntax,
   findViolatedRestriction,
@@ -38,7 +38,7 @@ import {
   type ShellRestriction,
   type ShellContext,
 } from './shell/quoting.ts';
-import { bytesOfText, escapeRawBytes, hasRawBytes } from '../strings/bytes.ts';
+import { bytesOfText, escapeRawBytes, hasRawBytes } from '../../base/strings/bytes.ts';
 import { forBaseName } from './base-names.ts';
 import { namesUsedBy, whyAmbiguous } from './column-names.ts';
 import { possiblePlaceholders } from './other-languages.ts';
@@ -52,7 +52,7 @@ import {
   type CommandSource,
   type Placeholder,
 } from './template.ts';
-import { refuseUsage } from '../errors/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import { relativePathOf } from './relative-path.ts';
 
 export interface CommandValues {

@@ -4,7 +4,8 @@
  * yields a more precise cause, the bug is updated but keeps its ID.
  */
 import { basename } from 'node:path';
-import { FAILED_CHECK, splitType, UNCAUGHT, type CrashCause, type CrashFrame } from './bugs.ts';
+import { FAILED_CHECK, splitType, UNCAUGHT } from './bugs.ts';
+import type { CrashCause, CrashFrame } from '../../base/ports/exploration.ts';
 import { isFatalHelper, isLogging } from './reporting-frames.ts';
 
 /**

@@ -1,6 +1,5 @@
 /** The diagnosis for an input that makes the target exceed its memory limit. */
-import type { CrashDiagnosis } from './bugs.ts';
-import type { Finding } from './features.ts';
+import type { CrashDiagnosis, Finding } from '../../base/ports/exploration.ts';
 
 export const OUT_OF_MEMORY: CrashDiagnosis = { type: 'out-of-memory', frames: [] };
 

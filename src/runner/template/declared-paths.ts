@@ -3,11 +3,11 @@
  * declarations are stored with each revision (version) of the job's command.
  */
 import { dirname, resolve } from 'node:path';
-import type { AttemptResult, Declarations } from '../records/items/item.ts';
+import type { AttemptResult, Declarations } from '../../base/records/items/item.ts';
 import { replacementOf, expandArgument, withSource, type CommandValues } from './expansion.ts';
 import { parseMakes, placeholdersIn, type Argument, type CommandSource } from './template.ts';
-import { inputFileOf } from '../records/items/values.ts';
-import { isAtOrBelow, tidyPath } from '../strings/paths.ts';
+import { inputFileOf } from '../../base/records/items/values.ts';
+import { isAtOrBelow, tidyPath } from '../../base/strings/paths.ts';
 import { resolveVerbatim } from './working-directory.ts';
 
 export interface DeclaredPath {

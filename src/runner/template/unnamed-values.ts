@@ -2,7 +2,7 @@
  * Builds the notice shown when `:::` values are combined with other inputs, but the command has no
  * placeholder for those values.
  */
-import { FILE_COLUMN } from '../records/items/values.ts';
+import { FILE_COLUMN } from '../../base/records/items/values.ts';
 import { commandExpander } from './expansion.ts';
 import { textsWithColumns, type CommandSource } from './template.ts';
 

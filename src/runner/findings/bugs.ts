@@ -1,37 +1,9 @@
 /**
- * Describes the diagnosis obtained by rerunning a crashing input, and how crashes are grouped into
- * bugs and titled.
+ * Groups crashes into bugs, and gives them titles.
  */
 import { hash } from 'node:crypto';
 import { basename } from 'node:path';
-import type { Coverage } from '../generated/coverage.ts';
-import type { Finding } from './features.ts';
-
-/** A bug (a group of findings), as stored in the exploration's coverage log. */
-export type BugState = NonNullable<Coverage['bugs']>[number];
-export type CrashFrame = BugState['frames'][number];
-/**
- * The parts of a crash report that distinguish one bug from another. `frames` is the top of the
- * stack. `isCheck` is set if the program ended itself after a failed check, such as an assertion.
- */
-export type CrashCause = Pick<BugState, 'type' | 'frames' | 'isCheck'>;
-
-export interface CrashDiagnosis extends CrashCause {
-  /** The whole report, in a file on this host. Absent if there is only a signal. */
-  readonly report?: { readonly path: string; readonly content: string; readonly bytes: number };
-  readonly isOfSanitizerBuild?: true;
-  /** The user's environment variables when the program crashed, as NAME=VALUE. */
-  readonly variables?: readonly string[];
-}
-
-/** `unexamined` means that the input was not rerun, or that the rerun was inconclusive. */
-export type CrashExamination = CrashDiagnosis | 'unreproduced' | 'unexamined';
-
-/** A crash of the sanitizer build on an input that does not crash the coverage build. */
-export interface SanitizerCrash {
-  readonly finding: Finding;
-  readonly examination: CrashDiagnosis;
-}
+import type { CrashCause, CrashFrame } from '../../base/ports/exploration.ts';
 
 /** The number of stack frames that are kept for a crash. */
 export const FRAMES_MAX = 3;

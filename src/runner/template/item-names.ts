@@ -1,9 +1,9 @@
 /** `--name`: names items after their columns. */
-import { refuseUsage } from '../errors/errors.ts';
-import type { Parameters } from '../records/items/item.ts';
-import { valuesOf } from '../records/items/values.ts';
-import { escapeRawBytes } from '../strings/bytes.ts';
-import { truncateToJsonBytes } from '../strings/error-text.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
+import type { Parameters } from '../../base/records/items/item.ts';
+import { valuesOf } from '../../base/records/items/values.ts';
+import { escapeRawBytes } from '../../base/strings/bytes.ts';
+import { truncateToJsonBytes } from '../../base/strings/error-text.ts';
 import { replacementOf } from './expansion.ts';
 import { forBaseName } from './base-names.ts';
 import { parseCommand, type Argument } from './template.ts';

@@ -1,6 +1,6 @@
 /** Finds the shell scripts in a command, such as the argument of `sh -c`. */
 import { EXPANDED } from './syntax.ts';
-import { baseName } from '../../strings/paths.ts';
+import { baseName } from '../../../base/strings/paths.ts';
 
 const SHELL = /^(?:r?ba|da|a|z|m?k)?sh$/;
 /** Programs that run the command that follows their own arguments. */

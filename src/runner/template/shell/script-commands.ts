@@ -3,7 +3,7 @@
  * relative to the initial working directory.
  */
 import { isAbsolute, join } from 'node:path';
-import type { Environment } from '../../records/environment.ts';
+import type { Environment } from '../../../base/records/environment.ts';
 import { DECLARE } from './builtins.ts';
 import { scriptsIn } from './invocation.ts';
 import { Scanner } from './scanner.ts';

@@ -1,8 +1,8 @@
 /**
  * Lists the words and values of an item's command that may be paths, and the paths that it writes.
  */
-import type { Environment } from '../records/environment.ts';
-import { valuesOf, itemVariablesOf } from '../records/items/values.ts';
+import type { Environment } from '../../base/records/environment.ts';
+import { valuesOf, itemVariablesOf } from '../../base/records/items/values.ts';
 import { declaredPathsOf } from './declared-paths.ts';
 import { commandExpander, type CommandValues, type NamesFile } from './expansion.ts';
 import { isResident } from './resident.ts';

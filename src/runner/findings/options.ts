@@ -1,5 +1,5 @@
 /** The options of `flockstep explore`. */
-import type { Coverage } from '../generated/coverage.ts';
+import type { Coverage } from '../../base/records/generated/coverage.ts';
 
 /**
  * The builds of the target used to measure coverage and reproduce crashes. schemas/coverage.json

@@ -1,18 +1,8 @@
 /**
- * Types for the coverage log (runner/explore/log.ts), which records the inputs that an exploration
- * keeps, and for the statistics shown to users.
+ * Limits and totals of the coverage log (runner/explore/log.ts), which records the inputs that an exploration
+ * keeps.
  */
-import type { Coverage } from '../generated/coverage.ts';
-import type { Status } from '../generated/status.ts';
-
-export type CoverageEntry = Coverage;
-export type KeptInput = Coverage['inputs'][number];
-export type CoverageTotals = Coverage['totals'];
-/** An exploration's statistics, as shown to users. */
-export type Campaign = NonNullable<Status['campaign']>;
-
-/** A batch of newly found bugs. `id` and `title` describe the last bug in the batch. */
-export type NewBugs = { readonly count: number } & NonNullable<Campaign['newestBug']>;
+import type { Campaign, CoverageTotals, KeptInput } from '../../base/ports/exploration.ts';
 
 export const COVERAGE_BYTES_MAX = 256 * 1024 * 1024;
 export const ENTRY_INPUTS_MAX = 1024;

@@ -4,26 +4,18 @@
  * pool prevents the process from exiting. Neither can be cancelled.
  *
  * The guard is active from when the command line is parsed until exit. The event loop monitors the
- * thread pool (host/fs/hangs/pool-watch.ts), and a separate thread monitors the event loop
+ * thread pool (pool-watch.ts), and a separate thread monitors the event loop
  * (guard-main.ts). A process in an uninterruptible call may survive even SIGKILL.
  */
-import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
-import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
-import { printable } from '../../base/strings/words.ts';
-import { callDeadlineMs, HANG_TICK_MS } from '../../host/fs/hangs/deadline.ts';
-import { watchPool } from '../../host/fs/hangs/pool-watch.ts';
-import {
-  blockingCall,
-  pooledCallsInProgress,
-  watchDirectory,
-} from '../../host/fs/hangs/watched-calls.ts';
-import { packageFile } from '../../host/process/package-files.ts';
-import { withTaskLimit } from '../../host/process/task-limits.ts';
-import { workingDirectory } from '../../host/process/raw-bytes.ts';
-import type { FlagValues } from '../../library/options/flags.ts';
-import { MEMBERSHIP_DEFAULTS } from '../../coordinator/members/options.ts';
+import { FlockstepError, messageOf } from '../../../base/errors/errors.ts';
+import { printable } from '../../../base/strings/words.ts';
+import { HANG_TICK_MS } from './deadline.ts';
+import { watchPool } from './pool-watch.ts';
+import { blockingCall, pooledCallsInProgress, watchDirectory } from './watched-calls.ts';
+import { packageFile } from '../../process/package-files.ts';
+import { withTaskLimit } from '../../process/task-limits.ts';
 import {
   killForHang,
   killWith,
@@ -32,13 +24,8 @@ import {
   noticeLine,
   warnOfOutage,
 } from './guard-shared.ts';
-import { outages } from '../../host/fs/hangs/outages.ts';
-import { outageTimeoutOf } from '../../coordinator/members/outage-policy.ts';
-import { recoveryText } from '../../base/strings/outage-text.ts';
-import type { StopRequests } from '../terminal/stop-requests.ts';
-import { printMessage } from '../terminal/output.ts';
-import { COMMAND_DEFAULTS } from '../../host/workers/command/options.ts';
-import { isatty } from 'node:tty';
+import { outages } from './outages.ts';
+import { recoveryText } from '../../../base/strings/outage-text.ts';
 
 /** How long to wait at exit for pending file calls that do not affect the outcome. */
 export const EXIT_MS = 2_000;
@@ -91,47 +78,21 @@ export const guardDirectories = (directories: readonly string[], deadlineMs: num
   });
 };
 
+/** Tells the guard whether its notices must first clear a live progress line. */
+export const setLiveProgress = (isLive: boolean): void =>
+  void Atomics.store(slots, SLOTS.hasLiveProgress, Number(isLive));
+
 /**
  * Prints a message when a file server outage starts and ends, even with --quiet. Also makes the
  * watchdog thread handle stop signals during an outage.
  */
-const reportOutages = (): void => {
+export const reportOutages = (print: (line: string) => unknown): void => {
   if (Atomics.exchange(slots, SLOTS.ridesOutOutages, 1) === 1) return;
   outages.subscribe((event) => {
     if (event.kind === 'outage') return warnOfOutage(slots, event);
     Atomics.store(slots, SLOTS.isOutage, 0);
-    void printMessage(noticeLine(slots, recoveryText(event.durationMs)));
+    print(noticeLine(slots, recoveryText(event.durationMs)));
   });
-};
-
-/**
- * Starts the guard for a job's directories. Call this before the first access to them. A diagnostic
- * command such as `qualify` sets `isDiagnostic`, so that a hung call is subject to the ordinary
- * deadline instead of being waited out as an outage. Returns the outage timeout, or null if there is
- * none.
- */
-export const guardJob = (flags: FlagValues, { isDiagnostic = false } = {}): number | null => {
-  const cwd = workingDirectory();
-  const journals = flags['call-journal'] === 'state' ? undefined : flags['call-journal'];
-  const directories = [flags.output, flags.dir, journals].filter((path) => path !== undefined);
-  const memberTtlMs = flags['member-ttl'] ?? MEMBERSHIP_DEFAULTS.memberTtlMs;
-  const outageTimeoutMs = isDiagnostic
-    ? null
-    : outageTimeoutOf({
-        memberTtlMs,
-        clusterTimeoutMs: flags['cluster-timeout'] ?? MEMBERSHIP_DEFAULTS.clusterTimeoutMs,
-        failFast: flags['fail-fast'],
-        outageTimeoutMs: flags['outage-timeout'],
-      });
-  // Check this now, because `isatty` would itself hang during an outage if standard error is a file
-  // on the server.
-  Atomics.store(slots, SLOTS.hasLiveProgress, Number(flags.progress === 'live' || isatty(2)));
-  if (outageTimeoutMs !== null) reportOutages();
-  guardDirectories(
-    directories.map((path) => resolve(cwd, path)),
-    outageTimeoutMs ?? callDeadlineMs(memberTtlMs),
-  );
-  return outageTimeoutMs;
 };
 
 /**
@@ -149,8 +110,8 @@ export const guardEventLoop = (): (() => void) => {
  * outage prevents it from exiting after a second Ctrl-C or TERM.
  */
 export const guardStop = (
-  { drain, now }: StopRequests,
-  killGraceMs = COMMAND_DEFAULTS.killGraceMs,
+  { drain, now }: { readonly drain: AbortSignal; readonly now: AbortSignal },
+  killGraceMs: number,
 ): void => {
   const update = (): void =>
     void Atomics.store(slots, SLOTS.stopRequests, Number(drain.aborted) + Number(now.aborted));

@@ -4,8 +4,8 @@
  * these new names, so a downstream step infers from the suffixes that a heading was repeated. If
  * the heading is a valid variable name, so is the new name.
  */
-import { refuseUsage } from '../errors/errors.ts';
-import type { ItemNeeds } from '../records/items/needs.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
+import type { ItemNeeds } from '../../base/records/items/needs.ts';
 import { parseCommand, placeholdersIn, textsWithColumns, type CommandSource } from './template.ts';
 
 const numbered = (heading: string, number: number): string => `${heading}__${number}`;

@@ -4,7 +4,7 @@
  */
 import { write } from 'node:fs';
 import { Worker } from 'node:worker_threads';
-import { unlessFailing } from '../../base/errors/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 /** The states of the writing thread, which it reports through the shared `progress` array. */
 const [STARTING, WRITING, WRITTEN] = [0, 1, 2];
