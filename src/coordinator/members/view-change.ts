@@ -7,6 +7,7 @@
  * a member that has itself been silent for too long proposes nothing. The first proposer wins, so
  * the next view may differ from the one proposed here.
  */
+import { invariant } from '../../base/errors/assert.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
 import { timingDigest } from './rules/configuration.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -369,6 +370,15 @@ export class ViewChange {
   /** Creates the next view unless another proposer was first. */
   private async propose(change: MembershipChange): Promise<void> {
     const { ports, view } = this.context.membership;
+    const { members } = change;
+    invariant(
+      new Set(members.map(({ incarnation }) => incarnation)).size === members.length,
+      'a view names each member once',
+    );
+    invariant(
+      members.every(({ rank }, index) => rank === index),
+      'the rank of a member is its position',
+    );
     const body = {
       schema: 'flockstep-view-v2',
       epoch: view.epoch,

@@ -35,6 +35,7 @@ import {
 import { boundedBy, describe, mustPropagate } from '../../base/async/containment.ts';
 import { observedExchange } from '../members/exchange.ts';
 import type { ProvedFiles } from './descriptors.ts';
+import { invariant } from '../../base/errors/assert.ts';
 import type { LocalFailure } from '../../base/ports/identity.ts';
 import { localFailureOf, observeHost } from './observation.ts';
 import { prove } from './prove.ts';
@@ -238,6 +239,11 @@ export class Renewal {
     });
     const refusal = validateRenewalResult(this.state, result);
     if (refusal === null) {
+      invariant(
+        result.verified && result.generation === this.state.generation + 1n,
+        'only a verified proof of the next generation renews the lock',
+      );
+      invariant(this.state.failures === 0, 'a failed proof is never renewed');
       this.state = renewed(this.state, result.elapsedMs, this.nowSeconds);
       await record(result);
       return;

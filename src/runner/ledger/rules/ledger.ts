@@ -7,6 +7,7 @@
  * the same state. It applies a transaction completely or not at all. Each transaction number is
  * created once, so a token is granted once even if locks or caches misbehave.
  */
+import { checkFence, checkTransition } from './invariants.ts';
 import { check } from '../../../base/errors/assert.ts';
 import type { Transaction } from '../../../base/records/generated/transaction.ts';
 import { inputIdentityOf } from '../../../base/records/items/item-input.ts';
@@ -254,6 +255,7 @@ export class Draft {
     if (item === undefined) return 'unknown';
     const step = transitionItem(item, operation, this);
     if (isRefusal(step)) return step;
+    checkTransition(item, operation, step, this.actor);
     if (operation.kind === 'select' && item.phase === 'failed' && !isSelected(item, this.selection))
       this.failedBefore += 1;
     this.changes.set(operation.item, withRetention(item, operation, step));
@@ -443,5 +445,6 @@ export const applyTransaction = (
   }
   state.view = transaction.view;
   state.members = draft.actor.members;
+  if (opensView) checkFence(state);
   return { ok: true };
 };

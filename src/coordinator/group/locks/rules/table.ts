@@ -6,6 +6,7 @@
  * the order of the waiters, so a new root can rebuild the table from the tokens that the members
  * report.
  */
+import { check } from '../../../../base/errors/assert.ts';
 import type { LockReply } from '../../../../base/records/generated/lock-reply.ts';
 
 export type LockDecision = Extract<LockReply, { type: 'decided' }>['decisions'][number];
@@ -63,6 +64,7 @@ export class NamedLockTable {
     if (!mayWait && this.queues.has(key)) return { serial, state: 'busy' };
     const token = nextLockToken(this.lastToken, view);
     if (token === null) return { serial, state: 'exhausted' };
+    check(token > this.lastToken, 'lock tokens increase');
     this.lastToken = token;
     const request = { member, serial, key, token };
     this.enqueue(request);
@@ -80,6 +82,7 @@ export class NamedLockTable {
     this.queues.get(request.key)?.delete(request);
     if (!wasHolder) return;
     requests.heldCount -= 1;
+    check(requests.heldCount >= 0, 'a lock is released only if it was granted');
     const next = this.holderOf(request.key);
     if (next === undefined) this.queues.delete(request.key);
     else this.grant(next);
@@ -111,6 +114,11 @@ export class NamedLockTable {
   }
 
   private enqueue(request: QueuedRequest): void {
+    const holder = this.holderOf(request.key);
+    check(
+      holder === undefined || holder.token < request.token,
+      'a waiter has a higher token than the holder',
+    );
     const queue = this.queues.get(request.key) ?? new Set();
     this.queues.set(request.key, queue.add(request));
     this.requestsOf(request.member).bySerial.set(request.serial, request);
@@ -118,6 +126,7 @@ export class NamedLockTable {
   }
 
   private grant(request: QueuedRequest): void {
+    check(this.holderOf(request.key) === request, 'only the first in its queue holds a lock');
     const requests = this.requestsOf(request.member);
     requests.heldCount += 1;
     requests.unconfirmed.add(request);
