@@ -21,7 +21,7 @@ def family():
     info = MPI.Info.Create({"wdir": "elsewhere", "env": "ROLE=second", "host": "localhost"})
     codes = []
     children = world.Spawn_multiple(
-        [sys.executable, SCRIPT], [[SCRIPT, "child"], ["child"]], [1, 2], [MPI.INFO_NULL, info],
+        [sys.executable] * 2, [[SCRIPT, "child"]] * 2, [1, 2], [MPI.INFO_NULL, info],
         root=world.size - 1, errcodes=codes,
     )
     assert codes == [[0], [0, 0]]
@@ -117,7 +117,8 @@ def refusals():
             texts = set(world.allgather(str(error)))
             if world.rank == 0:
                 print(*texts)
-    children = spawn(world, "echo", 1)
+    # Without --check, a script need not be executable.
+    children = world.Spawn(SCRIPT, ["echo"])
     children.allreduce(0)
     children.Disconnect()
 
