@@ -16,6 +16,7 @@ const NAMES = {
   start: 'startup and shutdown',
   round_trip: 'round trip',
   allreduce: '`allreduce` of a number',
+  halo: 'halo step',
   broadcast: '`Bcast` of 8 MB',
 };
 /**

@@ -29,6 +29,16 @@ def allreduce(number: int) -> None:
     assert comm.allreduce(number) == number * comm.size
 
 
+def halo(number: int) -> None:
+    neighbours = [each for each in (rank - 1, rank + 1) if 0 <= each <= last]
+    row = bytes([number % 256]) * 2048
+    received = [bytearray(len(row)) for _ in neighbours]
+    requests = [comm.Irecv(buffer, each) for buffer, each in zip(received, neighbours)]
+    MPI.Request.Waitall(requests + [comm.Isend(row, each) for each in neighbours])
+    assert all(buffer == row for buffer in received)
+    allreduce(number)
+
+
 def broadcast(number: int) -> None:
     block[-1] = number % 256 if rank == 0 else 0
     comm.Bcast(block)
@@ -45,7 +55,7 @@ def seconds_of(step: Callable[[int], None], count: int) -> float:
 
 
 figures = {}
-for each in (round_trip, allreduce, broadcast):
+for each in (round_trip, allreduce, halo, broadcast):
     repetitions = min(5000, max(2, round(float(sys.argv[1]) / seconds_of(each, 5))))
     figures[each.__name__] = 1000 * seconds_of(each, repetitions)
 if rank == 0:

@@ -1,12 +1,10 @@
 """Carries frames between masters, as messages of a group. Its threads report through one queue."""
 from __future__ import annotations
 
-import collections
 import contextlib
 import os
 import queue
 import threading
-import time
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Union
 
@@ -29,7 +27,6 @@ _FILE_BYTES_MIN = 32 * 1024
 # So many small batches may wait in memory. A large one ends the request.
 _BATCHES_PER_REQUEST = 64
 _FLUSH_SECONDS = 30
-_SENDS_TIMED = 5
 
 
 class Link:
@@ -52,7 +49,6 @@ class Link:
         # The frames for all masters that wait for the next round.
         self._shared = Outbox(store)
         self._rounds_wanted = 0
-        self._send_durations: collections.deque[float] = collections.deque(maxlen=_SENDS_TIMED)
         in_background(self._receive)
         in_background(self._take_part_in_rounds)
 
@@ -77,13 +73,6 @@ class Link:
     def tell(self, masters: Iterable[int], notice: Notice) -> None:
         for master in masters:
             self._send(master, frame_of(notice))
-
-    @property
-    def send_seconds(self) -> float:
-        """The median duration of the latest sends."""
-        with self._lock:
-            durations = sorted(self._send_durations)
-        return durations[len(durations) // 2] if durations else 0
 
     def forward(self, frames: Sequence[Routed]) -> None:
         """Queues all frames before a thread can take the first."""
@@ -146,13 +135,10 @@ class Link:
                     del self._outboxes[master]
                     self._outbox_emptied.notify_all()
                     return
-            began_at = time.monotonic()
             try:
                 self._group.send(master, 0, batch)
             except FlockstepError as error:
                 self._report_unless_gone(error)
-            with self._lock:
-                self._send_durations.append(time.monotonic() - began_at)
 
     def _receive(self) -> None:
         current = self._group

@@ -13,7 +13,6 @@ from .._frames import (
 )
 from .._notices import START_MARK, Fetch, Notice, Start, ToRank, Waiting, frame_of, notice_in
 from .._store import Store
-from .batching import Activity
 from .delivery import Delivery
 from .endpoint import Endpoint
 from .output import Output
@@ -39,7 +38,8 @@ class Router:
         self.stdout, self.stderr = Output(1), Output(2)
         self._blocks, self._store, self._listener = blocks, store, listener
         self._master = blocks.master_of(endpoints[0].rank)
-        self.activity = Activity()
+        # The ranks that have sent or received a message, and have not blocked since.
+        self.active_ranks: set[int] = set()
         self._deliveries: dict[int, Delivery] = {}
         self._poll = select.epoll()
         self._readers: dict[int, Callable[[bytes], None]] = {}
@@ -86,7 +86,7 @@ class Router:
             delivery = self._deliveries.get(rank)
             if delivery is not None and delivery.is_open:
                 deliveries.append(delivery)
-                self.activity.note_active(rank)
+                self.active_ranks.add(rank)
         if not deliveries:
             return
         self._unwritten.update(deliveries)
@@ -119,7 +119,7 @@ class Router:
 
     def close(self, endpoint: Endpoint) -> None:
         self._deliveries[endpoint.rank].close()
-        self.activity.note_idle(endpoint.rank)
+        self.active_ranks.discard(endpoint.rank)
 
     def turn(self, timeout: float) -> None:
         """Writes what is queued, and handles what is ready within `timeout` seconds."""
@@ -186,10 +186,10 @@ class Router:
             if frame.kind == NOTICE:
                 self._take_notice(endpoint, notice_in(frame.body))
             elif frame.kind != IDLE:
-                self.activity.note_active(endpoint.rank)
+                self.active_ranks.add(endpoint.rank)
                 self._route(frame)
             elif BYTES_READ.unpack(frame.body)[0] == self.bytes_queued(endpoint):
-                self.activity.note_idle(endpoint.rank)
+                self.active_ranks.discard(endpoint.rank)
 
     def _take_notice(self, endpoint: Endpoint, notice: Notice) -> None:
         if isinstance(notice, Fetch):

@@ -59,7 +59,9 @@ class Supervisor:
         self._router.watch(woken, self._take_wakeups)
         self._link = None if meeting is None else Link(meeting.master, self._store, self._wake)
         self._number = blocks.master_of(endpoints[0].rank)
-        self._batcher = None if self._link is None else Batcher(self._link, self._router.activity)
+        self._batcher = (
+            None if self._link is None else Batcher(self._link.forward, self._router.active_ranks)
+        )
         self._spawns = Spawns(blocks, self._number, self._router)
         self._decisions = Decisions(blocks.masters, self._say)
         # The frames of ranks that have passed to and from each master.
