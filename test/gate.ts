@@ -63,6 +63,7 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'a replaced lock file': ['fault/renewal-files', '@gate'],
   'deaths, stalls and joins': ['process/runner/storm', '@gate'],
   'a wait for a silent master': ['process/display/awaited-master', '@gate'],
+  'random histories with real processes': ['soak/histories'],
   'a partition': ['fault/partition-mounts', '@gate'],
   'the guard': ['process/frontends/guard'],
   'a file call that hangs': ['fault/hung-calls'],

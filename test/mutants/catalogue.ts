@@ -802,7 +802,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'demonstrated-proof-accepts-a-lock-granted-twice',
     file: 'coordinator/proof/steps.ts',
-    text: 'throw lockError(LOCK_FAILURES.granted(lock.holder));',
+    text: "throw lockFailure('granted-twice', LOCK_FAILURES.granted(lock.holder));",
     replacement: 'continue;',
     tests: ['process/docs/demonstration'],
     tag: '@mutants',

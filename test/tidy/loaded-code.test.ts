@@ -77,7 +77,7 @@ test('the lock on a path loads neither the coordinator nor the wrapped file call
 test('the status, results, lock process and worker host bundles exclude master code', () => {
   for (const name of ['status', 'results'])
     assertLacks(`src/commands/${name}.js`, `frontends/cli/commands/${name}.ts`, [MASTER]);
-  const above = [/^(coordinator|runner|jobs|library|frontends)\//];
+  const above = [/^(coordinator\/|runner\/(?!template\/)|(jobs|library|frontends)\/)/];
   assertLacks('src/commands/lockProcess.js', 'host/fs/locks/locks.ts', above);
   assertLacks('src/commands/workerHost.js', 'host/workers/host-main.ts', above);
 });

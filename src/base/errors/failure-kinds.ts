@@ -61,7 +61,7 @@ export const withFailureKind = <E extends Error>(kind: FailureKind, error: E): E
 export const lockFailure = (kind: FailureKind, text: string): FlockstepError =>
   withFailureKind(kind, new FlockstepError('E_LOCK', text));
 
-export const kindOfErrno = (errno: string | undefined): FailureKind => {
+const kindOfErrno = (errno: string | undefined): FailureKind => {
   if (errno === 'ENOTCONN') return 'disconnected';
   return errno !== undefined && NO_SPACE_ERRNOS.has(errno) ? 'full-disk' : 'other';
 };
@@ -79,12 +79,16 @@ export const kindOfLockCall = ({
   return failureKind ?? kindOfErrno(errno);
 };
 
+const kindOfErrnoIn = (error: Error): FailureKind => {
+  if (!isFlockstepError(error)) return kindOfErrno(errnoOf(error));
+  const { errno = '' } = error.details;
+  return error.code === 'E_LOCK' ? kindOfLockCall({ errno }) : kindOfErrno(errno);
+};
+
 /** The kind of a thrown error, or else that of the error which it wraps. */
 export const kindOfError = (error: unknown): FailureKind => {
   if (!isError(error)) return 'other';
-  const kind =
-    kindsOfErrors.get(error) ??
-    kindOfErrno(isFlockstepError(error) ? error.details.errno : errnoOf(error));
+  const kind = kindsOfErrors.get(error) ?? kindOfErrnoIn(error);
   return kind === 'other' ? kindOfError(error.cause) : kind;
 };
 

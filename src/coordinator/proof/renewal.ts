@@ -32,7 +32,7 @@ import {
   validateRenewalResult,
   type RenewalState,
 } from './rules/renewal.ts';
-import { boundedBy, describe, mustPropagate } from '../../base/async/containment.ts';
+import { boundedBy, mustPropagate } from '../../base/async/containment.ts';
 import { observedExchange } from '../members/exchange.ts';
 import type { ProvedFiles } from './descriptors.ts';
 import { invariant } from '../../base/errors/assert.ts';

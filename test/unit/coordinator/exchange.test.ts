@@ -64,7 +64,7 @@ describe('decisions from earlier exchange phases', () => {
   it("the outcomes of earlier file barriers can be read from the root master's frame after a later one fails", () => {
     assert.deepEqual(of('one'), { kind: 'records', records });
     assert.deepEqual(of('filed'), { kind: 'file', digest: 'c3'.repeat(32) });
-    assert.deepEqual(of('two'), { kind: 'failed', error: 'broken' });
+    assert.deepEqual(of('two'), { kind: 'failed', error: 'broken', failureKind: 'other' });
     assert.equal(of('three'), null);
     assert.equal(of('one', 3)?.kind, 'failed', 'incomplete records are refused');
     assert.equal(decisionOf(frame, { token: 'b2'.repeat(32), phase: 'one' }, 2), null);

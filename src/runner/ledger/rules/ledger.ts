@@ -7,7 +7,7 @@
  * the same state. It applies a transaction completely or not at all. Each transaction number is
  * created once, so a token is granted once even if locks or caches misbehave.
  */
-import { checkFence, checkTransition } from './invariants.ts';
+import { checkFence, checkTransition } from './assertions.ts';
 import { check } from '../../../base/errors/assert.ts';
 import type { Transaction } from '../../../base/records/generated/transaction.ts';
 import { inputIdentityOf } from '../../../base/records/items/item-input.ts';

@@ -282,6 +282,7 @@ const admitInSession = (
     }
     case 'new': {
       if (entry.record.dead) return refused(STATUS.DEADSESSION);
+      check(entry.slots[slot]?.sequence !== decision.next.sequence, 'a call is admitted only once');
       renewLease(state, entry.record, nowMs);
       const run = beginRun(state, addressee, authenticated.principal, call.steps.slice(1), header);
       // A procedure of effect class `outside` has external effects and must never run twice. Mark

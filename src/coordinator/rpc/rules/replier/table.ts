@@ -156,14 +156,8 @@ const putSlot = (table: CallTable, change: Extract<CallTableChange, { kind: 'slo
     change.slot < entry.slots.length,
     'the slot number of a call must be within the session limit',
   );
-  const before = entry.slots[change.slot] ?? FREE_SLOT;
-  check(
-    change.record.state !== 'running' ||
-      before.state === 'running' ||
-      before.sequence !== change.record.sequence,
-    'a call that has ended never runs again',
-  );
-  table.cachedBytes += Buffer.byteLength(change.record.body) - Buffer.byteLength(before.body);
+  const before = entry.slots[change.slot]?.body ?? '';
+  table.cachedBytes += Buffer.byteLength(change.record.body) - Buffer.byteLength(before);
   entry.slots[change.slot] = change.record;
 };
 
