@@ -76,13 +76,14 @@ export const kindOfLockCall = ({
 }): FailureKind => {
   if (errno === 'ENOLCK') return 'no-lock-service';
   if (errno === 'ENOSYS' || errno === 'EOPNOTSUPP') return 'lock-unsupported';
-  return failureKind ?? kindOfErrno(errno);
+  return failureKind ?? 'other';
 };
 
 const kindOfErrnoIn = (error: Error): FailureKind => {
   if (!isFlockstepError(error)) return kindOfErrno(errnoOf(error));
   const { errno = '' } = error.details;
-  return error.code === 'E_LOCK' ? kindOfLockCall({ errno }) : kindOfErrno(errno);
+  const failureKind = kindOfErrno(errno);
+  return error.code === 'E_LOCK' ? kindOfLockCall({ errno, failureKind }) : failureKind;
 };
 
 /** The kind of a thrown error, or else that of the error which it wraps. */

@@ -25,7 +25,8 @@ import { NONCE, type Nonce } from '../../base/records/generated/nonce.ts';
 import { layout } from '../../base/records/layout.ts';
 import { REGISTER_PAGE_BYTES, REGISTER_TAIL_MODULUS } from '../../base/records/limits.ts';
 import type { ReadMethod } from './rules/phases.ts';
-import { FlockstepError } from '../../base/errors/errors.ts';
+import { isServerErrno } from '../../base/errors/file-failure.ts';
+import { FlockstepError, storeErrnoOf } from '../../base/errors/errors.ts';
 import type { RegisterWriter, SharedDirectory } from '../../base/ports/directory.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { Random } from '../../base/ports/random.ts';
@@ -67,7 +68,7 @@ export const parseLatestNonce = (bytes: Uint8Array): string | null => {
 export interface NonceReadings {
   /** For each read method: null if it returned the nonce, otherwise what was wrong. */
   readonly problems: Readonly<Record<ReadMethod, string | null>>;
-  /** The first error that a read has thrown, if any. */
+  /** An error that a read has thrown, if any. One from the server takes precedence. */
   readonly error: unknown;
 }
 
@@ -160,7 +161,10 @@ export class NonceFiles {
       reopen: tryRead(() => this.#readByReopening(file, nonce)),
       'fresh-name': tryRead(() => this.#readByFreshName(nonce)),
     };
-    return { problems, error: errors[0] };
+    return {
+      problems,
+      error: errors.find((error) => isServerErrno(storeErrnoOf(error))) ?? errors[0],
+    };
   }
 
   /** Removes the freshly named file that the last `write` created. */

@@ -262,11 +262,12 @@ export class ProofSteps {
       if (outcome.kind === 'acquired') await this.#descriptors.close(descriptor);
       return { lock, outcome };
     });
-    for (const { lock, outcome } of tries) {
+    // A lock that was granted twice is conclusive, so no failed call may hide it.
+    for (const { lock, outcome } of tries)
       if (outcome.kind === 'acquired')
         throw lockFailure('granted-twice', LOCK_FAILURES.granted(lock.holder));
+    for (const { outcome } of tries)
       if (outcome.kind === 'failed') throw lockOutcomeError(outcome, LOCK_FAILURES.contending);
-    }
     await this.#takeFreeLock();
   }
 

@@ -11,6 +11,7 @@ import type { PayloadPhase } from '../../../base/records/generated/payload-phase
 import type { PayloadTranscript } from '../../../base/records/generated/payload-transcript.ts';
 import type { Hex256 } from '../../../base/records/ids.ts';
 import { boundedText } from '../../../base/strings/error-text.ts';
+import { impliesCause, kindField } from '../../../base/records/proof-failure.ts';
 import { LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
 
 /**
@@ -36,7 +37,8 @@ export const failedMessage = (
   failureKind: FailureKind = 'other',
 ): PayloadPhase => {
   check(error !== '', 'a failed lock proof must have an error message');
-  return { ...passedMessage(rank), ok: false, error: boundedText(error), failureKind };
+  const text = boundedText(error);
+  return { ...passedMessage(rank), ok: false, error: text, ...kindField(text, failureKind) };
 };
 
 /**
@@ -53,7 +55,8 @@ export const membershipMessage = (
   synthetic: member.synthetic,
   localProbeOk: failure === null,
   localError: boundedText(failure?.text ?? ''),
-  ...(failure && { cause: failure.cause }),
+  ...(failure &&
+    !impliesCause(boundedText(failure.text), failure.cause) && { cause: failure.cause }),
 });
 
 /** The message of the last phase, with the proof's digest, on which all masters must agree. */

@@ -51,7 +51,8 @@ const answerOf = (outcome: LockOutcome): WitnessAnswer =>
 /** An error with the given message, and the cause of the answer if that is a failure. */
 export const answerError = (answer: WitnessAnswer, text: string): Error => {
   if (typeof answer === 'string') return new Error(text);
-  const error = new FlockstepError('E_LOCK', text, {
+  // The task limit has nothing to do with what the caller was testing.
+  const error = new FlockstepError('E_LOCK', answer.kind === 'task-limit' ? answer.failed : text, {
     details: { errno: answer.errno ?? undefined },
   });
   return withFailureKind(answer.kind, error);
