@@ -203,7 +203,9 @@ export class World {
       makeDurable: async () => {},
       readFresh: (path) => {
         if (!this.files.has(path) && !known.has(path)) this.guessed.push(path);
-        return this.#visible(path);
+        // A reader may modify what it has read, as a shard does with the rows of a snapshot.
+        const bytes = this.#visible(path);
+        return bytes && Buffer.from(bytes);
       },
       listFresh: (path) => {
         const names = this.#list(path);
