@@ -16,9 +16,10 @@ import { bindfsMissing, MountFixture } from '../support/mounts.ts';
 import { projectRoot } from '../tidy/files.ts';
 
 const IN_PYTHON = `
-import fcntl, runpy, sys, tempfile
-module, here, there = sys.argv[1:]
-stamp_of = runpy.run_path(module)["stamp_of"]
+import fcntl, sys, tempfile
+sources, here, there = sys.argv[1:]
+sys.path.insert(0, sources)
+from flockstep._file_stamp import stamp_of
 print(stamp_of(here))
 for text in ["a", "abc"]:
     with open(there, "w") as file:
@@ -67,8 +68,8 @@ describe('an NFS client with caches', { skip: lyingMissing }, () => {
 
   it("Python reads uncached file metadata without releasing the process's locks", async (t) => {
     const { b, backing } = await mount(t, NFS_LIKE);
-    const module = `${projectRoot}/src/python/flockstep/_file_stamp.py`;
-    const words = ['-c', IN_PYTHON, module, `${b.point}/file`, `${backing}/file`];
+    const sources = `${projectRoot}/src/python`;
+    const words = ['-c', IN_PYTHON, sources, `${b.point}/file`, `${backing}/file`];
     assert.equal(execFileSync('python3', words, { encoding: 'utf8' }), 'absent\n1\n3\nTrue\n');
   });
 });

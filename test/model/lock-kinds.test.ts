@@ -9,7 +9,6 @@ import { verifyEvidence } from '../../src/coordinator/proof/rules/evidence.ts';
 import { LOCK_KINDS, type LockKind, type LockOption } from '../../src/base/records/lock-kinds.ts';
 import { simulate, type FaultPlan, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { GRANTED_TWICE, NAME_WON_TWICE } from '../support/lock-failures.ts';
-import { simulatedProbeFailure } from '../../src/testing/sim/master-ports.ts';
 
 const ITEMS = 24;
 const RENEW_MS = 2_000;
@@ -60,10 +59,7 @@ const start = async (
   const master = world.createMaster({ client, command: () => ({ durationMs: 1_000 }) });
   const never = new AbortController().signal;
   const control = { drain: never, now: never, onEvent: () => undefined };
-  const ports = {
-    ...master.ports,
-    probes: (kind?: LockKind) => probes(kind).then(simulatedProbeFailure),
-  };
+  const ports = { ...master.ports, probes };
   const exit = await master.run(() => runMaster({ ...OPTIONS, ...options }, ports, control));
   assert.ok(exit.kind === 'returned', exit.kind === 'threw' ? String(exit.error) : 'killed');
   return exit.value;

@@ -16,7 +16,6 @@ import { golden } from '../support/golden.ts';
 import { seeds } from '../support/long.ts';
 import { overriding } from '../support/overriding.ts';
 import { outcomeOf, published, startMaster, startMasters, type Started } from './cluster.ts';
-import { simulatedProbeFailure } from '../../src/testing/sim/master-ports.ts';
 
 const ITEMS = 4;
 const JOINING = { join: { anyRun: true }, size: 1, rank: null, feedback: false, timeoutMs: 0 };
@@ -202,8 +201,7 @@ test("P-196: a joiner on a member's client needs no separate lock proof, but is 
     const isDecided = (): boolean => hasJoined(joiner) || job.probationFiles.length > 0;
     await world.until(isDecided, 5_000, 'it joins');
     assert.ok(hasJoined(joiner));
-    const probes = async () =>
-      simulatedProbeFailure('advisory_lock_exclusion: a second process got it');
+    const probes = async (): Promise<string> => 'advisory_lock_exclusion: a second process got it';
     const ranked = { ...JOINING, join: undefined, size: 2, rank: 1 } as unknown as MasterOptions;
     for (const unfit of [JOINING, ranked].map((as) => job.join(1, (p) => ({ ...p, probes }), as)))
       assert.match(await refusalOf(unfit), /cannot join.*a second process got it/);

@@ -39,7 +39,7 @@ const CASES: readonly Case[] = [
     faults: ['token-reused'],
     command: ['storm-main.js', '--small', '--weather', 'honest'],
     seed: 1,
-    noticed: /began under token 1 after token 1/,
+    noticed: /a new attempt gets a new token/,
   },
   ...inLongForm({
     faults: ['no-replay'],

@@ -34,9 +34,10 @@ export interface ControlPorts {
   readonly identity: IdentityPort;
   /**
    * Checks on this host alone that the file operations needed for a lock type (by default flock)
-   * work. Returns null if all checks pass.
+   * work. Returns '' if all checks pass, and otherwise the failure. A simulation gives
+   * only its text.
    */
-  readonly probes: (kind?: LockKind) => Promise<LocalFailure | null>;
+  readonly probes: (kind?: LockKind) => Promise<LocalFailure | string>;
   /**
    * Observers of the job's coordination and output directories, which must not be replaced after
    * they have been probed.

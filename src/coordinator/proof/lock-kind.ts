@@ -17,6 +17,8 @@ import type { Exchange } from '../../base/ports/exchange.ts';
 import type { LocalFailure, LocalObservation } from '../../base/ports/identity.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
+import { serverErrnoIn } from '../../base/errors/file-failure.ts';
+import { decodeProofFailure } from '../../base/records/proof-failure.ts';
 import { LockChoice } from '../members/lock-choice.ts';
 import { readNewestEvidence } from './evidence.ts';
 import { observeHost } from './observation.ts';
@@ -31,6 +33,14 @@ const LOCAL_ERROR_CHARACTERS_MAX = 400;
 
 type ProbePorts = Pick<ControlPorts, 'probes' | 'roots' | 'identity' | 'locks' | 'directory'>;
 
+const typedFailure = (failure: LocalFailure | string): LocalFailure | null => {
+  if (typeof failure !== 'string') return failure;
+  if (failure === '') return null;
+  const { kind, isFromLockProbe = false } = decodeProofFailure(failure);
+  const errno = serverErrnoIn(failure) ?? undefined;
+  return { text: failure, cause: { kind, isFromLockProbe }, errno };
+};
+
 /**
  * Tests on this host alone whether the file system supports a lock type, and collects this master's
  * client identity.
@@ -40,7 +50,7 @@ const probe = (ports: ProbePorts, kind: LockKind): Promise<LocalObservation> => 
   const probeWithRetry = (): Promise<LocalFailure | null> =>
     retryOutcome(
       (step) => withRetry(ports.directory, step),
-      () => ports.probes(kind),
+      async () => typedFailure(await ports.probes(kind)),
       (failure) => failure?.errno ?? null,
     );
   const run = async (): Promise<LocalFailure | null> =>

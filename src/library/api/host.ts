@@ -158,7 +158,7 @@ const controlPorts = (
       // Until the directories have passed these tests, an error means that they are unfit.
       if (failure === null && outageTimeoutMs !== null)
         stopWaiting ??= waitThroughErrors({ timeoutMs: outageTimeoutMs, roots });
-      return failure;
+      return failure ?? '';
     },
     close: () => stopWaiting?.(),
     roots: [rootObserver('state root', dir), rootObserver('publication root', output)],

@@ -40,12 +40,7 @@ import { Scheduler } from './scheduler.ts';
 import { Trace } from './trace.ts';
 import { SimulatedWakeup } from './wakeup.ts';
 import { SimulatedWorkers, type HostFiles, type SimulatedCommand } from './workers.ts';
-import {
-  simulatedProbeFailure,
-  type MasterExit,
-  type SimulatedLogLine,
-  type SimulatedPorts,
-} from './master-ports.ts';
+import type { MasterExit, SimulatedLogLine, SimulatedPorts } from './master-ports.ts';
 import { isError } from '../../base/errors/is-error.ts';
 
 /** The coordination directory in `world.files`. */
@@ -348,7 +343,7 @@ export class SimulatedWorld {
       identity: new SimulatedIdentity(client, 1_000 + this.masters.length),
       probes: async () => {
         await context.pass('probes');
-        return simulatedProbeFailure(plan.probes ?? '');
+        return plan.probes ?? '';
       },
       roots: [
         this.rootObserver(context, client, 'state root', SHARED_ROOT),

@@ -2,9 +2,6 @@
  * The types of a simulated master's ports: its interfaces to files, locks, the clock and workers.
  */
 import type { CorpusPort } from '../../base/ports/corpus.ts';
-import { serverErrnoIn } from '../../base/errors/file-failure.ts';
-import type { LocalFailure } from '../../base/ports/identity.ts';
-import { decodeProofFailure } from '../../base/records/proof-failure.ts';
 import type { JournalFiles } from '../../base/ports/journal.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 import type { WorkerPool } from '../../base/ports/workers.ts';
@@ -17,7 +14,7 @@ export interface SimulatedPorts extends ControlPorts {
   /** True if reading a file needs no request to a file server. */
   readonly readsQuickly: () => boolean;
   /** Runs the master's local file system checks. Resolves to their error, or '' if they pass. */
-  readonly probes: () => Promise<LocalFailure | null>;
+  readonly probes: () => Promise<string>;
   readonly workers: (epoch: string, incarnation: string) => WorkerPool;
   /** Opens the inputs and results of the job with this epoch. */
   readonly corpus: (epoch: string) => CorpusPort;
@@ -47,10 +44,3 @@ export interface SimulatedLogLine {
   readonly fields: Readonly<Record<string, unknown>>;
   readonly message: string;
 }
-
-/** The result of local probes that a simulation's plan gives as a message, or '' if they pass. */
-export const simulatedProbeFailure = (text: string): LocalFailure | null => {
-  if (text === '') return null;
-  const { kind, isFromLockProbe = false } = decodeProofFailure(text);
-  return { text, cause: { kind, isFromLockProbe }, errno: serverErrnoIn(text) ?? undefined };
-};

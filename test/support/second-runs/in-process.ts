@@ -149,7 +149,7 @@ class Run {
     const ports = {
       ...host,
       locks: new FileLocks(settings.dir),
-      probes: async () => null,
+      probes: async () => '',
       programs: () => programsOf(options.command),
       // Use the run number as the PID, so that the masters of earlier runs appear to have exited.
       identity: { observe: () => ({ ...host.identity.observe(), pid: run }) },

@@ -39,7 +39,7 @@ const simulated = (faults: Partial<FaultPlan>): Promise<ProofResult[]> =>
         const { locks, directory, random, identity, roots } = ports;
         const observation = await observeHost({
           localFailure: null,
-          capability: { probe: ports.probes, roots },
+          capability: { probe: async () => null, roots },
           identity,
         });
         return prove({
