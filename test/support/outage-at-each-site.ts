@@ -30,9 +30,9 @@ const isBelow = (word: unknown): boolean =>
     : descriptors.has(word);
 
 /** Every call passes through these files, so their stack frames would hide the real call site. */
-const WRAPPERS = /\/(watched-calls|file-calls)\.ts$/;
+const WRAPPERS = /\/(hangs\/[\w-]+|file-calls)\.ts$/;
 const sourceMaps = new Map<string, SourceMap>();
-Error.stackTraceLimit = 20;
+Error.stackTraceLimit = 30;
 
 const isOfWrapper = (frame: string): boolean => {
   const [, bundle, line, column] = /(file:\S+):(\d+):(\d+)/.exec(frame) ?? [];

@@ -28,7 +28,7 @@ const REPETITIONS = amount('FLOCKSTEP_TEST_EXAMPLES', 1, 20);
  */
 const SUBMITTING = /await (submit|openJob)\(/;
 /** The leader election example runs until it is killed, so locks.test.ts tests it instead. */
-const LEADING = /withLock\('scheduler'/;
+const LEADING = /withLock\('scheduler\b/;
 const BLOCK = /^```(ts|typescript|m?js|javascript)\n([\s\S]*?)^```/gm;
 
 const examplesOf = (page: string): Example[] => {

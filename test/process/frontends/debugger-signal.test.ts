@@ -204,5 +204,9 @@ test('Node processes are spawned only by the helpers that disable the SIGUSR1 de
     .filter((path) => readFileSync(join(projectRoot, path), 'utf8').includes('process.execPath'));
   // Batch scripts start main.js, which disables the debugger itself, as it does when a user starts
   // it.
-  assert.deepEqual(starters, ['src/host/process/child.ts', 'src/host/process/spawn-self.ts']);
+  assert.deepEqual(starters, [
+    'src/host/lock/keeper.ts',
+    'src/host/process/child.ts',
+    'src/host/process/spawn-self.ts',
+  ]);
 });

@@ -31,7 +31,7 @@ const start = (t: TestContext, cwd: string, script: string, environment: object 
   const text = `
     import '${source}/host/fs/hangs/install.js';
     import fs from 'node:fs';
-    import * as guard from '${source}/frontends/run/guard.js';
+    import * as guard from '${source}/host/fs/hangs/guard.js';
     (await import('node:module')).syncBuiltinESMExports();
     guard.guardDirectories(['${cwd}/job'], 3000);
     ${script}`;
