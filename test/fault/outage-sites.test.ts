@@ -44,7 +44,12 @@ test("a temporary failure at any file system call site does not affect a job's r
   const failures = failedItems.map(({ name, reason }) => `${name}: ${reason}`);
   assert.deepEqual([published, failures], [ITEMS - 1, ['3.txt: exit status 3']], about);
   t.diagnostic(`${outages.split('\n').length - 1} outages`);
-  for (const caller of [/isDirectory/, /syncAndRead/, /openWithParents/, /removeGradually|#remove/])
+  for (const caller of [
+    /isDirectory/,
+    /syncAndRead/,
+    /writeThroughNewDescriptor/,
+    /removeGradually|#remove/,
+  ])
     assert.match(outages, caller);
 
   const exported = join(fixture.path, 'exported');

@@ -31,35 +31,42 @@ const isBelow = (word: unknown): boolean =>
 
 /** Every call passes through these files, so their stack frames would hide the real call site. */
 const WRAPPERS = /\/(hangs\/[\w-]+|file-calls)\.ts$/;
+const RECOVERY = /\/(error-waits|directory-probes)\.ts$/;
 const sourceMaps = new Map<string, SourceMap>();
 Error.stackTraceLimit = 30;
 
-const isOfWrapper = (frame: string): boolean => {
+const sourceOf = (frame: string): string => {
   const [, bundle, line, column] = /(file:\S+):(\d+):(\d+)/.exec(frame) ?? [];
-  if (bundle === undefined) return false;
+  if (bundle === undefined) return '';
   const map =
     sourceMaps.get(bundle) ??
     new SourceMap(JSON.parse(readFileSync(new URL(`${bundle}.map`), 'utf8')));
   sourceMaps.set(bundle, map);
   const entry = map.findEntry(Number(line) - 1, Number(column) - 1);
-  return 'originalSource' in entry && WRAPPERS.test(entry.originalSource);
+  return 'originalSource' in entry ? entry.originalSource : '';
 };
 
-const callers = (): string =>
-  (new Error().stack ?? '')
+/** Null for a call that probes an outage or is repeated after one, which is no site of its own. */
+const callers = (): string | null => {
+  const frames = (new Error().stack ?? '')
     // This wrapper adds two stack frames that do not help to identify the call site.
     .replaceAll(/.*at withStoreError .*\n.*\n/g, '')
     .split('\n')
-    .filter((line) => line.includes('/src/') && !isOfWrapper(line))
+    .filter((line) => line.includes('/src/'));
+  if (frames.some((line) => RECOVERY.test(sourceOf(line)))) return null;
+  return frames
+    .filter((line) => !WRAPPERS.test(sourceOf(line)))
     .slice(0, CALLERS)
     .map((line) => line.replace(/^\s*at |file:\S*\//g, ''))
     .join(' < ');
+};
 
 const failureOf = (syscall: string, path: unknown): Error | null => {
   if (!isArmed || !isBelow(path)) return null;
-  const site = `${syscall} ${callers()}`;
+  const caller = callers();
+  const site = `${syscall} ${caller}`;
   const nowMs = performance.now();
-  if (nowMs >= outUntilMs && !seen.has(site)) {
+  if (caller !== null && nowMs >= outUntilMs && !seen.has(site)) {
     seen.add(site);
     writeSync(notes, `${site}\n`);
     outUntilMs = performance.now() + OUTAGE_MS;

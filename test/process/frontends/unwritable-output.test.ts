@@ -60,6 +60,7 @@ const PRINTING: Readonly<Record<string, readonly string[]>> = {
   doctor: ['.'],
   explain: ['75'],
   completion: ['bash'],
+  lock: ['some.lock'],
   logs: ['out', 'a'],
   results: ['out'],
   findings: ['explored'],
@@ -167,8 +168,9 @@ const runPrinting = (
   return ended;
 };
 
-/** `agent` needs a separate process, because it always uses the real standard streams. */
-const needsProcess = (words: readonly string[]): boolean => words[0] === 'agent';
+/** These need a separate process, because they always use the real standard streams. */
+const needsProcess = (words: readonly string[]): boolean =>
+  words[0] === 'agent' || words[0] === 'lock';
 
 /** Runs a command inside this process, with /dev/full as the descriptor of its standard output. */
 const printToFullDevice = async (words: readonly string[], cwd: string): Promise<Ended> => {

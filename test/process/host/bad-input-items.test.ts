@@ -39,7 +39,7 @@ test('--quiet still prints errors, and --json lists the refused inputs of all ma
   assert.doesNotMatch(ended.stdout, /[\u009b\u202e]/);
   assert.equal(ended.stderr.match(/input refused: gone-\?\?\d: .*does not exist/g)?.length, 6);
   assert.match(ended.stderr, /1 of 2 items failed.*exit 1\)\n {2}1\.txt: exit status 1/);
-  assert.doesNotMatch(ended.stderr, /masters connected|published|attempts/);
+  assert.doesNotMatch(ended.stderr, /masters connected|published|(?<!--max-)attempts/);
 });
 
 test('unreadable inputs are reported without stopping the others, and run once they are fixed', async (t) => {

@@ -101,7 +101,8 @@ test('a failure two steps upstream blocks only its own group until the fix has p
   await shell.expect(1, ...first);
   await shell.expect(1, 'run --from a --output b', COPYING);
   const { stderr } = await shell.expect(1, 'run --from b --group-by who --output c', merging);
-  assert.match(stderr, /1 item failed in a: bob 2 \(--retry-failed [^)]*\); 1 group \(bob\)/);
+  assert.match(stderr, /1 item failed in a: bob 2; 1 group \(bob\)/);
+  assert.match(stderr, /^ +to retry the failed items of a: flockstep run --retry-failed /m);
   assert.deepEqual(shell.lines('merged'), ['ann 1 2']);
   await shell.expect(1, 'run --from b --group-by who --output c --allow-failed', merging);
   shell.remove('bob2');
@@ -139,7 +140,7 @@ test('if an upstream result is lost, --gather suggests --rerun changed and its e
   const names = readdirSync(join(shell.path, 'a/results'), { recursive: true, encoding: 'utf8' });
   shell.remove(`a/results/${names.find((name) => name.endsWith('.json')) ?? assert.fail()}`);
   const refused = await shell.expect(1, ...gather);
-  assert.match(refused.stderr, /a has lost the results of \w+ \(--rerun changed/);
+  assert.match(refused.stderr, /a has lost the results of \w+ \(.*flockstep run --rerun changed/);
   assert.doesNotMatch(refused.stderr, /--retry-failed/);
   const { stderr } = await shell.expect(0, 'results b --current --export final');
   assert.deepEqual(shell.lines('final/all/stdout'), ['ann', 'bob']);

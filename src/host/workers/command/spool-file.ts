@@ -54,6 +54,8 @@ export class SpoolFile {
   private unsynced: Buffer[] = [];
   private syncedBytes = 0;
   private writtenBytes = 0;
+  /** Exceeds `writtenBytes` if a failure has interrupted a write. */
+  private fileBytes = 0;
   private wasOpened = false;
   private isEnded = false;
   private hasFailed = false;
@@ -92,7 +94,7 @@ export class SpoolFile {
     this.isEnded = true;
     this.backlogGrew.notifyAll();
     await this.closed;
-    return this.wasOpened ? this.writtenBytes : null;
+    return this.wasOpened ? this.fileBytes : null;
   }
 
   private get isBehind(): boolean {
@@ -122,7 +124,7 @@ export class SpoolFile {
       // Linux reports a failed writeback to every new descriptor until a sync has consumed it.
       if (isRewrite) await fdatasyncAsync(descriptor).catch(ignoreFailure);
       for (;;) {
-        while (this.backlog.length > 0) await this.writeBacklog(descriptor);
+        while (this.backlog.length > 0) await this.writeBacklog(descriptor, isRewrite);
         if (this.isEnded) break;
         this.fullSinceMs = null;
         await this.backlogGrew.wait();
@@ -135,12 +137,14 @@ export class SpoolFile {
     await closeAsync(descriptor);
   }
 
-  private async writeBacklog(descriptor: number): Promise<void> {
+  private async writeBacklog(descriptor: number, isRewrite: boolean): Promise<void> {
     const count = this.backlog.length;
     const bytes = count === 1 ? (this.backlog[0] as Buffer) : Buffer.concat(this.backlog);
     for (let offset = 0; offset < bytes.length;) {
-      const [length, position] = [bytes.length - offset, this.writtenBytes + offset];
+      const length = bytes.length - offset;
+      const position = isRewrite ? this.writtenBytes + offset : null;
       offset += (await writeAsync(descriptor, bytes, offset, length, position)).bytesWritten;
+      this.fileBytes = Math.max(this.fileBytes, this.writtenBytes + offset);
     }
     this.backlog.splice(0, count);
     this.backlogBytes -= bytes.length;
