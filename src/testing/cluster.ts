@@ -106,9 +106,14 @@ const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
     };
     const members = await Promise.all(Array.from({ length: masters }, (_, rank) => start(rank)));
     let isOver = false;
+    const additions: Promise<unknown>[] = [];
     started.resolve({
       members,
-      add: () => addMember(options, members, start),
+      add: () => {
+        const adding = addMember(options, members, start);
+        additions.push(adding.catch(handledElsewhere));
+        return adding;
+      },
       world,
       get now() {
         return world.now;
@@ -122,7 +127,7 @@ const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
     const endChannels = (why: string): void => channels.forEach((channel) => channel.end(why));
     // Close the channels explicitly, because the simulation ends before it delivers the last
     // agent's exit.
-    const ended = allEnded(members).then(() =>
+    const ended = allEnded(members, additions).then(() =>
       mayRestart
         ? closeRequested.promise
         : endChannels(
@@ -141,9 +146,15 @@ const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
  * Waits for all members to end, including those that are added meanwhile. Their errors are ignored
  * here, because each member reports its own.
  */
-const allEnded = async (members: readonly TestMember[]): Promise<void> => {
-  for (let count = 0; count < members.length; count += 1)
+const allEnded = async (
+  members: readonly TestMember[],
+  additions: Promise<unknown>[],
+): Promise<void> => {
+  for (let count = 0; count < members.length; count += 1) {
     await members[count]?.ended.catch(handledElsewhere);
+    // A member that is still joining is not in the list yet.
+    while (count === members.length - 1 && additions.length > 0) await additions.shift();
+  }
 };
 
 /**

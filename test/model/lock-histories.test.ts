@@ -191,3 +191,10 @@ for (const seed of seeds(3, 200))
     assert.deepEqual(history.violations, []);
     assert.ok(history.acquisitions >= 10, `only ${history.acquisitions} acquisitions`);
   });
+
+test('a test cluster stays open for a member that joins while the last one leaves', async (context) => {
+  const cluster = await startCluster({ masters: 1, join: true });
+  context.after(() => cluster.close());
+  const [, member] = await Promise.all([cluster.members[0]!.leave(), cluster.add()]);
+  assert.equal(await member.withLock('a', () => 'held'), 'held');
+});

@@ -340,7 +340,7 @@ test('raising --max-output marks only truncated results as lost, even in an inde
   sh(`: >$(grep -rl '"name":"7"' o/results); : >ran`);
   const gather = 'run --from o --gather --output g -- true';
   assert.match((await expect(0, `run --dry-run ${gather.slice(4)}`)).stderr, /verify o --contents/);
-  assert.match((await expect(1, gather)).stderr, /lost the results of 7 \(--rerun changed/);
+  assert.match((await expect(1, gather)).stderr, /lost the results of 7 \(.*--rerun changed/);
   await run('--max-output 1M --rerun changed');
   assert.equal(sh('cat ran'), '7');
 });

@@ -8,11 +8,8 @@ import { once } from 'node:events';
 import { chmodSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import {
-  goneFailure,
-  LockHelper,
-  type LockProcessCall,
-} from '../../../src/host/fs/locks/lock-helper.ts';
+import { LockHelper, type LockProcessCall } from '../../../src/host/fs/locks/lock-helper.ts';
+import { lockFailure, type FailureKind } from '../../../src/base/errors/failure-kinds.ts';
 import { LockProcess } from '../../../src/host/fs/locks/lock-process.ts';
 import { probeCapabilities } from '../../../src/host/fs/mount/probes.ts';
 import { taskLimitText } from '../../../src/host/process/task-limits.ts';
@@ -68,16 +65,19 @@ test('a lock process that hits the thread limit is reported as E_LIMIT, not as a
   const root = temporaryDirectory(context);
   const locks = new LockProcess({ root, callTimeoutMs: 30_000 });
   context.after(() => locks.close());
-  const probe = (free: number): Promise<unknown> => {
-    const limit = taskLimitText({ name: 'ulimit -u', max: 50, free });
-    const ended = goneFailure(`opening it: the lock process ended with SIGABRT; ${limit}`);
+  const probe = (kind: FailureKind): Promise<unknown> => {
+    const limit = taskLimitText({ name: 'ulimit -u', max: 50, free: 2 });
+    const ended = lockFailure(kind, `the lock process ended with SIGABRT; ${limit}`);
     context.mock.method(LockHelper.prototype, 'submit', (call: LockProcessCall) =>
       call.reject(ended),
     );
     return probeCapabilities({ stateRoot: root, publicationRoot: root, locks });
   };
-  await assert.rejects(probe(2), { code: 'E_LIMIT', message: /^the lock process .*ulimit -u\)$/ });
-  await assert.rejects(probe(40), { code: 'E_NOT_QUALIFIED' });
+  await assert.rejects(probe('task-limit'), {
+    code: 'E_LIMIT',
+    message: /^the lock process .*ulimit -u\)$/,
+  });
+  await assert.rejects(probe('lock-process-lost'), { code: 'E_NOT_QUALIFIED' });
 });
 
 const skip = process.getuid?.() !== 0 && 'needs another user';
