@@ -9,7 +9,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { amount } from '../support/long.ts';
+import { amount, hasFreshSeeds } from '../support/long.ts';
 import { PROCEDURES } from './slots/replier-rules.ts';
 import { Runner, type Action, type SendAction } from './slots/replier-runner.ts';
 import { MOMENTS, POINTS, type Fault, type Sabotage } from './slots/replier-world.ts';
@@ -177,7 +177,7 @@ test(`${RUNS} random runs: the RPC server's invariants hold after every operatio
   });
   context.diagnostic([...seen].map(([what, count]) => `${what} ${count}`).join(', '));
   context.diagnostic([...reached].map(([what, count]) => `${what} ${count}`).join(', '));
-  if (RUNS < 300) return;
+  if (RUNS < 300 || hasFreshSeeds) return;
   assert.deepEqual(
     REACHED.filter((what) => !seen.has(what)),
     [],

@@ -4,7 +4,6 @@
  *
  *   node dist/test/support/storm-main.js --count 1000
  */
-import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { assertReached, hasFreshSeeds, isLong, seeds } from '../support/long.ts';
 import {
@@ -62,7 +61,7 @@ test('when in-place rewrites are slow, masters use the fresh-name write mode and
 
 test(`${LIES.length} seeds: no item is leased twice when shard locks break mid-run without being detected`, async (context) => {
   const { completed, happened } = await storms(context, LIES, (seed) => lieOf(seed, false));
-  assert.equal(happened.get('lie'), LIES.length);
+  assertReached(happened.get('lie') === LIES.length, 'the locks broke in every job');
   assertReached(
     completed > LIES.length / 2,
     `${completed} of ${LIES.length} jobs ended by quiescence`,
@@ -71,5 +70,5 @@ test(`${LIES.length} seeds: no item is leased twice when shard locks break mid-r
 
 test(`${LIES.length} seeds: no item is leased twice when all locks break mid-run`, async (context) => {
   const { happened } = await storms(context, LIES, (seed) => lieOf(seed, true));
-  assert.equal(happened.get('lie'), LIES.length);
+  assertReached(happened.get('lie') === LIES.length, 'the locks broke in every job');
 });

@@ -13,6 +13,7 @@ import { WORKLOADS } from './workloads.ts';
 
 const POLL_MS = 250;
 const RESTART_MS = 2_000;
+const RECOVERY_MS = 15_000;
 /** After an outage, the survivors wait 150 s for a master that may merely be late to reconnect. */
 const ENDING_MS = 420_000;
 
@@ -80,7 +81,9 @@ export class History {
         await Promise.all(fault.hosts.map((index) => this.hosts[index]!.suffer(fault, signal)));
       }),
     );
-    // The workloads stretch their work until this file exists, so that every fault strikes some.
+    // The workloads stretch their work until this file exists, so that every fault strikes some,
+    // and so does the recovery from the last one.
+    await this.sleep(RECOVERY_MS);
     writeFileSync(`${this.witness.path}.calm`, '');
   }
 
