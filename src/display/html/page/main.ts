@@ -140,6 +140,10 @@ const hostsSection = (data: ReportData, items: ItemTableView): HTMLElement | nul
   return section('hosts', 'Hosts', ...longTable('Items by host', columns, rows));
 };
 
+/** A duration that does not wrap before its unit. */
+const unbroken = (ms: number): HTMLElement =>
+  el('span', { class: 'number' }, formatTrimmedDuration(ms));
+
 const durationsSection = (data: ReportData, items: ItemTableView): HTMLElement | null => {
   const times = computeDurationStatistics(data);
   if (times.count === 0) return null;
@@ -160,9 +164,9 @@ const durationsSection = (data: ReportData, items: ItemTableView): HTMLElement |
     el(
       'p',
       {},
-      `Half of them took at most ${formatTrimmedDuration(times.medianMs)}, ` +
-        `90% at most ${formatTrimmedDuration(times.p90Ms)}, ` +
-        `99% at most ${formatTrimmedDuration(times.p99Ms)}; the mean is ${formatTrimmedDuration(times.meanMs)}.`,
+      ...['Half of them took at most ', unbroken(times.medianMs)],
+      ...[', 90% at most ', unbroken(times.p90Ms), ', 99% at most ', unbroken(times.p99Ms)],
+      ...['; the mean is ', unbroken(times.meanMs), '.'],
     ),
     el(
       'div',
