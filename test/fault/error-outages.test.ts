@@ -3,8 +3,8 @@
  * one directory fail, until the test has seen the master wait.
  */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { spawn, spawnSync } from 'node:child_process';
+import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -170,7 +170,8 @@ describe('a file system that answers with errors', { skip: shimMissing, concurre
     const site = setUp(t);
     const run = site.run([], WAIT);
     await site.atWork();
-    rmSync(site.output, { recursive: true, maxRetries: 10 });
+    // The master may create a file in a directory that is about to be removed.
+    await waitUntil(() => spawnSync('rm', ['-rf', site.output]).status === 0, 'the removal');
     site.release();
     const { status, stderr } = await run.ended;
     assert.notEqual(status, 0);

@@ -73,7 +73,8 @@ describe('flockstep.mpi connects groups of ranks', { skip: missingNumpy(), concu
       /^MPI_ERR_SPAWN: .* exited with status 0 before it initialized MPI/,
       /^MPI_ERR_SPAWN: `\S*sh -c 'exit 3'` exited with status 3 .*; see its output above$/,
       /^MPI_ERR_ARG: maxprocs must be at least 1, not 0$/,
-      /^MPI_ERR_SPAWN: cannot start 1000002 ranks under a single master/,
+      // The count includes the ranks of the failed spawns, until the master has reaped them.
+      /^MPI_ERR_SPAWN: cannot start 100000\d ranks under a single master/,
       /^MPI_ERR_SPAWN: .* does not provide Spawn on other hosts/,
     ];
     const lines = stdout.trimEnd().split('\n');
