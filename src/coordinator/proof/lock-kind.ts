@@ -21,7 +21,7 @@ import { serverErrnoIn } from '../../base/errors/file-failure.ts';
 import { decodeProofFailure } from '../../base/records/proof-failure.ts';
 import { LockChoice } from '../members/lock-choice.ts';
 import { readNewestEvidence } from './evidence.ts';
-import { observeHost } from './observation.ts';
+import { observeHost, otherFailure } from './observation.ts';
 import { failedResult, type ProofResult } from './rules/result.ts';
 import { isLocalOrMissing, isUnanswered, OTHER_CAUSE } from '../../base/errors/failure-kinds.ts';
 
@@ -54,9 +54,7 @@ const probe = (ports: ProbePorts, kind: LockKind): Promise<LocalObservation> => 
       (failure) => failure?.errno ?? null,
     );
   const run = async (): Promise<LocalFailure | null> =>
-    isSupported
-      ? probeWithRetry()
-      : { text: `this program does not support --lock ${kind}`, cause: OTHER_CAUSE };
+    isSupported ? probeWithRetry() : otherFailure(`this program does not support --lock ${kind}`);
   const capability = { probe: run, roots: ports.roots, kind };
   return observeHost({ localFailure: null, capability, identity: ports.identity });
 };

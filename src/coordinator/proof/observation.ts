@@ -49,8 +49,8 @@ export interface InputSources {
   /** The failure of an earlier local step, or null. */
   readonly localFailure: LocalFailure | null;
   /**
-   * At startup: the local probes, and the roots that they test
-   * [P-40]. For later proofs: the capability found at startup, because the probes run only once.
+   * At startup: the local probes, and the roots that they test [P-40]. For later proofs: the
+   * capability found at startup, because the probes run only once.
    */
   readonly capability:
     | {

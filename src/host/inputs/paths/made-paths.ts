@@ -331,7 +331,7 @@ const compareDeclaredPath: CheckDeclaredPath = async ({ name: path, file, direct
 export const checkDeclaredPath: CheckDeclaredPath = (made, since) =>
   compareDeclaredPath(made, since).catch(onFailure(null));
 
-/** Unlike `checkDeclaredPath`, this does not give a path that cannot be examined the benefit of the doubt. */
+/** Whether the path matches its record. Unlike in `checkDeclaredPath`, an unreadable one does not. */
 export const isProvablyIntact = async (made: MadePath): Promise<boolean> =>
   made.directory?.unlisted !== true &&
   (await compareDeclaredPath(made).catch(onFailure('changed'))) === null;
