@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { buildLyingFileSystem, type LyingMount } from '../../../src/testing/faults/index.ts';
 import { buildClockLibrary, Host, type Site } from './host.ts';
-import { endOf, type Plan } from './plan.ts';
+import { endOf, type Fault, type Plan } from './plan.ts';
 import { Witness } from './witness.ts';
 import { WORKLOADS } from './workloads.ts';
 
@@ -44,7 +44,9 @@ export class History {
       await this.runUntilSuccess(host);
     });
     const faults = working.then(() => this.injectFaults());
-    const limitMs = Math.max(...this.plan.faults.map(endOf)) + ENDING_MS;
+    // Before a takeover, one host may have to do the work of two, after joining late.
+    const stretch = this.plan.faults.some(({ awaitsTakeover }) => awaitsTakeover) ? 4 : 1;
+    const limitMs = stretch * Math.max(...this.plan.faults.map(endOf)) + ENDING_MS;
     return Promise.race([
       Promise.all([...programs, faults]).then(() => true),
       this.sleep(limitMs).then(() => false),
@@ -74,17 +76,23 @@ export class History {
   }
 
   private async injectFaults(): Promise<void> {
-    const { signal } = this.closing;
     await Promise.all(
       this.plan.faults.map(async (fault) => {
         await this.sleep(fault.atMs);
-        await Promise.all(fault.hosts.map((index) => this.hosts[index]!.suffer(fault, signal)));
+        await Promise.all(fault.hosts.map((index) => this.strike(this.hosts[index]!, fault)));
       }),
     );
     // The workloads stretch their work until this file exists, so that every fault strikes some,
     // and so does the recovery from the last one.
     await this.sleep(RECOVERY_MS);
     writeFileSync(`${this.witness.path}.calm`, '');
+  }
+
+  private strike(host: Host, fault: Fault): Promise<void> {
+    return host.suffer(fault, async () => {
+      if (fault.awaitsTakeover) await this.until(() => !this.witness.hasOpenItem(host.name));
+      await this.sleep(fault.durationMs);
+    });
   }
 
   private async runUntilSuccess(host: Host): Promise<void> {

@@ -6,7 +6,6 @@ import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { LyingMount } from '../../../src/testing/faults/index.ts';
 import {
   cleanEnvironment,
@@ -82,13 +81,13 @@ export class Host {
     signalEach(this.processes, 'SIGKILL');
   }
 
-  async suffer(fault: Fault, signal: AbortSignal): Promise<void> {
+  async suffer(fault: Fault, untilOver: () => Promise<unknown>): Promise<void> {
     const kind = fault.kind.replace(' ', '-');
     this.site.witness.note(this.name, 'fault-begins', kind);
     if (fault.kind === 'kill') this.kill();
     this.faults.add(fault);
     this.applyFaults();
-    await sleep(fault.durationMs, null, { signal });
+    await untilOver();
     this.site.witness.note(this.name, 'fault-ends', kind);
     this.faults.delete(fault);
     this.applyFaults();

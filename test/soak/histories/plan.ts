@@ -13,6 +13,7 @@ const ERRNOS = ['EIO', 'EACCES', 'ESTALE'] as const;
 export const DEFAULT_TTL_MS = 30_000;
 const SHORT_TTL_MS = 10_000;
 const CHANCE_OF_DEFAULTS = 0.25;
+const CHANCE_OF_TAKEOVER = 0.5;
 
 export interface Fault {
   readonly kind: (typeof SERVER_FAULTS)[number] | (typeof HOST_FAULTS)[number];
@@ -22,6 +23,8 @@ export interface Fault {
   /** For a kill, the time until the host is back. */
   readonly durationMs: number;
   readonly errno?: NonNullable<LyingSettings['errors']>;
+  /** If true, the duration counts from when other hosts have taken over the host's items. */
+  readonly awaitsTakeover?: boolean;
 }
 
 export interface Plan {
@@ -46,25 +49,37 @@ const drawFault = (random: SeededRandom, hosts: readonly number[], ttlMs: number
   };
 };
 
+/**
+ * Survivors take over a silent host's items only when they have no others. A fault of a fixed
+ * length rarely lasts until then, so this one waits, and ends during or after the new attempts.
+ */
+const drawTakeover = (random: SeededRandom, hosts: readonly number[], ttlMs: number): Fault => ({
+  kind: random.pick(['pause', 'suspension', 'sleep'] as const),
+  hosts: [random.pick(hosts)],
+  atMs: random.below(2 * ttlMs),
+  durationMs: random.below(3 * ttlMs),
+  awaitsTakeover: true,
+});
+
 /** Consecutive seeds take the workloads in turn. */
 export const drawPlan = (seed: number): Plan => {
   const random = new SeededRandom(`history ${seed}`);
   const ttlMs = random.chance(CHANCE_OF_DEFAULTS) ? DEFAULT_TTL_MS : SHORT_TTL_MS;
   const hosts = random.chance(0.6) ? [0, 1] : [0, 1, 2];
   const faults = Array.from({ length: 1 + random.below(4) }, () => drawFault(random, hosts, ttlMs));
-  return {
-    seed,
-    workload: WORKLOAD_NAMES[seed % WORKLOAD_NAMES.length]!,
-    ttlMs,
-    joinsAtMs: hosts.map((host) =>
-      host > 0 && random.chance(0.4) ? random.below(5 * ttlMs) : null,
-    ),
-    faults: faults.toSorted((a, b) => a.atMs - b.atMs),
-  };
+  const joinsAtMs = hosts.map((host) =>
+    host > 0 && random.chance(0.4) ? random.below(5 * ttlMs) : null,
+  );
+  const workload = WORKLOAD_NAMES[seed % WORKLOAD_NAMES.length]!;
+  const hasItems = workload === 'job' || workload === 'pipeline';
+  if (hasItems && random.chance(CHANCE_OF_TAKEOVER)) faults[0] = drawTakeover(random, hosts, ttlMs);
+  return { seed, workload, ttlMs, joinsAtMs, faults: faults.toSorted((a, b) => a.atMs - b.atMs) };
 };
 
 export const endOf = ({ atMs, durationMs }: Fault): number => atMs + durationMs;
 
 export const describePlan = ({ workload, ttlMs, joinsAtMs, faults }: Plan): string =>
   `${workload} on ${joinsAtMs.length} hosts with a TTL of ${ttlMs / 1000} s, through ` +
-  faults.map(({ kind }) => kind).join(', ');
+  faults
+    .map(({ kind, awaitsTakeover }) => (awaitsTakeover ? `${kind} with a takeover` : kind))
+    .join(', ');

@@ -32,4 +32,15 @@ export class Witness {
       return { host, event, words };
     });
   }
+
+  /** True if the latest attempt at some item has started on `host`, and has not ended. */
+  hasOpenItem(host: string): boolean {
+    const open = new Map<string | undefined, Entry>();
+    for (const entry of this.read()) {
+      const [item, attempt] = entry.words;
+      if (entry.event === 'start') open.set(item, entry);
+      if (entry.event === 'end' && open.get(item)?.words[1] === attempt) open.delete(item);
+    }
+    return [...open.values()].some((entry) => entry.host === host);
+  }
 }
