@@ -13,13 +13,14 @@ import { isBackupPath } from '../../../src/base/strings/yours.ts';
 import { DeclaredOutputs } from '../../../src/host/inputs/paths/declared-outputs.ts';
 import { SeededRandom } from '../../../src/testing/sim/random.ts';
 import { command } from '../../support/command.ts';
-import { amount } from '../../support/long.ts';
+import { amount, assertReached } from '../../support/long.ts';
 import { OddFileSystem } from '../../support/odd-file-system.ts';
 import { put } from '../../unit/support/inputs.ts';
 import { awaitTick, enterNewDirectory, itemOf, recordsOf } from '../../unit/support/line.ts';
 
 const ITEMS = ['ann', 'bob'];
 const EVENTS = 24;
+const FIRST_SEED = amount('FLOCKSTEP_FIRST_SEED', 0, 0);
 const SKEWS_MS = [0, 300_000, -300_000, 0];
 
 type Script = (path: string, version: string) => void;
@@ -63,8 +64,16 @@ const files = (): string[] =>
     .filter((path) => !path.startsWith('.flockstep/') && fs.lstatSync(path).isFile())
     .toSorted();
 
+/** A copy that a killed attempt was still making preserves nothing: its original was untouched. */
+const isUnfinishedCopy = (path: string): boolean =>
+  /\.flockstep-saved-[^/]*\/incomplete\//.test(path);
+
 const markersIn = (paths: readonly string[]): Set<string> =>
-  new Set(paths.flatMap((path) => fs.readFileSync(path, 'utf8').match(/MARK\d+K/g) ?? []));
+  new Set(
+    paths
+      .filter((path) => !isUnfinishedCopy(path))
+      .flatMap((path) => fs.readFileSync(path, 'utf8').match(/MARK\d+K/g) ?? []),
+  );
 
 const keptFiles = (): string[] =>
   files().filter((path) => isBackupPath(path) && !path.includes('.flockstep-'));
@@ -162,7 +171,12 @@ class History {
     let stage = 'saving';
     try {
       // Each attempt acts as a new master, with no state other than the stored records.
-      const prepared = await outputs.prepare(itemOf(item), recordsOf('job'), undefined, control);
+      const prepared = await outputs.prepare(
+        { ...itemOf(item), name: item },
+        recordsOf('job'),
+        undefined,
+        control,
+      );
       assert.ok(prepared && 'findMade' in prepared, JSON.stringify(prepared));
       assert.ok(!(cleans && fs.existsSync(`res/${item}`)), 'the command gets an empty place');
       this.scripts[this.script]?.(`res/${item}`, `version ${this.version}\n`);
@@ -229,8 +243,7 @@ class History {
 test('user edits to --makes files are never lost, and a rerun does not back up unedited files', async (context) => {
   const top = enterNewDirectory(context);
   const [system, reached] = [new OddFileSystem(context), new Set<string>()];
-  const first = Number(process.env['FLOCKSTEP_FIRST_SEED'] ?? 0);
-  for (let seed = first; seed < first + amount('FLOCKSTEP_SEEDS', 24, 1000); seed += 1) {
+  for (let seed = FIRST_SEED; seed < FIRST_SEED + amount('FLOCKSTEP_SEEDS', 24, 1000); seed += 1) {
     fs.mkdirSync(resolve(top, `${seed}`));
     process.chdir(resolve(top, `${seed}`));
     const history = new History(seed, system, reached);
@@ -238,18 +251,23 @@ test('user edits to --makes files are never lost, and a rerun does not back up u
       throw new Error(`seed ${seed}:\n${history.log.join('\n')}`, { cause });
     });
   }
-  assert.deepEqual([...reached].toSorted(), [
+  for (const event of [
     'kept with --clean',
     'kept without --clean',
     'killed while saving',
     'killed while settling',
-  ]);
+  ])
+    assertReached(reached.has(event), event);
 });
 
 test("--touch makes results up to date without modifying the user's files or treating them as job output", async (context) => {
   const top = enterNewDirectory(context);
   let touched = 0;
-  for (let seed = 0; seed < amount('FLOCKSTEP_TOUCH_SEEDS', 2, 100); seed += 1) {
+  for (
+    let seed = FIRST_SEED;
+    seed < FIRST_SEED + amount('FLOCKSTEP_TOUCH_SEEDS', 2, 100);
+    seed += 1
+  ) {
     fs.mkdirSync(resolve(top, `${seed}/res`), { recursive: true });
     process.chdir(resolve(top, `${seed}`));
     const random = new SeededRandom(seed);
@@ -296,5 +314,5 @@ test("--touch makes results up to date without modifying the user's files or tre
     await run('--rerun', 'all', '--clean');
     assert.equal(markersIn(files()).size, count, `seed ${seed}: ${log.join(', ')}`);
   }
-  assert.ok(touched > 0);
+  assertReached(touched > 0, 'a result was touched');
 });

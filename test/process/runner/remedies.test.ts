@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { SeededRandom } from '../../../src/testing/sim/random.ts';
 import { command } from '../../support/command.ts';
-import { amount } from '../../support/long.ts';
+import { amount, assertReached } from '../../support/long.ts';
 import { Shell } from '../pipeline-helpers.ts';
 
 /** These need quotes, look like an option, or match each other as globs. */
@@ -107,8 +107,11 @@ class Project {
   }
 }
 
+/** Omits the advice to retry failed items, which belongs to no notice about outdated results. */
 const suggestionsIn = (text: string): string[] =>
-  Array.from(text.matchAll(/^ +(to \w+ [\w ]+: .*)$/gm), ([, line]) => line as string);
+  Array.from(text.matchAll(/^ +(to \w+ [\w ]+: .*)$/gm), ([, line]) => line as string).filter(
+    (line) => !line.startsWith('to retry the failed items'),
+  );
 
 const wordsOf = (line: string): string[] =>
   execFileSync('sh', ['-c', `printf '%s\\n' ${line}`], { encoding: 'utf8' })
@@ -178,5 +181,5 @@ test('after random edits to a pipeline, each command suggested by status, result
       },
     );
   context.diagnostic(`${executed} commands were executed`);
-  assert.ok(executed > 0);
+  assertReached(executed > 0, 'a command was suggested');
 });
