@@ -25,8 +25,9 @@ import {
   canonicalFrameText,
   type FrameBody,
 } from '../../src/coordinator/members/rules/register.ts';
+import { amount } from '../support/long.ts';
 
-fc.configureGlobal({ seed: 1 });
+fc.configureGlobal({ seed: amount('FLOCKSTEP_FIRST_SEED', 1, 1) });
 
 const nameOf = (index: number): string => `${'ab'.repeat(16)}.${index}.1`;
 

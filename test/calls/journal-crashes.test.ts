@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Journal, JOURNAL_POINTS } from '../../src/coordinator/rpc/journal.ts';
 import { SimulatedCrash, simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
+import { seeds } from '../support/long.ts';
 
 const PATH = 'epochs/e/call-journals/rank-0';
 
@@ -88,7 +89,7 @@ for (const how of ['kill', 'power'] as const)
   for (const point of JOURNAL_POINTS)
     test(`the RPC journal keeps acknowledged writes and never reuses a generation number after a crash (${how}) at ${point}`, async () => {
       let stops = 0;
-      for (let seed = 0; seed < 8; seed += 1)
+      for (const seed of seeds(8, 8, 0))
         await simulate({ seed: `${point}-${seed}` }, async (world) => {
           const reported: Reported = { kept: [], begun: [], lives: [] };
           await live(world, reported, null);

@@ -20,8 +20,9 @@ import {
 } from '../../src/coordinator/rpc/rules/replier/table.ts';
 import { golden } from '../support/golden.ts';
 import { changesArbitrary, clientOf, reduceSum, sessionOf, slotOf } from './journal-changes.ts';
+import { amount } from '../support/long.ts';
 
-fc.configureGlobal({ seed: 1 });
+fc.configureGlobal({ seed: amount('FLOCKSTEP_FIRST_SEED', 1, 1) });
 
 const LIFE = 9;
 

@@ -12,7 +12,7 @@ import {
   type SimulatedExecution,
   type SimulatedWorld,
 } from '../../src/testing/sim/index.ts';
-import { isLong } from '../support/long.ts';
+import { seeds } from '../support/long.ts';
 import { outcomeOf, published, startMaster, type Started } from './cluster.ts';
 import { DEFAULTS, eventsOf } from './crowd.ts';
 
@@ -20,7 +20,7 @@ const HOSTS = 4;
 const ITEM_MS = 3_000;
 const FOR_EVER_MS = 3_600_000;
 const SERVER = { latencyMs: { min: 1, max: 4 }, synchronousMs: 0.5 };
-const SEEDS = isLong ? [1, 2, 3, 4, 5, 6] : [1];
+const SEEDS = seeds(1, 6);
 
 interface Plan {
   readonly items: number;

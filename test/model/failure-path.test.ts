@@ -19,6 +19,7 @@ import { GRANTED_TWICE } from '../support/lock-failures.ts';
 import { outcomeOf, startMasters, type Started, startMaster } from './cluster.ts';
 import { overriding } from '../support/overriding.ts';
 import { putInputs, outcomesOf } from '../support/simulated.ts';
+import { seeds } from '../support/long.ts';
 
 const BREAK_MS = 2_500;
 const options = {
@@ -125,7 +126,7 @@ const withCreateOnce = (
   return Promise.all(ends);
 };
 
-for (const seed of [33, 34, 35, 36])
+for (const seed of seeds(4, 4, 33))
   test(`hung writes do not prevent masters from exiting after a failed lock proof (seed ${seed})`, async () => {
     await simulate({ seed, clients: 2, faults: { locks } }, async (world) => {
       const ends = await withCreateOnce(

@@ -14,6 +14,7 @@ import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
 import { outcomeOf, startMasters, treeCommand, type Started, startMaster } from './cluster.ts';
 import { outcomesOf } from '../support/simulated.ts';
+import { seeds } from '../support/long.ts';
 
 const LATE_MS = 6_000;
 const TTL_MS = 20_000;
@@ -58,7 +59,7 @@ const failuresOf = (masters: readonly Started[]): string[] =>
     .flatMap(({ events }) => events)
     .flatMap((event) => (event.kind === 'attempt-failed' ? [event.reason] : []));
 
-for (const seed of [1, 2, 3])
+for (const seed of seeds(3, 3))
   test(`no item fails when its content takes 6 s to become visible on another host (seed ${seed})`, () =>
     simulate({ seed, clients: 2 }, async (world) => {
       world.files.put('input/1', Buffer.from('1'));

@@ -8,7 +8,7 @@ import { contentDigest } from '../../src/base/records/content.ts';
 import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
 import { simulate } from '../../src/testing/sim/index.ts';
 import { Listings } from '../support/listings.ts';
-import { isLong } from '../support/long.ts';
+import { isLong, seeds } from '../support/long.ts';
 
 const NAMES = ['a', 'b', 'c', 'd', 'e', 'f'];
 const LATE_MS = 300;
@@ -75,7 +75,7 @@ for (const size of isLong ? [2, 3, 8] : [2, 3]) {
   });
 
   test(`${size} masters do not lose an input whose content differs between hosts`, async () => {
-    for (let seed = 1; seed <= 5; seed += 1) {
+    for (const seed of seeds(5, 5)) {
       const replace = (listings: Listings): void => {
         for (const name of NAMES) listings.put(name, `other ${name}`, new Map([[STALE, Infinity]]));
       };

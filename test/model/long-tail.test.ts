@@ -10,6 +10,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { simulate } from '../../src/testing/sim/index.ts';
 import { outcomeOf, startMasters } from './cluster.ts';
+import { seeds } from '../support/long.ts';
 
 const MASTERS = 2;
 const QUICK = 80;
@@ -74,7 +75,7 @@ const run = (seed: number): Promise<Run> =>
   });
 
 test('items queued behind a long item move to a free worker', async (context: TestContext) => {
-  for (const seed of [0, 1, 2]) {
+  for (const seed of seeds(3, 3, 0)) {
     const { makespanMs, executions, tokens, moved } = await run(seed);
     context.diagnostic(`seed ${seed}: ${Math.round(makespanMs)} ms (${moved} items moved)`);
     assert.equal(tokens.size, QUICK + TAIL);

@@ -11,6 +11,7 @@ import {
   type TestCluster,
   type TestMember,
 } from '../../src/testing/index.ts';
+import { seeds } from '../support/long.ts';
 
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
 const square = (x: number): number => x * x;
@@ -60,12 +61,12 @@ test('map distributes its calls, runs each once and returns all results in order
 });
 
 test('map continues when a member dies, and a late joiner gets the results without recomputing them', async (t) => {
-  for (const seed of range(2)) {
+  for (const seed of seeds(2, 2, 0)) {
     const cluster = await start(t, { masters: 3, clients: 3, join: true, seed });
     const ran: number[] = [];
     const program = (member: TestMember): Promise<number[]> =>
       member.map(range(40), async (value) => {
-        if (ran.push(value) === 10 + 15 * seed) member.kill();
+        if (ran.push(value) === 10 + 15 * (seed % 2)) member.kill();
         await cluster.sleep(200);
         return square(value);
       });
@@ -80,7 +81,7 @@ test('map continues when a member dies, and a late joiner gets the results witho
 });
 
 test('a map gets every result although hosts see new files late', async (t) => {
-  for (const seed of range(2)) {
+  for (const seed of seeds(2, 2, 0)) {
     const late = { probability: 0.5, minMs: 100, maxMs: 2_000 };
     const visibility = { ...NO_FAULTS.visibility, names: late, contents: late };
     const faults = { visibility };

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import type { Cluster, FlockstepError } from '../../src/index.ts';
 import { HEARTBEAT_MS } from '../../src/base/records/limits.ts';
 import { SeededRandom, startCluster, type TestCluster } from '../../src/testing/index.ts';
-import { isLong } from '../support/long.ts';
+import { seeds } from '../support/long.ts';
 
 const withCluster = async (
   options: Parameters<typeof startCluster>[0],
@@ -321,10 +321,8 @@ const judge = (received: Map<number, Sent[]>, count: number): void => {
   }
 };
 
-test('messages from one sender arrive exactly once and in order despite file system delays', async (context) => {
-  const seeds = isLong ? 200 : 3;
-  for (let seed = 1; seed <= seeds; seed += 1) judge(await talk(seed), 6);
-  context.diagnostic(`${seeds} seeds`);
+test('messages from one sender arrive exactly once and in order despite file system delays', async () => {
+  for (const seed of seeds(3, 200)) judge(await talk(seed), 6);
   assert.deepEqual(await talk(3), await talk(3), 'one seed is one run');
 });
 

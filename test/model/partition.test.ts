@@ -8,9 +8,9 @@ import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
 import { SeededRandom, simulate, type MasterExit } from '../../src/testing/sim/index.ts';
 import { stormFault } from '../support/storm-judge.ts';
 import { Storm } from '../support/storm-world.ts';
-import { inLongForm, isLong } from '../support/long.ts';
+import { inLongForm, isLong, seeds } from '../support/long.ts';
 
-const SEEDS = isLong ? [1, 2] : [1];
+const SEEDS = seeds(1, 2);
 const TTL_MS = 6_000;
 const DEPTH = 6;
 const ITEMS = 2 ** DEPTH - 1;

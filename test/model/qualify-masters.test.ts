@@ -25,6 +25,7 @@ import {
 import { GRANTED_TWICE, LOCK_HANGS, ONE_LOCK_PER_CLIENT } from '../support/lock-failures.ts';
 import { outcomeOf, startMasters } from './cluster.ts';
 import { putInputs, outcomesOf } from '../support/simulated.ts';
+import { seeds } from '../support/long.ts';
 
 const defaults: QualificationOptions = {
   run: 'check',
@@ -111,7 +112,7 @@ test('[P-66] qualify verifies mandatory locks, which refuse a second request eve
   const locks: LockRule[] = [{ mode: 'mandatory', path: 'epochs/' }];
   const plan = { options: { renewals: 16 }, clientOf: (rank: number) => rank % 3 };
   let refusedReads = 0;
-  for (const seed of [30, 31])
+  for (const seed of seeds(2, 2, 30))
     await simulate({ seed, clients: 3, faults: { locks } }, async (world) => {
       for (const { exitCode, error, summary } of await ended(start(world, 4, plan))) {
         assert.deepEqual([exitCode, error], [0, null]);

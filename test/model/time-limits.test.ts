@@ -5,6 +5,7 @@ import type { MasterOptions } from '../../src/runner/master/options.ts';
 import { simulate } from '../../src/testing/sim/index.ts';
 import { putInputs } from '../support/simulated.ts';
 import { outcomeOf, startMaster, startMasters, type Started } from './cluster.ts';
+import { seeds } from '../support/long.ts';
 
 const maxTime = { ms: 19_000, why: 'the test says so' };
 const PLAIN = { feedback: false, timeoutMs: 0 };
@@ -63,7 +64,7 @@ test('P-169: an item that outlasts every allocation eventually fails with a hint
   }));
 
 test('the job finishes with status 1 if its last items fail as all masters reach their time limit', async () => {
-  for (const seed of [1, 2])
+  for (const seed of seeds(2, 2))
     await simulate({ seed, clients: 3 }, async (world) => {
       putInputs(world, 3);
       const masters = startMasters(world, 3, {

@@ -19,7 +19,7 @@ import { add, headerSays, Peer } from '../../calls/kit.ts';
 import { ProcessWorld } from '../../calls/process-world.ts';
 import { shimForSuite, shimMissing } from '../../fault/shim.ts';
 import { CallJob, type JobWish, type Role } from '../../support/call-job.ts';
-import { isLong } from '../../support/long.ts';
+import { isLong, seeds } from '../../support/long.ts';
 
 const AT_ONCE = 3;
 /** The timeout of one test with FLOCKSTEP_TEST_LONG=1. */
@@ -243,7 +243,7 @@ describe('crashes during RPC calls', { skip: shimMissing, concurrency: AT_ONCE }
     'an RPC session completes when client and server are repeatedly killed at random file writes',
     LIMIT,
     async () => {
-      for (let seed = 1; seed <= (isLong ? 200 : 1); seed += 1) {
+      for (const seed of seeds(1, 200)) {
         // Derives a pseudorandom number from the seed, the role and the restart count.
         const draw = (role: Role, life: number): number =>
           (seed * 48_271 + life * 16_807 + (role === 'replier' ? 0 : 69_621)) % 97;

@@ -16,6 +16,7 @@ import {
 } from '../../../src/coordinator/members/rules/register.ts';
 import { LatestFailures } from '../../../src/runner/master/latest-failures.ts';
 import { totalBusyWorkers, WorkStatus } from '../../../src/runner/scheduler/work-status.ts';
+import { amount } from '../../support/long.ts';
 
 const jsonBytes = (text: string): number => Buffer.byteLength(JSON.stringify(text)) - 2;
 
@@ -30,7 +31,7 @@ test('truncateToJsonBytes respects the byte limit and leaves short text intact',
       const kept = isEnd ? short.slice(1) : short.slice(0, -1);
       assert.ok(isEnd ? clean.endsWith(kept) : clean.startsWith(kept));
     }),
-    { seed: 1 },
+    { seed: amount('FLOCKSTEP_FIRST_SEED', 1, 1) },
   );
   assert.equal(truncateToJsonBytes('a/long/name-17.txt', 12, 'end'), '…me-17.txt');
 });

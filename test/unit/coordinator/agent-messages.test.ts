@@ -9,6 +9,7 @@ import { parseRequest } from '../../../src/coordinator/wire/messages.ts';
 import { isAgentMessage } from '../../../src/base/records/generated/agent-message.ts';
 import { JSON_DEPTH_MAX, repeatedKey } from '../../../src/base/strings/wire-text.ts';
 import { golden } from '../../support/golden.ts';
+import { amount } from '../../support/long.ts';
 
 const reason = (line: string | null): string => {
   const parsed = parseRequest(line);
@@ -100,7 +101,7 @@ test('repeatedKey reports a key only if it appears twice in the same JSON object
         key,
       );
     }),
-    { seed: 1, numRuns: 300 },
+    { seed: amount('FLOCKSTEP_FIRST_SEED', 1, 1), numRuns: 300 },
   );
 });
 

@@ -13,6 +13,7 @@ import {
   Unpacker,
   VALUE_BYTES_MAX,
 } from '../../../src/coordinator/wire/values/pack.ts';
+import { amount } from '../../support/long.ts';
 
 const bytesOf = (value: unknown): Buffer => Buffer.concat(pack(value));
 
@@ -41,7 +42,7 @@ test('a packed value round-trips regardless of chunk size', () => {
         unpacker.push(bytes.subarray(start, start + chunkBytes));
       assert.deepEqual(unpacker.finish(), sent);
     }),
-    { seed: 1, numRuns: 300 },
+    { seed: amount('FLOCKSTEP_FIRST_SEED', 1, 1), numRuns: 300 },
   );
 });
 

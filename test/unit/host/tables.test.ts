@@ -10,6 +10,7 @@ import { failsWith } from '../../support/fs.ts';
 import { golden, goldenError } from '../../support/golden.ts';
 import { fixture, linesNamedIn, utf16, type Seen } from '../support/values.ts';
 import { STYLE, workbookOf, zipOf, type Cell } from '../support/workbook.ts';
+import { amount } from '../../support/long.ts';
 
 type Grid = readonly (readonly string[])[];
 
@@ -98,7 +99,7 @@ test('arbitrary cell values round-trip through CSV', async (t) => {
       grid.map((row) => row.join('|')),
     );
   });
-  await fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: amount('FLOCKSTEP_FIRST_SEED', 1, 1), numRuns: 200 });
 });
 
 test('a table is rejected if finding its header would skip a possible data row', async (t) => {

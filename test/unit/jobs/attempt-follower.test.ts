@@ -14,6 +14,7 @@ import {
 } from '../../../src/jobs/reader/logs/attempt-follower.ts';
 import type { Transaction } from '../../../src/base/records/record-kinds.ts';
 import { sha256, temporaryDirectory } from '../../support/fs.ts';
+import { amount } from '../../support/long.ts';
 
 const ITEM = sha256('followed');
 const HOUR_MS = 3_600_000;
@@ -105,7 +106,7 @@ test('following an item across two logs yields each byte once and in order, howe
     assert.equal(text + read(), '[1]é1[end][2]x😀[end][3][end]');
     assert.ok(follower.isIdle);
   });
-  fc.assert(property, { seed: 1, numRuns: 100 });
+  fc.assert(property, { seed: amount('FLOCKSTEP_FIRST_SEED', 1, 1), numRuns: 100 });
 });
 
 test('a followed attempt on a silent host is marked unfinished, and continues if the host recovers', (t) => {

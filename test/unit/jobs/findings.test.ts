@@ -21,6 +21,7 @@ import {
 import { removeBlocks } from '../../../src/host/fuzzing/crashes/minimize.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { golden } from '../../support/golden.ts';
+import { amount } from '../../support/long.ts';
 
 const VIEW: FindingsView = {
   place: ['my out'],
@@ -198,5 +199,5 @@ test('minimizing an input by removing blocks of bytes leaves only the required b
       assert.equal(best, needed.join(''));
       assert.equal(new Set(asked).size, asked.length);
     }),
-    { seed: 1 },
+    { seed: amount('FLOCKSTEP_FIRST_SEED', 1, 1) },
   ));

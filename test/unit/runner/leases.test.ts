@@ -27,6 +27,7 @@ import {
   newItem,
   someResult,
 } from '../../support/ledger-world.ts';
+import { seeds } from '../../support/long.ts';
 
 const [first, second, outsider] = [incarnationOf(0), incarnationOf(1), incarnationOf(9)];
 const members = [first, second];
@@ -129,7 +130,7 @@ test("P-59 a non-member revokes leases within the shard's current view and canno
 });
 
 test("when an operator's release races with a master's completion, exactly one succeeds", async () => {
-  for (let seed = 1; seed <= 40; seed++) {
+  for (const seed of seeds(40, 40)) {
     const world = new World(seed, { lyingLock: 0.5, lostReply: 0.2 });
     const [a, b] = [first, second].map((incarnation) => world.ledger({ incarnation, members }));
     assert.ok(a !== undefined && b !== undefined);

@@ -9,6 +9,7 @@ import {
   type WorldOptions,
 } from '../../../src/testing/sim/index.ts';
 import { portsContract, type ContractFactory } from '../ports-contract.ts';
+import { seeds } from '../../support/long.ts';
 
 const simulated =
   (options: WorldOptions): ContractFactory =>
@@ -22,7 +23,7 @@ const simulated =
 portsContract('two clients', simulated({ seed: 'contract' }));
 portsContract('one client', simulated({ seed: 'contract', clients: 1 }));
 portsContract('skewed clocks', simulated({ seed: 'contract', skewedClocks: true }));
-for (let seed = 0; seed < 8; seed += 1) {
+for (const seed of seeds(8, 8, 0)) {
   const faults = {
     ...drawFaultPlan(new SeededRandom(seed), { visibilityMsMax: 1_500 }),
     // Disable these faults, because they also affect a master's reads of its own state file, which
