@@ -59,3 +59,17 @@ test("P-352: the copy keeps the file's ACL, so that its group gains no access", 
   assert.notEqual(statSync('result').ino, ino);
   assert.equal(readAcl(), acl);
 });
+
+test('P-352: without GNU cp, the copy keeps the mode, and a warning mentions the ACL', async (context) => {
+  const directory = enterNewDirectory(context);
+  writeFileSync('result', 'partial', { mode: 0o640 });
+  const { PATH } = process.env;
+  context.after(() => void (process.env['PATH'] = PATH));
+  process.env['PATH'] = directory;
+  const warnings: string[] = [];
+  const old = { path: 'result', tree: await readTree('result') } as OldOutput;
+  const control = { isWanted: async () => true, warn: (text: string) => void warnings.push(text) };
+  await giveNewInodes(old, ['.'], control);
+  assert.equal(statSync('result').mode & 0o777, 0o640);
+  assert.match(warnings.join(), /mode of result, .* could not copy ACLs/);
+});

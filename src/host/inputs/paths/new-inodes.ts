@@ -48,39 +48,43 @@ export const filesOfDroppedAttempt = (
 
 /**
  * Gives `copy` the mode and the ACL of `file`. Node cannot read an ACL, and the mode alone would
- * grant the file's group whatever the ACL's mask allows. Only GNU cp has these options.
+ * grant the file's group whatever the ACL's mask allows. Only GNU cp has these options, so this
+ * resolves to false if it could copy only the mode.
  */
 const copyPermissions = async (
   file: string,
   copy: string,
   { mode }: BigIntStats,
-): Promise<void> => {
+): Promise<boolean> => {
   const args = ['--attributes-only', '--preserve=mode', '--', file, copy];
   const { status } = await new Child('cp', args, { stdio: 'ignore' }).ended;
   if (status !== 0) await chmod(bytesOfText(copy), Number(mode & 0o777n));
+  return status === 0;
 };
 
-/** Resolves to false if the attempt is no longer wanted. */
+type Replacement = 'done' | 'done-without-acl' | 'unneeded' | 'unwanted';
+
 const replaceByCopy = async (
   file: string,
   status: BigIntStats,
   workspace: string,
   { isWanted }: Control,
-): Promise<boolean> => {
+): Promise<Replacement> => {
   // The name may be a link, whose target `status` describes, or belong to a later attempt by now.
   const isInPlace = async (): Promise<boolean> => {
     const now = await freshLstat(file);
     return now !== null && isSameFile(status, now);
   };
-  if (!(await isInPlace())) return true;
+  if (!(await isInPlace())) return 'unneeded';
   const copyName = `${workspace}/${temporaryName()}`;
   const copy = bytesOfText(copyName);
   try {
     await copyPrivately(bytesOfText(file), copy, status);
-    await copyPermissions(file, copyName, status);
-    if (!(await isWanted())) return false;
-    if (await isInPlace()) await renameWithRetry(copy, bytesOfText(file));
-    return true;
+    const hasAcl = await copyPermissions(file, copyName, status);
+    if (!(await isWanted())) return 'unwanted';
+    if (!(await isInPlace())) return 'unneeded';
+    await renameWithRetry(copy, bytesOfText(file));
+    return hasAcl ? 'done' : 'done-without-acl';
   } finally {
     await unlinkQuietly(copy);
   }
@@ -100,11 +104,14 @@ export const giveNewInodes = async (
   if (names.length === 0) return true;
   const workspace = startEntry(path);
   const failures = new Map<string, unknown>();
+  const withoutAcl: string[] = [];
   for (const name of names) {
     const file = pathIn(tree.root, name);
     try {
       const status = tree.files.get(name) as BigIntStats;
-      if (!(await replaceByCopy(file, status, await workspace, control))) return false;
+      const replacement = await replaceByCopy(file, status, await workspace, control);
+      if (replacement === 'unwanted') return false;
+      if (replacement === 'done-without-acl') withoutAcl.push(file);
     } catch (error) {
       ignoreFailure(error);
       failures.set(file, error);
@@ -116,6 +123,11 @@ export const giveNewInodes = async (
     control.warn(
       `replaced ${listFirstNames(inDirectory)} by copies, to shut out an earlier attempt; ` +
         'restart any program of your own that was writing there',
+    );
+  if (withoutAcl.length > 0)
+    control.warn(
+      `the takeover kept the mode of ${listFirstNames(withoutAcl)}, but GNU cp is missing or ` +
+        'could not copy ACLs; if you had set one, set it again',
     );
   const [cause] = failures.values();
   if (failures.size > 0)
