@@ -3,7 +3,7 @@
  * [P-105]. The test uses the same call as a ledger transaction and, like the ledger, never reuses a
  * name.
  */
-import { FlockstepError } from '../../base/errors/errors.ts';
+import { lockFailure } from '../../base/errors/failure-kinds.ts';
 import { lockRecord, type Generation } from './rules/digest.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { Bounded } from '../../base/async/containment.ts';
@@ -29,8 +29,6 @@ export interface NameSources {
  * holds a random value of this length, so the rank is padded to match.
  */
 const WINNER_DIGITS = 32;
-
-export const lockError = (text: string): FlockstepError => new FlockstepError('E_LOCK', text);
 
 export class ProofNames {
   readonly #sources: NameSources;
@@ -59,7 +57,7 @@ export class ProofNames {
   async checkRace(): Promise<void> {
     const winner = this.#winner;
     if (winner !== null && (await this.#create('race')) !== winner)
-      throw lockError(LOCK_FAILURES.nameTaken(winner));
+      throw lockFailure('other', LOCK_FAILURES.nameTaken(winner));
   }
 
   /**
@@ -69,7 +67,7 @@ export class ProofNames {
   async take({ file }: ProofLock, turn: 'holder' | 'successor'): Promise<undefined> {
     const name = `${turn}-${file}`;
     if ((await this.#create(name)) !== this.#sources.rank)
-      throw lockError(LOCK_FAILURES.nameRefused(this.#displayPath(name)));
+      throw lockFailure('other', LOCK_FAILURES.nameRefused(this.#displayPath(name)));
   }
 
   /**
@@ -79,7 +77,7 @@ export class ProofNames {
    */
   async lose({ file, holder }: ProofLock): Promise<void> {
     if ((await this.#create(`holder-${file}`)) !== holder)
-      throw lockError(LOCK_FAILURES.nameTaken(holder));
+      throw lockFailure('other', LOCK_FAILURES.nameTaken(holder));
   }
 
   /**
@@ -105,7 +103,7 @@ export class ProofNames {
     const text = Buffer.from(created.bytes).toString('latin1');
     const rest = text.startsWith(this.#prefix) ? text.slice(this.#prefix.length) : '';
     if (!/^[0-9]{1,5}\n$/.test(rest))
-      throw lockError(LOCK_FAILURES.nameForeign(this.#displayPath(name)));
+      throw lockFailure('other', LOCK_FAILURES.nameForeign(this.#displayPath(name)));
     return Number(rest);
   }
 

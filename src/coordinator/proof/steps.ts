@@ -41,7 +41,7 @@ import { kindOfError, lockFailure } from '../../base/errors/failure-kinds.ts';
 import { NonceFiles, type NonceReadings } from './nonce-files.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
-import { lockError, ProofNames, type NameSources } from './names.ts';
+import { ProofNames, type NameSources } from './names.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 import { doublingPauses } from '../../base/async/waiting.ts';
 
@@ -59,7 +59,8 @@ const currentReadMethods = (readings: NonceReadings): ReadMethod[] =>
 
 /** Unwraps a value that an earlier phase must have set. */
 const required = <T>(value: T | null | undefined): T => {
-  if (value === null || value === undefined) throw lockError('a phase of the proof was left out');
+  if (value === null || value === undefined)
+    throw lockFailure('other', 'a phase of the proof was left out');
   return value;
 };
 
@@ -213,7 +214,10 @@ export class ProofSteps {
       ),
     );
     if (found !== 'different') return;
-    throw lockError(LOCK_FAILURES.foreign(directory.hostPath(`${layout.state(epoch)}/${name}`)));
+    throw lockFailure(
+      'other',
+      LOCK_FAILURES.foreign(directory.hostPath(`${layout.state(epoch)}/${name}`)),
+    );
   }
 
   /**
@@ -298,7 +302,7 @@ export class ProofSteps {
     const freeLock = required(this.#freeLock);
     const outcome = await this.#tryExclusive(freeLock);
     await this.#descriptors.close(freeLock);
-    if (outcome.kind === 'contended') throw lockError(LOCK_FAILURES.second);
+    if (outcome.kind === 'contended') throw lockFailure('other', LOCK_FAILURES.second);
     if (outcome.kind === 'failed') throw lockOutcomeError(outcome, LOCK_FAILURES.free);
   }
 
@@ -356,7 +360,7 @@ export class ProofSteps {
   async #checkPathsUnchanged(lock: ProofLock | undefined): Promise<undefined> {
     const root = await this.#descriptors.openRoot();
     if (!sameFile(root.identity, required(this.#root).identity))
-      throw lockError(LOCK_FAILURES.root);
+      throw lockFailure('other', LOCK_FAILURES.root);
     // `cleanUp` closes both descriptors.
     if (lock !== undefined && this.#names === null)
       await this.#descriptors.openLock(root, lock.file, true);
