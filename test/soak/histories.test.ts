@@ -26,10 +26,16 @@ const findViolations = async (history: History, plan: Plan): Promise<string[]> =
   ];
 };
 
+/**
+ * The five plans from this seed have every kind of fault, the default timeouts once, and a takeover
+ * both in the job and in the pipeline.
+ */
+const FIRST_SEED = 14_725;
+
 const skip = mountsMissing || lyingFileSystemMissing();
 
 describe('random histories', { skip, concurrency: 5 }, () => {
-  for (const plan of seeds(5, 50).map(drawPlan))
+  for (const plan of seeds(5, 50, FIRST_SEED).map(drawPlan))
     it(`seed ${plan.seed}: ${describePlan(plan)}`, async (context) => {
       const root = mkdtempSync(join(realpathSync(tmpdir()), 'flockstep-history-'));
       context.after(() => removeTree(root));

@@ -1,5 +1,5 @@
 /** What the hosts of a history run, and how its outcome is checked. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cleanEnvironment, CLI } from '../../support/processes.ts';
@@ -43,6 +43,17 @@ const masterOf = ({ ttlMs }: Plan): string[] => [
     : ['--member-ttl', `${ttlMs / 1000}`, '--outage-timeout', '30m']),
 ];
 
+const findUnverified = (disk: string, ...outputs: string[]): string[] =>
+  outputs.flatMap((output) => {
+    const options = { cwd: disk, env: cleanEnvironment, encoding: 'utf8' } as const;
+    const { status, stdout, stderr } = spawnSync(
+      process.execPath,
+      [CLI, 'verify', output],
+      options,
+    );
+    return status === 0 ? [] : [`verify ${output} exited with ${status}:\n${stdout}${stderr}`];
+  });
+
 const job: Workload = {
   argv: (plan) => [
     ...[...masterOf(plan), '--output', 'out', '--', WORK, '{}', `${rowsOf(plan)}`, '{out}/rows'],
@@ -55,6 +66,7 @@ const job: Workload = {
     const read = (item: number): string => readFileSync(`${disk}/exported/${item}/rows`, 'utf8');
     return [
       ...findNeedlessKills(entries),
+      ...findUnverified(disk, 'out'),
       ...itemsOf(plan).flatMap((item) => findDamage(read(item), item, rowsOf(plan))),
     ];
   },
@@ -67,6 +79,7 @@ const pipeline: Workload = {
   excuses: [FULL_DISK],
   check: (entries, plan, disk) => [
     ...findNeedlessKills(entries),
+    ...findUnverified(disk, 'first', 'second'),
     ...itemsOf(plan).flatMap((item) => {
       const [rows, copy] = ['rows', 'copies'].map((name) =>
         readFileSync(`${disk}/${name}/${item}`, 'utf8'),
