@@ -107,10 +107,10 @@ class Project {
   }
 }
 
-/** Omits the advice to retry failed items, which belongs to no notice about outdated results. */
+/** Omits the advice about failed and remaining items, which belongs to no notice about outdated results. */
 const suggestionsIn = (text: string): string[] =>
   Array.from(text.matchAll(/^ +(to \w+ [\w ]+: .*)$/gm), ([, line]) => line as string).filter(
-    (line) => !line.startsWith('to retry the failed items'),
+    (line) => !/^to (retry the failed|run the remaining) /.test(line),
   );
 
 const wordsOf = (line: string): string[] =>
