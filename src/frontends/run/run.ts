@@ -487,13 +487,12 @@ const withSelectedItems = async (
   { isTouch, printsNotices }: { readonly isTouch: boolean; readonly printsNotices: boolean },
 ): Promise<Settings> => {
   const settings = await withRepeatableLists(given, [values.input ?? []].flat());
-  if (isTouch) return resolveOnlyScope(settings, { purpose: 'touch' });
   if (values['dry-run'] === true)
-    return resolveOnlyScope(withEarlierPreviews(settings), { purpose: 'check' });
-  const notify = (text: string): void => {
+    return resolveOnlyScope(isTouch ? settings : withEarlierPreviews(settings), { isTouch });
+  const onWait = (text: string): void => {
     if (printsNotices && !settings.quiet) void printNotice(printable(text));
   };
-  return resolveOnlyScope(settings, { purpose: 'run', notify });
+  return resolveOnlyScope(settings, { isTouch, onWait });
 };
 
 /** The entry point of both `run` and `master`. Resolves to the exit status. */

@@ -200,7 +200,6 @@ export const prepareOrder = async (
   );
   const settings = await resolveOnlyScope(
     values['dry-run'] === true ? withEarlierPreviews(listed) : listed,
-    { purpose: 'check' },
   );
   const { nodes = 1, 'max-replacements': replacementsMax = 0 } = values;
   const logs = join(settings.output, ALLOCATION_LOGS);

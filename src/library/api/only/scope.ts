@@ -27,15 +27,18 @@ import { resolvePipelineStep } from '../master.ts';
 import { listedItemsOf, type Candidate, type ListedItems } from './candidates.ts';
 import { listOwnInputs, listStoredInputs } from './own-inputs.ts';
 
-/**
- * - `run` first waits for the earlier steps, because only their results show what depends on what.
- * - `check`, for a dry run or `submit`, goes by what is known so far.
- * - `touch` leaves out the items that combine a named item with others, whose results would then
- *   stay outdated unnoticed.
- */
-type Purpose =
-  | { readonly purpose: 'run'; readonly notify: (text: string) => void }
-  | { readonly purpose: 'check' | 'touch' };
+interface ScopeOptions {
+  /**
+   * Leaves out the items that combine a named item with others, whose results would then stay
+   * outdated unnoticed.
+   */
+  readonly isTouch?: boolean;
+  /**
+   * If given, the search waits for the earlier steps, because only their results show what depends
+   * on what. A dry run and `submit` go by what is known so far.
+   */
+  readonly onWait?: (text: string) => void;
+}
 
 const identitiesOf = (items: readonly Candidate[]): Set<string> =>
   new Set(items.flatMap((each) => inputIdentity(each) ?? []));
@@ -191,11 +194,14 @@ class ScopeSearch {
  * Adds the set of items that `--only` selects to the settings. This reads the input lists, so they
  * must not be pipes. Throws E_USAGE if a name matches no item.
  */
-export const resolveOnlyScope = async (settings: Settings, how: Purpose): Promise<Settings> => {
+export const resolveOnlyScope = async (
+  settings: Settings,
+  { isTouch = false, onWait }: ScopeOptions = {},
+): Promise<Settings> => {
   const { only, master } = settings;
   if (only === undefined) return settings;
   const step = await resolvePipelineStep({ ...settings, log: silentLog }, master);
-  if (step !== null && how.purpose === 'run') await awaitUpstreamEnd(jobsOf(step), how.notify);
-  const scope = await new ScopeSearch(settings, only, step).find(how.purpose === 'touch');
+  if (step !== null && onWait !== undefined) await awaitUpstreamEnd(jobsOf(step), onWait);
+  const scope = await new ScopeSearch(settings, only, step).find(isTouch);
   return { ...settings, master: { ...master, scope } };
 };
