@@ -95,12 +95,15 @@ const NOT_IN_ADVICE: ReadonlySet<FlagName> = new Set([
 /** Returns the user's command line with the options of `advice`. */
 export const commandForAdvice = (parsed: Parsed, advice: Advice): string => {
   const isChild = parsed.values.parent !== undefined;
-  // Only `run` has --touch.
-  const name = isChild || advice.purpose === 'keep' ? 'run' : parsed.command.name;
+  // One of a fixed number of masters cannot run on its own, and only `run` has --touch.
+  const needsPeers = parsed.command.name === 'master' && parsed.values.join !== true;
+  const name = isChild || needsPeers || advice.purpose === 'keep' ? 'run' : parsed.command.name;
   const command = COMMANDS.find((each) => each.name === name) ?? parsed.command;
-  const given = isChild
-    ? { ...parsed.flags, masters: parsed.flags.size, 'run-id': undefined, progress: undefined }
-    : parsed.flags;
+  const given = {
+    ...parsed.flags,
+    ...(needsPeers && { 'run-id': undefined }),
+    ...(isChild && { masters: parsed.flags.size, 'run-id': undefined, progress: undefined }),
+  };
   const names = command.flags.filter((flag) => !NOT_IN_ADVICE.has(flag));
   const flags = pickFlags(
     given,
