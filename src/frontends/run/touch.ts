@@ -202,7 +202,9 @@ const linesOf = (
   ];
 };
 
-const suggestionFor = (names: readonly string[], remedy: LeaveRemedy): Suggestion => {
+type Action = Exclude<LeaveRemedy, 'changed-or-name'>;
+
+const suggestionFor = (names: readonly string[], remedy: Action): Suggestion => {
   const sorted = names.toSorted(compareNames);
   const advice =
     remedy === 'name'
@@ -224,16 +226,19 @@ const passedOnWarning = ({ passedOn }: Touch, { outputAsTyped }: Settings): Plan
   };
 };
 
+const NOTICES: readonly (readonly [LeaveRemedy, text: string, ...Action[]])[] = [
+  ['name', 'can be accepted only by name', 'name'],
+  ['changed-or-name', 'must run again, unless accepted by name', 'changed', 'name'],
+  ['changed', 'must run again', 'changed'],
+  ['all', 'must run again', 'all'],
+];
+
 /** One notice for each kind of skipped item that the user can do something about. */
 const noticesOfSkipped = ({ remedies }: Touch): PlanWarning[] =>
-  (['name', 'changed', 'all'] as const)
-    .filter((remedy) => remedies[remedy].length > 0)
-    .map((remedy) => ({
-      text:
-        `${listFirstNames(remedies[remedy].toSorted(compareNames))} ` +
-        (remedy === 'name' ? 'can be accepted only by name' : 'must run again'),
-      suggestions: [suggestionFor(remedies[remedy], remedy)],
-    }));
+  NOTICES.filter(([remedy]) => remedies[remedy].length > 0).map(([remedy, text, ...actions]) => ({
+    text: `${listFirstNames(remedies[remedy].toSorted(compareNames))} ${text}`,
+    suggestions: actions.map((action) => suggestionFor(remedies[remedy], action)),
+  }));
 
 /**
  * Performs `--touch`, prints its report, and resolves to the exit status. `runOne` runs the master,

@@ -56,8 +56,8 @@ export interface TouchAction {
   };
 }
 
-/** How to deal with an item that was left alone: name it exactly, or run it with this `--rerun`. */
-export type LeaveRemedy = 'name' | 'changed' | 'all';
+/** How to deal with an item that was left alone: name it exactly, run it with this `--rerun`, or either. */
+export type LeaveRemedy = 'name' | 'changed-or-name' | 'changed' | 'all';
 
 interface LeaveDecision {
   readonly action: 'leave';
@@ -79,6 +79,12 @@ const leave = (reason: string, remedy?: LeaveRemedy): LeaveDecision => ({
   reason,
   ...(remedy && { remedy }),
 });
+
+export const PREVIEWED_CORRECTION: LeaveDecision = {
+  action: 'leave',
+  reason: 'its input from the earlier step would change',
+  passesChangeOn: true,
+};
 
 interface Naming {
   readonly input: FoundInput;
@@ -162,7 +168,10 @@ export class TouchDecisions {
     if (plannedState === 'failed')
       return leave((state.cancelled ? CANCELLED_BY_USER : FAILED).text);
     if (hasReason(reasons, 'new')) return leave(NO_MAKES_PATH_TEXT);
-    return leave(reasonsText(reasons), remedies.includes('touch-only') ? 'name' : undefined);
+    return leave(
+      reasonsText(reasons),
+      remedies.includes('touch-only') ? 'changed-or-name' : undefined,
+    );
   }
 
   /**

@@ -16,7 +16,7 @@ import type { HostOptions } from '../../options/host-options.ts';
 import { directoriesOf } from '../host.ts';
 import { listInCopy } from '../listed-copy.ts';
 import { evaluateJob, planFactsOf, type EvaluatedJob } from '../preview.ts';
-import { TouchDecisions, type LeaveRemedy } from './decisions.ts';
+import { PREVIEWED_CORRECTION, TouchDecisions, type LeaveRemedy } from './decisions.ts';
 import { ScriptCorrections } from './same-script.ts';
 import { createTouchStore, type TouchStore } from './store.ts';
 import { forEachConcurrently } from '../../../base/async/concurrency.ts';
@@ -49,7 +49,12 @@ export class Touch {
   /** The items that were left to run, so that a correction in an earlier step reaches them. */
   readonly passedOn: Pick<TouchedItem, 'name' | 'reason'>[] = [];
   /** The names of the items that were left alone, by what the user can do about them. */
-  readonly remedies: Readonly<Record<LeaveRemedy, string[]>> = { name: [], changed: [], all: [] };
+  readonly remedies: Readonly<Record<LeaveRemedy, string[]>> = {
+    name: [],
+    'changed-or-name': [],
+    changed: [],
+    all: [],
+  };
   /** True once every input has been dealt with. */
   isComplete = false;
   private readonly host: HostOptions;
@@ -140,10 +145,13 @@ export class Touch {
         return;
       seen.add(item.item);
       const naming = { input, isNamedExactly: isNamedExactly(scope, item), followsEarlierStep };
-      const decision = await decisions.decide(item.item, state, values, naming);
+      const decision =
+        state.phase === 'done' && corrections.wouldReach(input)
+          ? PREVIEWED_CORRECTION
+          : await decisions.decide(item.item, state, values, naming);
       if (decision === null) return;
       if (decision.action === 'accept-edit' || decision.action === 'adopt')
-        await corrections.note();
+        await corrections.note(item.item);
       const reasonForLeaving =
         decision.action === 'leave' ? decision.reason : await store(item, state, decision);
       const name = input.name ?? item.item;
@@ -155,6 +163,7 @@ export class Touch {
           ? { name, action: decision.action, reason: decision.reason }
           : { name, action: 'leave', reason: reasonForLeaving };
     });
+    await corrections.end();
     for (const item of decided) if (item !== undefined) this.items.push(item);
     this.isComplete = signal?.aborted !== true;
   }
