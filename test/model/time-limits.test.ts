@@ -5,7 +5,7 @@ import type { MasterOptions } from '../../src/runner/master/options.ts';
 import { simulate } from '../../src/testing/sim/index.ts';
 import { putInputs } from '../support/simulated.ts';
 import { outcomeOf, startMaster, startMasters, type Started } from './cluster.ts';
-import { seeds } from '../support/long.ts';
+import { assertReached, seeds } from '../support/long.ts';
 
 const maxTime = { ms: 19_000, why: 'the test says so' };
 const PLAIN = { feedback: false, timeoutMs: 0 };
@@ -74,7 +74,8 @@ test('the job finishes with status 1 if its last items fail as all masters reach
       });
       const outcomes = await Promise.all(masters.map(async ({ exit }) => outcomeOf(await exit)));
       const last = outcomes.filter(({ othersGoOn }) => othersGoOn !== true);
-      assert.ok(last.length > 1);
+      assertReached(last.length > 1, 'several masters left last');
+      assert.ok(last.length > 0);
       for (const { exitCode, error } of last) assert.deepEqual([exitCode, error], [1, null]);
     });
 });

@@ -94,8 +94,11 @@ test('following an item across two logs yields each byte once and in order, howe
     for (const [where, bytes] of pieces) {
       if (where === 'ledger') steps.shift()?.();
       else {
-        write(where, left[where].subarray(0, bytes));
-        left[where] = left[where].subarray(bytes);
+        // A log may be ahead of the ledger, but not by a whole attempt on another host.
+        const withheld = where === 'a' && steps.length > 3 ? (start(3) + end(3)).length : 0;
+        const count = Math.min(bytes, left[where].length - withheld);
+        write(where, left[where].subarray(0, count));
+        left[where] = left[where].subarray(count);
       }
       text += read(50);
     }
