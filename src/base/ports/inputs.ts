@@ -294,6 +294,8 @@ export interface AwaitedStep {
   readonly isNew: boolean;
   /** Whether it would give this step items that are not known yet. */
   readonly hasUnknownItems: boolean;
+  /** Whether it would remove items from this step, or give it earlier ones back. */
+  readonly changesItems: boolean;
   /** The origins of this step's items that depend on what it would compute. */
   readonly dependents: ReadonlySet<string> | 'all';
 }

@@ -50,7 +50,8 @@ export class PreviewNote {
       items,
       hasUnknownItems:
         items.length < toRun || earlierSteps.some(({ hasUnknownItems }) => hasUnknownItems),
-      changesItems: job?.dropsItems === true,
+      changesItems:
+        job?.changesItems === true || earlierSteps.some(({ changesItems }) => changesItems),
       ...(only !== undefined && {
         only,
         leftOut: job?.leftOut ?? preview.items - toRun,

@@ -14,7 +14,7 @@ export interface EarlierPreview {
   /** The items that would run. */
   readonly items: readonly ComingItem[];
   readonly hasUnknownItems: boolean;
-  /** Whether the job would lose items. */
+  /** Whether the job would lose items, or get earlier ones back. */
   readonly changesItems: boolean;
   /** The digest of its `--only`. */
   readonly only?: string;

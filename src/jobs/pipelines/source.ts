@@ -140,13 +140,14 @@ const previewOf = async ({
     problems: problems.flatMap(describe),
     unfinished: problems.filter(({ kind }) => kind === 'unfinished').map(({ text }) => text),
     changed: changed.map(({ name, given }) => `${given} (${describeWithOption(name)})`),
-    awaited: changing.map(([job, { hasUnknownItems }]) => {
+    awaited: changing.map(([job, { hasUnknownItems, changesItems }]) => {
       const isShared = !step.from.includes(job);
+      const suppliesItems = !isShared && !(step.gathers && step.groupBy === undefined);
       return {
         name: job.name,
         isNew: job.isNew === true,
-        hasUnknownItems:
-          hasUnknownItems && !isShared && !(step.gathers && step.groupBy === undefined),
+        hasUnknownItems: hasUnknownItems && suppliesItems,
+        changesItems: changesItems && suppliesItems,
         dependents: isShared ? 'all' : (dependents.get(job) ?? new Set()),
       };
     }),

@@ -119,8 +119,8 @@ export interface RunPreview extends Preview {
     readonly excluded: number;
     /** The number of items that `--only` would leave without any result. */
     readonly leftOut: number;
-    /** Whether the run would leave out items of the previous run. */
-    readonly dropsItems: boolean;
+    /** Whether the run would leave out items of the previous run, or bring back older ones. */
+    readonly changesItems: boolean;
     /**
      * Messages for the user about outdated results. The run would either keep such a result or, if
      * its input has changed, replace it by running a new item.
@@ -173,7 +173,7 @@ export const findStoredJob = async (root: string, log: Log): Promise<StoredJob |
  *
  * The returned `oldest` lets the caller tell whether the previous run selected all of these inputs
  * too. Each item records the number of the last selection that included it, and `oldest` is the
- * lowest such number among the inputs, or -1 if any input is new.
+ * lowest such number among the inputs that are not new.
  */
 const selectInputs = async (
   corpus: InputPort,
@@ -187,18 +187,20 @@ const selectInputs = async (
     done: Names;
     failed: Names;
     oldest: number;
+    hasNew: boolean;
     listed: ListedValues[];
   }
 > => {
   const listed: ListedValues[] = [];
   const done: Names = { count: 0, first: [] };
   const failed: Names = { count: 0, first: [] };
-  let [oldest, excluded] = [Infinity, 0];
+  let [oldest, hasNew, excluded] = [Infinity, false, 0];
   const corrected = new CorrectedInputs(selector);
   const stateOf = (item: NewItem): ItemState | undefined => selector.stateOf(selector.keyOf(item));
   const select = async (items: readonly NewItem[]): Promise<void> => {
-    for (const item of items) oldest = Math.min(oldest, stateOf(item)?.selection ?? -1);
     const statesBefore = items.map(stateOf);
+    for (const state of statesBefore) oldest = Math.min(oldest, state?.selection ?? Infinity);
+    hasNew ||= statesBefore.includes(undefined);
     await selector.add(items);
     for (const [at, item] of items.entries()) {
       const state = statesBefore[at];
@@ -223,7 +225,7 @@ const selectInputs = async (
   };
   const refused = await scanInputs(corpus, take, knownInputsLookup(selector, selector.count));
   await select(batch);
-  return { done, failed, excluded, refused, oldest, listed };
+  return { done, failed, excluded, refused, oldest, hasNew, listed };
 };
 
 type Pending = ItemState & { readonly item: string };
@@ -496,7 +498,7 @@ const previewInJob = async (
   const run = { epoch, selection, inputOptions: corpus.inputOptions() };
   await selectRequested({ ports, run, selector }, end, options);
   const reopened = new Map<string, ItemState>();
-  const { refused, oldest, ...summary } = await selectInputs(
+  const { refused, oldest, hasNew, ...summary } = await selectInputs(
     corpus,
     selector,
     count,
@@ -509,7 +511,8 @@ const previewInJob = async (
   const items = countSelected(states);
   const hadRefused = (await readRefusal(ports.directory, epoch)) !== null;
   const hasSameRefusalStatus = continued !== null || hadRefused === refused.length > 0;
-  const hasSameItems = oldest >= previousSelection.selection && items === previousSelection.items;
+  const hasSameItems =
+    !hasNew && oldest >= previousSelection.selection && items === previousSelection.items;
   const { changed } = (await inputs.step?.previewed()) ?? {};
   const facts = await planFactsOf({ ...evaluated, states: storedStates() }, changed);
   return {
@@ -521,7 +524,7 @@ const previewInJob = async (
       isSameSelection: !previousSelection.isIncomplete && hasSameItems && hasSameRefusalStatus,
       restoresResults,
       leftOut: scope ? countUnrepresented(facts, (state) => !isInScope(scope, state)) : 0,
-      dropsItems: items < previousSelection.items,
+      changesItems: items < previousSelection.items || oldest < previousSelection.selection,
       ...summary,
       timeMarks,
       ...(await describePlan(evaluated, facts, previewedRun)),

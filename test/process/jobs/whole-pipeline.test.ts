@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, readdirSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
+import { waitUntil } from '../../support/wait.ts';
 import { Shell } from '../pipeline-helpers.ts';
 
 const STEPS = [
@@ -83,6 +84,20 @@ test('--dry-run previews a new pipeline, and the dependents of an outdated step'
   assert.deepEqual(await preview(), ['0', '1', '1 outdated bob', '1 outdated all']);
 });
 
+test('--dry-run predicts the gather after a sample is removed, and after it is restored', async (context) => {
+  const shell = newProject(context);
+  await runSteps(shell);
+  for (const rows of ['ann,ann.fq\n', 'ann,ann.fq\nbob,bob.fq\n']) {
+    shell.write('samples.csv', `sample,reads\n${rows}`);
+    const { printed } = await runSteps(shell, ' --dry-run --json');
+    assert.deepEqual(
+      printed.map((text) => (JSON.parse(text) as { toRun: number }).toRun),
+      [0, 0, 0, 1],
+    );
+    await runSteps(shell);
+  }
+});
+
 test('--touch --only * makes a copied project up to date, even if the shell expands the *', async (context) => {
   const [original, copy] = [newProject(context), new Shell(context)];
   await runSteps(original);
@@ -113,6 +128,7 @@ test('--touch --only, given to every step, passes a correction on and accepts a 
   shell.write('sheet.csv', 'sample,dose\nann,5\nbob,6\n');
   await run();
   shell.write('out/ann', '99\n');
+  assert.match(await run(' --touch --only ann --dry-run'), /in two, 1 result is outdated: ann/);
   for (const _ of ['once', 'again'])
     assert.match(await run(' --touch --only ann'), /in two, 1 result is outdated: ann/);
   await run();
@@ -128,6 +144,41 @@ test('--touch --only, given to every step, passes a correction on and accepts a 
   await runSteps(shell, ' --touch --only bob', [CORRECTABLE[1]]);
   await run();
   assert.deepEqual(shell.lines('final/all/stdout'), ['5 99', '6 1'], 'the step alone keeps it');
+});
+
+test('--touch --only waits for a running earlier step before it follows the name @gate', async (context) => {
+  const shell = new Shell(context);
+  const first = 'run --output one --rerun all';
+  const script = 'echo {} >>ran; until [ ! -e hold ]; do sleep 0.1; done';
+  await shell.expect(0, first, script, ':::', 'ann');
+  await shell.expect(0, 'run --output two --from one', 'true');
+  shell.write('hold');
+  const running = shell.start(first, script, ':::', 'ann');
+  await shell.untilLines('ran', 2);
+  const touching = shell.start('run --touch --only ann --output two --from one', 'true');
+  await waitUntil(() => touching.words().includes("waiting for results from 'one'"), 'the wait');
+  shell.remove('hold');
+  for (const { ended } of [running, touching]) assert.equal((await ended).status, 0);
+});
+
+test('--touch offers to rerun a gather that a correction has made outdated', async (context) => {
+  const shell = new Shell(context);
+  shell.write('sheet.csv', 'sample,dose\nann,5\n');
+  await runSteps(shell, '', CORRECTABLE);
+  shell.write('out/ann', '99\n');
+  await runSteps(shell, ' --touch', [CORRECTABLE[0]]);
+  await runSteps(shell, '', [CORRECTABLE[1]]);
+  const [step, script] = CORRECTABLE[2];
+  const { stderr } = await shell.expect(0, `run --touch ${step}`, script);
+  assert.match(stderr, /\n {2}to rerun it: flockstep run --rerun changed .*\n {2}to keep it: /);
+});
+
+test('the advice of a master does not ask for the other masters of its run', async (context) => {
+  const shell = new Shell(context);
+  const line = 'master --create --output out --size 1 --rank 0 --run-id';
+  await shell.expect(0, `${line} first`, 'true', ':::', 'ann');
+  const { stderr } = await shell.expect(0, `${line} second`, 'true; true', ':::', 'ann');
+  assert.match(stderr, /to rerun it: flockstep run --rerun changed --output out -- /);
 });
 
 test('--dry-run --only promises a gather only if the other samples have results', async (context) => {
