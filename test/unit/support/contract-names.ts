@@ -47,14 +47,13 @@ export const nameCases: Record<string, (subjects: ContractSubjects) => Promise<v
     for (let sequence = 1; sequence <= 3 * FRAME_FILES_KEPT; sequence += 1)
       trail.write(bytesOf(`frame ${sequence}\n`), sequence);
     const newest = 3 * FRAME_FILES_KEPT;
-    const names = await eventually(
+    const kept = Array.from({ length: FRAME_FILES_KEPT }, (_, at) => `${newest - at}.json`);
+    await eventually(
       second.clock,
       () => second.directory.listFresh('registers/t.d'),
-      (found) => found?.length === FRAME_FILES_KEPT && found.includes(`${newest}.json`),
-      'the last names',
+      (found) => found?.join() === kept.toSorted().join(),
+      'exactly the last names',
     );
-    const kept = Array.from({ length: FRAME_FILES_KEPT }, (_, at) => `${newest - at}.json`);
-    assert.deepEqual(names, kept.toSorted());
     const seen = second.directory.readFresh(`registers/t.d/${newest}.json`, MAX);
     assert.equal(text(seen), `frame ${newest}\n`);
     // A sequence number that is already in use cannot be written again.
