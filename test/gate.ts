@@ -64,7 +64,6 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'deaths, stalls and joins': ['process/runner/storm', '@gate'],
   'a wait for a silent master': ['process/display/awaited-master', '@gate'],
   'random histories with real processes': ['soak/histories'],
-  'a partition': ['fault/partition-mounts', '@gate'],
   'the guard': ['process/frontends/guard'],
   'a file call that hangs': ['fault/hung-calls'],
   'a paused server': ['fault/paused-mounts'],

@@ -2,9 +2,9 @@
  * Tests network partitions between two real masters. Each has its own mount of the same directory,
  * and one mount stops responding, as if its host had lost the network.
  *
- * The isolated master is dropped after the member TTL. It discovers this when its mount recovers,
- * and rejoins. If the mount never recovers, a watchdog thread kills it. The other master completes
- * the job. model/partition tests partitions shorter than the TTL.
+ * The isolated master is dropped after the member TTL. If the mount never recovers, a watchdog
+ * thread kills it, and the other master completes the job. soak/histories tests a master that
+ * returns, and model/partition tests partitions shorter than the TTL.
  */
 import assert from 'node:assert/strict';
 import { describe, test, type TestContext } from 'node:test';
@@ -22,7 +22,6 @@ import {
   makeFixture,
   SCRIPT,
   startsIn,
-  viewRecords,
   viewsOf,
   type Fixture,
   type Member,
@@ -117,27 +116,8 @@ const complete = async ({ fixture, near, far }: Parted): Promise<void> => {
   assert.equal(verified.status, 0, verified.stdout);
 };
 
-const membersNow = ({ fixture }: Parted): number[] =>
-  (viewRecords(fixture).at(-1)?.members ?? []).map(({ pid }) => pid);
-
-describe('a mount that stops responding', { skip: lyingMissing, concurrency: 3 }, () => {
+describe('a mount that stops responding', { skip: lyingMissing }, () => {
   const pairs = pairsForSuite();
-
-  test('P-174: a master dropped during a partition rejoins when its mount recovers @gate', async (context) => {
-    const parted = await startParted(context, await pairs(context));
-    const { far, near, heal, cut } = parted;
-    cut();
-    await waitUntil(
-      () => membersNow(parted).join() === `${near.pid}`,
-      'it to be dropped',
-      TIMEOUT_MS,
-    );
-    heal();
-    await waitUntil(() => membersNow(parted).includes(far.pid), 'it to join again', TIMEOUT_MS);
-    await complete(parted);
-    const ended = await far.ended;
-    assert.equal(ended.status, 0, ended.stderr);
-  });
 
   test('P-174: a permanently partitioned master is killed, and the other master completes the job', async (context) => {
     const parted = await startParted(context, await pairs(context));
