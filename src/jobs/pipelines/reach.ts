@@ -3,7 +3,10 @@
  * items that depend on those.
  */
 import { unlessExpectedFailure } from '../../base/errors/expected-failures.ts';
+import type { Parameters } from '../../base/records/items/item.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
+import { visitFinishedItems } from '../../runner/ledger/finished-items.ts';
+import { isSelected } from '../../runner/ledger/rules/selection.ts';
 import type { InputFacts } from '../../runner/plan/versions.ts';
 import { QueuedJob } from '../batch/queued-job.ts';
 import { findJob } from '../reader/open.ts';
@@ -24,9 +27,31 @@ export interface Reach {
   readonly items: readonly NamedItem[];
   /** Whether one of them has no result, or cannot be listed until an earlier step has one. */
   readonly isIncomplete: boolean;
+  /**
+   * The columns of every version of these items, and of those that they depend on. An item that has
+   * moved to another group affects the group that it has left as well.
+   */
+  readonly versions: readonly Parameters[];
 }
 
-export const NO_REACH: Reach = { items: [], isIncomplete: false };
+export const NO_REACH: Reach = { items: [], isIncomplete: false, versions: [] };
+
+/** Reads the columns of the named items' results that are no longer selected. */
+const readFormerVersions = async (
+  directory: RealDirectory,
+  items: readonly NamedItem[],
+): Promise<Parameters[]> => {
+  const names = new Set<string | null | undefined>(items.map(({ name }) => name));
+  const job = names.size === 0 ? null : await findJob(directory);
+  if (job?.hasLedger() !== true) return [];
+  const versions: Parameters[] = [];
+  for (const shard of (await job.ledger()).states.filter(({ earlier }) => earlier > 0))
+    await visitFinishedItems(job.ports, [shard], ({ ending: { result }, state }) => {
+      if (state !== null && !isSelected(state, shard.selection) && names.has(result.name))
+        versions.push(result.parameters ?? []);
+    });
+  return versions;
+};
 
 /** Reads the items of a job's last run, and those that `submit` has queued since, with their keys. */
 const readItems = async (directory: RealDirectory): Promise<[string, JobItem][]> => {
@@ -79,7 +104,12 @@ export const dependentsAmong = <Item extends InputFacts>(
     };
     const explain = createOutdatedExplainer(replaced, record, link);
     if (explain === null) continue;
-    const found = items.filter((item) => explain(item) !== undefined);
+    const groupOf = (parameters: Parameters): string | undefined =>
+      columnValueIn(parameters, record.groupBy);
+    const groups = new Set(upstream[at]?.versions.flatMap((each) => groupOf(each) ?? []));
+    const isAffectedGroup = ({ parameters = [] }: Item): boolean =>
+      record.groupBy !== undefined && groups.has(groupOf(parameters) ?? '');
+    const found = items.filter((item) => explain(item) !== undefined || isAffectedGroup(item));
     for (const item of found) dependents.add(item);
     // Each reached item, or each of their groups, must have arrived in this step.
     const arrived = new Set(
@@ -157,6 +187,11 @@ export class ReachFinder {
         dependents?.isIncomplete === true ||
         items.some(({ isDone }) => !isDone) ||
         added.some(({ name }) => !done.has(name)),
+      versions: [
+        ...upstream.flatMap(({ versions }) => versions),
+        ...items.map(({ parameters }) => parameters),
+        ...(await readFormerVersions(directory, items)),
+      ],
     };
     this.reaches.set(directory.root, reach);
     return reach;

@@ -60,6 +60,28 @@ test('P-370: --only runs one sample and its dependents, and reports the other on
   assert.match(misspelt.stderr, /bob/);
 });
 
+for (const first of ['echo {sample}', 'echo {sample}; date +%N >&2; date +%N >{out}/time'])
+  test(`--only updates the group that a sample has left, after \`${first}\``, async (context) => {
+    const shell = new Shell(context);
+    const steps = [
+      ['--output one --table sheet.csv --name {sample}', first],
+      ['--output two --from one', 'cat {}/stdout'],
+      ['--output groups --from two --gather --group-by site', 'echo $(cat {}/*/stdout)'],
+      ['--output copies --from groups', 'echo {site} >>ran; cat {}/stdout'],
+      ['--output all --from copies --gather --export final', 'cat {}/*/stdout'],
+    ] as const;
+    const moveAnn = async (site: string, options: string): Promise<string[]> => {
+      shell.write('sheet.csv', `sample,site\nann,${site}\nbob,A\ncy,B\ndee,C\n`);
+      await runSteps(shell, options, steps);
+      return shell.lines('final/all/stdout');
+    };
+    await moveAnn('A', '');
+    assert.deepEqual(await moveAnn('B', ' --only ann'), ['ann cy', 'bob', 'dee']);
+    assert.deepEqual(shell.lines('ran'), ['A', 'B']);
+    assert.deepEqual(await moveAnn('D', ' --only ann'), ['ann', 'bob', 'cy', 'dee']);
+    assert.deepEqual(await moveAnn('C', ' --only ann'), ['ann dee', 'bob', 'cy']);
+  });
+
 test('--dry-run previews a new pipeline, and the dependents of an outdated step', async (context) => {
   const shell = newProject(context);
   const preview = async (): Promise<string[]> => {
