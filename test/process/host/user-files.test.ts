@@ -184,8 +184,14 @@ class History {
       if (endsRecord) await prepared.recordEnd?.();
       const added = keptFiles().filter((path) => !keptBefore.includes(path));
       // A backup that was moved away while a killed attempt still held it is silently restored.
+      // A warning may also name an older backup, if that has the same content.
+      const isReused = (text: string): boolean => keptBefore.some((path) => text.includes(path));
       if (!isInterrupted)
-        assert.equal(warnings.length, Math.min(added.length, 1), 'new copies are reported once');
+        assert.equal(
+          warnings.filter((text) => added.length > 0 || !isReused(text)).length,
+          Math.min(added.length, 1),
+          `new copies are reported once: ${warnings.join('\n')}`,
+        );
       if (added.length > 0) this.reached.add(cleans ? 'kept with --clean' : 'kept without --clean');
     } catch (error) {
       if (this.system.callsLeft >= 0) throw error;

@@ -20,8 +20,18 @@ export const findNeedlessKills = (entries: readonly Entry[]): string[] =>
 export interface Excuse {
   readonly status: number;
   /** One of these must have struck the program's host while it ran. */
-  readonly faults: readonly string[];
+  readonly faults?: readonly string[];
+  /** Or this must hold for the whole history. */
+  readonly condition?: (entries: readonly Entry[]) => boolean;
 }
+
+/** Whether an item has started again after an attempt at it had ended. */
+export const hasRerun = (entries: readonly Entry[]): boolean =>
+  entries.some(
+    ({ event, words: [item] }, at) =>
+      event === 'end' &&
+      entries.slice(at).some((later) => later.event === 'start' && later.words[0] === item),
+  );
 
 /**
  * A program may fail only with one of the `excuses`, or if its host's mount fails before it has
@@ -41,8 +51,9 @@ export const findNeedlessFailures = (
       run.some((each) => isFault(each, 'kill')) ||
       startup.some((each) => isFault(each, 'errors', 'full-disk')) ||
       excuses.some(
-        (excuse) =>
-          status === `${excuse.status}` && run.some((each) => isFault(each, ...excuse.faults)),
+        ({ faults = [], condition, ...excuse }) =>
+          status === `${excuse.status}` &&
+          (run.some((each) => isFault(each, ...faults)) || condition?.(entries)),
       );
     return isExcused ? [] : [`the program on ${host} exited with ${status} without cause`];
   });

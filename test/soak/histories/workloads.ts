@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cleanEnvironment, CLI } from '../../support/processes.ts';
-import { findDamage, findNeedlessKills, findOverlaps, type Excuse } from './checks.ts';
+import { findDamage, findNeedlessKills, findOverlaps, hasRerun, type Excuse } from './checks.ts';
 import { SOURCES } from './host.ts';
 import { DEFAULT_TTL_MS, endOf, type Plan, type WorkloadName } from './plan.ts';
 import { valueAfter } from './rounds.ts';
@@ -24,6 +24,8 @@ const FULL_DISK: Excuse = { status: 75, faults: ['full-disk'] };
 /** A member or a lock holder that was silent for its TTL is told so by an error. */
 const EVICTED: Excuse = { status: 75, faults: ANY_FAULT };
 const LOCK_LOST: Excuse = { status: 70, faults: ANY_FAULT };
+/** A second step is incomplete if a returning master has since repaired an item of the first. */
+const REPAIRED: Excuse = { status: 75, condition: hasRerun };
 /** Each acquisition of a path's lock is a startup, at which an error is reported at once. */
 const UNUSABLE: Excuse = { status: 69, faults: ['errors'] };
 
@@ -76,7 +78,7 @@ const pipeline: Workload = {
   argv: (plan) => [
     ...[join(SOURCES, 'steps.sh'), `${rowsOf(plan)}`, itemsOf(plan).join(' '), ...masterOf(plan)],
   ],
-  excuses: [FULL_DISK],
+  excuses: [FULL_DISK, REPAIRED],
   check: (entries, plan, disk) => [
     ...findNeedlessKills(entries),
     ...findUnverified(disk, 'first', 'second'),
