@@ -28,6 +28,7 @@ import { restoreOnlyGlob } from './expanded-glob.ts';
 import { version } from './version.ts';
 import { streams, type Streams } from '../terminal/streams.ts';
 import { mapUncaughtErrors } from '../../host/process/stack-traces.ts';
+import { noteFailedRun } from '../../host/process/failed-runs.ts';
 import { requireLinux } from '../../host/process/platform.ts';
 import type { AgentMessage } from '../../coordinator/wire/messages.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
@@ -80,6 +81,7 @@ const startCommand = (
 };
 
 const NEEDS_LINUX = /^(run|master|explore|submit|agent|qualify|doctor)$/;
+const MAY_BE_STEP = /^(run|master|submit)$/;
 const RUNS_MASTERS = /^(run|master|explore|agent|qualify)$/;
 
 /** `executor` is an internal command for the Python package, so it is not in the command table. */
@@ -101,6 +103,15 @@ const reportFailedStart = async (cause: FlockstepError): Promise<void> => {
   await printJson(ended).catch(ignoreFailure);
 };
 
+const parseCommandLine = (words: readonly string[]): ReturnType<typeof parse> => {
+  try {
+    return parse(restoreOnlyGlob(words), exactEnvironment(), printWarning);
+  } catch (error) {
+    if (MAY_BE_STEP.test(findCommandName(words) ?? '')) noteFailedRun(null, error);
+    throw error;
+  }
+};
+
 const dispatchCommand = async (commands: Commands, words: readonly string[]): Promise<number> => {
   const { perform, withUserCommand, executor } = commands;
   try {
@@ -112,7 +123,7 @@ const dispatchCommand = async (commands: Commands, words: readonly string[]): Pr
     // `--placement` is an internal option, with which flockstep.mpi asks how many tasks the
     // launcher started.
     if (words.join() === '--placement') return await printPlacement();
-    const result = parse(restoreOnlyGlob(words), exactEnvironment(), printWarning);
+    const result = parseCommandLine(words);
     if (result.kind === 'version') {
       await printData(`flockstep ${version()}\n`);
       return 0;

@@ -6,6 +6,7 @@ import { coordinationPathOf } from '../../library/options/settings.ts';
 import { findUnusedOptions } from '../../library/options/unused.ts';
 import { workdirWarnings } from '../../library/options/workdir-warnings.ts';
 import { workingDirectory } from '../../host/process/raw-bytes.ts';
+import { noteExitStatus, noteFailedRun } from '../../host/process/failed-runs.ts';
 import { withStartMark } from '../../host/process/start-marks.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { realPathOf } from '../../host/fs/paths.ts';
@@ -24,24 +25,36 @@ const PID_1_WARNING =
   'accumulate; use `flockstep` rather than `node` as the entry point, ' +
   'or add an init (docker run --init)';
 
-/**
- * Decides whether `:::` supplies item values or is an argument of the user's command, as it may be
- * for GNU parallel. Then calls `start` with the resulting command line and any warnings about it.
- */
-export const withUserCommand = async (
-  typed: Parsed,
-  start: (parsed: Parsed, warnings: readonly string[]) => Promise<number>,
-): Promise<number> => {
+type Start = (parsed: Parsed, warnings: readonly string[]) => Promise<number>;
+
+const resolveAndStart = async (typed: Parsed, start: Start): Promise<number> => {
   const { parsed, warnings: valueGroupWarnings } = await resolveValueGroups(typed);
   if (process.pid === 1 && startsRun(parsed)) printWarning(PID_1_WARNING);
-  const warnings = [
+  return start(parsed, [
     ...valueGroupWarnings,
     ...findUnusedOptions(parsed),
     ...placeholderWarnings(parsed),
     ...workdirWarnings(parsed),
-  ];
-  if (!startsRun(parsed)) return start(parsed, warnings);
+  ]);
+};
+
+/**
+ * Decides whether `:::` supplies item values or is an argument of the user's command, as it may be
+ * for GNU parallel. Then calls `start` with the resulting command line and any warnings about it.
+ */
+export const withUserCommand = (typed: Parsed, start: Start): Promise<number> => {
+  if (!startsRun(typed)) return resolveAndStart(typed, start);
   // Leave a mark on this host that the job is starting, so that later pipeline steps can see it.
-  const dir = coordinationPathOf(parsed.values, workingDirectory());
-  return withStartMark(unlessFailing(() => realPathOf(dir)) ?? dir, () => start(parsed, warnings));
+  const dir = coordinationPathOf(typed.values, workingDirectory());
+  const job = unlessFailing(() => realPathOf(dir)) ?? dir;
+  return withStartMark(job, async () => {
+    try {
+      const status = await resolveAndStart(typed, start);
+      noteExitStatus(job, status);
+      return status;
+    } catch (error) {
+      noteFailedRun(job, error);
+      throw error;
+    }
+  });
 };

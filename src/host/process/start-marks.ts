@@ -36,6 +36,11 @@ const TOGETHER_MS = 3_000;
  */
 const LOADING_LIMITS = { usedMs: 2_000, asleepMs: 1_000, totalMs: 60_000 };
 const POLL_INTERVAL_MS = 25;
+/**
+ * Threads are examined one after another, so a busy process can appear asleep in a single poll. It
+ * must do so in this many consecutive ones.
+ */
+const ASLEEP_POLLS = 5;
 
 export interface MarkedRun extends ProcessState {
   /** The coordination directory of its job. */
@@ -94,6 +99,8 @@ export const withStartMark = async <T>(dir: string, run: () => Promise<T>): Prom
   }
 };
 
+export const hasStartMark = (): boolean => ownMarks.size > 0;
+
 /**
  * Records that the run in `dir` reads the `upstream` jobs. Has no effect outside `withStartMark`.
  */
@@ -105,7 +112,9 @@ export const markReading = (dir: string, upstream: readonly string[]): void => {
  * Selects the processes that this one may wait for without risking a deadlock: those that started
  * earlier and are not its ancestors.
  */
-const olderAmong = <T extends ProcessState>(processes: readonly T[]): T[] => {
+export const olderAmong = <T extends Pick<ProcessState, 'pid' | 'startTicks'>>(
+  processes: readonly T[],
+): T[] => {
   const ancestors = new Set([process.pid]);
   for (const pid of ancestors) ancestors.add(processState(pid)?.parent ?? 0);
   const ownTicks = processState(process.pid)?.startTicks ?? 0;
@@ -147,21 +156,29 @@ export const startedTogether = (): ProcessState[] => {
 const isAwake = (pid: number): boolean =>
   threadsOf(pid).some((thread) => /[RDTt]/.test(processState(Number(thread))?.letter ?? ''));
 
+/** The processes that have been found asleep, as `PID.START_TICKS`. Each is awaited only once. */
+const sleepers = new Set<string>();
+
 /**
  * Resolves once the process `other` or one of its descendants has a mark, or once it is evidently
  * not loading flockstep.
  */
 export const awaitMark = async (other: ProcessState): Promise<void> => {
+  const key = `${other.pid}.${other.startTicks}`;
+  if (sleepers.has(key)) return;
   // When the other process was last seen awake. The initial 0 is the start of our own process, from
   // which `performance.now()` counts.
   let awakeAtMs = 0;
+  let asleepPolls = 0;
   while (stateNow(other) !== null && performance.now() < LOADING_LIMITS.totalMs) {
     const tree = treeOf(other.pid);
     const usedTicks = tree.reduce((sum, pid) => sum + (processState(pid)?.usedTicks ?? 0), 0);
     if (usedTicks * PROC_TICK_MS > LOADING_LIMITS.usedMs) return;
     if (listMarkedRuns().some(({ pid }) => tree.includes(pid))) return;
-    if (tree.some(isAwake)) awakeAtMs = performance.now();
-    else if (performance.now() - awakeAtMs > LOADING_LIMITS.asleepMs) return;
+    asleepPolls = tree.some(isAwake) ? 0 : asleepPolls + 1;
+    if (asleepPolls === 0) awakeAtMs = performance.now();
+    if (asleepPolls >= ASLEEP_POLLS && performance.now() - awakeAtMs > LOADING_LIMITS.asleepMs)
+      return void sleepers.add(key);
     await sleep(POLL_INTERVAL_MS);
   }
 };

@@ -17,6 +17,7 @@ import {
   startedTogether,
   type MarkedRun,
 } from '../../host/process/start-marks.ts';
+import { refuseAfterFailedRun } from '../../host/process/failed-runs.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { realPathOf } from '../../host/fs/paths.ts';
 import { COORDINATION_DIRECTORY } from '../../host/fs/job-links.ts';
@@ -47,7 +48,8 @@ const awaitStart = async (run: MarkedRun): Promise<void> => {
 
 /**
  * Waits for runs on this host that started before this process and belong to `jobs` or their
- * upstream jobs. The wait ends when each run has exited or its job appears as active.
+ * upstream jobs. The wait ends when each run has exited or its job appears as active. Throws if
+ * one of them has been refused.
  */
 export const awaitStartingRuns = async (
   jobs: readonly string[],
@@ -72,4 +74,5 @@ export const awaitStartingRuns = async (
       awaitStart(run),
       `waiting for process ${run.pid} to start its run in ${run.dir}`,
     );
+  refuseAfterFailedRun(upstream);
 };

@@ -32,6 +32,21 @@ test('a step waits for a slow-starting upstream run whose output directory is se
   assert.equal(readFileSync(join(cwd, 'printed'), 'utf8'), 'new\n');
 });
 
+for (const mistake of ['--table missing.csv', '--name same'])
+  test(`a step fails if a run that was started with it is refused for ${mistake}, but not later`, async (t) => {
+    const cwd = temporaryDirectory(t);
+    await command('run --output a -- echo ::: old'.split(' '), { cwd });
+    const before = SCRIPT.replace('-- echo ::: new', `${mistake} -- echo ::: new newer`);
+    await flockstep(t, [], { cwd, before }).ended;
+    assert.equal(readFileSync(join(cwd, 'printed'), 'utf8'), '');
+    assert.match(
+      readFileSync(join(cwd, 'said'), 'utf8'),
+      /earlier step .*has just failed.*E_USAGE/,
+    );
+    const alone = await flockstep(t, 'run --from a --output b -- true'.split(' '), { cwd }).ended;
+    assert.equal(alone.status, 0, alone.stderr);
+  });
+
 test(
   "gc --files refuses to delete files that a running step reads, and run and gc on unrelated jobs never access that step's directory",
   { skip: missingPrograms({ strace: 'strace' }) },
