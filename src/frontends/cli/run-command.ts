@@ -107,7 +107,8 @@ const parseCommandLine = (words: readonly string[]): ReturnType<typeof parse> =>
   try {
     return parse(restoreOnlyGlob(words), exactEnvironment(), printWarning);
   } catch (error) {
-    if (MAY_BE_STEP.test(findCommandName(words) ?? '')) noteFailedRun(null, error);
+    if (MAY_BE_STEP.test(findCommandName(words) ?? '') && !words.includes('--dry-run'))
+      noteFailedRun(null, error);
     throw error;
   }
 };

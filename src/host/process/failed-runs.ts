@@ -3,14 +3,12 @@
  * run leaves no trace in its job, so they would otherwise succeed with the results of an older run.
  */
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
-import { processState } from './process-table.ts';
-import { workingDirectory } from './raw-bytes.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { SessionNotes } from './session-notes.ts';
-import { hasStartMark, olderAmong } from './start-marks.ts';
+import { hasStartMark } from './start-marks.ts';
 
 interface FailureNote {
   readonly pid: number;
-  readonly startTicks: number;
   readonly status: number;
   readonly atMs: number;
 }
@@ -22,14 +20,13 @@ const RECORDED_STATUSES: ReadonlySet<number> = new Set([0, 1, 75]);
 const notes = new SessionNotes<FailureNote>('failures-1', '');
 
 /** A command line that cannot be parsed may be meant for any job in its working directory. */
-const keyOf = (dir: string | null): string => dir ?? `unknown in ${workingDirectory()}`;
+const keyOf = (dir: string | null): string =>
+  dir ?? `unknown in ${unlessFailing(() => process.cwd()) ?? ''}`;
 
 /** `dir` is the real path of the job's coordination directory, or null if that is unknown. */
 export const noteExitStatus = (dir: string | null, status: number): void => {
-  if (RECORDED_STATUSES.has(status)) return;
-  const { pid } = process;
-  const startTicks = processState(pid)?.startTicks ?? 0;
-  notes.leave(keyOf(dir), { pid, startTicks, status, atMs: Date.now() });
+  if (!RECORDED_STATUSES.has(status))
+    notes.leave(keyOf(dir), { pid: process.pid, status, atMs: Date.now() });
 };
 
 export const noteFailedRun = (dir: string | null, error: unknown): void => {
@@ -37,17 +34,17 @@ export const noteFailedRun = (dir: string | null, error: unknown): void => {
 };
 
 /**
- * Throws if an older run of one of the jobs has failed since this process started. A program that
- * uses the library is exempt, because it may live through many runs.
+ * Returns an error if another process has failed to run the job in `dir` since this one started. A
+ * program that uses the library is exempt, because it may live through many runs.
  */
-export const refuseAfterFailedRun = (jobs: Iterable<string>): void => {
-  if (!hasStartMark()) return;
-  for (const dir of [...jobs, null]) {
-    const note = notes.peek(keyOf(dir));
-    if (note === null || note.atMs < performance.timeOrigin || olderAmong([note]).length === 0)
-      continue;
-    const run = dir === null ? 'a run that may be an earlier step' : `the earlier step in ${dir}`;
+export const findFailedRun = (dir: string): FlockstepError | null => {
+  if (!hasStartMark()) return null;
+  for (const job of [dir, null]) {
+    const note = notes.peek(keyOf(job));
+    if (note === null || note.pid === process.pid || note.atMs < performance.timeOrigin) continue;
+    const run = job === null ? 'a run that may be an earlier step' : `the earlier step in ${job}`;
     const code = note.status === USAGE_STATUS ? 'E_USAGE' : 'E_EARLIER_UNFINISHED';
-    throw new FlockstepError(code, `${run} has just failed, so this step has not started`);
+    return new FlockstepError(code, `${run} has just failed, so this step has not started`);
   }
+  return null;
 };

@@ -112,9 +112,7 @@ export const markReading = (dir: string, upstream: readonly string[]): void => {
  * Selects the processes that this one may wait for without risking a deadlock: those that started
  * earlier and are not its ancestors.
  */
-export const olderAmong = <T extends Pick<ProcessState, 'pid' | 'startTicks'>>(
-  processes: readonly T[],
-): T[] => {
+const olderAmong = <T extends ProcessState>(processes: readonly T[]): T[] => {
   const ancestors = new Set([process.pid]);
   for (const pid of ancestors) ancestors.add(processState(pid)?.parent ?? 0);
   const ownTicks = processState(process.pid)?.startTicks ?? 0;

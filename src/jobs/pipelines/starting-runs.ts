@@ -17,7 +17,7 @@ import {
   startedTogether,
   type MarkedRun,
 } from '../../host/process/start-marks.ts';
-import { refuseAfterFailedRun } from '../../host/process/failed-runs.ts';
+import { findFailedRun } from '../../host/process/failed-runs.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { realPathOf } from '../../host/fs/paths.ts';
 import { COORDINATION_DIRECTORY } from '../../host/fs/job-links.ts';
@@ -44,6 +44,19 @@ const isStarting = async ({ pid, dir }: MarkedRun): Promise<boolean> => {
 
 const awaitStart = async (run: MarkedRun): Promise<void> => {
   while (await isStarting(run)) await sleep(POLL_INTERVAL_MS);
+};
+
+/** A job is checked only once, because it is no longer active after the step has waited for it. */
+const checkedJobs = new Set<string>();
+
+const refuseAfterFailedRuns = async (jobs: readonly string[]): Promise<void> => {
+  for (const dir of jobs.filter((each) => !checkedJobs.has(each))) {
+    checkedJobs.add(dir);
+    const error = findFailedRun(dir);
+    // If the job is active, only one of its masters, or a second run, has failed.
+    if (error !== null && !isJobActive(await readActivity(openCoordinationForReading(dir))))
+      throw error;
+  }
 };
 
 /**
@@ -74,5 +87,5 @@ export const awaitStartingRuns = async (
       awaitStart(run),
       `waiting for process ${run.pid} to start its run in ${run.dir}`,
     );
-  refuseAfterFailedRun(upstream);
+  await refuseAfterFailedRuns([...upstream].filter(isCoordination));
 };

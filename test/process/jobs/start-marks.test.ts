@@ -47,6 +47,20 @@ for (const mistake of ['--table missing.csv', '--name same'])
     assert.equal(alone.status, 0, alone.stderr);
   });
 
+test('a step goes on if only a second run of its running upstream job is refused', async (t) => {
+  const shell = new Shell(t);
+  const script = 'echo >began; until [ -e go ]; do sleep 0.1; done; echo {}';
+  const first = shell.start('run --output a', script, ':::', 'only');
+  await shell.untilLines('began', 1);
+  const before = SCRIPT.replace('-- echo ::: new', '--table missing.csv -- echo').replace(
+    'wait\n',
+    'wait $earlier; until grep -qs "waiting for results\\|ended" said; do sleep 0.1; done; : >go; wait\n',
+  );
+  await flockstep(t, [], { cwd: shell.path, before }).ended;
+  assert.deepEqual(shell.lines('printed'), ['only']);
+  await first.ended;
+});
+
 test(
   "gc --files refuses to delete files that a running step reads, and run and gc on unrelated jobs never access that step's directory",
   { skip: missingPrograms({ strace: 'strace' }) },
