@@ -115,6 +115,34 @@ test('P-198: a dropped master finishes the job alone if the others were killed i
     assert.deepEqual(selections, ['1', '1.listed']);
   }));
 
+test('P-198: a dropped master lists the inputs itself if its successor died while listing them', () =>
+  inWorld(async (world) => {
+    for (let item = 0; item < 200; item += 1)
+      world.files.put(`input/${item}`, Buffer.from(`${item}`));
+    let starts = 0;
+    const start = (client: number): Started =>
+      startMaster(world, {
+        client,
+        workers: 1,
+        command: () => ({ stdout: `${(starts += 1)}`, durationMs: 1_000 }),
+        options: { ...JOINING, feedback: false, timeoutMs: 0 },
+        around: (ports) => ({ ...ports, nextIncarnation: () => ports.random.hex(16) }),
+      });
+    const selections = (): string[] => {
+      const [epoch] = world.files.pristineNames('shared/epochs') ?? [];
+      return world.files.pristineNames(`shared/epochs/${epoch}/selections`) ?? [];
+    };
+    const sleeper = start(0);
+    await world.until(() => starts > 2 && selections().length === 2, 20_000, 'work');
+    sleeper.master.pause(2 * AWAY_MS);
+    const successor = start(1);
+    await world.until(() => selections().length > 2, AWAY_MS, 'a new selection');
+    successor.master.kill();
+    assert.deepEqual(selections(), ['1', '1.listed', '2']);
+    const { exitCode, summary } = outcomeOf(await sleeper.exit);
+    assert.deepEqual([exitCode, summary?.done], [0, 200]);
+  }));
+
 test('P-198: a dropped master cannot rejoin if locking on its mount has broken in the meantime', () =>
   inWorld(async (world) => {
     const { sleeper, other } = await atWork(world, { items: 16 });

@@ -36,7 +36,7 @@ export interface MemberEntry extends EntryContext<MemberContext['options'], Memb
   readonly resumedCount?: () => number;
   /** Called last. Ends any work that the master has kept in order to resume it after rejoining. */
   readonly discardWork?: () => Promise<void>;
-  /** Whether the last run of this job ended before it had listed all its inputs. */
+  /** Whether the last run of this job has left inputs unlisted that this master cannot list. */
   readonly lacksInputs?: (epoch: string) => Promise<boolean>;
 }
 

@@ -11,7 +11,7 @@ import type { MasterOptions } from './options.ts';
 import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
 import { runIncarnations } from '../../coordinator/lifecycle/rejoin.ts';
-import { lastSelection } from '../ledger/selection/selections.ts';
+import { inputOptionsOf, lastSelection } from '../ledger/selection/selections.ts';
 import type { CommandCode } from './job-work.ts';
 import { JobRunner } from './job-runner.ts';
 import { CarriedWork } from './carried-work.ts';
@@ -40,6 +40,22 @@ const withoutReruns = ({ rerun: _, ...options }: MasterOptions): MasterOptions =
   ...options,
   retryFailed: false,
 });
+
+/**
+ * Whether the last run ended before it had listed all its inputs, and this master cannot make up for
+ * that. It cannot read a pipe again, and one of a fixed number of masters may have only some inputs.
+ */
+const lacksInputs = async (
+  { join }: MasterOptions,
+  ports: MasterPorts,
+  epoch: string,
+): Promise<boolean> => {
+  const { selection, isIncomplete } = await lastSelection(ports.directory, epoch);
+  if (!isIncomplete || join === undefined) return isIncomplete;
+  const corpus = ports.corpus(epoch);
+  if (corpus.namesInputs?.() === false || (corpus.sources?.() ?? null) === null) return true;
+  return (await inputOptionsOf(ports.directory, epoch))(selection) !== corpus.inputOptions?.();
+};
 
 /** Runs a master from start to end. Never rejects. */
 export const runPlainMaster = (
@@ -79,7 +95,7 @@ export const runPlainMaster = (
       hasReopenedJob ||= lateWrites.isPending;
       return lateWrites.isPending;
     },
-    lacksInputs: async (epoch) => (await lastSelection(ports.directory, epoch)).isIncomplete,
+    lacksInputs: (epoch) => lacksInputs(options, ports, epoch),
     configuration: configurationDigest(options),
     clusterKey: keyFingerprint(ports.calls.clusterKey),
   }).finally(() => {
