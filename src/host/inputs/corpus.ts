@@ -207,6 +207,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
 
   enterJob(job: EnteredJob): void {
     this.selection = job.selection;
+    this.values?.enterSelection(job.selection);
     this.enterStep(job);
     const entered = this.step?.job ?? job;
     this.inputs.roots.job = this.product?.enter(entered) ?? entered;

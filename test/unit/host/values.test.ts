@@ -305,3 +305,17 @@ test('only the root master reads input values', async () => {
   );
   for await (const entry of values.scan({ rank: 1, size: 2 })) assert.fail(entry.kind);
 });
+
+test('P-198: values that a lone master has freed are read again for another selection', async () => {
+  const values = new Values(
+    { kind: 'combinations', sources: parseValueSources([':::', 'a', 'b']), endsWithNul: false },
+    { command: [], remark: () => undefined },
+  );
+  for (const selection of [1, 2]) {
+    values.enterSelection(selection);
+    const names: (string | null)[] = [];
+    for await (const entry of values.scan({ rank: 0, size: 1 }))
+      if (entry.kind === 'input') names.push(entry.input.name);
+    assert.deepEqual(names, ['a', 'b']);
+  }
+});

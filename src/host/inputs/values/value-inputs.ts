@@ -146,6 +146,8 @@ export class Values {
   /** The name that `--name` gives to each entry. Empty without that option. */
   private givenNames: readonly (string | null)[] = [];
   private cachedRows: readonly FoundInput[] | null = null;
+  private selection: number | undefined;
+  private isFreed = false;
   private hasPrintedNotices = false;
   private hasPrintedDescription = false;
   /** The numbers of the invalid lines that have already been reported. */
@@ -160,6 +162,19 @@ export class Values {
   /** Whether each combination of values is combined with each file of `--input`. */
   get multipliesFiles(): boolean {
     return this.spec.kind === 'combinations' && this.spec.multiplies === 'files';
+  }
+
+  /**
+   * A master that was dropped may rejoin under another master's selection, which does not have the
+   * items yet. Values that were freed must then be read again.
+   */
+  enterSelection(selection: number | undefined): void {
+    if (this.isFreed && selection !== this.selection && this.sources() !== null) {
+      this.loaded = null;
+      this.cachedDigest = null;
+      this.isFreed = false;
+    }
+    this.selection = selection;
   }
 
   /** Returns a new expander for the `--name` template, or null without that option. */
@@ -259,12 +274,12 @@ export class Values {
         },
       };
     }
-    // If this is the only master, it has now added all items and will never rescan, so free the
-    // memory.
+    // If this is the only master, it has now added all items to this selection, so free the memory.
     if (share.size !== 1 || this.multipliesFiles) return;
     this.loaded = Promise.resolve(NO_LOADED_VALUES);
     this.cachedDigest = null;
     this.givenNames = [];
+    this.isFreed = true;
   }
 
   /**
