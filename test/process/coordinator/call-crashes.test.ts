@@ -19,7 +19,7 @@ import { add, headerSays, Peer } from '../../calls/kit.ts';
 import { ProcessWorld } from '../../calls/process-world.ts';
 import { shimForSuite, shimMissing } from '../../fault/shim.ts';
 import { CallJob, type JobWish, type Role } from '../../support/call-job.ts';
-import { isLong, seeds } from '../../support/long.ts';
+import { assertReached, isLong, seeds } from '../../support/long.ts';
 
 const AT_ONCE = 3;
 /** The timeout of one test with FLOCKSTEP_TEST_LONG=1. */
@@ -256,7 +256,7 @@ describe('crashes during RPC calls', { skip: shimMissing, concurrency: AT_ONCE }
         };
         try {
           const { deaths } = await CallJob.run(shim, { rules });
-          assert(deaths.length >= 2);
+          assertReached(deaths.length >= 2, 'two processes were killed');
         } catch (error) {
           throw new Error(`seed ${seed}: ${(error as Error).message}`, { cause: error });
         }
