@@ -80,11 +80,11 @@ const replaceByCopy = async (
   const copy = bytesOfText(copyName);
   try {
     await copyPrivately(bytesOfText(file), copy, status);
-    const hasAcl = await copyPermissions(file, copyName, status);
+    const isAclCopied = await copyPermissions(file, copyName, status);
     if (!(await isWanted())) return 'unwanted';
     if (!(await isInPlace())) return 'unneeded';
     await renameWithRetry(copy, bytesOfText(file));
-    return hasAcl ? 'done' : 'done-without-acl';
+    return isAclCopied ? 'done' : 'done-without-acl';
   } finally {
     await unlinkQuietly(copy);
   }

@@ -147,6 +147,7 @@ export class Values {
   private givenNames: readonly (string | null)[] = [];
   private cachedRows: readonly FoundInput[] | null = null;
   private selection: number | undefined;
+  /** True while `loaded` is empty because a scan has freed it. */
   private isFreed = false;
   private hasPrintedNotices = false;
   private hasPrintedDescription = false;
