@@ -30,12 +30,12 @@ import {
 import type { LocalContext, Probe } from './local.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { withFileSync } from '../fs/descriptors.ts';
-import { decodeProofFailure } from '../../base/records/proof-failure.ts';
+import { kindOfLockCall, type FailureKind } from '../../base/errors/failure-kinds.ts';
 import { DIAGNOSIS_OF_FAILURE } from '../../base/mounts/mount-diagnoses.ts';
 
-/** Chooses the diagnosis for the error message of a failed lock call. */
-export const lockFailureCode = (text: string): DiagnosisCode =>
-  DIAGNOSIS_OF_FAILURE[decodeProofFailure(text).kind] ?? 'lock-failed';
+/** Chooses the diagnosis for a failed lock call. */
+export const lockFailureCode = (kind: FailureKind): DiagnosisCode =>
+  DIAGNOSIS_OF_FAILURE[kind] ?? 'lock-failed';
 
 /**
  * Creates a helper process that locks files under `root`. Its own timeout is doubled, so that the
@@ -68,7 +68,7 @@ export const withFlockHeld = <T>(path: string, act: () => Promise<T>): Promise<T
     if (outcome.kind === 'contended')
       throw new ProbeFailure('lock-refused-free', path, 'could not lock an unlocked file');
     if (outcome.kind === 'failed')
-      throw new ProbeFailure(lockFailureCode(outcome.text), outcome.text, outcome.errno);
+      throw new ProbeFailure(lockFailureCode(kindOfLockCall(outcome)), outcome.text, outcome.errno);
     return act();
   });
 
@@ -83,7 +83,7 @@ const expectAnswer = (
 ): void => {
   if (answer === wanted) return;
   const text = answerText(answer);
-  if (typeof answer !== 'string') throw new ProbeFailure(lockFailureCode(text), text);
+  if (typeof answer !== 'string') throw new ProbeFailure(lockFailureCode(answer.kind), text);
   throw new ProbeFailure(
     mismatchCode,
     `another process tried the lock: expected '${wanted}', got '${text}'`,
@@ -163,7 +163,11 @@ const probeDescriptors = async (context: LocalContext): Promise<ProbeMeasurement
   if (readWrite.first === 'contended') throw new ProbeFailure('lock-refused-free', figure);
   const detail = `read-write descriptor: ${readWrite.first}`;
   if (readWrite.first !== 'acquired')
-    throw new ProbeFailure(lockFailureCode(detail), detail, figure);
+    throw new ProbeFailure(
+      lockFailureCode(kindOfLockCall({ errno: readWrite.first })),
+      detail,
+      figure,
+    );
   if (!readWrite.isStillHeld) throw new ProbeFailure('lock-not-kept', figure);
   return {
     figure,

@@ -85,7 +85,7 @@ const checkLockAcrossMounts = async (
     throw new ProbeFailure('peer-lock-not-exclusive', detail, `${label}: not exclusive`);
   }
   if (answerWhileHeld !== 'contended')
-    throw new ProbeFailure(lockFailureCode(answerWhileHeld.failed), answerWhileHeld.failed);
+    throw new ProbeFailure(lockFailureCode(answerWhileHeld.kind), answerWhileHeld.failed);
   const startedMs = performance.now();
   const answerAfterRelease = await askUntilFree(witness, timeoutMs);
   if (answerAfterRelease === 'acquired') return formatMilliseconds(performance.now() - startedMs);
