@@ -28,7 +28,7 @@ import { restoreOnlyGlob } from './expanded-glob.ts';
 import { version } from './version.ts';
 import { streams, type Streams } from '../terminal/streams.ts';
 import { mapUncaughtErrors } from '../../host/process/stack-traces.ts';
-import { noteFailedRun } from '../../host/process/failed-runs.ts';
+import { canRunStep, noteFailedRun } from '../../host/process/failed-runs.ts';
 import { requireLinux } from '../../host/process/platform.ts';
 import type { AgentMessage } from '../../coordinator/wire/messages.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
@@ -81,7 +81,6 @@ const startCommand = (
 };
 
 const NEEDS_LINUX = /^(run|master|explore|submit|agent|qualify|doctor)$/;
-const MAY_BE_STEP = /^(run|master|submit)$/;
 const RUNS_MASTERS = /^(run|master|explore|agent|qualify)$/;
 
 /** `executor` is an internal command for the Python package, so it is not in the command table. */
@@ -107,7 +106,7 @@ const parseCommandLine = (words: readonly string[]): ReturnType<typeof parse> =>
   try {
     return parse(restoreOnlyGlob(words), exactEnvironment(), printWarning);
   } catch (error) {
-    if (MAY_BE_STEP.test(findCommandName(words) ?? '') && !words.includes('--dry-run'))
+    if (canRunStep(findCommandName(words) ?? '') && !words.includes('--dry-run'))
       noteFailedRun(null, error);
     throw error;
   }

@@ -6,14 +6,14 @@ import { coordinationPathOf } from '../../library/options/settings.ts';
 import { findUnusedOptions } from '../../library/options/unused.ts';
 import { workdirWarnings } from '../../library/options/workdir-warnings.ts';
 import { workingDirectory } from '../../host/process/raw-bytes.ts';
-import { noteExitStatus, noteFailedRun } from '../../host/process/failed-runs.ts';
+import { canRunStep, noteExitStatus, noteFailedRun } from '../../host/process/failed-runs.ts';
 import { withStartMark } from '../../host/process/start-marks.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { realPathOf } from '../../host/fs/paths.ts';
 import { printWarning } from '../terminal/output.ts';
 
 const startsRun = ({ command, values }: Parsed): boolean =>
-  ['run', 'master', 'submit'].includes(command.name) && values['dry-run'] !== true;
+  canRunStep(command.name) && values['dry-run'] !== true;
 
 /**
  * The warning for when Node is PID 1 in a container, where it cannot reap orphaned processes. This

@@ -19,6 +19,10 @@ const RECORDED_STATUSES: ReadonlySet<number> = new Set([0, 1, 75]);
 
 const notes = new SessionNotes<FailureNote>('failures-1', '');
 
+/** Whether this subcommand can run a step of a pipeline. */
+export const canRunStep = (command: string): boolean =>
+  ['run', 'master', 'submit'].includes(command);
+
 /** A command line that cannot be parsed may be meant for any job in its working directory. */
 const keyOf = (dir: string | null): string =>
   dir ?? `unknown in ${unlessFailing(() => process.cwd()) ?? ''}`;

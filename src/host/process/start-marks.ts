@@ -122,7 +122,21 @@ const olderAmong = <T extends ProcessState>(processes: readonly T[]): T[] => {
   );
 };
 
-export const olderRuns = (): MarkedRun[] => olderAmong(listMarkedRuns());
+const olderRuns = (): MarkedRun[] => olderAmong(listMarkedRuns());
+
+/**
+ * The older runs, and those below the processes `wrappers`. A wrapper such as `timeout` may start
+ * its run after the script has started this one.
+ */
+export const earlierRuns = (wrappers: readonly ProcessState[]): MarkedRun[] => {
+  const runs = listMarkedRuns();
+  const wrapped = new Set(treeOf(...wrappers.map(({ pid }) => pid)));
+  const older = new Set(olderAmong(runs));
+  return runs.filter((run) => older.has(run) || wrapped.has(run.pid));
+};
+
+export const isStillMarked = ({ pid, dir }: MarkedRun): boolean =>
+  listMarkedRuns().some((run) => run.pid === pid && run.dir === dir);
 
 /** The older runs that read the job in `dir`. */
 export const olderReaders = (dir: string): MarkedRun[] =>

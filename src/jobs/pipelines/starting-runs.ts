@@ -13,7 +13,8 @@ import { isJobActive, readActivity } from './activity.ts';
 import { ancestorsOf } from './step.ts';
 import {
   awaitMark,
-  olderRuns,
+  earlierRuns,
+  isStillMarked,
   startedTogether,
   type MarkedRun,
 } from '../../host/process/start-marks.ts';
@@ -34,8 +35,9 @@ const coordinationOf = (output: string): string =>
   unlessFailing(() => realpathSync(locateJob(output).dir)) ??
   realPathOf(resolve(output, COORDINATION_DIRECTORY));
 
-const isStarting = async ({ pid, dir }: MarkedRun): Promise<boolean> => {
-  if (!olderRuns().some((run) => run.pid === pid && run.dir === dir)) return false;
+const isStarting = async (run: MarkedRun): Promise<boolean> => {
+  if (!isStillMarked(run)) return false;
+  const { pid, dir } = run;
   if (!isCoordination(dir)) return true;
   const activity = await readActivity(openCoordinationForReading(dir));
   const isMember = activity.job?.view.members.some((member) => member.pid === pid) === true;
@@ -73,7 +75,8 @@ export const awaitStartingRuns = async (
     return wait.finally(() => clearTimeout(timer));
   };
   // A process that started at about the same time as this one may not have left its marker yet.
-  for (const other of startedTogether())
+  const others = startedTogether();
+  for (const other of others)
     await announcing(
       awaitMark(other),
       `waiting for process ${other.pid} to finish starting (up to a minute), in case it is a ` +
@@ -82,7 +85,7 @@ export const awaitStartingRuns = async (
   const upstream = new Set(jobs.map(coordinationOf));
   for (const dir of [...upstream].filter(isCoordination))
     for (const { path } of await ancestorsOf(openCoordinationForReading(dir))) upstream.add(path);
-  for (const run of olderRuns().filter(({ dir }) => upstream.has(dir)))
+  for (const run of earlierRuns(others).filter(({ dir }) => upstream.has(dir)))
     await announcing(
       awaitStart(run),
       `waiting for process ${run.pid} to start its run in ${run.dir}`,

@@ -32,6 +32,14 @@ test('a step waits for a slow-starting upstream run whose output directory is se
   assert.equal(readFileSync(join(cwd, 'printed'), 'utf8'), 'new\n');
 });
 
+test('a step waits for an upstream run whose wrapper starts it after the step', async (t) => {
+  const cwd = temporaryDirectory(t);
+  await command('run --output a -- echo ::: old'.split(' '), { cwd });
+  const before = SCRIPT.replace('exec "$@"', '"$@"; exit');
+  await flockstep(t, [], { cwd, before }).ended;
+  assert.equal(readFileSync(join(cwd, 'printed'), 'utf8'), 'new\n');
+});
+
 for (const mistake of ['--table missing.csv', '--name same'])
   test(`a step fails if a run that was started with it is refused for ${mistake}, but not later`, async (t) => {
     const cwd = temporaryDirectory(t);
