@@ -541,6 +541,11 @@ export interface InputPort {
    * False if this master has no input option and continues the job's last selection. Default: true.
    */
   namesInputs?(): boolean;
+  /**
+   * True if a scan would miss inputs because they come from a pipe: either this master has consumed
+   * it, or the listing was begun by another master (`isInherited`). Default: false.
+   */
+  lacksPipedInputs?(isInherited: boolean): boolean;
   /** A digest that is equal for runs with the same input options, wherever they are mounted. */
   inputOptions?(): string | undefined;
   /** Called before the first `scan` and `open`. */

@@ -144,6 +144,8 @@ export class RealCorpus extends ResultStore implements CorpusPort {
    * Adds upstream results (`--from`) and shared inputs (`--with`) to the items, if there are any.
    */
   private step: EnteredStep | undefined;
+  /** Decided once, because a source that cannot be examined during an outage counts as a pipe. */
+  private hasPipe: boolean | undefined;
 
   constructor(options: CorpusOptions) {
     super(new RealOutputFiles(options.output), {
@@ -197,6 +199,11 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     return this.values !== null || !this.inputs.isEmpty || this.isStep();
   }
 
+  lacksPipedInputs(isInherited: boolean): boolean {
+    const { skipsPipes = false, watch = false } = this.settings;
+    return (isInherited || skipsPipes) && !watch && (this.hasPipe ??= this.sources() === null);
+  }
+
   isStep(): boolean {
     return this.settings.step?.hasResults === true;
   }
@@ -246,8 +253,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
 
   /** True if the inputs come from a pipe that this master consumed before it was restarted. */
   private get hasConsumedPipe(): boolean {
-    const { skipsPipes = false, watch = false } = this.settings;
-    return skipsPipes && !watch && this.sources() === null;
+    return this.lacksPipedInputs(false);
   }
 
   private scanFilesAndValues(given: ScanShare): AsyncIterable<ScanEntry> {

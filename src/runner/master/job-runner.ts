@@ -46,6 +46,14 @@ const UNLIMITED_PERMIT_MS = 20 * 24 * 3_600_000;
 
 type ExitStatus = Pick<MasterOutcome, 'exitCode' | 'error'>;
 
+const interrupted = (message: string): ExitStatus => ({
+  exitCode: ERRORS.E_INTERRUPTED.exitCode,
+  error: { code: 'E_INTERRUPTED', message },
+});
+
+const LOST_LISTING_TEXT =
+  'stopped because the master that was listing the inputs has gone, and no other can list them';
+
 export class JobRunner implements MemberWork {
   private membership: Membership;
   private readonly lifecycle: MasterLifecycle;
@@ -118,6 +126,7 @@ export class JobRunner implements MemberWork {
       membership,
     );
     await steering.open();
+    if (membership.rank === 0) await job.stopIfListingIsLost(membership);
   }
 
   ready(): Promise<void> {
@@ -222,6 +231,7 @@ export class JobRunner implements MemberWork {
       return { exitCode: failed > 0 || hasRefused ? 1 : 0, error: null };
     const error = this.job.opened?.work.failures.reached ?? this.job.opened?.explorer?.end;
     if (error) return failedMasterOutcome(error, control);
+    if (this.job.hasLostListing) return interrupted(LOST_LISTING_TEXT);
     const unfinished = items - done - failed;
     const itemsText = `${this.isIncomplete ? 'at least ' : ''}${plural(unfinished, 'item')}`;
     const remainderText =
@@ -239,7 +249,7 @@ export class JobRunner implements MemberWork {
       kind === 'left'
         ? `this master left ${cause}${remainderSuffix}${othersSuffix}`
         : `stopped ${cause} ${remainderText}`;
-    return { exitCode: ERRORS.E_INTERRUPTED.exitCode, error: { code: 'E_INTERRUPTED', message } };
+    return interrupted(message);
   }
 
   /**

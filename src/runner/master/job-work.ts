@@ -31,7 +31,7 @@ import { selectReused } from '../steering/add.ts';
 import { readAdditionsOfRun } from '../steering/additions.ts';
 import { readHeldCancels } from '../steering/held-cancels.ts';
 import { endRerun } from '../ledger/selection/abandoned-rerun.ts';
-import { markListed, markRefused } from '../ledger/selection/selections.ts';
+import { lastSelection, markListed, markRefused } from '../ledger/selection/selections.ts';
 import { createInputSubmitter } from '../scheduler/submitted-inputs.ts';
 import { MapCalls } from '../scheduler/map-calls.ts';
 import { contentTimeoutMs } from '../scheduler/pending-contents.ts';
@@ -130,6 +130,10 @@ export class JobWork {
   private hasInputOptions = false;
   /** True once this master, as root, knows that all inputs are listed [P-163]. */
   private isListed = false;
+  /** The selection that this master started as the first root of its run, if any. */
+  private ownSelection: number | null = null;
+  /** True if this master, as root, cannot finish listing the inputs [P-163]. */
+  hasLostListing = false;
   private hasSelectedAdditions = false;
   private isRepairing = false;
   private readonly commands: CommandCode | undefined;
@@ -602,12 +606,29 @@ export class JobWork {
    * counts.
    */
   get isListing(): boolean {
-    return this.hasInputOptions && !this.isListed;
+    return this.hasLostListing || (this.hasInputOptions && !this.isListed);
+  }
+
+  /**
+   * Root only, on entering a view: stops the run if its inputs are not all listed, and this master
+   * cannot list them. The job would otherwise end successfully with only some of its items.
+   */
+  async stopIfListingIsLost({ options, ports, view }: Membership): Promise<void> {
+    const { corpus, run } = this.parts;
+    // Launchers give their standard input only to the master that starts as root.
+    if (this.firstMembership.rank === 0 && run.selection === view.view)
+      this.ownSelection = run.selection;
+    const lacksInputs = this.hasInputOptions
+      ? corpus.lacksPipedInputs?.(run.selection !== this.ownSelection)
+      : options.continuesSelection;
+    if (lacksInputs !== true) return;
+    this.hasLostListing = (await lastSelection(ports.directory, view.epoch)).isIncomplete;
+    if (this.hasLostListing) this.hooks.stop();
   }
 
   /** Root only, on each main loop iteration: detects when all masters' inputs are in the ledger. */
   checkListing(): void {
-    if (this.isListed) return;
+    if (this.isListed || this.hasLostListing) return;
     const { ledger, work } = this.parts;
     const areAllImported =
       this.hasImported && !work.imports.mayAddInputs && ledger.owners.viewReport?.imported === true;
