@@ -174,6 +174,7 @@ const REGRESSIONS: readonly Entry[] = [
   ['process/runner/changed-files', '@gate'],
   ['process/runner/delay', '@gate'],
   ['process/runner/explore-command', '@gate'],
+  ['process/runner/lost-pipe'],
   ['process/runner/passed-groups'],
   ['process/runner/selection', '@gate'],
   ['process/runner/steering', '@gate'],

@@ -30,6 +30,13 @@ export interface Mutant {
 
 export const MUTANTS: readonly Mutant[] = [
   {
+    name: 'a-lost-listing-ends-the-job',
+    file: 'runner/master/job-runner.ts',
+    text: 'await job.stopIfListingIsLost(membership)',
+    replacement: 'await Promise.resolve()',
+    tests: ['model/lost-listing'],
+  },
+  {
     name: 'any-free-lock-confirms-a-release',
     file: 'host/lock/rules/protocol.ts',
     text: 'listed.releaser === held.holder.nonce',
