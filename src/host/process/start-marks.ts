@@ -135,8 +135,14 @@ export const earlierRuns = (wrappers: readonly ProcessState[]): MarkedRun[] => {
   return runs.filter((run) => older.has(run) || wrapped.has(run.pid));
 };
 
-export const isStillMarked = ({ pid, dir }: MarkedRun): boolean =>
-  listMarkedRuns().some((run) => run.pid === pid && run.dir === dir);
+/**
+ * Whether one of `earlierRuns` is still worth waiting for. The wait for a younger one is limited,
+ * because it may be waiting for this run if their steps form a cycle by mistake.
+ */
+export const mayAwait = ({ pid, dir }: MarkedRun): boolean =>
+  (performance.now() < LOADING_LIMITS.totalMs ? listMarkedRuns() : olderRuns()).some(
+    (run) => run.pid === pid && run.dir === dir,
+  );
 
 /** The older runs that read the job in `dir`. */
 export const olderReaders = (dir: string): MarkedRun[] =>

@@ -14,7 +14,7 @@ import { ancestorsOf } from './step.ts';
 import {
   awaitMark,
   earlierRuns,
-  isStillMarked,
+  mayAwait,
   startedTogether,
   type MarkedRun,
 } from '../../host/process/start-marks.ts';
@@ -36,7 +36,7 @@ const coordinationOf = (output: string): string =>
   realPathOf(resolve(output, COORDINATION_DIRECTORY));
 
 const isStarting = async (run: MarkedRun): Promise<boolean> => {
-  if (!isStillMarked(run)) return false;
+  if (!mayAwait(run)) return false;
   const { pid, dir } = run;
   if (!isCoordination(dir)) return true;
   const activity = await readActivity(openCoordinationForReading(dir));

@@ -32,11 +32,27 @@ test('a step waits for a slow-starting upstream run whose output directory is se
   assert.equal(readFileSync(join(cwd, 'printed'), 'utf8'), 'new\n');
 });
 
+/**
+ * The wrapper starts the upstream run only once the step is waiting. A suspended sibling then keeps
+ * that run from opening its job, until the step waits for it in turn or exits.
+ */
+const WRAPPED_SCRIPT = `
+sh -c 'kill -STOP $$; sh -c "kill -STOP \\$\\$" & echo $! >sibling; "$@"; exit' sh "$@" run --from z --output a -- cat {}/stdout &
+wrapper=$!
+{ "$@" run --from a --output b --print -- cat {}/stdout >printed; echo ended >&2; } 2>said &
+until grep -qs 'waiting for process\\|ended' said; do sleep 0.1; done
+kill -CONT $wrapper
+until grep -qs 'to start its run\\|ended' said; do sleep 0.1; done
+kill -CONT $(cat sibling)
+wait
+exit`;
+
 test('a step waits for an upstream run whose wrapper starts it after the step', async (t) => {
   const cwd = temporaryDirectory(t);
-  await command('run --output a -- echo ::: old'.split(' '), { cwd });
-  const before = SCRIPT.replace('exec "$@"', '"$@"; exit');
-  await flockstep(t, [], { cwd, before }).ended;
+  await command('run --output z -- echo ::: old'.split(' '), { cwd });
+  await command('run --from z --output a -- cat {}/stdout'.split(' '), { cwd });
+  await command('run --output z -- echo ::: new'.split(' '), { cwd });
+  await flockstep(t, [], { cwd, before: WRAPPED_SCRIPT }).ended;
   assert.equal(readFileSync(join(cwd, 'printed'), 'utf8'), 'new\n');
 });
 
