@@ -6,7 +6,6 @@ import type { MasterPorts } from '../../src/base/ports/master.ts';
 import { runMaster } from '../../src/runner/master/master.ts';
 import type {
   MasterExit,
-  SimulatedInputs,
   SimulatedMaster,
   SimulatedWorld,
   SimulatedCommand,
@@ -50,7 +49,6 @@ export const startMaster = (
     command: SimulatedCommand;
     options: Partial<MasterOptions>;
     workers?: number;
-    inputs?: SimulatedInputs;
     isIrreplaceable?: boolean;
     /**
      * Wraps or replaces the master's ports (its interfaces to files, locks, the clock and workers).
@@ -58,8 +56,8 @@ export const startMaster = (
     around?: (ports: MasterPorts) => MasterPorts;
   },
 ): Started => {
-  const { client, command, options, workers = 2, inputs } = plan;
-  const master = world.createMaster({ client, workers, command, ...(inputs && { inputs }) });
+  const { client, command, options, workers = 2 } = plan;
+  const master = world.createMaster({ client, workers, command });
   const events: MasterEvent[] = [];
   const [drain, now, leave] = [
     new AbortController(),

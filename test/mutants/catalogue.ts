@@ -37,6 +37,13 @@ export const MUTANTS: readonly Mutant[] = [
     tests: ['model/lost-listing'],
   },
   {
+    name: 'an-interrupted-scan-ends-the-job',
+    file: 'runner/master/view-work.ts',
+    text: 'this.work.imports.hasLeftInputs',
+    replacement: 'false',
+    tests: ['model/lost-listing'],
+  },
+  {
     name: 'any-free-lock-confirms-a-release',
     file: 'host/lock/rules/protocol.ts',
     text: 'listed.releaser === held.holder.nonce',

@@ -288,7 +288,7 @@ const DIRECTORY_METHODS: Retryable<SharedDirectory> = {
 
 const CORPUS_METHODS: Retryable<CorpusPort> = {
   namesInputs: true,
-  lacksPipedInputs: true,
+  pipeState: true,
   inputOptions: true,
   enterJob: true,
   // A scan retries its own steps, through ScanShare.persist.

@@ -536,16 +536,19 @@ export interface AppearedFiles {
   readonly declaration: string | null;
 }
 
+/**
+ * Whether some of a master's inputs come from a pipe, which can be read only once. It is `consumed`
+ * if the master opened it before being dropped from the run.
+ */
+export type PipeState = 'none' | 'available' | 'consumed';
+
 export interface InputPort {
   /**
    * False if this master has no input option and continues the job's last selection. Default: true.
    */
   namesInputs?(): boolean;
-  /**
-   * True if a scan would miss inputs because they come from a pipe: either this master has consumed
-   * it, or the listing was begun by another master (`isInherited`). Default: false.
-   */
-  lacksPipedInputs?(isInherited: boolean): boolean;
+  /** Default: 'none'. */
+  pipeState?(): PipeState;
   /** A digest that is equal for runs with the same input options, wherever they are mounted. */
   inputOptions?(): string | undefined;
   /** Called before the first `scan` and `open`. */

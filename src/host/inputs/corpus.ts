@@ -25,6 +25,7 @@ import type {
   EnteredStep,
   OpenedContent,
   ItemToOpen,
+  PipeState,
   ScanEntry,
   ScanShare,
   LayoutOutcome,
@@ -199,9 +200,11 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     return this.values !== null || !this.inputs.isEmpty || this.isStep();
   }
 
-  lacksPipedInputs(isInherited: boolean): boolean {
+  pipeState(): PipeState {
     const { skipsPipes = false, watch = false } = this.settings;
-    return (isInherited || skipsPipes) && !watch && (this.hasPipe ??= this.sources() === null);
+    this.hasPipe ??= watch ? this.inputs.hasPipe : this.sources() === null;
+    if (!this.hasPipe) return 'none';
+    return skipsPipes ? 'consumed' : 'available';
   }
 
   isStep(): boolean {
@@ -253,7 +256,8 @@ export class RealCorpus extends ResultStore implements CorpusPort {
 
   /** True if the inputs come from a pipe that this master consumed before it was restarted. */
   private get hasConsumedPipe(): boolean {
-    return this.lacksPipedInputs(false);
+    const { skipsPipes = false, watch = false } = this.settings;
+    return skipsPipes && !watch && this.pipeState() === 'consumed';
   }
 
   private scanFilesAndValues(given: ScanShare): AsyncIterable<ScanEntry> {

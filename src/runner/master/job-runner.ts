@@ -23,6 +23,7 @@ import type { MasterLifecycle } from '../../coordinator/lifecycle/lifecycle.ts';
 import { countInScope } from '../ledger/rules/scope.ts';
 import type { Membership } from './membership.ts';
 import { statisticsOf, withRefusedInputs } from './final-report.ts';
+import { LOST_LISTING_TEXT } from './lost-listing.ts';
 import { openAsRoot } from './job-opening.ts';
 import { readRevision } from '../ledger/selection/revisions.ts';
 import type { MasterEffect } from '../../coordinator/lifecycle/rules/lifecycle.ts';
@@ -46,13 +47,10 @@ const UNLIMITED_PERMIT_MS = 20 * 24 * 3_600_000;
 
 type ExitStatus = Pick<MasterOutcome, 'exitCode' | 'error'>;
 
-const interrupted = (message: string): ExitStatus => ({
+export const interrupted = (message: string): ExitStatus => ({
   exitCode: ERRORS.E_INTERRUPTED.exitCode,
   error: { code: 'E_INTERRUPTED', message },
 });
-
-const LOST_LISTING_TEXT =
-  'stopped because the master that was listing the inputs has gone, and no other can list them';
 
 export class JobRunner implements MemberWork {
   private membership: Membership;
@@ -68,6 +66,8 @@ export class JobRunner implements MemberWork {
    * `countsIfAllFinished`).
    */
   private finalCounts: LedgerCounts | null = null;
+  /** True if this master was dropped before it had added the inputs from its pipe. */
+  hasLostPipe = false;
 
   constructor(membership: Membership, lifecycle: MasterLifecycle, commands?: CommandCode) {
     this.membership = membership;
@@ -260,7 +260,7 @@ export class JobRunner implements MemberWork {
   private async countsIfAllFinished(): Promise<LedgerCounts | null> {
     const { member } = this.membership.control;
     const { opened, isReady, isListing, hasImported } = this.job;
-    if (member === undefined || opened === null || !isReady) return null;
+    if (member === undefined || opened === null || !isReady || this.job.hasLostListing) return null;
     const { ledger, work } = opened;
     const mayLackInputs = !hasImported || work.imports.mayAddInputs || work.imports.awaitsOthers;
     if ((isListing && mayLackInputs) || !(await member.hasLeft())) return null;
@@ -275,7 +275,9 @@ export class JobRunner implements MemberWork {
   }
 
   abandon(error: FlockstepError): void {
-    this.job.opened?.ledger.abandon(error);
+    const { opened, hasImported } = this.job;
+    opened?.ledger.abandon(error);
+    this.hasLostPipe ||= !hasImported && opened?.corpus.pipeState?.() === 'available';
     if (isConfirmedEviction(error)) {
       this.job.noteLostAttempts();
       this.job.carryAttempts();

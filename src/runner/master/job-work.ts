@@ -31,6 +31,7 @@ import { selectReused } from '../steering/add.ts';
 import { readAdditionsOfRun } from '../steering/additions.ts';
 import { readHeldCancels } from '../steering/held-cancels.ts';
 import { endRerun } from '../ledger/selection/abandoned-rerun.ts';
+import { canFinishListing } from './lost-listing.ts';
 import { lastSelection, markListed, markRefused } from '../ledger/selection/selections.ts';
 import { createInputSubmitter } from '../scheduler/submitted-inputs.ts';
 import { MapCalls } from '../scheduler/map-calls.ts';
@@ -611,18 +612,20 @@ export class JobWork {
 
   /**
    * Root only, on entering a view: stops the run if its inputs are not all listed, and this master
-   * cannot list them. The job would otherwise end successfully with only some of its items.
+   * cannot list them.
    */
   async stopIfListingIsLost({ options, ports, view }: Membership): Promise<void> {
     const { corpus, run } = this.parts;
-    // Launchers give their standard input only to the master that starts as root.
-    if (this.firstMembership.rank === 0 && run.selection === view.view)
-      this.ownSelection = run.selection;
-    const lacksInputs = this.hasInputOptions
-      ? corpus.lacksPipedInputs?.(run.selection !== this.ownSelection)
-      : options.continuesSelection;
-    if (lacksInputs !== true) return;
-    this.hasLostListing = (await lastSelection(ports.directory, view.epoch)).isIncomplete;
+    const first = this.firstMembership;
+    // A master that did not start as root may have an empty standard input, as under mpirun.
+    if (first.rank === 0 && run.selection === view.view) this.ownSelection = run.selection;
+    if (run.selection === this.ownSelection && corpus.pipeState?.() !== 'consumed') return;
+    // An agent without inputs is not responsible for what an earlier run has left unlisted.
+    const usesSelection = this.hasInputOptions || options.continuesSelection === true;
+    if (!usesSelection && run.selection < first.view.view) return;
+    this.hasLostListing =
+      (await lastSelection(ports.directory, view.epoch)).isIncomplete &&
+      !(await canFinishListing(corpus, ports.directory, view.epoch, run.selection));
     if (this.hasLostListing) this.hooks.stop();
   }
 

@@ -11,9 +11,10 @@ import type { MasterOptions } from './options.ts';
 import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
 import { runIncarnations } from '../../coordinator/lifecycle/rejoin.ts';
-import { inputOptionsOf, lastSelection } from '../ledger/selection/selections.ts';
+import { lastSelection } from '../ledger/selection/selections.ts';
 import type { CommandCode } from './job-work.ts';
-import { JobRunner } from './job-runner.ts';
+import { canFinishListing, LOST_PIPE_TEXT } from './lost-listing.ts';
+import { interrupted, JobRunner } from './job-runner.ts';
 import { CarriedWork } from './carried-work.ts';
 import { LateWrites } from './late-writes.ts';
 import { SuspendedItems } from './suspended-items.ts';
@@ -43,7 +44,7 @@ const withoutReruns = ({ rerun: _, ...options }: MasterOptions): MasterOptions =
 
 /**
  * Whether the last run ended before it had listed all its inputs, and this master cannot make up for
- * that. It cannot read a pipe again, and one of a fixed number of masters may have only some inputs.
+ * that. One of a fixed number of masters may have only some inputs.
  */
 const lacksInputs = async (
   { join }: MasterOptions,
@@ -52,9 +53,7 @@ const lacksInputs = async (
 ): Promise<boolean> => {
   const { selection, isIncomplete } = await lastSelection(ports.directory, epoch);
   if (!isIncomplete || join === undefined) return isIncomplete;
-  const corpus = ports.corpus(epoch);
-  if (corpus.namesInputs?.() === false || (corpus.sources?.() ?? null) === null) return true;
-  return (await inputOptionsOf(ports.directory, epoch))(selection) !== corpus.inputOptions?.();
+  return !(await canFinishListing(ports.corpus(epoch), ports.directory, epoch, selection));
 };
 
 /** Runs a master from start to end. Never rejects. */
@@ -71,6 +70,12 @@ export const runPlainMaster = (
   const suspendedItems = new SuspendedItems();
   const lasting = { requests, lateWrites, carried, suspendedItems };
   let hasReopenedJob = false;
+  let runner: JobRunner | undefined;
+  let hasLostPipe = false;
+  const withLostPipe = (outcome: MasterOutcome): MasterOutcome =>
+    outcome.error === null && (hasLostPipe || runner?.hasLostPipe === true)
+      ? { ...outcome, ...interrupted(LOST_PIPE_TEXT) }
+      : outcome;
   return runIncarnations({
     options,
     ports,
@@ -85,7 +90,9 @@ export const runPlainMaster = (
         options: hasReopenedJob ? withoutReruns(merged) : merged,
         ports: { ...ports, ...member.ports },
       };
-      return new JobRunner({ ...member, ...overrides, ...lasting }, lifecycle, commands);
+      hasLostPipe ||= runner?.hasLostPipe === true;
+      runner = new JobRunner({ ...member, ...overrides, ...lasting }, lifecycle, commands);
+      return runner;
     },
     resumedCount: () => carried.resumedCount,
     carriedWorkMs: () => carried.workAtStakeMs,
@@ -98,9 +105,11 @@ export const runPlainMaster = (
     lacksInputs: (epoch) => lacksInputs(options, ports, epoch),
     configuration: configurationDigest(options),
     clusterKey: keyFingerprint(ports.calls.clusterKey),
-  }).finally(() => {
-    timeLimit.dispose();
-    lateWrites.warnAtExit();
-    suspendedItems.warn(ports.log);
-  });
+  })
+    .then(withLostPipe)
+    .finally(() => {
+      timeLimit.dispose();
+      lateWrites.warnAtExit();
+      suspendedItems.warn(ports.log);
+    });
 };

@@ -171,6 +171,8 @@ export class JobInView implements ViewWork {
   private get hasNoWork(): boolean {
     const { job, steering, membership } = this.context;
     if (steering.hasPending || membership.lateWrites.isPending) return false;
+    // A master that is leaving has stopped its scan, which must not pass for the end of the inputs.
+    if (this.work.imports.hasLeftInputs) return false;
     return job.isReady && this.work.idle && !job.isBusy && !this.catchingUp;
   }
 

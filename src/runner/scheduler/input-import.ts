@@ -133,6 +133,8 @@ export class InputImport {
    * True if `end` was called while a scan or a directory watch could still have found more inputs.
    */
   wasCutShort = false;
+  /** True if `end` was called while inputs were still to be added. Excludes an idle `--watch`. */
+  hasLeftInputs = false;
   /**
    * The number of items at the last poll, and when the job last gained an item or had an unfinished
    * one.
@@ -206,6 +208,7 @@ export class InputImport {
 
   /** Stops scanning, because the job has ended or is stopping. */
   end(): void {
+    this.hasLeftInputs ||= this.mayAddInputs;
     this.wasCutShort ||= this.state.scans > 0 || this.awaitsOthers;
     this.step({ kind: 'end' });
     this.scanAbort.abort();

@@ -7,16 +7,16 @@ import { RealCorpus } from '../../../src/host/inputs/corpus.ts';
 import { parseInputSources } from '../../../src/host/inputs/files/source.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
-test('P-163: a master lacks the inputs of a pipe that it has consumed, or that another was reading', (t) => {
-  const output = temporaryDirectory(t);
-  const lacks = (typed: string, skipsPipes: boolean): boolean[] => {
-    const input = parseInputSources(typed);
-    const corpus = new RealCorpus({ epoch: '', directory: output, output, input, skipsPipes });
-    return [false, true].map((isInherited) => corpus.lacksPipedInputs(isInherited));
-  };
-  const pipe = join(temporaryDirectory(t), 'pipe');
-  execFileSync('mkfifo', [pipe]);
-  assert.deepEqual(lacks(pipe, false), [false, true]);
-  assert.deepEqual(lacks(pipe, true), [true, true]);
-  assert.deepEqual(lacks(temporaryDirectory(t), true), [false, false]);
-});
+for (const watch of [false, true])
+  test(`P-163: a pipe is recognized ${watch ? 'with' : 'without'} --watch, and is consumed after a rejoin`, (t) => {
+    const output = temporaryDirectory(t);
+    const statesOf = (typed: string): string[] =>
+      [false, true].map((skipsPipes) => {
+        const options = { input: parseInputSources(typed), watch, skipsPipes };
+        return new RealCorpus({ epoch: '', directory: output, output, ...options }).pipeState();
+      });
+    const pipe = join(temporaryDirectory(t), 'pipe');
+    execFileSync('mkfifo', [pipe]);
+    assert.deepEqual(statesOf(pipe), ['available', 'consumed']);
+    assert.deepEqual(statesOf(temporaryDirectory(t)), ['none', 'none']);
+  });

@@ -146,6 +146,13 @@ export class Inputs {
     }
   }
 
+  /** Whether a list is read from standard input or a pipe, rather than from a stored copy. */
+  get hasPipe(): boolean {
+    return this.options.sources.some(
+      (source) => source.kind === 'pipe' || (source.kind === 'stdin' && source.copy === undefined),
+    );
+  }
+
   /**
    * Returns a fingerprint of the input sources and options, which is equal on masters that would
    * find the same inputs. Returns null if that cannot be known, as with standard input or
