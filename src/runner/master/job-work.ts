@@ -616,13 +616,12 @@ export class JobWork {
    */
   async stopIfListingIsLost({ options, ports, view }: Membership): Promise<void> {
     const { corpus, run } = this.parts;
-    const first = this.firstMembership;
+    const isFirstRoot = this.firstMembership.rank === 0;
     // A master that did not start as root may have an empty standard input, as under mpirun.
-    if (first.rank === 0 && run.selection === view.view) this.ownSelection = run.selection;
+    if (isFirstRoot && run.selection === view.view) this.ownSelection = run.selection;
     if (run.selection === this.ownSelection && corpus.pipeState?.() !== 'consumed') return;
-    // An agent without inputs is not responsible for what an earlier run has left unlisted.
-    const usesSelection = this.hasInputOptions || options.continuesSelection === true;
-    if (!usesSelection && run.selection < first.view.view) return;
+    // An agent may start a run without inputs, whatever an earlier run has left unlisted.
+    if (isFirstRoot && !this.hasInputOptions && options.continuesSelection !== true) return;
     this.hasLostListing =
       (await lastSelection(ports.directory, view.epoch)).isIncomplete &&
       !(await canFinishListing(corpus, ports.directory, view.epoch, run.selection));
