@@ -102,6 +102,12 @@ export const startMasters = (
     }),
   );
 
+/** The markers in the `selections` directory of the world's only job. */
+export const selectionsIn = (world: SimulatedWorld): string[] => {
+  const [epoch] = world.files.pristineNames('shared/epochs') ?? [];
+  return world.files.pristineNames(`shared/epochs/${epoch}/selections`) ?? [];
+};
+
 export const outcomeOf = (exit: MasterExit<MasterOutcome>): MasterOutcome => {
   if (exit.kind === 'returned') return exit.value;
   if (exit.kind === 'threw') throw exit.error;

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import type { InputPort } from '../../src/base/ports/inputs.ts';
 import type { MasterOptions } from '../../src/runner/master/options.ts';
 import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
-import { defaults, outcomeOf, startMaster, type Started } from './cluster.ts';
+import { defaults, outcomeOf, selectionsIn, startMaster, type Started } from './cluster.ts';
 
 const ITEMS = 600;
 
@@ -30,11 +30,6 @@ const startWith = (world: SimulatedWorld, rank: number, plan: Plan): Started =>
         Object.assign(ports.corpus(epoch), { inputOptions: () => 'aa', ...plan.inputs }),
     }),
   });
-
-const selectionsIn = (world: SimulatedWorld): string[] => {
-  const [epoch] = world.files.pristineNames('shared/epochs') ?? [];
-  return world.files.pristineNames(`shared/epochs/${epoch}/selections`) ?? [];
-};
 
 /** Starts two masters, and returns them while they are still listing the inputs. */
 const whileListing = async (world: SimulatedWorld, second: Plan): Promise<[Started, Started]> => {

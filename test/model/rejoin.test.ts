@@ -6,7 +6,14 @@ import { test } from 'node:test';
 import type { MasterOptions } from '../../src/runner/master/options.ts';
 import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { golden } from '../support/golden.ts';
-import { defaults, outcomeOf, published, startMaster, type Started } from './cluster.ts';
+import {
+  defaults,
+  outcomeOf,
+  published,
+  selectionsIn,
+  startMaster,
+  type Started,
+} from './cluster.ts';
 
 const AWAY_MS = 2 * defaults.memberTtlMs;
 
@@ -111,8 +118,7 @@ test('P-198: a dropped master finishes the job alone if the others were killed i
     other.master.kill();
     const { exitCode, summary } = outcomeOf(await sleeper.exit);
     assert.deepEqual([exitCode, summary?.done, summary?.masters], [0, 16, 1]);
-    const selections = world.files.pristineNames(`shared/epochs/${summary?.epoch}/selections`);
-    assert.deepEqual(selections, ['1', '1.listed']);
+    assert.deepEqual(selectionsIn(world), ['1', '1.listed']);
   }));
 
 test('P-198: a dropped master lists the inputs itself if its successor died while listing them', () =>
@@ -128,17 +134,13 @@ test('P-198: a dropped master lists the inputs itself if its successor died whil
         options: { ...JOINING, feedback: false, timeoutMs: 0 },
         around: (ports) => ({ ...ports, nextIncarnation: () => ports.random.hex(16) }),
       });
-    const selections = (): string[] => {
-      const [epoch] = world.files.pristineNames('shared/epochs') ?? [];
-      return world.files.pristineNames(`shared/epochs/${epoch}/selections`) ?? [];
-    };
     const sleeper = start(0);
-    await world.until(() => starts > 2 && selections().length === 2, 20_000, 'work');
+    await world.until(() => starts > 2 && selectionsIn(world).length === 2, 20_000, 'work');
     sleeper.master.pause(2 * AWAY_MS);
     const successor = start(1);
-    await world.until(() => selections().length > 2, AWAY_MS, 'a new selection');
+    await world.until(() => selectionsIn(world).length > 2, AWAY_MS, 'a new selection');
     successor.master.kill();
-    assert.deepEqual(selections(), ['1', '1.listed', '2']);
+    assert.deepEqual(selectionsIn(world), ['1', '1.listed', '2']);
     const { exitCode, summary } = outcomeOf(await sleeper.exit);
     assert.deepEqual([exitCode, summary?.done], [0, 200]);
   }));
