@@ -14,6 +14,7 @@ import { isAtOrBelow } from '../../../base/strings/paths.ts';
 
 /** Copies, taken before watched-calls.ts wraps the functions: a probe must never wait. */
 const { closeSync, lstatSync, openSync, statSync, unlinkSync, writeSync, fsyncSync } = fs;
+const { readFileSync } = fs;
 const realpathSync = fs.realpathSync.native;
 const { lstat, open, unlink } = fs.promises;
 
@@ -106,7 +107,7 @@ const LIST_FLAGS = O_RDONLY | O_DIRECTORY;
 
 /** mount/mount.ts cannot provide this, because its file calls depend on this module. */
 export const listMountPoints = (): string[] =>
-  (unlessFailing(() => fs.readFileSync('/proc/self/mountinfo', 'utf8')) ?? '')
+  (unlessFailing(() => readFileSync('/proc/self/mountinfo', 'utf8')) ?? '')
     .split('\n')
     .map((line) => decodeMountEscapes(line.split(' ')[4] ?? ''));
 
