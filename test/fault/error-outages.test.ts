@@ -16,8 +16,11 @@ import { shimForSuite, shimMissing } from './shim.ts';
 
 const WAIT = 'echo "$1" >>starts; until [ -e go ]; do sleep 0.2; done';
 
-const failing = (errno: string, path: string) =>
-  ['change', 'open', 'read', 'stat'].map((call) => `${call} fail ${errno} * ${path}`);
+/** With `program`, only the processes whose command line contains that text get the errors. */
+const failing = (errno: string, path: string, program = '') =>
+  ['change', 'open', 'read', 'stat'].map((call) =>
+    `${call} fail ${errno} * ${path} ${program}`.trimEnd(),
+  );
 
 describe('a file system that answers with errors', { skip: shimMissing, concurrency: true }, () => {
   const shim = shimForSuite();
@@ -65,6 +68,34 @@ describe('a file system that answers with errors', { skip: shimMissing, concurre
     assert.doesNotMatch(stderr, /during shutdown/i);
     const { stdout } = await command(['results', site.output, '--print']);
     assert.equal(stdout.split('\n').length - 1, 400_000);
+    const why = await command(['why', site.output]);
+    assert.match(why.stdout, /\/job\/\S*:\s+EKEYEXPIRED/);
+  });
+
+  const checkWarning = async (site: ReturnType<typeof setUp>, options: string[]) => {
+    const run = site.run(options, `seq 100000; ${WAIT}`, ['a']);
+    await waitUntil(() => /warning: file/.test(run.words()), 'the warning');
+    site.setRules([]);
+    site.release();
+    const { status, stderr } = await run.ended;
+    assert.match(stderr, /warning: file system failing.*EKEYEXPIRED.*kinit/);
+    assert.deepEqual([status, site.starts()], [0, ['a']], stderr);
+  };
+
+  it('P-336: the warning names an error that only the worker host has met', async (t) => {
+    const site = setUp(t);
+    site.setRules(failing('EKEYEXPIRED', `${site.output}/`, 'workers/host.js'));
+    await checkWarning(site, []);
+  });
+
+  it('P-336: the warning names an error that only the lock process has met', async (t) => {
+    const site = setUp(t);
+    // The checks at startup use other files, so a lock of the ledger meets the error first.
+    site.setRules([
+      `flock fail EKEYEXPIRED * ${site.output}/.flockstep/epochs/ lock-process-child.js`,
+      ...failing('EKEYEXPIRED', `${site.output}/.flockstep/tmp/`, 'lock-process-child.js'),
+    ]);
+    await checkWarning(site, ['--masters', '2']);
   });
 
   it('P-336: an outage of the disk with the declared paths fails no item', async (t) => {
@@ -198,10 +229,12 @@ describe('a file system that answers with errors', { skip: shimMissing, concurre
     t.after(() => child.kill('SIGKILL'));
     const { ended } = capture(child);
     await site.atWork(1);
-    site.setRules(failing('EACCES', `${site.output}/`));
-    // The master and its worker host each probe once a second, and ten seconds are an outage.
-    const probes = () => site.struck().filter((line) => /\/\.[0-9a-f]{32}$/.test(line)).length;
-    await waitUntil(() => probes() > 24, 'the master has waited');
+    site.setRules(failing('EACCES', `${site.output}/`, '--input-type'));
+    const isProbed = () => site.struck().some((line) => /\/\.[0-9a-f]{32}$/.test(line));
+    await waitUntil(isProbed, 'the master waits');
+    // The event comes only after the outage if the master is blocked. A wait in the thread pool is
+    // reported after 5 s, and a blocking call that begins before then is reported if it lasts 10 s.
+    await sleep(17_000);
     site.setRules([]);
     site.release();
     const { stdout, stderr } = await ended;

@@ -27,6 +27,8 @@ export interface ErrorWaitPolicy {
   readonly timeoutMs: number;
   /** The job's directories. They must have passed the checks at startup. */
   readonly roots: readonly ProbedRoot[];
+  /** Receives the errno after each failed probe, so that a helper process can tell its master. */
+  readonly onWait?: (errno: string) => void;
 }
 
 export interface FailedCall {
@@ -39,10 +41,7 @@ export interface FailedCall {
 const PROBE_INTERVAL_MS = 1_000;
 /** A wait ends this long before the timeout, so that the watchdog does not kill the process. */
 const WATCHDOG_MARGIN_MS = 6 * HANG_TICK_MS;
-/**
- * A wait in the thread pool is reported after this time. That precedes the report of the same call
- * as a slow one, which would not name the error.
- */
+/** A wait in the thread pool is reported after this time. */
 const REPORT_MS = 5_000;
 
 const policies = new Set<ErrorWaitPolicy>();
@@ -125,6 +124,7 @@ class Recovery {
     if (lastedMs >= timeoutMs - WATCHDOG_MARGIN_MS) throw markOutageError(error, 'timed-out');
     this.hasWaited = true;
     this.hasEverWaited = true;
+    for (const { onWait } of policies) onWait?.(errnoOf(error) ?? '');
     return lastedMs;
   }
 
@@ -177,12 +177,14 @@ const awaitProbe = async (
   recovery: Recovery,
   probe: Probe,
   error: unknown,
+  onWait: (errno: string) => void,
 ): Promise<void> => {
   const about = { call: call.name, path: call.paths[0] ?? '', errno: errnoOf(error) ?? '' };
   try {
     for (;;) {
       const waitedMs = recovery.noteProbe(probe, await failsSharedProbe(probe), error);
       if (waitedMs === null) return outages.report(recovery, null);
+      onWait(about.errno);
       if (waitedMs >= REPORT_MS) outages.report(recovery, { ...about, waitedMs });
       await sleep(PROBE_INTERVAL_MS);
     }
@@ -196,10 +198,12 @@ export const recoverPooled = async <T>(
   call: FailedCall,
   firstError: unknown,
   repeat: () => Promise<T>,
+  onWait: (errno: string) => void,
 ): Promise<T> => {
   const recovery = new Recovery(call, firstError);
   for (let error = firstError; ;) {
-    for (const probe of recovery.probesAfter(error)) await awaitProbe(call, recovery, probe, error);
+    for (const probe of recovery.probesAfter(error))
+      await awaitProbe(call, recovery, probe, error, onWait);
     recovery.checkRepeat(error);
     try {
       return await repeat();

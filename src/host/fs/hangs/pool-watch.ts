@@ -126,9 +126,10 @@ export const watchPool = (deadlineMs: () => number, { onHang, onSlow }: PoolList
   let hasReported = false;
   const reportOldest = (calls: ReadonlyMap<PooledCall, CallTimer>): void => {
     const [call, timer] = [...calls].find(([, each]) => each.exceeds(OUTAGE_MS_MIN)) ?? [];
-    if (call !== undefined && timer !== undefined)
-      onSlow({ call: call.name, path: call.target.path, waitedMs: timer.waitedMs });
-    else if (hasReported) onSlow(null);
+    if (call !== undefined && timer !== undefined) {
+      const { name, target, errno } = call;
+      onSlow({ call: name, path: target.path, waitedMs: timer.waitedMs, ...(errno && { errno }) });
+    } else if (hasReported) onSlow(null);
     hasReported = call !== undefined;
   };
   const timers = new WeakMap<PooledCall, CallTimer>();

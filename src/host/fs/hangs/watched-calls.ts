@@ -30,6 +30,8 @@ export interface PooledCall {
   readonly target: FileCallTarget;
   /** The arguments. For a method of a handle, the first one is the descriptor. */
   readonly given: readonly unknown[];
+  /** Set once the call is waiting because the file system answers with this error. */
+  errno?: string;
 }
 
 /** The calls that were handed to the thread pool and have not returned, oldest first. */
@@ -150,6 +152,13 @@ const runBlocking = (record: PooledCall, call: () => unknown): unknown => {
   }
 };
 
+const recoverInPool = <T>(
+  record: PooledCall,
+  error: unknown,
+  repeat: () => Promise<T>,
+): Promise<T> =>
+  recoverPooled(failedCallOf(record), error, repeat, (errno) => (record.errno = errno));
+
 /** Runs an asynchronous call, listing it in `pooledCallsInProgress` until it settles. */
 const runPooled = async (record: PooledCall, call: () => unknown): Promise<unknown> => {
   pooledCallsInProgress.add(record);
@@ -157,10 +166,7 @@ const runPooled = async (record: PooledCall, call: () => unknown): Promise<unkno
     return noteSuccess(record, await call());
   } catch (error) {
     if (!mayBeOutage(error)) throw error;
-    return noteSuccess(
-      record,
-      await recoverPooled(failedCallOf(record), error, async () => call()),
-    );
+    return noteSuccess(record, await recoverInPool(record, error, async () => call()));
   } finally {
     pooledCallsInProgress.delete(record);
   }
@@ -224,7 +230,7 @@ const wrapCallbackCall: Wrap =
     try {
       return call(...given, (...outcome: unknown[]) => {
         if (!mayBeOutage(outcome[0])) return end(...outcome);
-        recoverPooled(failedCallOf(record), outcome[0], () => valuesOf(call, given)).then(
+        recoverInPool(record, outcome[0], () => valuesOf(call, given)).then(
           (values) => end(null, ...values),
           end,
         );

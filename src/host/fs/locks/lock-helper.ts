@@ -101,6 +101,8 @@ export interface LockProcessCall {
    * `LockProcessOptions.root`.
    */
   readonly target: { readonly call: string; readonly path: string };
+  /** Set once the call is waiting because the file system answers with this error. */
+  errno?: string;
   /** `helper` is the process that answered. A handle is valid only in that process. */
   readonly resolve: (value: LockValues[LockProcessRequest['call']], helper: LockHelper) => void;
   readonly reject: (error: unknown) => void;
@@ -290,6 +292,9 @@ export class LockHelper {
     if (answer.kind === 'ready') {
       this.#isReady = true;
       startingProcesses.delete(this.#child);
+    } else if (answer.kind === 'waiting') {
+      const [call] = this.#inFlight;
+      if (call !== undefined) call.errno = answer.errno;
     } else {
       const call = this.#inFlight.shift();
       outages.report(this, null);
@@ -344,8 +349,9 @@ export class LockHelper {
    */
   private reportOutage(oldestCall: LockProcessCall, waitedMs: number): void {
     if (this.#inFlight[0] !== oldestCall) return;
-    const { call, path } = oldestCall.target;
-    outages.report(this, { call, path: `${this.#options.root}/${path}`, waitedMs });
+    const { target, errno } = oldestCall;
+    const path = `${this.#options.root}/${target.path}`;
+    outages.report(this, { call: target.call, path, waitedMs, ...(errno && { errno }) });
   }
 
   /**

@@ -78,6 +78,8 @@ export interface WireError {
 
 export type LockAnswer =
   | { readonly kind: 'ready' }
+  /** The current call is waiting out errors of the file system. Its answer is still to come. */
+  | { readonly kind: 'waiting'; readonly errno: string }
   | { readonly kind: 'value'; readonly value: LockValues[LockProcessRequest['call']] }
   | { readonly kind: 'error'; readonly error: WireError };
 

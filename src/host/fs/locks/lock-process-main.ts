@@ -4,8 +4,9 @@
  *   node lock-process-child.js ROOT
  *
  * It writes one answer line to standard output for each request line on standard input, and may
- * block in a lock call for as long as the mount hangs. It exits at the end of its input or with its
- * master (host/fs/serving.ts), which releases its locks.
+ * block in a lock call for as long as the mount hangs. A `waiting` line precedes the answer if the
+ * call waits out errors. The process exits at the end of its input or with its master
+ * (host/fs/serving.ts), which releases its locks.
  */
 import '../hangs/install.ts';
 import { invariant } from '../../../base/errors/assert.ts';
@@ -84,13 +85,21 @@ const serve = async (root: string): Promise<void> => {
   loadFlock();
   answer({ kind: 'ready' });
   const locks = new FileLocks(root);
+  // Send one line per request, because a master that is blocked itself does not drain the pipe.
+  let hasReportedWait = false;
+  const onWait = (errno: string): void => {
+    if (!hasReportedWait) answer({ kind: 'waiting', errno });
+    hasReportedWait = true;
+  };
   for (const line of requestLines()) {
+    hasReportedWait = false;
     try {
       const { timeoutMs, ...request } = JSON.parse(line) as LockProcessLine;
       if (timeoutMs > errorTimeoutMs())
         waitThroughErrors({
           timeoutMs,
           roots: [{ directory: root, scratch: `${root}/${layout.temporary}` }],
+          onWait,
         });
       const value = await perform(locks, request);
       answer({ kind: 'value', value });
