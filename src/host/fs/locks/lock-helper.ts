@@ -118,7 +118,7 @@ export interface LockProcessOptions {
   readonly root: string;
   /** The timeout of each call, counted from when the lock process starts executing it. */
   readonly callTimeoutMs: number;
-  /** Reports a call that is slow but has not yet timed out. */
+  /** Reports a call that is slow but has not yet timed out, unless it is waiting out errors. */
   readonly onLate?: (what: string) => void;
 }
 
@@ -327,7 +327,7 @@ export class LockHelper {
     const [oldestCall] = this.#inFlight;
     if (oldestCall !== undefined && ageMs >= LATE_MS && this.#reportedStartMs !== startedAtMs) {
       this.#reportedStartMs = startedAtMs;
-      this.#options.onLate?.(oldestCall.what);
+      if (oldestCall.errno === undefined) this.#options.onLate?.(oldestCall.what);
     }
     if (oldestCall !== undefined && ageMs >= LATE_MS)
       setImmediate(() => this.reportOutage(oldestCall, ageMs));
