@@ -107,7 +107,7 @@ export class Host {
     this.mount.set({
       ...(find('pause') && { frozen: 1 }),
       ...(find('full disk') && { changes: 'ENOSPC' }),
-      ...(errno && { errors: errno }),
+      ...(errno && (errno === 'EROFS' ? { changes: errno } : { errors: errno })),
     });
     const isAsleep = find('sleep') !== undefined;
     if (isAsleep || find('suspension')) this.stopProcesses();

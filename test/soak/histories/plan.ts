@@ -1,5 +1,4 @@
 /** Draws a history from a seed: its hosts, its timeouts, and when each fault begins and ends. */
-import type { LyingSettings } from '../../../src/testing/faults/index.ts';
 import { SeededRandom } from '../../../src/testing/sim/random.ts';
 
 export const WORKLOAD_NAMES = ['job', 'pipeline', 'iterate', 'group lock', 'path lock'] as const;
@@ -8,7 +7,8 @@ export type WorkloadName = (typeof WORKLOAD_NAMES)[number];
 /** These affect a host's mount, and so may strike all hosts at once. */
 const SERVER_FAULTS = ['pause', 'errors', 'full disk'] as const;
 const HOST_FAULTS = ['kill', 'suspension', 'sleep'] as const;
-const ERRNOS = ['EIO', 'EACCES', 'ESTALE'] as const;
+/** EROFS fails only modifications, and the others fail every operation. */
+const ERRNOS = ['EIO', 'EACCES', 'ESTALE', 'EROFS'] as const;
 
 export const DEFAULT_TTL_MS = 30_000;
 const SHORT_TTL_MS = 10_000;
@@ -22,7 +22,7 @@ export interface Fault {
   readonly atMs: number;
   /** For a kill, the time until the host is back. */
   readonly durationMs: number;
-  readonly errno?: NonNullable<LyingSettings['errors']>;
+  readonly errno?: (typeof ERRNOS)[number];
   /** If true, the duration counts from when other hosts have taken over the host's items. */
   readonly awaitsTakeover?: boolean;
 }

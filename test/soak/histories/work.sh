@@ -2,6 +2,7 @@
 # work.sh ITEM ROWS FILE: writes a row every half second, and records its start and end in $WITNESS.
 # Each row names the attempt, so that a mixed file shows. Odd items keep the file open, and even
 # ones reopen it. A write that fails is repeated, so that only flockstep can end an attempt early.
+# Halfway through, it prints more than flockstep keeps in memory.
 item=$1 rows=$2 file=$3
 attempt=$HOSTNAME-$SRANDOM
 persist() { until "$@" 2>/dev/null; do sleep 0.5; done; }
@@ -12,6 +13,7 @@ echo "$HOSTNAME start $item $attempt" >>"$WITNESS"
 persist create
 for ((row = 1; row <= rows; row++)); do
   persist write "$attempt $item $row"
+  if ((row == rows / 2)); then seq 20000; fi
   [ -e "$WITNESS.calm" ] || sleep 0.5
 done
 echo "$HOSTNAME end $item $attempt" >>"$WITNESS"

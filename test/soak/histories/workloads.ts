@@ -56,6 +56,25 @@ const findUnverified = (disk: string, ...outputs: string[]): string[] =>
     return status === 0 ? [] : [`verify ${output} exited with ${status}:\n${stdout}${stderr}`];
   });
 
+/** What work.sh prints. */
+const STDOUT = Array.from({ length: 20_000 }, (_, line) => `${line + 1}\n`).join('');
+
+const findCutStdout = (disk: string, output: string, plan: Plan): string[] => {
+  const options = {
+    cwd: disk,
+    env: cleanEnvironment,
+    encoding: 'utf8',
+    maxBuffer: 2 ** 26,
+  } as const;
+  const { stdout, stderr } = spawnSync(
+    process.execPath,
+    [CLI, 'results', output, '--print'],
+    options,
+  );
+  const isWhole = stdout === STDOUT.repeat(itemsOf(plan).length);
+  return isWhole ? [] : [`the standard output in ${output} is incomplete:\n${stderr}`];
+};
+
 const job: Workload = {
   argv: (plan) => [
     ...[...masterOf(plan), '--output', 'out', '--', WORK, '{}', `${rowsOf(plan)}`, '{out}/rows'],
@@ -69,6 +88,7 @@ const job: Workload = {
     return [
       ...findNeedlessKills(entries),
       ...findUnverified(disk, 'out'),
+      ...findCutStdout(disk, 'out', plan),
       ...itemsOf(plan).flatMap((item) => findDamage(read(item), item, rowsOf(plan))),
     ];
   },
@@ -82,6 +102,7 @@ const pipeline: Workload = {
   check: (entries, plan, disk) => [
     ...findNeedlessKills(entries),
     ...findUnverified(disk, 'first', 'second'),
+    ...findCutStdout(disk, 'first', plan),
     ...itemsOf(plan).flatMap((item) => {
       const [rows, copy] = ['rows', 'copies'].map((name) =>
         readFileSync(`${disk}/${name}/${item}`, 'utf8'),
