@@ -98,6 +98,31 @@ describe('a file system that answers with errors', { skip: shimMissing, concurre
     await checkWarning(site, ['--masters', '2']);
   });
 
+  for (const errno of ['EROFS', 'EDQUOT'])
+    it(`long output is stored in full if creating its directory first fails with ${errno}`, async (t) => {
+      const site = setUp(t);
+      const run = site.run([], `${WAIT}; seq 100000; until [ -e end ]; do sleep 0.2; done`, ['a']);
+      await site.atWork(1);
+      site.setRules([`change fail ${errno} * ${site.output}/ workers/host.js`]);
+      site.release();
+      // The first failure is that of the recursive mkdir, which Node reports as ENOENT.
+      await waitUntil(() => site.struck().length > 3, 'the worker host tries again');
+      site.setRules([]);
+      writeFileSync(join(site.path, 'end'), '');
+      const { status, stderr } = await run.ended;
+      assert.deepEqual([status, site.starts()], [0, ['a']], stderr);
+      const { stdout } = await command(['results', site.output, '--print']);
+      assert.equal(stdout.split('\n').length - 1, 100_000);
+    });
+
+  it('an item fails if its long output can never be stored @mutants', async (t) => {
+    const site = setUp(t);
+    site.setRules(['create fail EPERM * /stdout$ workers/host.js']);
+    const { status, stderr } = await site.run([], 'seq 100000', ['a']).ended;
+    assert.equal(status, 1, stderr);
+    assert.match(stderr, /its output could not be stored: EPERM/);
+  });
+
   it('P-336: an outage of the disk with the declared paths fails no item', async (t) => {
     const site = setUp(t);
     mkdirSync(join(site.path, 'made'));

@@ -172,6 +172,14 @@ export const MUTANTS: readonly Mutant[] = [
     tag: '@mutants',
   },
   {
+    name: 'output-that-was-not-stored-counts-as-a-success',
+    file: 'runner/scheduler/attempt.ts',
+    text: ': `its output could not be stored: ${errno}`;',
+    replacement: ': null;',
+    tests: ['fault/error-outages'],
+    tag: '@mutants',
+  },
+  {
     name: 'dropped-attempt-keeps-the-inode',
     file: 'host/inputs/paths/output-attempt.ts',
     text: 'isTakeover === true && !cleans',

@@ -84,7 +84,7 @@ export interface CommandResult {
   readonly startedAt?: number;
   /** The size of each stream's spool file, or null if it has none. */
   readonly spooled?: { readonly stdout: number | null; readonly stderr: number | null };
-  /** The errno of a full disk or transient file system error that truncated a spool file. */
+  /** The error that left a spool file incomplete. Such an attempt never counts as a success. */
   readonly spoolErrno?: string;
   /** The reason that the worker gave for failing the item. */
   readonly failed?: string;

@@ -7,7 +7,7 @@
  * storing a result and reporting it, the item is never reported; output-gaps.ts detects this case.
  */
 import { randomBytes } from 'node:crypto';
-import { constants, copyFileSync, existsSync, linkSync, mkdirSync } from 'node:fs';
+import { constants, copyFileSync, existsSync, linkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import { storeErrorWithAdvice } from '../../base/errors/errors.ts';
@@ -28,6 +28,7 @@ import { shellLineInDirectory, shellLine } from '../../runner/template/expansion
 import { hasRawBytes } from '../../base/strings/bytes.ts';
 import type { JobDirectories } from './notify.ts';
 import { compact } from '../../base/records/collections.ts';
+import { makeDirectoriesSync } from '../../host/process/make-directories.ts';
 
 export interface ItemOutputOptions {
   readonly print: boolean;
@@ -55,7 +56,7 @@ type Stream = EndedCommand['stdout'];
 export const saveForPrinting = (output: string, write: (path: string) => void): string => {
   const path = join(output, PRINT_DIRECTORY, `${randomBytes(32).toString('hex')}-0`);
   try {
-    mkdirSync(dirname(path), { recursive: true });
+    makeDirectoriesSync(dirname(path));
     write(path);
   } catch (error) {
     const advice = 'use `flockstep results --print` to see the stored output';

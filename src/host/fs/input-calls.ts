@@ -5,7 +5,7 @@
  * results.
  */
 import { constants, type BigIntStats, createReadStream, createWriteStream } from 'node:fs';
-import { copyFile, mkdir, realpath, stat } from 'node:fs/promises';
+import { copyFile, realpath, stat } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import { errnoOf } from '../../base/errors/errors.ts';
 import { poolThreads } from '../process/thread-pool.ts';
@@ -15,6 +15,7 @@ import { isOnLocalMount } from './mount/mount.ts';
 import { limitTo } from '../../base/async/queues.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
 import { BoundedMap } from '../../base/async/bounded-map.ts';
+import { makeDirectories } from '../process/make-directories.ts';
 
 type Path = string | Buffer;
 
@@ -74,7 +75,7 @@ export const copyInput = (source: Path, target: Path, mask = 0o777): Promise<voi
 
 /** Creates a directory among the user's files, including missing parents. */
 export const makeInputDirectory = (path: Path): Promise<unknown> =>
-  withThread(() => mkdir(path, { recursive: true }));
+  withThread(() => makeDirectories(path));
 
 const DIRECTORIES_REMEMBERED = 4096;
 const localDirectories = new BoundedMap<Promise<boolean>>(DIRECTORIES_REMEMBERED);

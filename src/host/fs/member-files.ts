@@ -2,9 +2,10 @@
  * File access for a program that has joined a group. The program reads and writes its items' files
  * and large values directly, without going through its agent.
  */
-import { mkdir, open, readFile, rm, writeFile } from 'node:fs/promises';
+import { open, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { handledElsewhere, ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { makeDirectories } from '../process/make-directories.ts';
 
 const PART_BYTES = 4 * 1024 * 1024;
 
@@ -62,7 +63,7 @@ const writeParts = async (path: string, parts: Iterable<Uint8Array>): Promise<vo
 export const memberFiles = {
   read: (path: string): Promise<Uint8Array> => readFile(path),
   write: async (path: string, bytes: Uint8Array): Promise<void> => {
-    await mkdir(dirname(path), { recursive: true });
+    await makeDirectories(dirname(path));
     await writeFile(path, bytes);
   },
   readParts,

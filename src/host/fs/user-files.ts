@@ -8,7 +8,7 @@
  * Directories are not synced, so a new file may be lost in a power failure.
  */
 import { randomBytes } from 'node:crypto';
-import { ftruncate, mkdirSync, writeFileSync } from 'node:fs';
+import { ftruncate, writeFileSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -25,6 +25,7 @@ import {
   writeAsync,
 } from './descriptors.ts';
 import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
+import { makeDirectoriesSync } from '../process/make-directories.ts';
 
 const ftruncateAsync = promisify(ftruncate);
 
@@ -169,6 +170,6 @@ export const appendLines = async (path: string, header: string, lines: string): 
 
 /** Writes a whole file without syncing it, and creates its directories. */
 export const writeWithParents = (path: string, bytes: Uint8Array): void => {
-  mkdirSync(dirname(path), { recursive: true });
+  makeDirectoriesSync(dirname(path));
   writeFileSync(path, bytes);
 };

@@ -7,7 +7,7 @@
  * Once the backups are complete, a second file lists them, so that their loss can be reported.
  */
 import { hash } from 'node:crypto';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { basename, relative, resolve } from 'node:path';
 import { messageOf } from '../../base/errors/errors.ts';
 import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
@@ -24,6 +24,7 @@ import {
   type HeldBackups,
 } from './paths/saved-files.ts';
 import { freshLstat, pathIn, siblingPath } from './paths/trees.ts';
+import { makeDirectories } from '../process/make-directories.ts';
 
 type Warn = (text: string) => void;
 
@@ -52,7 +53,7 @@ export class SavedPaths {
   async hold<T>(path: string, save: () => Promise<T>, warn: Warn): Promise<T> {
     // A note that cannot be written loses no data.
     const write = (file: string, bytes: Buffer): Promise<void> =>
-      mkdir(this.directory, { recursive: true, mode: DIRECTORY_MODE })
+      makeDirectories(this.directory, DIRECTORY_MODE)
         .then(() => writeFile(file, bytes, { mode: FILE_MODE }))
         .catch(ignoreFailure);
     await write(this.notePathOf(path), this.noteContentOf(path));

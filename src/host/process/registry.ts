@@ -2,10 +2,11 @@
  * Opens the registry: a local directory in which one user's flockstep processes on this host find
  * each other and record the resources that they hold.
  */
-import { accessSync, constants, lstatSync, mkdirSync } from 'node:fs';
+import { accessSync, constants, lstatSync } from 'node:fs';
 import { join } from 'node:path';
 import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { makeDirectoriesSync } from './make-directories.ts';
 
 /**
  * The candidates for the registry's parent. TMPDIR comes last, because it may differ between
@@ -32,7 +33,7 @@ export const openRegistry = (parents: readonly string[] = defaultParents()): str
   for (const parent of parents) {
     const path = join(parent, `flockstep-${process.getuid?.()}`);
     try {
-      mkdirSync(path, { recursive: true, mode: 0o700 });
+      makeDirectoriesSync(path, 0o700);
       accessSync(path, constants.W_OK);
       if (isPrivate(path)) return path;
       cause = `${path} exists, but is not a private directory that you own`;

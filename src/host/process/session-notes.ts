@@ -4,20 +4,13 @@
  * a dry run must not write to the job. Each command works without them, so errors are ignored.
  */
 import { hash, randomBytes } from 'node:crypto';
-import {
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { parseJson } from '../../base/strings/json.ts';
 import { processState } from './process-table.ts';
 import { openRegistry } from './registry.ts';
+import { makeDirectoriesSync } from './make-directories.ts';
 
 const LIFETIME_MS = 24 * 3_600_000;
 
@@ -86,7 +79,7 @@ export class SessionNotes<Content> {
 
   private write(job: string, note: StoredNote<Content>): void {
     unlessFailing(() => {
-      mkdirSync(this.directory, { recursive: true });
+      makeDirectoriesSync(this.directory);
       const temporary = join(this.directory, randomBytes(8).toString('hex'));
       writeFileSync(temporary, JSON.stringify(note));
       renameSync(temporary, this.pathOf(job));

@@ -399,7 +399,7 @@ class Host {
       onSpoolFailure: (stream, error) =>
         this.sendNotice(
           'output-cut',
-          `the stored ${stream} of item ${item} is incomplete: ${messageOf(error)}`,
+          `cannot store the ${stream} of ${message.name ?? item}: ${messageOf(error)}`,
         ),
     });
     worker.output = output;

@@ -8,7 +8,7 @@
  * uses one.
  */
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { delimiter, isAbsolute, join } from 'node:path';
 import { isFraction, loadOf, takeDevices } from '../../runner/scheduler/rules/device-shares.ts';
@@ -45,6 +45,7 @@ import { threadVariables } from './thread-variables.ts';
 import type { CommandSource } from '../../runner/template/template.ts';
 import { merged } from '../../base/errors/merged.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { makeDirectoriesSync } from '../process/make-directories.ts';
 
 /** How often to check whether another master has freed devices or finished `--setup`. */
 const POLL_MS = 250;
@@ -91,7 +92,7 @@ export const scratchParent = (
 
 export const createPrivateDirectory = (path: string): void => {
   try {
-    mkdirSync(path, { recursive: true, mode: 0o700 });
+    makeDirectoriesSync(path, 0o700);
   } catch (error) {
     throw storeErrorWithAdvice(
       'make',

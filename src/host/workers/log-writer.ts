@@ -10,7 +10,6 @@
  * a MooseFS client holds a lock that blocks readers on other hosts.
  */
 import { constants } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { closeAfter, fstatAsync, openAsync, writeAsync } from '../fs/descriptors.ts';
@@ -24,6 +23,7 @@ import { buildLogIndex, indexPathOf, type IndexedLine } from '../../base/records
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { Condition } from '../../base/async/waiting.ts';
 import { RealClock } from '../process/clock.ts';
+import { makeDirectories } from '../process/make-directories.ts';
 
 /** Above this backlog, no output is read and no command starts until the log has caught up. */
 export const LOG_BACKLOG_BYTES_MAX = 16 * 1024 * 1024;
@@ -170,7 +170,7 @@ export class LogWriter {
 
   private async open(): Promise<number> {
     // Create the directory only once, so that a job deleted in the meantime is not recreated.
-    if (!this.hasDirectory) await mkdir(dirname(this.path), { recursive: true });
+    if (!this.hasDirectory) await makeDirectories(dirname(this.path));
     this.hasDirectory = true;
     const flags = constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT;
     return openAsync(this.path, flags | constants.O_NOFOLLOW, 0o644);

@@ -4,7 +4,7 @@
  * resolve as usual, but files that the target creates do not clutter the user's directories.
  */
 import { randomBytes } from 'node:crypto';
-import { cpSync, existsSync, lstatSync, mkdirSync, opendirSync, readdirSync } from 'node:fs';
+import { cpSync, existsSync, lstatSync, opendirSync, readdirSync } from 'node:fs';
 import {
   readFileSync,
   renameSync,
@@ -20,6 +20,7 @@ import { removeGradually } from '../fs/remove-gradually.ts';
 import { errnoOf, storeErrorWithAdvice, withStoreError } from '../../base/errors/errors.ts';
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
+import { makeDirectoriesSync } from '../process/make-directories.ts';
 
 /**
  * The largest directory that is mirrored. Every worker creates its own links, at about 20 µs each.
@@ -61,7 +62,7 @@ const joinRawPath = (parent: string | Buffer, name: string): Buffer =>
   ]);
 
 const linkEntries = (source: string, names: readonly string[], directory: string): void => {
-  withStoreError('make', directory, () => mkdirSync(directory, { recursive: true, mode: 0o700 }));
+  withStoreError('make', directory, () => makeDirectoriesSync(directory, 0o700));
   for (const name of names.filter((each) => each !== MIRROR_NAME))
     try {
       symlinkSync(joinRawPath(source, name), joinRawPath(directory, name));

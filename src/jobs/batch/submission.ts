@@ -24,7 +24,7 @@
  * Only the submission with the highest number can be open: `submit` ends one before it creates the
  * next.
  */
-import { mkdirSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { dirname, basename } from 'node:path';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { inodeOf } from '../../host/fs/file-stamp.ts';
@@ -54,6 +54,7 @@ import { markName, type AllocationMark, type Start } from './rules/replacement.t
 import { systemNamed } from './systems/known.ts';
 import { findBatchDependencies, type AwaitedJobs } from './earlier-steps.ts';
 import { readStepIn, type StepRecord } from '../reader/step-record.ts';
+import { makeDirectoriesSync } from '../../host/process/make-directories.ts';
 
 export const SUBMISSION_FILES = {
   record: 'submission.json',
@@ -266,7 +267,7 @@ export class StoredSubmission implements Reconcilable {
    * the other masters.
    */
   close(): void {
-    if (!this.isGone) mkdirSync(this.hostPath('closed'), { recursive: true });
+    if (!this.isGone) makeDirectoriesSync(this.hostPath('closed'));
   }
 
   /**
@@ -274,7 +275,7 @@ export class StoredSubmission implements Reconcilable {
    * has finished.
    */
   closeForExport(): void {
-    if (!this.isGone) mkdirSync(this.hostPath('exports'), { recursive: true });
+    if (!this.isGone) makeDirectoriesSync(this.hostPath('exports'));
     this.close();
   }
 

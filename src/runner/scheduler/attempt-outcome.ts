@@ -24,6 +24,7 @@ import {
   summarizeAttempt,
   failureCauseOf,
   failureReasonOf,
+  unstorableOutputOf,
   findingOf,
   limitReached,
   noResult,
@@ -134,7 +135,9 @@ export class AttemptOutcome {
     if (this.context.ledger.lost.wasCancelled(lease)) return this.dropCancelled(lease, result);
     if (damage !== null) return this.fail(lease, damage, { final: true, result, files: [] });
     const limits = limitsOf(lease, options);
-    let reason = failureReasonOf(result, options, this.parts.isDraining(), limits);
+    let reason =
+      failureReasonOf(result, options, this.parts.isDraining(), limits) ??
+      unstorableOutputOf(result);
     if (reason === null && findMade !== undefined) {
       const isAtLimit = limitReached(result, options) !== null;
       const found = await Promise.resolve(withRetry(corpus, () => findMade(isAtLimit))).catch(

@@ -1,4 +1,6 @@
 /** Classifies the result of one command, and converts it to the form that the ledger stores. */
+import { NO_SPACE_ERRNOS } from '../../base/errors/errors.ts';
+import { isOutageErrno, isServerErrno } from '../../base/errors/file-failure.ts';
 import type { CommandResult, StreamDigest } from '../../base/ports/workers.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { lastLineOfTail } from '../../base/records/output-cut.ts';
@@ -146,6 +148,15 @@ export const failureReasonOf = (
   if (endedWithJob) return STOPPED;
   return signal === null ? exitStatusText(status) : `ended by signal ${signal}`;
 };
+
+/**
+ * Returns why the attempt has failed if its long output met an error that waiting cannot cure, such
+ * as a missing directory. After any other error, the item runs again without using up an attempt.
+ */
+export const unstorableOutputOf = ({ spoolErrno: errno }: CommandResult): string | null =>
+  errno === undefined || isServerErrno(errno) || isOutageErrno(errno) || NO_SPACE_ERRNOS.has(errno)
+    ? null
+    : `its output could not be stored: ${errno}`;
 
 /**
  * The cause of a result that `failureReasonOf` counts as a failure. Null if the command is not to

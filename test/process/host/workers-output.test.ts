@@ -147,7 +147,7 @@ test('a slow log applies backpressure to commands, with bounded memory and no lo
   assert.deepEqual([bench.results[0]?.stdout.bytes, logged], [bytes, bytes]);
 });
 
-test('a failure to store long output is reported as truncation and does not fail the command', async (t) => {
+test('a failure to store long output is reported with the result, and the command continues', async (t) => {
   const bench = await startPool(t);
   const file = join(bench.directory, 'file');
   writeFileSync(file, '');
@@ -155,12 +155,10 @@ test('a failure to store long output is reported as truncation and does not fail
     spool: { directory: join(file, 'below-a-file'), bytesMax: UNBOUNDED },
   });
   assert.deepEqual([absent.exitStatus, absent.spooled?.stdout], [0, null]);
+  assert.equal(absent.spoolErrno, 'ENOTDIR');
   assert.deepEqual([absent.stdout.bytes, absent.stdout.truncated], [6_888_896, true]);
   await waitUntil(() => bench.notices.length > 0, 'the notice');
-  assert.match(
-    bench.notices[0] ?? '',
-    /output-cut: the stored stdout of item 0+1 is incomplete: .*ENOTDIR/,
-  );
+  assert.match(bench.notices[0] ?? '', /output-cut: cannot store the stdout of .*: .*ENOTDIR/);
   const directory = mountSmall(t, 'size=1m');
   if (directory === null) return;
   const full = await bench.run(shell('seq 1000000'), { spool: { directory, bytesMax: UNBOUNDED } });

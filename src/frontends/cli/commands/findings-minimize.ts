@@ -2,7 +2,7 @@
  * Implements `findings --minimize`: shrinks the input of each bug in turn, and stores the results.
  */
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, rm } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { DIRECTORY_MODE } from '../../../host/fs/durable.ts';
 import { replaceFile } from '../../../host/fs/user-files.ts';
@@ -32,6 +32,7 @@ import { minimize, type MinimizeOptions } from '../../../host/fuzzing/crashes/mi
 import { TMIN } from '../../../host/fuzzing/crashes/tmin.ts';
 import { printWarning } from '../../terminal/output.ts';
 import { listen } from '../../terminal/stop-signals.ts';
+import { makeDirectories } from '../../../host/process/make-directories.ts';
 
 export type Minimization = NonNullable<ListedBug['minimization']>;
 
@@ -93,7 +94,7 @@ const minimizeOne = async (
   if (best === null) return { outcome, bytesBefore };
   try {
     if (best.length < bug.smallest.bytes) {
-      await mkdir(dirname(path), { recursive: true, mode: DIRECTORY_MODE });
+      await makeDirectories(dirname(path), DIRECTORY_MODE);
       await replaceFile(path, best);
     } else if (isMinimized) await rm(path);
   } catch (error) {

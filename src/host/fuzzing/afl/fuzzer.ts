@@ -1,5 +1,5 @@
 /** Keeps one `afl-fuzz` instance running: starts or resumes it, and restarts it with backoff. */
-import { mkdir, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { Child } from '../../process/child.ts';
 import { exactEnvironment } from '../../process/raw-bytes.ts';
@@ -18,6 +18,7 @@ import { ForkServers } from '../fork-servers.ts';
 import { KILL_MS, type Watchdog } from '../watchdog.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { doublingPauses } from '../../../base/async/waiting.ts';
+import { makeDirectories } from '../../process/make-directories.ts';
 
 export const FUZZER = 'afl-fuzz';
 
@@ -184,7 +185,7 @@ export class Fuzzer {
     const { clock, hasValidProof, warn } = this.#context;
     const { sync, name, seeds, scratch, isMain } = this.#spec;
     await rm(scratch, { recursive: true, force: true });
-    await mkdir(scratch, { recursive: true, mode: 0o700 });
+    await makeDirectories(scratch, 0o700);
     for (let polls = 0; !this.#isStopped; polls++) {
       // Without a valid lock proof, another master may have taken over the instance's directory.
       if (hasValidProof()) {

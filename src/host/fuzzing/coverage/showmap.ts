@@ -9,7 +9,7 @@
  * a power of two. The tool writes ordinary maps even for crashes and hangs, so these are detected
  * by parsing its messages.
  */
-import { mkdirSync, readdirSync, readFileSync, statSync, unlinkSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, unlinkSync, writeFileSync } from 'node:fs';
 import { chmod, copyFile, rm } from 'node:fs/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { yieldIfDue } from '../../fs/listing.ts';
@@ -33,6 +33,7 @@ import { ForkServers } from '../fork-servers.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { TIMER_MS_MAX } from '../../process/clock.ts';
 import { withoutVariables } from '../../../base/records/environment.ts';
+import { makeDirectoriesSync } from '../../process/make-directories.ts';
 
 export const SHOWMAP = 'afl-showmap';
 
@@ -246,7 +247,7 @@ export class Showmap {
    * runs under a fork server.
    */
   async #exitsAfterOneInput(launch: Launch): Promise<boolean> {
-    mkdirSync(`${this.#directory}/trial`, { recursive: true });
+    makeDirectoriesSync(`${this.#directory}/trial`);
     writeFileSync(`${this.#directory}/trial/0`, '\n');
     const measured = await this.#measureBatch('trial', 1, { ...launch, hangMs: TRIAL_MS });
     return !('failed' in measured) && measured.get(0)?.finding?.kind !== 'hang';

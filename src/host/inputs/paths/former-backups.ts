@@ -5,7 +5,7 @@
  * One note per item and path says where the item has backups. Notes are best-effort.
  */
 import { hash } from 'node:crypto';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { relative, resolve } from 'node:path';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { groupBy } from '../../../base/records/collections.ts';
@@ -17,6 +17,7 @@ import { listEntryNames } from '../../fs/listing.ts';
 import type { SavedPaths } from '../saved-paths.ts';
 import type { EarlierBackups } from './earlier-backups.ts';
 import { linkAside } from './saved-files.ts';
+import { makeDirectories } from '../../process/make-directories.ts';
 
 const DIGEST_DIGITS = 16;
 
@@ -45,7 +46,7 @@ export class FormerBackups {
     const [known, name] = [listing.get(key) ?? [], key + digestOf(content)];
     if (known.includes(name)) return;
     listing.set(key, [...known, name]);
-    await mkdir(this.directory, { recursive: true, mode: DIRECTORY_MODE });
+    await makeDirectories(this.directory, DIRECTORY_MODE);
     await writeFile(`${this.directory}/${name}`, bytesOfText(content), { mode: FILE_MODE });
   }
 

@@ -14,8 +14,7 @@
 import { createHash, type Hash } from 'node:crypto';
 import { isUtf8 } from 'node:buffer';
 import { join } from 'node:path';
-import { errnoOf, outageOf, NO_SPACE_ERRNOS } from '../../../base/errors/errors.ts';
-import { isServerErrno } from '../../../base/errors/file-failure.ts';
+import { errnoOf } from '../../../base/errors/errors.ts';
 import { RESULT_TAIL_BYTES, STDOUT_KEPT_BYTES } from '../../../base/records/limits.ts';
 import { wholeCharactersLength } from '../../../base/records/result.ts';
 import type { LogRecord } from '../../../base/records/generated/log-record.ts';
@@ -31,6 +30,8 @@ type OutputRecord = Extract<LogRecord, { kind: 'output' }>;
  * The output bytes in one log record. This is below the schema's limits for text and for base64.
  */
 const RECORD_DATA_BYTES = 48 * 1024;
+/** The errnos that a result's schema accepts. */
+const ERRNO_NAME = /^E[A-Z]+$/;
 export const EMPTY_SHA256 = createHash('sha256').digest('hex');
 
 /** Like `Buffer.concat`, without a copy for the single chunk of most commands. */
@@ -91,7 +92,7 @@ export class CommandOutput {
   /** Consecutive output of one stream that has not been logged yet. */
   private pending: { stream: StreamName; at: number; chunks: Buffer[]; bytes: number } | null =
     null;
-  /** The first spool file error that was transient or due to a lack of space. */
+  /** The first error of a spool file. */
   private spoolErrno: string | null = null;
 
   constructor(options: OutputOptions) {
@@ -157,8 +158,7 @@ export class CommandOutput {
   private noteSpoolFailure(stream: StreamName, error: Error): void {
     const errno = errnoOf(error) ?? '';
     this.streams[stream].spoolMatchesLog = false;
-    const isCurable = isServerErrno(errno) || NO_SPACE_ERRNOS.has(errno);
-    if (isCurable || outageOf(error) !== undefined) this.spoolErrno ??= errno;
+    this.spoolErrno ??= ERRNO_NAME.test(errno) ? errno : 'EIO';
     this.options.onSpoolFailure(stream, error);
   }
 

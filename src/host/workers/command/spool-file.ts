@@ -10,7 +10,6 @@
  * the promises that write() returns, the memory that it takes is bounded.
  */
 import { constants, fdatasync } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -20,6 +19,7 @@ import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { isFullDiskErrno, isOutageErrno } from '../../../base/errors/file-failure.ts';
 import { closeAsync, openAsync, writeAsync } from '../../fs/descriptors.ts';
 import { errorTimeoutMs } from '../../fs/hangs/error-waits.ts';
+import { makeDirectories } from '../../process/make-directories.ts';
 
 const fdatasyncAsync = promisify(fdatasync);
 
@@ -115,7 +115,7 @@ export class SpoolFile {
   }
 
   private async writeThroughNewDescriptor(): Promise<void> {
-    if (!this.wasOpened) await mkdir(dirname(this.path), { recursive: true });
+    if (!this.wasOpened) await makeDirectories(dirname(this.path));
     const isRewrite = this.wasOpened;
     const creation = isRewrite ? 0 : constants.O_CREAT | constants.O_TRUNC;
     const descriptor = await openAsync(this.path, constants.O_WRONLY | creation, 0o666);

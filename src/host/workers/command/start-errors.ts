@@ -1,16 +1,16 @@
 /** Explains why a command failed to start, in cases where the errno alone would be misleading. */
-import { mkdir } from 'node:fs/promises';
 import { locateProgram, ELF_MAGIC } from '../../process/locate-program.ts';
 import { errnoOf, messageOf } from '../../../base/errors/errors.ts';
 import { bytesOfText, escapeRawBytes, textOfBytes } from '../../../base/strings/bytes.ts';
 import { readHead } from '../../fs/tail.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import type { StartRequest } from './starter.ts';
+import { makeDirectories } from '../../process/make-directories.ts';
 
 /** Creates the `--workdir` directory. On failure, rejects with a message for the user. */
 export const createWorkingDirectory = async (directory: string): Promise<void> => {
   try {
-    await mkdir(bytesOfText(directory), { recursive: true });
+    await makeDirectories(bytesOfText(directory));
   } catch (error) {
     const errno = errnoOf(error);
     if (errno === undefined) throw error;
