@@ -2,7 +2,7 @@
 # work.sh ITEM ROWS FILE: writes a row every half second, and records its start and end in $WITNESS.
 # Each row names the attempt, so that a mixed file shows. Odd items keep the file open, and even
 # ones reopen it. A write that fails is repeated, so that only flockstep can end an attempt early.
-# Halfway through, it prints more than flockstep keeps in memory.
+# Halfway through, it prints more than flockstep keeps in memory, even if its writes are failing.
 item=$1 rows=$2 file=$3
 attempt=$HOSTNAME-$SRANDOM
 persist() { until "$@" 2>/dev/null; do sleep 0.5; done; }
@@ -10,10 +10,14 @@ create() { exec 3>"$file"; }
 write() { if ((item % 2)); then echo "$1" >&3; else echo "$1" >>"$file"; fi; }
 
 echo "$HOSTNAME start $item $attempt" >>"$WITNESS"
+{
+  [ -e "$WITNESS.calm" ] || sleep $((rows / 4))
+  seq 20000
+} &
 persist create
 for ((row = 1; row <= rows; row++)); do
   persist write "$attempt $item $row"
-  if ((row == rows / 2)); then seq 20000; fi
   [ -e "$WITNESS.calm" ] || sleep 0.5
 done
+wait
 echo "$HOSTNAME end $item $attempt" >>"$WITNESS"
