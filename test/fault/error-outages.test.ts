@@ -4,7 +4,14 @@
  */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -105,7 +112,6 @@ describe('a file system that answers with errors', { skip: shimMissing, concurre
       await site.atWork(1);
       site.setRules([`change fail ${errno} * ${site.output}/ workers/host.js`]);
       site.release();
-      // The first failure is that of the recursive mkdir, which Node reports as ENOENT.
       await waitUntil(() => site.struck().length > 3, 'the worker host tries again');
       site.setRules([]);
       writeFileSync(join(site.path, 'end'), '');
@@ -118,9 +124,37 @@ describe('a file system that answers with errors', { skip: shimMissing, concurre
   it('an item fails if its long output can never be stored @mutants', async (t) => {
     const site = setUp(t);
     site.setRules(['create fail EPERM * /stdout$ workers/host.js']);
-    const { status, stderr } = await site.run([], 'seq 100000', ['a']).ended;
-    assert.equal(status, 1, stderr);
+    const { status, stderr } = await site.run(['--retry-on', '7'], 'echo >>runs; seq 100000', ['a'])
+      .ended;
+    assert.deepEqual(
+      [status, readFileSync(join(site.path, 'runs'), 'utf8').length],
+      [1, 3],
+      stderr,
+    );
     assert.match(stderr, /its output could not be stored: EPERM/);
+  });
+
+  it('a lost reply to mkdir costs no attempt', async (t) => {
+    const site = setUp(t);
+    site.setRules([`mkdir lost EIO * ${site.output}/.flockstep-stage workers/host.js`]);
+    site.release();
+    const { status, stderr } = await site.run([], `${WAIT}; seq 100000`, ['a']).ended;
+    assert.deepEqual([status, site.starts()], [0, ['a']], stderr);
+  });
+
+  it('a command runs again if its long output was shortened on disk @mutants', async (t) => {
+    const site = setUp(t);
+    const run = site.run(['--max-attempts', '1'], `seq 100000; ${WAIT}`, ['a']);
+    const findSpool = () =>
+      spawnSync('find', [site.output, '-name', 'stdout', '-size', '588895c'], { encoding: 'utf8' })
+        .stdout;
+    await waitUntil(() => findSpool() !== '', 'the output is written');
+    truncateSync(findSpool().trim(), 9);
+    site.release();
+    const { status, stderr } = await run.ended;
+    assert.deepEqual([status, site.starts()], [0, ['a', 'a']], stderr);
+    const { stdout } = await command(['results', site.output, '--print']);
+    assert.equal(stdout.length, 588_895);
   });
 
   it('P-336: an outage of the disk with the declared paths fails no item', async (t) => {

@@ -180,6 +180,14 @@ export const MUTANTS: readonly Mutant[] = [
     tag: '@mutants',
   },
   {
+    name: 'shortened-output-is-published',
+    file: 'runner/commit/commit.ts',
+    text: 'staged.bytes !== writtenBytes',
+    replacement: 'false',
+    tests: ['fault/error-outages'],
+    tag: '@mutants',
+  },
+  {
     name: 'dropped-attempt-keeps-the-inode',
     file: 'host/inputs/paths/output-attempt.ts',
     text: 'isTakeover === true && !cleans',

@@ -7,9 +7,9 @@ import { projectFiles, projectRoot } from './files.ts';
 
 const RECURSIVE_MKDIR = /\bmkdir(Sync)?\([^;]*\brecursive\b/;
 
-test('only make-directories.ts calls the recursive mkdir', () => {
+test('the product calls makeDirectories instead of the recursive mkdir', () => {
   const found = projectFiles()
     .filter((path) => /^src\/(?!testing\/).*\.ts$/.test(path))
     .filter((path) => RECURSIVE_MKDIR.test(readFileSync(join(projectRoot, path), 'utf8')));
-  assert.deepEqual(found, ['src/host/process/make-directories.ts']);
+  assert.deepEqual(found, []);
 });

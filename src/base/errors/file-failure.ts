@@ -10,7 +10,7 @@
  * These rules concern the errors of single files. The failure of a whole directory is an outage
  * (host/fs/hangs/error-waits.ts), and base/async/full-disk.ts handles a lack of space.
  */
-import { NO_SPACE_ERRNOS } from './errors.ts';
+import { errnoOf, NO_SPACE_ERRNOS } from './errors.ts';
 
 export type RetryDecision = 'again' | 'give-up';
 
@@ -71,6 +71,10 @@ const FAILURES_MIN = 5;
 
 export const isServerErrno = (errno: string | null): boolean =>
   errno !== null && SERVER_ERRNO_SET.has(errno);
+
+/** The errno of a failed write, in a form that a result's `spoolErrno` accepts. */
+export const spoolErrnoOf = (error: unknown): string =>
+  /^E[A-Z]+$/.exec(errnoOf(error) ?? '')?.[0] ?? 'EIO';
 
 /** Whether a whole file system may fail with this errno for a while, and then recover. */
 export const isOutageErrno = (errno: string | null): boolean =>

@@ -161,7 +161,7 @@ export class EndedItems implements AttemptListener {
     const base64 = result[`${stream}Base64`] ?? '';
     const spooledBytes = result.spooled?.[stream] ?? null;
     if (!this.options.print) return { bytes, base64: '', file: null };
-    if (spooledBytes === null || assignment.spool === undefined)
+    if (spooledBytes === null || assignment.spool === undefined || result.spoolErrno !== undefined)
       return { bytes, base64, file: null };
     const { output } = this.dirs;
     const published = join(output, outputLayout.file(sha256));

@@ -1,52 +1,63 @@
 /**
- * Creates a directory and its missing parents, and reports the real cause of a failure.
+ * Creates a directory and its missing parents.
  *
- * After most errors, Node's recursive mkdir calls stat, and reports that call's ENOENT instead.
- * That would hide a read-only remount or a full quota, so a plain mkdir follows to find the cause.
+ * Node's recursive mkdir is unfit for a failing file system. It reports most errors, such as a
+ * read-only remount or a full quota, as ENOENT. Its asynchronous form also reports success, and
+ * stops, if the reply to a parent's mkdir is lost.
  */
-import { mkdirSync } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
+import { mkdirSync, statSync } from 'node:fs';
+import { mkdir, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { errnoOf, outageOf } from '../../base/errors/errors.ts';
+import { errnoOf } from '../../base/errors/errors.ts';
+import { onFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
 type Path = string | Buffer;
 
-/** The parent to create before a plain mkdir. Throws `error` if it may not be hiding another. */
-const parentAfter = (error: unknown, path: Path): Path => {
+/** The parent of `path` if `error` means that it is missing, and otherwise null. */
+const missingParent = (path: Path, error: unknown): Path | null => {
   const text = typeof path === 'string' ? path : path.toString('latin1');
   const parent = dirname(text);
-  if (errnoOf(error) !== 'ENOENT' || parent === text) throw error;
+  if (errnoOf(error) !== 'ENOENT' || parent === text) return null;
   return typeof path === 'string' ? parent : Buffer.from(parent, 'latin1');
 };
 
-/** Whether something may be at the path although a plain mkdir has failed. */
-const mayExist = (error: unknown): boolean =>
-  errnoOf(error) === 'EEXIST' || outageOf(error) === 'ended';
-
-export const makeDirectories = async (path: Path, mode = 0o777): Promise<void> => {
-  try {
-    return void (await mkdir(path, { recursive: true, mode }));
-  } catch (error) {
-    await makeDirectories(parentAfter(error, path), mode);
-  }
+/** Accepts an error if the directory exists, because it is not new or the reply was lost. */
+const makeOne = async (path: Path, mode: number): Promise<void> => {
   try {
     await mkdir(path, mode);
   } catch (error) {
-    if (!mayExist(error)) throw error;
-    await mkdir(path, { recursive: true, mode });
+    if (errnoOf(error) === 'ENOENT') throw error;
+    if ((await stat(path).catch(onFailure(null)))?.isDirectory() !== true) throw error;
+  }
+};
+
+const makeOneSync = (path: Path, mode: number): void => {
+  try {
+    mkdirSync(path, mode);
+  } catch (error) {
+    if (errnoOf(error) === 'ENOENT') throw error;
+    if (unlessFailing(() => statSync(path))?.isDirectory() !== true) throw error;
+  }
+};
+
+export const makeDirectories = async (path: Path, mode = 0o777): Promise<void> => {
+  try {
+    await makeOne(path, mode);
+  } catch (error) {
+    const parent = missingParent(path, error);
+    if (parent === null) throw error;
+    await makeDirectories(parent, mode);
+    await makeOne(path, mode);
   }
 };
 
 export const makeDirectoriesSync = (path: Path, mode = 0o777): void => {
   try {
-    return void mkdirSync(path, { recursive: true, mode });
+    makeOneSync(path, mode);
   } catch (error) {
-    makeDirectoriesSync(parentAfter(error, path), mode);
-  }
-  try {
-    mkdirSync(path, mode);
-  } catch (error) {
-    if (!mayExist(error)) throw error;
-    mkdirSync(path, { recursive: true, mode });
+    const parent = missingParent(path, error);
+    if (parent === null) throw error;
+    makeDirectoriesSync(parent, mode);
+    makeOneSync(path, mode);
   }
 };

@@ -4,8 +4,8 @@
  */
 import type { CommandResult, OutputSpool, StreamDigest } from '../../base/ports/workers.ts';
 import { contentDigest } from '../../base/records/content.ts';
-import { boundedText, errnoOf, messageOf } from '../../base/errors/errors.ts';
-import { isServerErrno } from '../../base/errors/file-failure.ts';
+import { boundedText } from '../../base/errors/errors.ts';
+import { spoolErrnoOf } from '../../base/errors/file-failure.ts';
 import { RESULT_TAIL_BYTES, STDOUT_KEPT_BYTES } from '../../base/records/limits.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { REASON_CHARACTERS_MAX, withoutMiddle } from '../../coordinator/wire/reasons.ts';
@@ -25,14 +25,13 @@ export const streamDigestOf = (bytes: Uint8Array): StreamDigest => ({
 
 /**
  * Saves standard output and standard error to files if they are too long to fit in the result
- * record. If a write fails, returns `spoolErrno` for a transient error and `failed` otherwise.
- * Either field prevents the result from being published.
+ * record. If a write fails, returns `spoolErrno`, which prevents the result from being published.
  */
 const spoolStreams = (
   streams: Readonly<Record<'stdout' | 'stderr', Buffer>>,
   { directory }: OutputSpool,
   write: WriteFile,
-): Pick<CommandResult, 'spooled' | 'spoolErrno' | 'failed'> => {
+): Pick<CommandResult, 'spooled' | 'spoolErrno'> => {
   const spool = (name: keyof typeof streams): number | null => {
     if (streams[name].length <= STDOUT_KEPT_BYTES) return null;
     write(`${directory}/${name}`, streams[name]);
@@ -42,10 +41,7 @@ const spoolStreams = (
     return { spooled: { stdout: spool('stdout'), stderr: spool('stderr') } };
   } catch (error) {
     ignoreFailure(error);
-    const errno = errnoOf(error) ?? '';
-    return isServerErrno(errno)
-      ? { spoolErrno: errno }
-      : { failed: boundedText(`its output could not be stored: ${messageOf(error)}`) };
+    return { spoolErrno: spoolErrnoOf(error) };
   }
 };
 

@@ -565,9 +565,13 @@ export class CommitPath {
       hasStage && hasSpooledOutput(result)
         ? await corpus.spooled?.(lease.item, lease.token)
         : undefined;
-    for (const stream of ['stdout', 'stderr'] as const)
-      if (streams?.[stream] === null && typeof result.spooled?.[stream] === 'number')
+    for (const stream of ['stdout', 'stderr'] as const) {
+      const [staged, writtenBytes] = [streams?.[stream], result.spooled?.[stream]];
+      if (staged === undefined || typeof writtenBytes !== 'number') continue;
+      // A failure is recorded with whatever output is left.
+      if (staged === null || (about.reason === undefined && staged.bytes !== writtenBytes))
         throw changedOutput(new StageLayout(epoch).stream(lease.item, lease.token, stream));
+    }
     const streamFields = streams === undefined ? {} : { streams };
     return { epoch, lease, result, attempt: summary, ...streamFields, ...about };
   }

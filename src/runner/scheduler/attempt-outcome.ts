@@ -135,9 +135,13 @@ export class AttemptOutcome {
     if (this.context.ledger.lost.wasCancelled(lease)) return this.dropCancelled(lease, result);
     if (damage !== null) return this.fail(lease, damage, { final: true, result, files: [] });
     const limits = limitsOf(lease, options);
-    let reason =
-      failureReasonOf(result, options, this.parts.isDraining(), limits) ??
-      unstorableOutputOf(result);
+    let reason = failureReasonOf(result, options, this.parts.isDraining(), limits);
+    const unstorable = reason === null ? unstorableOutputOf(result) : null;
+    // The command is not to blame, so the failure has no cause for --retry-on to match.
+    if (unstorable !== null)
+      return result.spoolErrno === 'ENOENT'
+        ? this.runAgain(lease, result)
+        : this.fail(lease, unstorable, { final: false, result, cause: null });
     if (reason === null && findMade !== undefined) {
       const isAtLimit = limitReached(result, options) !== null;
       const found = await Promise.resolve(withRetry(corpus, () => findMade(isAtLimit))).catch(

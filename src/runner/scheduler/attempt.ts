@@ -151,7 +151,7 @@ export const failureReasonOf = (
 
 /**
  * Returns why the attempt has failed if its long output met an error that waiting cannot cure, such
- * as a missing directory. After any other error, the item runs again without using up an attempt.
+ * as EPERM. After any other error, the item runs again without using up an attempt.
  */
 export const unstorableOutputOf = ({ spoolErrno: errno }: CommandResult): string | null =>
   errno === undefined || isServerErrno(errno) || isOutageErrno(errno) || NO_SPACE_ERRNOS.has(errno)

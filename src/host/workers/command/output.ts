@@ -14,7 +14,7 @@
 import { createHash, type Hash } from 'node:crypto';
 import { isUtf8 } from 'node:buffer';
 import { join } from 'node:path';
-import { errnoOf } from '../../../base/errors/errors.ts';
+import { spoolErrnoOf } from '../../../base/errors/file-failure.ts';
 import { RESULT_TAIL_BYTES, STDOUT_KEPT_BYTES } from '../../../base/records/limits.ts';
 import { wholeCharactersLength } from '../../../base/records/result.ts';
 import type { LogRecord } from '../../../base/records/generated/log-record.ts';
@@ -30,8 +30,6 @@ type OutputRecord = Extract<LogRecord, { kind: 'output' }>;
  * The output bytes in one log record. This is below the schema's limits for text and for base64.
  */
 const RECORD_DATA_BYTES = 48 * 1024;
-/** The errnos that a result's schema accepts. */
-const ERRNO_NAME = /^E[A-Z]+$/;
 export const EMPTY_SHA256 = createHash('sha256').digest('hex');
 
 /** Like `Buffer.concat`, without a copy for the single chunk of most commands. */
@@ -156,9 +154,8 @@ export class CommandOutput {
   }
 
   private noteSpoolFailure(stream: StreamName, error: Error): void {
-    const errno = errnoOf(error) ?? '';
     this.streams[stream].spoolMatchesLog = false;
-    this.spoolErrno ??= ERRNO_NAME.test(errno) ? errno : 'EIO';
+    this.spoolErrno ??= spoolErrnoOf(error);
     this.options.onSpoolFailure(stream, error);
   }
 
