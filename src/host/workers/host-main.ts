@@ -20,7 +20,7 @@
 import '../fs/hangs/install-pooled.ts';
 import { Socket } from 'node:net';
 import { hostname } from 'node:os';
-import { boundedText, messageOf } from '../../base/errors/errors.ts';
+import { boundedText, storeError } from '../../base/errors/errors.ts';
 import { assertNever } from '../../base/errors/assert.ts';
 import { truncateToJsonBytes } from '../../base/strings/error-text.ts';
 import { createCapturePipes, type CapturePipe } from './command/capture-pipe.ts';
@@ -399,7 +399,7 @@ class Host {
       onSpoolFailure: (stream, error) =>
         this.sendNotice(
           'output-cut',
-          `cannot store the ${stream} of ${message.name ?? item}: ${messageOf(error)}`,
+          storeError(`cannot store the ${stream} of`, message.name ?? item, error).message,
         ),
     });
     worker.output = output;
