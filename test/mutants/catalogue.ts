@@ -188,6 +188,14 @@ export const MUTANTS: readonly Mutant[] = [
     tag: '@mutants',
   },
   {
+    name: 'export-ignores-a-failed-removal',
+    file: 'jobs/export/tree.ts',
+    text: 'if (GONE_ERRNOS.has(errnoOf(error))) return;',
+    replacement: 'if (errnoOf(error) !== undefined) return;',
+    tests: ['process/jobs/export'],
+    tag: '@mutants',
+  },
+  {
     name: 'dropped-attempt-keeps-the-inode',
     file: 'host/inputs/paths/output-attempt.ts',
     text: 'isTakeover === true && !cleans',

@@ -67,6 +67,9 @@ export type Content =
 const LOCAL_WRITES_MAX = 16;
 const REMOTE_WRITES_MAX = 32;
 
+/** The errors that a path gives after another process has removed it or its directory. */
+const GONE_ERRNOS: ReadonlySet<string | undefined> = new Set(['ENOENT', 'ENOTDIR', 'ESTALE']);
+
 const SURROGATE_BASE = 0xdc00;
 
 const textOfName = (latin1: string): string => {
@@ -313,24 +316,25 @@ export class ExportTree {
 
   /**
    * Removes a file, link or empty directory, and then any parent directories that become empty.
-   * Stops at the directory `stopDirectory`, which is never removed.
+   * Stops at the directory `stopDirectory`, which is never removed. Throws if a file or link stays.
    */
   remove(path: string, stopDirectory = '.'): void {
+    let directory: string;
     try {
       const status = this.statusOf(path);
       if (status === undefined) return;
       if (!status.isDirectory()) unlinkSync(this.hostPath(path));
-      for (
-        let directory = status.isDirectory() ? path : dirname(path);
-        directory !== stopDirectory && directory !== '.';
-        directory = dirname(directory)
-      ) {
-        rmdirSync(this.hostPath(directory));
-        this.knownDirectories.delete(directory);
-      }
+      directory = status.isDirectory() ? path : dirname(path);
     } catch (error) {
-      // The file is already gone, or a directory has other entries.
-      ignoreFailure(error);
+      // A file that stays would pass for part of a current result.
+      if (GONE_ERRNOS.has(errnoOf(error))) return;
+      throw storeError('remove', String(this.hostPath(path)), error);
+    }
+    for (; directory !== stopDirectory && directory !== '.'; directory = dirname(directory)) {
+      const target = this.hostPath(directory);
+      // This fails if the directory has other entries.
+      if (unlessFailing(() => rmdirSync(target)) === null) return;
+      this.knownDirectories.delete(directory);
     }
   }
 

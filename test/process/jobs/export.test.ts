@@ -9,9 +9,10 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { exportDigestOf, ExportGuard } from '../../../src/jobs/export/guard.ts';
 import { ExportTree } from '../../../src/jobs/export/tree.ts';
+import { buildShim, shimMissing } from '../../../src/testing/faults/index.ts';
 import { command } from '../../support/command.ts';
 import { bindfsMissing, MountFixture } from '../../support/mounts.ts';
-import { makeFixture } from '../cli-helpers.ts';
+import { flockstep, makeFixture } from '../cli-helpers.ts';
 import { Shell } from '../pipeline-helpers.ts';
 
 const jobOn = (t: TestContext) => {
@@ -175,6 +176,41 @@ test('outdated files from an interrupted export are reported, and the next full 
   assert.match(await call('results', '--export', 'ex'), /2 results written[^\n]*\n$/);
   assert.deepEqual(fs.readdirSync(at('a')).toSorted(), ['new', 'stderr', 'stdout']);
 });
+
+test(
+  'an export fails if it cannot remove an old file, and the next one removes it @mutants',
+  { skip: shimMissing() },
+  async (t) => {
+    const { call, at } = jobOn(t);
+    const run = (name: string, ...items: string[]): Promise<string> =>
+      call(
+        'run',
+        '--rerun',
+        'changed',
+        '--',
+        'sh',
+        '-c',
+        `echo {} >{out}/${name}`,
+        ':::',
+        ...items,
+      );
+    const words = ['results', '--current', '--export', 'ex'];
+    await run('old', 'a', 'b');
+    await call(...words);
+    await run('new', 'a');
+    const shim = buildShim(makeFixture(t, 0).path);
+    for (const path of ['a/old', 'b/old']) {
+      shim.set([`unlink fail EROFS * ex/${path}`]);
+      const options = { cwd: at('..'), environment: shim.environment };
+      const { status, stderr } = await flockstep(t, words, options).ended;
+      assert.equal(status, 69, stderr);
+      assert.match(stderr, new RegExp(`remove \\S*ex/${path}: EROFS`));
+    }
+    await call(...words);
+    assert.deepEqual(fs.readdirSync(at('a')).toSorted(), ['new', 'stderr', 'stdout']);
+    assert.ok(!fs.existsSync(at('b')));
+  },
+);
 
 test('a relative symlink out of {out} still resolves after export, and verify detects truncation through a hard link', async (t) => {
   const { call, at } = jobOn(t);
