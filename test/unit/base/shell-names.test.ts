@@ -105,3 +105,12 @@ for (const shell of ['dash', 'bash'] as const) {
     check(t, shell, trials);
   });
 }
+
+test('a file name that bash would alter in backquotes is refused', () => {
+  const isRefused = (script: string, path: string): boolean =>
+    !('argv' in commandExpander({ command: ['bash', '-c', script] })({ path, id: '', out: null }));
+  assert.ok(isRefused('echo {"`echo {}`",x}', '5" disk'));
+  assert.ok(isRefused('echo "`echo {}`"', 'a"{x,y}"b'));
+  assert.ok(isRefused('a=([2]="`echo {}`")', 'a\u0001b'));
+  assert.ok(!isRefused('echo "`echo {}`"', '5" disk'));
+});

@@ -87,7 +87,9 @@ const suggestProgram: ShellRestriction['remedy'] = (placeholder) =>
 export const LIMITS = {
   aliased: refusing('in a script with an alias', SPECIAL, () => 'define a function instead'),
   arithmetic: refusing('in arithmetic', SPECIAL, suggestProgram),
-  backquotes: refusing('in backquotes', /[`\\]/),
+  // Bash 5.2 corrupts U+0001 in backquotes if they are part of an array element with a subscript.
+  // oxlint-disable-next-line no-control-regex
+  backquotes: refusing('in backquotes', /[`\\\u0001]/),
   dollarQuotes: plainWordsOnly("in $'…'"),
   duplicatedLater: refusing('in text that may be used after >&', EXPANDS, suggestPlainRedirection),
   // Empty text is rejected too, because the backslash would then escape the next character.
@@ -118,6 +120,18 @@ export const LIMITS = {
     (text) => `use it as the value instead: f=${text}`,
   ),
 } as const;
+
+/**
+ * The restriction for backquotes within double quotes. Bash's brace expansion overlooks such
+ * backquotes, so it takes a double quote inside them for the end of the string. A pair of double
+ * quotes around plain words does no harm.
+ */
+export const quotedBackquotes = (script: string): ShellRestriction => ({
+  where: LIMITS.backquotes.where,
+  refuses: (text) =>
+    LIMITS.backquotes.refuses(text) ||
+    (/(?<!\$)\{/.test(`${script} ${text}`) && text.replaceAll(/"[\w ]*"/g, '').includes('"')),
+});
 
 /**
  * Rejects text if `isBad` holds for the word after substitution. `pieces` are the word's literal

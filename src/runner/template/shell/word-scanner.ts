@@ -2,7 +2,7 @@
  * Reads the words of a script, with their quotes and expansions, by the token rules of POSIX (Shell
  * Command Language, 2.2 and 2.3) and the additions of bash and zsh.
  */
-import { LIMITS, type ShellRestriction, type ShellContext } from './quoting.ts';
+import { LIMITS, quotedBackquotes, type ShellRestriction, type ShellContext } from './quoting.ts';
 import {
   ANYTHING,
   EXPANDED,
@@ -291,7 +291,10 @@ export abstract class WordScanner {
     const escapes = isQuoted ? /\\[\\`$"]/ : /\\[\\`$]/;
     if (escapes.test(this.script.slice(this.at, end)))
       this.enclose(() => this.stepTo(end, 'none', [LIMITS.unknown]));
-    else this.within(end, LIMITS.backquotes, () => this.scanSubstitution(null));
+    else {
+      const limit = isQuoted ? quotedBackquotes(this.script) : LIMITS.backquotes;
+      this.within(end, limit, () => this.scanSubstitution(null));
+    }
     this.expect('`');
   }
 
