@@ -133,6 +133,16 @@ const EXAMPLES: ['reanimate' | 'dead', Action[]][] = [
       { ...base, slot: 2, relation: 'last' },
     ],
   ],
+  // The caller gives up a slot whose committed effect is still being applied, and then retries.
+  [
+    'reanimate',
+    [
+      { ...base, slot: 2, procedures: ['mark'], pauses: 3, isAcknowledging: false },
+      { kind: 'target', target: 0 },
+      base,
+      { ...base, slot: 2, relation: 'last' },
+    ],
+  ],
   // A lease expires while a committed effect is still being applied.
   [
     'reanimate',

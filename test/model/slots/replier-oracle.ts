@@ -132,9 +132,11 @@ export class Oracle {
     const digest = slot.running === null ? slot.digest : slot.running.request.workDigest;
     if (digest === '') return refused('SEQ_MISORDERED');
     if (digest !== request.workDigest) return refused('SEQ_FALSE_RETRY');
-    if (slot.running !== null || slot.applying.has(request.sequence)) return { kind: 'silent' };
-    if (slot.outcome === 'doubt') return refused('BADSESSION');
-    return slot.outcome === 'retired' ? refused('SEQ_MISORDERED') : { kind: 'replay' };
+    if (slot.running !== null) return { kind: 'silent' };
+    // The caller has given up a retired slot, so there is no reply to hold back for its effects.
+    if (slot.outcome === 'retired') return refused('SEQ_MISORDERED');
+    if (slot.applying.has(request.sequence)) return { kind: 'silent' };
+    return slot.outcome === 'doubt' ? refused('BADSESSION') : { kind: 'replay' };
   }
 
   /** Records that the request's commit is durable. */
