@@ -158,7 +158,7 @@ test('a failure to store long output is reported with the result, and the comman
   assert.equal(absent.spoolErrno, 'ENOTDIR');
   assert.deepEqual([absent.stdout.bytes, absent.stdout.truncated], [6_888_896, true]);
   await waitUntil(() => bench.notices.length > 0, 'the notice');
-  assert.match(bench.notices[0] ?? '', /output-cut: cannot store the stdout of .*: .*ENOTDIR/);
+  assert.match(bench.notices[0] ?? '', /output-cut: cannot store the stdout of 0+1: ENOTDIR/);
   const directory = mountSmall(t, 'size=1m');
   if (directory === null) return;
   const full = await bench.run(shell('seq 1000000'), { spool: { directory, bytesMax: UNBOUNDED } });
