@@ -67,8 +67,8 @@ export type Content =
 const LOCAL_WRITES_MAX = 16;
 const REMOTE_WRITES_MAX = 32;
 
-/** The errors that a path gives after another process has removed it or its directory. */
-const GONE_ERRNOS: ReadonlySet<string | undefined> = new Set(['ENOENT', 'ENOTDIR', 'ESTALE']);
+/** The errors that show a path to be gone. ESTALE does not, because an outage gives it too. */
+const GONE_ERRNOS: ReadonlySet<string | undefined> = new Set(['ENOENT', 'ENOTDIR']);
 
 const SURROGATE_BASE = 0xdc00;
 

@@ -199,12 +199,16 @@ test(
     await call(...words);
     await run('new', 'a');
     const shim = buildShim(makeFixture(t, 0).path);
-    for (const path of ['a/old', 'b/old']) {
-      shim.set([`unlink fail EROFS * ex/${path}`]);
+    for (const [path, errno] of [
+      ['a/old', 'EROFS'],
+      ['b/old', 'ESTALE'],
+      ['b/old', 'EROFS'],
+    ]) {
+      shim.set([`unlink fail ${errno} * ex/${path}`]);
       const options = { cwd: at('..'), environment: shim.environment };
       const { status, stderr } = await flockstep(t, words, options).ended;
       assert.equal(status, 69, stderr);
-      assert.match(stderr, new RegExp(`remove \\S*ex/${path}: EROFS`));
+      assert.match(stderr, new RegExp(`remove \\S*ex/${path}: ${errno}`));
     }
     await call(...words);
     assert.deepEqual(fs.readdirSync(at('a')).toSorted(), ['new', 'stderr', 'stdout']);
