@@ -17,7 +17,8 @@ import {
   type AttemptDependencies,
 } from '../../base/records/items/item.ts';
 import type { Program } from '../../base/records/record-kinds.ts';
-import { mayBeDoubted, type RequiredMarker } from './rerun-decisions.ts';
+import type { RequiredMarker } from './dependency-marks.ts';
+import { mayBeDoubted } from './rerun-decisions.ts';
 import { valuesOf } from '../../base/records/items/values.ts';
 import { itemContentOf } from '../ledger/rules/requests.ts';
 

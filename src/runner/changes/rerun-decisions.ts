@@ -1,17 +1,10 @@
 /**
  * Decides which items are outdated, by comparing the programs and paths that their attempts
  * recorded with the current ones (rules/path-rule.ts).
- *
- * These dependencies are stored in the ledger's completion records (`endings`), which describe
- * finished attempts and are slow to read. A master therefore creates a marker directory before it
- * first stores an attempt with dependencies, so that jobs without the marker can skip the read.
  */
-import { withRetry } from '../../base/async/retry-policy.ts';
 import type { PathComparisonPort } from '../../base/ports/inputs.ts';
 import { DESPITE_QUIET } from '../../base/ports/log.ts';
 import { listFirstNames } from '../../base/strings/words.ts';
-import { capabilityMark } from '../../base/records/capabilities.ts';
-import { layout } from '../../base/records/layout.ts';
 import { comparedPathsOf } from '../../base/records/legacy/named-files.ts';
 import { upgradeRevisions } from '../../base/records/legacy/revisions.ts';
 import {
@@ -31,7 +24,7 @@ import { editedPrograms, hasSetup, isFromSetup } from '../ledger/rules/programs.
 import { JobPaths, type ComparedAttempt } from './rules/job-paths.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
 import type { LedgerPorts } from '../ledger/types.ts';
-import { listWithRetry } from '../../base/async/record-reader.ts';
+import { isMarked } from './dependency-marks.ts';
 import { makesExpanderForAttempts } from '../template/declared-paths.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
@@ -57,18 +50,6 @@ export interface Comparison extends PathComparisonPort {
     ((found: FoundCompletion, paths: readonly ComparedPath[]) => Promise<void>) | undefined;
 }
 
-/**
- * The names of the marker directories. `dependencies` means that some attempt has recorded
- * dependencies. `doubts` means that some path changed while a command ran, or was too large to
- * compare.
- */
-export type DependencyMarker = 'dependencies' | 'doubts';
-/**
- * The `patterns` marker means that an attempt has recorded a directory together with wildcard
- * patterns, which exclude the items' output files from the comparison.
- */
-export type RequiredMarker = DependencyMarker | 'patterns';
-
 /** How many results are compared concurrently. */
 const BATCH_SIZE = 32;
 
@@ -78,32 +59,6 @@ const BATCH_SIZE = 32;
  */
 export const mayBeDoubted = ({ during, directory }: ComparedPath): boolean =>
   during === 'changed' || directory?.unlisted === true;
-
-/**
- * Creates the marker directory for `kind`. Older releases do not understand the records that
- * `dependencies` and `patterns` stand for, so for these kinds, the job is marked as requiring a
- * release that does (`capabilityMark`). That is the only marker that `patterns` has.
- */
-export const markDependencies = async (
-  { directory }: Pick<Ports, 'directory'>,
-  epoch: string,
-  kind: RequiredMarker,
-): Promise<void> =>
-  withRetry(directory, async () => {
-    if (kind === 'patterns') return directory.makeDirectory(capabilityMark('output-patterns'));
-    if (kind === 'dependencies') await directory.makeDirectory(capabilityMark('compared-paths'));
-    await directory.makeDirectory(layout[`${kind}Mark`](epoch));
-  });
-
-export const isMarked = async (
-  { directory }: Ports,
-  epoch: string,
-  kind: DependencyMarker = 'dependencies',
-): Promise<boolean> => {
-  const revisionsDirectory = layout.revisions(epoch);
-  const names = await listWithRetry(directory, revisionsDirectory);
-  return names.some((name) => `${revisionsDirectory}/${name}` === layout[`${kind}Mark`](epoch));
-};
 
 /**
  * Calls `visit` for each finished attempt, with the paths that the attempt recorded. The same

@@ -14,7 +14,7 @@ import { locateProgram } from '../../../host/process/locate-program.ts';
 import { jobRevisionOf, type RevisionRequest } from '../../../runner/ledger/rules/revisions.ts';
 import { readChangedLimits } from '../../../runner/changes/limit-marks.ts';
 import { readAllRevisions } from '../../../runner/ledger/selection/revisions.ts';
-import { isMarked } from '../../../runner/changes/rerun-decisions.ts';
+import { isMarked } from '../../../runner/changes/dependency-marks.ts';
 import type { JobReader } from '../open.ts';
 import { workingDirectoryOfJob } from '../stored-line.ts';
 import type { Environment } from '../../../base/records/environment.ts';

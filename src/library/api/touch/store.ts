@@ -14,7 +14,7 @@ import {
   type Lease,
 } from '../../../base/records/items/item.ts';
 import { DependencyRecorder } from '../../../runner/changes/attempt-dependencies.ts';
-import { markDependencies } from '../../../runner/changes/rerun-decisions.ts';
+import { markDependencies } from '../../../runner/changes/dependency-marks.ts';
 import type { NewItem } from '../../../runner/ledger/rules/requests.ts';
 import type { ListedJob } from '../../../runner/master/membership.ts';
 import type { TouchAction } from './decisions.ts';
