@@ -28,11 +28,15 @@ type Phase = (typeof PHASES)[number];
 const TTL = ['--member-ttl', '15'];
 const JOIN_TIMEOUT = ['--join-timeout', '30'];
 const DEADLINE_SECONDS = 20;
+/**
+ * Each program always makes these calls. An agent on one host may exit without a sync: it syncs its
+ * register only in the background, and no reader on that host needs the result.
+ */
 const SHORT_FORM = [
   'run: fsync at work',
   'the worker host with long output: write at work',
   'qualify: fsync at start',
-  'an agent: fsync at exit',
+  'an agent: unlink at exit',
   'a master of flockstep.mpi: write at work',
 ];
 
