@@ -6,7 +6,7 @@ import type { Parameters } from './items/item.ts';
 import { inputFileOf, isLongValue } from './items/values.ts';
 import { layout } from './layout.ts';
 
-const CAPABILITIES = [
+export const CAPABILITIES = [
   'announced-stops',
   'collected-history',
   'compared-paths',
@@ -31,8 +31,8 @@ export const isSupportedCapability = (name: string): boolean =>
   CAPABILITIES.some((each) => each === name);
 
 /**
- * The name of the empty directory that marks a job as requiring a capability. Writers create it
- * before the first file that uses the capability.
+ * The mark of a job that requires a capability. Writers create it before the first file that uses
+ * the capability.
  */
 export const capabilityMark = (name: (typeof CAPABILITIES)[number]): string =>
   `${layout.requiresPrefix}${name}`;

@@ -1,6 +1,6 @@
 /**
  * Marks how far `gc` has thinned out a log of numbered files: the views or the requests [P-351].
- * The mark is an empty directory in the log's own directory, so that one listing shows both.
+ * The mark is in the log's own directory, so that one listing shows both.
  *
  * A number up to the mark may be free again. A writer that stalled for long enough can therefore
  * create such a file, which decides nothing. It finds that out by listing the log afterwards.

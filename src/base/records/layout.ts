@@ -8,9 +8,11 @@ type SharedPath = string;
 export const layout = {
   /** The file that identifies a directory as a coordination directory. */
   marker: 'flockstep.json',
+  /** The empty file in a mark, a directory whose name records a fact (base/async/marks.ts). */
+  keepFile: '.keep',
   /**
-   * The job has an empty directory with this prefix for each optional format extension (capability)
-   * that a release must support in order to read it.
+   * The job has a mark with this prefix for each optional format extension (capability) that a
+   * release must support in order to read it.
    */
   requiresPrefix: 'requires.',
   /** Holds a roster for each run, in which arriving masters announce themselves. */
@@ -48,7 +50,7 @@ export const layout = {
   /** The stored state of each `flockstep submit` (jobs/batch/submission.ts). */
   submissions: 'submissions',
   submission: (number: number): SharedPath => `submissions/${number}`,
-  /** An empty directory that keeps the number of a removed submission from being used again. */
+  /** A mark that keeps the number of a removed submission from being used again. */
   retiredSubmission: (number: number): SharedPath => `submissions/${number}.retired`,
   /**
    * The job's command line, for display (library/api/status/command-line.ts). `directory` is the
@@ -71,6 +73,8 @@ export const layout = {
   /** The state root: the directory that holds all the state of one epoch. */
   state: (epoch: string): SharedPath => `epochs/${epoch}`,
   job: (epoch: string): SharedPath => `epochs/${epoch}/job.json`,
+  /** An empty file that exists once all the job's marks have a `keepFile`. */
+  marksKept: (epoch: string): SharedPath => `epochs/${epoch}/marks-kept`,
   /** The job's progress, as the root master of this view sees it. */
   overview: (epoch: string, view: number): SharedPath => `epochs/${epoch}/overview.${view}.json`,
   /**
@@ -95,14 +99,16 @@ export const layout = {
   revisionScope: (epoch: string, revision: number, digest: string): SharedPath =>
     `epochs/${epoch}/rounds/${revision}.only.${digest}`,
   /**
-   * An empty marker directory that tells a run whether it must check each stored attempt for
-   * changed dependencies (runner/changes/rerun-decisions.ts). Without the marker, the run skips
-   * that check. A master creates it before an attempt records any of the following:
+   * A mark that tells a run to check each stored attempt for changed dependencies
+   * (runner/changes/rerun-decisions.ts). A master creates it before an attempt records any of the
+   * following:
    * - the state of the paths that its command names
    * - a program whose content differs from the one recorded in the revision
    * - a change to its input file while the command ran
    */
   dependenciesMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/versions`,
+  /** An empty file that lets a run skip that check, unless `dependenciesMark` exists too. */
+  noDependencies: (epoch: string): SharedPath => `epochs/${epoch}/rounds/no-versions`,
   /**
    * Marks that change detection may be unreliable for some attempt: a path that it recorded changed
    * while the command ran, or was too large to compare. The marker tells a run to search for such
@@ -110,7 +116,7 @@ export const layout = {
    */
   doubtsMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/doubts`,
   /**
-   * An empty marker directory whose name records a run's `--accept-exit`, time and memory limits
+   * A mark whose name records a run's `--accept-exit`, time and memory limits
    * (runner/changes/limit-marks.ts).
    */
   limitsMark: (epoch: string, name: string): SharedPath => `epochs/${epoch}/rounds/limits.${name}`,
@@ -121,10 +127,7 @@ export const layout = {
    * (runner/ledger/selection/published-names.ts).
    */
   republished: (epoch: string): SharedPath => `epochs/${epoch}/republished`,
-  /**
-   * Holds an empty marker directory for each selection, and a second marker once all its inputs are
-   * listed.
-   */
+  /** Holds a mark for each selection, and a second one once all its inputs are listed. */
   selections: (epoch: string): SharedPath => `epochs/${epoch}/selections`,
   selection: (epoch: string, selection: number): SharedPath =>
     `epochs/${epoch}/selections/${selection}`,
@@ -160,8 +163,7 @@ export const layout = {
   neededResults: (epoch: string): SharedPath => `epochs/${epoch}/derived/needed`,
   /**
    * Protects reused results from `gc --replaced`. If a script goes back to an older version of a
-   * Python function and uses its stored results, an empty directory named after that version is
-   * created here.
+   * Python function and uses its stored results, a mark named after that version is created here.
    */
   reusedVersions: (epoch: string): SharedPath => `epochs/${epoch}/reused`,
   reusedVersion: (epoch: string, version: string): SharedPath =>

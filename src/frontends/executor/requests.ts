@@ -10,6 +10,7 @@ import { storeAdd, storeCancel } from '../../runner/steering/store.ts';
 import { ReusedCalls } from './reused-calls.ts';
 import type { Runner, RunnerEvents } from './runner.ts';
 import { layout } from '../../base/records/layout.ts';
+import { createMark } from '../../base/async/marks.ts';
 
 /**
  * Keeps a request within its size limit, even if every call has arguments of the maximum length.
@@ -140,7 +141,7 @@ export class CallRequests {
     ) {
       const target = await runner.open(toRun.size + toCancel.length > 0);
       for (const path of this.toMark) {
-        await ports.directory.makeDirectory(path);
+        await createMark(ports.directory, path);
         this.toMark.delete(path);
       }
       if (target === null) break;

@@ -1,6 +1,6 @@
 /**
  * Checks that this release supports the format features (capabilities) that a job requires. A job
- * declares each one with an empty subdirectory of its coordination directory. A release that lacks
+ * declares each one with a subdirectory of its coordination directory. A release that lacks
  * a capability could misread or damage the job, so it refuses to open it.
  */
 import { listNamesSync } from './read.ts';

@@ -13,7 +13,7 @@
  * - wants/: node counts and options requested by later `submit` commands.
  * - batch-jobs/: one ticket per batch job, a record that authorizes it to run (tickets.ts).
  * - starts/: marker files for each allocation (rules/replacement.ts), and a record of how it ended.
- * - views/: an empty directory for each view (list of members) with which one of the submission's
+ * - views/: a mark for each view (list of members) with which one of the submission's
  *   masters started a run.
  * - notified.<event>: exists once a master has run --notify for the event.
  * - closed/: exists once no more allocations may start. Until then, the submission is "open".
@@ -24,9 +24,10 @@
  * Only the submission with the highest number can be open: `submit` ends one before it creates the
  * next.
  */
-import { statSync } from 'node:fs';
+import { statSync, writeFileSync } from 'node:fs';
 import { dirname, basename } from 'node:path';
 import type { RealDirectory } from '../../host/fs/directory.ts';
+import { FILE_MODE } from '../../host/fs/durable.ts';
 import { inodeOf } from '../../host/fs/file-stamp.ts';
 import { RealClock } from '../../host/process/clock.ts';
 import { latestView } from '../../coordinator/members/stored-view.ts';
@@ -55,6 +56,7 @@ import { systemNamed } from './systems/known.ts';
 import { findBatchDependencies, type AwaitedJobs } from './earlier-steps.ts';
 import { readStepIn, type StepRecord } from '../reader/step-record.ts';
 import { makeDirectoriesSync } from '../../host/process/make-directories.ts';
+import { createMark } from '../../base/async/marks.ts';
 
 export const SUBMISSION_FILES = {
   record: 'submission.json',
@@ -179,7 +181,7 @@ export class StoredSubmission implements Reconcilable {
     const submissionPath = layout.submission(fields.number);
     const view = (await latestView({ directory, clock: new RealClock() }))?.view ?? 0;
     const { capability } = systemNamed(fields.system);
-    if (capability !== undefined) await directory.makeDirectory(capabilityMark(capability));
+    if (capability !== undefined) await createMark(directory, capabilityMark(capability));
     for (const name of ['starts', 'views', 'tickets', 'wants'] as const)
       await directory.makeDirectory(`${submissionPath}/${SUBMISSION_FILES[name]}`);
     const currentState = { view, request: await listedPosition(directory), ...placeOf(directory) };
@@ -267,7 +269,7 @@ export class StoredSubmission implements Reconcilable {
    * the other masters.
    */
   close(): void {
-    if (!this.isGone) makeDirectoriesSync(this.hostPath('closed'));
+    this.writeMarkSync('closed');
   }
 
   /**
@@ -275,7 +277,7 @@ export class StoredSubmission implements Reconcilable {
    * has finished.
    */
   closeForExport(): void {
-    if (!this.isGone) makeDirectoriesSync(this.hostPath('exports'));
+    this.writeMarkSync('exports');
     this.close();
   }
 
@@ -302,6 +304,7 @@ export class StoredSubmission implements Reconcilable {
   /** Stores a new node count and batch options, which supersede the earlier ones. */
   async storeWanted({ nodes, options }: Nodes): Promise<void> {
     const bytes = sealRecord({ schema: WANTED.schema, nodes, options });
+    if (!this.isGone) await this.directory.makeContainers([this.path('wants')]);
     for (let number = this.lastWantsNumber + 1; ; number += 1) {
       const path = `${this.path('wants')}/${number}.json`;
       if ((await this.directory.createOnce(path, bytes)).outcome === 'created') return;
@@ -447,7 +450,13 @@ export class StoredSubmission implements Reconcilable {
   }
 
   private async writeMark(path: string): Promise<void> {
-    if (!this.isGone) await this.directory.makeDirectory(path);
+    if (!this.isGone) await createMark(this.directory, path);
+  }
+
+  private writeMarkSync(mark: 'closed' | 'exports'): void {
+    if (this.isGone) return;
+    makeDirectoriesSync(this.hostPath(mark));
+    writeFileSync(`${this.hostPath(mark)}/${layout.keepFile}`, '', { mode: FILE_MODE });
   }
 
   private async writeEnd(path: string, end: End): Promise<boolean> {
@@ -457,6 +466,7 @@ export class StoredSubmission implements Reconcilable {
     const text = boundedText(end.text);
     const fields = { at: Date.now(), batchJob, epoch, view, exitCode, code, text };
     const bytes = sealRecord({ schema: ALLOCATION_END.schema, ...fields });
+    await this.directory.makeContainers([dirname(path)]);
     return (await this.directory.createOnce(path, bytes)).outcome === 'created';
   }
 }

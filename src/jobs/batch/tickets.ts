@@ -5,7 +5,7 @@
  *
  * Tickets are numbered consecutively, and each number can be created only once. A writer that loses
  * the race for a number reads the winning ticket and decides again, so two writers never request
- * the same node. Later events for ticket <k> are recorded by markers, mostly empty directories:
+ * the same node. Later events for ticket <k> are recorded by marks (base/async/marks.ts) and a file:
  *
  * - <k>.id.<id>: the id of its batch job.
  * - <k>.due, <k>.idle: a replacement batch job may be submitted (see rules/queue-plan.ts).
@@ -21,6 +21,7 @@ import { sealRecord } from '../../base/records/envelope.ts';
 import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { TICKET, type Ticket } from '../../base/records/record-kinds.ts';
 import type { OpenTicket, RecallPolicy, Tickets } from './rules/queue-plan.ts';
+import { createMark, removeMark } from '../../base/async/marks.ts';
 
 type Mark = RecallPolicy | 'void' | 'followed' | `id.${string}`;
 
@@ -137,6 +138,7 @@ export class TicketLog {
     const name = `${fields.number}.json`;
     const nonce = randomBytes(16).toString('hex');
     const bytes = sealRecord({ schema: TICKET.schema, ...fields, nonce });
+    await this.ports.directory.makeContainers([this.ticketsPath]);
     const { outcome } = await this.ports.directory.createOnce(`${this.ticketsPath}/${name}`, bytes);
     this.knownNames.add(name);
     if (outcome !== 'created') return false;
@@ -146,7 +148,7 @@ export class TicketLog {
 
   async mark(number: number, mark: Mark): Promise<void> {
     if (this.isSubmissionRemoved()) return;
-    await this.ports.directory.makeDirectory(`${this.ticketsPath}/${number}.${mark}`);
+    await createMark(this.ports.directory, `${this.ticketsPath}/${number}.${mark}`);
     this.knownNames.add(`${number}.${mark}`);
   }
 
@@ -158,7 +160,7 @@ export class TicketLog {
 
   private async clearDue(number: number): Promise<void> {
     if (!this.knownNames.delete(`${number}.due`) || this.isSubmissionRemoved()) return;
-    await this.ports.directory.removeDirectory(`${this.ticketsPath}/${number}.due`);
+    await removeMark(this.ports.directory, `${this.ticketsPath}/${number}.due`);
   }
 
   /**

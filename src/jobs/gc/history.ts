@@ -17,6 +17,7 @@ import { isDepartureFile } from '../../coordinator/group/departures.ts';
 import { stemOf } from './leftovers.ts';
 import type { CollectionPlan } from './plan.ts';
 import { oldestAcceptedView, type Survey } from './survey.ts';
+import { createMark } from '../../base/async/marks.ts';
 
 /**
  * How many of the newest files of a log stay. `why` looks for lost masters in this many views. A
@@ -36,8 +37,8 @@ const planThinning = (
   let isMarked = false;
   plan.add(async () => {
     try {
-      await directory.makeDirectory(capabilityMark('collected-history'));
-      await directory.makeDirectory(collectedMark(log, through));
+      await createMark(directory, capabilityMark('collected-history'));
+      await createMark(directory, collectedMark(log, through));
       isMarked = true;
     } catch (error) {
       // On a full disk, the history waits for a later collection.

@@ -47,6 +47,7 @@ import { checkNoneLive, inUseError, stillNeededError } from './retirement.ts';
 import { laterSteps } from '../batch/later-steps.ts';
 import { olderReaders } from '../../host/process/start-marks.ts';
 import { jobDisplayPath } from '../../host/fs/job-links.ts';
+import { createMark } from '../../base/async/marks.ts';
 
 export interface StorePorts extends JobPorts, Pick<CollectionPorts, 'removeTree'> {
   readonly output: RealDirectory;
@@ -168,7 +169,7 @@ export class Removal {
   /** Steps 2 and 3. Throws E_IN_USE if the request log has changed since `end` was read. */
   private async fence(end: LogEnd): Promise<void> {
     const { ports, binName: removal } = this;
-    await ports.directory.makeDirectory(capabilityMark('freed-results'));
+    await createMark(ports.directory, capabilityMark('freed-results'));
     await endRemoval(ports.output, ports.clock, end.state.removal);
     await ports.output.makeDirectory(this.bin);
     const entry = (state: RequestState): RequestEntry => {

@@ -33,6 +33,7 @@ import type { RequestState } from '../../runner/steering/rules/state.ts';
 import type { CollectionPlan } from './plan.ts';
 import { revoke } from './stages.ts';
 import { type Survey, hasWaitingRequest } from './survey.ts';
+import { createMark } from '../../base/async/marks.ts';
 
 /**
  * Counts the unfinished items, including those set aside, because a later run may select them
@@ -234,7 +235,7 @@ export const planRetired = (
   for (const epoch of over) move(layout.state(epoch), epoch);
   for (const number of wanted.hasSubmissions ? closedSubmissions(directory) : []) {
     if (taken.has(`submission-${number}`)) continue;
-    plan.add(() => directory.makeDirectory(layout.retiredSubmission(number)));
+    plan.add(() => createMark(directory, layout.retiredSubmission(number)));
     move(layout.submission(number), `submission-${number}`);
   }
   for (const name of taken) plan.remove(`${layout.retired}/${name}`, 'collect');

@@ -19,6 +19,8 @@ import { PIPELINE_STEP, type PipelineStep } from '../../base/records/generated/p
 import { layout } from '../../base/records/layout.ts';
 import { highestNumber } from '../../base/records/segment.ts';
 import { isCoordination } from './locate.ts';
+import { createMark } from '../../base/async/marks.ts';
+import { isHex256 } from '../../base/records/ids.ts';
 
 export type StepRecord = Omit<PipelineStep, 'schema' | 'digest'>;
 export type StepEnd = NonNullable<StepRecord['end']>;
@@ -57,8 +59,8 @@ export const storeStep = async (
   isFirst = step.end === undefined,
 ): Promise<void> => {
   if ((step.with ?? step.nameTemplate ?? step.multiplies) !== undefined)
-    await directory.makeDirectory(capabilityMark('sources'));
-  await directory.makeDirectory(capabilityMark('pipelines'));
+    await createMark(directory, capabilityMark('sources'));
+  await createMark(directory, capabilityMark('pipelines'));
   await directory.makeDirectory(recordsPath);
   const bytes = sealRecord({ schema: PIPELINE_STEP.schema, ...step });
   for (let number = isFirst ? 1 : lastNumberIn(directory, recordsPath); ; number += 1) {
@@ -84,8 +86,13 @@ export const storeFirstStep = async (
 };
 
 /** A quick check: false if no pipeline step has ever used this coordination directory. */
-export const mayBeStep = ({ root }: RealDirectory): boolean =>
-  listNamesSync(root)?.includes(capabilityMark('pipelines')) === true;
+export const mayBeStep = (directory: RealDirectory): boolean => {
+  if (listNamesSync(directory.root)?.includes(capabilityMark('pipelines')) === true) return true;
+  // A copy of the job may lack the mark.
+  return (directory.listFresh(layout.epochs) ?? [])
+    .filter(isHex256)
+    .some((epoch) => directory.listFresh(layout.state(epoch))?.includes('steps') === true);
+};
 
 /** The step record of the job's last selection. Null if that selection was not a pipeline step. */
 export const readStep = async (directory: RealDirectory): Promise<StepRecord | null> => {

@@ -39,8 +39,10 @@ const findMissingPart = (directory: RealDirectory): string | null => {
   if (!list(layout.state(epoch)).includes('job.json')) return 'job.json file';
   // The ledger is expected to have files only once a run has finished listing its inputs.
   if (!list(layout.selections(epoch)).some((name) => name.endsWith('.listed'))) return null;
+  const hasTransactions = (segment: string): boolean =>
+    list(segment).some((name) => name !== layout.keepFile);
   const hasFiles = (shard: string): boolean =>
-    list(shard).some((name) => segmentStart(name) === 0 || list(`${shard}/${name}`).length > 0);
+    list(shard).some((name) => segmentStart(name) === 0 || hasTransactions(`${shard}/${name}`));
   const ledger = layout.ledger(epoch);
   return list(ledger).some((shard) => hasFiles(`${ledger}/${shard}`)) ? null : 'ledger';
 };

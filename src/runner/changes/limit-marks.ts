@@ -1,6 +1,6 @@
 /**
- * Records the `--accept-exit`, time and memory limits of a job's runs, as empty marker directories
- * named `rounds/limits.<ms>.<ends>.<time>.<memory>`.
+ * Records the `--accept-exit`, time and memory limits of a job's runs, as marks named
+ * `rounds/limits.<ms>.<ends>.<time>.<memory>`.
  *
  * Readers take the current limits from the newest marker. If the limits have never changed, a run
  * can skip checking finished attempts against them.
@@ -9,6 +9,8 @@ import { ACCEPTED_WORDS, type AcceptedEnds } from '../../base/records/items/acce
 import { layout } from '../../base/records/layout.ts';
 import type { CommandLimits } from './rules/command-limits.ts';
 import { listWithRetry, type ReadPorts } from '../../base/async/record-reader.ts';
+import { createMark } from '../../base/async/marks.ts';
+import { hasLostMarks } from '../ledger/selection/lost-marks.ts';
 
 const MARKER_NAME = /^limits\.(\d+)\.([0-9a-f]+\.(?:\d+|column)\.(?:\d+|column))$/;
 const ENCODED_NO_LIMITS = '0.0.0';
@@ -47,8 +49,8 @@ const latestMarkerOf = (names: readonly string[]): { ms: number; text: string } 
     .toSorted((a, b) => b.ms - a.ms)[0] ?? { ms: 0, text: ENCODED_NO_LIMITS };
 
 /**
- * Records the limits if they have changed. The root master calls this before it records the run's
- * command.
+ * Records the limits if they have changed, or if the earlier ones are unknown. The root master calls
+ * this before it records the run's command.
  */
 export const markLimits = async (
   { directory, clock }: ReadPorts,
@@ -57,9 +59,9 @@ export const markLimits = async (
 ): Promise<void> => {
   const names = await listWithRetry(directory, layout.revisions(epoch));
   const [latest, text] = [latestMarkerOf(names), encodeLimits(limits)];
-  if (latest.text === text) return;
+  if (latest.text === text && !(await hasLostMarks(directory, epoch))) return;
   const ms = names.length === 0 ? 0 : Math.max(latest.ms + 1, Math.round(clock.wall()));
-  await directory.makeDirectory(layout.limitsMark(epoch, `${ms}.${text}`));
+  await createMark(directory, layout.limitsMark(epoch, `${ms}.${text}`));
 };
 
 /**
@@ -73,7 +75,10 @@ export const readChangedLimits = async (
   current?: CommandLimits,
 ): Promise<{ today: CommandLimits; sinceMs: number } | null> => {
   const { ms, text } = latestMarkerOf(await listWithRetry(directory, layout.revisions(epoch)));
-  if (current !== undefined && encodeLimits(current) !== text)
+  if (
+    current !== undefined &&
+    (encodeLimits(current) !== text || (await hasLostMarks(directory, epoch)))
+  )
     return { today: current, sinceMs: Infinity };
   return ms === 0 ? null : { today: decodeLimits(text), sinceMs: ms };
 };

@@ -24,7 +24,7 @@ import { editedPrograms, hasSetup, isFromSetup } from '../ledger/rules/programs.
 import { JobPaths, type ComparedAttempt } from './rules/job-paths.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
 import type { LedgerPorts } from '../ledger/types.ts';
-import { isMarked } from './dependency-marks.ts';
+import { mayHaveDependencies } from './dependency-marks.ts';
 import { makesExpanderForAttempts } from '../template/declared-paths.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
@@ -269,7 +269,7 @@ export const readRerunDecisions = async (
   const isRebuilt = editedPrograms(lastRevision.programs, programs).length > 0;
   const isCommandUnchanged =
     !isRebuilt && listsAllPrograms(lastRevision.programs, programs) && !dropsDeclaration(revisions);
-  if (isCommandUnchanged && !(await isMarked(ports, firstShard.epoch))) return compared;
+  if (isCommandUnchanged && !(await mayHaveDependencies(ports, firstShard.epoch))) return compared;
   if (now.programs === undefined) programs = await withLastSetup(programs, ports, states, until);
   const declaredBy = makesExpanderForAttempts(now.revisions);
   const otherCommandEdits = new OtherCommandEdits(rule, now, declaredBy);

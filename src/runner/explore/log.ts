@@ -152,8 +152,10 @@ export class CoverageLog {
   }
 
   async #open(): Promise<void> {
-    await this.#ports.directory.makeDirectory(layout.coverageSegment(this.#epoch, 0));
     const last = await lastNumber(this.#ports, this.#epoch);
+    // A copy of the job lacks the next entry's segment if that is still empty.
+    const segment = layout.coverageSegment(this.#epoch, segmentOf(last + 1));
+    await this.#ports.directory.makeDirectory(segment);
     if (last > 0) await this.#read(firstEntryOf(segmentOf(last)), last);
     this.#isOpen = true;
   }

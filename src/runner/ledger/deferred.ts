@@ -10,6 +10,7 @@ import { withRetry } from '../../base/async/retry-policy.ts';
 import { readRecordOnce } from '../../base/async/record-reader.ts';
 import { REQUEST_RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import type { LedgerPorts } from './types.ts';
+import { createMark, removeMark } from '../../base/async/marks.ts';
 
 export const isLedgerDeferred = (job: Job): boolean =>
   job.requires?.includes('deferred-ledger') === true;
@@ -36,7 +37,9 @@ export const lacksLedger = async (directory: SharedDirectory, job: Job): Promise
   if (!isLedgerDeferred(job)) return false;
   const segment = segmentName(1, job.incarnation);
   const isEmpty = (shard: number): boolean =>
-    directory.listFresh(layout.segment(job.epoch, shard, segment))?.length === 0;
+    directory
+      .listFresh(layout.segment(job.epoch, shard, segment))
+      ?.every((name) => name === layout.keepFile) === true;
   return withRetry(directory, () => {
     const shards = listShards(directory, job);
     return shards.length < job.shards && shards.every(isEmpty) && !wasOpened(directory, job);
@@ -63,7 +66,7 @@ export const createShards = async (
     if ((await withRetry(directory, () => listShards(directory, job))).includes(shard)) continue;
     const draft = `${layout.state(job.epoch)}/shard-${random.hex(16)}`;
     const segment = segmentName(1, job.incarnation);
-    await directory.makeDirectory(`${draft}/${segment}`);
+    await createMark(directory, `${draft}/${segment}`);
     if ((await directory.retire(draft, layout.shard(job.epoch, shard))) !== 'taken') continue;
     // The shard already exists, so delete the temporary directory. However, this master's rename
     // may actually have succeeded, with its reply lost. The client's cache could then still map the
@@ -71,7 +74,7 @@ export const createShards = async (
     // first segment. Renaming again first prevents that, because the server resolves the source of
     // a rename itself.
     await directory.move(draft, `${draft}-unused`);
-    await directory.removeDirectory(`${draft}-unused/${segment}`);
+    await removeMark(directory, `${draft}-unused/${segment}`);
     await directory.removeDirectory(`${draft}-unused`);
   }
   // This syncs the parent directory, making all shards durable, including any whose creator died

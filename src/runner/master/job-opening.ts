@@ -23,6 +23,10 @@ import { declarationsOf } from '../template/declared-paths.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { isLedgerDeferred, listShards } from '../ledger/deferred.ts';
 import { createLedgerOpener } from '../steering/ledger-opener.ts';
+import { createMark } from '../../base/async/marks.ts';
+import type { Job } from '../../base/records/record-kinds.ts';
+import { settleDependencies } from '../changes/dependency-marks.ts';
+import { upgradeMarks } from './mark-upgrade.ts';
 
 type Run = Readonly<Record<'revision' | 'selection', number>>;
 
@@ -50,7 +54,7 @@ const openSelection = async (membership: Membership): Promise<number> => {
   return last.selection;
 };
 
-const startRun = async (membership: Membership): Promise<Run> => {
+const startRun = async (membership: Membership, job: Job): Promise<Run> => {
   const { options, ports, view, incarnation } = membership;
   const selection = await openSelection(membership);
   const programs = (await ports.programs?.()) ?? [];
@@ -62,10 +66,11 @@ const startRun = async (membership: Membership): Promise<Run> => {
     options.rerun ?? null,
     declarationsOf(options),
   );
-  return {
-    revision: await openRevision(ports, { epoch: view.epoch, incarnation }, request, options.scope),
-    selection,
-  };
+  const writer = { epoch: view.epoch, incarnation };
+  const revision = await openRevision(ports, writer, request, options.scope);
+  await settleDependencies(ports, job);
+  await upgradeMarks(ports.directory, job, incarnation);
+  return { revision, selection };
 };
 
 /**
@@ -82,8 +87,7 @@ export const openAsRoot = async (
   const { options, ports, view, incarnation } = membership;
   // Create this before the job record, so that readers recognize the job as an exploration from the
   // start.
-  if (options.explore !== undefined)
-    await ports.directory.makeDirectory(layout.coverage(view.epoch));
+  if (options.explore !== undefined) await createMark(ports.directory, layout.coverage(view.epoch));
   // The number of shards cannot be changed later, so a new job gets the maximum if more masters may
   // join it. No extra shards are reserved if the items come from a program in this process
   // (`feeder`).
@@ -102,7 +106,7 @@ export const openAsRoot = async (
     defersLedger,
   });
   if (running === null) warnIfOncePerContentIgnored(job, options.oncePerContent, ports.log);
-  const { revision, selection } = running ?? (await startRun(membership));
+  const { revision, selection } = running ?? (await startRun(membership, job));
   await steering.openAsRoot({ creator: job.incarnation, selection });
   // A group's ledger is normally opened only when its first item is added: a master creates the
   // shards, and records that in the request log. Open it now if this run needs it from the start,

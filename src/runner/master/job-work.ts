@@ -48,6 +48,7 @@ import { ridesOutOutages } from '../../coordinator/members/outage-policy.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';
 import { layout } from '../../base/records/layout.ts';
 import { createLedgerOpener } from '../steering/ledger-opener.ts';
+import { createMark } from '../../base/async/marks.ts';
 
 type SubmitInput = NonNullable<WorkerEvents['bring']>;
 
@@ -358,7 +359,7 @@ export class JobWork {
       ledger,
       emit: control.onEvent,
       markRefused: (text) => markRefused(directory, view.epoch, this.parts.run.selection, text),
-      markSuspension: () => directory.makeDirectory(capabilityMark('suspended-attempts')),
+      markSuspension: () => createMark(directory, capabilityMark('suspended-attempts')),
       onTakeover: (lease) => membership.lateWrites.noteTakeover(lease),
       onSuspendedResult: (...result) => membership.suspendedItems.add(...result),
       attempts: control.attempts,

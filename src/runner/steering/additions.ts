@@ -17,6 +17,7 @@ import type { NewItem } from '../ledger/rules/requests.ts';
 import type { AppliedSet, ReusedSet } from './rules/reused-set.ts';
 import { readItemRequests, type LogEnd } from './log.ts';
 import { inputOptionsOf, listInJob } from '../ledger/selection/selections.ts';
+import { createMark } from '../../base/async/marks.ts';
 
 const SIZE_LIMIT = { maxBytes: ADDITION_BYTES_MAX };
 
@@ -54,8 +55,8 @@ export const storeAddition = async (
   if (bytes.length > SIZE_LIMIT.maxBytes) throw tooMany;
   const digest = sealedDigest(bytes);
   // Mark the features that the list needs, so that a release without them refuses the job.
-  if (kept !== undefined) await directory.makeDirectory(capabilityMark('kept-items'));
-  for (const mark of capabilityMarksForValues(items)) await directory.makeDirectory(mark);
+  if (kept !== undefined) await createMark(directory, capabilityMark('kept-items'));
+  for (const mark of capabilityMarksForValues(items)) await createMark(directory, mark);
   await directory.makeDirectory(layout.additions(epoch));
   await directory.createOnce(layout.addition(epoch, digest), bytes, SIZE_LIMIT);
   return digest;

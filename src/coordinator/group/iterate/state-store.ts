@@ -25,6 +25,7 @@ import {
   type State,
 } from './records.ts';
 import type { MemberLink } from '../member-link.ts';
+import { createMark } from '../../../base/async/marks.ts';
 
 /**
  * How many record files are retained. This exceeds `RETAINED_STATES` because a host's directory
@@ -149,7 +150,7 @@ export class StateStore {
     // that has them, mark the directory as requiring the `described-states` capability.
     const isDescribed = (caller ?? used ?? failure) !== undefined;
     if (isDescribed && !this.hasMarkedCapability) {
-      await directory.makeDirectory(capabilityMark('described-states'));
+      await createMark(directory, capabilityMark('described-states'));
       this.hasMarkedCapability = true;
     }
     const description = isDescribed && { requires: ['described-states'], caller, used, failure };

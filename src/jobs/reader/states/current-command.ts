@@ -14,7 +14,7 @@ import { locateProgram } from '../../../host/process/locate-program.ts';
 import { jobRevisionOf, type RevisionRequest } from '../../../runner/ledger/rules/revisions.ts';
 import { readChangedLimits } from '../../../runner/changes/limit-marks.ts';
 import { readAllRevisions } from '../../../runner/ledger/selection/revisions.ts';
-import { isMarked } from '../../../runner/changes/dependency-marks.ts';
+import { mayHaveDependencies } from '../../../runner/changes/dependency-marks.ts';
 import type { JobReader } from '../open.ts';
 import { workingDirectoryOfJob } from '../stored-line.ts';
 import type { Environment } from '../../../base/records/environment.ts';
@@ -74,7 +74,7 @@ export const revisionsNow = async (
  */
 export const mayBeOutdated = async (job: JobReader): Promise<boolean> => {
   const { ports, view } = job;
-  if (await isMarked(ports, view.epoch)) return true;
+  if (await mayHaveDependencies(ports, view.epoch)) return true;
   if ((await readSources(ports, view.epoch)).roots.length > 0) return true;
   if ((await editedLists(job)).names.length > 0) return true;
   const revisions = await revisionsNow(job, jobPathResolver(job));

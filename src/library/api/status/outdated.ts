@@ -11,7 +11,6 @@ import {
 } from '../../../jobs/pipelines/plan-messages.ts';
 import type { JobReader } from '../../../jobs/reader/open.ts';
 import type { Why } from '../../../base/records/generated/why.ts';
-import { capabilityMark } from '../../../base/records/capabilities.ts';
 import { ADOPTED } from '../../../base/records/items/item.ts';
 import { compareNames } from '../../../base/strings/name-order.ts';
 import { listFirstNames, plural, printable } from '../../../base/strings/words.ts';
@@ -20,6 +19,7 @@ import { fetchFinishedItems } from '../../../runner/ledger/finished-items.ts';
 import { hasResult, isSelected } from '../../../runner/ledger/rules/selection.ts';
 import { jobCause } from '../../../display/text/allocations.ts';
 import { readsPipe } from './command-line.ts';
+import { readAllRevisions } from '../../../runner/ledger/selection/revisions.ts';
 
 /** The maximum length that the JSON schema of `why` allows. */
 const CAUSE_CHARACTERS_MAX = 4096;
@@ -35,7 +35,9 @@ const problemsIn = async (plan: JobPlan): Promise<PlanMessage[]> =>
  * output already existed, or no entry if there are none.
  */
 const readAdoptionCauses = async (job: JobReader): Promise<Why['causes']> => {
-  if (!job.hasLedger() || !job.directory.existsNow(capabilityMark('declared-paths'))) return [];
+  if (!job.hasLedger()) return [];
+  const revisions = await readAllRevisions(job.ports, job.view.epoch);
+  if (revisions.every(({ declared }) => declared === undefined)) return [];
   const names = new Map<string, string>();
   const query = { mentioning: [ADOPTED], onDamage: (): void => undefined };
   for (const shard of (await job.ledger()).states)

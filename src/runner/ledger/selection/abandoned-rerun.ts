@@ -16,6 +16,7 @@ import type { JobRevision, RevisionRequest } from '../rules/revisions.ts';
 import { isSelected } from '../rules/selection.ts';
 import { endRevision, openRevision, scopeOfRevision } from './revisions.ts';
 import { listWithRetry, type ReadPorts } from '../../../base/async/record-reader.ts';
+import { createMark } from '../../../base/async/marks.ts';
 
 interface AbandonedRevision {
   readonly revision: number;
@@ -77,7 +78,7 @@ export const countUnreplacedResults = (
 /**
  * Records that the warning was given, so that it is not repeated. If there are no unreplaced
  * results outside the selection, no later run can reuse more of them, so the revision is marked as
- * ended. Otherwise the reported count is stored in the name of a marker directory.
+ * ended. Otherwise the reported count is stored in the name of a mark.
  */
 export const markReported = async (
   ports: ReadPorts,
@@ -87,7 +88,7 @@ export const markReported = async (
 ): Promise<void> => {
   if (!hasUnselected) await endRevision(ports, epoch, revision);
   else if (text !== null)
-    await ports.directory.makeDirectory(layout.revisionKept(epoch, revision, count));
+    await createMark(ports.directory, layout.revisionKept(epoch, revision, count));
 };
 
 /**

@@ -17,6 +17,7 @@ import {
   type ReadPorts,
 } from '../../../base/async/record-reader.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
+import { createMark } from '../../../base/async/marks.ts';
 
 export interface JobOptions {
   readonly epoch: string;
@@ -47,7 +48,7 @@ export interface JobOptions {
  * ignored. Unless `defersLedger` is set, the segments are created before job.json.
  */
 export const createLedger = async (
-  directory: Pick<SharedDirectory, 'makeDirectory' | 'makeContainers'>,
+  directory: Pick<SharedDirectory, 'makeDirectory' | 'makeContainers' | 'createOnce'>,
   about: { readonly epoch: string; readonly shards: number; readonly origin: string },
 ): Promise<void> => {
   const { epoch, shards, origin } = about;
@@ -55,7 +56,7 @@ export const createLedger = async (
     Array.from({ length: shards }, (_, shard) => layout.shard(epoch, shard)),
   );
   for (let shard = 0; shard < shards; shard++)
-    await directory.makeDirectory(layout.segment(epoch, shard, segmentName(1, origin)));
+    await createMark(directory, layout.segment(epoch, shard, segmentName(1, origin)));
 };
 
 export const readJob = (ports: ReadPorts, epoch: string): Promise<Job> =>
@@ -91,7 +92,7 @@ export const ensureJobRecord = async (
   await directory.makeDirectory(layout.state(epoch));
   const jobExists = (await listWithRetry(directory, layout.state(epoch))).includes('job.json');
   const isDeferred = options.defersLedger === true;
-  if (!jobExists && isDeferred) await directory.makeDirectory(capabilityMark('deferred-ledger'));
+  if (!jobExists && isDeferred) await createMark(directory, capabilityMark('deferred-ledger'));
   else if (!jobExists)
     await createLedger(directory, { epoch, shards: shards ?? shardsOfNew, origin: incarnation });
   const bytes = sealRecord({

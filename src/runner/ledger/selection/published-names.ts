@@ -5,7 +5,7 @@
  * A new item stores its publication time in `watchedNs`. Readers compare these times to find the
  * latest version of a name, as they do for `--watch` inputs. If the job already has the content,
  * the item must not run again, so nothing is written to the ledger. The time is then recorded in
- * the name of an empty marker directory instead.
+ * the name of a mark instead.
  */
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { withRetry } from '../../../base/async/retry-policy.ts';
@@ -15,6 +15,7 @@ import { searchFinishedItems } from '../finished-items.ts';
 import type { ShardState } from '../rules/ledger.ts';
 import { listWithRetry } from '../../../base/async/record-reader.ts';
 import { prefetchTransactions, trimCache } from '../shard/prefetch.ts';
+import { createMark, removeMark } from '../../../base/async/marks.ts';
 
 interface Publication {
   /**
@@ -28,7 +29,7 @@ interface Publication {
 /** The last publication of each name, by `keyOfName`. */
 export type Publications = Map<string, Publication>;
 
-/** A marker directory's name: `<keyOfName>.<publication time in ns>.<item key>`. */
+/** A mark's name: `<keyOfName>.<publication time in ns>.<item key>`. */
 const MARK = /^([0-9a-f]{32})\.([0-9]{1,20})\.([0-9a-f]{64})$/;
 
 export const keyOfName = (name: string): string => nameDigest(name).toString('hex');
@@ -57,7 +58,7 @@ export class PublishedNames {
   readonly #directory: SharedDirectory;
   readonly #epoch: string;
   #latest: Publications = new Map();
-  /** This master's latest marker directory for each name. */
+  /** This master's latest mark for each name. */
   readonly #marks = new Map<string, string>();
   /** The latest publication time that this master has loaded or issued. */
   #lastNs = 0n;
@@ -117,11 +118,10 @@ export class PublishedNames {
     if (before === undefined || before.item === item) return null;
     if (!isStored) {
       const mark = `${layout.republished(this.#epoch)}/${key}.${atNs}.${item}`;
-      await withRetry(directory, () => directory.makeDirectory(mark));
+      await withRetry(directory, () => createMark(directory, mark));
       const outdated = this.#marks.get(key);
       this.#marks.set(key, mark);
-      if (outdated !== undefined)
-        await withRetry(directory, () => directory.removeDirectory(outdated));
+      if (outdated !== undefined) await withRetry(directory, () => removeMark(directory, outdated));
     }
     return before.item === '' ? null : before.item;
   }

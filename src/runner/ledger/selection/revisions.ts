@@ -15,6 +15,8 @@ import { readRecord, listWithRetry, type ReadPorts } from '../../../base/async/r
 import { highestNumber } from '../../../base/records/segment.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
 import type { ItemScope } from '../rules/scope.ts';
+import { createMark } from '../../../base/async/marks.ts';
+import { hasLostMarks } from './lost-marks.ts';
 
 /**
  * Returns the digest of the `--only` arguments that restricted this revision's rerun, or undefined
@@ -40,7 +42,11 @@ const lastRevision = async (
   if (request.rerun !== null && scopeOfRevision(names, last) !== scope?.digest)
     return { last, isContinued: false };
   const record = await readRecord(ports, layout.revision(epoch, last), REVISION);
-  return { last, isContinued: continuesRevision(record, request, names.includes(`${last}.ended`)) };
+  // If the mark may have been lost, resuming could skip a whole rerun that the user asked for.
+  const hasEnded =
+    names.includes(`${last}.ended`) ||
+    (request.rerun !== null && (await hasLostMarks(ports.directory, epoch)));
+  return { last, isContinued: continuesRevision(record, request, hasEnded) };
 };
 
 const readRevisions = async (
@@ -66,8 +72,7 @@ export const openRevision = async (
 ): Promise<number> => {
   const { directory } = ports;
   await directory.makeContainers([layout.revisions(epoch)]);
-  if (request.declared !== undefined)
-    await directory.makeDirectory(capabilityMark('declared-paths'));
+  if (request.declared !== undefined) await createMark(directory, capabilityMark('declared-paths'));
   for (;;) {
     const { last, isContinued } = await lastRevision(ports, epoch, request, scope);
     if (isContinued) return last;
@@ -79,7 +84,7 @@ export const openRevision = async (
     );
     if (outcome !== 'created') continue;
     if (scope !== undefined && request.rerun !== null)
-      await directory.makeDirectory(layout.revisionScope(epoch, revision, scope.digest));
+      await createMark(directory, layout.revisionScope(epoch, revision, scope.digest));
     return revision;
   }
 };
@@ -108,7 +113,7 @@ export const previewRevision = async (
  * `--rerun` starts a new revision.
  */
 export const endRevision = (ports: ReadPorts, epoch: string, revision: number): Promise<void> =>
-  ports.directory.makeDirectory(layout.revisionEnd(epoch, revision));
+  createMark(ports.directory, layout.revisionEnd(epoch, revision));
 
 const lastRevisionNumber = ({ directory }: ReadPorts, epoch: string): number =>
   highestNumber(directory.listFresh(layout.revisions(epoch)) ?? [], /^[1-9][0-9]{0,9}\.json$/);

@@ -10,6 +10,8 @@ import { RECORD_BYTES_MAX } from '../../../base/records/limits.ts';
 import { withRetry } from '../../../base/async/retry-policy.ts';
 import { highestNumber } from '../../../base/records/segment.ts';
 import { listWithRetry } from '../../../base/async/record-reader.ts';
+import { createMark } from '../../../base/async/marks.ts';
+import { lostSelection } from './lost-marks.ts';
 
 export interface JobSelection {
   /** 0 until a run has recorded a selection. */
@@ -19,15 +21,21 @@ export interface JobSelection {
    * all.
    */
   readonly isIncomplete: boolean;
+  /** The selection's marks are gone, so it is unknown whether all its inputs were listed. */
+  readonly isLost?: true;
 }
 
 export const lastSelection = async (
-  directory: Pick<SharedDirectory, 'listFresh'>,
+  directory: SharedDirectory,
   epoch: string,
 ): Promise<JobSelection> => {
   const names = await listWithRetry(directory, layout.selections(epoch));
   const selection = highestNumber(names, /^[1-9][0-9]{0,9}$/);
-  return { selection, isIncomplete: selection > 0 && !names.includes(`${selection}.listed`) };
+  if (selection > 0) return { selection, isIncomplete: !names.includes(`${selection}.listed`) };
+  const lost = await lostSelection(directory, epoch);
+  return lost === null
+    ? { selection, isIncomplete: false }
+    : { selection: lost, isIncomplete: false, isLost: true };
 };
 
 /** The latest fully listed selection that started before view `before`, or 0 if there is none. */
@@ -44,8 +52,8 @@ export const lastListedSelection = async (
   );
 
 /** Throws E_USAGE if a command line without input options has no complete selection to continue. */
-export const checkCanContinue = ({ selection, isIncomplete }: JobSelection): void => {
-  if (selection > 0 && !isIncomplete) return;
+export const checkCanContinue = ({ selection, isIncomplete, isLost }: JobSelection): void => {
+  if (selection > 0 && !isIncomplete && isLost !== true) return;
   const why = isIncomplete
     ? 'the last run ended before it had listed all its inputs'
     : 'this job has no saved list of inputs';
@@ -56,8 +64,8 @@ export const checkCanContinue = ({ selection, isIncomplete }: JobSelection): voi
 };
 
 /**
- * Creates the selection's marker directory. `inputOptions`, the digest of the input options, is
- * stored as the name of a subdirectory.
+ * Creates the selection's mark. `inputOptions`, the digest of the input options, is stored as the
+ * name of a subdirectory.
  */
 export const createSelectionMarker = (
   directory: SharedDirectory,
@@ -66,7 +74,7 @@ export const createSelectionMarker = (
   inputOptions?: string,
 ): Promise<void> => {
   const path = layout.selection(epoch, selection);
-  return directory.makeDirectory(inputOptions === undefined ? path : `${path}/${inputOptions}`);
+  return createMark(directory, inputOptions === undefined ? path : `${path}/${inputOptions}`);
 };
 
 /**
@@ -97,7 +105,8 @@ export const inputOptionsOf = async (
   const numbers = names.map(Number).filter(Number.isInteger);
   const known: { readonly number: number; readonly digest: string }[] = [];
   for (const number of numbers.toSorted((a, b) => a - b)) {
-    const [digest] = await listWithRetry(directory, layout.selection(epoch, number));
+    const entries = await listWithRetry(directory, layout.selection(epoch, number));
+    const digest = entries.find((name) => name !== layout.keepFile);
     if (digest !== undefined) known.push({ number, digest });
   }
   return (selection) => known.find(({ number }) => number >= selection)?.digest;
@@ -108,7 +117,7 @@ export const markListed = (
   directory: SharedDirectory,
   epoch: string,
   selection: number,
-): Promise<void> => directory.makeDirectory(layout.selectionListed(epoch, selection));
+): Promise<void> => createMark(directory, layout.selectionListed(epoch, selection));
 
 const FIRST_REFUSAL = 'first';
 
@@ -123,7 +132,7 @@ export const markRefused = async (
   text: string,
 ): Promise<void> => {
   const mark = layout.selectionRefused(epoch, selection);
-  await directory.makeDirectory(mark);
+  await createMark(directory, mark);
   await directory.createOnce(`${mark}/${FIRST_REFUSAL}`, Buffer.from(boundedText(text)));
 };
 
@@ -133,7 +142,7 @@ export const markRefused = async (
  * item in the selection.
  */
 export const readRefusal = async (
-  directory: Pick<SharedDirectory, 'listFresh' | 'examine'>,
+  directory: SharedDirectory,
   epoch: string,
 ): Promise<string | null> => {
   const { selection } = await lastSelection(directory, epoch);

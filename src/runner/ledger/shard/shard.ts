@@ -42,6 +42,7 @@ import { createTransaction } from './transaction-file.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
 import { EVICTED_TEXT } from '../../../coordinator/members/rules/view-change.ts';
 import type { TransactionFiles } from './prefetch.ts';
+import { createMark, removeMark } from '../../../base/async/marks.ts';
 
 /**
  * Each shard has an optional lock that makes competing writers take turns. After seeing another
@@ -347,7 +348,7 @@ export class ShardLog {
     const { directory, random } = this.#context.ports;
     // The roll is part of transaction `number + 1`, so the new segment starts one after that.
     const segment = segmentName(number + 2, random.hex(16));
-    await directory.makeDirectory(layout.segment(epoch, shard, segment));
+    await createMark(directory, layout.segment(epoch, shard, segment));
     return segment;
   }
 
@@ -373,7 +374,7 @@ export class ShardLog {
     if (current === segment) return;
     if (segmentStart(current) > segmentStart(segment)) this.#compaction.postpone();
     else this.#compaction.noteLostRoll();
-    await this.#context.ports.directory.removeDirectory(layout.segment(epoch, shard, segment));
+    await removeMark(this.#context.ports.directory, layout.segment(epoch, shard, segment));
   }
 
   /**
@@ -407,9 +408,9 @@ export class ShardLog {
     const contested = { number: number + 1, digest: '' };
     this.#contested = contested;
     for (const mark of capabilityMarksForValues(operations.filter((each) => each.kind === 'add')))
-      await this.#context.ports.directory.makeDirectory(mark);
+      await createMark(this.#context.ports.directory, mark);
     for (const name of requires)
-      await this.#context.ports.directory.makeDirectory(capabilityMark(name));
+      await createMark(this.#context.ports.directory, capabilityMark(name));
     const outcome = await createTransaction(this.#context, {
       path,
       bytes,

@@ -25,6 +25,7 @@ import { decodeSnapshot, encodeSnapshot, type CapturedShard } from '../rules/sna
 import { saveCompletions } from '../completions.ts';
 import type { ReaderContext } from '../types.ts';
 import { withRetry } from '../../../base/async/retry-policy.ts';
+import { createMark, removeMark } from '../../../base/async/marks.ts';
 
 /** Work on a large snapshot yields to timers at this interval. */
 const SLICE_MS = 10;
@@ -120,7 +121,7 @@ export class Snapshots {
           `For future jobs this large, set --shards higher than ${this.#context.shards}`,
       );
     for (const capability of captured.header.requires ?? [])
-      await ports.directory.makeDirectory(capabilityMark(capability));
+      await createMark(ports.directory, capabilityMark(capability));
     await ports.directory.createOnce(path, bytes, { maxBytes: SNAPSHOT_BYTES_MAX });
   }
 
@@ -148,7 +149,7 @@ export class Snapshots {
         await directory.retire(path, layout.retiredSegment(epoch, shard, name));
       // The segment appears to be empty. Removing it is safe even if the listing was stale, because
       // the server refuses to remove a non-empty directory.
-      else await directory.removeDirectory(path);
+      else await removeMark(directory, path);
     }
     for (const name of (await this.list()) ?? []) {
       const snapshotAt = snapshotNumber(name);
