@@ -195,6 +195,13 @@ export const ERRORS = {
     cause: 'The job reached --max-failures and stopped.',
     remedy: 'Fix the cause, then run the same command again with --retry-failed.',
   },
+  E_OUTDATED: {
+    exitCode: 1,
+    cause:
+      'No work is left, but some results are outdated, edited or lost, in this job or in an ' +
+      'earlier step.',
+    remedy: 'Repeat the run with --rerun changed to recompute them, or with --touch to keep them.',
+  },
   E_EXPORT: {
     exitCode: 1,
     cause:
@@ -372,6 +379,8 @@ export interface DeclaredDetails {
   readonly batchOptionFault?: string;
   /** Advice to print instead of the code's general advice. Null if the message needs none. */
   readonly remedy?: string | null;
+  /** Lines with complete commands. They replace the general advice, and are never wrapped. */
+  readonly remedies?: readonly string[];
 }
 
 /** Additional facts about an error. Undeclared keys are informational only. */

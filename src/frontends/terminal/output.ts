@@ -184,16 +184,22 @@ export const printWarning = (text: string): void => void printNotice(`warning: $
 export const errorLine = (error: FlockstepError, command?: string): string => {
   const message = printable(error.message);
   const sentence = /[.?]$/.test(message) ? message : `${message}.`;
-  const { remedy = remedyOf(error.code, command) } = error.details;
+  const { remedies = [], remedy = remedies.length > 0 ? null : remedyOf(error.code, command) } =
+    error.details;
   return `flockstep: ${sentence}${remedy === null ? '' : ` ${printable(remedy)}`} [${error.code}]`;
 };
 
-/** The error line, wrapped to the width of a terminal, with a final newline. */
+/** The error line, wrapped to the width of a terminal, then its commands and a final newline. */
 export const errorText = (
   error: FlockstepError,
   command?: string,
   columns: number | undefined = terminalColumns('stderr'),
-): string => `${wrap(errorLine(error, command), (columns ?? Infinity) - 1).join('\n')}\n`;
+): string =>
+  [
+    ...wrap(errorLine(error, command), (columns ?? Infinity) - 1),
+    ...(error.details.remedies ?? []).map((line) => `  ${printable(line)}`),
+    '',
+  ].join('\n');
 
 /**
  * Formats an immediate warning about a write failure. The error itself is reported only at exit,

@@ -1,6 +1,6 @@
 /**
  * Builds the messages that read-only commands print about outdated, lost and edited results, from
- * the job's plan (the computed state of each item). These messages never affect the exit status.
+ * the job's plan (the computed state of each item).
  */
 import { printable } from '../../base/strings/words.ts';
 import { collectDoubts } from '../../runner/changes/rules/doubts.ts';
@@ -11,9 +11,10 @@ import {
   type PlanWarning,
   type Suggestion,
 } from '../../runner/plan/advice.ts';
-import { buildPlanNotices } from '../../runner/plan/notices.ts';
-import { mayHaveChanges } from '../../runner/plan/plan.ts';
+import type { PlanNotice } from '../../runner/plan/notices.ts';
+import { mayHaveChanges, type ItemPlan } from '../../runner/plan/plan.ts';
 import { hasReason } from '../../runner/plan/reasons.ts';
+import { reviewPlan } from '../../runner/plan/verdict.ts';
 import { locateJob } from '../reader/locate.ts';
 import { isAnyMasterAlive, readLosses } from '../reader/states/job-facts.ts';
 import { SuggestedCommands } from '../reader/states/suggested-commands.ts';
@@ -23,10 +24,10 @@ import { THIS_STEP } from './problems.ts';
 
 export interface PlanMessage {
   /**
-   * `doubt` warns about a path whose changes might go undetected. It does not make any result
-   * outdated.
+   * `doubt` warns about a path whose changes might go undetected, and `tool` about a changed
+   * installed tool. Neither makes a result outdated.
    */
-  readonly kind: 'outdated' | 'lost' | 'edited' | 'doubt' | 'not compared';
+  readonly kind: 'outdated' | 'lost' | 'edited' | 'doubt' | 'tool' | 'not compared';
   readonly text: string;
   /** One line per remedy, such as "to keep it: flockstep run …". */
   readonly remedies: readonly string[];
@@ -34,6 +35,12 @@ export interface PlanMessage {
   readonly subject?: string;
   /** Whether the remedies concern an earlier step, so that the later ones must run afterwards. */
   readonly affectsLaterSteps?: true;
+}
+
+export interface PlanMessages {
+  readonly messages: readonly PlanMessage[];
+  /** Why the job is not up to date, or null. If there is a single cause, it is one of `messages`. */
+  readonly failure: PlanMessage | null;
 }
 
 const messageWithoutRemedy = (kind: PlanMessage['kind'], text: string): PlanMessage => ({
@@ -61,55 +68,65 @@ export const reusesResults = (plan: JobPlan): boolean =>
       returnsTo !== undefined && itemPlanIn(plan, item)?.state === 'up-to-date',
   );
 
+const kindOf = (state: ItemPlan['state']): PlanMessage['kind'] => {
+  if (state === 'up-to-date') return 'tool';
+  return state === 'lost' || state === 'edited' ? state : 'outdated';
+};
+
+/** The reasons why the next run would select other items than the last one did. */
+const selectionChanges = (plan: JobPlan, isEarlier: boolean): string[] => {
+  const subject = isEarlier ? 'that step' : 'the job';
+  const texts = plan.otherLists.map(
+    (list) =>
+      `${list} has changed since the last run, ` +
+      `so ${subject} may lack new items or still include removed ones`,
+  );
+  if (isEarlier && (plan.hasAllResults || reusesResults(plan)))
+    texts.push(
+      'the inputs have changed since the last run. Results for the new inputs exist from ' +
+        `an earlier run, but will not be current until you run ${subject} again`,
+    );
+  return texts;
+};
+
 /**
  * Returns the messages about one job's own results. `isEarlier` means that the job is upstream of
  * the one that the user asked about. Changes that it inherits from further upstream are then left
  * out, because they are reported for the step where they arose.
  */
-const ownMessages = async (plan: JobPlan, isEarlier: boolean): Promise<PlanMessage[]> => {
-  const { job, facts, name, otherLists, unlisted } = plan;
-  const needsNewSelection = isEarlier && (plan.hasAllResults || reusesResults(plan));
-  if (!mayHaveChanges(facts) && otherLists.length === 0 && !needsNewSelection) return [];
+const ownMessages = async (plan: JobPlan, isEarlier: boolean): Promise<PlanMessages> => {
+  const { job, facts, name, unlisted } = plan;
+  const changes = selectionChanges(plan, isEarlier);
+  if (!mayHaveChanges(facts) && changes.length === 0) return { messages: [], failure: null };
   const commands = new SuggestedCommands(job, isEarlier ? name : null);
-  const notices = await buildPlanNotices(job.ports, facts, {
+  const { notices, verdict } = await reviewPlan(job.ports, facts, {
     mayNameItems: commands.supportsItemOptions,
     unlisted,
     unseen: plan.isComplete ? 'new-inputs' : 'changed-inputs',
   });
   const isRunning = notices.length > 0 && (await isAnyMasterAlive(job));
-  const subject = isEarlier ? 'that step' : 'the job';
-  const outdatedMessage = (text: string): PlanMessage => ({
+  const messageOf = ({ state, count, text, subject, advice }: PlanNotice): PlanMessage => ({
+    kind: kindOf(state),
+    text,
+    subject,
+    remedies: isRunning
+      ? []
+      : advice.map((each) => `${purposeText(each, count)}: ${commands.commandFor(each)}`),
+  });
+  const shown = notices
+    .filter(({ reasons }) => !(isEarlier && hasReason(reasons, 'earlier-step')))
+    .filter(({ state }) => !(isRunning && state === 'waiting'));
+  const byNotice = new Map(shown.map((notice) => [notice, messageOf(notice)]));
+  const update = commands.commandFor({ purpose: 'rerun', options: [] });
+  const ofSelection = changes.map((text): PlanMessage => ({
     kind: 'outdated',
     text,
-    remedies: [`to update ${subject}: ${commands.commandFor({ purpose: 'rerun', options: [] })}`],
-  });
-  return [
-    ...notices
-      .filter(({ reasons }) => !(isEarlier && hasReason(reasons, 'earlier-step')))
-      .filter(({ state }) => !(isRunning && state === 'waiting'))
-      .map(({ state, count, text, subject: items, advice }): PlanMessage => ({
-        kind: state === 'lost' || state === 'edited' ? state : 'outdated',
-        text,
-        subject: items,
-        remedies: isRunning
-          ? []
-          : advice.map((each) => `${purposeText(each, count)}: ${commands.commandFor(each)}`),
-      })),
-    ...otherLists.map((list) =>
-      outdatedMessage(
-        `${list} has changed since the last run, ` +
-          `so ${subject} may lack new items or still include removed ones`,
-      ),
-    ),
-    ...(needsNewSelection
-      ? [
-          outdatedMessage(
-            'the inputs have changed since the last run. Results for the new inputs exist from ' +
-              `an earlier run, but will not be current until you run ${subject} again`,
-          ),
-        ]
-      : []),
-  ];
+    remedies: [`to update ${isEarlier ? 'that step' : 'the job'}: ${update}`],
+  }));
+  return {
+    messages: [...byNotice.values(), ...ofSelection],
+    failure: verdict ? (byNotice.get(verdict) ?? messageOf(verdict)) : (ofSelection[0] ?? null),
+  };
 };
 
 /**
@@ -158,40 +175,52 @@ const laterStepLines = (plan: JobPlan, steps: readonly JobPlan[]): string[] =>
 const messagesOfEarlier = async (
   plan: JobPlan,
   steps: readonly JobPlan[],
-): Promise<PlanMessage[]> => {
+): Promise<PlanMessages> => {
   const { name, facts } = plan;
-  const hasMessages = (await ownMessages(plan, true)).length > 0;
-  const messages = hasMessages ? await ownMessages(await withStoredLosses(plan), true) : [];
+  let own = await ownMessages(plan, true);
+  if (own.messages.length > 0) own = await ownMessages(await withStoredLosses(plan), true);
   const { doubted, gone } = collectDoubts(facts.states, facts.verdicts);
   const step = `the earlier step '${name}'`;
-  return [
-    ...messages.map(({ text, remedies, subject = text }): PlanMessage => ({
-      kind: 'outdated',
-      subject,
-      text: `in ${step}, ${text}`,
-      remedies: [...remedies, ...laterStepLines(plan, steps)],
-      affectsLaterSteps: true,
-    })),
-    ...plan.unreadable.map((text) => messageWithoutRemedy('outdated', text)),
-    ...doubtMessages(plan, { doubted, unlisted: [], gone: [] }, `in ${step}, `),
-    ...doubtMessages(plan, { doubted: [], unlisted: [], gone }, `in ${step}, flockstep `),
-  ];
+  const inStep = ({ kind, text, remedies, subject = text }: PlanMessage): PlanMessage => ({
+    kind: kind === 'tool' ? kind : 'outdated',
+    subject,
+    text: `in ${step}, ${text}`,
+    remedies: [...remedies, ...laterStepLines(plan, steps)],
+    affectsLaterSteps: true,
+  });
+  const worded = new Map(own.messages.map((message) => [message, inStep(message)]));
+  return {
+    messages: [
+      ...worded.values(),
+      ...plan.unreadable.map((text) => messageWithoutRemedy('outdated', text)),
+      ...doubtMessages(plan, { doubted, unlisted: [], gone: [] }, `in ${step}, `),
+      ...doubtMessages(plan, { doubted: [], unlisted: [], gone }, `in ${step}, flockstep `),
+    ],
+    failure: own.failure && (worded.get(own.failure) ?? inStep(own.failure)),
+  };
 };
 
-const messagesOfSteps = async (last: JobPlan): Promise<PlanMessage[]> => {
-  const steps = inStepOrder([last]);
-  return (
-    await Promise.all(steps.slice(0, -1).map((plan) => messagesOfEarlier(plan, steps)))
-  ).flat();
+/** Returns the messages about a job and its earlier steps. The failure is that of the first step. */
+export const reviewOfPlan = async (plan: JobPlan): Promise<PlanMessages> => {
+  const steps = inStepOrder([plan]);
+  const earlier = await Promise.all(
+    steps.slice(0, -1).map((step) => messagesOfEarlier(step, steps)),
+  );
+  const own = await ownMessages(plan, false);
+  return {
+    messages: [
+      ...earlier.flatMap(({ messages }) => messages),
+      ...plan.unreadable.map((text) => messageWithoutRemedy('outdated', text)),
+      ...own.messages,
+      ...doubtMessages(plan, collectDoubts(plan.facts.states, plan.facts.verdicts)),
+      ...(steps.every(({ isComplete }) => isComplete) ? [] : [INPUTS_NOT_COMPARED]),
+    ],
+    failure: [...earlier, own].find(({ failure }) => failure !== null)?.failure ?? null,
+  };
 };
 
-export const messagesOfPlan = async (plan: JobPlan): Promise<PlanMessage[]> => [
-  ...(await messagesOfSteps(plan)),
-  ...plan.unreadable.map((text) => messageWithoutRemedy('outdated', text)),
-  ...(await ownMessages(plan, false)),
-  ...doubtMessages(plan, collectDoubts(plan.facts.states, plan.facts.verdicts)),
-  ...(inStepOrder([plan]).every(({ isComplete }) => isComplete) ? [] : [INPUTS_NOT_COMPARED]),
-];
+export const messagesOfPlan = async (plan: JobPlan): Promise<readonly PlanMessage[]> =>
+  (await reviewOfPlan(plan)).messages;
 
 /**
  * Returns the warnings that a step prints about these upstream jobs, such as that their results are
@@ -205,7 +234,7 @@ export const warningsOfEarlierSteps = async (jobs: readonly NamedJob[]): Promise
     const warnings: PlanWarning[] = [];
     const steps = inStepOrder(plans.filter((each) => each !== null));
     for (const plan of steps)
-      for (const message of await messagesOfEarlier(plan, steps)) {
+      for (const message of (await messagesOfEarlier(plan, steps)).messages) {
         const { text, remedies, subject = text, affectsLaterSteps } = message;
         warnings.push({
           text: printable(text),

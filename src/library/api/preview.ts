@@ -20,7 +20,8 @@ import {
 } from '../../host/inputs/preview.ts';
 import { countInScope, isInScope, type ItemScope } from '../../runner/ledger/rules/scope.ts';
 import { AFTER_ABANDONED_RERUN } from '../../runner/plan/advice.ts';
-import { buildPlanNotices, type PlanNotice } from '../../runner/plan/notices.ts';
+import type { PlanNotice } from '../../runner/plan/notices.ts';
+import { reviewPlan } from '../../runner/plan/verdict.ts';
 import {
   countUnrepresented,
   planItem,
@@ -435,7 +436,7 @@ const describePlan = async (
   return {
     notices: isForcedRerun
       ? []
-      : await buildPlanNotices(ports, facts, { mayNameItems: mayName, scope }),
+      : (await reviewPlan(ports, facts, { mayNameItems: mayName, scope })).notices,
     failures: countInScope(scope, states, 'failed'),
     doubts: collectDoubts(states, verdicts),
   };

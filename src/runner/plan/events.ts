@@ -27,7 +27,9 @@ export const changeEvents = (facts: PlanFacts): ChangeEvent[] => {
       if (reason !== undefined) found.push({ state, reason });
     }
   return (['command', 'files', 'limit'] as const).flatMap((kind): ChangeEvent[] => {
-    const group = found.filter(({ reason }) => reason.kind === kind);
+    const group = found.filter(
+      ({ reason }) => (reason.kind === 'tool' ? 'files' : reason.kind) === kind,
+    );
     if (group.length === 0) return [];
     const texts = new Set(group.flatMap(({ reason }) => reason.names ?? reason.text));
     const sorted = [...texts].toSorted(compareNames);

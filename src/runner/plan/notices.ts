@@ -32,6 +32,8 @@ export interface Advice {
   readonly options: readonly string[];
   /** Set if the group has too many items to list. The options then cover only this many. */
   readonly first?: number;
+  /** Set if the command must keep the `--only` options of the user's own command line. */
+  readonly keepsOnly?: true;
 }
 
 export interface PlanNotice {
@@ -73,14 +75,26 @@ interface PlannedItem {
   readonly item: string;
   readonly plan: ItemPlan;
   name: string | null;
+  /** The path or name by which `--only` selects the item. Null until it is known. */
+  identity: string | null;
 }
 
 type Group = [PlannedItem, ...PlannedItem[]];
 
+/** What one pass over the selected items has found. */
+export interface PlanSurvey {
+  /** The items that the user should be told about, sorted by name. */
+  readonly items: readonly PlannedItem[];
+  /** For each remedy, such as `--touch`, how many selected items it would affect. */
+  readonly totals: ReadonlyMap<Remedy, number>;
+  /** `--setup` provides one of the programs. `--touch` does not run it, and rejects such a job. */
+  readonly needsSetup: boolean;
+}
+
 const NAMES_SHOWN = 3;
 const COMMAND_CHARACTERS_SHOWN = 80;
 /** Keeps a suggested command short enough to read and copy. */
-const NAMES_CHARACTERS_MAX = 1800;
+const NAMES_CHARACTERS_MAX = 200;
 
 /**
  * Whether the user should be told about an item. Nothing is said if no option would help. A waiting
@@ -118,7 +132,12 @@ function* plansOfSelection(
   for (const { items, selection } of states)
     for (const [item, state] of items.started())
       if (state.phase !== 'withdrawn' && isSelected(state, selection) && !predecessors.has(item))
-        yield { item, plan: planItem(item, state, facts), name: state.name };
+        yield {
+          item,
+          plan: planItem(item, state, facts),
+          name: state.name,
+          identity: inputIdentity(state),
+        };
   for (const [item, { successor }] of predecessors) {
     const state = itemStateIn(states, item) as ItemState;
     const plan =
@@ -126,9 +145,9 @@ function* plansOfSelection(
         ? planItem(item, { ...state, ...UNSTARTED }, { ...facts, losses: new Map() })
         : planItem(item, state, facts);
     const name = successor.name ?? null;
-    const isExcluded =
-      plan.state === 'waiting' && scope?.identities.has(inputIdentity(successor) ?? '') === false;
-    yield { item, plan: isExcluded ? { ...plan, state: 'outdated' } : plan, name };
+    const identity = inputIdentity(successor);
+    const isExcluded = plan.state === 'waiting' && scope?.identities.has(identity ?? '') === false;
+    yield { item, plan: isExcluded ? { ...plan, state: 'outdated' } : plan, name, identity };
   }
 }
 
@@ -136,6 +155,8 @@ function* plansOfSelection(
 export const countedResults = (count: number, state: ItemPlan['state']): string => {
   if (state === 'waiting') return `${plural(count, 'result')} will be recomputed`;
   if (state === 'failed') return `${plural(count, 'item')} failed earlier but may now succeed`;
+  if (state === 'up-to-date')
+    return `${plural(count, 'result')} came from another version of a tool`;
   const [one, many] = state === 'edited' ? ['was', 'were'] : ['is', 'are'];
   return `${plural(count, 'result')} ${count === 1 ? one : many} ${state}`;
 };
@@ -182,92 +203,100 @@ export const adviceNaming = (
   return { purpose, options: named };
 };
 
-/**
- * Builds the advice for one group. `totals` gives, for each remedy (such as `--touch`), how many
- * selected items it would affect.
- */
-const adviceFor = (
-  group: Group,
-  totals: ReadonlyMap<Remedy, number>,
+/** Builds advice that settles all of `items`, and as few others as a short command allows. */
+export const adviceFor = (
+  items: readonly PlannedItem[],
+  { totals, needsSetup }: PlanSurvey,
   { mayNameItems, unseen }: NoticeOptions,
 ): Advice[] => {
-  const { reasons, remedies } = group[0].plan;
-  if (hasReason(reasons, 'earlier-step')) return [];
-  // True if any of these remedies would also affect items outside this group.
-  const affectsOthers = (...kinds: Remedy[]): boolean =>
-    kinds.some((kind) => (totals.get(kind) ?? 0) > (remedies.includes(kind) ? group.length : 0));
+  const anyHas = (kind: Reason['kind']): boolean =>
+    items.some(({ plan }) => hasReason(plan.reasons, kind));
+  if (anyHas('earlier-step')) return [];
+  const countWith = (remedy: Remedy): number =>
+    items.filter(({ plan }) => plan.remedies.includes(remedy)).length;
+  const affectsOthers = (...remedies: Remedy[]): boolean =>
+    remedies.some((remedy) => (totals.get(remedy) ?? 0) > countWith(remedy));
   const buildRerunAdvice = (): Advice => {
-    const options = remedies.includes('run') ? [] : ['--rerun', 'changed'];
+    const options = countWith('run') === items.length ? [] : ['--rerun', 'changed'];
     const isExact =
       !affectsOthers('run') && (options.length === 0 || !affectsOthers('rerun-changed'));
     // `--only` cannot be suggested for a table row whose name has changed, because the new name is
     // unknown until a run lists the inputs.
-    if (isExact || !mayNameItems || hasReason(reasons, 'renamed'))
-      return { purpose: 'rerun', options };
-    return adviceNaming(group.map(nameOf), 'rerun', ['--rerun', 'changed']);
+    if (isExact || !mayNameItems || anyHas('renamed')) return { purpose: 'rerun', options };
+    const byName = adviceNaming(items.map(nameOf), 'rerun', ['--rerun', 'changed']);
+    return byName.first === undefined ? byName : { purpose: 'rerun', options };
   };
   const buildKeepAdvice = (): Advice => {
     // By default, the advice names each item with `--only`. It may use a short form instead,
-    // `--touch` or `--touch --only '*'`, provided that no known item outside this group is
-    // affected. But a short form also covers any inputs that the caller has not examined, so:
+    // `--touch` or `--touch --only '*'`, provided that no other known item is affected. But a short
+    // form also covers any inputs that the caller has not examined, so:
     // - If all inputs were examined, it is used as soon as there are more than a few names.
     // - If new inputs may have been missed, it is used only if the names do not fit in one command.
     // - If changed inputs may have been missed, it is never used.
-    const byName = adviceNaming(group.map(nameOf), 'keep', ['--touch']);
-    const hasExaminedAll = unseen === undefined || hasReason(reasons, 'columns');
-    const isTooLong = hasExaminedAll ? group.length > NAMES_SHOWN : byName.first !== undefined;
+    const byName = adviceNaming(items.map(nameOf), 'keep', ['--touch']);
+    const hasExaminedAll = unseen === undefined || anyHas('columns');
+    const isTooLong = byName.first !== undefined || (hasExaminedAll && items.length > NAMES_SHOWN);
     if (isTooLong && unseen !== 'changed-inputs') {
-      if (remedies.includes('touch') && !affectsOthers('touch', 'adopt'))
+      if (countWith('touch') === items.length && !affectsOthers('touch', 'adopt'))
         return { purpose: 'keep', options: ['--touch'] };
       if (!affectsOthers('touch', 'touch-only', 'adopt', 'adopt-only'))
         return { purpose: 'keep', options: ['--touch', '--only', '*'] };
     }
     return byName;
   };
-  const mayKeep = mayNameItems && (remedies.includes('touch') || remedies.includes('touch-only'));
+  const mayKeep =
+    mayNameItems && !needsSetup && countWith('touch') + countWith('touch-only') === items.length;
   return mayKeep ? [buildRerunAdvice(), buildKeepAdvice()] : [buildRerunAdvice()];
 };
 
-/** Returns one notice for each group of selected items that have the same state and reasons. */
-export const buildPlanNotices = async (
+/** Plans every selected item once, and reads the names of those that need a notice. */
+export const surveyPlan = async (
   ports: ReadPorts,
   facts: PlanFacts,
   options: NoticeOptions,
-): Promise<PlanNotice[]> => {
-  if (!mayHaveChanges(facts)) return [];
-  const noticedItems = new Map<string, PlannedItem>();
+): Promise<PlanSurvey> => {
   const totals = new Map<Remedy, number>();
+  const nothingToSay = { items: [], totals, needsSetup: false };
+  if (!mayHaveChanges(facts)) return nothingToSay;
+  const noticedItems = new Map<string, PlannedItem>();
   const addToTotals = (remedies: readonly Remedy[], items: number): void => {
     for (const remedy of remedies) totals.set(remedy, (totals.get(remedy) ?? 0) + items);
   };
   const { items, earlier = 0 } = countsOf(facts.states);
   let newItems = items - earlier;
   for (const planned of plansOfSelection(facts, options)) {
+    const { state, remedies } = planned.plan;
     newItems -= 1;
-    addToTotals(planned.plan.remedies, 1);
+    // `--touch` cannot harm a result that is up to date, so such a result is no reason to avoid it.
+    addToTotals(state === 'up-to-date' ? remedies.filter((each) => each !== 'touch') : remedies, 1);
     if (needsNotice(planned.plan)) noticedItems.set(planned.item, planned);
   }
-  if (noticedItems.size === 0) return [];
+  if (noticedItems.size === 0) return nothingToSay;
   addToTotals(remediesOfNew(facts), newItems + (options.unlisted ?? 0));
-  // Do not suggest `--touch` if `--setup` provides any of the command's programs. `--touch` does
-  // not run the setup, so it rejects such a job.
   let needsSetup = dependsOnSetup(facts.revisions.at(-1)?.programs ?? []);
-  const readName = ({ ending: { item, result } }: FoundCompletion): void => {
+  const readInput = ({ ending: { item, result } }: FoundCompletion): void => {
     const planned = noticedItems.get(item);
-    if (planned !== undefined) planned.name ??= result.name ?? null;
+    if (planned !== undefined && !facts.predecessors.has(item)) {
+      planned.name ??= result.name ?? null;
+      planned.identity = inputIdentity(result);
+    }
     needsSetup ||= result.programs?.some(isFromSetup) === true;
   };
   const mentioning = [...noticedItems.keys()];
-  await visitFinishedItems(ports, facts.states, readName, () => ({ mentioning }));
+  await visitFinishedItems(ports, facts.states, readInput, () => ({ mentioning }));
   const sorted = [...noticedItems.values()].toSorted((a, b) => compareNames(nameOf(a), nameOf(b)));
-  const groups = [...groupBy(sorted, ({ plan }) => groupKeyOf(plan)).values()] as Group[];
-  return groups.map((group) => ({
+  return { items: sorted, totals, needsSetup };
+};
+
+const groupsOf = (items: readonly PlannedItem[]): Group[] =>
+  [...groupBy(items, ({ plan }) => groupKeyOf(plan)).values()] as Group[];
+
+/** Returns one notice for each group of selected items that have the same state and reasons. */
+export const noticesOf = (survey: PlanSurvey, options: NoticeOptions): PlanNotice[] =>
+  groupsOf(survey.items).map((group) => ({
     state: group[0].plan.state,
     count: group.length,
     reasons: group[0].plan.reasons,
     ...describeGroup(group),
-    advice: adviceFor(group, totals, options).filter(
-      ({ purpose }) => purpose === 'rerun' || !needsSetup,
-    ),
+    advice: adviceFor(group, survey, options),
   }));
-};

@@ -3,6 +3,7 @@
  * would work. An edited input becomes a new item, and the item for its previous version is its
  * predecessor (versions.ts).
  */
+import { groupBy } from '../../base/records/collections.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { differingColumns } from '../../base/records/items/values.ts';
 import type { FinishedFacts } from '../changes/rules/finished.ts';
@@ -47,7 +48,8 @@ export type Remedy =
 export interface ItemPlan {
   /**
    * `edited` means that declared output was modified, `freed` that `gc --files` removed the
-   * result's files, and `waiting` that the item is unfinished.
+   * result's files, and `waiting` that the item is unfinished. A result stays `up-to-date` if only
+   * an installed tool has changed, and then has that reason.
    */
   readonly state: 'up-to-date' | 'outdated' | 'edited' | 'lost' | 'freed' | 'failed' | 'waiting';
   readonly reasons: readonly Reason[];
@@ -107,7 +109,11 @@ const reasonsOfAttempt = (item: string, state: ItemState, facts: PlanFacts): Rea
     const [before, now] = [revisions[round - 1], revisions.at(-1)];
     files.push(...editedPrograms(before?.programs ?? [], now?.programs ?? []));
   }
-  if (files.length > 0) reasons.push(changedFiles('files', [...new Set(files)]));
+  const byKind = groupBy([...new Set(files)], (name) => (facts.isTool?.(name) ? 'tool' : 'files'));
+  for (const kind of ['files', 'tool'] as const) {
+    const names = byKind.get(kind);
+    if (names !== undefined) reasons.push(changedFiles(kind, names));
+  }
   const [misfit, lost] = [facts.misfits.get(item), facts.losses.get(item)];
   if (misfit?.token === grants) reasons.push({ kind: 'limit', text: misfit.reason });
   if (lost?.token === grants) reasons.push(reasonOfLoss(lost.loss));
@@ -151,7 +157,8 @@ const touchRemediesFor = (reasons: readonly Reason[]): Remedy[] => {
 const stateOfResult = (reasons: readonly Reason[]): ItemPlan['state'] => {
   if (hasReason(reasons, 'lost', 'other-version')) return 'lost';
   if (hasReason(reasons, 'edited')) return 'edited';
-  return reasons.every(({ kind }) => kind === 'freed') ? 'freed' : 'outdated';
+  if (reasons.some(({ kind }) => kind !== 'freed' && kind !== 'tool')) return 'outdated';
+  return hasReason(reasons, 'freed') ? 'freed' : 'up-to-date';
 };
 
 const declaresPaths = ({ revisions }: PlanFacts): boolean =>
@@ -271,7 +278,10 @@ const planOfFailure = (
   rerunRemedy: Remedy,
   facts: PlanFacts,
 ): ItemPlan => {
+  // A failure is no result worth keeping, so a plain run tries the changed command.
+  const isRetried = cancelled !== true && hasReason(changes, 'command', 'files');
   const remedies: Remedy[] = [changes.length > 0 ? rerunRemedy : 'retry-failed'];
+  if (isRetried && rerunRemedy !== 'run') remedies.push('run');
   if (cancelled !== true && rerunRemedy !== 'run' && declaresPaths(facts))
     remedies.push('adopt-only');
   const reasons = changes.length > 0 ? changes : [cancelled ? CANCELLED_BY_USER : FAILED];
@@ -284,8 +294,9 @@ const planOfListed = (item: string, state: ItemState, facts: PlanFacts): ItemPla
   const earlierVersion = returnsTo === undefined ? undefined : itemStateIn(facts.states, returnsTo);
   if (returnsTo !== undefined && earlierVersion !== undefined) {
     const reasons = reasonsOfAttempt(returnsTo, earlierVersion, facts);
-    const isReusable = reasons.length === 0 && !hasReason(inputReasons, 'earlier-step');
-    return isReusable ? UP_TO_DATE : planOfResult([...inputReasons, ...reasons], 'rerun-changed');
+    const plan = planOfResult(reasons, 'rerun-changed');
+    const isReusable = plan.state === 'up-to-date' && !hasReason(inputReasons, 'earlier-step');
+    return isReusable ? plan : planOfResult([...inputReasons, ...reasons], 'rerun-changed');
   }
   if (!hasResult(state) && state.phase !== 'failed') {
     const plan = planOfUnfinished(item, state, facts);
@@ -313,13 +324,14 @@ export const planItem = (item: string, state: ItemState, facts: PlanFacts): Item
 export type ResultFacts = Omit<PlanFacts, 'states' | 'predecessors' | 'inputs'>;
 
 /**
- * Returns a test for whether `--rerun changed` runs a finished item again. A changed input needs no
- * such decision, because it becomes a new item.
+ * Returns a test for whether `--rerun changed`, or else a plain run, runs a finished item again. A
+ * changed input needs no such decision, because it becomes a new item.
  */
 export const rerunDecisionOf = (
   found: ResultFacts,
+  remedy: 'rerun-changed' | 'run' = 'rerun-changed',
 ): ((item: string, state: ItemState) => boolean) => {
   const facts: PlanFacts = { ...found, states: [], predecessors: new Map() };
   if (!mayHaveChanges(facts)) return () => false;
-  return (item, state) => planItem(item, state, facts).remedies.includes('rerun-changed');
+  return (item, state) => planItem(item, state, facts).remedies.includes(remedy);
 };

@@ -13,6 +13,8 @@ export const ACCEPTED_BY = {
   command: 'touch',
   /** A program that the command runs, or a path on its command line, has changed. */
   files: 'touch',
+  /** A compiled program in PATH has changed. This alone does not make a result outdated. */
+  tool: 'touch',
   /** A `--makes` path was modified by something other than the job's commands. */
   edited: 'touch',
   /** The input file, or the output of an earlier step, has changed. */

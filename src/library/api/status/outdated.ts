@@ -24,11 +24,9 @@ import { readAllRevisions } from '../../../runner/ledger/selection/revisions.ts'
 /** The maximum length that the JSON schema of `why` allows. */
 const CAUSE_CHARACTERS_MAX = 4096;
 
-/**
- * Excludes messages of the kind `doubt`, which are only advisory and mark no result as outdated.
- */
+/** Excludes the messages that are only advisory, and mark no result as outdated. */
 const problemsIn = async (plan: JobPlan): Promise<PlanMessage[]> =>
-  (await messagesOfPlan(plan)).filter(({ kind }) => kind !== 'doubt');
+  (await messagesOfPlan(plan)).filter(({ kind }) => kind !== 'doubt' && kind !== 'tool');
 
 /**
  * Returns a `why` entry that names the current items that `--touch` marked as done because their

@@ -22,6 +22,8 @@ export interface FinishedFacts extends Pick<JobRevision, 'changes'> {
   readonly losses: LostAttempts;
   /** The items that would have ended differently under the current limits. */
   readonly misfits: LimitMismatches;
+  /** Whether a changed program is an installed tool (installed-tools.ts). By default, none is. */
+  readonly isTool?: (name: string) => boolean;
 }
 
 export const NOTHING_FOUND: Omit<FinishedFacts, 'changes'> = {

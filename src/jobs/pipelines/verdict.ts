@@ -1,0 +1,21 @@
+/** Gives the verdict of a job's plan, with its earlier steps, as the error of a reading command. */
+import { FlockstepError } from '../../base/errors/errors.ts';
+import type { JobPlan } from './job-plan.ts';
+import { reviewOfPlan, type PlanMessage } from './plan-messages.ts';
+
+export interface JobVerdict {
+  /** E_OUTDATED with the first cause and the commands that settle it. Null if all is up to date. */
+  readonly error: FlockstepError | null;
+  /** What else the user should know. None of these repeats the error. */
+  readonly warnings: readonly PlanMessage[];
+}
+
+export const verdictOfJob = async (plan: JobPlan): Promise<JobVerdict> => {
+  const { messages, failure } = await reviewOfPlan(plan);
+  if (failure === null) return { error: null, warnings: messages };
+  const { text, remedies } = failure;
+  return {
+    error: new FlockstepError('E_OUTDATED', text, { details: { remedies } }),
+    warnings: messages.filter((message) => message !== failure),
+  };
+};
