@@ -34,6 +34,8 @@ export type ExecutorRequest =
 type Message =
   | Written
   | { readonly type: 'ready' }
+  /** An outdated call runs again, although the program did not ask for that. */
+  | ({ readonly type: 'rerun' } & Pick<ExecutorOutcome, 'doubt' | 'file' | 'functions'>)
   | { readonly type: 'running'; readonly id: number }
   /** `isSelected` is set if `only=` names the call, or one on which it depends. */
   | ({ readonly type: 'ended'; readonly isSelected?: true } & Pick<ExecutorCall, 'id' | 'name'> &

@@ -87,6 +87,11 @@ export class ExecutorConfiguration {
   /** The values of `only=`, or null without that option. */
   readonly only: readonly string[] | null;
   readonly touches: boolean;
+  /**
+   * Whether `rerun` is "changed" or "all". Outdated calls run again in any case, but only on request
+   * do they overwrite output that the user has edited.
+   */
+  readonly isRerunRequested: boolean;
   private readonly commandName: 'submit' | 'master';
   private readonly spec: JobSpec;
 
@@ -128,10 +133,9 @@ export class ExecutorConfiguration {
     };
     this.values = readSpec(this.commandName, given, exactEnvironment()).values;
     this.output = this.values.output ?? '';
-    const { only, rerun, 'retry-failed': retriesFailed = false } = this.values;
+    const { only, rerun } = this.values;
     this.only = only === undefined ? null : [only].flat();
-    if (this.only !== null && rerun === undefined && !retriesFailed && !this.touches)
-      refuseUsage('only= requires rerun=, retry_failed=True or touch=True');
+    this.isRerunRequested = rerun === 'changed' || rerun === 'all';
     if (this.touches && rerun === 'all') refuseUsage('touch=True cannot be used with rerun="all"');
   }
 

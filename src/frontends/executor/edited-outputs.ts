@@ -30,6 +30,8 @@ export class EditedOutputs {
    * again.
    */
   private unsaved: readonly EditedOutput[] | null = null;
+  /** The paths of the edited files that the last search found. */
+  private found = new Set<string>();
   /** The item keys of the calls that may have run since the last search for edited files. */
   private readonly started: string[] = [];
   /**
@@ -41,6 +43,14 @@ export class EditedOutputs {
   constructor(output: string, files: PythonFiles) {
     this.saved = new SavedPaths(resolve(output, PYTHON_DIRECTORY, 'saved'));
     this.files = files;
+  }
+
+  /** Resolves to the paths of the edited files. */
+  find(): Promise<ReadonlySet<string>> {
+    return this.queue.run(async () => {
+      this.unsaved ??= await this.findEdited();
+      return this.found;
+    });
   }
 
   /**
@@ -91,6 +101,7 @@ export class EditedOutputs {
       const names = await backups.listed(path);
       if (names.length > 0) await this.saved.hold(path, () => linkAside(path, names), warn);
     }
+    this.found = new Set(edited.map(({ path }) => path));
     return edited;
   }
 

@@ -131,7 +131,11 @@ class Session {
       configuration.output,
       new PythonFiles(configuration.output, states),
     );
-    this.calls = new OpenCalls(configuration, channel, this.requests, { states, selection });
+    this.calls = new OpenCalls(configuration, channel, this.requests, {
+      states,
+      selection,
+      edited: this.edited,
+    });
   }
 
   /**

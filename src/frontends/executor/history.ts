@@ -26,6 +26,8 @@ export interface CallChoice {
   readonly isOlder?: boolean;
   /** The lease token of the failed attempt that is being retried. */
   readonly failedToken?: number;
+  /** The stale result that `item` replaces. */
+  readonly replaces?: { readonly ended: EndedItem; readonly outcome: ExecutorOutcome | null };
 }
 
 export interface StoredCalls {
@@ -40,20 +42,22 @@ export interface StoredCalls {
 }
 
 /** Whether an outcome is unreadable or lost, or might differ if the call ran again. */
-const isStale = (outcome: ExecutorOutcome | null): boolean =>
+export const isStale = (outcome: ExecutorOutcome | null): boolean =>
   outcome === null || outcome.loss !== undefined || outcome.doubt !== undefined;
 
 export class CallHistory {
-  private readonly rerun: FlagValues['rerun'];
+  private readonly rerunsAll: boolean;
   private readonly retriesFailed: boolean;
   private readonly stored: StoredCalls;
   /** The keys of the finished items, by call identity. */
   private readonly finishedByIdentity = new Map<string, string[]>();
   /** The items in `finishedByIdentity` that failed, by key. */
   private readonly failures = new Map<string, EndedItem>();
+  /** By call identity, the highest generation that began to run but has no result. */
+  private readonly unsuccessful = new Map<string, number>();
 
   constructor(values: FlagValues, stored: StoredCalls) {
-    this.rerun = values.rerun;
+    this.rerunsAll = values.rerun === 'all';
     this.retriesFailed =
       values.rerun === 'failed' || values.rerun === 'all' || values['retry-failed'] === true;
     this.stored = stored;
@@ -68,6 +72,18 @@ export class CallHistory {
     const identity = identityIn(item);
     const others = (this.finishedByIdentity.get(identity) ?? []).filter((other) => other !== item);
     this.finishedByIdentity.set(identity, kind === 'ended' ? others.concat(item) : others);
+  }
+
+  /** Records an item that began to run, and then failed or was interrupted. */
+  noteUnsuccessful(item: string): void {
+    const identity = identityIn(item);
+    const highest = Math.max(generationIn(item), this.unsuccessful.get(identity) ?? 0);
+    this.unsuccessful.set(identity, highest);
+  }
+
+  /** Whether a rerun of the item may have left its output files half written. */
+  hasUnsuccessfulRerun(item: string): boolean {
+    return (this.unsuccessful.get(identityIn(item)) ?? 0) > generationIn(item);
   }
 
   /**
@@ -95,8 +111,8 @@ export class CallHistory {
    */
   predictReusedItem(call: ExecutorCall): EndedItem | undefined {
     const { own, latest } = this.findNewestFinished(call);
-    const item = own ?? (this.rerun === 'changed' ? undefined : latest);
-    if (item === undefined || this.rerun === 'all') return undefined;
+    const item = own ?? latest;
+    if (item === undefined || this.rerunsAll) return undefined;
     const failure = this.failures.get(item);
     if (failure === undefined) return this.stored.done(item);
     return this.retriesFailed ? undefined : failure;
@@ -130,11 +146,8 @@ export class CallHistory {
     };
   }
 
-  /**
-   * Chooses the item for a call: a finished one to reuse, or one to run. An outdated call that
-   * `isDependent` on a named one runs again in any case, like a later step whose input has changed.
-   */
-  choose(call: ExecutorCall, isDependent = false): CallChoice {
+  /** Chooses the item for a call: a finished one that is up to date, or one to run. */
+  choose(call: ExecutorCall): CallChoice {
     const { identity, version } = call;
     const { own, latest } = this.findNewestFinished(call);
     this.finishedByIdentity.delete(identity);
@@ -142,25 +155,15 @@ export class CallHistory {
     if (failure !== undefined) return this.chooseAfterFailure(failure, call);
     if (latest === undefined) return { item: callKeyOf(identity, version, 0) };
     const rerunChoice = { item: callKeyOf(identity, version, generationIn(latest) + 1) };
-    const rerunsChanged = this.rerun === 'changed' || isDependent;
-    // If the job already has an item with the key in `rerunChoice`, an earlier script began to
-    // rerun this call, and was interrupted. Finish that rerun even without --rerun. Otherwise, this
-    // script would get new results for the calls that were rerun in time, and old results for the
-    // rest.
-    if (this.rerun === 'all' || this.stored.has(rerunChoice.item)) return rerunChoice;
-    if (own === undefined && (rerunsChanged || call.isVariant)) return rerunChoice;
+    if (this.rerunsAll) return rerunChoice;
     const kept = this.stored.done(own ?? latest);
     const outcome = this.stored.read(kept, call);
-    const isOlder = kept.item !== latest;
-    // A lost result is normally reported to the program. The call runs again instead in two cases:
-    // - The user asked to retry failures.
-    // - Another version of the code has a newer result (`isOlder`), for example because the user
-    //   edited the function, ran it, and then undid the edit. The loss is then to be expected,
-    //   because `gc --replaced` routinely removes the older result.
-    if (outcome?.loss !== undefined && (isOlder || this.retriesFailed)) return rerunChoice;
-    return rerunsChanged && isStale(outcome)
-      ? rerunChoice
-      : { item: kept.item, kept, outcome, isOlder };
+    if (isStale(outcome)) return { ...rerunChoice, replaces: { ended: kept, outcome } };
+    // If the job already has an item with the key in `rerunChoice`, an earlier script began to
+    // rerun this call, and was interrupted. Finish that rerun. Otherwise, this script would get new
+    // results for the calls that were rerun in time, and old results for the rest.
+    if (this.stored.has(rerunChoice.item)) return rerunChoice;
+    return { item: kept.item, kept, outcome, isOlder: kept.item !== latest };
   }
 
   /**

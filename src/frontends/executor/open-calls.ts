@@ -19,9 +19,10 @@ import {
 import { ITEM_NUMBER } from '../../base/records/items/values.ts';
 import type { Channel } from './channel.ts';
 import type { ExecutorCall } from './call.ts';
-import { CallHistory, type CallChoice } from './history.ts';
+import { CallHistory, isStale, type CallChoice } from './history.ts';
 import type { ExecutorConfiguration } from './configuration.ts';
-import { Outcomes, type ExecutorOutcome } from './outcomes.ts';
+import type { EditedOutputs } from './edited-outputs.ts';
+import { Outcomes, withoutDoubt, type ExecutorOutcome } from './outcomes.ts';
 import { NamedCalls } from './named-calls.ts';
 import { WrittenPaths } from './written-paths.ts';
 import type { CallRequests } from './requests.ts';
@@ -32,6 +33,7 @@ import type { ResultRecords } from '../../jobs/store/records.ts';
 import { searchFinishedItems } from '../../runner/ledger/finished-items.ts';
 import type { CompletionRecord } from '../../runner/ledger/completions.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
+import { hasResult } from '../../runner/ledger/rules/selection.ts';
 import { attemptIn } from '../../base/records/result.ts';
 
 /**
@@ -47,6 +49,10 @@ interface OpenCall extends Pick<CallChoice, 'item' | 'failedToken'> {
   /** The position, in the job's request log, of the request that added the call. */
   position?: number;
   isRunning?: true;
+  /** Whether an earlier program submitted the item, so that it may have begun before this one. */
+  isInherited?: boolean;
+  /** Set if the call has a stored outcome, and this option keeps it from running again. */
+  readonly withheldBy?: ExecutorOutcome['withheldBy'];
   /** False if `only=` excludes the call. */
   readonly isSelected: boolean;
 }
@@ -61,6 +67,13 @@ interface EndedCall extends OpenCall {
   readonly ended: EndedItem;
   /** When the call was first seen to be finished, by `performance.now()`. */
   readonly sinceMs: number;
+}
+
+interface StoredJob {
+  readonly states: () => readonly ShardState[];
+  /** The number of the last run's selection. */
+  readonly selection: number;
+  readonly edited: EditedOutputs;
 }
 
 /** Increments the count of `key`, and returns the new count. */
@@ -155,6 +168,10 @@ export class OpenCalls {
   private readonly undelivered: EndedCall[] = [];
   private readonly named: NamedCalls | null;
   private readonly touches: boolean;
+  private readonly isRerunRequested: boolean;
+  private readonly edited: EditedOutputs;
+  /** The edited files, if a call that `readAhead` has prepared may overwrite one. */
+  private editedFiles: ReadonlySet<string> = new Set();
   /** `only="*"`, with which `touch=True` accepts even a changed output of another call. */
   private readonly namesEverything: boolean;
   /** With `only=` or `touch=True`, the outputs of the selected calls that have ended so far. */
@@ -164,13 +181,10 @@ export class OpenCalls {
   readonly withheld: string[] = [];
 
   constructor(
-    { output, values, only, touches }: ExecutorConfiguration,
+    { output, values, only, touches, isRerunRequested }: ExecutorConfiguration,
     channel: Channel,
     requests: CallRequests,
-    {
-      states,
-      selection,
-    }: { readonly states: () => readonly ShardState[]; readonly selection: number },
+    { states, selection, edited }: StoredJob,
   ) {
     this.states = states;
     this.channel = channel;
@@ -179,6 +193,8 @@ export class OpenCalls {
     this.outcomes = new Outcomes(output, this.files);
     this.named = only && new NamedCalls(only, states);
     this.touches = touches;
+    this.isRerunRequested = isRerunRequested;
+    this.edited = edited;
     this.namesEverything = only?.includes('*') === true;
     this.history = new CallHistory(values, {
       acceptedVersion: (item) => this.outcomes.accepted.versionOf(item),
@@ -209,8 +225,11 @@ export class OpenCalls {
    * `note` is only called for later changes.
    */
   loadFinished(directory: SharedDirectory): void {
-    for (const shard of this.states())
+    for (const shard of this.states()) {
       for (const ended of finishedItemsIn(shard, directory, this.outcomes)) this.note(ended);
+      for (const [item, state] of shard.items.started())
+        if (state.grants > 0 && !hasResult(state)) this.history.noteUnsuccessful(item);
+    }
   }
 
   /**
@@ -229,8 +248,11 @@ export class OpenCalls {
   }
 
   /** Concurrently prefetches the stored outcomes that `add` will need for these calls. */
-  readAhead(calls: readonly NamedCall[]): Promise<void> {
-    return this.outcomes.prefetchStored(this.reusableItemsOf(calls));
+  async readAhead(calls: readonly NamedCall[]): Promise<void> {
+    await this.outcomes.prefetchStored(this.reusableItemsOf(calls));
+    const protectsEdits = !this.isRerunRequested && !this.touches;
+    const needsSearch = protectsEdits && calls.some(({ call }) => this.mayRewriteFiles(call));
+    this.editedFiles = needsSearch ? await this.edited.find() : new Set();
   }
 
   /**
@@ -245,20 +267,19 @@ export class OpenCalls {
   add({ call, name, isNamed }: NamedCall): Promise<void> | void {
     const isDependent = !isNamed && !this.touches && this.isDependent(call);
     const isSelected = isNamed || isDependent;
-    const chosen =
-      isSelected && !this.touches
-        ? this.history.choose(call, isDependent)
-        : this.history.chooseStored(call);
+    const mayRun = isSelected && !this.touches;
+    const chosen = mayRun ? this.history.choose(call) : this.history.chooseStored(call);
+    const withheldBy = mayRun ? undefined : isNamed ? 'touch' : 'only';
     if (chosen === null) {
       this.withheld.push(name);
-      return this.send({ call, name }, { line: '', withheldBy: isNamed ? 'touch' : 'only' });
+      return this.send({ call, name, withheldBy }, { line: '' });
     }
-    const { kept, outcome, isOlder, ...choice } = chosen;
-    const open: OpenCall = { call, name, isSelected, ...choice };
+    const { kept, outcome, isOlder, replaces, ...choice } = chosen;
+    const open: OpenCall = { call, name, isSelected, withheldBy, ...choice };
+    if (replaces !== undefined) return this.replace(open, replaces);
     if (kept === undefined) return this.run(open);
     if (isOlder === true) this.requests.markVersionReused(kept.epoch, call.version);
-    if (kept.state.phase === 'done') this.requests.reuse(open.item, name);
-    else this.requests.select(itemOf(open));
+    this.keep(open, kept);
     if (
       this.touches &&
       isNamed &&
@@ -352,10 +373,49 @@ export class OpenCalls {
 
   private reusableItemsOf(calls: readonly NamedCall[]): EndedItem[] {
     const { history, touches } = this;
-    return calls.flatMap(
-      ({ call, isNamed }) =>
-        (isNamed && !touches ? history.predictReusedItem(call) : history.storedItemOf(call)) ?? [],
-    );
+    return calls.flatMap(({ call, isNamed }) => {
+      const stored = isNamed && !touches ? undefined : history.storedItemOf(call);
+      return stored ?? history.predictReusedItem(call) ?? [];
+    });
+  }
+
+  /** Whether the call has written files, and its result is stale. */
+  private mayRewriteFiles(call: ExecutorCall): boolean {
+    const { history, outcomes } = this;
+    const stored = history.predictReusedItem(call);
+    if (stored === undefined || !outcomes.hasPrefetched(stored)) return false;
+    const hasOutputs = outcomes.storedOutputsOf(stored).length > 0;
+    return hasOutputs && isStale(outcomes.previewStored(stored, call));
+  }
+
+  /** Runs a call whose result is stale, unless that would overwrite the user's edit unasked. */
+  private replace(open: OpenCall, { ended, outcome }: NonNullable<CallChoice['replaces']>): void {
+    const { identity } = open.call;
+    // What an unfinished rerun has left cannot be told from an edit, so it only gets a backup.
+    const wasRerun = this.history.hasUnsuccessfulRerun(ended.item) || this.inherited.has(identity);
+    const outputs = this.outcomes.storedOutputsOf(ended);
+    const editedOutput = outputs.find((path) => this.editedFiles.has(path));
+    if (editedOutput !== undefined && !wasRerun) {
+      const refused = { ...open, item: ended.item };
+      this.keep(refused, ended);
+      return this.send(refused, { line: '', ...outcome, editedOutput });
+    }
+    if (!this.isRerunRequested && outcome?.doubt !== undefined) {
+      const { doubt, file, functions } = outcome;
+      this.channel.send({
+        type: 'rerun',
+        doubt,
+        ...(file && { file }),
+        ...(functions && { functions }),
+      });
+    }
+    this.run(open);
+  }
+
+  /** Adds a finished item to this run's selection. */
+  private keep(open: OpenCall, { state }: EndedItem): void {
+    if (state.phase === 'done') this.requests.reuse(open.item, open.name);
+    else this.requests.select(itemOf(open));
   }
 
   /**
@@ -380,8 +440,9 @@ export class OpenCalls {
   }
 
   private run(open: OpenCall): void {
-    const older = this.inherited.get(identityIn(open.item)) ?? open.item;
-    if (older !== open.item) this.requests.cancel(older, true);
+    const older = this.inherited.get(identityIn(open.item));
+    open.isInherited = older === open.item;
+    if (older !== undefined && !open.isInherited) this.requests.cancel(older, true);
     this.byId.set(open.call.id, open);
     this.byItem.set(open.item, open);
     this.requests.run(itemOf(open));
@@ -407,20 +468,26 @@ export class OpenCalls {
     const { call, name, item, isSelected, sinceMs } = open;
     if (outcome === null && performance.now() - sinceMs < RECORD_VISIBILITY_TIMEOUT_MS)
       return void this.undelivered.push(open);
-    if (outcome?.doubt !== 'argv') return this.send(open, outcome ?? { line: '' });
-    // The result depends on `sys.argv`, but the item was added by an earlier script, and ran with
-    // different command-line arguments. Run the call again as a new item.
+    if (outcome?.doubt === undefined || open.withheldBy !== undefined)
+      return this.send(open, outcome ?? { line: '' });
+    // A call that has just run saw its files as they were then, like any function call. A later
+    // change to them concerns only the next run.
+    if (outcome.doubt !== 'argv' && open.isInherited !== true)
+      return this.send(open, outcome.doubt === 'code' ? outcome : withoutDoubt(outcome));
+    // The item was added by an earlier script, and ran with that script's command-line arguments or
+    // with the files of that time. Run the call again as a new item.
     const next = callKeyOf(call.identity, call.version, generationIn(item) + 1);
     this.run({ call, name, isSelected, item: next });
   }
 
   private send(
-    { call, name, isSelected }: Pick<OpenCall, 'call' | 'name'> & Partial<OpenCall>,
+    { call, name, isSelected, withheldBy }: Pick<OpenCall, 'call' | 'name'> & Partial<OpenCall>,
     outcome: ExecutorOutcome,
   ): void {
     const isFollowed = isSelected === true && (this.named !== null || this.touches);
     if (isFollowed) this.written.add(this.outcomes.outputsOf(outcome));
     const marked = isFollowed && !this.touches && { isSelected };
-    this.channel.send({ type: 'ended', id: call.id, name, ...marked, ...outcome });
+    const withheld = withheldBy && { withheldBy };
+    this.channel.send({ type: 'ended', id: call.id, name, ...marked, ...withheld, ...outcome });
   }
 }

@@ -57,8 +57,10 @@ export interface ExecutorOutcome {
   readonly warnings?: number | null;
   /** If the result is lost, the reason. */
   readonly loss?: string;
-  /** Set if the call has no outcome, and this option keeps it from running. */
+  /** Set if this option keeps the call from running. */
   readonly withheldBy?: 'only' | 'touch';
+  /** Set if the call did not run again because it would have overwritten this edited file. */
+  readonly editedOutput?: string;
   readonly doubt?: Doubt;
   /** If `doubt` is 'file': one of the files that changed. */
   readonly file?: string;
@@ -76,6 +78,11 @@ export interface ExecutorOutcome {
     readonly stderr: string;
   };
 }
+
+export const withoutDoubt = (outcome: ExecutorOutcome): ExecutorOutcome => {
+  const { doubt: _doubt, file: _file, functions: _functions, ...rest } = outcome;
+  return rest;
+};
 
 /** The data read from storage for a finished call. */
 interface Reading {
@@ -164,7 +171,9 @@ export class Outcomes {
     const items = calls.map(({ ended }) => ended);
     const readings = await this.readAll(items, false);
     return calls.map(({ ended, call }) => {
-      const outcome = this.evaluate(ended, call, readings.get(ended.item) as Reading);
+      const reading = readings.get(ended.item) as Reading;
+      const outcome = this.evaluate(ended, call, reading);
+      this.noteOutputs(reading, outcome);
       return outcome && { ...outcome, isNew: true };
     });
   }
@@ -193,6 +202,13 @@ export class Outcomes {
 
   /** Returns the outcome of a call that had already finished before this script submitted it. */
   ofStored(ended: EndedItem, call: ExecutorCall): ExecutorOutcome | null {
+    const outcome = this.previewStored(ended, call);
+    this.noteOutputs(this.prefetched.get(ended.item) as Reading, outcome);
+    return outcome;
+  }
+
+  /** Like `ofStored`, but does not count the call's files as written in this run. */
+  previewStored(ended: EndedItem, call: ExecutorCall): ExecutorOutcome | null {
     invariant(this.hasPrefetched(ended), 'a stored outcome is read before its call is added');
     const reading = this.prefetched.get(ended.item) as Reading;
     const { record, fields } = reading;
@@ -201,6 +217,12 @@ export class Outcomes {
     const isPublished = phase === 'done' || (phase === 'failed' && record !== null);
     const loss = isPublished ? this.losses.checkRecord(record, fields) : null;
     return loss === null ? this.evaluate(ended, call, reading) : { line: '', loss: loss.reason };
+  }
+
+  /** The paths that a prefetched call has written. */
+  storedOutputsOf({ item }: EndedItem): string[] {
+    const fields = this.prefetched.get(item)?.fields;
+    return fields ? this.files.pathsOf(fields, 'outputs') : [];
   }
 
   /** The paths that a prefetched call has read: all of them, or those that have changed since. */
@@ -234,8 +256,7 @@ export class Outcomes {
       return outcome;
     const { version, argv, shared } = call;
     this.accepted.add({ item, token, version, argv, shared, files });
-    const { doubt: _doubt, file: _file, functions: _functions, ...accepted } = outcome;
-    return accepted;
+    return withoutDoubt(outcome);
   }
 
   /**
@@ -296,6 +317,10 @@ export class Outcomes {
     return readings;
   }
 
+  private noteOutputs({ fields }: Reading, outcome: ExecutorOutcome | null): void {
+    if (fields !== null && outcome?.loss === undefined) this.files.noteOutputs(fields);
+  }
+
   private async lastLinesOf(record: Result | null): Promise<string[] | null> {
     if (record === null) return [];
     const stream = record[hasOutcomeLine(record) ? 'stdout' : 'stderr'];
@@ -330,7 +355,6 @@ export class Outcomes {
         ? reported
         : { ...reported, loss: 'its output was truncated (raise max_output to prevent this)' };
     const outputs = this.files.changedOutputs(ended.item, differences);
-    this.files.noteOutputs(fields);
     const stored = pythonCallOf(record ?? {});
     const versions = [versionIn(ended.item), this.accepted.versionOf(ended.item)];
     if (fields.edited === true || !versions.includes(call.version))

@@ -17,7 +17,7 @@ class CallFailed(RuntimeError):
 
 
 class ResumeWarning(UserWarning):
-    """An `Executor` returned an outdated result or a stored failure.
+    """An `Executor` reported the stored failure of a call from an earlier run.
 
     If a filter turns this warning into an error, the future of each such call raises it.
     """

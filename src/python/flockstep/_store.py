@@ -27,7 +27,7 @@ PLAIN_VALUES_MAX = 200
 VISIBILITY_PAUSES_SECONDS = (0.0, 0.1, 0.4, 1.5, 3.0)
 BLOCK_BYTES = 1024 * 1024
 MAPPED_BYTES_MIN = 16 * 1024 * 1024
-REMEDY = 'run the script again with rerun="changed"'
+REMEDY = "run the script again"
 
 
 def plain_json(value: object) -> str | None:

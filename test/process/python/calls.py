@@ -97,10 +97,10 @@ EDITED = """
 class Calls(unittest.TestCase):
     def test_definitions_of_the_script_work_in_this_run_and_the_next(self):
         self.assertEqual(python(MAIN).stderr, "")
-        self.assertNotIn("the function, a dependency", python(MAIN).stderr)
+        self.assertNotIn("rerunning", python(MAIN).stderr)
         self.assertEqual(len(lines("started")), 1)
 
-    def test_a_stale_outcome_has_a_warning_until_it_is_run_again(self):
+    def test_an_outdated_call_runs_again_and_a_failed_one_only_on_request(self):
         def step(suffix, rerun, paths, printed, ran, warning="^$"):
             write("ran", "")
             said = python(EDITED.replace("SUFFIX", suffix), rerun, paths)
@@ -112,9 +112,10 @@ class Calls(unittest.TestCase):
         step("1", "", "aba", "A1 failed A1", "a", 'rerun="failed"')
         write("b", "B")
         write("a", "new")
-        step("1", "failed", "ab", "A1 B1", "b", "1 result is outdated, because a has changed")
-        step("2", "", "abb", "A1 B1 B2", "b", "2 results are outdated, because the function read")
-        step("2", "changed", "abb", "new2 B2 B2", "ab")
+        step("1", "failed", "ab", "new1 B1", "ab", "rerunning 1 call, because a has changed")
+        step("2", "", "abb", "new2 B2 B2", "abb", "rerunning 2 calls, because the function read")
+        step("3", "changed", "ab", "new3 B3", "ab")
+        step("2", "", "abb", "new2 B2 B2", "")
         step("2", "all", "b", "B2", "b")
         rows = flockstep.Job("flockstep-out").results(current=True)
         self.assertEqual([(row["input"], row["result"]) for row in rows], [("read('b')", "B2")])
@@ -144,9 +145,7 @@ class Calls(unittest.TestCase):
                 if not os.path.exists("edited"):
                     until(lambda: lines("begun"))
                     write("during", "newer")
-                    with self.assertWarnsRegex(flockstep.ResumeWarning, "a file that the function"):
-                        note("edited")
-                        read.result()
+                    note("edited")
             return [read.result()[0], *(call.result() for call in calls)]
 
         options = {"workers": 1, "rerun": "changed", "initializer": load, "initargs": ["model"]}
@@ -184,11 +183,11 @@ class Calls(unittest.TestCase):
         with flockstep.Executor(workers=1) as pool, releasing_held():
             pool.submit(held, "a")
             until(lambda: lines("begun"))
-            with self.assertWarnsRegex(flockstep.ResumeWarning, "the function, a dependency"):
-                waiting = pool.submit(edited.get)
-                write("edited.py", "def get(): return 22")
-                note("a")
-                self.assertEqual(waiting.result(), 22)
+            waiting = pool.submit(edited.get)
+            write("edited.py", "def get(): return 22")
+            note("a")
+            with self.assertRaisesRegex(flockstep.FlockstepError, "was edited after.*E_OUTDATED"):
+                waiting.result()
             write("edited.py", "def get(): return 333")
             self.assertEqual(pool.submit(edited.get).result(), 333)
             py_compile.compile("edited.py")

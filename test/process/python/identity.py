@@ -164,4 +164,4 @@ class Identity(unittest.TestCase):
         self.assertEqual(results("new"), [["new"]])
         os.mkdir("other")
         os.chdir("other")
-        self.assertEqual(results("other", rerun="changed"), [["other"]])
+        self.assertEqual(results("other"), [["other"]])

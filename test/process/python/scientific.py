@@ -155,14 +155,14 @@ class Scientific(unittest.TestCase):
         ran = python(LOOP, "a1", "a2", "b2")
         self.assertEqual((ran.stdout, ran.stderr), ("a1 aa1\na2 aa2\nb2 bb2\n", ""))
         ran = python(LOOP, "c2")
-        self.assertEqual(ran.stdout, "b2 bb2\n")
-        self.assertRegex(ran.stderr, "^flockstep: 2 results are outdated.*variable SCALE.*\n$")
+        self.assertEqual(ran.stdout, "c2 cc2\n")
+        self.assertRegex(ran.stderr, "^flockstep: rerunning 2 calls.*variable SCALE.*\n$")
 
     def test_only_the_environment_that_the_script_sets_makes_a_result_outdated(self) -> None:
         write("model.py", "import os\nMODE = os.getenv('MODE')\ndef mode(): return MODE")
         python(ENVIRONMENT, "fast", SESSION="1")
         said = python(ENVIRONMENT, "exact", SESSION="2").stderr
-        self.assertIn("1 result is outdated, because the value of $MODE at import has", said)
+        self.assertIn("rerunning 1 call, because the value of $MODE at import has", said)
 
     def test_what_cannot_arrive_or_be_watched_is_said(self) -> None:
         names = [str(number) for number in range(FILES_MAX + 1)]

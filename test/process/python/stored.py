@@ -4,6 +4,7 @@ import math
 import os
 import pathlib
 import pickle
+import re
 import subprocess
 import sys
 import unittest
@@ -11,7 +12,7 @@ from unittest import mock
 
 import flockstep
 from flockstep._store import Store
-from support import lines, note, run, write
+from support import held, lines, note, run, until, write
 
 SWEEP = """
 import flockstep
@@ -23,7 +24,7 @@ def fit(name):
         log.write(name)
     return {factor!r}
 
-with flockstep.Executor(workers=1, rerun="changed", {options}) as pool:
+with flockstep.Executor(workers=1, {options}) as pool:
     list(pool.map(fit, "ab"))
 """
 STAGES = """
@@ -52,7 +53,7 @@ def total(sizes):
     log("total")
     return sum(sizes)
 
-with flockstep.Executor(workers=1, rerun="changed", {options}) as pool:
+with flockstep.Executor(workers=1, {options}) as pool:
     sizes = list(pool.map(fit, "ab"))
     list(pool.map(copy, "ab"))
     print(pool.submit(join).result(), pool.submit(total, sizes).result())
@@ -92,11 +93,29 @@ def save(gain):
     write("output", str(gain))
 
 
+def save_slowly(gain):
+    write("output", "half")
+    held("finish")
+    write("output", lines("input")[0] * gain)
+
+
+def outcome_of(script):
+    """Returns what a script has printed, or else the text of its `E_OUTDATED` error."""
+    write("ran", "")
+    write("script.py", script)
+    ran = subprocess.run([sys.executable, "script.py"], capture_output=True, text=True)
+    if ran.returncode == 0:
+        return ran.stdout.strip()
+    error = re.search(r"FlockstepError: (.*) \[E_OUTDATED\]\n$", ran.stderr)
+    assert error, ran.stderr
+    return error[1]
+
+
 class Stored(unittest.TestCase):
     def test_an_output_that_another_run_has_replaced_is_made_again_but_not_a_common_one(self):
         counts = []
         for gains in ([10], [20], [10], [10, 30], [30, 10], [10, 30]):
-            with flockstep.Executor(workers=1, rerun="changed") as pool:
+            with flockstep.Executor(workers=1) as pool:
                 for gain in gains:
                     pool.submit(save, gain).result()
             counts.append(len(lines("made")))
@@ -114,6 +133,42 @@ class Stored(unittest.TestCase):
         self.assertEqual(copies_after(20, "changed"), [["corrected"]])
         write("output", "again")
         self.assertEqual(copies_after(30), [["corrected"], ["again"]])
+
+    def test_a_call_overwrites_its_edited_output_only_on_request(self):
+        def sweep(options=""):
+            return outcome_of(SWEEP.format(options=options, factor=2)), "".join(lines("ran"))
+
+        for name in "ab":
+            write(name + ".in", "1")
+        sweep()
+        write("a.out", "corrected")
+        write("b.in", "2")
+        error, ran = sweep()
+        self.assertRegex(error, r"^fit\('a'\) did not run again.*/a\.out, which has been edited")
+        self.assertEqual((ran, lines("a.out"), lines("b.out")), ("b", ["corrected"], ["22"]))
+        self.assertEqual(sweep(re.search(r'touch=True, only=".*"', error)[0]), ("", ""))
+        self.assertEqual(sweep(), ("", ""))
+        write("a.in", "3")
+        self.assertEqual(sweep('rerun="failed"'), (error, ""))
+        self.assertEqual(sweep('rerun="changed"'), ("", "a"))
+        self.assertEqual((lines("a.out"), lines("a.out.yours")), (["33"], ["corrected"]))
+
+    def test_what_an_interrupted_rerun_has_written_is_no_edit(self):
+        def save_all():
+            write("finish", "")
+            with flockstep.Executor(workers=1) as pool:
+                pool.submit(save_slowly, 2).result()
+            os.unlink("finish")
+            return lines("output")
+
+        write("input", "a")
+        save_all()
+        write("input", "b")
+        with self.assertRaises(KeyboardInterrupt), flockstep.Executor(workers=1) as pool:
+            pool.submit(save_slowly, 2)
+            until(lambda: len(lines("begun")) == 2)
+            raise KeyboardInterrupt
+        self.assertEqual(save_all(), ["bb"])
 
     def test_a_file_corrected_between_two_calls_is_kept(self):
         with flockstep.Executor(workers=1) as pool:
@@ -150,31 +205,37 @@ class Stored(unittest.TestCase):
             gains_run([1, 2, 12, 3], rerun="all", only=["save(*2)"]),
             (2, [done, done, done, flockstep.CallFailed]),
         )
-        for options in ({"only": "save(1)"}, {"only": "safe(1)", "rerun": "all"}):
-            with self.assertRaisesRegex(flockstep.FlockstepError, "E_USAGE"):
-                gains_run([1], **options)
+        with self.assertRaisesRegex(flockstep.FlockstepError, "E_USAGE"):
+            gains_run([1], only="safe(1)")
 
     def stages(self, options=""):
-        write("stages.py", STAGES.format(options=options))
-        write("ran", "")
-        printed = run(sys.executable, "stages.py").stdout.strip()
-        return " ".join(lines("ran")).strip(), printed
+        outcome = outcome_of(STAGES.format(options=options))
+        return " ".join(lines("ran")).strip(), outcome
 
     def test_only_also_runs_the_calls_that_read_the_files_or_the_result_of_a_named_one(self):
         for name in "ab":
             write(name + ".in", "1")
         self.stages()
+        write("b.in", "22")
+        self.assertEqual(self.stages("only='fit(*b*)'"), ("b copy-b join total", "122 3"))
+
+    def test_only_runs_the_named_calls_but_returns_no_outdated_result_of_another(self):
+        for name in "ab":
+            write(name + ".in", "1")
+        self.stages()
         for name in "ab":
             write(name + ".in", "22")
-        self.assertEqual(self.stages("only='fit(*b*)'"), ("b copy-b join total", "122 3"))
-        self.assertEqual(self.stages(), ("a copy-a join total", "2222 4"))
+        ran, error = self.stages("only='fit(*b*)'")
+        self.assertEqual(ran, "b")
+        self.assertRegex(error, r"fit\('a'\) is outdated, because a\.in has changed, and only=")
+        self.assertEqual(self.stages(), ("a copy-a copy-b join total", "2222 4"))
 
     def test_touch_passes_a_correction_on_to_the_calls_that_read_it(self):
         for name in "ab":
             write(name + ".in", "1")
         self.stages()
         write("a.out", "7")
-        self.stages("touch=True")
+        self.assertRegex(self.stages("touch=True")[1], r"copy\('a'\) is outdated.* touch=")
         self.assertEqual(self.stages(), ("copy-a join", "71 2"))
         write("a.out", "8")
         self.stages("touch=True, only='*'")
@@ -182,10 +243,8 @@ class Stored(unittest.TestCase):
 
     def test_touch_accepts_an_edit_of_the_code_an_input_or_an_output(self):
         def sweep(options):
-            write("sweep.py", SWEEP.format(options=options, factor=factor))
-            write("ran", "")
-            result = run(sys.executable, "sweep.py")
-            return "".join(lines("ran")), "outdated" in result.stderr
+            error = outcome_of(SWEEP.format(options=options, factor=factor))
+            return "".join(lines("ran")), "outdated" in error
 
         factor = "2"
         write("a.in", "1")
@@ -195,12 +254,12 @@ class Stored(unittest.TestCase):
         for name in ("a.in", "a.out", "b.out"):
             write(name, "corrected")
         self.assertEqual(sweep("touch=True, only='*a*'"), ("", True))
-        self.assertEqual(sweep(""), ("b", False))
+        self.assertEqual(sweep("rerun='changed'"), ("b", False))
         self.assertEqual(lines("a.out"), ["corrected"])
         states = run("flockstep", "results", "--current", "--columns", "state").stdout
         self.assertEqual(states.split(), ["up-to-date"] * 2)
         write("a.in", "3")
-        self.assertEqual(sweep(""), ("a", False))
+        self.assertEqual(sweep("rerun='changed'"), ("a", False))
         self.assertEqual(lines("a.out.yours"), ["corrected"])
 
     def test_the_calls_of_a_moved_job_stay_up_to_date(self):

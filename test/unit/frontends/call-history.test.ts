@@ -47,7 +47,7 @@ interface Change {
   readonly isCancelled?: true;
   readonly isInputEdited?: true;
   readonly isUnseen?: true;
-  /** The warning that the script receives about the stored outcome. */
+  /** Why the stored outcome is stale. */
   readonly doubt?: string;
   readonly unfinished?: string;
 }
@@ -96,10 +96,11 @@ const chooseAfter = async (context: TestContext, status: EndedItem['status'], ch
   history.note(ended);
   const call = { ...CALL, ...change.call };
   await outcomes.prefetchStored([history.predictReusedItem(call) ?? []].flat());
-  const { kept, outcome, ...choice } = history.choose(call);
+  const { kept, outcome, replaces, ...choice } = history.choose(call);
+  if (replaces !== undefined)
+    return { ...choice, doubt: replaces.outcome?.loss ? 'loss' : replaces.outcome?.doubt };
   if (kept === undefined) return choice;
-  const doubt = outcome?.loss === undefined ? outcome?.doubt : 'loss';
-  return { item: choice.item, kept: kept.item, ...(doubt && { doubt }) };
+  return { item: choice.item, kept: kept.item, ...(outcome?.doubt && { doubt: outcome.doubt }) };
 };
 
 const KEPT = { item: FIRST, kept: FIRST };
@@ -131,10 +132,6 @@ const REASONS_TO_RETRY: Record<string, Change> = {
 const REASONS_TO_RERUN: Record<string, Change> = {
   '--rerun all is given': { flags: { rerun: 'all' } },
   'its rerun was interrupted': { unfinished: SECOND },
-  'its stored return value is lost and --rerun failed is given': {
-    fields: { pickle: `@${'0'.repeat(32)}` },
-    flags: { rerun: 'failed' },
-  },
 };
 
 test('an unchanged Python call reuses its stored result or failure', async (t) => {
@@ -154,20 +151,22 @@ for (const [reason, change] of Object.entries(REASONS_TO_RERUN))
   });
 
 for (const [reason, change] of Object.entries(CHANGES))
-  test(`a successful call needs --rerun changed to run again if ${reason}`, async (t) => {
-    const flags = { rerun: 'changed' } as const;
-    assert.deepEqual(await chooseAfter(t, 'done', change), { ...KEPT, doubt: change.doubt });
-    assert.deepEqual(await chooseAfter(t, 'done', { ...change, flags }), { item: SECOND });
+  test(`a successful call runs again without being asked to if ${reason}`, async (t) => {
+    for (const flags of [{}, { rerun: 'changed' }, { rerun: 'failed' }] as const)
+      assert.deepEqual(await chooseAfter(t, 'done', { ...change, flags }), {
+        item: SECOND,
+        doubt: change.doubt,
+      });
   });
 
-test('editing a function reruns failed calls, but reruns successful calls only with --rerun changed', async (t) => {
+test('editing a function reruns both its failed and its successful calls', async (t) => {
   const call = { version: OTHER_VERSION };
   assert.deepEqual(await chooseAfter(t, 'failed', { call }), {
     item: callKeyOf(CALL.identity, OTHER_VERSION, 0),
   });
-  assert.deepEqual(await chooseAfter(t, 'done', { call }), { ...KEPT, doubt: 'code' });
-  assert.deepEqual(await chooseAfter(t, 'done', { call, flags: { rerun: 'changed' } }), {
+  assert.deepEqual(await chooseAfter(t, 'done', { call }), {
     item: callKeyOf(CALL.identity, OTHER_VERSION, 1),
+    doubt: 'code',
   });
 });
 

@@ -22,7 +22,7 @@ from .._durations import outage_timeout_seconds
 from .._errors import BrokenExecutor, CallFailed, RemoteTraceback, ResumeWarning
 from .._file_stamp import FILES_MAX
 from .._flockstep_error import FlockstepError
-from .._inference.notices import Notices
+from .._inference.notices import Notices, changed_text
 from .._outages import note_working, set_outage_timeout
 from .._store import REMEDY, Store
 from .._stored_names import keep_stored_names
@@ -42,26 +42,12 @@ T = TypeVar("T")
 # The outputs of the calls that executors with `touch=True` have seen in this process.
 TOUCHED_OUTPUTS: set[str] = set()
 
-DOUBTS = {
-    "code": (
-        "stored results of {}() are outdated: the function, a dependency, a global variable or "
-        'the working directory has changed; rerun="changed" runs those calls again'
-    ),
-    "file": "stored results of {}() are outdated: a file that the function reads has changed; "
-    'rerun="changed" runs those calls again',
-    "sharing": (
-        "stored results of {}() were reused for arguments that are equal but share objects "
-        "differently, like [[0]] * 2 and [[0], [0]]. If the function modifies its arguments or "
-        'depends on object identity, pass rerun="changed" to run those calls again'
-    ),
-    "argv": "stored results of {}() were computed with different command-line arguments; "
-    'rerun="changed" runs those calls again',
-    "failure": 'calls to {}() failed in an earlier run; rerun="failed" runs them again',
-}
 CAUSES = {
     "sharing": "the way the arguments share objects (such as [[0]] * 2 versus [[0], [0]])",
     "argv": "the command line",
 }
+# With any of these keys, the value in a finished call's outcome must not be returned.
+OBJECTIONS = ("failure", "loss", "doubt", "editedOutput")
 CAUTIONS = {
     "library": (
         "a call uses {}, and flockstep cannot see which files that library reads; to detect "
@@ -103,6 +89,10 @@ def names_in(only: str | Iterable[str] | None) -> list[str] | None:
     return names
 
 
+def is_outdated_error(error: BaseException | None) -> bool:
+    return isinstance(error, FlockstepError) and error.code == "E_OUTDATED"
+
+
 class CallFuture(Future[T]):
     """Sets `on_read`, if there is one, when the script reads the outcome."""
 
@@ -136,14 +126,14 @@ class SubmittedFuture(CallFuture[T]):
 class Executor(concurrent.futures.Executor):
     """Runs calls in worker processes, and stores their results in a directory.
 
-    In a later run, the same calls return the stored results. Leaving a `with` block waits for
-    pending calls. See docs/reference/python-package.md for what a worker sees and which calls are
-    rerun.
+    In a later run, the same calls return the stored results, and those that are outdated or lost
+    run again. Leaving a `with` block waits for pending calls. See docs/reference/python-package.md
+    for what a worker sees and which calls are rerun.
 
     Anyone with write access to the directory can run code in this program and its workers.
 
     Example:
-        >>> with flockstep.Executor("powers", workers=1, rerun="changed") as pool:
+        >>> with flockstep.Executor("powers", workers=1) as pool:
         ...     print(pool.submit(pow, 2, 10).result())
         ...     print(list(pool.map(pow, [2, 3], [2, 2])))
         1024
@@ -156,18 +146,20 @@ class Executor(concurrent.futures.Executor):
         initargs: The arguments of `initializer`.
         nodes: Runs the calls in this many batch jobs, which keep running after this program exits.
             See docs/reference/python-package.md#with-nodes.
-        rerun: Which stored calls run again. `"changed"` selects those that are outdated or lost. By
-            default, an outdated result is returned with a `ResumeWarning`.
-        only: Restricts `rerun`, `retry_failed` or `touch` to the calls with these names, such as
-            `"simulate(10)"`, or to those that match a glob with `*` or `?`. The calls that depend
-            on them run too: those that read their files, and those with new arguments that the
-            script submits after reading their results. Any other future has the stored outcome, or
-            raises `CallFailed` if there is none. If a name has matched no call, `shutdown` raises
-            `FlockstepError`.
+        rerun: By default, a call runs again if its result is outdated or lost. If you have edited a
+            file that it wrote, its future raises `FlockstepError` with the code `E_OUTDATED`
+            instead. `"changed"` runs such a call too, and backs up the file. `"failed"` adds the
+            failed calls to the default, and `"all"` runs every call.
+        only: Restricts running or `touch` to the calls with these names, such as `"simulate(10)"`,
+            or to those that match a glob with `*` or `?`. The calls that depend on them run too:
+            those that read their files, and those with new arguments that the script submits after
+            reading their results. Any other future has the stored outcome. It raises `CallFailed`
+            if there is none, and `E_OUTDATED` if the result is outdated. If a name has matched no
+            call, `shutdown` raises `FlockstepError`.
         touch: Runs nothing, and accepts outdated results as up to date, along with any edits to
-            their output files. A call that reads an edited output stays outdated, unless `only` is
-            `"*"` or names that call alone. This overrides `rerun="changed"`. The future of a call
-            without a stored outcome raises `CallFailed`.
+            their output files. A call that reads an edited output stays outdated and raises
+            `E_OUTDATED`, unless `only` is `"*"` or names that call alone. This overrides
+            `rerun="changed"`. The future of a call without a stored outcome raises `CallFailed`.
         max_workers: An alias for `workers`.
         max_tasks_per_child: Replaces each worker after this many calls. Unlimited by default.
         mp_context: Ignored. Accepted for compatibility with `ProcessPoolExecutor`.
@@ -280,7 +272,7 @@ class Executor(concurrent.futures.Executor):
 
         Results are yielded in argument order. If a call fails, the iterator raises the exception of
         its future. Unless `nodes` is set, this cancels the remaining calls, as does breaking out of
-        a loop over the results.
+        a loop over the results. After `E_OUTDATED`, they still run.
 
         For completion order, use `submit` and `concurrent.futures.as_completed`.
 
@@ -307,14 +299,16 @@ class Executor(concurrent.futures.Executor):
         submitted = collections.deque(itertools.islice(unsubmitted, buffersize))
 
         def results() -> Iterator[T]:
+            is_outdated = False
             try:
                 while submitted:
                     submitted.extend(itertools.islice(unsubmitted, 1))
                     left = None if deadline is None else deadline - time.monotonic()
-                    submitted[0][1].exception(left)
+                    is_outdated = is_outdated_error(submitted[0][1].exception(left))
                     yield submitted.popleft()[1].result()
             finally:
-                if not self._has_nodes:
+                # The rest may include the calls that `only` names.
+                if not self._has_nodes and not is_outdated:
                     rest = [number for number, future in submitted if future.cancel()]
                     self._cancel(rest, kind="abandon")
 
@@ -462,6 +456,8 @@ class Executor(concurrent.futures.Executor):
                     self._ready.set()
                 elif message["type"] == "running":
                     self._start(message["id"])
+                elif message["type"] == "rerun":
+                    self._notices.count_rerun(self._causes_of(message))
                 elif message["type"] == "ended":
                     self._settle(message)
                 elif message["type"] == "written":
@@ -509,8 +505,8 @@ class Executor(concurrent.futures.Executor):
             future.on_read = self._selected_was_read
         outcome = parse(ended["line"])
         try:
-            self._report_doubts(ended, outcome)
-            if "failure" not in ended and "loss" not in ended and "result" in outcome:
+            self._report_cautions(ended, outcome)
+            if ended.keys().isdisjoint(OBJECTIONS) and "result" in outcome:
                 return future.set_result(result_in(self._store, outcome))
             failure = self._error_of(ended, outcome)
         except BaseException as error:
@@ -518,7 +514,7 @@ class Executor(concurrent.futures.Executor):
         if not future.done():
             future.set_exception(failure)
 
-    def _report_doubts(self, ended: dict[str, Any], outcome: dict[str, Any]) -> None:
+    def _report_cautions(self, ended: dict[str, Any], outcome: dict[str, Any]) -> None:
         function = ended["name"].partition("(")[0]
         # With nodes, a call may have run while no script was there to report it.
         if "warnings" in ended and ("isNew" in ended or self._has_nodes):
@@ -532,13 +528,15 @@ class Executor(concurrent.futures.Executor):
         for kind, name in outcome.get("cautions", ()):
             if kind in CAUTIONS and (kind != "changed" or "isNew" in ended):
                 self._notices.say(CAUTIONS[kind].format(name, function=function), once_for=kind)
-        if (doubt := ended.get("doubt")) is None:
-            return
-        if doubt == "code":
-            self._notices.count_outdated(self._functions.changes_between(*ended["functions"]))
-        elif doubt != "failure":
-            self._notices.count_outdated([CAUSES.get(doubt) or ended["file"]])
-        self._warn(DOUBTS[doubt].format(function))
+        if ended.get("doubt") == "failure":
+            self._warn(
+                f'calls to {function}() failed in an earlier run; rerun="failed" runs them again'
+            )
+
+    def _causes_of(self, message: dict[str, Any]) -> list[str]:
+        if message["doubt"] == "code":
+            return self._functions.changes_between(*message["functions"])
+        return [CAUSES.get(message["doubt"]) or message["file"]]
 
     def _warn(self, text: str) -> None:
         """If a filter turns the warning into an error, every such call raises it."""
@@ -546,8 +544,29 @@ class Executor(concurrent.futures.Executor):
             warnings.warn_explicit(text, ResumeWarning, *self._place)
             self._warned.add(text)
 
+    def _why_outdated(self, ended: dict[str, Any]) -> str:
+        name = ended["name"]
+        if "editedOutput" in ended:
+            return (
+                f"{name} did not run again, because it would overwrite {ended['editedOutput']}, "
+                'which has been edited; pass rerun="changed" to run it and back up the file, or '
+                f"run once with touch=True, only={name!r} to keep the file and the stored result"
+            )
+        if "withheldBy" not in ended:
+            return (
+                f"the result of {name} is outdated, because a module that it uses was edited after "
+                "the call was submitted; run the script again"
+            )
+        option = ended["withheldBy"]
+        return (
+            f"the result of {name} is outdated, because {changed_text(self._causes_of(ended))}, "
+            f"and {option}= keeps it from running; run the script without {option}="
+        )
+
     def _error_of(self, ended: dict[str, Any], outcome: dict[str, Any]) -> BaseException:
-        if "withheldBy" in ended:
+        if "editedOutput" in ended or ("doubt" in ended and "failure" not in ended):
+            return FlockstepError("E_OUTDATED", self._why_outdated(ended))
+        if "withheldBy" in ended and ended.keys().isdisjoint(OBJECTIONS):
             return CallFailed(
                 f"{ended['name']} has no stored result, and {ended['withheldBy']}= keeps it from "
                 "running"
