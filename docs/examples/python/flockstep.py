@@ -1932,7 +1932,7 @@ def base64_of(content: bytes | str) -> str:
     return base64.b64encode(data).decode()
 
 
-# --- The lines on standard error by which an executor says that a result may be wrong.
+# --- An executor's lines on standard error: why calls run again, and what it cannot check.
 
 CAUSES_SHOWN = 3
 # An executor may stay open for hours, so the count is also printed once it has stopped growing.
@@ -1962,7 +1962,7 @@ class Notices:
             self._said.add(key)
             print_notice(text)
 
-    def count_outdated(self, causes: list[str]) -> None:
+    def count_rerun(self, causes: list[str]) -> None:
         with self._lock:
             self._outdated += 1
             self._causes.update(dict.fromkeys(causes))
@@ -1983,21 +1983,21 @@ class Notices:
         with self._lock:
             if self._timer is not None:
                 self._timer.cancel()
-                print_notice(outdated_text(self._outdated, list(self._causes)))
+                print_notice(rerun_text(self._outdated, list(self._causes)))
             self._outdated, self._causes, self._timer = 0, {}, None
 
 
-def outdated_text(count: int, causes: list[str]) -> str:
+def changed_text(causes: list[str]) -> str:
     if len(causes) > CAUSES_SHOWN:
         causes = [*causes[:CAUSES_SHOWN], f"{len(causes) - CAUSES_SHOWN} more"]
     *others, last = causes
     verb = "have" if last in ("the options of pandas", "the warning filters") else "has"
-    changed = f"{', '.join(others)} and {last} have" if others else f"{last} {verb}"
-    results, calls = ("result is", "that call") if count == 1 else ("results are", "those calls")
-    return (
-        f"{count} {results} outdated, because {changed} changed; "
-        f'rerun="changed" runs {calls} again'
-    )
+    return f"{', '.join(others)} and {last} have changed" if others else f"{last} {verb} changed"
+
+
+def rerun_text(count: int, causes: list[str]) -> str:
+    calls = "call" if count == 1 else "calls"
+    return f"rerunning {count} {calls}, because {changed_text(causes)}"
 
 
 # --- Tells the user's code from that of Python, of installed packages and of this package.

@@ -202,11 +202,18 @@ export const ERRORS = {
       'earlier step.',
     remedy: 'Repeat the run with --rerun changed to recompute them, or with --touch to keep them.',
   },
+  E_INCOMPLETE: {
+    exitCode: 1,
+    cause:
+      'The output of `results` or --print lacks some items, because they are unfinished, have ' +
+      'failed or cannot be read.',
+    remedy: 'Finish the job, or ask `results` for a part of it with --done or --failed.',
+  },
   E_EXPORT: {
     exitCode: 1,
     cause:
-      'The job finished, but not all results were exported (--export), for example because the ' +
-      'destination is full or not writable.',
+      'Not all results were exported (--export), for example because the destination is full, or ' +
+      'the destination also holds results that are not current.',
     remedy: 'Fix the reported problem, then run the same command again to resume the export.',
   },
   E_EARLIER_FAILED: {

@@ -3,56 +3,100 @@
  * or left over.
  */
 import { join, resolve } from 'node:path';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { plural, printable } from '../../base/strings/words.ts';
+import { Export, type ExportSource } from '../../jobs/export/export.ts';
+import { whyItemsAreMissing, type LeftoverKind } from '../../jobs/export/leftovers.ts';
+import type { JobReader } from '../../jobs/reader/open.ts';
 import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
 import { printNotice, printWarning } from '../terminal/output.ts';
-import { hasJustDroppedItems, leftoverText } from '../../jobs/export/leftovers.ts';
-import { Export, type ExportSource } from '../../jobs/export/export.ts';
 
 const NAMES_SHOWN = 10;
 
-/** Prints a warning that lists the first few `paths`, which are relative to the destination. */
-const warnAboutPaths = (
-  message: string,
-  destinationAsTyped: string,
-  paths: readonly string[],
-): void => {
-  if (paths.length === 0) return;
-  const shown = paths.toSorted().slice(0, NAMES_SHOWN);
-  const more = paths.length > shown.length ? ` and ${paths.length - shown.length} more` : '';
-  printWarning(
-    `${message}: ${shown.map((path) => printable(join(destinationAsTyped, path))).join(', ')}${more}`,
-  );
+export interface ExportRequest extends Omit<ExportSource, 'epoch' | 'prunes'> {
+  readonly destinationAsTyped: string;
+  readonly job: JobReader | null;
+  /** Omits the summary, unless it reports a problem. */
+  readonly isQuiet: boolean;
+  /** Whether it is an error if the directory holds older results of current items. */
+  readonly rejectsOlder: boolean;
+  /** Returns the user's command line with one more option. */
+  readonly commandWith: (option: '--current' | '--all') => string;
+}
+
+/** Lists the first few `paths`, which are relative to the destination. */
+const pathsText = (destinationAsTyped: string, paths: Iterable<string>): string => {
+  const all = [...paths].sort();
+  const shown = all.slice(0, NAMES_SHOWN).map((path) => printable(join(destinationAsTyped, path)));
+  const more = all.length > shown.length ? ` and ${all.length - shown.length} more` : '';
+  return shown.join(', ') + more;
 };
 
-/**
- * `destinationAsTyped` is the destination directory as the user typed it. Resolves to the exit
- * status.
- */
-export const exportResults = async (
-  destinationAsTyped: string,
-  chosen: Iterable<ItemResult>,
-  source: ExportSource,
-): Promise<number> => {
-  const exporter = new Export(resolve(destinationAsTyped), chosen, source);
-  const { guard } = exporter;
-  try {
-    await exporter.write(chosen);
-  } finally {
-    warnAboutPaths(
-      'files that you wrote or changed were in the way of the export and were moved aside',
-      destinationAsTyped,
-      guard.moved,
-    );
+const exportError = (message: string, remedies: readonly string[] = []): FlockstepError =>
+  new FlockstepError('E_EXPORT', message, { details: { remedies } });
+
+const LEFTOVER_TEXTS: Readonly<Record<LeftoverKind, string>> = {
+  older: 'older results of items that are unfinished or were not exported',
+  unselected: 'results of items that are no longer selected',
+  'only-copy': 'the only copy of results that are no longer selected, and were freed or lost',
+  foreign: 'results of another job, possibly a retired or deleted one',
+};
+
+const MOVE_ADVICE = 'to leave them out: move these directories away, and repeat the command';
+
+/** `whyKept` is why the selection may lack items that the user still wants, or null. */
+const leftoverRemedies = (
+  kind: LeftoverKind,
+  { otherItems, commandWith }: ExportRequest,
+  whyKept: string | null,
+): string[] => {
+  if (kind === 'older')
+    return ['to replace them: finish the job, and export it again', MOVE_ADVICE];
+  const keep = otherItems === 'undecided' ? [`to keep them: ${commandWith('--all')}`] : [];
+  if (kind !== 'unselected') return [MOVE_ADVICE, ...keep];
+  if (whyKept === null) return [`to remove them: ${commandWith('--current')}`, ...keep];
+  return [`the last run ${whyKept}, so finish the job before you remove them`, ...keep];
+};
+
+/** Returns the error for the first kind of leftover that the user has not accepted. */
+const leftoverError = (
+  exporter: Export,
+  request: ExportRequest,
+  whyKept: string | null,
+): FlockstepError | null => {
+  const { destinationAsTyped, otherItems, rejectsOlder } = request;
+  const found = exporter.leftoverDirectories();
+  let error: FlockstepError | null = null;
+  for (const kind of ['only-copy', 'foreign', 'unselected', 'older'] as const) {
+    const directories = found.get(kind);
+    if (directories === undefined || (kind !== 'older' && otherItems === 'included')) continue;
+    const text =
+      `${destinationAsTyped} also holds ${LEFTOVER_TEXTS[kind]}: ` +
+      pathsText(destinationAsTyped, directories);
+    if (error !== null || (kind === 'older' && !rejectsOlder)) printWarning(text);
+    else error = exportError(text, leftoverRemedies(kind, request, whyKept));
   }
-  const { repaired: repairedCount } = guard;
-  const { newEntries, refused } = exporter;
-  const { cut, missing, removed } = exporter.counts;
-  const omitted = missing + refused.length + exporter.losses.found.length;
-  const alreadyExported = exporter.counts.chosen - newEntries.size - omitted;
+  return error;
+};
+
+const conflictError = ({ conflicts }: Export, destinationAsTyped: string): FlockstepError =>
+  exportError(
+    `${plural(conflicts.length, 'result')} could not be exported without overwriting the ` +
+      `results of another job, possibly a deleted one: ${pathsText(destinationAsTyped, conflicts)}`,
+    [`export to another directory, or move ${destinationAsTyped} away and repeat the command`],
+  );
+
+const printSummary = async (
+  exporter: Export,
+  { destinationAsTyped, isQuiet }: ExportRequest,
+): Promise<void> => {
+  const { repaired: repairedCount } = exporter.guard;
+  const { chosen, cut, missing, removed } = exporter.counts;
+  const written = exporter.newEntries.size;
+  const alreadyExported = chosen - written - exporter.omittedCount;
   const unchanged = alreadyExported === 0 ? '' : `, ${alreadyExported} already exported`;
   const parts = [
-    `${plural(newEntries.size, 'result')} written to ${printable(destinationAsTyped)}${unchanged}`,
+    `${plural(written, 'result')} written to ${printable(destinationAsTyped)}${unchanged}`,
     removed > 0 && `${plural(removed, 'result')} removed (no longer current)`,
     repairedCount > 0 && `${plural(repairedCount, 'truncated file')} rewritten`,
     missing > 0 &&
@@ -61,32 +105,43 @@ export const exportResults = async (
     cut > 0 &&
       `${plural(cut, 'output')} truncated (to keep more, run with --rerun changed and a higher --max-output)`,
   ];
-  if (source.isQuiet !== true || repairedCount + missing + cut > 0)
+  if (!isQuiet || repairedCount + missing + cut > 0)
     await printNotice(parts.filter(Boolean).join('; '));
+};
+
+/** Resolves to null if the directory holds what was asked for, and otherwise to an E_EXPORT. */
+export const exportResults = async (
+  chosen: Iterable<ItemResult>,
+  request: ExportRequest,
+): Promise<FlockstepError | null> => {
+  const { destinationAsTyped, job, otherItems } = request;
+  const warnAboutPaths = (message: string, paths: readonly string[]): void => {
+    if (paths.length > 0) printWarning(`${message}: ${pathsText(destinationAsTyped, paths)}`);
+  };
+  const whyKept = job && (await whyItemsAreMissing(job));
+  const exporter = new Export(resolve(destinationAsTyped), chosen, {
+    ...request,
+    epoch: job?.view.epoch ?? null,
+    prunes: otherItems === 'excluded' && whyKept === null,
+  });
+  const { guard } = exporter;
+  try {
+    await exporter.write(chosen);
+  } finally {
+    warnAboutPaths(
+      'files that you wrote or changed were in the way of the export and were moved aside',
+      guard.moved,
+    );
+  }
+  await printSummary(exporter, request);
   warnAboutPaths(
     "the export differs from the job's results because files that you changed were kept",
-    destinationAsTyped,
     [...guard.kept],
   );
-  for (const [kind, directories] of exporter.leftovers()) {
-    const job = await exporter.losses.job();
-    // A quiet run mentions a removed input only once.
-    if (kind === 'earlier' && source.isQuiet === true && !(await hasJustDroppedItems(job)))
-      continue;
-    const { text, remedy } = await leftoverText(kind, job, {
-      output: source.output,
-      typed: destinationAsTyped,
-    });
-    warnAboutPaths(text, destinationAsTyped, [...directories]);
-    if (remedy !== undefined) await printNotice(printable(remedy));
-  }
-  const overwritten = await exporter.countOverwritten();
-  if (overwritten > 0)
-    printWarning(
-      `this export replaced ${plural(overwritten, 'result')} that another job had exported to ` +
-        `${printable(destinationAsTyped)}; give each job its own directory`,
-    );
-  for (const text of [...refused.toSorted(), ...(await exporter.losses.conclude())])
+  for (const text of [...exporter.refused.toSorted(), ...(await exporter.losses.conclude())])
     await printNotice(text);
-  return omitted === 0 ? 0 : 1;
+  if (exporter.conflicts.length > 0) return conflictError(exporter, destinationAsTyped);
+  if (exporter.omittedCount > 0)
+    return exportError(`${destinationAsTyped} is incomplete: some results could not be exported`);
+  return leftoverError(exporter, request, whyKept);
 };

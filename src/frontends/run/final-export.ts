@@ -1,6 +1,6 @@
 /**
  * Implements `run --export`: when the job finishes, exports the items that
- * `results --done --current` would list.
+ * `results --done` would list.
  */
 import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -11,11 +11,19 @@ import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
 import { ResultRecords } from '../../jobs/store/records.ts';
 import { readListing } from '../../jobs/reader/results/results.ts';
 import type { Settings } from '../../library/options/settings.ts';
-import { ERRORS, refuseUsage, wrapFileError, withStoreError } from '../../base/errors/errors.ts';
+import {
+  FlockstepError,
+  refuseUsage,
+  wrapFileError,
+  withStoreError,
+} from '../../base/errors/errors.ts';
 import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { outputLayout, STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
 import { unfinishedItemsOfExport } from '../../jobs/export/rivals.ts';
 import { exportResults } from './export.ts';
+import { errorText, printMessage } from '../terminal/output.ts';
+import type { NoticeFormatter } from './notices.ts';
+import { repeatText } from '../../jobs/reader/states/suggested-commands.ts';
 import { realPathOf } from '../../host/fs/paths.ts';
 
 const nearestExisting = (path: string): string =>
@@ -57,16 +65,15 @@ export const checkExport = (destinationAsTyped: string, { output, dir, input }: 
 
 /** Whether the masters agreed that every item has finished, and no upstream step will add more. */
 export const hasJobEnded = ({ quiescence, error }: Report): boolean =>
-  quiescence !== null && (error === null || error.code === 'E_EARLIER_FAILED');
+  quiescence !== null &&
+  (error === null || error.code === 'E_EARLIER_FAILED' || error.code === 'E_OUTDATED');
 
-/**
- * Resolves to false if some results could not be exported. The details have already been printed.
- */
-const exportCurrent = async (
+const exportDoneItems = async (
   destinationAsTyped: string,
-  { output, dir, quiet }: Settings,
-): Promise<boolean> => {
-  const epoch = (await findJob(dir))?.view.epoch ?? null;
+  { output, dir, quiet, otherItems }: Settings,
+  _notices: NoticeFormatter,
+): Promise<FlockstepError | null> => {
+  const job = await findJob(dir);
   const listing = await readListing({
     output,
     dir,
@@ -75,20 +82,25 @@ const exportCurrent = async (
     retained: false,
   });
   function* rows(): Generator<ItemResult> {
-    for (const row of listing.latest(['done'])) if (row.status === 'done' && row.current) yield row;
+    for (const row of listing.latest(['done']))
+      if (row.status === 'done' && (row.current || otherItems === 'included')) yield row;
   }
-  const records = new ResultRecords(output);
-  const source = {
-    output,
-    dir,
-    epoch,
-    records,
-    listing,
-    isCurrentOnly: true,
-    prunes: false,
-    isQuiet: quiet,
-  };
-  return (await exportResults(destinationAsTyped, { [Symbol.iterator]: rows }, source)) === 0;
+  return exportResults(
+    { [Symbol.iterator]: rows },
+    {
+      destinationAsTyped,
+      output,
+      dir,
+      job,
+      records: new ResultRecords(output),
+      listing,
+      otherItems,
+      isQuiet: quiet,
+      // The run's own exit status covers its failed and unfinished items.
+      rejectsOlder: false,
+      commandWith: (option) => repeatText({ purpose: 'rerun', options: [option] }),
+    },
+  );
 };
 
 export interface ExportFailure {
@@ -96,22 +108,25 @@ export interface ExportFailure {
   readonly error: { readonly code: 'E_EXPORT'; readonly message: string };
 }
 
-const failure = (message: string): ExportFailure => ({
-  exitCode: ERRORS.E_EXPORT.exitCode,
-  error: { code: 'E_EXPORT', message },
-});
+const asExportError = (thrown: unknown): FlockstepError => {
+  const error = wrapFileError(thrown);
+  if (!isExpectedFailure(error)) throw error;
+  return new FlockstepError('E_EXPORT', error.message);
+};
 
-/** Resolves to null on success, and otherwise to the error that the run should exit with. */
+/**
+ * Resolves to the error that the run should exit with, or to null if its outcome stands. If the run
+ * already has an error, that of the export is only printed.
+ */
 export const exportAtEnd = async (
   destinationAsTyped: string,
   settings: Settings,
+  { report, notices }: { readonly report: Report; readonly notices: NoticeFormatter },
 ): Promise<ExportFailure | null> => {
-  try {
-    if (await exportCurrent(destinationAsTyped, settings)) return null;
-    return failure(`${destinationAsTyped} is incomplete: some results could not be exported`);
-  } catch (thrown) {
-    const error = wrapFileError(thrown);
-    if (!isExpectedFailure(error)) throw error;
-    return failure(error.message);
-  }
+  const error = await exportDoneItems(destinationAsTyped, settings, notices).catch(asExportError);
+  if (error === null) return null;
+  if (report.error !== null) return printMessage(errorText(error)).then(() => null);
+  const { exitCode, message, details } = error;
+  for (const line of details.remedies ?? []) await printMessage(`  ${line}\n`);
+  return { exitCode, error: { code: 'E_EXPORT', message } };
 };

@@ -1,6 +1,8 @@
 /**
  * Implements `--print` and `--joblog`: prints the whole output of each finished command without
- * interleaving, and adds a line to the job log.
+ * interleaving, and adds a line to the job log. `--print` also prints the stored output of the
+ * selected items that the run does not execute (unprinted.ts), unless it appends to a file, which
+ * already holds what earlier runs have printed.
  *
  * If standard output is consumed slowly, the job is not delayed, and memory use stays bounded:
  * queued output beyond WAITING_BYTES_MAX is moved to files, and long output is streamed. A failed
@@ -11,11 +13,16 @@
 import { resolve } from 'node:path';
 import { writeFileSync } from 'node:fs';
 import { unlink } from 'node:fs/promises';
-import { FlockstepError, refuseUsage, storeErrorWithAdvice } from '../../base/errors/errors.ts';
+import {
+  FlockstepError,
+  refuseUsage,
+  storeErrorWithAdvice,
+  wrapFileError,
+} from '../../base/errors/errors.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { RealDirectory } from '../../host/fs/directory.ts';
 import { LockProcess } from '../../host/fs/locks/lock-process.ts';
-import { printable, shellWords, plural } from '../../base/strings/words.ts';
+import { printable, shellWords } from '../../base/strings/words.ts';
 import type { MasterMessage } from '../../base/records/generated/master-message.ts';
 import type { FlagValues } from '../../library/options/flags.ts';
 import { JoblogLock } from '../../display/monitoring/joblog-lock.ts';
@@ -40,10 +47,13 @@ import type { SharedTerminal } from './terminal.ts';
 import { locksOfKind } from '../../base/ports/locks.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 import { streams } from '../terminal/streams.ts';
-import { NEWLINE, printStream } from '../terminal/item-output.ts';
+import { NEWLINE, printStream, type ItemOutput } from '../terminal/item-output.ts';
 import type { Report } from '../../jobs/reader/report-record.ts';
 import { outageTimeoutOf } from '../../coordinator/members/outage-policy.ts';
 import { COORDINATION_DIRECTORY } from '../../host/fs/job-links.ts';
+import type { MasterEvent } from '../../coordinator/members/events.ts';
+import { appendsToFile } from '../../host/process/open-flags.ts';
+import { UnprintedResults } from './unprinted.ts';
 
 const WAITING_BYTES_MAX = 16 * 1024 * 1024;
 
@@ -75,37 +85,25 @@ export const hasAllMasters = ({ master, localMasters }: Settings): boolean =>
   master.size === localMasters && !master.join;
 
 /** The shell-quoted `results` command that prints the output of all current items. */
-const resultsPrintCommand = ({ output, outputAsTyped, dir }: Settings, tag: boolean): string =>
-  shellWords([
-    'flockstep',
-    'results',
-    ...(resolve(dir) === resolve(output, COORDINATION_DIRECTORY) ? [] : ['--dir', dir, '--output']),
-    outputAsTyped.startsWith('-') ? `./${outputAsTyped}` : outputAsTyped,
-    '--current',
-    '--print',
-    ...(tag ? ['--tag'] : []),
-  ]);
+const resultsPrintCommand = (settings: Settings, tag: boolean): string =>
+  shellWords([...resultsCommandOf(settings), '--print', ...(tag ? ['--tag'] : [])]);
 
-/**
- * Warns about finished items that this run did not print, or returns null if there are none.
- * `printed` is the number of items that this process printed, or null if each master prints its
- * own.
- */
-const unprintedWarning = (
-  { items, published, failed, earlier = 0, perMaster, masters, resumed }: Report,
-  printed: number | null,
-  resultsCommand: string,
-): string | null => {
-  if (printed === null && (!resumed || perMaster.length < masters)) return null;
-  const printedInRun =
-    printed ?? perMaster.reduce((sum, each) => sum + each.published + each.failed, 0);
-  // `earlier` counts done items outside the current selection, which --print would not show.
-  const omitted = published - earlier + failed - printedInRun;
-  if (omitted <= 0) return null;
-  return (
-    `--print omitted ${omitted} of ${plural(items - earlier, 'item')}, which this run did not execute; ` +
-    `\`${resultsCommand}\` prints the whole output`
-  );
+const resultsCommandOf = ({ output, outputAsTyped, dir }: Settings): string[] => [
+  'flockstep',
+  'results',
+  ...(resolve(dir) === resolve(output, COORDINATION_DIRECTORY) ? [] : ['--dir', dir, '--output']),
+  outputAsTyped.startsWith('-') ? `./${outputAsTyped}` : outputAsTyped,
+];
+
+/** An exploration stores no output. */
+const printsStoredOutput = ({ print }: ItemOutputOptions, { master }: Settings): boolean => {
+  const { fd } = streams.stdout;
+  return print && master.explore === undefined && (fd === undefined || !appendsToFile(fd));
+};
+
+const removeSavedFiles = async ({ stdout, stderr }: EndedCommand): Promise<void> => {
+  for (const { file } of [stdout, stderr])
+    if (file?.isOwn === true) await unlink(file.path).catch(ignoreFailure);
 };
 
 export class Outputs {
@@ -117,7 +115,11 @@ export class Outputs {
   private printQueue: Promise<void> = Promise.resolve();
   /** The size of the output that is held in memory until it is printed. */
   private waitingBytes = 0;
-  private printedCount = 0;
+  /** Null if only the output of this run's commands is printed. */
+  private readonly unprinted: UnprintedResults | null;
+  /** With --keep-order, the position that follows the last item queued for printing. */
+  private nextPosition = 1;
+  private hasFoundedRun = false;
   /** The IDs (incarnations) of the masters whose output this process writes. */
   private readonly ownIncarnations = new Set<string>();
   /** The masters in `ownIncarnations` that have sent the output of all their items. */
@@ -143,8 +145,24 @@ export class Outputs {
         ? null
         : new Joblog(requested.joblog, (failure) => this.fail('joblog', failure));
     this.order = requested.keepOrder
-      ? new InOrder(context.localMasters, (ended) => this.queue(ended))
+      ? new InOrder(context.localMasters, (ended) => this.queueInOrder(ended))
       : null;
+    this.unprinted = printsStoredOutput(requested, context) ? new UnprintedResults(context) : null;
+  }
+
+  /** Call this before the masters start. */
+  async prepare(): Promise<void> {
+    const mayFoundRun = (this.context.master.rank ?? 0) === 0;
+    if (mayFoundRun && !hasAllMasters(this.context)) await this.unprinted?.limitToFinished();
+  }
+
+  onEvent(event: MasterEvent): void {
+    if (event.kind === 'joined' && event.rank === 0) this.onFounded();
+  }
+
+  /** Call this if one of this process's masters joins the run as root. */
+  onFounded(): void {
+    this.hasFoundedRun = (this.context.master.rank ?? 0) === 0;
   }
 
   onMessage(message: MasterMessage, master = 0): void {
@@ -184,7 +202,10 @@ export class Outputs {
   private add(message: EndedCommand): void {
     this.joblog?.add(message);
     if (!this.requested.print) return;
-    this.printedCount += 1;
+    if (this.unprinted?.claim(message) === false) {
+      this.printQueue = this.printQueue.then(() => removeSavedFiles(message));
+      return;
+    }
     const ended = this.spillToFiles(message);
     if (this.order === null) this.queue(ended);
     else this.order.add(ended.position ?? ended.place, ended);
@@ -195,17 +216,22 @@ export class Outputs {
     this.order?.onMasterEnd(master);
   }
 
-  /** Resolves when all output is written. `exitCode` is that of the job. */
-  async end(exitCode: number): Promise<void> {
+  /**
+   * Resolves when all output is written. `exitCode` is that of the job, and `report` is null if no
+   * master has sent one.
+   */
+  async end(exitCode: number, report: Report | null): Promise<void> {
+    const isJobComplete = exitCode <= 1;
     this.isEnding = true;
     this.order?.end();
     await Promise.all([this.printQueue, this.joblog?.close()]);
+    if (isJobComplete && report !== null && report.view !== null) await this.printRest(report);
     for (const stream of Object.values(DATA))
       await stream.sync().catch((failure: FlockstepError) => this.fail('print', failure));
     if (this.ownIncarnations.size === 0) return;
     for (const flag of outputFlagsOf(this.requested))
       if (!this.failedFlags.has(flag))
-        await this.reportGaps(flag, exitCode <= 1).catch((error: unknown) =>
+        await this.reportGaps(flag, isJobComplete).catch((error: unknown) =>
           this.fail(
             flag,
             storeErrorWithAdvice(
@@ -224,28 +250,40 @@ export class Outputs {
    * so that the warning is not repeated after that.
    */
   private async reportGaps(flag: OutputFlag, isJobComplete: boolean): Promise<void> {
-    const { dir, outputAsTyped } = this.context;
+    const { dir } = this.context;
     for (const master of this.completeMasters) await removeMarker(dir, master, flag);
     const gaps = await findMastersWithGaps(dir, flag, this.ownIncarnations);
     if (gaps.length === 0) return;
     const resultsCommand =
       flag === 'print'
         ? resultsPrintCommand(this.context, this.requested.tag)
-        : shellWords(['flockstep', 'results', outputAsTyped]);
-    this.warn(gapWarning(flag, resultsCommand));
+        : shellWords(resultsCommandOf(this.context));
+    const fillsGaps = flag === 'print' && this.unprinted !== null && hasAllMasters(this.context);
+    if (!fillsGaps) this.warn(gapWarning(flag, resultsCommand));
     if (isJobComplete) for (const master of gaps) await removeMarker(dir, master, flag);
   }
 
-  /**
-   * Warns if --print omitted items because an earlier run finished them. Call this after `end`, and
-   * only in the process that prints the final report.
-   */
-  reportUnprinted(report: Report): void {
-    const { context, requested } = this;
-    if (!requested.print) return;
-    const printed = hasAllMasters(context) ? this.printedCount : null;
-    const warning = unprintedWarning(report, printed, resultsPrintCommand(context, requested.tag));
-    if (warning !== null) this.warn(warning);
+  private async printRest(report: Report): Promise<void> {
+    const { unprinted } = this;
+    if (unprinted === null || !(this.hasFoundedRun || hasAllMasters(this.context))) return;
+    await this.printStored(unprinted.rest(report));
+    if ((await unprinted.conclude()) || report.exitCode !== 0) return;
+    const message = 'the output of --print is incomplete, because some results could not be read';
+    this.fail('print', new FlockstepError('E_INCOMPLETE', message, { details: { remedy: null } }));
+  }
+
+  private async printStored(outputs: AsyncIterable<ItemOutput>): Promise<void> {
+    const canPrint = (): boolean => !DATA.stdout.isClosed && !this.failedFlags.has('print');
+    try {
+      for await (const output of canPrint() ? outputs : []) {
+        await this.context.terminal.lend(() => this.print(output));
+        if (!canPrint()) return;
+      }
+    } catch (thrown) {
+      const error = wrapFileError(thrown);
+      if (!(error instanceof FlockstepError)) throw error;
+      this.fail('print', error);
+    }
   }
 
   /**
@@ -285,18 +323,27 @@ export class Outputs {
     return { ...ended, stdout: move(ended.stdout), stderr: move(ended.stderr) };
   }
 
+  /** A position that `InOrder` has skipped may belong to an item that an earlier run finished. */
+  private queueInOrder(ended: EndedCommand): void {
+    const { unprinted } = this;
+    const position = ended.position ?? ended.place ?? 0;
+    if (unprinted !== null && position > this.nextPosition)
+      this.printQueue = this.printQueue.then(() => this.printStored(unprinted.before(position)));
+    this.nextPosition = Math.max(this.nextPosition, position + 1);
+    this.queue(ended);
+  }
+
   private queue(ended: EndedCommand): void {
     this.printQueue = this.printQueue.then(async () => {
       if (ended.stdout.bytes + ended.stderr.bytes > 0)
         await this.context.terminal.lend(() => this.print(ended));
-      for (const { file } of [ended.stdout, ended.stderr])
-        if (file?.isOwn === true) await unlink(file.path).catch(ignoreFailure);
+      await removeSavedFiles(ended);
       this.waitingBytes -= ended.stdout.base64.length + ended.stderr.base64.length;
     });
   }
 
   /** Returns whether the terminal's cursor is at the start of a line afterwards. */
-  private async print(ended: EndedCommand): Promise<boolean> {
+  private async print(ended: ItemOutput): Promise<boolean> {
     let isAtLineStart = true;
     for (const stream of ['stdout', 'stderr'] as const) {
       const last = await printStream(ended, stream, this.requested.tag).catch(

@@ -191,10 +191,15 @@ const finalText = (
  * Cleans up and runs `--export` before the final report of a finished job. Resolves to the export's
  * failure, or null.
  */
-const finishJob = async (settings: Settings, report: Report): Promise<ExportFailure | null> => {
+const finishJob = async (
+  settings: Settings,
+  report: Report,
+  notices: NoticeFormatter,
+): Promise<ExportFailure | null> => {
   if (settings.parent !== null || !hasJobEnded(report)) return null;
   await removeEmptyStages(settings.output);
-  return settings.exportTo === null ? null : exportAtEnd(settings.exportTo, settings);
+  const { exportTo } = settings;
+  return exportTo === null ? null : exportAtEnd(exportTo, settings, { report, notices });
 };
 
 const isUpstreamError = (code?: string): boolean =>
@@ -371,6 +376,7 @@ const runOne = async (
       log: notes.wrap(createTerminalLog(progress, settings, wanted.notices)),
     };
     const ports = await unlessStopped(openHost(host, master), stop.drain);
+    await outputs?.prepare();
     const run = leavingWhenIdle(hooks.around?.(runMaster) ?? runMaster, flags);
     const scope = createStopScope(settings, stop.drain);
     outcome = await run(master, notes.follow(ports), {
@@ -385,6 +391,7 @@ const runOne = async (
         if (event.kind === 'draining' && awaitsSecondCtrlC(settings, stop))
           progress.printOnce(CTRL_C_HINT);
         endedItems?.onEvent(event);
+        outputs?.onEvent(event);
         notes.onEvent(event);
         if (event.kind === 'joined' && event.rank === 0) onJoined(event.epoch);
         figures?.onEvent(event);
@@ -401,6 +408,7 @@ const runOne = async (
   releaseGuards();
   figures?.end(outcome.summary?.campaign);
   await notes.end(outcome);
+  const report = reportOf(outcome, { run: master.run, elapsedMs: performance.now() - startedMs });
   let handOverMessages: string[];
   try {
     // Start downstream steps before running --export, which can be slow. Otherwise,
@@ -409,14 +417,12 @@ const runOne = async (
     handOverMessages = await handOver(settings, flags, outcome);
   } finally {
     await endedItems?.end();
-    await outputs?.end(outcome.exitCode);
+    await outputs?.end(outcome.exitCode, report);
     progress.finish();
   }
   for (const message of handOverMessages) await printMessage(message);
-  const report = reportOf(outcome, { run: master.run, elapsedMs: performance.now() - startedMs });
   const part = partToPrint(settings, outcome);
-  if (part === 'whole') outputs?.reportUnprinted(report);
-  const failure = part === 'whole' ? await finishJob(settings, report) : null;
+  const failure = part === 'whole' ? await finishJob(settings, report, wanted.notices) : null;
   if (failure !== null) hooks.onOutcome?.({ ...outcome, ...failure });
   return conclude(settings, { ...report, ...failure }, { ...wanted, part, monitoring, thrown });
 };
@@ -442,17 +448,20 @@ const runMany = async (
     (await unlessStopped(opening, stop.drain)).wakeup.close();
     stop.dispose();
     const outputs = requested === null ? null : new Outputs(requested, { ...settings, terminal });
+    await outputs?.prepare();
     const listeners = {
       consumers: [outputs, monitoring].filter((each) => each !== null),
       terminal,
-      onJoined,
+      onJoined: (epoch: string): void => {
+        outputs?.onFounded();
+        onJoined(epoch);
+      },
     };
     const run = await runLocalMasters(settings, listeners);
-    await outputs?.end(run.exitCode);
     report = combinedReport(run);
+    await outputs?.end(run.exitCode, report);
     for (const line of describeUnreportedFailures(run, report)) await printMessage(`${line}\n`);
     if (report === null) throw noReportError(run);
-    outputs?.reportUnprinted(report);
   } catch (error) {
     thrown = error;
     const outcome = outcomeFromError(error);
@@ -461,7 +470,7 @@ const runMany = async (
   } finally {
     stop.dispose();
   }
-  const failure = await finishJob(settings, report);
+  const failure = await finishJob(settings, report, notices);
   return conclude(
     settings,
     { ...report, ...failure },

@@ -4,8 +4,8 @@
  */
 import { constants, readdirSync, readlinkSync } from 'node:fs';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
+import { openFlagsOf } from './open-flags.ts';
 import { processState } from './process-table.ts';
-import { textOrEmpty } from './small-file.ts';
 
 const namesIn = (path: string): string[] => unlessFailing(() => readdirSync(path)) ?? [];
 
@@ -25,9 +25,7 @@ const isInSystemCall = (thread: string): boolean => {
 const isOpenForWriting = (pid: number, descriptor: string): boolean => {
   const path = unlessFailing(() => readlinkSync(`/proc/${pid}/fd/${descriptor}`));
   if (path === null || !path.startsWith('/') || /^\/dev\/| \(deleted\)$/.test(path)) return false;
-  const [, flags = '0'] =
-    /^flags:\s+([0-7]+)$/m.exec(textOrEmpty(`/proc/${pid}/fdinfo/${descriptor}`)) ?? [];
-  return (Number.parseInt(flags, 8) & (constants.O_WRONLY | constants.O_RDWR)) !== 0;
+  return (openFlagsOf(pid, descriptor) & (constants.O_WRONLY | constants.O_RDWR)) !== 0;
 };
 
 export const mayHavePendingWrites = (pid: number): boolean =>

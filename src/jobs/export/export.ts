@@ -3,7 +3,8 @@
  * A manifest (manifest.ts) has one entry per item, listing the files written for it.
  *
  * Guarantee: a repeated export writes only files that are missing, truncated or out of date, and
- * removes the files of replaced results. `ExportGuard` protects the user's files. A non-empty
+ * removes the files of replaced results. It removes those of other items only if asked to and if
+ * the job still stores them, and never those of another job. `ExportGuard` protects the user's files. A non-empty
  * directory without a manifest is rejected.
  */
 import { realpathSync } from 'node:fs';
@@ -11,6 +12,7 @@ import { dirname } from 'node:path';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { ExportGuard } from './guard.ts';
 import {
+  attemptOf,
   createManifestAppender,
   isBegun,
   manifestKeyOf,
@@ -30,7 +32,14 @@ import type { ResultListing } from '../reader/results/listing.ts';
 import { withProgress } from '../../base/async/reading-progress.ts';
 import { ExportNames, plainNamesIn } from './names.ts';
 import type { ResultRecords } from '../store/records.ts';
-import type { LeftoverKind } from './leftovers.ts';
+import { makeReadOnly } from '../store/read-only.ts';
+import {
+  directoryOfEntry,
+  isForeign,
+  Leftovers,
+  type LeftoverKind,
+  type OtherItems,
+} from './leftovers.ts';
 import { ExportLosses } from './losses.ts';
 import { hasViewsOf } from '../reader/records.ts';
 import { verifyStoredFile } from '../store/damage.ts';
@@ -46,13 +55,6 @@ const FAILED_ITEM_REASON =
 const PATH_TOO_LONG_REASON =
   'the path of a file in {out} would be too long; use a shorter export path';
 
-/**
- * Identifies the attempt that produced a result. The manifest stores this text as `of`, so its
- * format must not change.
- */
-const attemptOf = ({ startedAt, attempts, status }: ItemResult): string =>
-  `${status} ${startedAt} ${attempts}`;
-
 const isDoneAttempt = (attempt: string): boolean => attempt.startsWith('done ');
 
 /** Returns an entry's paths in removal order: each directory comes after its contents. */
@@ -61,7 +63,14 @@ const everyPathOf = ({ paths, directories = [] }: ManifestEntry): string[] => [
   ...directories.toSorted().toReversed(),
 ];
 
-type LatestResult = Pick<ManifestEntry, 'of'> & Pick<ItemResult, 'current'>;
+type WrittenEntry = ManifestEntry & Required<Pick<ManifestEntry, 'sizes' | 'directories'>>;
+
+interface WriteOptions {
+  readonly record: Result | null;
+  /** Only the missing or truncated files of a result that was exported before are written. */
+  readonly isRepair: boolean;
+  readonly isStderrInLogs: boolean;
+}
 
 export interface ExportSource extends ResultsDirs {
   /** Null if the job's coordination records are unavailable. */
@@ -74,14 +83,12 @@ export interface ExportSource extends ResultsDirs {
    */
   readonly listing: ResultListing;
   /**
-   * True if only current results are exported. A current item then gets a directory without a
-   * disambiguating suffix, even if a non-current item has the same name.
+   * Unless they are included, a current item gets a directory without a disambiguating suffix, even
+   * if another item has the same name.
    */
-  readonly isCurrentOnly: boolean;
+  readonly otherItems: OtherItems;
   /** Removes what earlier exports of this job wrote for items that are not current. */
   readonly prunes: boolean;
-  /** Omits the summary, unless it reports a problem. */
-  readonly isQuiet?: boolean;
 }
 
 /** One export of a job's results into a directory. */
@@ -95,12 +102,7 @@ export class Export {
   private readonly exportedAtMs: number;
   private readonly source: ExportSource;
   private readonly names: ExportNames;
-  /**
-   * If several items have the same name, their export directories need distinguishing names. With
-   * `isCurrentOnly`, a current item keeps its plain name as long as none of the others is current.
-   * This maps the keys of such items to their plain names. Empty without `isCurrentOnly`.
-   */
-  private readonly plainNames: ReadonlyMap<string, string>;
+  private readonly leftovers: Leftovers;
   private readonly appendBegunEntry: ReturnType<typeof createManifestAppender>;
   /**
    * Manifest entries by their `stdout` path. A path can have several, because all versions of an
@@ -114,8 +116,8 @@ export class Export {
   private readonly stderrFromLogs = new Map<string, { path: string; isRepair: boolean }>();
   /** The items whose files this export has written, or has checked for the user's changes. */
   private readonly checked = new Set<string>();
-  /** The items selected for export that are not current. */
-  private readonly chosenNonCurrent = new Set<string>();
+  /** The items whose entries this export has written or confirmed. */
+  private readonly rewritten = new Set<string>();
   /**
    * The entries whose files this export has written, each with the directories of its {out}.
    * `finish` adds the entries to the manifest and sets the directories' attributes.
@@ -123,8 +125,8 @@ export class Export {
   readonly newEntries = new Map<ManifestEntry, ItemLayout['directories']>();
   /** A message for each item that was not exported because of a conflict or an overlong path. */
   readonly refused: string[] = [];
-  /** The entries of other jobs whose files this export has overwritten. */
-  private readonly overwritten = new Set<ManifestEntry>();
+  /** The directories that were not written because they hold different results of another job. */
+  readonly conflicts: string[] = [];
   /**
    * Figures for the summary:
    *
@@ -142,14 +144,23 @@ export class Export {
     this.losses = new ExportLosses(source, this.tree);
     this.exportedAtMs = this.tree.statusOf(MANIFEST)?.mtimeMs ?? 0;
     this.source = source;
-    this.plainNames = source.isCurrentOnly ? plainNamesIn(source.listing) : new Map();
-    this.names = new ExportNames(competingItemsOf(chosen, source.listing, this.plainNames));
+    const plainNames =
+      source.otherItems === 'included' ? new Map<string, string>() : plainNamesIn(source.listing);
+    this.names = new ExportNames(competingItemsOf(chosen, source.listing, plainNames));
+    this.leftovers = new Leftovers(this.written.values(), source.listing, source.epoch);
     this.guard = new ExportGuard(this.tree, this.written.values());
     this.appendBegunEntry = createManifestAppender(root);
     this.occupants = groupBy(this.written.values(), ({ paths }) => paths[0]);
     this.byItem = groupBy(this.written.values(), ({ item }) => item);
     for (const entry of this.written.values())
-      if (this.isForeign(entry)) for (const path of entry.paths) this.foreign.set(path, entry);
+      if (isForeign(entry, source.epoch))
+        for (const path of entry.paths) this.foreign.set(path, entry);
+  }
+
+  /** The number of chosen results that could not be exported. */
+  get omittedCount(): number {
+    const { counts, refused, conflicts, losses } = this;
+    return counts.missing + refused.length + conflicts.length + losses.found.length;
   }
 
   /**
@@ -165,16 +176,12 @@ export class Export {
     // Create the manifest before any other file. If this export fails partway, the next one would
     // otherwise reject the directory as non-empty and lacking a manifest.
     if (this.written.size === 0) await this.tree.put(MANIFEST, { bytes: Buffer.alloc(0) });
-    await this.moveAsideOldResults();
+    await this.leftovers.findOnlyCopies((row) => this.losses.isStored(row, this.source.prunes));
+    await this.moveAsideOldResults(chosen);
     await forEachConcurrently(withProgress('exporting', chosen), this.tree.lanes, (result) =>
       this.exportItem(result),
     );
     await this.finish();
-  }
-
-  /** Whether another job wrote the entry. False if either job is unknown. */
-  private isForeign({ job }: ManifestEntry, epoch = this.source.epoch): boolean {
-    return job !== undefined && epoch !== null && job !== epoch;
   }
 
   /**
@@ -204,7 +211,7 @@ export class Export {
 
   /**
    * Whether the user may have damaged the stored result by editing its export. Large files are
-   * exported as hard links, so an edit changes the stored file too. True if any such link may have
+   * exported as hard links, so an edit after `chmod` changes the stored file too. True if any such link may have
    * been modified since it was last checked.
    */
   private mayBeEdited(entry: ManifestEntry, { state }: ItemResult): boolean {
@@ -216,6 +223,15 @@ export class Export {
       if (status === undefined || status.nlink === 1) return false;
       return state === 'lost' || status.size !== sizes[at] || status.mtimeMs >= sinceMs;
     });
+  }
+
+  /** Write-protects the entry's hard links, which older releases left writable. */
+  private async protectLinks({ paths, sizes = [] }: ManifestEntry): Promise<void> {
+    for (const path of paths.filter((_, at) => (sizes[at] ?? 0) > SMALL_CONTENT_BYTES_MAX)) {
+      const status = this.tree.statusOf(path);
+      if (status?.isFile() === true && status.nlink > 1)
+        await makeReadOnly(this.tree.hostPath(path), status.mode);
+    }
   }
 
   /** Checks `paths` for the user's edits, and records that the entry's item has been checked. */
@@ -247,7 +263,9 @@ export class Export {
     if (record === 'unread') this.counts.missing += 1;
     if (record === 'unread' || record === 'lost') return 'unusable';
     const loss = await this.losses.check(record);
-    if (loss !== null) this.losses.note(result, loss);
+    // A freed result outside the selection is gone on purpose, and no run would bring it back.
+    if (loss?.state === 'freed' && !result.current) this.counts.chosen -= 1;
+    else if (loss !== null) this.losses.note(result, loss);
     return loss === null ? record : 'unusable';
   }
 
@@ -257,42 +275,72 @@ export class Export {
    * is no longer current. The old export gets a "~" suffix instead of being overwritten, because it
    * may be the only copy left after `gc`.
    */
-  private async moveAsideOldResults(): Promise<void> {
-    if (this.plainNames.size === 0) return;
-    const latestByItem = this.latestResults();
-    for (const item of this.plainNames.keys()) {
-      const directory = this.names.directoryOf(item);
-      const occupants = this.occupants.get(`${directory}/stdout`) ?? [];
-      const entry = occupants.find(
-        (each) => latestByItem.get(each.item)?.current === false && !isBegun(each),
-      );
-      if (entry === undefined || this.isForeign(entry) || this.source.prunes) continue;
-      const suffixedPath = (path: string): string =>
-        `${directory}~${entry.item.slice(0, 12)}${path.slice(directory.length)}`;
-      const { paths, directories = [] } = entry;
-      const moved = {
-        ...entry,
-        paths: paths.map(suffixedPath),
-        directories: directories.map(suffixedPath),
-      };
-      await this.appendBegunEntry(moved);
-      for (const path of paths) this.guard.move(path, suffixedPath(path));
-      for (const path of moved.directories) this.tree.makeDirectory(path);
-      for (const path of everyPathOf(entry)) this.guard.remove(path);
-      this.written.set(entry.item, moved);
-      this.occupants.set(
-        `${directory}/stdout`,
-        occupants.filter((each) => each !== entry),
-      );
-    }
+  private async moveAsideOldResults(chosen: Iterable<ItemResult>): Promise<void> {
+    const { leftovers, source } = this;
+    const staysAsItIs = (entry: ManifestEntry): boolean => {
+      if (isBegun(entry) || leftovers.isReplaced(entry.item)) return false;
+      const kind = leftovers.kindOf(entry);
+      const isRewrittenOrPruned = source.prunes || source.otherItems === 'included';
+      return kind === 'only-copy' || (kind === 'unselected' && !isRewrittenOrPruned);
+    };
+    const staying = groupBy([...this.written.values()].filter(staysAsItIs), directoryOfEntry);
+    for (const { item } of staying.size === 0 ? [] : chosen)
+      for (const entry of staying.get(this.names.directoryOf(item)) ?? [])
+        if (entry.item !== item) await this.moveAside(entry);
+  }
+
+  private async moveAside(entry: ManifestEntry): Promise<void> {
+    const { item, paths, directories = [] } = entry;
+    const directory = directoryOfEntry(entry);
+    const suffixedPath = (path: string): string =>
+      `${directory}~${item.slice(0, 12)}${path.slice(directory.length)}`;
+    const moved = {
+      ...entry,
+      paths: paths.map(suffixedPath),
+      directories: directories.map(suffixedPath),
+    };
+    await this.appendBegunEntry(moved);
+    for (const path of paths) this.guard.move(path, suffixedPath(path));
+    for (const path of moved.directories) this.tree.makeDirectory(path);
+    for (const path of everyPathOf(entry)) this.guard.remove(path);
+    this.written.set(item, moved);
+    this.occupants.set(
+      paths[0],
+      this.occupants.get(paths[0])?.filter((each) => each !== entry) ?? [],
+    );
+  }
+
+  /**
+   * Whether writing `entry` would replace or remove a file that another job has exported, which may
+   * be the only copy of a deleted job's result. A job that was retired in the same coordination
+   * directory is an earlier run of this one.
+   */
+  private async overwritesOtherJob(entry: ManifestEntry): Promise<boolean> {
+    const { paths, digests = [] } = entry;
+    const others = new Set(
+      [
+        ...this.entriesReplacedBy(entry),
+        ...paths.flatMap((path) => this.foreign.get(path) ?? []),
+      ].filter((old) => isForeign(old, entry.job)),
+    );
+    if (others.size === 0) return false;
+    const planned = new Map(paths.map((path, at) => [path, digests[at]]));
+    const job = await this.losses.job();
+    return [...others].some(
+      (old) =>
+        old.paths.some(
+          (path, at) => planned.get(path) !== old.digests?.[at] && this.tree.has(path),
+        ) &&
+        (job === null || !hasViewsOf(job.directory, old.job ?? '')),
+    );
   }
 
   /** Writes the files of one result, unless its export is already up to date. */
   private async exportItem(result: ItemResult): Promise<void> {
-    const { tree, guard, names, counts, source } = this;
+    const { tree, names, counts, source } = this;
     const { item } = result;
     counts.chosen += 1;
-    if (!result.current) this.chosenNonCurrent.add(item);
+    if (this.leftovers.isOnlyCopy(item)) return;
     const previous = this.written.get(item);
     if (previous !== undefined) await tree.prefetch(previous.paths);
     const directory = names.directoryOf(item);
@@ -302,8 +350,15 @@ export class Export {
     // Export a Python call again if its entry comes from an older release, which did not export
     // pickled return values.
     const isComplete = previous?.withPickles === true || pythonCallOf(result) === null;
-    if (isUpToDate && isComplete && this.isIntact(previous) && !this.mayBeEdited(previous, result))
-      return this.noteChanged(previous);
+    if (
+      isUpToDate &&
+      isComplete &&
+      this.isIntact(previous) &&
+      !this.mayBeEdited(previous, result)
+    ) {
+      this.noteChanged(previous);
+      return this.protectLinks(previous);
+    }
     const hadSucceeded = previous !== undefined && isDoneAttempt(previous.of);
     if (result.status === 'failed' && hadSucceeded && this.hasOutFiles(previous))
       return this.refuse(result, FAILED_ITEM_REASON);
@@ -323,7 +378,6 @@ export class Export {
     const digests = [...layout.files].map(([path, { digest }]) =>
       isStderrInLogs && path === stderrPath ? '' : digest,
     );
-    // A repair restores only the missing or truncated files of a result that was exported before.
     const isRepair = isUpToDate && previous.paths.join('\0') === paths.join('\0');
     const commonFields = {
       item,
@@ -333,6 +387,19 @@ export class Export {
     };
     const planned = { ...commonFields, paths, sizes, digests, directories };
     const entry = isRepair ? { ...planned, ...previous } : planned;
+    if (await this.overwritesOtherJob(entry)) return void this.conflicts.push(directory);
+    await this.writeEntry(entry, layout, { record, isRepair, isStderrInLogs });
+  }
+
+  private async writeEntry(
+    entry: WrittenEntry,
+    layout: ItemLayout,
+    { record, isRepair, isStderrInLogs }: WriteOptions,
+  ): Promise<void> {
+    const { tree, guard, counts } = this;
+    const { item, paths, directories } = entry;
+    const stderrPath = `${directoryOfEntry(entry)}/stderr`;
+    this.rewritten.add(item);
     const pathsToWrite = new Set(
       paths.filter((path, at) => !isRepair || !tree.has(path, entry.sizes[at])),
     );
@@ -345,8 +412,6 @@ export class Export {
     if (isStderrInLogs && pathsToWrite.delete(stderrPath))
       this.stderrFromLogs.set(item, { path: stderrPath, isRepair });
     const earlier = this.entriesReplacedBy(entry);
-    for (const old of [...earlier, ...paths.flatMap((path) => this.foreign.get(path) ?? [])])
-      if (this.isForeign(old, job)) this.overwritten.add(old);
     if (!isRepair) await this.appendBegunEntry(entry);
     this.removeReplacedDirectories(earlier, layout);
     await forEachConcurrently(layout.files, tree.lanes, async ([path, content]) => {
@@ -379,73 +444,20 @@ export class Export {
     ];
   }
 
-  /** The latest result of each item in the manifest. */
-  private latestResults(): Map<string, LatestResult> {
-    const items = new Set(Array.from(this.written.values(), ({ item }) => item));
-    const found = new Map<string, LatestResult>();
-    for (const result of this.source.listing.latest())
-      if (items.has(result.item))
-        found.set(result.item, { of: attemptOf(result), current: result.current });
-    return found;
+  private leftoverKindOf(entry: ManifestEntry): LeftoverKind | null {
+    const isFromThisExport = this.rewritten.has(entry.item) && !isBegun(entry);
+    return isFromThisExport ? null : this.leftovers.kindOf(entry);
   }
 
-  /**
-   * Classifies an entry that does not hold a current result of this job (see leftovers.ts). Null if
-   * there is nothing to warn about.
-   */
-  private leftoverKindOf(
-    entry: ManifestEntry,
-    present: LatestResult | undefined,
-  ): LeftoverKind | null {
-    if (this.isForeign(entry)) return 'foreign';
-    if (present === undefined) return entry.job === this.source.epoch ? 'older' : null;
-    if (present.of !== entry.of) return 'older';
-    return present.current ? null : 'earlier';
-  }
-
-  /**
-   * Returns the exported directories whose results are neither current nor selected for this
-   * export.
-   */
-  leftovers(): Map<LeftoverKind, Set<string>> {
-    const latestByItem = this.latestResults();
+  /** The directories that hold anything but current results, by what they hold. */
+  leftoverDirectories(): Map<LeftoverKind, Set<string>> {
     const found = new Map<LeftoverKind, Set<string>>();
     for (const entry of this.written.values()) {
-      const kind = this.leftoverKindOf(entry, latestByItem.get(entry.item));
-      if (kind === null || (kind === 'earlier' && this.chosenNonCurrent.has(entry.item))) continue;
-      const directory = dirname(entry.paths[0] ?? '');
-      if (this.tree.isDirectory(directory))
-        found.set(kind, (found.get(kind) ?? new Set<string>()).add(directory));
+      const kind = this.leftoverKindOf(entry);
+      if (kind !== null && entry.paths.some((path) => this.tree.has(path)))
+        found.set(kind, (found.get(kind) ?? new Set<string>()).add(directoryOfEntry(entry)));
     }
     return found;
-  }
-
-  /**
-   * Counts the results of other jobs that this export overwrote. Retired jobs that used the same
-   * coordination directory are not counted.
-   */
-  async countOverwritten(): Promise<number> {
-    const entries = [...this.overwritten];
-    const job = entries.length === 0 ? null : await this.losses.job();
-    const epochs = [...new Set(entries.map((entry) => entry.job ?? ''))];
-    const retired = epochs.filter((epoch) => job !== null && hasViewsOf(job.directory, epoch));
-    return entries.filter((entry) => !retired.includes(entry.job ?? '')).length;
-  }
-
-  /**
-   * Returns the entries to prune: this job's entries for items that are not current. Entries
-   * written before storage format 5 do not identify their job, so they count as this job's only if
-   * they match the item's latest attempt.
-   */
-  private entriesToPrune(): ManifestEntry[] {
-    const { epoch, prunes } = this.source;
-    if (!prunes || epoch === null) return [];
-    const known = this.latestResults();
-    return [...this.written.values()].filter(({ item, job, of }) => {
-      const result = known.get(item);
-      const isOwn = job === undefined ? result?.of === of : job === epoch;
-      return isOwn && result?.current !== true;
-    });
   }
 
   /**
@@ -486,7 +498,9 @@ export class Export {
       };
       written.set(item, { ...entry, ...stderrFields });
     }
-    const unwanted = this.entriesToPrune();
+    const unwanted = [...(this.source.prunes ? written.values() : [])].filter(
+      (entry) => this.leftoverKindOf(entry) === 'unselected',
+    );
     this.counts.removed = new Set(unwanted.map(({ item }) => item)).size;
     for (const entry of unwanted) written.delete(manifestKeyOf(entry));
     const listedPaths = new Set([...written.values()].flatMap(everyPathOf));

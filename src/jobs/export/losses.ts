@@ -150,6 +150,17 @@ export class ExportLosses {
     };
   }
 
+  /**
+   * Whether the job still has the result's record and files. Unless `verifies` is set, the files are
+   * not read. Nothing is added to `found`.
+   */
+  async isStored(result: ItemResult, verifies: boolean): Promise<boolean> {
+    if (result.path === null) return true;
+    const record = await this.records.read(result);
+    if (record === null) return false;
+    return (verifies ? await this.check(record) : this.losses.checkRecord(record)) === null;
+  }
+
   private async findProblem(content: StoredContent): Promise<ContentFault | null> {
     const path = join(this.source.output, content.path);
     // A small file is never hard-linked, so it must be read in any case. Verify it at once, which
@@ -190,7 +201,7 @@ export class ExportLosses {
     if (this.hasSkippableLoss)
       lines.push(
         `some results that could not be ${verb} belong to failed items or to items outside the ` +
-          'latest selection; add --done --current to skip those items',
+          'latest selection; use --done and --current to skip those items',
       );
     if (!this.hasCurrentLoss) return lines;
     const state = found.some(({ loss }) => loss.state === 'freed') ? 'freed' : 'lost';

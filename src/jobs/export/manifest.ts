@@ -9,6 +9,7 @@ import { errnoOf, refuseUsage, storeError } from '../../base/errors/errors.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { appendLines } from '../../host/fs/user-files.ts';
 import { parseJsonLines } from '../../base/strings/json.ts';
+import type { ItemResult } from '../reader/results/item-result.ts';
 
 export const MANIFEST = '.flockstep-export';
 
@@ -18,7 +19,7 @@ export const MANIFEST = '.flockstep-export';
 export interface ManifestEntry {
   readonly item: string;
   /**
-   * Identifies the attempt that produced the result (`attemptOf` in export.ts). Prefixed with
+   * Identifies the attempt that produced the result (`attemptOf`). Prefixed with
    * "begun " while the export of the item is incomplete.
    */
   readonly of: string;
@@ -48,6 +49,13 @@ export interface ManifestEntry {
    */
   readonly uncheckedSinceMs?: number;
 }
+
+/**
+ * Identifies the attempt that produced a result. The manifest stores this text as `of`, so its
+ * format must not change.
+ */
+export const attemptOf = ({ startedAt, attempts, status }: ItemResult): string =>
+  `${status} ${startedAt} ${attempts}`;
 
 const BEGUN = 'begun ';
 

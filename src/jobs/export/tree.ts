@@ -1,8 +1,9 @@
 /**
- * Builds a tree of exported files, by copying small files and hard-linking large ones.
+ * Builds a tree of exported files, by copying small files and hard-linking large ones. A linked
+ * file is made read-only, because editing it would also damage the stored result.
  *
  * Nothing is written or removed outside the root, no symbolic link below it is followed, and each
- * file is replaced atomically. Editing a linked file also damages the stored content.
+ * file is replaced atomically.
  *
  * Paths are strings, so that they can be stored in JSON. In a name that is not valid UTF-8, the
  * bytes 0x80 to 0xFF are represented by the lone surrogates U+DC80 to U+DCFF.
@@ -51,6 +52,7 @@ import { isLocalFileSystem } from '../../host/fs/mount/mount.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
 import type { SharedLanes } from '../../base/ports/concurrency.ts';
 import { setAttributes, setDirectoryAttributes } from './attributes.ts';
+import { makeReadOnly, obeysPermissions, WRITE_PERMISSIONS } from '../store/read-only.ts';
 import type { ContentFault } from '../store/damage.ts';
 
 /** What to write at an export path: bytes in memory, the stored file at `path`, or a link. */
@@ -179,6 +181,7 @@ export class ExportTree {
   /** Whether `put` will hard-link this stored file instead of reading it. */
   links(source: string, status: BigIntStats, attributes?: Partial<Attributes>): boolean {
     return (
+      obeysPermissions() &&
       isLinkable(status, attributes) &&
       !this.needsOtherGroup(status) &&
       (this.supportsLinks ??= this.probeLink(source))
@@ -282,15 +285,11 @@ export class ExportTree {
     target: string | Buffer,
   ): Promise<void> {
     const status = lstatSync(source, { bigint: true });
-    if (this.links(source, status, attributes))
-      try {
-        return await link(source, target);
-      } catch (error) {
-        ignoreFailure(error);
-        if (errnoOf(error) === 'ENOENT') throw error;
-        const problem = (await this.verifyFile?.(source)) ?? null;
-        if (problem !== null) throw new FlockstepError('E_RECORD', `${source} ${problem.text}`);
-      }
+    if (this.links(source, status, attributes)) {
+      if (await linkReadOnly(source, target, Number(status.mode))) return;
+      const problem = (await this.verifyFile?.(source)) ?? null;
+      if (problem !== null) throw new FlockstepError('E_RECORD', `${source} ${problem.text}`);
+    }
     // Copy through streams so that the file inherits the directory's group. Since Node 22,
     // `copyFile` gives the copy the group of its source.
     if (this.needsOtherGroup(status))
@@ -391,13 +390,32 @@ const makeUnlessPresent = (path: Buffer): void => {
   }
 };
 
+/** Resolves to false if the file cannot be protected or linked, and must be copied. */
+const linkReadOnly = async (
+  source: string,
+  target: string | Buffer,
+  mode: number,
+): Promise<boolean> => {
+  if (!(await makeReadOnly(source, mode))) return false;
+  try {
+    await link(source, target);
+    return true;
+  } catch (error) {
+    ignoreFailure(error);
+    if (errnoOf(error) === 'ENOENT') throw error;
+    return false;
+  }
+};
+
 /**
- * Whether a stored file is large enough to be hard-linked, and has the mode and modification time
- * that the export needs. They may differ, because files with identical contents are stored once,
+ * Whether a stored file is large enough to be hard-linked, and has the modification time and,
+ * apart from write permissions, the mode that the export needs. They may differ, because files with identical contents are stored once,
  * with the attributes of the first, and a hard link cannot have its own.
  */
 const isLinkable = (status: BigIntStats, attributes?: Partial<Attributes>): boolean =>
   status.size > SMALL_CONTENT_BYTES_MAX &&
   (attributes === undefined ||
-    (attributes.mode === (Number(status.mode) & 0o7777) &&
+    (attributes.mode !== undefined &&
+      (attributes.mode | WRITE_PERMISSIONS) ===
+        ((Number(status.mode) & 0o7777) | WRITE_PERMISSIONS) &&
       attributes.modifiedUs === modifiedUsOf(status)));

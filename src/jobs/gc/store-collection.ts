@@ -79,7 +79,7 @@ export class StoreCollection {
     if (retire && !isDry)
       await this.recordCurrentResults(found).catch(
         warnOnFailure(
-          'after retirement, `results --current` will not work, because gc cannot save the list ' +
+          'after retirement, `results` will also list old results, because gc cannot save the list ' +
             'of current results',
         ),
       );

@@ -5,13 +5,12 @@
  * - A clone (reflink), on file systems that can share blocks between files.
  * - A link, after removing the stored file's write permission.
  *
- * A command can restore the permission with chmod; damage.ts detects any writes that follow.
- * Permissions do not restrict the root user, so for root no link is made and the caller copies the
- * file.
+ * If the file cannot be protected (store/read-only.ts), the caller copies it.
  */
 import { constants } from 'node:fs';
-import { access, chmod, copyFile, link, symlink } from 'node:fs/promises';
+import { copyFile, link, symlink } from 'node:fs/promises';
 import { onFailure } from '../../base/errors/expected-failures.ts';
+import { makeReadOnly } from '../store/read-only.ts';
 
 const succeeds = (call: Promise<void>): Promise<boolean> => call.then(() => true, onFailure(false));
 
@@ -24,8 +23,6 @@ export const linkReadOnly = async (
   target: Buffer,
   mode: number,
 ): Promise<boolean> => {
-  if (process.geteuid?.() === 0) return false;
-  if ((mode & 0o222) !== 0) await succeeds(chmod(source, mode & 0o7555));
-  if (await succeeds(access(source, constants.W_OK))) return false;
+  if (!(await makeReadOnly(source, mode))) return false;
   return (await succeeds(link(source, target))) || succeeds(symlink(source, target));
 };

@@ -315,6 +315,16 @@ const RESULTS = {
     'when the job finishes, write the stdout, stderr and {out} files of each done item to DIR/NAME',
     { notForAgent, notForwarded, notFromEnvironment: true },
   ),
+  current: toggle('with --export: remove the exported items that are no longer selected', {
+    notForAgent,
+    notForwarded,
+    notFromEnvironment: true,
+  }),
+  all: toggle('with --export: also export and keep the items that are no longer selected', {
+    notForAgent,
+    notForwarded,
+    notFromEnvironment: true,
+  }),
   results: flag(
     choice('HOW', ['files', 'table']),
     'result format: "files" stores one JSON file per result; "table" stores all results in a few JSON Lines files',
@@ -709,7 +719,6 @@ const OTHERS = {
   fields: toggle('add a column for each JSON field in the last output line'),
   failed: toggle('only failed items'),
   done: toggle('only items that are done'),
-  current: toggle('only items that were inputs of the latest run'),
   findings: toggle('list an exploration’s crashes and hangs'),
   minimize: toggle(
     'shrink the input that reproduces the specified bug; if no bug is specified, do so for ' +
@@ -740,7 +749,6 @@ const OTHERS = {
   }),
   yes: toggle('make the changes; without this option, only print them'),
   master: flag(integer('R', 0, MASTERS_MAX - 1), 'only leases held by the master with rank R'),
-  all: toggle('select all leases'),
   retire: toggle(
     'also remove the job’s ledger, logs and other bookkeeping; your input files and the ' +
       'result files are kept, but the next run starts from scratch',

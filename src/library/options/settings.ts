@@ -13,6 +13,7 @@ import { parseValueSources } from '../../base/records/items/combinations.ts';
 import { MASTER_DEFAULTS, type MasterOptions } from '../../runner/master/options.ts';
 import { isOneOfSeveral, type Launched } from '../../jobs/site/launcher.ts';
 import { parseOnlyOption } from './only.ts';
+import type { OtherItems } from '../../jobs/export/leftovers.ts';
 import type { Parsed } from './parse.ts';
 import { FLAGS, optionsOfFlags, WORKERS_MAX, type FlagValues } from './flags.ts';
 import { isColumn, firstPlainValue } from './values.ts';
@@ -67,11 +68,18 @@ export interface Settings extends StepHostOptions {
   readonly outputAsTyped: string;
   /** The directory of --export, as it was typed. */
   readonly exportTo: string | null;
+  readonly otherItems: OtherItems;
   /** The flags that `run` forwards to its masters as they were typed. */
   readonly passedOn: JobFlags;
   /** The `:::` arguments, which `run` also forwards as they were typed. */
   readonly combinations: readonly string[];
 }
+
+/** What --current and --all say about the items outside the selection. --current takes precedence. */
+export const otherItemsOf = ({ current, all }: FlagValues): OtherItems => {
+  if (current === true) return 'excluded';
+  return all === true ? 'included' : 'undecided';
+};
 
 export interface SettingsContext {
   /** The working directory, against which relative paths are resolved. */
@@ -480,6 +488,7 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: SettingsCon
     quiet: values.quiet ?? false,
     isVerbose: values.verbose ?? false,
     exportTo: values.export ?? null,
+    otherItems: otherItemsOf(values),
     stoppedOk: values['stopped-ok'] ?? false,
     progress: values.progress ?? 'auto',
     parent: values.parent ?? null,

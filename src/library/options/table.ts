@@ -702,7 +702,8 @@ export const COMMANDS: readonly CommandSpec[] = [
     wants: 'at most one directory',
     summary: 'list the outcome of each input, or export the outputs',
     description: paragraphs(`
-      Lists items in the order of the inputs. On a terminal, the output is a table. Otherwise,
+      Lists the finished items of the last run, in the order of the inputs. On a terminal, the
+      output is a table. Otherwise,
       each item is one line of tab-separated columns (input, status, exit, duration, last), with
       no header. An empty value is printed as "-".
 
@@ -729,9 +730,13 @@ export const COMMANDS: readonly CommandSpec[] = [
       an apostrophe, because a spreadsheet would run it as a formula. Negative numbers are exempt. --raw
       turns this off.
 
-      The results of earlier runs stay in the list. If an input file was edited, the list shows
+      If an input file was edited, the list shows
       the result for the most recently seen version of the file. If two input directories have
-      files of the same name, the list shows each with its directory.`),
+      files of the same name, the list shows each with its directory.
+
+      Exit status: --csv, --jsonl, --print and --export write what there is, but exit with 1 if a
+      result is outdated or the job is unfinished. --print and --export also do so if an item has
+      failed. With --done or --failed, only that part of the job counts.`),
     flags: [
       'csv',
       'raw',
@@ -751,7 +756,9 @@ export const COMMANDS: readonly CommandSpec[] = [
     ],
     meanings: {
       ...JOB_MEANINGS,
-      all: 'include items that are running or waiting',
+      current:
+        'only the items of the last run, even with --all; with --export, remove the other items',
+      all: 'also include running and waiting items, and items that were not in the last run',
       print: 'print the stored output of each item, in input order',
       export: 'write each input’s stdout, stderr and {out} files to DIR/NAME',
     },
@@ -937,6 +944,7 @@ export const COMMANDS: readonly CommandSpec[] = [
     flags: ['master', 'all', 'yes', 'output', 'dir', 'json'],
     meanings: {
       ...JOB_MEANINGS,
+      all: 'select all leases',
       yes: 'actually release the leases (default: only show a preview)',
     },
     schema: 'flockstep-leases-v1',

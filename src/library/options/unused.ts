@@ -108,9 +108,14 @@ const RULES: readonly Rule[] = [
       quiet === true && (progress === 'live' || progress === 'lines') && command.name !== 'submit',
   },
   {
-    flags: ['csv', 'raw', 'jsonl', 'columns', 'fields', 'all'],
+    flags: ['csv', 'raw', 'jsonl', 'columns', 'fields'],
     why: 'with --export, which writes the outputs of finished items',
     isUnused: (values) => values.export !== undefined,
+  },
+  {
+    flags: ['current', 'all'],
+    why: 'without --export',
+    isUnused: (values, { command }) => command.takesCommand === true && values.export === undefined,
   },
   {
     flags: ['notify-bugs'],

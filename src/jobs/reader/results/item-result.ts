@@ -110,6 +110,8 @@ export interface ResultsOptions {
   readonly output: string;
   /** Coordination directory. Default: that of the last job that published in `output`. */
   readonly dir?: string;
+  /** If false, also return the items that were not in the last run. Default: true. */
+  readonly current?: boolean;
   /** Also return the items that have not finished. */
   readonly unfinished?: boolean;
   /** If false, the ends of long outputs are not read, and their `lastLine` is ''. */

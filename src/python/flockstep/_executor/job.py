@@ -53,9 +53,11 @@ class Job:
         return self._read("status", "--json")[0]
 
     def results(
-        self, *, current: bool = False, unfinished: bool = False, unpickle: bool = False
+        self, *, current: bool = True, unfinished: bool = False, unpickle: bool = False
     ) -> list[dict[str, Any]]:
-        """Returns a list with one dictionary per finished item, suitable for `pandas.DataFrame`.
+        """Returns a list with one dictionary per finished item of the last run.
+
+        The list is suitable for `pandas.DataFrame`.
 
         Each row has the item's name in `input`, and its `status`, such as `"done"` or `"failed"`.
         `last` is its last line of output, `reason` explains a failure, and `duration` is in
@@ -79,15 +81,17 @@ class Job:
         short string.
 
         Args:
-            current: Includes only the items of the last run.
+            current: If false, also includes the items that were not in the last run.
             unfinished: Also includes waiting and running items.
             unpickle: Returns the original objects in `args`, `kwargs` and `result`, including
                 instances of the script's classes. This can run code from the job's directory. It
                 imports the modules that the function uses, if necessary from the original script's
                 directories.
         """
-        flags = flags_of({"current": current, "all": unfinished})
+        flags = flags_of({"current": current and unfinished, "all": unfinished or not current})
         rows = self._read("results", "--jsonl", "--fields", *flags)
+        if not unfinished:
+            rows = [row for row in rows if row["status"] in ("done", "failed")]
         stored = StoredValues(Store(self.directory.removesuffix("/.flockstep")))
         for row in rows:
             if row.get("python-function") is not None:
@@ -114,10 +118,12 @@ class Job:
             words, stdin=subprocess.DEVNULL, capture_output=True, env=environment_without_preloads()
         )
         messages = ran.stderr.decode(errors="replace")
-        # The exit status of `status` also tells the state of the job.
+        # The exit status also tells the state of the job, which the output shows too.
         if ran.returncode != 0 and not (command == "status" and ran.stdout):
-            raise error_in(messages)
-        sys.stderr.write(messages.replace("--current", "current=True"))
+            error = error_in(messages)
+            if error.code not in ("E_OUTDATED", "E_INCOMPLETE"):
+                raise error
+        sys.stderr.write(messages.replace("use --all", "use current=False"))
         return [json.loads(line) for line in ran.stdout.splitlines()]
 
 
