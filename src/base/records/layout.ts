@@ -95,6 +95,9 @@ export const layout = {
    */
   revisionKept: (epoch: string, revision: number, count: number): SharedPath =>
     `epochs/${epoch}/rounds/${revision}.kept.${count}`,
+  /** An empty file, which says that a changed program is an installed tool (installed-tools.ts). */
+  toolMark: (epoch: string, revision: number, nameDigest: string): SharedPath =>
+    `epochs/${epoch}/rounds/${revision}.tool.${nameDigest}`,
   /** Marks a rerun that `--only` restricts. */
   revisionScope: (epoch: string, revision: number, digest: string): SharedPath =>
     `epochs/${epoch}/rounds/${revision}.only.${digest}`,
@@ -109,12 +112,6 @@ export const layout = {
   dependenciesMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/versions`,
   /** An empty file that lets a run skip that check, unless `dependenciesMark` exists too. */
   noDependencies: (epoch: string): SharedPath => `epochs/${epoch}/rounds/no-versions`,
-  /**
-   * Marks that change detection may be unreliable for some attempt: a path that it recorded changed
-   * while the command ran, or was too large to compare. The marker tells a run to search for such
-   * paths and report them to the user.
-   */
-  doubtsMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/doubts`,
   /**
    * A mark whose name records a run's `--accept-exit`, time and memory limits
    * (runner/changes/limit-marks.ts).

@@ -4,6 +4,7 @@ import type { RenewalMetrics } from '../../base/records/generated/renewal-metric
 import type { Campaign, NewBugs } from '../../base/ports/exploration.ts';
 import { FlockstepError, type DeclaredDetails, type ErrorCode } from '../../base/errors/errors.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
+import type { Suggestion } from '../../base/ports/advice.ts';
 import type { OutageEvent } from '../../base/ports/outages.ts';
 
 /** What a running master reports to `onEvent`. `kind` distinguishes the events. */
@@ -290,8 +291,14 @@ export const stoppedEarly = (stoppedBefore = 'work began'): FlockstepError =>
 export interface MasterOutcome {
   /** The status with which the command would exit. */
   readonly exitCode: number;
-  /** Null if the exit code is 0, or 1 (failed items). */
+  /** Null if the exit code is 0, or if it is 1 only because items have failed. */
   readonly error: { readonly code: ErrorCode; readonly message: string } | null;
+  /**
+   * With E_OUTDATED, the ways to settle it.
+   *
+   * @internal The command line completes them to commands.
+   */
+  readonly suggestions?: readonly Suggestion[];
   /** Rank in the view, or null if the master never joined one. */
   readonly rank: number | null;
   /**

@@ -69,6 +69,7 @@ const EVENT_BY_ERROR_CODE: Readonly<Record<string, Event>> = {
   E_SLOW: 'lock',
   E_INTERRUPTED: 'stopped',
   E_FINDING: 'finding',
+  E_OUTDATED: 'done',
   E_EARLIER_FAILED: 'done',
   E_EARLIER_UNFINISHED: 'stopped',
 };

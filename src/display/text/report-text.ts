@@ -96,6 +96,8 @@ const headlineOf = ({ earlier = 0, ...whole }: Report, context: TextContext): He
   if (error !== null) {
     // A master that exited before reading the ledger has no item counts.
     const hasCounts = report.view !== null && whole.items > 0;
+    if (error.code === 'E_OUTDATED')
+      return ['yellow', 'not up to date', hasCounts ? `: ${briefCountsText(report)}` : ''];
     if (['E_EARLIER_FAILED', 'E_EARLIER_UNFINISHED', 'E_EXPORT'].includes(error.code))
       return ['yellow', 'incomplete', hasCounts ? `: ${briefCountsText(report)}` : ''];
     const state = hasCounts ? `: ${countsText(report)}` : '';
@@ -130,10 +132,11 @@ const limitEndsText = ({ limitEnds }: TextContext): string => {
 /**
  * Returns the suffix "; N ran this time", which distinguishes a resumed run's work from that of
  * earlier runs. Returns '' if the job is new or an exploration, if nothing ran, if the run ended
- * with an error, or if any master's counts are missing.
+ * early, or if any master's counts are missing.
  */
 const ranText = ({ resumed, attempts, error, campaign, perMaster, masters }: Report): string => {
-  if (!resumed || attempts === 0 || error !== null || campaign !== undefined) return '';
+  const hasEndedEarly = error !== null && error.code !== 'E_OUTDATED';
+  if (!resumed || attempts === 0 || hasEndedEarly || campaign !== undefined) return '';
   const ran = perMaster.reduce((sum, { published, failed }) => sum + published + failed, 0);
   return perMaster.length < masters ? '' : `; ${ran} ran this time`;
 };
@@ -222,13 +225,15 @@ const refusedRows = (report: Report): string[] => {
 
 const errorRows = (report: Report, context: TextContext): string[] => {
   if (report.error === null) return [];
-  const { code, message } = report.error;
-  const remedy = Object.hasOwn(ERRORS, code)
-    ? remedyOf(code as ErrorCode, context.commandName)
-    : null;
+  const { code, message, remedies = [] } = report.error;
+  const remedy =
+    remedies.length === 0 && Object.hasOwn(ERRORS, code)
+      ? remedyOf(code as ErrorCode, context.commandName)
+      : null;
   const rows = [`${printable(message)} [${code}]`, ...(remedy === null ? [] : [remedy])];
   return rows
     .flatMap((row) => wrap(row, (context.columns ?? Infinity) - 3))
+    .concat(remedies.map(printable))
     .map((row) => `  ${row}`);
 };
 

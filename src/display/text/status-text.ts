@@ -28,6 +28,7 @@ const STATE_TEXTS: Readonly<Record<Status['state'], string>> = {
   running: 'running',
   queued: 'waiting for allocations',
   done: 'done, nothing is left',
+  outdated: 'not up to date',
   failed: 'ended with an error; `flockstep why` shows the cause and how to resume',
   resumable: 'no master is working on it; repeat the original command to resume',
 };

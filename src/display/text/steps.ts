@@ -86,8 +86,8 @@ export const whyWithSteps = (
   const causesExcept = (kinds: readonly ReportedCause['cause'][]): ReportedCause[] =>
     why.causes.filter(({ cause }) => !kinds.includes(cause));
   if (from.problems.length > 0) {
-    const isUpstreamUnfinished = from.problems.some(({ kind }) => kind === 'unfinished');
-    const { remedy } = ERRORS[isUpstreamUnfinished ? 'E_EARLIER_UNFINISHED' : 'E_EARLIER_FAILED'];
+    const haveAllFailed = from.problems.every(({ kind }) => kind === 'failed');
+    const { remedy } = ERRORS[haveAllFailed ? 'E_EARLIER_FAILED' : 'E_EARLIER_UNFINISHED'];
     const text =
       'The job is incomplete because of an earlier step: ' +
       `${from.problems.map((each) => each.text).join('; ')}.`;

@@ -314,6 +314,7 @@ export const describeUnreportedFailures = (run: LocalRun, report: Report | null)
   for (const end of run.ends) {
     const message = end.report?.error?.message;
     if (end.lost !== null) lines.push(`[master ${end.rank}] ${end.lost}`);
+    else if (end.report?.error?.code === 'E_OUTDATED') continue;
     else if (message !== undefined && !printed.has(message)) {
       printed.add(message);
       lines.push(`[master ${end.rank}] ${printable(message)} [${end.report?.error?.code ?? ''}]`);

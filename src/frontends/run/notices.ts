@@ -2,8 +2,11 @@
  * Words the warnings about results for the terminal. Each piece of advice becomes a complete command
  * on its own line. A step omits a notice that an earlier step of the same script has just printed.
  */
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { printable } from '../../base/strings/words.ts';
+import type { MasterOutcome } from '../../coordinator/members/events.ts';
+import type { Report } from '../../jobs/reader/report-record.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { realPathOf } from '../../host/fs/paths.ts';
 import { SessionNotes } from '../../host/process/session-notes.ts';
@@ -18,6 +21,8 @@ export class NoticeFormatter {
   private readonly settings: Settings;
   /** The subjects of the notices that this session has seen, by job. */
   private readonly printed = new Map<string, string[]>();
+  /** The notice that an earlier step is outdated, which is kept for the run's last lines. */
+  private upstreamVerdict: NoticeFields | undefined;
   private notes: SessionNotes<readonly string[]> | undefined;
 
   constructor(parsed: Parsed, settings: Settings) {
@@ -25,14 +30,32 @@ export class NoticeFormatter {
     this.settings = settings;
   }
 
-  /** Returns the printable lines of a warning, or null if it would only repeat an earlier step. */
+  /** Returns the printable lines of a warning, or null if they appear elsewhere. */
   format(text: string, fields: NoticeFields): string | null {
-    if (this.isRepeated(fields)) return null;
-    const { suggestions = [], remedies = [] } = fields;
-    const advice = suggestions.map(
-      (each) => `${each.label}: ${commandForAdvice(this.typedLine, each)}`,
-    );
-    return [text, ...remedies, ...advice].map(printable).join('\n  ');
+    if (fields.isVerdict === true) this.upstreamVerdict = fields;
+    if (fields.isVerdict === true || this.isRepeated(fields)) return null;
+    return [text, ...this.remediesOf(fields)].map(printable).join('\n  ');
+  }
+
+  /** Adds the commands that settle E_OUTDATED to the report of the master that has found it. */
+  withRemedies(report: Report, { suggestions }: MasterOutcome): Report {
+    if (report.error?.code !== 'E_OUTDATED') return report;
+    const remedies = this.remediesOf(suggestions ? { suggestions } : (this.upstreamVerdict ?? {}));
+    return remedies.length === 0 ? report : { ...report, error: { ...report.error, remedies } };
+  }
+
+  /** Turns a notice into E_OUTDATED, for a command that has no report. */
+  outdatedError(text: string, fields: NoticeFields): FlockstepError {
+    return new FlockstepError('E_OUTDATED', text, {
+      details: { remedies: this.remediesOf(fields) },
+    });
+  }
+
+  private remediesOf({ suggestions = [], remedies = [] }: NoticeFields): string[] {
+    return [
+      ...remedies,
+      ...suggestions.map((each) => `${each.label}: ${commandForAdvice(this.typedLine, each)}`),
+    ];
   }
 
   /** The command that retries the failed items. Undefined if a launcher must start the masters. */

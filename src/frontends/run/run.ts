@@ -168,12 +168,14 @@ const finalText = (
   limitEnds: TextContext['limitEnds'],
 ): string => {
   const { error, view, exitCode } = report;
+  // The verdict concerns the whole run, so only the master that reports for it says so.
+  if (part === 'failure' && error?.code === 'E_OUTDATED') return '';
   // Print only the error if this master does not report for the run, if --quiet is set, or if it
   // failed before joining the others and so has nothing else to report.
   if (error !== null && (part === 'failure' || view === null || settings.quiet))
     return errorText(
       new FlockstepError(error.code as ErrorCode, error.message, {
-        details: isFlockstepError(thrown) ? thrown.details : {},
+        details: isFlockstepError(thrown) ? thrown.details : { remedies: error.remedies },
       }),
       settings.commandName,
     );
@@ -397,8 +399,7 @@ const runOne = async (
         figures?.onEvent(event);
       },
     });
-    if (master.scope?.awaitsEarlierStep !== false)
-      outcome = await checkUpstreamOutcome(outcome, settings.dir, master.memberTtlMs);
+    outcome = await checkUpstreamOutcome(outcome, settings);
   } catch (error) {
     thrown = error;
     outcome = outcomeFromError(error);
@@ -408,7 +409,8 @@ const runOne = async (
   releaseGuards();
   figures?.end(outcome.summary?.campaign);
   await notes.end(outcome);
-  const report = reportOf(outcome, { run: master.run, elapsedMs: performance.now() - startedMs });
+  const context = { run: master.run, elapsedMs: performance.now() - startedMs };
+  const report = wanted.notices.withRemedies(reportOf(outcome, context), outcome);
   let handOverMessages: string[];
   try {
     // Start downstream steps before running --export, which can be slow. Otherwise,

@@ -7,6 +7,7 @@ import type { RealDirectory } from '../../host/fs/directory.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { RealClock } from '../../host/process/clock.ts';
 import type { MasterOutcome } from '../../coordinator/members/events.ts';
+import type { Settings } from '../../library/options/settings.ts';
 import { silentLog } from '../../base/ports/log.ts';
 import { RetryPolicy } from '../../base/async/retry-policy.ts';
 import { upstreamErrorOf, readUpstreamProblems } from '../../jobs/pipelines/problems.ts';
@@ -35,17 +36,23 @@ export const printNextCommands = async (dir: string): Promise<void> => {
     await printMessage(`  ${line}\n`);
 };
 
-/** Turns a successful outcome into an error if an upstream step is incomplete. */
+/**
+ * Gives a run that has finished its work the error of an incomplete or outdated upstream step. That
+ * error precedes the run's own E_OUTDATED, because the steps must be updated in order.
+ */
 export const checkUpstreamOutcome = async (
   outcome: MasterOutcome,
-  dir: string,
-  memberTtlMs: number,
+  { dir, master: { memberTtlMs, scope } }: Settings,
 ): Promise<MasterOutcome> => {
-  if (outcome.error !== null) return outcome;
-  const error = upstreamErrorOf(await withDirectory(dir, memberTtlMs, readUpstreamProblems));
+  if (outcome.error !== null && outcome.error.code !== 'E_OUTDATED') return outcome;
+  const problems = await withDirectory(dir, memberTtlMs, readUpstreamProblems);
+  const error = upstreamErrorOf(
+    problems.filter(({ kind }) => kind === 'outdated' || scope?.awaitsEarlierStep !== false),
+  );
   if (error === null) return outcome;
+  const { suggestions: _, ...rest } = outcome;
   return {
-    ...outcome,
+    ...rest,
     exitCode: error.exitCode,
     error: { code: error.code, message: error.message },
   };

@@ -15,15 +15,14 @@ import { publicCounts } from '../../runner/ledger/rules/counts.ts';
 import { silentLog, type Log } from '../../base/ports/log.ts';
 import { commandExpander } from '../../runner/template/expansion.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
-import { refuseUsage } from '../../base/errors/errors.ts';
+import { refuseUsage, type FlockstepError } from '../../base/errors/errors.ts';
 import type { Submission } from '../../base/records/record-kinds.ts';
 import type { Settings } from '../../library/options/settings.ts';
-import { warningsOfRun } from '../../runner/plan/advice.ts';
+import { suggestionsOf, warningsOfRun, type NoticeFields } from '../../runner/plan/advice.ts';
 import type { SubmitOrder } from './order.ts';
 import { earlierStepLines } from '../run/dry-run-steps.ts';
 import { PreviewNote } from '../run/earlier-previews.ts';
 import { awaitedJobs } from './step.ts';
-import { notComparedTexts } from '../../runner/changes/rules/path-classes.ts';
 
 const REFUSALS_SHOWN = 10;
 const DEPENDENTS_SHOWN = 10;
@@ -44,6 +43,8 @@ export interface Checked {
    * runs.
    */
   readonly hasFailures: boolean;
+  /** The error with which the job ends if nothing runs, or null if it is up to date. */
+  readonly outdated: FlockstepError | null;
   readonly failed: number;
   readonly refused: number;
   /** Whether the run would select exactly the same items as the previous one. */
@@ -84,10 +85,12 @@ const factsOf = ({ input, nullSeparated, copies }: Settings, { items, job }: Run
 export const checkOrder = async (order: SubmitOrder, isDryRun = false): Promise<Checked> => {
   const { settings, step, directory, inform, warn, notices } = order;
   const awaited = step === null ? [] : await awaitedJobs(step);
+  let outdated = null as FlockstepError | null;
   const log: Log = {
     ...silentLog,
     info: (_, text) => inform(text),
-    warn: (fields, text) => {
+    warn: (fields: NoticeFields, text) => {
+      if (fields.isVerdict === true) outdated = notices.outdatedError(text, fields);
       const lines = notices.format(text, fields);
       if (lines !== null) warn(...lines.split('\n  '));
     },
@@ -127,11 +130,10 @@ export const checkOrder = async (order: SubmitOrder, isDryRun = false): Promise<
       `only the first ${REFUSALS_SHOWN} of ${refused.length} refused inputs are listed above; ` +
         'refused inputs will not run',
     );
-  if (job !== undefined) {
-    for (const { text, ...fields } of warningsOfRun(job.notices, !isDryRun)) log.warn(fields, text);
-    const skipsSetup = settings.equipment?.setup !== undefined && !settings.master.rerun;
-    for (const text of notComparedTexts([], { skipsSetup })) inform(text);
-  }
+  const { verdict = null, notices: planNotices = [] } = job ?? {};
+  for (const { text, ...fields } of warningsOfRun(planNotices, !isDryRun)) log.warn(fields, text);
+  outdated ??=
+    verdict && notices.outdatedError(verdict.text, { suggestions: suggestionsOf(verdict) });
   const { pending, leased, committing, failed } = job?.counts ?? facts.counts;
   const refusals = settings.master.scope?.hasRefused !== false ? refused.length : 0;
   const counts = {
@@ -143,7 +145,15 @@ export const checkOrder = async (order: SubmitOrder, isDryRun = false): Promise<
     hasFailures: (job?.failures ?? 0) + refusals > 0,
   };
   const { isSameSelection = false, restoresResults = false } = job ?? {};
-  return { ...counts, isSameSelection, restoresResults, awaited, file: unfinished.file, facts };
+  return {
+    ...counts,
+    outdated,
+    isSameSelection,
+    restoresResults,
+    awaited,
+    file: unfinished.file,
+    facts,
+  };
 };
 
 /**

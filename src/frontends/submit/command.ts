@@ -1,7 +1,7 @@
 /** The `submit` command: a wrapper around submit.ts that prints its messages and result. */
 import { printable } from '../../base/strings/words.ts';
 import type { Parsed } from '../../library/options/parse.ts';
-import { printData, printJson, printMessage } from '../terminal/output.ts';
+import { errorText, printData, printJson, printMessage } from '../terminal/output.ts';
 import { prepareOrder } from './order.ts';
 import { previewOrder, submitOrder } from './submit.ts';
 import { storeCommandLine } from '../../library/api/status/command-line.ts';
@@ -31,10 +31,11 @@ export const performSubmit = async (
     order.inform(`${summary}; nothing was submitted`);
     return refused > 0 ? 1 : 0;
   }
-  const { submission, ids } = await submitOrder(order, { expectsItems });
+  const { submission, ids, outcome } = await submitOrder(order, { expectsItems });
   const view = await latestView(submission).catch(onFailure(null));
   const folder = layout.submission(submission.record.number);
   storeCommandLine(parsed, order.settings, { epoch: view?.epoch ?? null, folder });
   if (json) await printJson({ schema: SCHEMA, name: submission.record.name, submitted: ids });
-  return 0;
+  if (outcome?.error) await printMessage(errorText(outcome.error));
+  return outcome?.exitCode ?? 0;
 };

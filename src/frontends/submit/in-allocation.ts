@@ -351,9 +351,13 @@ class Allocation {
       reconciled = await reconcile(submission);
     }
     const { running, trouble } = reconciled;
-    const isWorkDone = ['', 'E_EARLIER_FAILED', 'E_EARLIER_UNFINISHED', 'E_EXPORT'].includes(
-      end.code,
-    );
+    const isWorkDone = [
+      '',
+      'E_OUTDATED',
+      'E_EARLIER_FAILED',
+      'E_EARLIER_UNFINISHED',
+      'E_EXPORT',
+    ].includes(end.code);
     if (trouble !== null)
       return notify(
         `warning: could not cancel the waiting batch jobs (${trouble.message}). ` +

@@ -16,7 +16,7 @@ import type { RealDirectory } from '../../host/fs/directory.ts';
 import { makeDirectoriesDurable } from '../../host/fs/durable.ts';
 import { linkJobDirectories } from '../../host/fs/job-links.ts';
 import { isCoordination, OUTPUT_DEFAULT } from '../../jobs/reader/locate.ts';
-import { ERRORS, FlockstepError, messageOf } from '../../base/errors/errors.ts';
+import { boundedText, ERRORS, FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { plural, shellWords } from '../../base/strings/words.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
 import {
@@ -115,6 +115,8 @@ const itemsText = ({ items, open, unnamed, failed, awaited }: Checked): string =
 interface Submitted {
   readonly submission: StoredSubmission;
   readonly ids: readonly string[];
+  /** How the job has ended, if it had nothing to run. */
+  readonly outcome?: { readonly exitCode: number; readonly error: FlockstepError | null };
 }
 
 /**
@@ -201,7 +203,7 @@ const submitNew = async (
     const { watch, master, equipment, exportTo } = order.settings;
     if (checked.open > 0 || expectsItems || watch || master.explore?.hybrid !== undefined)
       return { submission, ids: await requestFirstNodes(submission, order, { after }) };
-    const needsSetup = master.rerun === 'changed' && equipment?.setup !== undefined;
+    const needsSetup = equipment?.setup !== undefined && checked.items > 0;
     const reasonForOneNode =
       (needsSetup && 'check whether the programs provided by --setup have changed') ||
       (exportTo !== null && 'export the results') ||
@@ -217,10 +219,12 @@ const submitNew = async (
   // The inputs have changed, but no master will run to record that in the ledger. Leave a marker,
   // so that a downstream step can have it updated (`refreshUpstreamInputs`).
   if (!checked.isSameSelection) await submission.markUnlisted();
-  const exitCode = checked.hasFailures ? 1 : 0;
-  await submission.end({ batchJob: '', exitCode, code: '', text: 'nothing was left to run' });
+  const { hasFailures, outdated: error } = checked;
+  const exitCode = error?.exitCode ?? (hasFailures ? 1 : 0);
+  const text = boundedText(error?.message ?? 'nothing was left to run');
+  await submission.end({ batchJob: '', exitCode, code: error?.code ?? '', text });
   order.inform('no items need to run, so nothing was submitted');
-  return { submission, ids: [] };
+  return { submission, ids: [], outcome: { exitCode, error } };
 };
 
 const reportSubmission = async (

@@ -16,10 +16,10 @@ export const mayBeContinued = async (submission: StoredSubmission): Promise<bool
   // No outcome has been recorded yet. This is normal: the root master closes the submission when
   // the work is done, and records the outcome a moment later.
   if (end === null) return true;
-  // The code is '' after a success. The other two report a failure in an upstream step or in
-  // `--export`, rather than in this job's own work. A later view means that another run has begun.
+  // The code is '' after a success. With the others, the job has also finished its own work. A
+  // later view means that another run has begun.
   return (
-    ['', 'E_EARLIER_FAILED', 'E_EXPORT'].includes(end.code) &&
+    ['', 'E_OUTDATED', 'E_EARLIER_FAILED', 'E_EXPORT'].includes(end.code) &&
     ((await latestView(submission))?.view ?? 0) <= end.view
   );
 };

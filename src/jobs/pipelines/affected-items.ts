@@ -7,7 +7,9 @@ import type { InputFacts } from '../../runner/plan/versions.ts';
 import { type StepRecord } from '../reader/step-record.ts';
 import type { NamedItem } from './earlier-results.ts';
 import { columnValueIn } from './items.ts';
-import { itemSourcesOf } from './step.ts';
+
+/** How a step turns upstream results into items. */
+type StepShape = Pick<StepRecord, 'gathers' | 'groupBy' | 'multiplies' | 'nameTemplate'>;
 
 /** Returns why the result for this input is outdated, or undefined if it is not affected. */
 export type OutdatedExplainer = (input: InputFacts) => string | undefined;
@@ -29,7 +31,7 @@ export interface ReplacedResults {
  * matches the upstream item "a.txt".
  */
 const byName =
-  ({ items }: ReplacedResults, { multiplies }: StepRecord): OutdatedExplainer =>
+  ({ items }: ReplacedResults, { multiplies }: StepShape): OutdatedExplainer =>
   ({ name, parameters = [] }) => {
     const words = multiplies === true ? (name ?? '').split(' ') : [name];
     const prefixes = words.map((_, at) => words.slice(0, at + 1).join(' '));
@@ -73,7 +75,7 @@ const byTemplate = ({ items }: ReplacedResults, template: string): OutdatedExpla
 
 const byGroup = (
   { items, whyOtherItems }: ReplacedResults,
-  { groupBy }: StepRecord,
+  { groupBy }: StepShape,
 ): OutdatedExplainer => {
   const reasons = new Map(
     Array.from(items.values(), ({ parameters, reason }) => [
@@ -94,16 +96,16 @@ const forAll = ({ items, whyOtherItems }: ReplacedResults): OutdatedExplainer =>
 };
 
 /**
- * Returns a function that explains why one of the step's results is outdated by the changes in the
- * upstream job `link`. `record` describes the step. Null if that job has no changes.
+ * Returns a function that explains why one of the step's results is outdated by the changes in an
+ * upstream job. `suppliesItems` is false for a `--with` job. Null if that job has no changes.
  */
 export const createOutdatedExplainer = (
   replaced: ReplacedResults,
-  record: StepRecord,
-  link: StepRecord['from'][number],
+  record: StepShape,
+  suppliesItems: boolean,
 ): OutdatedExplainer | null => {
   if (replaced.items.size === 0 && replaced.whyOtherItems === undefined) return null;
-  if (!itemSourcesOf(record).includes(link)) return forAll(replaced);
+  if (!suppliesItems) return forAll(replaced);
   if (record.gathers) return byGroup(replaced, record);
   const { nameTemplate } = record;
   if (nameTemplate === undefined) return byName(replaced, record);

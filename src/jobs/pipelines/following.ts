@@ -26,6 +26,8 @@ export interface ScanContext {
   /** Prints each distinct warning once, even with --quiet. */
   readonly warn: (text: string, fields?: NoticeFields) => void;
   readonly scope?: ItemScope | undefined;
+  /** Whether the run has `--rerun`, so that a done item may run again. */
+  readonly isRerun?: boolean;
   /** In a dry run, what the upstream jobs that are new or outdated would compute. */
   readonly forecasts?: ReadonlyMap<EarlierJob, Forecast> | undefined;
   /** The `endings` of each upstream job, by its name, as the step's last run has recorded them. */
@@ -43,15 +45,16 @@ const waitingText = ({ name }: EarlierJob, { kind }: JobActivity): string =>
 export const awaitUpstreamEnd = async (
   jobs: readonly EarlierJob[],
   notify: (text: string) => void,
+  signal?: AbortSignal,
 ): Promise<void> => {
   for (const job of jobs) {
     let shown = '';
     for (let pauseMs = POLL_MS.least; ; pauseMs = Math.min(POLL_MS.most, POLL_GROWTH * pauseMs)) {
       const activity = await readActivity(job.directory);
-      if (!isJobActive(activity)) break;
+      if (!isJobActive(activity) || signal?.aborted === true) break;
       const text = waitingText(job, activity);
       if (text !== shown) notify((shown = text));
-      await new RealClock().sleep(pauseMs);
+      await new RealClock().sleep(pauseMs, signal);
     }
   }
 };

@@ -6,7 +6,6 @@ import { isExpectedFailure, onFailure } from '../../base/errors/expected-failure
 import type { Parameters } from '../../base/records/items/item.ts';
 import { HASHED_BYTES_MAX } from '../../base/records/limits.ts';
 import { printable } from '../../base/strings/words.ts';
-import { countsOf } from '../../runner/ledger/rules/counts.ts';
 import {
   changesOfRow,
   itemStateIn,
@@ -16,7 +15,7 @@ import {
   type ItemPlan,
 } from '../../runner/plan/plan.ts';
 import { reasonsText, type Reason } from '../../runner/plan/reasons.ts';
-import { JobReader } from '../reader/open.ts';
+import { findJob, type JobReader } from '../reader/open.ts';
 import { visitCurrent, type StoredItem } from '../reader/states/current-items.ts';
 import { addChange } from '../reader/states/input-matching.ts';
 import { readJobFacts, type FactOptions, type ComparedJob } from '../reader/states/job-facts.ts';
@@ -62,11 +61,8 @@ export interface JobPlan extends ComparedJob {
 }
 
 export interface PlanOptions extends FactOptions {
-  /**
-   * Given an upstream step's item count, returns how many bytes of its inputs may be read to check
-   * for changes. Overrides `inputBytesMax`.
-   */
-  readonly earlierBytesMax?: (items: number) => number;
+  /** Whether to plan upstream steps that are running or queued, as they are at this moment. */
+  readonly readsActiveJobs?: boolean;
 }
 
 /** The part of a plan that comes from upstream runs that the step has not read yet. */
@@ -151,7 +147,7 @@ const addUnreadRunEffects = async (
 };
 
 /** Finds the items of an upstream step whose results will be replaced by its next run. */
-const replacedIn = async (plan: JobPlan): Promise<ReplacedResults> => {
+export const replacedIn = async (plan: JobPlan): Promise<ReplacedResults> => {
   const { name, job, facts, whyOtherItems } = plan;
   const items: ReplacedResults['items'] = new Map();
   if (!mayHaveChanges(facts)) return { items, whyOtherItems };
@@ -198,11 +194,10 @@ export class PlanReader {
     const known = this.plans.get(directory.root);
     if (known !== undefined) return known;
     this.plans.set(directory.root, null);
-    const job = await endedJobIn(directory);
-    if (job === null) return null;
-    const { earlierBytesMax, inputBytesMax } = this.options;
-    const { items } = countsOf((await job.ledger()).states);
-    const facts = await compareEarlierJob(earlier, job, earlierBytesMax?.(items) ?? inputBytesMax);
+    const { readsActiveJobs, inputBytesMax } = this.options;
+    const job = await (readsActiveJobs === true ? findJob(directory) : endedJobIn(directory));
+    if (job?.hasLedger() !== true) return null;
+    const facts = await compareEarlierJob(earlier, job, inputBytesMax);
     const plan = await this.withEarlierSteps(facts, name);
     this.plans.set(directory.root, plan);
     return plan;
@@ -228,7 +223,8 @@ export class PlanReader {
         if (plan === null || record === null) continue;
         earlier.push(plan);
         whyOtherItems ??= plan.whyOtherItems;
-        const explain = createOutdatedExplainer(await replacedIn(plan), record, link);
+        const suppliesItems = itemSourcesOf(record).includes(link);
+        const explain = createOutdatedExplainer(await replacedIn(plan), record, suppliesItems);
         if (explain !== null) await addReasons(own, 'earlier-step', explain);
       }
       if (record !== null) unread = await addUnreadRunEffects(own, name, record);
@@ -242,17 +238,8 @@ export class PlanReader {
   }
 }
 
-/**
- * A run checks an upstream step's input files only if the step has at most this many items, because
- * each costs a file server request.
- */
-const COMPARED_BY_RUN_MAX = 1000;
-
-/** Creates the reader with which a run examines its upstream steps. */
-export const createReaderForRun = (): PlanReader =>
-  new PlanReader({
-    earlierBytesMax: (items) => (items > COMPARED_BY_RUN_MAX ? 0 : HASHED_BYTES_MAX),
-  });
+/** A run reads at most this much to compare an upstream step's touched input files. */
+export const PLAN_OPTIONS_OF_RUN: PlanOptions = { inputBytesMax: HASHED_BYTES_MAX };
 
 /** Formats the warning for an unreadable upstream step. Rethrows programming errors. */
 export const unreadableText = (error: unknown): string => {

@@ -11,11 +11,8 @@ import { ancestorsOf, goneError } from './step.ts';
 
 type UpstreamStatus = NonNullable<Status['from']>;
 
-/**
- * Size limits for commands that must respond quickly. Finding outdated results requires reading the
- * whole ledger and checking every item's files.
- */
-export const QUICK_PLAN_LIMITS = { itemsMax: 10_000, inputBytesMax: 256 * 2 ** 20 };
+/** For commands that must respond quickly: how much to read of input files with new timestamps. */
+export const QUICK_PLAN_LIMITS = { inputBytesMax: 256 * 2 ** 20 };
 
 /**
  * Returns the reasons why the step is incomplete.
@@ -23,18 +20,13 @@ export const QUICK_PLAN_LIMITS = { itemsMax: 10_000, inputBytesMax: 256 * 2 ** 2
  * A step normally counts as incomplete if an upstream job has run again since the step read it.
  * That run may have left the step nothing to do, for example if it produced the same output. In
  * that case, no reason is returned. Finding this out is slow, so it is tried only for a finished
- * step within `QUICK_PLAN_LIMITS`.
+ * step.
  */
 export const problemsOfResults = async (directory: RealDirectory): Promise<Problem[]> => {
   const problems = await readUpstreamProblems(directory);
   const activity = isUnfinished(problems) ? await readActivity(directory) : null;
   const { job, state } = activity ?? {};
-  if (
-    !job?.hasLedger() ||
-    state?.phase !== 'done' ||
-    state.items.items > QUICK_PLAN_LIMITS.itemsMax
-  )
-    return problems;
+  if (!job?.hasLedger() || state?.phase !== 'done') return problems;
   const { PlanReader } = await import('./job-plan.ts');
   const plan = await new PlanReader(QUICK_PLAN_LIMITS).read(job, locateJob(directory.root).output);
   return plan.hasAllResults ? [] : problems;

@@ -5,12 +5,8 @@
 import { printable } from '../../base/strings/words.ts';
 import { collectDoubts } from '../../runner/changes/rules/doubts.ts';
 import type { Doubts } from '../../runner/changes/rules/rerun-decision.ts';
-import {
-  purposeText,
-  warningsOfDoubts,
-  type PlanWarning,
-  type Suggestion,
-} from '../../runner/plan/advice.ts';
+import type { Suggestion } from '../../base/ports/advice.ts';
+import { purposeText, warningsOfDoubts, type PlanWarning } from '../../runner/plan/advice.ts';
 import type { PlanNotice } from '../../runner/plan/notices.ts';
 import { mayHaveChanges, type ItemPlan } from '../../runner/plan/plan.ts';
 import { hasReason } from '../../runner/plan/reasons.ts';
@@ -18,8 +14,7 @@ import { reviewPlan } from '../../runner/plan/verdict.ts';
 import { locateJob } from '../reader/locate.ts';
 import { isAnyMasterAlive, readLosses } from '../reader/states/job-facts.ts';
 import { SuggestedCommands } from '../reader/states/suggested-commands.ts';
-import type { NamedJob } from './earlier-states.ts';
-import { createReaderForRun, itemPlanIn, unreadableText, type JobPlan } from './job-plan.ts';
+import { itemPlanIn, type JobPlan } from './job-plan.ts';
 import { THIS_STEP } from './problems.ts';
 
 export interface PlanMessage {
@@ -185,8 +180,9 @@ const messagesOfEarlier = async (
     kind: kind === 'tool' ? kind : 'outdated',
     subject,
     text: `in ${step}, ${text}`,
-    remedies: [...remedies, ...laterStepLines(plan, steps)],
-    affectsLaterSteps: true,
+    ...(kind === 'tool'
+      ? { remedies }
+      : { remedies: [...remedies, ...laterStepLines(plan, steps)], affectsLaterSteps: true }),
   });
   const worded = new Map(own.messages.map((message) => [message, inStep(message)]));
   return {
@@ -222,30 +218,44 @@ export const reviewOfPlan = async (plan: JobPlan): Promise<PlanMessages> => {
 export const messagesOfPlan = async (plan: JobPlan): Promise<readonly PlanMessage[]> =>
   (await reviewOfPlan(plan)).messages;
 
+/** The commands that update each step, in order, that has unread changes of its input. */
+export const linesToUpdateSteps = (last: JobPlan): string[] =>
+  inStepOrder([last])
+    .filter(({ earlier, facts }) => earlier.length > 0 && facts.inputs.size > 0)
+    .map(({ job, name }) => {
+      const command = new SuggestedCommands(job, name).commandFor(updateOf(name));
+      return `to update ${name}: ${command}`;
+    });
+
+const warningOf = (message: PlanMessage, { job }: JobPlan): PlanWarning => {
+  const { text, remedies, subject = text, affectsLaterSteps } = message;
+  return {
+    text: printable(text),
+    remedies,
+    ...(affectsLaterSteps && { suggestions: [updateOf(THIS_STEP)] }),
+    subject,
+    earlierStep: job.directory.root,
+  };
+};
+
 /**
- * Returns the warnings that a step prints about these upstream jobs, such as that their results are
- * outdated.
+ * Returns the warnings that a step prints about its upstream jobs. `failure` is the one among them
+ * that says why those jobs are not up to date, or null.
  */
-export const warningsOfEarlierSteps = async (jobs: readonly NamedJob[]): Promise<PlanWarning[]> => {
-  const reader = createReaderForRun();
-  try {
-    const plans: (JobPlan | null)[] = [];
-    for (const job of jobs) plans.push(await reader.readEarlier(job));
-    const warnings: PlanWarning[] = [];
-    const steps = inStepOrder(plans.filter((each) => each !== null));
-    for (const plan of steps)
-      for (const message of (await messagesOfEarlier(plan, steps)).messages) {
-        const { text, remedies, subject = text, affectsLaterSteps } = message;
-        warnings.push({
-          text: printable(text),
-          remedies,
-          ...(affectsLaterSteps && { suggestions: [updateOf(THIS_STEP)] }),
-          subject,
-          earlierStep: plan.job.directory.root,
-        });
-      }
-    return warnings;
-  } catch (error) {
-    return [{ text: unreadableText(error) }];
+export const reviewOfEarlierSteps = async (
+  plans: readonly JobPlan[],
+): Promise<{ warnings: PlanWarning[]; failure: PlanWarning | null }> => {
+  const warnings: PlanWarning[] = [];
+  let failure: PlanWarning | null = null;
+  const steps = inStepOrder(plans);
+  for (const plan of steps) {
+    const found = await messagesOfEarlier(plan, steps);
+    const cause: PlanMessage | null = failure === null ? found.failure : null;
+    for (const message of found.messages)
+      if (message !== cause) warnings.push(warningOf(message, plan));
+    if (cause === null) continue;
+    failure = warningOf(cause, plan);
+    warnings.push(failure);
   }
+  return { warnings, failure };
 };

@@ -48,6 +48,9 @@ export const namesText = (names: readonly string[], count = names.length): strin
 export const isUnfinished = (problems: readonly Problem[]): boolean =>
   problems.some(({ kind }) => kind === 'unfinished');
 
+export const isOutdated = (problems: readonly Problem[]): boolean =>
+  problems.some(({ kind }) => kind === 'outdated');
+
 /**
  * Removes duplicates, which arise if two upstream steps both read the same job. Problems of kind
  * `unfinished` are sorted first.
@@ -170,6 +173,9 @@ export const readUpstreamProblems = async (
 
 export const upstreamErrorOf = (problems: readonly Problem[]): FlockstepError | null => {
   if (problems.length === 0) return null;
+  const outdated = problems.find(({ kind }) => kind === 'outdated');
+  if (outdated !== undefined && !isUnfinished(problems))
+    return new FlockstepError('E_OUTDATED', outdated.text);
   const code = isUnfinished(problems) ? 'E_EARLIER_UNFINISHED' : 'E_EARLIER_FAILED';
   return new FlockstepError(code, problems.map(({ text }) => text).join('; '));
 };

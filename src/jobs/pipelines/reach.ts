@@ -102,7 +102,7 @@ export const dependentsAmong = <Item extends InputFacts>(
       items: new Map(reached.map(({ name, parameters }) => [name, { parameters, reason: name }])),
       whyOtherItems: undefined,
     };
-    const explain = createOutdatedExplainer(replaced, record, link);
+    const explain = createOutdatedExplainer(replaced, record, itemSourcesOf(record).includes(link));
     if (explain === null) continue;
     const groupOf = (parameters: Parameters): string | undefined =>
       columnValueIn(parameters, record.groupBy);

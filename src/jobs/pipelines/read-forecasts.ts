@@ -6,7 +6,7 @@ import { countUnrepresented, planItem } from '../../runner/plan/plan.ts';
 import { visitCurrent } from '../reader/states/current-items.ts';
 import type { ComingItem } from './earlier-preview.ts';
 import { changesResults, currentPreviewOf, type Forecast } from './forecast.ts';
-import { createReaderForRun, type JobPlan } from './job-plan.ts';
+import { PLAN_OPTIONS_OF_RUN, PlanReader, type JobPlan } from './job-plan.ts';
 import { jobsOf, type EarlierJob, type ResolvedStep } from './step.ts';
 
 /** The items that the job's command line would run with `--rerun changed`. */
@@ -30,7 +30,7 @@ export const readForecasts = async (
   step: ResolvedStep,
   scope: ItemScope | undefined,
 ): Promise<Map<EarlierJob, Forecast>> => {
-  const reader = createReaderForRun();
+  const reader = new PlanReader(PLAN_OPTIONS_OF_RUN);
   const forecasts = new Map<EarlierJob, Forecast>();
   for (const job of jobsOf(step)) {
     const preview = await currentPreviewOf(step, job.directory.root);

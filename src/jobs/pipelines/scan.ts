@@ -10,11 +10,11 @@ import type { ScanContext } from './following.ts';
 import { announceStep } from './related-jobs.ts';
 import { currentPreviewOf } from './forecast.ts';
 import { storeList } from './lists.ts';
-import { warningsOfEarlierSteps } from './plan-messages.ts';
+import { OutdatedInput } from './outdated-input.ts';
 import { distinctProblems } from './problems.ts';
 import { tagOf, type SharedVersions } from './shared/versions.ts';
 import { StepScan, type UpstreamFindings, type ItemSources } from './step-inputs.ts';
-import { jobsOf, recordOf } from './step.ts';
+import { recordOf } from './step.ts';
 
 interface Sources extends ItemSources {
   /**
@@ -48,12 +48,18 @@ const storeStepRecord = async (
 const conclude = async (
   context: ScanContext,
   versions: SharedVersions,
-  { read, missing, ...findings }: UpstreamFindings,
+  { read, ...findings }: UpstreamFindings,
+  outdatedInput: OutdatedInput,
 ): Promise<Problem[]> => {
   const { step, storage, warn, persist } = context;
-  const problems = distinctProblems([...findings.problems, ...(versions.end?.problems ?? [])]);
-  const existing = jobsOf(step).filter(({ isNew }) => !isNew);
-  for (const { text, ...fields } of await persist(() => warningsOfEarlierSteps(existing)))
+  const outdated = await outdatedInput.conclude();
+  const problems = distinctProblems([
+    ...outdated.problems,
+    ...findings.problems,
+    ...(versions.end?.problems ?? []),
+  ]);
+  const missing = [...findings.missing, ...outdatedInput.withheld];
+  for (const { text, ...fields } of outdated.warnings)
     // The dry run of that step has already said what is outdated there.
     if (!fields.earlierStep || (await currentPreviewOf(step, fields.earlierStep)) === null)
       warn(text, fields);
@@ -66,6 +72,18 @@ const conclude = async (
   return problems;
 };
 
+/** Yields the entries that `outdatedInput` admits, and returns what `entries` returns. */
+async function* admitted<T>(
+  entries: AsyncGenerator<ScanEntry, T>,
+  outdatedInput: OutdatedInput,
+): AsyncGenerator<ScanEntry, T> {
+  for (;;) {
+    const next = await entries.next();
+    if (next.done === true) return next.value;
+    if (await outdatedInput.admits(next.value)) yield next.value;
+  }
+}
+
 export async function* scanStep(context: ScanContext, sources: Sources): AsyncGenerator<ScanEntry> {
   const { step, share } = context;
   const isRoot = share.rank === 0;
@@ -76,11 +94,23 @@ export async function* scanStep(context: ScanContext, sources: Sources): AsyncGe
   if (versions === null) return;
   const isBlocked = tagOf(versions) === null;
   const scan = new StepScan(context, sources);
-  const findings = step.from.length === 0 ? NO_FINDINGS : yield* scan.entries(isBlocked);
+  const outdatedInput = new OutdatedInput(context, sources.withKey);
+  if (step.from.length > 0 && !step.gathers) await outdatedInput.awaitCertainty();
+  const findings =
+    step.from.length === 0 ? NO_FINDINGS : yield* admitted(scan.entries(isBlocked), outdatedInput);
   if (findings === null) return;
   // If a `--with` input is unavailable, record a dummy missing item. It has no columns, so it could
   // belong to any --group-by group, and downstream steps treat all their groups as incomplete.
   const missing = isBlocked ? [{ name: 'all', parameters: [] }] : findings.missing;
-  if (isRoot) sources.onProblems(await conclude(context, versions, { ...findings, missing }));
-  if (step.from.length === 0 && !isBlocked) yield* sources.own();
+  const end = async (): Promise<void> => {
+    if (isRoot)
+      sources.onProblems(
+        await conclude(context, versions, { ...findings, missing }, outdatedInput),
+      );
+  };
+  await end();
+  if (step.from.length > 0 || isBlocked) return;
+  for await (const entry of sources.own()) if (await outdatedInput.admits(entry)) yield entry;
+  // The step's own inputs may be listed for ever, so its record cannot wait for them.
+  if (outdatedInput.hasAffectedItems) await end();
 }

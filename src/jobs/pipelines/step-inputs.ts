@@ -26,7 +26,7 @@ import {
   type MatchedResults,
   type StepItem,
 } from './items.ts';
-import { isUnfinished, namesText, problem } from './problems.ts';
+import { isOutdated, isUnfinished, namesText, problem } from './problems.ts';
 import { numberIn } from '../../base/records/items/values.ts';
 import { followUpstreamJobs, openUpstream, type ScanContext } from './following.ts';
 import { isForecastRow } from './forecast.ts';
@@ -230,7 +230,7 @@ export class StepScan {
    */
   private completeGroups(matches: MatchedResults[]): ResultGroup[] {
     const { groupBy, allowsFailed } = this.context.step;
-    const lacking = allowsFailed ? [] : this.missing;
+    const lacking = allowsFailed && !isOutdated(this.problems) ? [] : this.missing;
     const values = new Set(lacking.map(({ parameters }) => columnValueIn(parameters, groupBy)));
     if (isUnfinished(this.problems)) return [];
     const groups = groupResults(matches, groupBy, values);

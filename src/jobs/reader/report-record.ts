@@ -15,7 +15,7 @@ import { total } from '../../base/records/collections.ts';
 export type { Report };
 
 const perMasterOf = (statistics: readonly PayloadStatistics[]): Report['perMaster'] =>
-  statistics.map(({ schema: _schema, refused: _refused, ...counts }) => counts);
+  statistics.map(({ schema: _schema, refused: _refused, stale: _stale, ...counts }) => counts);
 
 /** The summary of a master that never joined a view. */
 const emptySummary = (run: string, elapsedMs: number): RunSummary => ({

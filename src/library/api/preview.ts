@@ -39,7 +39,7 @@ import { silentLog, type Log } from '../../base/ports/log.ts';
 import { catalogInMemory } from '../../base/ports/sources.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { itemContentOf, type NewItem } from '../../runner/ledger/rules/requests.ts';
-import { countsOf } from '../../runner/ledger/rules/counts.ts';
+import { countsOf, hasFailures } from '../../runner/ledger/rules/counts.ts';
 import type { ItemState, LedgerCounts } from '../../base/records/items/item.ts';
 import type { Job } from '../../base/records/record-kinds.ts';
 import { revisionRequest } from '../../runner/ledger/rules/revisions.ts';
@@ -75,7 +75,12 @@ import {
 } from '../../runner/ledger/selection/selections.ts';
 import { readSources } from '../../runner/ledger/selection/source-catalog.ts';
 import { checkCommand } from '../../host/workers/command/check.ts';
-import { programsOf, textsAsPrograms } from '../../host/workers/command/programs.ts';
+import {
+  installedToolsIn,
+  programFiles,
+  programsOf,
+  textsAsPrograms,
+} from '../../host/workers/command/programs.ts';
 import { identityRuleOf } from '../../base/records/legacy/identity-rule.ts';
 import { commandIdentity } from '../../runner/template/template.ts';
 import { realStore } from '../../jobs/store/store-port.ts';
@@ -127,6 +132,8 @@ export interface RunPreview extends Preview {
      * its input has changed, replace it by running a new item.
      */
     readonly notices: readonly PlanNotice[];
+    /** Why the run would end with E_OUTDATED if it had nothing to do, or null. */
+    readonly verdict: PlanNotice | null;
     /** The number of failed items that affect the exit status. */
     readonly failures: number;
     /** The paths that could not be checked for changes. */
@@ -377,6 +384,8 @@ export const evaluateJob = async (
     store: realStore(ports, resolve(host.output), { streamBytesMax: options.outputBytesMax }),
     faultOfMade: checkDeclaredPath,
     limits: commandLimitsOf(options),
+    listTools: async () =>
+      installedToolsIn(await programFiles(command, undefined, options.workdir)),
   });
   const context = {
     ports,
@@ -427,16 +436,16 @@ const describePlan = async (
   { ports }: EvaluatedJob,
   facts: PlanFacts,
   { options, host }: PreviewedRun,
-): Promise<Pick<NonNullable<RunPreview['job']>, 'notices' | 'failures' | 'doubts'>> => {
+): Promise<Pick<NonNullable<RunPreview['job']>, 'notices' | 'verdict' | 'failures' | 'doubts'>> => {
   const { scope, feedback, explore, rerun } = options;
   const { states, verdicts } = facts;
   // Whether the advice may suggest `--only` and `--touch`, which these kinds of job do not support.
   const mayName = !feedback && explore === undefined && host.watch !== true;
   const isForcedRerun = rerun === 'all' && scope === undefined;
   return {
-    notices: isForcedRerun
-      ? []
-      : (await reviewPlan(ports, facts, { mayNameItems: mayName, scope })).notices,
+    ...(isForcedRerun
+      ? { notices: [], verdict: null }
+      : await reviewPlan(ports, facts, { mayNameItems: mayName, scope })),
     failures: countInScope(scope, states, 'failed'),
     doubts: collectDoubts(states, verdicts),
   };
@@ -491,7 +500,10 @@ const previewInJob = async (
   const evaluated = await evaluateJob({ ports, epoch, states }, previewedRun.host, options);
   const { judgement } = evaluated;
   const isOutdated = rerunDecisionOf(judgement);
-  const hasChanged = rerun === 'changed' ? isOutdated : undefined;
+  const retriesChanged =
+    rerun === null && options.explore === undefined && states.some(hasFailures);
+  const isRetried = retriesChanged ? rerunDecisionOf(judgement, 'run') : undefined;
+  const hasChanged = rerun === 'changed' ? isOutdated : isRetried;
   const rerunRule = { outdated: judgement.outdated, hasChanged, scope };
   const storedStates = storedPositionsOf(states);
   const end = await readLogEnd(ports, epoch);

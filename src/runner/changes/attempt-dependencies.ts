@@ -18,7 +18,6 @@ import {
 } from '../../base/records/items/item.ts';
 import type { Program } from '../../base/records/record-kinds.ts';
 import type { RequiredMarker } from './dependency-marks.ts';
-import { mayBeDoubted } from './rerun-decisions.ts';
 import { valuesOf } from '../../base/records/items/values.ts';
 import { itemContentOf } from '../ledger/rules/requests.ts';
 
@@ -122,7 +121,6 @@ export class DependencyRecorder {
       const hasChanged = (await inputCheck) === true;
       if (hasChanged) this.reportChangedInput(lease);
       if (hasChanged || hasPaths || programs.length > 0) await this.mark('dependencies');
-      if (paths.some(mayBeDoubted)) await this.mark('doubts');
       if (paths.some(({ directory }) => directory?.except !== undefined))
         await this.mark('patterns');
       return {

@@ -21,15 +21,11 @@ import { listShards } from '../ledger/deferred.ts';
 type Ports = Pick<ReadPorts, 'directory'>;
 
 /**
- * The names of the marks. `dependencies` means that some attempt has recorded dependencies.
- * `doubts` means that some path changed while a command ran, or was too large to compare.
+ * `dependencies` means that some attempt has recorded dependencies. `patterns` means that an attempt
+ * has recorded a directory together with wildcard patterns, which exclude the items' output files
+ * from the comparison.
  */
-export type DependencyMarker = 'dependencies' | 'doubts';
-/**
- * The `patterns` marker means that an attempt has recorded a directory together with wildcard
- * patterns, which exclude the items' output files from the comparison.
- */
-export type RequiredMarker = DependencyMarker | 'patterns';
+export type RequiredMarker = 'dependencies' | 'patterns';
 
 /** The keys of an attempt that hold its dependencies. Version 0.1.0 wrote `namedFiles`. */
 const DEPENDENCY_KEYS = ['paths', 'namedFiles', 'programs', 'inputChanged'] as const;
@@ -46,7 +42,6 @@ export const markDependencies = async (
 ): Promise<void> =>
   withRetry(directory, async () => {
     if (kind === 'patterns') return createMark(directory, capabilityMark('output-patterns'));
-    if (kind === 'doubts') return createMark(directory, layout.doubtsMark(epoch));
     await createMark(directory, capabilityMark('compared-paths'));
     await createMark(directory, layout.dependenciesMark(epoch));
     await directory.remove(layout.noDependencies(epoch));
@@ -64,9 +59,6 @@ export const mayHaveDependencies = async (ports: Ports, epoch: string): Promise<
   if (marks.includes(layout.dependenciesMark(epoch))) return true;
   return !marks.includes(layout.noDependencies(epoch));
 };
-
-export const hasDoubts = async (ports: Ports, epoch: string): Promise<boolean> =>
-  (await listMarks(ports, epoch)).includes(layout.doubtsMark(epoch));
 
 /** Searches the completion records for dependencies. A damaged record may have had some. */
 const findDependencies = async ({ directory, clock }: ReadPorts, job: Job): Promise<boolean> => {

@@ -45,6 +45,8 @@ export interface Comparison extends PathComparisonPort {
    * last one read.
    */
   readonly until?: readonly number[];
+  /** Whether to disregard that the input of this attempt changed while its command ran. */
+  readonly excusesInput?: (item: string, token: number) => boolean;
   /** Called for each attempt that is read. */
   readonly onAttempt?:
     ((found: FoundCompletion, paths: readonly ComparedPath[]) => Promise<void>) | undefined;
@@ -57,7 +59,7 @@ const BATCH_SIZE = 32;
  * Whether the path changed while the command ran, or is a directory too large to list. Either may
  * need a warning, because a comparison cannot show that the result is up to date.
  */
-export const mayBeDoubted = ({ during, directory }: ComparedPath): boolean =>
+const mayBeDoubted = ({ during, directory }: ComparedPath): boolean =>
   during === 'changed' || directory?.unlisted === true;
 
 /**
@@ -295,8 +297,9 @@ export const readRerunDecisions = async (
     // `round` is the ledger's name for the item's revision.
     const { round: number = 0 } = found.state ?? {};
     rule.noteWrites(paths, differing, number);
+    const hasInputChanged = result.inputChanged === true && !now.excusesInput?.(item, token);
     const edited = editedPrograms([...revision.programs, ...(result.programs ?? [])], programs)
-      .concat(result.inputChanged === true ? [result.name ?? 'an input'] : [])
+      .concat(hasInputChanged ? [result.name ?? 'an input'] : [])
       .map((name) => escapeRawBytes(name));
     if (edited.length > 0 || isRebuilt || result.programs !== undefined)
       verdicts.set(item, { token, edited });

@@ -20,6 +20,8 @@ import {
   type WorkSummary,
 } from '../../coordinator/lifecycle/outcome.ts';
 import type { MasterLifecycle } from '../../coordinator/lifecycle/lifecycle.ts';
+import { suggestionsOf } from '../plan/advice.ts';
+import { countedResults } from '../plan/notices.ts';
 import { countInScope } from '../ledger/rules/scope.ts';
 import type { Membership } from './membership.ts';
 import { statisticsOf, withRefusedInputs } from './final-report.ts';
@@ -45,7 +47,7 @@ const FAILED_ITEMS_LISTED = 100;
 /** Longer than any outage that is worth waiting for, and short enough for a timer. */
 const UNLIMITED_PERMIT_MS = 20 * 24 * 3_600_000;
 
-type ExitStatus = Pick<MasterOutcome, 'exitCode' | 'error'>;
+type ExitStatus = Pick<MasterOutcome, 'exitCode' | 'error' | 'suggestions'>;
 
 export const interrupted = (message: string): ExitStatus => ({
   exitCode: ERRORS.E_INTERRUPTED.exitCode,
@@ -195,8 +197,12 @@ export class JobRunner implements MemberWork {
     await explorer?.report();
     const clean = await this.stopWorkers();
     const counters = work?.counters ?? noCounters();
+    const { verdict } = this.job;
     const ownStatistics = withRefusedInputs(
-      statisticsOf(this.membership, counters, clean),
+      {
+        ...statisticsOf(this.membership, counters, clean),
+        ...(verdict && { stale: verdict.count }),
+      },
       counters,
       kind === 'left' || rank === 0 ? null : own,
     );
@@ -221,6 +227,8 @@ export class JobRunner implements MemberWork {
    */
   private exitStatus(kind: OrderlyExit['kind']): ExitStatus {
     const { control, options } = this.membership;
+    const outdated = kind === 'quiescent' ? this.outdatedStatus() : null;
+    if (outdated !== null) return outdated;
     if (kind === 'quiescent' && options.scope !== undefined) {
       const failures = countInScope(options.scope, this.job.parts.ledger.states(), 'failed');
       return { exitCode: failures > 0 || options.scope.hasRefused ? 1 : 0, error: null };
@@ -250,6 +258,19 @@ export class JobRunner implements MemberWork {
         ? `this master left ${cause}${remainderSuffix}${othersSuffix}`
         : `stopped ${cause} ${remainderText}`;
     return interrupted(message);
+  }
+
+  /** Null if all results are up to date. The other masters learn root's verdict from its statistics. */
+  private outdatedStatus(): ExitStatus | null {
+    const { verdict } = this.job;
+    const stale = this.statistics?.find((each) => each.stale !== undefined)?.stale;
+    if (stale === undefined) return null;
+    const message = verdict?.text ?? countedResults(stale, 'outdated');
+    return {
+      exitCode: ERRORS.E_OUTDATED.exitCode,
+      error: { code: 'E_OUTDATED', message },
+      ...(verdict && { suggestions: suggestionsOf(verdict) }),
+    };
   }
 
   /**

@@ -21,6 +21,7 @@ import { LatestFailures } from './latest-failures.ts';
 import { Ledger, type Lease } from '../ledger/ledger.ts';
 import { warnAboutAppearedFiles } from '../changes/appeared-inputs.ts';
 import type { Changes } from './changes.ts';
+import type { PlanNotice } from '../plan/notices.ts';
 import { StartNotices } from './start-notices.ts';
 import { wasStoppedByTimeLimit } from './deadline.ts';
 import { isAskedToStop } from '../../coordinator/lifecycle/enter.ts';
@@ -136,6 +137,8 @@ export class JobWork {
   private ownSelection: number | null = null;
   /** True if this master, as root, cannot finish listing the inputs [P-163]. */
   hasLostListing = false;
+  /** Root only, once the run has ended: which results are not up to date, if any. */
+  verdict: PlanNotice | null = null;
   private hasSelectedAdditions = false;
   private isRepairing = false;
   private readonly commands: CommandCode | undefined;
@@ -152,8 +155,7 @@ export class JobWork {
     this.lifecycle = lifecycle;
     this.checkStall = checkStall;
     this.commands = commands;
-    this.changes =
-      commands && new commands.Changes(firstMembership, this.hooks.fatal, () => this.parts.run);
+    this.changes = commands && new commands.Changes(firstMembership, () => this.parts.run);
     this.notices = new StartNotices(firstMembership);
     const fullDisk = fullDiskOf(firstMembership.ports.directory);
     if (fullDisk === undefined) return;
@@ -682,14 +684,17 @@ export class JobWork {
     if (!this.isListed) await this.endListing();
     this.isListed = true;
     const { ledger, run, work, corpus } = this.parts;
-    await this.changes?.reportDoubts(ledger);
+    // With several masters, assume that a command ran, because the root master does not know the
+    // others' attempt counts.
+    const mayHaveRunCommands = view.members.length > 1 || work.counters.attempts > 0;
+    const hasMissedNothing = view.cause.kind === 'founded' && !mayHaveRunCommands;
+    if (this.firstMembership.control.touch === undefined)
+      this.verdict = (await this.changes?.conclude(ledger, !hasMissedNothing)) ?? null;
     if (run.revisions.some(({ declared }) => declared !== undefined))
       await ports.corpus(view.epoch).settleSaved?.((text) => ports.log.warn(DESPITE_QUIET, text));
     // Warn about files that appeared among the inputs during the run, which the commands may have
-    // written. That check is needed only if a command ran. With several masters, assume that one
-    // did, because the root master does not know the others' attempt counts.
-    if (view.members.length > 1 || work.counters.attempts > 0)
-      await warnAboutAppearedFiles(corpus, options, ports.log);
+    // written.
+    if (mayHaveRunCommands) await warnAboutAppearedFiles(corpus, options, ports.log);
     if (run.outdated.size > 0)
       await endRerun(ports, { epoch: view.epoch, incarnation }, run, ledger);
   }

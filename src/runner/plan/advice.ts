@@ -4,13 +4,9 @@
  */
 import { describeDoubts } from '../changes/rules/doubts.ts';
 import type { Doubts } from '../changes/rules/rerun-decision.ts';
-import { adviceNaming, type Advice, type PlanNotice } from './notices.ts';
+import type { Advice, Suggestion } from '../../base/ports/advice.ts';
+import { adviceNaming, type PlanNotice } from './notices.ts';
 import { hasReason } from './reasons.ts';
-
-/** Advice with the words that introduce its command, such as "to keep them". */
-export interface Suggestion extends Advice {
-  readonly label: string;
-}
 
 /** The log fields of a warning about results. */
 export type NoticeFields = {
@@ -21,6 +17,8 @@ export type NoticeFields = {
   readonly subject?: string;
   /** The coordination directory of the earlier step that the notice concerns, if any. */
   readonly earlierStep?: string;
+  /** The notice is the reason for the run's E_OUTDATED, so the run's last lines will state it. */
+  readonly isVerdict?: true;
 };
 
 export interface PlanWarning extends NoticeFields {
@@ -36,6 +34,9 @@ export const purposeText = ({ purpose, first }: Advice, count: number): string =
     );
   return `to ${purpose} ${count === 1 ? 'it' : 'them'}`;
 };
+
+export const suggestionsOf = ({ advice, count }: PlanNotice): Suggestion[] =>
+  advice.map((each) => ({ ...each, label: purposeText(each, count) }));
 
 /**
  * Returns one warning per notice. The state `waiting` means that this run will recompute the items

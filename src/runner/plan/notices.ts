@@ -3,6 +3,7 @@
  * options that affect exactly the items of each group.
  */
 import type { ReadPorts } from '../../base/async/record-reader.ts';
+import type { Advice } from '../../base/ports/advice.ts';
 import { groupBy } from '../../base/records/collections.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { compareNames } from '../../base/strings/name-order.ts';
@@ -25,16 +26,6 @@ import {
 } from './plan.ts';
 import { hasReason, reasonsText, type Reason } from './reasons.ts';
 import { inputIdentity } from './versions.ts';
-
-export interface Advice {
-  readonly purpose: 'rerun' | 'keep';
-  /** The options that the user should add to the job's command line. */
-  readonly options: readonly string[];
-  /** Set if the group has too many items to list. The options then cover only this many. */
-  readonly first?: number;
-  /** Set if the command must keep the `--only` options of the user's own command line. */
-  readonly keepsOnly?: true;
-}
 
 export interface PlanNotice {
   readonly state: ItemPlan['state'];

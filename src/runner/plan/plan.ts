@@ -323,6 +323,12 @@ export const planItem = (item: string, state: ItemState, facts: PlanFacts): Item
 /** What is known about the results before a run has listed its inputs. */
 export type ResultFacts = Omit<PlanFacts, 'states' | 'predecessors' | 'inputs'>;
 
+/** Completes `ResultFacts`, so that single items can be planned. */
+export const NO_ITEMS: Pick<PlanFacts, 'states' | 'predecessors'> = {
+  states: [],
+  predecessors: new Map(),
+};
+
 /**
  * Returns a test for whether `--rerun changed`, or else a plain run, runs a finished item again. A
  * changed input needs no such decision, because it becomes a new item.
@@ -331,7 +337,7 @@ export const rerunDecisionOf = (
   found: ResultFacts,
   remedy: 'rerun-changed' | 'run' = 'rerun-changed',
 ): ((item: string, state: ItemState) => boolean) => {
-  const facts: PlanFacts = { ...found, states: [], predecessors: new Map() };
+  const facts: PlanFacts = { ...found, ...NO_ITEMS };
   if (!mayHaveChanges(facts)) return () => false;
   return (item, state) => planItem(item, state, facts).remedies.includes(remedy);
 };

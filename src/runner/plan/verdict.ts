@@ -3,11 +3,11 @@
  * exit status from this verdict.
  */
 import type { ReadPorts } from '../../base/async/record-reader.ts';
+import type { Advice } from '../../base/ports/advice.ts';
 import {
   adviceFor,
   noticesOf,
   surveyPlan,
-  type Advice,
   type NoticeOptions,
   type PlanNotice,
   type PlanSurvey,

@@ -588,6 +588,7 @@ export const knownInputsLookup = (
 export const enteredJob = (selector: Selector, refresh?: () => Promise<void>): EnteredJob => ({
   selection: selector.selection,
   ...selector.identity,
+  isDone: (input) => selector.isDone(newItemOf(input)),
   countSelected: async () => {
     await refresh?.();
     const { items, earlier = 0 } = countsOf(selector.states);

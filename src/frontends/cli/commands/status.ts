@@ -15,6 +15,12 @@ import { printRecord, terminalColumns } from '../../terminal/output.ts';
 /** Used when standard output is not a terminal of known width. */
 const COLUMNS_DEFAULT = 100;
 const FOLLOW_INTERVAL_MS = 1_000;
+/**
+ * Checking a finished job for outdated results examines all its files. The pause until the next
+ * check is therefore at least this long, and this many times as long as the check.
+ */
+const CHECK_PAUSE_MS = 10_000;
+const CHECK_PAUSE_FACTOR = 20;
 
 /** Resolves to the exit status. */
 const print = (record: Status, json: boolean): Promise<number> => {
@@ -30,14 +36,24 @@ export const printStatus = async (dirs: JobDirs, isJson: boolean): Promise<numbe
  * Implements the hidden `--follow` option, which `top` uses: prints the status as JSON once a
  * second, until standard input is closed.
  */
-const follow = async ({ dir, output }: JobDirs): Promise<number> => {
+const follow = async (dirs: JobDirs): Promise<number> => {
+  const { dir, output } = dirs;
   await openUnlessQueued(openCoordinationForReading(dir));
   const follower = new StatusFollower(dir);
   const fuzzers = new FuzzerReader(output);
   process.stdin.resume().once('end', () => process.exit(0));
+  let checked: { readonly status: Status; readonly untilMs: number } | null = null;
   for (;;) {
     await follower.poll();
-    await print(await fuzzers.addTo(follower.status), true);
+    const { status: latest } = follower;
+    if (latest.state !== 'done') checked = null;
+    else if (checked?.status.view !== latest.view || performance.now() > checked.untilMs) {
+      const startedMs = performance.now();
+      const found = await readStatus(dirs);
+      const pauseMs = CHECK_PAUSE_FACTOR * (performance.now() - startedMs);
+      checked = { status: found, untilMs: performance.now() + Math.max(CHECK_PAUSE_MS, pauseMs) };
+    }
+    await print(checked?.status ?? (await fuzzers.addTo(latest)), true);
     await sleep(FOLLOW_INTERVAL_MS);
   }
 };

@@ -142,6 +142,19 @@ export const programFiles = async (
 };
 
 /**
+ * The names of the compiled programs that were found through PATH. A word that also names a local
+ * file, such as `test`, is left out, because a change by that name may be a change of the file.
+ */
+export const installedToolsIn = async (files: ReadonlyMap<string, string>): Promise<string[]> => {
+  const tools: string[] = [];
+  for (const [name, file] of files) {
+    const isInPath = file !== '' && !name.includes('/') && !cachedStatus(bytesOfText(name));
+    if (isInPath && (await readMagicBytes(file)) === ELF_MAGIC) tools.push(escapeRawBytes(name));
+  }
+  return tools;
+};
+
+/**
  * Returns `Program` entries for the --setup script and the exported shell functions that the
  * command uses, so that editing them is detected like editing a program. Only digests are stored,
  * because the text may contain secrets.

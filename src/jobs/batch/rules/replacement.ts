@@ -128,7 +128,7 @@ export const classifyAllocationEnd = (
   { exitCode, error, rank }: MasterExit,
   wasAskedToLeave: boolean,
 ): AllocationOutcome => {
-  if (error === null || ['E_FAILURES', 'E_FINDING', 'E_EXPORT'].includes(error.code))
+  if (error === null || ['E_FAILURES', 'E_FINDING', 'E_OUTDATED', 'E_EXPORT'].includes(error.code))
     return 'job-ended';
   if (error.code.startsWith('E_EARLIER_')) return 'job-ended';
   if (exitCode === 0) return 'idle';

@@ -4,7 +4,7 @@ import type { CommandLine } from '../../../base/records/generated/command-line.t
 import { printable } from '../../../base/strings/words.ts';
 import { shellLine } from '../../../runner/template/expansion.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
-import type { Advice } from '../../../runner/plan/notices.ts';
+import type { Advice } from '../../../base/ports/advice.ts';
 import { locateJob } from '../locate.ts';
 import { JobReader } from '../open.ts';
 import { readStoredLine, workingDirectoryOfJob } from '../stored-line.ts';

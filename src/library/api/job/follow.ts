@@ -16,7 +16,7 @@ import type { EndedItem, ItemChange } from '../../../runner/ledger/shard/followe
 import type { Clock } from '../../../base/ports/clock.ts';
 import { FlockstepError, storeErrorWithAdvice } from '../../../base/errors/errors.ts';
 import { inlineBytesOf, stagedFilesOf, type Result } from '../../../base/records/result.ts';
-import { waitForJob } from '../status/wait.ts';
+import { waitForOutcome } from '../status/job-outcome.ts';
 import type { EndedResult, FollowOptions } from './types.ts';
 
 type Dirs = Readonly<Record<'dir' | 'output', string>>;
@@ -210,7 +210,7 @@ export async function* followResults(
     const stopPolling = new AbortController();
     const end = (): void => stopPolling.abort();
     const outcome = wait
-      ? waitForJob(dirs.dir, { signal: stopPolling.signal })
+      ? waitForOutcome(dirs, { signal: stopPolling.signal })
       : Promise.resolve(null);
     const settled = outcome.then(end, end);
     signal?.addEventListener('abort', end);

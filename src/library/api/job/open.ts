@@ -14,7 +14,7 @@ import { layout } from '../../../base/records/layout.ts';
 import { duration } from '../../../base/strings/words.ts';
 import type { HostOptions } from '../../options/host-options.ts';
 import { readStatus } from '../status/status.ts';
-import { waitForJob } from '../status/wait.ts';
+import { waitForOutcome } from '../status/job-outcome.ts';
 import { addItems } from '../steering/add.ts';
 import { cancelItems } from '../steering/cancel.ts';
 import { setPaused } from '../steering/pause.ts';
@@ -143,7 +143,7 @@ export const openJob = async (directory: string, options: OpenJobOptions = {}): 
     status: () => readStatus(dirs),
     follow: (given = {}) => followResults({ dir, output }, given, () => requestCount),
     wait: async (given = {}) => {
-      const { exitCode, error, status } = await waitForJob(dir, given);
+      const { exitCode, error, status } = await waitForOutcome(dirs, given);
       return { exitCode, error, status };
     },
     add: async (inputs, given) => {

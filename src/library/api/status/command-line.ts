@@ -22,7 +22,7 @@ import {
   COMMAND_CHARACTERS_MAX,
   repeatText,
 } from '../../../jobs/reader/states/suggested-commands.ts';
-import type { Advice } from '../../../runner/plan/notices.ts';
+import type { Advice } from '../../../base/ports/advice.ts';
 import { readSpec, type Parsed } from '../../options/parse.ts';
 import { fromArguments } from '../../options/arguments.ts';
 import { splitWords } from '../../../base/strings/words.ts';
@@ -104,7 +104,9 @@ export const commandForAdvice = (parsed: Parsed, advice: Advice): string => {
     ...(needsPeers && { 'run-id': undefined }),
     ...(isChild && { masters: parsed.flags.size, 'run-id': undefined, progress: undefined }),
   };
-  const names = command.flags.filter((flag) => !NOT_IN_ADVICE.has(flag));
+  const isKept = (flag: FlagName): boolean =>
+    !NOT_IN_ADVICE.has(flag) || (flag === 'only' && advice.keepsOnly === true);
+  const names = command.flags.filter(isKept);
   const flags = pickFlags(
     given,
     flagNamesOf(given).filter((flag) => names.includes(flag)),

@@ -2,7 +2,10 @@
  * Describes a job's outdated and lost results for `why`, `status` and the report. The information
  * comes from the job's plan, which compares the stored results with the current command and files.
  */
-import { PlanReader, type JobPlan, type PlanOptions } from '../../../jobs/pipelines/job-plan.ts';
+import { PlanReader, type JobPlan } from '../../../jobs/pipelines/job-plan.ts';
+import { QUICK_PLAN_LIMITS } from '../../../jobs/pipelines/overview.ts';
+import { verdictOfJob } from '../../../jobs/pipelines/verdict.ts';
+import type { Status } from '../../../base/records/generated/status.ts';
 import {
   messageLines,
   messagesOfPlan,
@@ -25,8 +28,8 @@ import { readAllRevisions } from '../../../runner/ledger/selection/revisions.ts'
 const CAUSE_CHARACTERS_MAX = 4096;
 
 /** Excludes the messages that are only advisory, and mark no result as outdated. */
-const problemsIn = async (plan: JobPlan): Promise<PlanMessage[]> =>
-  (await messagesOfPlan(plan)).filter(({ kind }) => kind !== 'doubt' && kind !== 'tool');
+const problemsAmong = (messages: readonly PlanMessage[]): PlanMessage[] =>
+  messages.filter(({ kind }) => kind !== 'doubt' && kind !== 'tool');
 
 /**
  * Returns a `why` entry that names the current items that `--touch` marked as done because their
@@ -88,7 +91,8 @@ export const addPlanCauses = async (
 ): Promise<Why> => {
   if (!job.hasLedger()) return why;
   const plan = await new PlanReader().read(job, output);
-  const problems = (await problemsIn(plan)).map(({ kind, text, remedies }) =>
+  const { error, messages } = await verdictOfJob(plan);
+  const problems = problemsAmong(messages).map(({ kind, text, remedies }) =>
     jobCause(
       kind === 'outdated' ? 'outdated-results' : 'lost-results',
       `${printable(text)}.`.slice(0, CAUSE_CHARACTERS_MAX),
@@ -98,21 +102,39 @@ export const addPlanCauses = async (
         .slice(0, CAUSE_CHARACTERS_MAX),
     ),
   );
+  const adoptions = await readAdoptionCauses(job);
+  if (error !== null) {
+    const others = why.causes.filter(({ cause }) => cause !== 'finished');
+    return { ...why, exitCode: 1, causes: [...others, ...problems, ...adoptions] };
+  }
   const causes = why.causes.map((each) =>
     each.cause === 'finished' ? { ...each, text: [each.text, ...remarksOn(plan)].join(' ') } : each,
   );
-  return { ...why, causes: [...causes, ...problems, ...(await readAdoptionCauses(job))] };
+  return { ...why, causes: [...causes, ...problems, ...adoptions] };
 };
+
+const textOf = (message: PlanMessage): string => `${message.kind}: ${messageLines(message)}`;
 
 /**
  * Returns one message per problem in the plan. Each message ends with its remedies, one per
  * indented line.
  */
 export const outdatedTexts = async (plan: JobPlan): Promise<string[]> =>
-  (await problemsIn(plan)).map((message) => `${message.kind}: ${messageLines(message)}`);
+  problemsAmong(await messagesOfPlan(plan)).map(textOf);
 
-export const readOutdatedTexts = async (
+/** Adds the problems in the job's plan to its status. A job that is not up to date is not `done`. */
+export const statusWithVerdict = async (
+  status: Status,
   job: JobReader,
   output: string | null,
-  options: PlanOptions,
-): Promise<string[]> => outdatedTexts(await new PlanReader(options).read(job, output));
+): Promise<Status> => {
+  const { error, messages } = await verdictOfJob(
+    await new PlanReader(QUICK_PLAN_LIMITS).read(job, output),
+  );
+  const outdated = problemsAmong(messages).map(textOf);
+  return {
+    ...status,
+    ...(error !== null && status.state === 'done' && { state: 'outdated', exitCode: 1 }),
+    ...(outdated.length > 0 && { outdated }),
+  };
+};

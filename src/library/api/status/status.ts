@@ -9,13 +9,12 @@ import type { JobDirs } from '../../../jobs/reader/locate.ts';
 import { findJob, requireJob, type JobReader } from '../../../jobs/reader/open.ts';
 import { readState } from '../../../jobs/reader/state.ts';
 import { mayBeStep } from '../../../jobs/reader/step-record.ts';
-import { mayBeOutdated } from '../../../jobs/reader/states/current-command.ts';
 import { statusOf } from '../../../jobs/reader/status-record.ts';
 import type { Status } from '../../../base/records/generated/status.ts';
 import { statusBeforeJob, statusWithAllocations } from '../../../display/text/allocations.ts';
 import { isPausedInQueue } from '../steering/queued.ts';
 import { statusWithQueued } from './queued-status.ts';
-import { readEarlierSteps, QUICK_PLAN_LIMITS } from '../../../jobs/pipelines/overview.ts';
+import { readEarlierSteps } from '../../../jobs/pipelines/overview.ts';
 import { statusWithSteps } from '../../../display/text/steps.ts';
 import { readJobCommand } from './command-line.ts';
 import { arrivedMasters } from '../../../jobs/reader/why/masters.ts';
@@ -58,31 +57,6 @@ export const openUnlessQueued = async (directory: RealDirectory): Promise<JobRea
   return requireJob(job, directory.root, 'status');
 };
 
-/**
- * `status` always checks an idle job of up to this many items for outdated and lost results. To
- * stay fast, it checks a larger job only if it may be a pipeline step, or if a quick test shows
- * that results may be outdated.
- */
-const ALWAYS_CHECKED_ITEMS_MAX = 100;
-
-const describeOutdatedResults = async (
-  job: JobReader,
-  { state, items }: Status,
-  output: string | null,
-): Promise<string[]> => {
-  if (state === 'running' || items.items === 0) return [];
-  const isSmall = items.items <= ALWAYS_CHECKED_ITEMS_MAX;
-  if (!isSmall && items.done + items.failed === 0) return [];
-  if (!isSmall && !mayBeStep(job.directory) && !(await mayBeOutdated(job))) return [];
-  if (items.items > QUICK_PLAN_LIMITS.itemsMax)
-    return [
-      'Results were not checked for being outdated, because the job is too large for a quick ' +
-        'check. Run `flockstep why` to check them.',
-    ];
-  const { readOutdatedTexts } = await import('./outdated.ts');
-  return readOutdatedTexts(job, output, QUICK_PLAN_LIMITS);
-};
-
 export const readStatus = async ({ dir, output }: JobDirs): Promise<Status> => {
   const directory = openCoordinationForReading(dir);
   const job = await openUnlessQueued(directory);
@@ -95,16 +69,18 @@ export const readStatus = async ({ dir, output }: JobDirs): Promise<Status> => {
   const allocations = submission === 0 ? null : await readAllocations(directory);
   const status = statusWithAllocations(withFuzzers, allocations);
   const command = await readJobCommand(directory, status, submission);
-  const outdated = job === null ? [] : await describeOutdatedResults(job, status, output);
   const isIdle = status.state !== 'running' && status.state !== 'queued';
   const joining = isIdle ? await describeWaitingMasters(directory, job) : null;
-  return statusWithSteps(
+  const withSteps = statusWithSteps(
     {
       ...status,
       ...command,
-      ...(outdated.length > 0 && { outdated }),
       ...(joining !== null && { joining }),
     },
     await readEarlierSteps(directory),
   );
+  // A running job may be replacing its outdated results.
+  if (job === null || status.state === 'running' || status.items.items === 0) return withSteps;
+  const { statusWithVerdict } = await import('./outdated.ts');
+  return statusWithVerdict(withSteps, job, output);
 };

@@ -169,9 +169,11 @@ const outcomeOfSubmission = async (
     const wasStoppedTooLate =
       isDone && end.code === 'E_INTERRUPTED' && status.campaign === undefined;
     if (hasRunSince || wasStoppedTooLate) return outcomeOfJob(status);
-    if (end.code !== '') return { ...failedOutcome(end.code, end.text), isFinal: true };
-    if (usesOnlyOption(submission))
-      return { exitCode: end.exitCode, error: null, isFinal: true, isRestricted: true };
+    const restriction = usesOnlyOption(submission) ? ({ isRestricted: true } as const) : null;
+    if (end.code !== '')
+      return { ...failedOutcome(end.code, end.text), isFinal: true, ...restriction };
+    if (restriction !== null)
+      return { exitCode: end.exitCode, error: null, isFinal: true, ...restriction };
     if (await wasWorkAddedAfterEnd(submission, end, status)) return addedWorkOutcome();
     return {
       exitCode: isDone && status.items.failed > 0 ? 1 : end.exitCode,

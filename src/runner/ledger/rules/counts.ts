@@ -48,6 +48,12 @@ export const countsOf = (states: readonly ShardState[]): LedgerCounts => {
   return delayed === 0 ? counts : { ...counts, delayed };
 };
 
+/** Whether the shard has failed items. They are set aside until a run has selected them again. */
+export const hasFailures = ({ failed, setAside, items }: ShardState): boolean => {
+  for (const item of setAside) if (items.get(item)?.phase === 'failed') return true;
+  return failed.size > 0;
+};
+
 /** The lowest input position among the unfinished items, or Infinity. */
 export const firstUnfinishedPosition = (states: readonly ShardState[]): number => {
   let first = Math.min(...states.map(({ items }) => items.packed.firstPendingPosition()));

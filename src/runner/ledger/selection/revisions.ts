@@ -26,6 +26,10 @@ import { hasLostMarks } from './lost-marks.ts';
 export const scopeOfRevision = (names: readonly string[], revision: number): string | undefined =>
   names.find((name) => name.startsWith(`${revision}.only.`))?.split('.')[2];
 
+/** The number of the latest revision in a listing of the revisions directory, or 0. */
+export const lastRevisionIn = (names: readonly string[]): number =>
+  highestNumber(names, /^[1-9][0-9]{0,9}\.json$/);
+
 /**
  * Returns the number of the latest revision, and whether a run with the command and `--rerun` mode
  * in `request` continues that revision instead of starting a new one.
@@ -37,7 +41,7 @@ const lastRevision = async (
   scope: ItemScope | undefined,
 ): Promise<{ last: number; isContinued: boolean }> => {
   const names = await listWithRetry(ports.directory, layout.revisions(epoch));
-  const last = highestNumber(names, /^[1-9][0-9]{0,9}\.json$/);
+  const last = lastRevisionIn(names);
   if (last === 0) return { last, isContinued: false };
   if (request.rerun !== null && scopeOfRevision(names, last) !== scope?.digest)
     return { last, isContinued: false };
@@ -116,7 +120,7 @@ export const endRevision = (ports: ReadPorts, epoch: string, revision: number): 
   createMark(ports.directory, layout.revisionEnd(epoch, revision));
 
 const lastRevisionNumber = ({ directory }: ReadPorts, epoch: string): number =>
-  highestNumber(directory.listFresh(layout.revisions(epoch)) ?? [], /^[1-9][0-9]{0,9}\.json$/);
+  lastRevisionIn(directory.listFresh(layout.revisions(epoch)) ?? []);
 
 export const readAllRevisions = (ports: ReadPorts, epoch: string): Promise<Revision[]> =>
   readRevisions(ports, epoch, lastRevisionNumber(ports, epoch));

@@ -159,6 +159,10 @@ export class Selector {
     });
   }
 
+  isDone(found: NewItem): boolean {
+    return this.stateOf(this.itemOf(found).item)?.phase === 'done';
+  }
+
   private needsOnlyReselecting(item: NewItem): boolean {
     const { items } = this.shardOf(item.item);
     const known = items.get(item.item);
@@ -175,10 +179,12 @@ export class Selector {
    * need individual handling, such as a rerun.
    */
   async reselect(list: SelectedList): Promise<boolean> {
-    const { outdated, hasChanged, retriesFailed, filesOf, heldCancels } = this.options;
+    const { outdated, hasChanged, mayHaveChanged, retriesFailed, filesOf, heldCancels } =
+      this.options;
     const exceptions = [outdated, await heldCancels?.()];
     if (exceptions.some((each) => (each?.size ?? 0) > 0)) return false;
-    if (retriesFailed === true || (hasChanged ?? filesOf) !== undefined) return false;
+    if (retriesFailed === true || filesOf !== undefined) return false;
+    if (mayHaveChanged?.() ?? hasChanged !== undefined) return false;
     if (list.selection > this.selection || !(await isIntact(this.ledger, list))) return false;
     if (list.selection === this.selection) return true;
     this.isReselecting = true;
