@@ -5,6 +5,8 @@ export interface Advice {
   readonly options: readonly string[];
   /** Set if the group has too many items to list. The options then cover only this many. */
   readonly first?: number;
+  /** Set if keeping the results means accepting that declared output is missing. */
+  readonly acceptsDeletion?: true;
   /** Set if the command must keep the `--only` options of the user's own command line. */
   readonly keepsOnly?: true;
 }

@@ -9,10 +9,10 @@ export interface Loss {
   readonly state: 'lost' | 'freed';
   readonly reason: string;
   /**
-   * Set if the declared output is complete, but was edited or was produced from another version of
-   * the input.
+   * Set if only declared output is affected, and the user may accept its state: it was edited,
+   * deleted, or produced from another version of the input.
    */
-  readonly change?: 'edited' | 'other-version';
+  readonly change?: 'edited' | 'deleted' | 'other-version';
 }
 
 /** The lost result of each affected item. `name` is set if the result's record was read. */

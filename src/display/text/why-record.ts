@@ -117,7 +117,9 @@ export const formatWhy = (record: Why): string => {
   const label = record.exitCode === 0 ? 'Hint' : 'To do';
   return [
     main?.text ?? '',
-    ...(main === undefined || main.remedy === '' ? [] : [`${label}: ${main.remedy}`]),
+    ...(main === undefined || main.remedy === ''
+      ? []
+      : [isIndented(main.remedy) ? main.remedy : `${label}: ${main.remedy}`]),
     ...others.flatMap(({ text, remedy }) => [
       '',
       `Also: ${text}${isIndented(remedy) ? '\n' : ' '}${remedy}`.trimEnd(),

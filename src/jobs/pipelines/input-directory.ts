@@ -273,7 +273,7 @@ export class InputDirectories {
       if (Array.isArray(found)) return found;
       if (found.mayAppear && !isLast) return null;
       const reason = `${escapeRawBytes(found.path)} is missing`;
-      throw new LostInput(found.name, job, { state: 'lost', reason });
+      throw new LostInput(found.name, job, { state: found.isAccepted ? 'freed' : 'lost', reason });
     });
   }
 

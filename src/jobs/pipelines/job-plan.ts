@@ -15,6 +15,7 @@ import {
   type ItemPlan,
 } from '../../runner/plan/plan.ts';
 import { reasonsText, type Reason } from '../../runner/plan/reasons.ts';
+import { isStale } from '../../runner/plan/verdict.ts';
 import { findJob, type JobReader } from '../reader/open.ts';
 import { visitCurrent, type StoredItem } from '../reader/states/current-items.ts';
 import { addChange } from '../reader/states/input-matching.ts';
@@ -155,8 +156,7 @@ export const replacedIn = async (plan: JobPlan): Promise<ReplacedResults> => {
   const add = ({ item, input, state }: StoredItem): void => {
     const found = planItem(item, state, facts);
     // With --only, a later step may have read the predecessor of a waiting item.
-    const isUnchanged =
-      !['outdated', 'edited', 'lost'].includes(found.state) && !hasPredecessor(item);
+    const isUnchanged = !isStale(found) && !hasPredecessor(item);
     // If an input has reverted to an older version, the next run reuses that version's stored
     // result. The item then counts as up to date, but downstream steps still receive a different
     // result, so report the change of input.

@@ -71,5 +71,9 @@ export const outputDigest = (
 export const withDeclaredPaths = (
   digest: string | null,
   made?: readonly MadePath[],
-): string | null =>
-  digest === null || made === undefined ? digest : hash('sha256', JSON.stringify([digest, made]));
+): string | null => {
+  if (digest === null || made === undefined) return digest;
+  // Deleting output that later steps have already read must not rerun them.
+  const records = made.map(({ deleted: _, ...record }) => record);
+  return hash('sha256', JSON.stringify([digest, records]));
+};

@@ -5,13 +5,15 @@
  */
 import { storeStep, type Problem, type StepEnd } from '../reader/step-record.ts';
 import type { ScanEntry } from '../../base/ports/inputs.ts';
+import { createMark } from '../../base/async/marks.ts';
+import { capabilityMark } from '../../base/records/capabilities.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { ScanContext } from './following.ts';
 import { announceStep } from './related-jobs.ts';
 import { currentPreviewOf } from './forecast.ts';
 import { storeList } from './lists.ts';
 import { OutdatedInput } from './outdated-input.ts';
-import { distinctProblems } from './problems.ts';
+import { distinctProblems, isOutdated } from './problems.ts';
 import { tagOf, type SharedVersions } from './shared/versions.ts';
 import { StepScan, type UpstreamFindings, type ItemSources } from './step-inputs.ts';
 import { recordOf } from './step.ts';
@@ -40,6 +42,8 @@ const storeStepRecord = async (
   end?: StepEnd,
 ): Promise<void> => {
   if (storage === null) return;
+  if (isOutdated(end?.problems ?? []))
+    await persist(() => createMark(storage.directory, capabilityMark('outdated-steps')));
   const stepPath = layout.step(storage.epoch, job?.selection ?? 0);
   const record = { ...recordOf(step, storage.directory, versions?.with), ...(end && { end }) };
   await persist(() => storeStep(storage.directory, stepPath, record));

@@ -57,16 +57,17 @@ const makeLoss = (path: string, problem: keyof typeof LOSS_MESSAGES): Loss => ({
   reason: `${escapeRawBytes(path)} ${LOSS_MESSAGES[problem]}`,
   ...((problem === 'edited' || problem === 'other-version') && { change: problem }),
   ...(problem === 'edited-after-takeover' && { change: 'edited' }),
+  ...(problem === 'missing' && { change: 'deleted' }),
 });
 
 /**
- * Combines the losses of one item into one. A loss has a `change` field if the output is complete
- * but modified, in which case the user may accept it as it is. The combined loss has that field
- * only if every loss does, and 'other-version' takes precedence over 'edited'.
+ * Combines the losses of one item into one. A loss has a `change` field if the user may accept it.
+ * The combined loss has that field only if every loss does, and then has the most serious kind.
  */
 const mergeLosses = (losses: readonly Loss[]): Loss => {
   const changes = losses.map(({ change }) => change);
-  const change = changes.includes('other-version') ? 'other-version' : 'edited';
+  const change =
+    (['deleted', 'other-version'] as const).find((kind) => changes.includes(kind)) ?? 'edited';
   return {
     state: 'lost',
     reason: losses.map(({ reason }) => reason).join('; '),
@@ -95,6 +96,7 @@ class DeclaredPathChecker {
     // one.
     const made = result.made?.find((each) => each.template === template);
     const problem = made && (await faultOf(made));
+    if (problem === 'missing' && made?.deleted === true) return null;
     // Nothing is lost if the recorded path is intact. An unrecorded path is skipped if the template
     // cannot be expanded, or if the command was killed at a time or memory limit and so did not
     // have to create it.
@@ -142,6 +144,7 @@ class DeclaredPathChecker {
         .declaredBy(result, item)
         .some(({ path }) => path.startsWith(`${made.name}/`));
       const problem = isNarrowed ? await this.job.faultOf(made) : null;
+      if (problem === 'missing' && made.deleted === true) continue;
       if (problem !== null) return this.diagnoseLoss(made.name, problem, completion);
     }
     return null;

@@ -26,13 +26,15 @@ export interface PlanWarning extends NoticeFields {
 }
 
 /** Formats the purpose of the advice, such as "to keep them" or "to rerun the first 20". */
-export const purposeText = ({ purpose, first }: Advice, count: number): string => {
+export const purposeText = (advice: Advice, count: number): string => {
+  const { first, acceptsDeletion } = advice;
+  const verb = acceptsDeletion === true ? 'do without' : advice.purpose;
   if (first !== undefined)
     return (
-      `to ${purpose} the first ${first} (as many as fit in one command; the rest are ` +
+      `to ${verb} the first ${first} (as many as fit in one command; the rest are ` +
       'listed afterwards)'
     );
-  return `to ${purpose} ${count === 1 ? 'it' : 'them'}`;
+  return `to ${verb} ${count === 1 ? 'it' : 'them'}`;
 };
 
 export const suggestionsOf = ({ advice, count }: PlanNotice): Suggestion[] =>

@@ -237,7 +237,12 @@ export const adviceFor = (
   };
   const mayKeep =
     mayNameItems && !needsSetup && countWith('touch') + countWith('touch-only') === items.length;
-  return mayKeep ? [buildRerunAdvice(), buildKeepAdvice()] : [buildRerunAdvice()];
+  if (!mayKeep) return [buildRerunAdvice()];
+  const areDeleted = items.every(({ plan }) => hasReason(plan.reasons, 'deleted'));
+  return [
+    buildRerunAdvice(),
+    { ...buildKeepAdvice(), ...(areDeleted && { acceptsDeletion: true }) },
+  ];
 };
 
 /** Plans every selected item once, and reads the names of those that need a notice. */

@@ -155,7 +155,7 @@ const touchRemediesFor = (reasons: readonly Reason[]): Remedy[] => {
 };
 
 const stateOfResult = (reasons: readonly Reason[]): ItemPlan['state'] => {
-  if (hasReason(reasons, 'lost', 'other-version')) return 'lost';
+  if (hasReason(reasons, 'lost', 'deleted', 'other-version')) return 'lost';
   if (hasReason(reasons, 'edited')) return 'edited';
   if (reasons.some(({ kind }) => kind !== 'freed' && kind !== 'tool')) return 'outdated';
   return hasReason(reasons, 'freed') ? 'freed' : 'up-to-date';

@@ -25,6 +25,8 @@ export const ACCEPTED_BY = {
   columns: 'touch-only',
   /** The `--makes` paths currently hold the output for a different version of the same input. */
   'other-version': 'touch-only',
+  /** A `--makes` path is missing. The user may have deleted it on purpose. */
+  deleted: 'touch-only',
   /** A row was edited in a job without `--name`, so its item's name changed too. */
   renamed: null,
   /** The `--makes` placeholders expand to different paths for the new version of the input. */

@@ -29,9 +29,9 @@ export interface PlanReview {
 }
 
 /** Advice for a run with `--only`, whose names already select the right items. */
-const withOwnNames = ({ purpose }: Advice): Advice => ({
-  purpose,
-  options: purpose === 'keep' ? ['--touch'] : ['--rerun', 'changed'],
+const withOwnNames = ({ first: _, ...advice }: Advice): Advice => ({
+  ...advice,
+  options: advice.purpose === 'keep' ? ['--touch'] : ['--rerun', 'changed'],
   keepsOnly: true,
 });
 

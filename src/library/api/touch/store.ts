@@ -3,6 +3,9 @@
  * either accepts an item's outdated result as current, or adopts existing output files as its
  * result.
  */
+import { createMark } from '../../../base/async/marks.ts';
+import { withRetry } from '../../../base/async/retry-policy.ts';
+import { capabilityMark } from '../../../base/records/capabilities.ts';
 import type { MasterPorts } from '../../../base/ports/master.ts';
 import { contentDigest } from '../../../base/records/content.ts';
 import {
@@ -108,6 +111,10 @@ export const createTouchStore = (
       .map(({ name }) => name);
     const collectDependencies = await recorder?.begin(lease, values, editedUpstreamOutputs);
     const paths = (await collectDependencies?.(true))?.paths?.map(classifyPath);
+    if (made?.some(({ deleted }) => deleted))
+      await withRetry(ports.directory, () =>
+        createMark(ports.directory, capabilityMark('deleted-outputs')),
+      );
     const attempt = earlier ? acceptedAttempt(earlier, lease) : adoptedAttempt(lease);
     return accept(
       lease,
