@@ -109,7 +109,8 @@ export class OutdatedInput {
         const plan = await reader.readEarlier(job);
         if (plan !== null) plans.set(job, plan);
       }
-      const { warnings, failure } = await reviewOfEarlierSteps([...plans.values()]);
+      const hasOnly = this.context.scope !== undefined;
+      const { warnings, failure } = await reviewOfEarlierSteps([...plans.values()], hasOnly);
       const explainers = failure === null ? [] : await this.explainersOf(plans);
       return { warnings, failure, explainers };
     } catch (error) {

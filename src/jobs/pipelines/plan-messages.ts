@@ -87,9 +87,14 @@ const selectionChanges = (plan: JobPlan, isEarlier: boolean): string[] => {
 /**
  * Returns the messages about one job's own results. `isEarlier` means that the job is upstream of
  * the one that the user asked about. Changes that it inherits from further upstream are then left
- * out, because they are reported for the step where they arose.
+ * out, because they are reported for the step where they arose. With `skipsWaiting`, the old result
+ * of an edited input is a failure too, because the caller does not wait for the new one.
  */
-const ownMessages = async (plan: JobPlan, isEarlier: boolean): Promise<PlanMessages> => {
+const ownMessages = async (
+  plan: JobPlan,
+  isEarlier: boolean,
+  skipsWaiting = false,
+): Promise<PlanMessages> => {
   const { job, facts, name, unlisted } = plan;
   const changes = selectionChanges(plan, isEarlier);
   if (!mayHaveChanges(facts) && changes.length === 0) return { messages: [], failure: null };
@@ -118,9 +123,10 @@ const ownMessages = async (plan: JobPlan, isEarlier: boolean): Promise<PlanMessa
     text,
     remedies: [`to update ${isEarlier ? 'that step' : 'the job'}: ${update}`],
   }));
+  const cause = verdict ?? shown.find(({ state }) => skipsWaiting && state === 'waiting');
   return {
     messages: [...byNotice.values(), ...ofSelection],
-    failure: verdict ? (byNotice.get(verdict) ?? messageOf(verdict)) : (ofSelection[0] ?? null),
+    failure: cause ? (byNotice.get(cause) ?? messageOf(cause)) : (ofSelection[0] ?? null),
   };
 };
 
@@ -170,10 +176,12 @@ const laterStepLines = (plan: JobPlan, steps: readonly JobPlan[]): string[] =>
 const messagesOfEarlier = async (
   plan: JobPlan,
   steps: readonly JobPlan[],
+  skipsWaiting = false,
 ): Promise<PlanMessages> => {
   const { name, facts } = plan;
-  let own = await ownMessages(plan, true);
-  if (own.messages.length > 0) own = await ownMessages(await withStoredLosses(plan), true);
+  let own = await ownMessages(plan, true, skipsWaiting);
+  if (own.messages.length > 0)
+    own = await ownMessages(await withStoredLosses(plan), true, skipsWaiting);
   const { doubted, gone } = collectDoubts(facts.states, facts.verdicts);
   const step = `the earlier step '${name}'`;
   const inStep = ({ kind, text, remedies, subject = text }: PlanMessage): PlanMessage => ({
@@ -244,12 +252,13 @@ const warningOf = (message: PlanMessage, { job }: JobPlan): PlanWarning => {
  */
 export const reviewOfEarlierSteps = async (
   plans: readonly JobPlan[],
+  hasOnly: boolean,
 ): Promise<{ warnings: PlanWarning[]; failure: PlanWarning | null }> => {
   const warnings: PlanWarning[] = [];
   let failure: PlanWarning | null = null;
   const steps = inStepOrder(plans);
   for (const plan of steps) {
-    const found = await messagesOfEarlier(plan, steps);
+    const found = await messagesOfEarlier(plan, steps, hasOnly);
     const cause: PlanMessage | null = failure === null ? found.failure : null;
     for (const message of found.messages)
       if (message !== cause) warnings.push(warningOf(message, plan));
