@@ -7,6 +7,7 @@ import { Socket } from 'node:net';
 import { jsonText } from '../../display/text/format.ts';
 import { forEachLine } from '../../base/strings/lines.ts';
 import type { ExecutorOutcome } from './outcomes.ts';
+import type { SourceFile } from '../../jobs/reader/states/call-checks.ts';
 import type { ExecutorCall } from './call.ts';
 
 /** With `touch=True`, the outputs of one executor's calls, which the program tells the next one. */
@@ -18,6 +19,8 @@ interface Written {
 export type ExecutorRequest =
   | Written
   | ({ readonly type: 'call' } & ExecutorCall)
+  /** Precedes the first call with this version of the code. */
+  | { readonly type: 'sources'; readonly version: string; readonly files: readonly SourceFile[] }
   /**
    * `cancel` cancels the calls at once. `abandon` means that the program has stopped waiting for
    * their results, and cancels them after a short delay. If `leave` arrives during that delay, the

@@ -170,11 +170,15 @@ class Session {
     });
   }
 
-  /** Completes `touch=` and `only=`. A script that has left early may lack calls that it named. */
+  /**
+   * Stores the script's checks, and completes `touch=` and `only=`. A script that has left early may
+   * lack calls that it named.
+   */
   private async conclude(): Promise<void> {
     const { touches, values } = this.configuration;
     if (this.phase === 'close') this.calls.checkNames();
     const accepted = await this.calls.storeAccepted();
+    await this.calls.checks.store();
     if (touches) this.channel.send({ type: 'written', paths: this.calls.written.all });
     if (touches && values.quiet !== true)
       await printNotice(`${plural(accepted, 'result')} accepted as up to date; nothing was run`);
@@ -259,7 +263,9 @@ class Session {
       // Results are accepted before a request that follows them can end the session.
       const accepting: Promise<void>[] = [];
       for (const request of requests) {
-        if (request.type !== 'call') {
+        if (request.type === 'sources') {
+          accepting.push(calls.checks.noteSources(request.version, request.files));
+        } else if (request.type !== 'call') {
           if (accepting.length > 0) await Promise.all(accepting.splice(0));
           this.receive(request);
         } else if (this.phase !== 'leave') {
@@ -284,7 +290,7 @@ class Session {
     }, REUSE_FLUSH_MS_MAX).unref();
   }
 
-  private receive(request: Exclude<ExecutorRequest, { type: 'call' }>): void {
+  private receive(request: Exclude<ExecutorRequest, { type: 'call' | 'sources' }>): void {
     if (this.phase === 'leave') return;
     try {
       if (request.type === 'close' || request.type === 'leave') this.end(request.type);

@@ -98,9 +98,7 @@ export class CallHistory {
       (a, b) => generationIn(b) - generationIn(a),
     );
     return {
-      own: newestFirst.find(
-        (item) => versionIn(item) === version || this.stored.acceptedVersion(item) === version,
-      ),
+      own: newestFirst.find((item) => this.hasVersion(item, version)),
       latest: newestFirst.find((item) => !this.failures.has(item)),
     };
   }
@@ -123,6 +121,17 @@ export class CallHistory {
     const { own, latest } = this.findNewestFinished(call);
     const item = own ?? (call.isVariant ? undefined : latest);
     return item === undefined ? undefined : (this.failures.get(item) ?? this.stored.done(item));
+  }
+
+  /** The call's results from other versions of the code. */
+  otherVersionsOf({ identity, version }: ExecutorCall): string[] {
+    return (this.finishedByIdentity.get(identity) ?? []).filter(
+      (item) => !this.failures.has(item) && !this.hasVersion(item, version),
+    );
+  }
+
+  private hasVersion(item: string, version: string): boolean {
+    return versionIn(item) === version || this.stored.acceptedVersion(item) === version;
   }
 
   /** Whether the call has had another finished attempt since `item`. */

@@ -21,6 +21,7 @@ import type { Channel } from './channel.ts';
 import type { ExecutorCall } from './call.ts';
 import { CallHistory, isStale, type CallChoice } from './history.ts';
 import type { ExecutorConfiguration } from './configuration.ts';
+import { CheckWriter } from './check-writer.ts';
 import type { EditedOutputs } from './edited-outputs.ts';
 import { Outcomes, withoutDoubt, type ExecutorOutcome } from './outcomes.ts';
 import { NamedCalls } from './named-calls.ts';
@@ -176,6 +177,7 @@ export class OpenCalls {
   private readonly namesEverything: boolean;
   /** With `only=` or `touch=True`, the outputs of the selected calls that have ended so far. */
   readonly written = new WrittenPaths();
+  readonly checks: CheckWriter;
   private acceptedCount = 0;
   /** The names of the calls that have no outcome, and that `only=` or `touch=` kept from running. */
   readonly withheld: string[] = [];
@@ -195,12 +197,11 @@ export class OpenCalls {
     this.touches = touches;
     this.isRerunRequested = isRerunRequested;
     this.edited = edited;
+    this.checks = new CheckWriter(output, (item) => this.isInLedger(item));
     this.namesEverything = only?.includes('*') === true;
     this.history = new CallHistory(values, {
       acceptedVersion: (item) => this.outcomes.accepted.versionOf(item),
-      has: (item) =>
-        this.inherited.get(identityIn(item)) === item ||
-        this.shardOf(item)?.items.has(item) === true,
+      has: (item) => this.inherited.get(identityIn(item)) === item || this.isInLedger(item),
       done: (item) => this.doneItemOf(item),
       read: (ended, call) => this.outcomes.ofStored(ended, call),
     });
@@ -267,6 +268,8 @@ export class OpenCalls {
   add({ call, name, isNamed }: NamedCall): Promise<void> | void {
     const isDependent = !isNamed && !this.touches && this.isDependent(call);
     const isSelected = isNamed || isDependent;
+    if (!call.isVariant)
+      for (const item of this.history.otherVersionsOf(call)) this.checks.noteResult(item, 'code');
     const mayRun = isSelected && !this.touches;
     const chosen = mayRun ? this.history.choose(call) : this.history.chooseStored(call);
     const withheldBy = mayRun ? undefined : isNamed ? 'touch' : 'only';
@@ -300,7 +303,7 @@ export class OpenCalls {
 
   /** Stores what `touch=True` has accepted, and resolves to the number of those results. */
   async storeAccepted(): Promise<number> {
-    await this.outcomes.accepted.store((item) => this.shardOf(item)?.items.has(item) === true);
+    await this.outcomes.accepted.store((item) => this.isInLedger(item));
     return this.acceptedCount;
   }
 
@@ -390,7 +393,8 @@ export class OpenCalls {
 
   /** Runs a call whose result is stale, unless that would overwrite the user's edit unasked. */
   private replace(open: OpenCall, { ended, outcome }: NonNullable<CallChoice['replaces']>): void {
-    const { identity } = open.call;
+    const { identity, isVariant } = open.call;
+    if (!isVariant) this.checks.noteResult(ended.item, outcome?.doubt);
     // What an unfinished rerun has left cannot be told from an edit, so it only gets a backup.
     const wasRerun = this.history.hasUnsuccessfulRerun(ended.item) || this.inherited.has(identity);
     const outputs = this.outcomes.storedOutputsOf(ended);
@@ -400,7 +404,7 @@ export class OpenCalls {
       this.keep(refused, ended);
       return this.send(refused, { line: '', ...outcome, editedOutput });
     }
-    if (!this.isRerunRequested && outcome?.doubt !== undefined) {
+    if (!this.isRerunRequested && !isVariant && outcome?.doubt !== undefined) {
       const { doubt, file, functions } = outcome;
       this.channel.send({
         type: 'rerun',
@@ -453,6 +457,10 @@ export class OpenCalls {
     return states[shardOf(item, states.length)];
   }
 
+  private isInLedger(item: string): boolean {
+    return this.shardOf(item)?.items.has(item) === true;
+  }
+
   private doneItemOf(item: string): EndedItem {
     const shard = this.shardOf(item);
     const state = shard?.items.get(item);
@@ -481,9 +489,16 @@ export class OpenCalls {
   }
 
   private send(
-    { call, name, isSelected, withheldBy }: Pick<OpenCall, 'call' | 'name'> & Partial<OpenCall>,
+    {
+      call,
+      name,
+      item,
+      isSelected,
+      withheldBy,
+    }: Pick<OpenCall, 'call' | 'name'> & Partial<OpenCall>,
     outcome: ExecutorOutcome,
   ): void {
+    if (item !== undefined && !outcome.failure) this.checks.noteResult(item, outcome.doubt);
     const isFollowed = isSelected === true && (this.named !== null || this.touches);
     if (isFollowed) this.written.add(this.outcomes.outputsOf(outcome));
     const marked = isFollowed && !this.touches && { isSelected };

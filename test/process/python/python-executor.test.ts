@@ -26,6 +26,7 @@ const SUITES = [
   'conformance.Flockstep',
   'identity.Identity',
   'stored.Stored',
+  'outdated.Outdated',
   'log_lines.LogLines',
   'checkpoints.Checkpoints',
   'interrupted.Interrupted',

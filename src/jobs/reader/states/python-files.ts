@@ -37,6 +37,7 @@ import {
 import {
   identityIn,
   PYTHON_DIRECTORY,
+  versionIn,
   type OutcomeFields,
   type UsedFile,
 } from '../../../base/records/items/python-call.ts';
@@ -45,6 +46,7 @@ import { matchesStamp, parseStamp } from '../../../base/records/items/stamp.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { itemStateIn } from '../../../runner/plan/plan.ts';
 import type { TouchedCall } from '../../../base/records/generated/touched-calls.ts';
+import { CallChecks, CAUSE_TEXTS } from './call-checks.ts';
 import { TouchedCalls } from './touched-calls.ts';
 import { shortDigest } from '../../store/file-digests.ts';
 import { outcomeFieldsOf } from '../../store/pickles.ts';
@@ -537,10 +539,21 @@ export class PythonFiles {
 /** Whether a Python executor has used this output directory. */
 export const hasCalls = (output: string): boolean => existsNow(join(output, PYTHON_DIRECTORY));
 
-/**
- * Finds the done calls whose files have changed. Changes to their code can be detected only by
- * running the script.
- */
+/** Names what has changed in the code of a call. `accepted` is the version that `touch` has added. */
+const changedCodeOf = async (
+  checks: CallChecks,
+  { item, fields }: Pick<FinishedCall, 'item' | 'fields'>,
+  accepted: string | undefined,
+): Promise<string[]> => {
+  const edited = await checks.editedSourcesOf(versionIn(item));
+  const isAccepted =
+    accepted !== undefined && (await checks.editedSourcesOf(accepted)).length === 0;
+  if (edited.length > 0 && !isAccepted) return edited;
+  const cause = fields.edited === true ? 'code' : checks.causeOf(item);
+  return cause === undefined ? [] : [CAUSE_TEXTS[cause]];
+};
+
+/** Finds the done calls whose code or files have changed. */
 export const findOutdatedCalls = async (
   output: string | null,
   states: readonly ShardState[],
@@ -549,9 +562,12 @@ export const findOutdatedCalls = async (
   if (output === null || !hasCalls(output)) return decisions;
   const files = new PythonFiles(output, () => states);
   const accepted = new TouchedCalls(output);
-  const evaluate = async ({ item, token, fields }: FinishedCall): Promise<void> => {
-    const differences = await files.differences(accepted.applyTo(fields, { item, token }), true);
+  const checks = new CallChecks(output);
+  const evaluate = async ({ item, token, fields: reported }: FinishedCall): Promise<void> => {
+    const fields = accepted.applyTo(reported, { item, token });
+    const differences = await files.differences(fields, true);
     const edited = [
+      ...(await changedCodeOf(checks, { item, fields }, accepted.versionOf(item))),
       ...differences.inputs.map(({ name }) => name),
       ...files.changedOutputs(item, differences),
     ];

@@ -2,35 +2,21 @@
  * Stores what `touch=True` has accepted for the results of Python calls. The results themselves stay
  * as they are, so an edited output still counts as the user's, and a rerun backs it up.
  */
-import { join } from 'node:path';
-import { asStoreError } from '../../../base/errors/errors.ts';
-import { openRecord, sealRecord } from '../../../base/records/envelope.ts';
 import { TOUCHED_CALLS, type TouchedCall } from '../../../base/records/generated/touched-calls.ts';
-import {
-  PYTHON_DIRECTORY,
-  type OutcomeFields,
-  type UsedFile,
-} from '../../../base/records/items/python-call.ts';
-import { unlessFailing } from '../../../base/errors/expected-failures.ts';
-import { existsNow } from '../../../host/fs/file-stamp.ts';
-import { readRegularFile } from '../../../host/fs/read.ts';
-import { replaceFile } from '../../../host/fs/user-files.ts';
+import type { OutcomeFields, UsedFile } from '../../../base/records/items/python-call.ts';
+import { readExecutorRecord, writeExecutorRecord } from './executor-records.ts';
 
-const BYTES_MAX = 256 * 2 ** 20;
+const FILE_NAME = 'touched.json';
 
 export class TouchedCalls {
-  private readonly path: string;
+  private readonly output: string;
   private readonly calls = new Map<string, TouchedCall>();
   private hasChanged = false;
 
   /** If the record is damaged, nothing counts as accepted, so the results are outdated again. */
   constructor(output: string) {
-    this.path = join(output, PYTHON_DIRECTORY, 'touched.json');
-    const bytes = existsNow(this.path)
-      ? unlessFailing(() => readRegularFile(this.path, BYTES_MAX))
-      : null;
-    const opened = bytes && openRecord(bytes, TOUCHED_CALLS);
-    for (const call of opened?.ok === true ? opened.value.calls : [])
+    this.output = output;
+    for (const call of readExecutorRecord(output, FILE_NAME, TOUCHED_CALLS)?.calls ?? [])
       this.calls.set(call.item, call);
   }
 
@@ -69,7 +55,6 @@ export class TouchedCalls {
   async store(isStored: (item: string) => boolean): Promise<void> {
     if (!this.hasChanged) return;
     const calls = [...this.calls.values()].filter(({ item }) => isStored(item));
-    const bytes = Buffer.from(sealRecord({ schema: TOUCHED_CALLS.schema, calls }));
-    await replaceFile(this.path, bytes).catch(asStoreError('write', this.path));
+    await writeExecutorRecord(this.output, FILE_NAME, { schema: TOUCHED_CALLS.schema, calls });
   }
 }

@@ -212,6 +212,7 @@ class Executor(concurrent.futures.Executor):
         self._selected_was_read = threading.Event()
         self._identities: dict[int, str] = {}
         self._occurrences: collections.Counter[str] = collections.Counter()
+        self._versions: set[str] = set()
         self._notices = Notices()
         self._warned: set[str] = set()
         self._warning_counts: list[int | None] = []
@@ -399,6 +400,10 @@ class Executor(concurrent.futures.Executor):
             self._open[number] = future
             if self._selected_was_read.is_set():
                 call["followsSelected"] = True
+            version, sources = call["version"], call.pop("sources")
+            if version not in self._versions:
+                self._versions.add(version)
+                self._connection.send(type="sources", version=version, files=sources)
             self._connection.send(type="call", id=number, **call)
         return number, future
 

@@ -95,6 +95,7 @@ class Calls:
             "shared": "" if plain else sharing_in((args, kwargs)),
             "argv": saved.argv,
             "isVariant": saved.is_variant,
+            "sources": saved.sources,
             "function": saved.record,
             "arguments": plain or store.pack(dump_with_scope((args, kwargs), store, saved.paths)),
         }

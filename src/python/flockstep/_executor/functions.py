@@ -7,16 +7,17 @@ import functools
 import os
 import pickle
 import sys
+from collections.abc import Iterable
 from typing import Any, NamedTuple
 
-from .._file_stamp import name_exists
+from .._file_stamp import is_regular_file, name_exists
 from .._flockstep_error import FlockstepError
 from .._inference.command_line import options_digest
 from .._inference.fingerprint import Fingerprint, combine
 from .._inference.module_variables import KeyPath
 from .._inference.notices import Notices
 from .._inference.script_state import ScriptState, StateReader
-from .._inference.sources import source_digests
+from .._inference.sources import find, source_digests
 from .._pickling import DEFINITIONS, module_of
 from .._store import Store, name_of
 from .inputs import dump_function, dump_with_scope
@@ -32,6 +33,8 @@ class Saved(NamedTuple):
     paths: dict[int, KeyPath]
     # An earlier executor of this script has submitted the same code with other values.
     is_variant: bool
+    # The files with the code, which commands such as `results` check for edits.
+    sources: list[dict[str, object]]
 
 
 class Functions:
@@ -89,7 +92,8 @@ class Functions:
         key = (self.store.folder, frozenset(program.items()), frozenset(used.names))
         SUBMITTED[key].add(version)
         is_variant = version not in self._earlier.get(key, [version])
-        return Saved(version, record, options_digest(), state.paths, is_variant)
+        files = source_files([used, self._of_initializer], state.sources)
+        return Saved(version, record, options_digest(), state.paths, is_variant, files)
 
     def _store_record(
         self, function: Any, used: Fingerprint, state: ScriptState, ingredients: dict[str, object]
@@ -127,6 +131,23 @@ class Functions:
                 changes = [label for label in new if old.get(label, new[label]) != new[label]]
                 changes = changes or sorted(old.keys() ^ new.keys())
         return changes or ["the function or something that it uses"]
+
+
+def source_files(fingerprints: list[Fingerprint], modules: Iterable[str]) -> list[dict[str, object]]:
+    """A module counts as a whole, and the script only with the names that the code uses."""
+    specs = filter(None, map(find, sorted(modules)))
+    files: list[dict[str, object]] = [{"path": os.path.abspath(it.origin or "")} for it in specs]
+    names: set[str] = set()
+    for used in fingerprints:
+        names |= used.global_names
+        names.update(
+            each.__qualname__.rpartition("<locals>.")[2].partition(".")[0]
+            for each in used.definitions.values()
+        )
+    script = getattr(sys.modules["__main__"], "__file__", None)
+    if names and script is not None and is_regular_file(script):
+        files.append({"path": os.path.abspath(script), "names": sorted(names)})
+    return files
 
 
 def main_definitions(definitions: list[Any]) -> dict[str, Any]:

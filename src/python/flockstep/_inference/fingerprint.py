@@ -121,6 +121,8 @@ class Fingerprint:
         self.definitions: dict[int, Any] = {}
         self.modules: set[str] = set()
         self.names: set[str] = set()
+        # The names of the script's globals that the definitions use.
+        self.global_names: set[str] = set()
         # The globals that are random generators of the script.
         self.generators: set[str] = set()
         # These two let a notice name what has changed.
@@ -167,6 +169,7 @@ class Fingerprint:
         self.definitions.update(other.definitions)
         self.modules |= other.modules
         self.names |= other.names
+        self.global_names |= other.global_names
         self.generators |= other.generators
 
     def with_duplicate_names(self, version: bytes, value: object) -> bytes:
@@ -277,6 +280,7 @@ class Fingerprint:
         self.modules.update(absolute(name, scope.get("__package__")) for name in modules)
         self.names |= mentioned_in(value.__code__)
         used = [Global(name, scope[name]) for name in sorted(variables) if name in scope]
+        self.global_names.update(name for name, _ in used)
         for _, each in used:
             if isinstance(each, types.ModuleType):
                 self._add_submodules(each.__name__, value.__code__)
