@@ -640,7 +640,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/export/tree.ts',
     text: 'status.size > SMALL_CONTENT_BYTES_MAX &&',
     replacement: '',
-    tests: ['process/display/outputs'],
+    tests: ['process/jobs/export'],
     tag: '@mutants',
   },
   {
@@ -880,7 +880,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'export-replaces-another-batch',
     file: 'jobs/export/export.ts',
-    text: 'await this.moveAsideOldResults();',
+    text: 'await this.moveAsideOldResults(chosen);',
     replacement: '',
     tests: ['process/jobs/export'],
     tag: '@mutants',

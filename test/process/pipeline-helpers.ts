@@ -11,6 +11,10 @@ const wordsOf = (line: string, script?: string, ...more: string[]): string[] => 
   ...(script === undefined ? [] : ['--', 'sh', '-c', script, ...more]),
 ];
 
+/** The arguments of the flockstep command that a message suggests after `label`. */
+export const adviceIn = (message: string, label: string): string =>
+  new RegExp(`^ +${label}: flockstep (.*)$`, 'm').exec(message)?.[1] ?? assert.fail(message);
+
 export class Shell {
   readonly path: string;
   /** A shell command to run before each flockstep process starts. */

@@ -2,9 +2,10 @@
  * Implements `--export DIR`: runs the export (jobs/export), and reports what was written, skipped
  * or left over.
  */
+import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { FlockstepError } from '../../base/errors/errors.ts';
-import { plural, printable } from '../../base/strings/words.ts';
+import { plural, printable, shellWords } from '../../base/strings/words.ts';
 import { Export, type ExportSource } from '../../jobs/export/export.ts';
 import { whyItemsAreMissing, type LeftoverKind } from '../../jobs/export/leftovers.ts';
 import type { JobReader } from '../../jobs/reader/open.ts';
@@ -20,8 +21,8 @@ export interface ExportRequest extends Omit<ExportSource, 'epoch' | 'prunes'> {
   readonly isQuiet: boolean;
   /** Whether it is an error if the directory holds older results of current items. */
   readonly rejectsOlder: boolean;
-  /** Returns the user's command line with one more option. */
-  readonly commandWith: (option: '--current' | '--all') => string;
+  /** Returns the user's command line with additional options. */
+  readonly commandWith: (...options: string[]) => string;
 }
 
 /** Lists the first few `paths`, which are relative to the destination. */
@@ -42,20 +43,29 @@ const LEFTOVER_TEXTS: Readonly<Record<LeftoverKind, string>> = {
   foreign: 'results of another job, possibly a retired or deleted one',
 };
 
-const MOVE_ADVICE = 'to leave them out: move these directories away, and repeat the command';
+/** Advice for files that an export will not remove, because there may be no other copy. */
+const startAfresh = ({ destinationAsTyped, commandWith }: ExportRequest): string[] => {
+  const directory = destinationAsTyped.replace(/(?<=.)\/+$/, '');
+  let aside = `${directory}.old`;
+  for (let count = 2; existsSync(aside); count += 1) aside = `${directory}.old${count}`;
+  return [
+    `to set the old export aside: ${shellWords(['mv', '--', directory, aside])}`,
+    `then, to export again: ${commandWith()}`,
+  ];
+};
 
 /** `whyKept` is why the selection may lack items that the user still wants, or null. */
 const leftoverRemedies = (
   kind: LeftoverKind,
-  { otherItems, commandWith }: ExportRequest,
+  request: ExportRequest,
   whyKept: string | null,
 ): string[] => {
-  if (kind === 'older')
-    return ['to replace them: finish the job, and export it again', MOVE_ADVICE];
-  const keep = otherItems === 'undecided' ? [`to keep them: ${commandWith('--all')}`] : [];
-  if (kind !== 'unselected') return [MOVE_ADVICE, ...keep];
-  if (whyKept === null) return [`to remove them: ${commandWith('--current')}`, ...keep];
-  return [`the last run ${whyKept}, so finish the job before you remove them`, ...keep];
+  const { otherItems, commandWith } = request;
+  const mayKeep = otherItems === 'undecided' && kind !== 'older';
+  const keep = mayKeep ? [`to keep them: ${commandWith('--all')}`] : [];
+  if (kind === 'unselected' && whyKept === null)
+    return [`to remove them: ${commandWith('--current')}`, ...keep];
+  return [...startAfresh(request), ...keep];
 };
 
 /** Returns the error for the first kind of leftover that the user has not accepted. */
@@ -72,18 +82,19 @@ const leftoverError = (
     if (directories === undefined || (kind !== 'older' && otherItems === 'included')) continue;
     const text =
       `${destinationAsTyped} also holds ${LEFTOVER_TEXTS[kind]}: ` +
-      pathsText(destinationAsTyped, directories);
+      pathsText(destinationAsTyped, directories) +
+      (kind === 'unselected' && whyKept !== null ? ` (kept because the last run ${whyKept})` : '');
     if (error !== null || (kind === 'older' && !rejectsOlder)) printWarning(text);
     else error = exportError(text, leftoverRemedies(kind, request, whyKept));
   }
   return error;
 };
 
-const conflictError = ({ conflicts }: Export, destinationAsTyped: string): FlockstepError =>
+const conflictError = ({ conflicts }: Export, request: ExportRequest): FlockstepError =>
   exportError(
-    `${plural(conflicts.length, 'result')} could not be exported without overwriting the ` +
-      `results of another job, possibly a deleted one: ${pathsText(destinationAsTyped, conflicts)}`,
-    [`export to another directory, or move ${destinationAsTyped} away and repeat the command`],
+    `${plural(conflicts.length, 'result')} could not be exported without overwriting those of ` +
+      `another job, possibly a deleted one: ${pathsText(request.destinationAsTyped, conflicts)}`,
+    startAfresh(request),
   );
 
 const printSummary = async (
@@ -140,7 +151,7 @@ export const exportResults = async (
   );
   for (const text of [...exporter.refused.toSorted(), ...(await exporter.losses.conclude())])
     await printNotice(text);
-  if (exporter.conflicts.length > 0) return conflictError(exporter, destinationAsTyped);
+  if (exporter.conflicts.length > 0) return conflictError(exporter, request);
   if (exporter.omittedCount > 0)
     return exportError(`${destinationAsTyped} is incomplete: some results could not be exported`);
   return leftoverError(exporter, request, whyKept);

@@ -70,8 +70,8 @@ export const hasJobEnded = ({ quiescence, error }: Report): boolean =>
 
 const exportDoneItems = async (
   destinationAsTyped: string,
-  { output, dir, quiet, otherItems }: Settings,
-  _notices: NoticeFormatter,
+  { output, dir, quiet, otherItems, commandName }: Settings,
+  notices: NoticeFormatter,
 ): Promise<FlockstepError | null> => {
   const job = await findJob(dir);
   const listing = await readListing({
@@ -98,14 +98,18 @@ const exportDoneItems = async (
       isQuiet: quiet,
       // The run's own exit status covers its failed and unfinished items.
       rejectsOlder: false,
-      commandWith: (option) => repeatText({ purpose: 'rerun', options: [option] }),
+      // A whole command line might not fit in a batch job's record of its error.
+      commandWith: (...options) =>
+        commandName === 'submit'
+          ? repeatText({ purpose: 'rerun', options })
+          : notices.commandWith(options),
     },
   );
 };
 
 export interface ExportFailure {
   readonly exitCode: number;
-  readonly error: { readonly code: 'E_EXPORT'; readonly message: string };
+  readonly error: { readonly code: 'E_EXPORT'; readonly message: string; remedies?: string[] };
 }
 
 const asExportError = (thrown: unknown): FlockstepError => {
@@ -126,7 +130,10 @@ export const exportAtEnd = async (
   const error = await exportDoneItems(destinationAsTyped, settings, notices).catch(asExportError);
   if (error === null) return null;
   if (report.error !== null) return printMessage(errorText(error)).then(() => null);
-  const { exitCode, message, details } = error;
-  for (const line of details.remedies ?? []) await printMessage(`  ${line}\n`);
-  return { exitCode, error: { code: 'E_EXPORT', message } };
+  const { exitCode, message } = error;
+  const remedies = [...(error.details.remedies ?? [])];
+  // A batch job's record, from which `wait` reports the error, holds only the message.
+  if (settings.commandName === 'submit' || remedies.length === 0)
+    return { exitCode, error: { code: 'E_EXPORT', message: [message, ...remedies].join('; ') } };
+  return { exitCode, error: { code: 'E_EXPORT', message, remedies } };
 };

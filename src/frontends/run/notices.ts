@@ -58,6 +58,11 @@ export class NoticeFormatter {
     ];
   }
 
+  /** The user's command line with additional options. */
+  commandWith(options: readonly string[]): string {
+    return commandForAdvice(this.typedLine, { purpose: 'rerun', options, keepsOnly: true });
+  }
+
   /** The command that retries the failed items. Undefined if a launcher must start the masters. */
   retryCommand(): string | undefined {
     const line = this.typedLine;

@@ -408,9 +408,10 @@ const linkReadOnly = async (
 };
 
 /**
- * Whether a stored file is large enough to be hard-linked, and has the modification time and,
- * apart from write permissions, the mode that the export needs. They may differ, because files with identical contents are stored once,
- * with the attributes of the first, and a hard link cannot have its own.
+ * Whether a stored file is large enough to be hard-linked, and has the modification time and, apart
+ * from write permissions, the mode that the export needs. They may differ, because files with
+ * identical contents are stored once, with the attributes of the first, and a hard link cannot have
+ * its own.
  */
 const isLinkable = (status: BigIntStats, attributes?: Partial<Attributes>): boolean =>
   status.size > SMALL_CONTENT_BYTES_MAX &&

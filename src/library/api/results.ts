@@ -9,9 +9,8 @@ import { readPlannedListing } from './planned-listing.ts';
 
 /**
  * Yields each finished item of the last run once, with its newest result, in the order of the
- * inputs. A result that is not up to date has a `state`. It also
- * works while the job runs. If the coordination directory was removed, it reads the files in
- * `results/` and `failures/`.
+ * inputs. A result that is not up to date has a `state`. It also works while the job runs. If the
+ * coordination directory was removed, it reads the files in `results/` and `failures/`.
  *
  * @throws `E_DIRECTORY` or `E_RECORD` if the job cannot be read.
  *

@@ -703,9 +703,9 @@ export const COMMANDS: readonly CommandSpec[] = [
     summary: 'list the outcome of each input, or export the outputs',
     description: paragraphs(`
       Lists the finished items of the last run, in the order of the inputs. On a terminal, the
-      output is a table. Otherwise,
-      each item is one line of tab-separated columns (input, status, exit, duration, last), with
-      no header. An empty value is printed as "-".
+      output is a table. Otherwise, each item is one line of tab-separated columns (input, status,
+      exit, duration, last), with no header. An empty value is printed as "-". --all adds running
+      and waiting items and, unless --current is given too, the results of other inputs.
 
       \`results\` works while the job runs. It also works after .flockstep was removed, but then
       lists only the items that have a file in results/ or failures/.
@@ -756,9 +756,8 @@ export const COMMANDS: readonly CommandSpec[] = [
     ],
     meanings: {
       ...JOB_MEANINGS,
-      current:
-        'only the items of the last run, even with --all; with --export, remove the other items',
-      all: 'also include running and waiting items, and items that were not in the last run',
+      current: 'only the last run’s items; --export removes the others',
+      all: 'include unfinished items, and those not in the last run',
       print: 'print the stored output of each item, in input order',
       export: 'write each input’s stdout, stderr and {out} files to DIR/NAME',
     },

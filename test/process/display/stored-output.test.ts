@@ -1,10 +1,10 @@
-/** Tests `results --print`, and how a run reports the items whose output it did not print. */
+/** Tests `results --print`, and the stored output that `run --print` adds to that of its commands. */
 import assert from 'node:assert/strict';
-import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { command } from '../../support/command.ts';
-import { makeFixture } from '../cli-helpers.ts';
+import { flockstep, makeFixture, waitUntil } from '../cli-helpers.ts';
 
 const TOOL = `case $1 in
   open) printf 'no newline' ;;
@@ -14,6 +14,7 @@ const TOOL = `case $1 in
   cut) seq 90000 ;;
   bad) echo half; exit 1 ;;
   slow*) exec sleep 3600 ;;
+  held) until [ -e go ]; do sleep 0.1; done; echo held ;;
   *) echo "$1" ;;
 esac`;
 
@@ -36,25 +37,65 @@ test('results --print reproduces the stdout and stderr of the run', async (t) =>
   }
 });
 
-test('a resumed run with --print suggests a command that prints all items in the current input order @gate', async (t) => {
+const linesOf = (values: string): string => `${values.replaceAll(' ', '\n')}\n`;
+
+test('a repeated run and results --print both print the selection in the current input order @gate', async (t) => {
   const { typed, run } = projectOf(t);
   await run('--quiet', 'gone a c');
-  for (const [values, left] of [
-    ['a b c', 2],
-    ['c b a', 3],
-    ['c b a', 3],
-  ] as const) {
-    const { stderr } = await run('--quiet --print --tag', values);
-    const [, count, line = ''] = /omitted (\d) of 3 items.*`flockstep (.*)`/.exec(stderr) ?? [];
-    assert.equal(Number(count), left);
-    const stdout = values.replaceAll(/(\w) ?/g, '$1\t$1\n');
-    assert.deepEqual(await typed(line), { status: 0, stdout, stderr: '' });
+  for (const values of ['a b c', 'c b a', 'x c y b a z', 'c b a']) {
+    const expected = { status: 0, stdout: linesOf(values), stderr: '' };
+    const { status, stdout } = await run('--quiet --keep-order', values);
+    assert.deepEqual([status, stdout], [0, expected.stdout]);
+    assert.deepEqual(await typed('results out --current --print'), expected);
   }
-  const all = await typed('results out --print');
-  assert.equal(all.stdout, 'gone\nc\nb\na\n');
-  assert.match(all.stderr, /1 of these results is for an input that was not in the last run/);
-  const again = await run('--quiet --print --keep-order --rerun all', 'new a b c');
-  assert.deepEqual(again, { status: 0, stdout: 'new\na\nb\nc\n', stderr: '' });
+  assert.match((await typed('results out --all --print')).stdout, /^gone$/m);
+  assert.equal((await run('--print', 'a new b')).stdout, linesOf('new a b'));
+  assert.equal((await run('--keep-order --rerun all', 'b a')).stdout, linesOf('b a'));
+  assert.equal((await run('--print --rerun changed --only a', 'b a')).stdout, linesOf('a'));
+});
+
+test('--keep-order prints stored output while the job is still running', async (t) => {
+  const { path, run } = projectOf(t);
+  await run('--quiet', 'a c d');
+  const line = 'run --output out --keep-order -- sh tool {} ::: a b c held d';
+  const running = flockstep(t, line.split(' '), { cwd: path, before: 'exec >table' });
+  const table = (): string => readFileSync(join(path, 'table'), { encoding: 'utf8', flag: 'a+' });
+  await waitUntil(() => table().startsWith(linesOf('a b')), 'the first items');
+  writeFileSync(join(path, 'go'), '');
+  assert.equal((await running.ended).status, 0);
+  assert.equal(table(), linesOf('a b c held d'));
+});
+
+test('a run that appends to a file prints only what it executes @gate', async (t) => {
+  const { path } = projectOf(t);
+  for (const values of ['a b', 'a b c']) {
+    const line = `run --quiet --keep-order -- sh tool {} ::: ${values}`;
+    const ended = await flockstep(t, line.split(' '), { cwd: path, before: 'exec >>table' }).ended;
+    assert.deepEqual([ended.status, ended.stderr], [0, '']);
+  }
+  assert.equal(readFileSync(join(path, 'table'), 'utf8'), linesOf('a b c'));
+});
+
+test('separately started masters print each stored item once between them', async (t) => {
+  const { path, run } = projectOf(t);
+  await run('--quiet', 'a b');
+  const line = 'master --size 2 --run-id again --output out --print -- sh tool {} ::: a b c d e f';
+  const ends = await Promise.all(
+    [0, 1].map(() => flockstep(t, line.split(' '), { cwd: path }).ended),
+  );
+  for (const { status, stderr } of ends) assert.equal(status, 0, stderr);
+  const lines = ends.flatMap(({ stdout }) => stdout.split('\n').slice(0, -1));
+  assert.deepEqual(lines.toSorted(), [...'abcdef']);
+});
+
+test('a run fails if it cannot print output that gc has freed', async (t) => {
+  const { typed, run } = projectOf(t);
+  await run('--quiet', 'a long');
+  await typed('gc out --files --yes');
+  assert.equal((await run('--quiet', 'a long')).status, 0);
+  const { status, stdout, stderr } = await run('--quiet --print', 'a long');
+  assert.deepEqual([status, stdout], [1, 'a\n']);
+  assert.match(stderr, /long is freed and was not printed[^]*E_INCOMPLETE/);
 });
 
 test('results --print reports incomplete, unfinished and lost output @gate', async (t) => {
@@ -62,7 +103,8 @@ test('results --print reports incomplete, unfinished and lost output @gate', asy
   const rest = Array.from({ length: 60 }, (_, at) => `slow${at}`).join(' ');
   await run('--workers 1 --max-failures 1 --timeout 2', `a long bad ${rest}`);
   const stopped = await typed('results out --print');
-  assert.match(stopped.stderr, /failed items? may be incomplete\n.*omits \d+ unfinished items/);
+  assert.equal(stopped.status, 1);
+  assert.match(stopped.stderr, /unfinished: \d+ items left/);
   assert.equal((await typed('results out --print --failed')).stdout, 'half\n');
   const files = join(path, 'out/files');
   for (const name of readdirSync(files, { recursive: true, encoding: 'utf8' })) {
@@ -79,7 +121,7 @@ test('results --print reports incomplete, unfinished and lost output @gate', asy
 test('results rejects --print combined with another output format, and ignores FLOCKSTEP_PRINT', async (t) => {
   const { path, typed, run } = projectOf(t);
   await run('--quiet', 'a');
-  for (const flags of ['--tag', '--print --csv', '--print --export x', '--print --all'])
+  for (const flags of ['--tag', '--print --csv', '--print --export x'])
     assert.match((await typed(`results out ${flags}`)).stderr, /E_USAGE/);
   const environment = { FLOCKSTEP_PRINT: '1', FLOCKSTEP_TAG: '1' };
   assert.match((await command(['results', 'out'], { cwd: path, environment })).stdout, /^a\tdone/);

@@ -13,7 +13,7 @@ import { buildShim, shimMissing } from '../../../src/testing/faults/index.ts';
 import { command } from '../../support/command.ts';
 import { bindfsMissing, MountFixture } from '../../support/mounts.ts';
 import { flockstep, makeFixture } from '../cli-helpers.ts';
-import { Shell } from '../pipeline-helpers.ts';
+import { adviceIn, Shell } from '../pipeline-helpers.ts';
 
 const jobOn = (t: TestContext) => {
   const { path: cwd } = makeFixture(t, 0);
@@ -76,46 +76,114 @@ test('an export keeps times, modes, empty directories and links within {out}', a
   assert.ok(fs.existsSync(at('bare/empty/inner')));
 });
 
-test("an export with --current removes only this job's files, and replacing another job's result is reported", async (t) => {
-  const { call, at } = jobOn(t);
-  const run = (output: string, ...values: string[]): Promise<string> =>
-    call('run', '--output', output, '--', 'sh', '-c', 'mkdir {out}/d; : {}', ':::', ...values);
-  await run('other', 'theirs', 'both');
-  await call('results', 'other', '--export', 'ex');
-  await run('own', 'both', 'gone', 'noted', '.flockstep-export');
-  assert.match(
-    await call('results', 'own', '--export', 'ex'),
-    /replaced 1 result that another job/,
-  );
-  fs.writeFileSync(at('noted/mine'), '');
-  await run('own', 'both', '.flockstep-export');
-  const said = await call('results', 'own', '--current', '--export', 'ex');
-  assert.match(
-    said,
-    /^flockstep: 0 results written to ex, 2 already exported; 2 results removed.*\n.*of another job.*: ex\/theirs\n$/,
-  );
-  const left = ['.flockstep-export', '.flockstep-export~', 'both', 'noted', 'theirs'];
-  assert.deepEqual(fs.readdirSync(at('')).toSorted(), left);
-  assert.deepEqual(fs.readdirSync(at('noted')), ['mine']);
+const namesIn = (shell: Shell, directory: string): string[] =>
+  fs
+    .readdirSync(join(shell.path, directory))
+    .filter((name) => name !== '.flockstep-export')
+    .toSorted();
+
+test('an export fails while it holds an item that is no longer selected, until --current or --all settles it @gate', async (t) => {
+  const shell = new Shell(t);
+  await shell.expect(0, 'run --export e -- echo ::: a b');
+  const { stderr } = await shell.expect(1, 'run --export e -- echo ::: a c');
+  assert.deepEqual(namesIn(shell, 'e'), ['a', 'b', 'c']);
+  await shell.expect(0, adviceIn(stderr, 'to keep them'));
+  await shell.expect(1, 'results --export e');
+  assert.deepEqual(namesIn(shell, 'e'), ['a', 'b', 'c']);
+  await shell.expect(0, adviceIn(stderr, 'to remove them'));
+  assert.deepEqual(namesIn(shell, 'e'), ['a', 'c']);
+  await shell.expect(0, 'run --export e -- echo ::: a c');
+  await shell.expect(0, 'run --export e --all -- echo ::: a c');
+  assert.deepEqual(namesIn(shell, 'e'), ['a', 'b', 'c']);
+});
+
+test('results --export fails if it leaves stored results out, unless --current asks for that', async (t) => {
+  const shell = new Shell(t);
+  for (const batch of ['a', 'b']) await shell.expect(0, `run -- echo ::: ${batch}`);
+  const { stderr } = await shell.expect(1, 'results --export e');
+  await shell.expect(0, adviceIn(stderr, 'to leave it out'));
+  assert.deepEqual(namesIn(shell, 'e'), ['b']);
+  await shell.expect(0, adviceIn(stderr, 'to export it too'));
+  assert.deepEqual(namesIn(shell, 'e'), ['a', 'b']);
+});
+
+test('a run with outdated results still prints and exports them, and fails', async (t) => {
+  const shell = new Shell(t);
+  shell.write('tool', 'echo old');
+  await shell.expect(0, 'run -- sh tool ::: a');
+  shell.write('tool', 'echo newer');
+  const { stdout, stderr } = await shell.expect(1, 'run -k --export e -- sh tool ::: a b');
+  assert.equal(stdout, 'old\nnewer\n');
+  assert.match(stderr, /E_OUTDATED/);
+  assert.deepEqual([shell.lines('e/a/stdout'), shell.lines('e/b/stdout')], [['old'], ['newer']]);
+});
+
+for (const loss of ['freed', 'lost'])
+  test(`even with --current, an export keeps the only copy of a ${loss} result @gate`, async (t) => {
+    const shell = new Shell(t);
+    const run = (status: number, options: string) =>
+      shell.expect(status, `run --output o --input now/in --export e ${options}`, 'cp {} {out}/f');
+    const select = (batch: string): void => {
+      shell.remove('now');
+      fs.symlinkSync(batch, join(shell.path, 'now'));
+    };
+    for (const name of ['v1/in/a', 'v1/in/gone', 'v2/in/a']) shell.write(name, `${name}\n`);
+    select('v1');
+    await run(0, '--quiet');
+    if (loss === 'freed') await shell.expect(0, 'gc o --files --yes');
+    else shell.remove('o/files');
+    select('v2');
+    assert.match((await run(1, '--current')).stderr, /only copy/);
+    await run(0, '--all');
+    const texts = fs
+      .readdirSync(join(shell.path, 'e'), { recursive: true, encoding: 'utf8' })
+      .flatMap((path) => (path.endsWith('/f') ? shell.lines(`e/${path}`) : []));
+    assert.deepEqual(texts.toSorted(), ['v1/in/a', 'v1/in/gone', 'v2/in/a']);
+  });
+
+test("an export never overwrites another job's results, but adopts equal ones @gate", async (t) => {
+  const shell = new Shell(t);
+  const runAfresh = (status: number, options: string, text: string) => {
+    shell.remove('o');
+    return shell.expect(status, `run --output o --export e ${options} -- echo ${text} ::: a`);
+  };
+  await runAfresh(0, '--quiet', 'first');
+  await runAfresh(0, '--quiet', 'first');
+  for (const options of ['--quiet', '--current', '--all']) {
+    assert.match((await runAfresh(1, options, 'second')).stderr, /: mv -- e e\.old\n/);
+    assert.deepEqual(shell.lines('e/a/stdout'), ['first a']);
+  }
+});
+
+test("an export with --current removes only this job's files", async (t) => {
+  const shell = new Shell(t);
+  const run = (output: string, ...values: string[]) =>
+    shell.expect(0, `run --output ${output}`, 'mkdir {out}/d; : {}', ':::', ...values);
+  await run('other', 'theirs');
+  await shell.expect(0, 'results other --export ex');
+  await run('own', 'gone', 'noted', '.flockstep-export');
+  await shell.expect(0, 'results own --all --export ex');
+  shell.write('ex/noted/mine');
+  await run('own', '.flockstep-export');
+  const { stderr } = await shell.expect(1, 'results own --current --export ex');
+  assert.match(stderr, /2 results removed.*\n.*of another job.*: ex\/theirs\. \[E_EXPORT\]/);
+  assert.deepEqual(namesIn(shell, 'ex'), ['.flockstep-export~', 'noted', 'theirs']);
+  assert.deepEqual(namesIn(shell, 'ex/noted'), ['mine']);
 });
 
 test('an export with --current removes nothing if the last run rejected an input @mutants', async (t) => {
   const shell = new Shell(t);
-  const run = ['run --input in --output o --export e', 'cat {}'] as const;
+  const run = ['run --input in --output o --export e --current', 'cat {}'] as const;
   for (const name of ['a', 'b']) shell.write(`in/${name}`, `${name}\n`);
   await shell.expect(0, ...run);
   shell.remove('in/b');
   fs.symlinkSync('b', join(shell.path, 'in/b'));
   await shell.expect(1, ...run);
-  const { stderr } = await shell.expect(0, 'results o --current --export e');
+  const { stderr } = await shell.expect(1, 'results o --current --export e');
   assert.deepEqual(shell.lines('e/b/stdout'), ['b']);
-  assert.match(
-    stderr,
-    /skipped some inputs that it could not use, so all previously exported files are kept/,
-  );
+  assert.match(stderr, /kept because the last run skipped some inputs that it could not use/);
   shell.remove('in/b');
   await shell.expect(0, ...run);
-  await shell.expect(0, 'results o --current --export e');
   assert.deepEqual(shell.lines('e/b/stdout'), []);
 });
 
@@ -216,50 +284,69 @@ test(
   },
 );
 
-test('a relative symlink out of {out} still resolves after export, and verify detects truncation through a hard link', async (t) => {
+test('a relative symlink out of {out} still resolves after export', async (t) => {
   const { call, at } = jobOn(t);
-  const script = `echo data >{}; ln -s ../../../../../{} {out}/source; cat {out}/source &&
-    head -c 2000000 /dev/zero >{out}/large`;
+  const script = `echo data >{}; ln -s ../../../../../{} {out}/source; cat {out}/source`;
   await call('run', '--', 'sh', '-c', script, ':::', 'a');
   await call('results', '--export', 'ex');
   assert.equal(fs.readFileSync(at('a/source'), 'utf8'), 'data\n');
-  fs.truncateSync(at('a/large'), 5);
-  const { status, stdout } = await command(['verify', 'flockstep-out'], { cwd: at('..') });
-  assert.equal(status, 1);
-  assert.match(stdout, /"large" .* has 5 bytes instead of 2000000/);
 });
 
-test('when two results have the same name, an export adds a suffix to the older one and warns about results that are no longer current @mutants', async (t) => {
+test('when two results have the same name, an export adds a suffix to the one that is no longer current @mutants', async (t) => {
   const shell = new Shell(t);
-  const run = ['run --quiet --input now --output o --export e', 'cat {}'] as const;
-  const exportFrom = async (batch: string): Promise<string> => {
+  const exportFrom = async (status: number, batch: string): Promise<string> => {
     shell.remove('now');
     fs.symlinkSync(batch, join(shell.path, 'now'));
-    return (await shell.expect(0, ...run)).stderr;
+    return (await shell.expect(status, 'run --quiet --input now --output o --export e -- cat'))
+      .stderr;
   };
   for (const name of ['v1/a', 'v1/gone', 'v2/a', 'v2/b']) shell.write(name, `${name}\n`);
-  await exportFrom('v1');
-  const [, aside = '', advised = ''] =
-    /: (e\/a~\w+), e\/gone\n.*to remove them: flockstep (.*)\n$/.exec(await exportFrom('v2')) ?? [];
+  await exportFrom(0, 'v1');
+  const stderr = await exportFrom(1, 'v2');
+  const [, aside = ''] = /: (e\/a~\w+), e\/gone\./.exec(stderr) ?? [];
   assert.deepEqual(
     [shell.lines('e/a/stdout'), shell.lines(`${aside}/stdout`)],
     [['v2/a'], ['v1/a']],
   );
-  assert.doesNotMatch((await shell.expect(0, advised)).stderr, /warning/);
-  assert.deepEqual(fs.readdirSync(join(shell.path, 'e')).toSorted(), [
-    '.flockstep-export',
-    'a',
-    'b',
-  ]);
+  await shell.expect(0, adviceIn(stderr, 'to remove them'));
+  assert.deepEqual(namesIn(shell, 'e'), ['a', 'b']);
 
   await shell.expect(0, 'gc o --yes --retire');
   shell.remove('v2/b');
-  assert.match(await exportFrom('v2'), /^[^\n]*a retired or deleted one\): e\/b\n$/);
+  assert.match(await exportFrom(1, 'v2'), /a retired or deleted one: e\/b\./);
   shell.remove('e/b');
-  assert.equal(await exportFrom('v2'), '');
+  assert.equal(await exportFrom(0, 'v2'), '');
 });
 
 const isRoot = process.geteuid?.() === 0;
+
+const AS_NOBODY = 'setpriv --reuid=65534 --regid=65534 --clear-groups';
+
+test(
+  'an export links only large files, and only if it can make them read-only @mutants',
+  { skip: !isRoot && 'needs root' },
+  async (t) => {
+    const shell = new Shell(t);
+    const facts = (path: string) => {
+      const { nlink, mode } = fs.statSync(join(shell.path, path));
+      return { isLink: nlink > 1, isWritable: (mode & 0o222) !== 0 };
+    };
+    fs.chmodSync(shell.path, 0o777);
+    shell.before = `exec ${AS_NOBODY} "$@"`;
+    const script = 'seq 400000 >{out}/large; echo {} >{out}/small';
+    await shell.expect(0, 'run --output o --export e', script, ':::', 'a');
+    assert.deepEqual(facts('e/a/large'), { isLink: true, isWritable: false });
+    assert.deepEqual(facts('e/a/small'), { isLink: false, isWritable: true });
+    fs.chmodSync(join(shell.path, 'e/a/large'), 0o644);
+    await shell.expect(0, 'results o --export e');
+    assert.deepEqual(facts('e/a/large'), { isLink: true, isWritable: false });
+    shell.before = undefined;
+    await shell.expect(0, 'results o --export of-root');
+    assert.deepEqual(facts('of-root/a/large'), { isLink: false, isWritable: true });
+    fs.truncateSync(join(shell.path, 'e/a/large'), 5);
+    assert.match((await shell.expect(1, 'verify o')).stdout, /"large" .* has 5 bytes instead of/);
+  },
+);
 
 test(
   'all exported files inherit the group of a setgid directory @gate',
@@ -282,9 +369,11 @@ test(
   { skip: !isRoot && 'needs root' },
   async (t) => {
     const shell = new Shell(t);
+    fs.chmodSync(shell.path, 0o777);
+    shell.before = `exec ${AS_NOBODY} "$@"`;
     await shell.expect(0, 'run --output o', 'seq 400000 >{out}/large; : {}', ':::', 'a');
-    shell.before = `f=$(find o/files -type f); touch -r $f time; printf X 1<>$f; touch -r time $f; mkdir e
-    exec unshare --mount sh -c 'mount --bind e e && exec "$@"' sh "$@"`;
+    shell.before = `f=$(find o/files -type f); touch -r $f time; printf X 1<>$f; touch -r time $f; mkdir -m 777 e
+    exec unshare --mount sh -c 'mount --bind e e && exec ${AS_NOBODY} "$@"' sh "$@"`;
     assert.match((await shell.expect(1, 'results o --export e')).stderr, /a is lost.*is damaged/);
   },
 );

@@ -20,7 +20,12 @@ const ITEMS = ['1', '2', '3', '4'];
 /** Item 1 waits for `fixture.allow`, so that --keep-order holds the others back. */
 const FIRST_WAITS = 'while [ "$1" = 1 ] && [ ! -e go ]; do sleep 0.2; done; echo "$1"';
 
-const start = (t: TestContext, fixture: Fixture, words: readonly string[]): Running =>
+const start = (
+  t: TestContext,
+  fixture: Fixture,
+  words: readonly string[],
+  before?: string,
+): Running =>
   flockstep(
     t,
     [
@@ -28,7 +33,7 @@ const start = (t: TestContext, fixture: Fixture, words: readonly string[]): Runn
       ...['--print', '--keep-order', '--joblog', 'log', ...words],
       ...['--', 'sh', '-c', FIRST_WAITS, 'sh', '{}', ':::', ...ITEMS],
     ],
-    { cwd: fixture.path },
+    { cwd: fixture.path, ...(before !== undefined && { before }) },
   );
 
 /** Returns the job log's rows, split into columns and without the header. */
@@ -48,7 +53,7 @@ const startUntilHeld = async (
 };
 
 for (const masters of isLong ? ['1', '2'] : ['2'])
-  test(`if a run of ${masters} master(s) is killed with buffered output, the next run reports the missing output`, async (t) => {
+  test(`if a run of ${masters} master(s) is killed with buffered output, a run that appends reports the missing output`, async (t) => {
     const fixture = makeFixture(t, 0);
     const first = await startUntilHeld(t, fixture, ['--masters', masters]);
     const children = [0, 1].flatMap((rank) => masterOf(first.child, rank) ?? []);
@@ -56,24 +61,24 @@ for (const masters of isLong ? ['1', '2'] : ['2'])
     for (const pid of children) process.kill(pid, 'SIGKILL');
     assert.equal((await first.ended).stdout, '');
     fixture.allow();
-    const second = await start(t, fixture, ['--masters', masters]).ended;
-    assert.deepEqual([second.status, second.stdout], [0, '1\n']);
+    const second = await start(t, fixture, ['--masters', masters], 'exec >>all').ended;
+    assert.deepEqual([second.status, linesIn(join(fixture.path, 'all'))], [0, ['1']]);
     assert.match(second.stderr, JOBLOG_GAP);
     const advice = PRINT_GAP.exec(second.stderr)?.[1] ?? assert.fail(second.stderr);
     assert.equal((await command(advice.split(' '), { cwd: fixture.path })).stdout, '1\n2\n3\n4\n');
     const third = await start(t, fixture, ['--masters', masters]).ended;
-    assert.deepEqual([third.status, third.stdout], [0, '']);
-    assert.match(third.stderr, /^flockstep: warning: --print omitted 4 of 4 items.*\n$/);
+    assert.deepEqual([third.status, third.stdout, third.stderr], [0, '1\n2\n3\n4\n', '']);
   });
 
-test('a run that continues after a master is killed warns about gaps in --print output', async (t) => {
+test('a run that continues after a master is killed prints every item, and warns only about the job log', async (t) => {
   const fixture = makeFixture(t, 0);
   const running = await startUntilHeld(t, fixture, ['--masters', '2']);
   process.kill(masterOf(running.child, 0) ?? assert.fail('no root'), 'SIGKILL');
   fixture.allow();
   const { status, stdout, stderr } = await running.ended;
   assert.deepEqual([status, stdout], [0, '1\n2\n3\n4\n']);
-  assert.match(stderr, PRINT_GAP);
+  assert.match(stderr, JOBLOG_GAP);
+  assert.doesNotMatch(stderr, PRINT_GAP);
 });
 
 test('a stopped run flushes its buffered --print output and leaves no gap in the job log', async (t) => {
@@ -87,8 +92,7 @@ test('a stopped run flushes its buffered --print output and leaves no gap in the
   assert.deepEqual([stopped.status, stopped.stdout], [75, '2\n3\n4\n']);
   fixture.allow();
   const resumed = await start(t, fixture, []).ended;
-  assert.deepEqual([resumed.status, resumed.stdout], [0, '1\n']);
-  assert.match(resumed.stderr, /^flockstep: warning: --print omitted 3 of 4 items.*\n$/);
+  assert.deepEqual([resumed.status, resumed.stdout, resumed.stderr], [0, '1\n2\n3\n4\n', '']);
   assert.deepEqual(
     logged(fixture)
       .map(([place]) => place)

@@ -244,7 +244,7 @@ const REFUSALS: readonly (readonly [name: string, words: readonly string[], stat
     '--no-header with --header-line',
     ['run', '--table', 't', '--no-header', '--header-line', '2', '--', 'c'],
   ],
-  ['--all without --help', ['run', '--all', '--', 'c']],
+  ['--all without --help', ['status', '--all']],
   ['no input', ['run', '--', 'c']],
   ['--each-line with --input', ['run', '--each-line', 'a', '--input', 'b', '--', 'c']],
   ['::: without values', ['run', '--', 'c', ':::', 'a', ':::']],

@@ -37,13 +37,13 @@ export interface Shown extends PlannedListing, Pick<OpenedResults, 'job' | 'queu
   readonly chosen: SelectedRows;
 }
 
-/** Returns the user's `results` command with one more option. */
-export const commandWith = ({ flags, typed, operands }: Parsed, option: string): string =>
+/** Returns the user's `results` command with additional options. */
+export const commandWith = ({ flags, typed, operands }: Parsed, ...options: string[]): string =>
   shellWords([
     'flockstep',
     'results',
     ...operands.map((operand) => (operand.startsWith('-') ? `./${operand}` : operand)),
-    option,
+    ...options,
     ...flagNamesOf(flags)
       .filter((name) => typed.has(name))
       .flatMap((name) => [`--${name}`, ...textsOf(flags, name)]),

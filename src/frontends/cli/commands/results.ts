@@ -70,8 +70,10 @@ const reportOtherResults = async ({ listing, parsed }: Shown): Promise<void> => 
   for (const _ of otherResults(listing, parsed.values)) count += 1;
   if (count > 0)
     await printNotice(
-      `${plural(count, 'other result')} ${count === 1 ? 'is' : 'are'} for inputs that were not ` +
-        `in the last run; use --all to include ${count === 1 ? 'it' : 'them'}`,
+      count === 1
+        ? '1 other result is for an input that was not in the last run; use --all to include it'
+        : `${plural(count, 'other result')} are for inputs that were not in the last run; ` +
+            'use --all to include them',
     );
 };
 
@@ -178,7 +180,7 @@ const exportSelected = async (
     otherItems: otherItemsOf(values),
     isQuiet: false,
     rejectsOlder: wantsDone,
-    commandWith: (option) => commandWith(parsed, option),
+    commandWith: (...options) => commandWith(parsed, ...options),
   });
   return conclude(exportError ?? omittedResultsError(shown), await verdictOfData(shown, 'output'));
 };
