@@ -15,6 +15,8 @@ export const layout = {
    * release must support in order to read it.
    */
   requiresPrefix: 'requires.',
+  /** The private salt for digests of environment variables (host/workers/command/variables.ts). */
+  salt: 'salt',
   /** Holds a roster for each run, in which arriving masters announce themselves. */
   rosters: 'roster',
   roster: (run: string): SharedPath => `roster/${run}`,
@@ -98,6 +100,9 @@ export const layout = {
   /** An empty file, which says that a changed program is an installed tool (installed-tools.ts). */
   toolMark: (epoch: string, revision: number, nameDigest: string): SharedPath =>
     `epochs/${epoch}/rounds/${revision}.tool.${nameDigest}`,
+  /** What a command's patterns matched at its first run (runner/changes/first-matches.ts). */
+  firstMatches: (epoch: string, commandDigest: string): SharedPath =>
+    `epochs/${epoch}/rounds/matches.${commandDigest}.json`,
   /** Marks a rerun that `--only` restricts. */
   revisionScope: (epoch: string, revision: number, digest: string): SharedPath =>
     `epochs/${epoch}/rounds/${revision}.only.${digest}`,

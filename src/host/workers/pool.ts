@@ -52,7 +52,7 @@ import {
 import { HostResources, type ResourceOptions } from './host-resources.ts';
 import { MemoryKills } from './command/memory-kills.ts';
 import { killMarked, signalGroup } from '../process/process-group.ts';
-import { exactEnvironment, rawVariables } from '../process/raw-bytes.ts';
+import { rawVariables } from '../process/raw-bytes.ts';
 import { withChanges, type EnvironmentChanges } from './setup-shell.ts';
 import { HostTurns } from './start-turns.ts';
 import { LineSplitter } from '../../base/strings/lines.ts';
@@ -105,7 +105,7 @@ export interface PoolOptions {
    */
   readonly startsOnDemand?: boolean;
   /** Gets the commands' environment once `--setup` has succeeded, before any of them starts. */
-  readonly onSetUp?: (environment: Readonly<NodeJS.ProcessEnv>) => void;
+  readonly onSetUp?: (changes: EnvironmentChanges) => void;
   /** Lets tests substitute a faulty worker host. */
   readonly hostProgram?: string;
   /** Receives warnings, such as a failed log write or a process that escaped its group. */
@@ -270,7 +270,7 @@ export class HostedWorkerPool implements WorkerPool {
   private changeEnvironment(changes: EnvironmentChanges): void {
     this.checkStart = createLengthChecker(this.mark, withChanges(process.env, changes));
     this.outbox?.send({ schema: 'flockstep-worker-environment-v1', changes });
-    this.options.onSetUp?.(withChanges(exactEnvironment(), changes));
+    this.options.onSetUp?.(changes);
   }
 
   private send(worker: number, assignment: Assignment): void {

@@ -3,10 +3,10 @@
  * shell, by `resume` or `add`, get this environment so that they find the same programs. It may
  * contain secrets, so the file is readable only by its owner.
  */
-import { randomBytes } from 'node:crypto';
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
+import { writePrivateFile } from '../../host/fs/private-file.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
-import { errnoOf, storeError, withStoreError } from '../../base/errors/errors.ts';
+import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
 import { SYSTEMS } from './systems/known.ts';
 
@@ -26,11 +26,7 @@ export const storeEnvironment = (path: string, environment: NodeJS.ProcessEnv): 
     .filter(([name]) => !LOGIN_VARIABLES.has(name))
     .map(([name, value]) => `${name}=${value}\0`)
     .join('');
-  const temporary = `${path}.${randomBytes(8).toString('hex')}`;
-  withStoreError('write', path, () => {
-    writeFileSync(temporary, bytesOfText(text), { mode: 0o600, flag: 'wx', flush: true });
-    renameSync(temporary, path);
-  });
+  writePrivateFile(path, bytesOfText(text));
 };
 
 /** Undefined if the user has removed the file. */

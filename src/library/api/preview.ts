@@ -66,7 +66,7 @@ import { readLogEnd, type LogEnd } from '../../runner/steering/log.ts';
 import { CorrectedInputs } from '../../runner/ledger/selection/corrected-inputs.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
 import { previewRevision } from '../../runner/ledger/selection/revisions.ts';
-import { PathComparison } from '../../host/inputs/paths/path-states.ts';
+import { PathComparison } from '../../host/inputs/paths/path-comparison.ts';
 import type { Doubts } from '../../runner/changes/rules/rerun-decision.ts';
 import {
   checkCanContinue,
@@ -81,6 +81,9 @@ import {
   programsOf,
   textsAsPrograms,
 } from '../../host/workers/command/programs.ts';
+import { readSalt, variablesOf } from '../../host/workers/command/variables.ts';
+import { layout } from '../../base/records/layout.ts';
+import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 import { identityRuleOf } from '../../base/records/legacy/identity-rule.ts';
 import { commandIdentity } from '../../runner/template/template.ts';
 import { realStore } from '../../jobs/store/store-port.ts';
@@ -367,9 +370,11 @@ export const evaluateJob = async (
   options: MasterOptions,
 ): Promise<EvaluatedJob> => {
   const { command, rerun = null } = options;
+  const salt = (): Uint8Array | null => readSalt(ports.directory.hostPath(layout.salt), false);
   const programs = [
     ...(await programsOf(command, options.workdir)),
     ...textsAsPrograms(command, host.equipment?.setup),
+    ...variablesOf(command, exactEnvironment(), salt),
   ];
   const request = revisionRequest(
     commandIdentity(options),
@@ -380,7 +385,7 @@ export const evaluateJob = async (
   const judgement = await evaluateResults(ports, states, {
     epoch,
     revisions: (await previewRevision(ports, epoch, request, options.scope)).revisions,
-    files: new PathComparison().port,
+    files: new PathComparison(undefined, host).port,
     store: realStore(ports, resolve(host.output), { streamBytesMax: options.outputBytesMax }),
     faultOfMade: checkDeclaredPath,
     limits: commandLimitsOf(options),

@@ -25,6 +25,7 @@ import { JobPaths, type ComparedAttempt } from './rules/job-paths.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
 import type { LedgerPorts } from '../ledger/types.ts';
 import { mayHaveDependencies } from './dependency-marks.ts';
+import { readPathsToCompare } from './recorded-paths.ts';
 import { makesExpanderForAttempts } from '../template/declared-paths.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
@@ -274,16 +275,15 @@ export const readRerunDecisions = async (
   if (isCommandUnchanged && !(await mayHaveDependencies(ports, firstShard.epoch))) return compared;
   if (now.programs === undefined) programs = await withLastSetup(programs, ports, states, until);
   const declaredBy = makesExpanderForAttempts(now.revisions);
+  const pathsToCompare = await readPathsToCompare(ports, firstShard.epoch, lastRevision, now);
   const otherCommandEdits = new OtherCommandEdits(rule, now, declaredBy);
   const attemptsToEvaluate = new Map<string, ComparedAttempt>();
   const revisionIfSameCommand = ({ state }: FoundCompletion): typeof lastRevision | null => {
     const revision = revisions[(state?.round ?? 0) - 1];
     return revision?.sha256 === lastRevision.sha256 ? revision : null;
   };
-  const compare = async (
-    found: FoundCompletion,
-    recorded: readonly ComparedPath[],
-  ): Promise<void> => {
+  const compare = async (found: FoundCompletion, own: readonly ComparedPath[]): Promise<void> => {
+    const recorded = pathsToCompare(found, own);
     const { item, token, result } = found.ending;
     const revision = revisionIfSameCommand(found);
     await now.onAttempt?.(found, recorded);
@@ -314,7 +314,11 @@ export const readRerunDecisions = async (
   if (attemptsToEvaluate.size > 0 && rule.needsReads)
     await visitCompletions(ports, states, until, (found, paths) => {
       if (revisionIfSameCommand(found) !== null)
-        rule.noteReads(found.ending.item, paths, found.state?.phase !== 'failed');
+        rule.noteReads(
+          found.ending.item,
+          pathsToCompare(found, paths),
+          found.state?.phase !== 'failed',
+        );
     });
   for (const [item, attempt] of attemptsToEvaluate) {
     const decision = compared.paths.evaluateAttempt(attempt);

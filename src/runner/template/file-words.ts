@@ -18,6 +18,7 @@ import type { NamesFile } from './expansion.ts';
 import { patternsFor, type OutputPattern } from './output-patterns.ts';
 import { EXPANDED } from './shell/syntax.ts';
 import type { CommandSource } from './template.ts';
+import { patternOf } from './wildcards.ts';
 
 /** Kernel pseudo-files may look like regular files, but their sizes and mtimes are meaningless. */
 const KERNEL_PATH = /^\/(?:proc|sys|dev(?!\/shm\/))\//;
@@ -56,6 +57,13 @@ export type Exemption =
   /** A program that is looked up in PATH and whose name varies by item. */
   | 'searched';
 
+/** The files that a wildcard or a prefix stands for. */
+export interface NamedPattern {
+  readonly text: string;
+  /** The absolute paths that the command writes, which the pattern may match too. */
+  readonly outputs: readonly string[];
+}
+
 export interface NamedPath {
   /** Absolute, or relative to the user's working directory. */
   readonly name: string;
@@ -77,6 +85,8 @@ export interface NamedPath {
    * command.
    */
   readonly except?: readonly OutputPattern[];
+  /** What is compared instead if the path does not exist. */
+  readonly pattern?: NamedPattern;
   readonly exemption?: Exemption;
   /** The path is the item's input file, or follows `<`. */
   readonly isRead?: boolean;
@@ -219,6 +229,7 @@ const pathsOf = (
     const directExemption = path === inputFile ? 'input' : exemptionOf(context, path, writes);
     const exemption =
       directExemption ?? (holdsOutputs && isOnlyMkdirTarget() ? 'written' : undefined);
+    const pattern = exemption === undefined ? patternOf(text, name, isConstant) : undefined;
     paths.set(path, {
       name,
       ...(!isConstant && { place }),
@@ -228,6 +239,7 @@ const pathsOf = (
       isWritten: writes.written.some((each) => isAtOrBelow(path, each)),
       isReplaced: found.replaced.some((each) => absolute(each) === path),
       outputs,
+      ...(pattern !== undefined && { pattern: { text: pattern, outputs: allWrites } }),
       ...(exemption === undefined
         ? holdsOutputs && { except: patternsFor(path, outputs, targets) }
         : { exemption }),

@@ -10,12 +10,9 @@ import { test, type TestContext } from 'node:test';
 import { fileWordsOf, type NamedPath } from '../../../src/runner/template/file-words.ts';
 import type { CommandSource } from '../../../src/runner/template/template.ts';
 import { realDependencies } from '../../../src/host/inputs/paths/dependencies.ts';
+import { PathComparison } from '../../../src/host/inputs/paths/path-comparison.ts';
 import { FileFinder, PathRecorder } from '../../../src/host/inputs/paths/path-recorder.ts';
-import {
-  hasDigests,
-  digestsOf,
-  PathComparison,
-} from '../../../src/host/inputs/paths/path-states.ts';
+import { hasDigests, digestsOf } from '../../../src/host/inputs/paths/path-states.ts';
 import { PathRule, withDeclared } from '../../../src/runner/changes/rules/path-rule.ts';
 import type { AttemptResult, ComparedPath } from '../../../src/base/records/items/item.ts';
 import { comparedPathsOf } from '../../../src/base/records/legacy/named-files.ts';

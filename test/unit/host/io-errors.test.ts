@@ -5,7 +5,7 @@ import { blockingCalls, pooledCalls } from '../../../src/host/fs/file-calls.ts';
 import { DeclaredOutputs } from '../../../src/host/inputs/paths/declared-outputs.ts';
 import { checkDeclaredPath, isProvablyIntact } from '../../../src/host/inputs/paths/made-paths.ts';
 import { PathRecorder } from '../../../src/host/inputs/paths/path-recorder.ts';
-import { PathComparison } from '../../../src/host/inputs/paths/path-states.ts';
+import { PathComparison } from '../../../src/host/inputs/paths/path-comparison.ts';
 import { put } from '../support/inputs.ts';
 import { enterNewDirectory, itemOf, recordsOf } from '../support/line.ts';
 

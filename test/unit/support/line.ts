@@ -15,7 +15,7 @@ import type { CommandSource } from '../../../src/runner/template/template.ts';
 import { DeclaredOutputs } from '../../../src/host/inputs/paths/declared-outputs.ts';
 import { realDependencies } from '../../../src/host/inputs/paths/dependencies.ts';
 import { checkDeclaredPath } from '../../../src/host/inputs/paths/made-paths.ts';
-import { PathComparison } from '../../../src/host/inputs/paths/path-states.ts';
+import { PathComparison } from '../../../src/host/inputs/paths/path-comparison.ts';
 import { programFiles } from '../../../src/host/workers/command/programs.ts';
 import { PathRule } from '../../../src/runner/changes/rules/path-rule.ts';
 import { JobPaths } from '../../../src/runner/changes/rules/job-paths.ts';

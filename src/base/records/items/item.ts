@@ -79,10 +79,12 @@ export type NamedFile = NonNullable<AttemptResult['namedFiles']>[number];
 
 /**
  * A path that an attempt has recorded for change detection. `isOfEarlierRelease` is never stored:
- * base/records/legacy/named-files.ts sets it when it converts an old record.
+ * base/records/legacy/named-files.ts sets it when it converts an old record. Nor is `matchOf`,
+ * the pattern that a file has come to match since the attempt.
  */
 export type ComparedPath = NonNullable<AttemptResult['paths']>[number] & {
   readonly isOfEarlierRelease?: true;
+  readonly matchOf?: string;
 };
 
 /**
@@ -108,6 +110,12 @@ export const SETUP_PROGRAM = '--setup';
 
 /** The name prefix of an exported Bash function in the list of programs. */
 export const FUNCTION_PREFIX = 'function ';
+
+/** The name prefix of an environment variable in the list of programs. */
+export const VARIABLE_PREFIX = '$';
+
+/** The digest of a variable that `--setup` sets, which makes its value irrelevant. */
+export const SET_BY_SETUP = 'e'.repeat(64);
 
 /** The name suffix of a program that is found only in the environment created by `--setup`. */
 export const FROM_SETUP = ' (from --setup)';

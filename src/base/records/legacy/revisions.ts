@@ -2,10 +2,11 @@
  * Upgrades old revision records. A revision is one version of a job's command. Its `programs` field
  * lists the digests of the programs and shell functions that the command runs, so that edits to
  * them can be detected. Old records omit the whole list (record version 1), the shell functions (up
- * to 0.3.0), or the programs that those functions call (up to 0.4.0).
+ * to 0.3.0), the programs that those functions call (up to 0.4.0), or the helpers of scripts and the
+ * environment variables (up to 0.6.0).
  */
 import type { Revision } from '../generated/revision.ts';
-import { ABSENT_PROGRAM, FUNCTION_PREFIX, SETUP_PROGRAM } from '../items/item.ts';
+import { ABSENT_PROGRAM, SETUP_PROGRAM } from '../items/item.ts';
 
 type Programs = NonNullable<Revision['programs']>;
 
@@ -13,8 +14,7 @@ type Programs = NonNullable<Revision['programs']>;
  * Fills in the programs that old records omit, by copying them from the next revision with the same
  * command line, if there is one:
  * - A revision with no program list inherits the whole list.
- * - A revision that has a list inherits the entries that it lacks, but only if the command calls
- *   shell functions.
+ * - A revision that has a list inherits the entries that it lacks.
  *
  * `revisions` must be all the job's revisions, oldest first.
  */
@@ -25,12 +25,8 @@ export const upgradeRevisions = <T extends Pick<Revision, 'sha256' | 'programs'>
   const newestFirst = revisions.toReversed().map((revision) => {
     const later = byCommand.get(revision.sha256) ?? [];
     const own = revision.programs ?? later;
-    const callsFunction = later.some(
-      ({ name, sha256 }) => name.startsWith(FUNCTION_PREFIX) && sha256 !== ABSENT_PROGRAM,
-    );
     const inherited = later.filter(
       ({ name, sha256 }) =>
-        callsFunction &&
         name !== SETUP_PROGRAM &&
         sha256 !== ABSENT_PROGRAM &&
         !own.some((each) => each.name === name && each.sha256 !== ABSENT_PROGRAM),

@@ -52,6 +52,7 @@ import {
 import { duration, plural } from '../../../base/strings/words.ts';
 import { withKind } from '../../../base/records/lock-kinds.ts';
 import { INPUT_LISTS } from '../../../base/records/generated/input-lists.ts';
+import { FIRST_MATCHES } from '../../../base/records/generated/first-matches.ts';
 import { LAST_LIST } from '../../../base/records/generated/last-list.ts';
 import { COMMAND_LINE } from '../../../base/records/generated/command-line.ts';
 import { RETIRED_RESULTS } from '../../../base/records/generated/retired-results.ts';
@@ -421,6 +422,12 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
       `version ${selection} of the job's selection was read from ` +
       `${plural(files.length, 'file')}`,
     facts: files.map(({ given, sha256 }) => fact('file', `${given} (SHA-256 ${sha256})`)),
+  })),
+  sealedRecordRow('first matches', FIRST_MATCHES, INSPECT_BYTES_MAX, ({ results }) => ({
+    headline:
+      `records the files that wildcards and prefixes match ` +
+      `for ${plural(results.length, 'result')} of an earlier release`,
+    facts: [],
   })),
   sealedRecordRow('last list', LAST_LIST, RECORD_BYTES_MAX, ({ selection, count, list }) => ({
     headline:

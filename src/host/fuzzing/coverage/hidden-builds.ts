@@ -8,7 +8,7 @@ import { printable } from '../../../base/strings/words.ts';
 import { INTERPRETER } from '../../../runner/template/shell/script-commands.ts';
 import { basename } from 'node:path';
 import { targetFileOf } from './coverage-build.ts';
-import { readMagicBytes } from '../../workers/command/programs.ts';
+import { readMagicBytes } from '../../workers/command/program-kinds.ts';
 
 /** Returns one warning for each option that names a script or an interpreter. */
 export const checkForScriptBuilds = async (build?: CoverageBuild | null): Promise<string[]> => {

@@ -3,15 +3,14 @@
  * the command.
  *
  * Every word is a candidate, including the words inside an argument such as the script of `sh -c`.
- * Data files are excluded, because the command may write to them. Files that the programs
- * themselves load or execute are not detected.
+ * Data files are excluded, because the command may write to them. The helpers that the scripts load
+ * or run count as programs too (helpers.ts).
  */
 import { hash } from 'node:crypto';
-import { basename } from 'node:path';
+import { basename, resolve } from 'node:path';
 import type { Environment } from '../../../base/records/environment.ts';
 import { ABSENT_PROGRAM, FROM_SETUP, SETUP_PROGRAM } from '../../../base/records/items/item.ts';
 import { sha256OfFile } from '../../fs/content.ts';
-import { pooledInputCalls } from '../../fs/input-calls.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
 import { locateProgram, ELF_MAGIC } from '../../process/locate-program.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
@@ -24,34 +23,17 @@ import {
 import { freshStatusAsync, cachedStatus } from '../../fs/file-stamp.ts';
 import { renewName } from '../../fs/name-cache.ts';
 import { functionsOf } from './shell-functions.ts';
-import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { findHelpers } from './helpers.ts';
+import { readMagicBytes, SCRIPT_EXTENSION } from './program-kinds.ts';
+import { VARIABLES_MAX } from './variables.ts';
+import { isResident } from '../../../runner/template/resident.ts';
 
 const PROGRAMS_MAX = 64;
+/** The length of `programs` in schemas/shared.json, less the entries for `--setup` and variables. */
+const ENTRIES_MAX = 256 - 1 - VARIABLES_MAX;
 const WORDS_MAX = 1024;
 const WORD_BYTES_MAX = 4095;
 const SEPARATORS = /[\s;&|()<>'"`=]+/;
-export const SCRIPT_EXTENSION =
-  /\.(?:sh|bash|zsh|py|r|pl|rb|[cm]?[jt]s|jl|lua|awk|tcl|php|jar|m)$/i;
-
-/**
- * Returns the first bytes of a file, or '' if it cannot be read. The read is asynchronous, because
- * a data file may first have to be recalled from tape.
- */
-export const readMagicBytes = async (path: string): Promise<string> => {
-  const head = Buffer.alloc(ELF_MAGIC.length);
-  try {
-    const descriptor = await pooledInputCalls.open(bytesOfText(path), 'r');
-    try {
-      await pooledInputCalls.read(descriptor, head, 0);
-    } finally {
-      await pooledInputCalls.close(descriptor);
-    }
-  } catch (error) {
-    ignoreFailure(error);
-    return '';
-  }
-  return head.toString('latin1');
-};
 
 /**
  * Returns the file of the program that `word` names, or null. `path` is the value of PATH. The
@@ -115,6 +97,12 @@ const findProgramFiles = async (
   // item must rerun once the program is installed.
   for (const word of commandNames(command, environment))
     if (!files.has(word) && files.size < PROGRAMS_MAX) files.set(word, '');
+  // A Python executor tracks the modules of each call itself.
+  if (isResident(command)) return files;
+  const room = ENTRIES_MAX - files.size - functionsOf(command, environment).length;
+  const named = new Set([...files.values()].map((file) => resolve(file)));
+  for (const helper of await findHelpers(command, { environment, workdir }, room))
+    if (!named.has(resolve(helper)) && !files.has(helper)) files.set(helper, helper);
   return files;
 };
 

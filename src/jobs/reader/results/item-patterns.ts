@@ -4,26 +4,13 @@
  */
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { closestWord } from '../../../base/strings/closest.ts';
+import { globExpression } from '../../../base/strings/glob.ts';
 import { baseName } from '../../../base/strings/paths.ts';
 import { shellLine } from '../../../runner/template/expansion.ts';
 import { inputIdentity, type InputFacts } from '../../../runner/plan/versions.ts';
 import { findAmong, rejectAmbiguousQuery, type Searchable } from './item-query.ts';
 
-/** As in a shell's `case`, `*` also matches slashes and leading dots. */
-export const globExpression = (glob: string): RegExp | null => {
-  const source = glob.replaceAll(/\*+|\?|\[[!^]?[^\]]+\]|\\?./gsu, (part) => {
-    if (part.startsWith('*')) return '.*';
-    if (part === '?') return '.';
-    if (part.length > 2 && part.startsWith('[')) return part.replace(/^\[!/, '[^');
-    return part.replace(/^\\(?=.)/s, '').replace(/[\\^$.*+?()[\]{}|]/, String.raw`\$&`);
-  });
-  try {
-    return new RegExp(`^${source}$`, 'su');
-  } catch (error) {
-    if (error instanceof SyntaxError) return null;
-    throw error;
-  }
-};
+export { globExpression };
 
 /** Pairs of an item's key and its searchable fields. */
 type Candidates<T> = readonly (readonly [string, T])[];

@@ -3,9 +3,9 @@
  * the job. Paths are resolved from the directory in which the job ran.
  *
  * Programs in PATH are assumed to be unchanged, because this host or shell may have different ones
- * than the job did. Shell functions are compared only if this shell exports them.
+ * than the job did. Shell functions and variables are compared only if this shell exports them.
  */
-import { ABSENT_PROGRAM } from '../../../base/records/items/item.ts';
+import { ABSENT_PROGRAM, VARIABLE_PREFIX } from '../../../base/records/items/item.ts';
 import { isWorkerCommand } from '../../../base/records/items/python-call.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
 import { forgetRenewedNames } from '../../../host/fs/name-cache.ts';
@@ -19,6 +19,8 @@ import type { JobReader } from '../open.ts';
 import { workingDirectoryOfJob } from '../stored-line.ts';
 import type { Environment } from '../../../base/records/environment.ts';
 import { functionDigest } from '../../../host/workers/command/shell-functions.ts';
+import { readSalt, variableDigest } from '../../../host/workers/command/variables.ts';
+import { layout } from '../../../base/records/layout.ts';
 import { readSources } from '../../../runner/ledger/selection/source-catalog.ts';
 import { editedLists } from './edited-lists.ts';
 import { sha256OfFile } from '../../../host/fs/content.ts';
@@ -42,6 +44,13 @@ const programNow = async (program: Program, path: string, shell: Environment): P
     : { ...program, sha256 };
 };
 
+const variableNow = (variable: Program, { directory }: JobReader, shell: Environment): Program => {
+  const name = variable.name.slice(VARIABLE_PREFIX.length);
+  if (shell[name] === undefined) return variable;
+  const salt = (): Uint8Array | null => readSalt(directory.hostPath(layout.salt), false);
+  return { ...variable, sha256: variableDigest(name, shell, salt) ?? variable.sha256 };
+};
+
 export const jobPathResolver = (job: JobReader, workingDirectory = '.'): PathOf => {
   forgetRenewedNames();
   const base = workingDirectoryOfJob(job) ?? workingDirectory;
@@ -50,7 +59,7 @@ export const jobPathResolver = (job: JobReader, workingDirectory = '.'): PathOf 
 
 /**
  * Returns the job's revisions (the stored versions of its command), followed by one that reflects
- * the current programs and the functions in `shell`.
+ * the current programs, and the functions and variables in `shell`.
  */
 export const revisionsNow = async (
   job: JobReader,
@@ -63,7 +72,11 @@ export const revisionsNow = async (
   const stored = isWorkerCommand(recorded.at(-1)?.command ?? '') ? [] : recorded;
   const last = stored.at(-1);
   const programs = await Promise.all(
-    (last?.programs ?? []).map((each) => programNow(each, pathOf(each.name), shell)),
+    (last?.programs ?? []).map(async (each) =>
+      each.name.startsWith(VARIABLE_PREFIX)
+        ? variableNow(each, job, shell)
+        : programNow(each, pathOf(each.name), shell),
+    ),
   );
   return last === undefined ? [] : [...stored, { ...last, programs, rerun: null }];
 };

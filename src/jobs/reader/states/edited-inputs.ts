@@ -3,7 +3,7 @@
  * if its stamp (size, timestamp and inode) matches the one that its item recorded
  * (host/inputs/files/identifier.ts).
  */
-import { dirname, resolve } from 'node:path';
+import { dirname } from 'node:path';
 import { BoundedMap } from '../../../base/async/bounded-map.ts';
 import { readRecord } from '../../../base/async/record-reader.ts';
 import type { SizeAndTime } from '../../../base/records/items/item-input.ts';
@@ -15,14 +15,10 @@ import { identityRuleOf } from '../../../base/records/legacy/identity-rule.ts';
 import { JOB } from '../../../base/records/record-kinds.ts';
 import { hashFile, sha256OfFile } from '../../../host/fs/content.ts';
 import { unescapeName } from '../../../host/fs/file-names.ts';
-import {
-  existsNow,
-  fileStatusOf,
-  freshStatusAsync,
-  type FileStatus,
-} from '../../../host/fs/file-stamp.ts';
+import { fileStatusOf, freshStatusAsync, type FileStatus } from '../../../host/fs/file-stamp.ts';
 import { isOncePerContent } from '../../../host/inputs/files/entry.ts';
 import { BLOCK_BYTES } from '../../../host/inputs/files/identifier.ts';
+import { presentPathOf } from '../../../host/inputs/files/matching.ts';
 import { Origins } from '../../../host/inputs/files/origins.ts';
 import { isMarkedWith } from '../../../runner/ledger/rules/row-mark.ts';
 import { readSources } from '../../../runner/ledger/selection/source-catalog.ts';
@@ -50,9 +46,9 @@ const originsOf = async ({ ports, view, directory }: JobReader): Promise<Origins
   const { output } = locateJob(directory.root);
   if (roots.length === 0 || output === null) return null;
   const origins = new Origins();
-  for (const { origin, relative, path: recorded } of roots) {
-    const path = origin === '' ? '/' : [resolve(output, relative), recorded].find(existsNow);
-    if (path !== undefined) origins.place({ origin, path, isOwn: false });
+  for (const root of roots) {
+    const path = presentPathOf(root, output);
+    if (path !== undefined) origins.place({ origin: root.origin, path, isOwn: false });
   }
   return origins;
 };

@@ -4,7 +4,7 @@
  * whose rerun has not started.
  */
 import { checkDeclaredPath } from '../../../host/inputs/paths/made-paths.ts';
-import { PathComparison } from '../../../host/inputs/paths/path-states.ts';
+import { PathComparison } from '../../../host/inputs/paths/path-comparison.ts';
 import { readAllRevisions } from '../../../runner/ledger/selection/revisions.ts';
 import {
   findLostResults,
@@ -63,12 +63,13 @@ const lossSearchOf = (
   // would all appear to be missing.
   const checksDeclaredOutputs =
     revisions.at(-1)?.declared !== undefined && workingDirectoryOfJob(job) !== null;
+  const places = output === null ? undefined : { output, input: null };
   return {
     epoch: job.view.epoch,
     revisions,
     // Disable the check for deleted files (`isGone`). A file that is missing on this host may still
     // be visible to the masters.
-    files: { ...new PathComparison(pathOf).port, isGone: undefined },
+    files: { ...new PathComparison(pathOf, places).port, isGone: undefined },
     store: output === null ? undefined : realStore(job.ports, output, { extendsIndex }),
     faultOfMade: checksDeclaredOutputs
       ? (made, since) => checkDeclaredPath({ ...made, name: pathOf(made.name) }, since)
@@ -97,7 +98,7 @@ export interface FactOptions {
    * input file is compared.
    */
   readonly inputBytesMax?: number | undefined;
-  /** Where exported functions are looked up. Default: this process. */
+  /** Where exported functions and variables are looked up. Default: this process. */
   readonly shell?: Environment;
 }
 

@@ -16,11 +16,11 @@ const NOT_COMPARED = {
     'the directory has too many entries; to detect changes in it, pass it to --with',
   'special-file': 'flockstep cannot detect changes to pipes, devices or virtual files',
   prefix:
-    'the command line contains only a prefix of these file names; ' +
+    'a prefix of file names is compared only if it has a slash and is the same for all items; ' +
     'to detect changes, pass the files, or their directory, to --with',
   wildcard:
-    'the path has a wildcard; to detect changes to the matching files, ' +
-    'pass their directory to --with',
+    'a wildcard is compared only if it has a slash and uses just *, ? and [...]; ' +
+    'to detect changes, add ./ or pass the directory of the matches to --with',
   expanded: 'the script builds this path at run time; to detect changes, pass the file to --with',
   searched:
     'the program name comes from a placeholder and is looked up in PATH; ' +
@@ -44,6 +44,7 @@ const COMPARED = {
   file: 'it is a file that the command refers to',
   edited: 'it counts as input, because something other than the command appears to have edited it',
   directory: 'it is a directory that the command refers to',
+  matches: 'it stands for the files that match it',
   absent: 'it does not exist; creating it will count as a change',
 } as const;
 

@@ -178,11 +178,12 @@ export class PathRule {
    * revision.
    */
   evaluate(path: ComparedPath, differs: boolean, revision = 0): PathReason {
-    const { name, during, place, directory } = path;
+    const { name, during, place, directory, matchOf } = path;
     const namingItems = this.written.get(name);
     const isWritten = namingItems !== undefined;
     const isOwn = place !== undefined && (namingItems?.size ?? 1) === 1;
-    if (during === 'created') return 'created';
+    if (during === 'created' || (matchOf !== undefined && this.isCreated(matchOf)))
+      return 'created';
     if (directory !== undefined) {
       if (isWritten && !isOwn && this.isCreated(name)) return 'created';
       if (directory.unlisted === true) return this.isCreated(name) ? 'created' : 'large-directory';

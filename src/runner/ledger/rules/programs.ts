@@ -1,5 +1,10 @@
 /** Compares the program digests recorded for commands and attempts, to detect edited programs. */
-import { ABSENT_PROGRAM, FROM_SETUP, SETUP_PROGRAM } from '../../../base/records/items/item.ts';
+import {
+  ABSENT_PROGRAM,
+  FROM_SETUP,
+  SET_BY_SETUP,
+  SETUP_PROGRAM,
+} from '../../../base/records/items/item.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
 
 /** Whether the command has a `--setup` script, which is listed as one of its programs. */
@@ -19,8 +24,8 @@ export const dependsOnSetup = (programs: readonly Program[]): boolean =>
  * the later entry wins.
  *
  * A program listed on only one side does not count: the command may have created it, or an older
- * release may not have detected it. Nor does a program that is now missing. However, removing
- * `--setup` does count as an edit.
+ * release may not have detected it. Nor does a program that is now missing, or a variable that
+ * `--setup` sets. However, removing `--setup` does count as an edit.
  */
 export const editedPrograms = (
   recorded: readonly Program[],
@@ -29,6 +34,7 @@ export const editedPrograms = (
   const digests = new Map(recorded.map(({ name, sha256 }) => [name, sha256]));
   return present
     .filter(({ name, sha256 }) => ![digests.get(name) ?? sha256, ABSENT_PROGRAM].includes(sha256))
+    .filter(({ name, sha256 }) => ![digests.get(name), sha256].includes(SET_BY_SETUP))
     .map(({ name }) => name)
     .concat(hasSetup(recorded) && !hasSetup(present) ? [SETUP_PROGRAM] : []);
 };

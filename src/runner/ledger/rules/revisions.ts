@@ -83,7 +83,8 @@ export const continuesRevision = (
   if (request.rerun !== null) return !hasEnded;
   // Start a new revision to record programs that the last one lacks, so that future edits to them
   // are detected.
-  return (last.programs?.length ?? 0) >= (request.programs?.length ?? 0);
+  const recorded = new Set(last.programs?.map(({ name }) => name));
+  return (request.programs ?? []).every(({ name }) => recorded.has(name));
 };
 
 /** Describes the last of `revisions`, which are all revisions of a job, oldest first. */

@@ -31,6 +31,20 @@ export const readSources = async (
  * Returns the job's catalog. Its `update` applies a change to the latest record and stores the next
  * one, starting over if another master stores that number first.
  */
+/** Every state that a root has had in the records up to `last`, oldest first. */
+export const readRootHistory = async (
+  ports: ReadPorts,
+  epoch: string,
+  last: number,
+): Promise<Sources['roots']> => {
+  const history: Sources['roots'] = [];
+  for (let number = 1; number <= last; number++) {
+    const path = layout.sourcesRecord(epoch, number);
+    history.push(...(await readRecord(ports, path, SOURCES, SIZE_LIMIT)).roots);
+  }
+  return history;
+};
+
 export const sourceCatalog = (
   ports: ReadPorts,
   { epoch, incarnation }: Pick<Sources, 'epoch' | 'incarnation'>,

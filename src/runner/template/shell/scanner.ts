@@ -3,7 +3,8 @@
  * each placeholder. `contexts.ts` decides what a placeholder may hold there.
  */
 import { hereDocumentLimit } from './quoting.ts';
-import { PLACEHOLDER_MARK, newCommand, newWord, type Command, type Word } from './syntax.ts';
+import { PLACEHOLDER_MARK, newCommand, newWord } from './syntax.ts';
+import type { Command, Landmark, Word } from './syntax.ts';
 import { ENDS_WORD, WordScanner } from './word-scanner.ts';
 
 /** Reserved words, and options of `time`, after which a command begins. */
@@ -30,6 +31,7 @@ interface HereDocument {
 export class Scanner extends WordScanner {
   /** The functions that the script defines. */
   readonly functions = new Set<string>();
+  readonly landmarks: Landmark[] = [];
   /** Here-documents whose text begins on the next line. */
   private pendingDocuments: HereDocument[] = [];
 
@@ -98,6 +100,7 @@ export class Scanner extends WordScanner {
   private scanCommand(): void {
     const command = newCommand('simple');
     const { words, redirections } = command;
+    const start = this.at;
     for (; ; this.skipBlanks()) {
       if (this.scanRedirection(command)) continue;
       if (!this.isAtWord) break;
@@ -112,8 +115,17 @@ export class Scanner extends WordScanner {
       words.push(word);
     }
     if (words.length === 1 && this.ahead(/\([ \t]*\)/y) !== undefined)
-      this.functions.add(words[0]?.value ?? '');
+      this.addFunction(words[0]?.value ?? '', start);
     this.commands.push(command);
+  }
+
+  private addLandmark(kind: string, start: number, names: readonly string[] = []): void {
+    this.landmarks.push({ kind, start, end: this.at, names });
+  }
+
+  private addFunction(name: string, start: number): void {
+    this.functions.add(name);
+    this.addLandmark('function', start, [name]);
   }
 
   /**
@@ -121,15 +133,17 @@ export class Scanner extends WordScanner {
    * word.
    */
   private scanReservedWord(text: string): boolean {
+    const start = this.at - text.length;
     if (text === '[[') this.scanConditional();
     else if (text === 'case') this.scanCase();
     else if (text === 'function') {
       this.skipBlanks();
-      this.functions.add(this.word().value);
+      this.addFunction(this.word().value, start);
     } else if (text === 'coproc') {
       this.skipBlanks();
       this.at += this.ahead(COMPOUND_AFTER_NAME)?.length ?? 0;
-    } else return BEFORE_COMMAND.test(text);
+    } else if (BEFORE_COMMAND.test(text)) this.addLandmark(text, start);
+    else return false;
     return true;
   }
 
@@ -179,6 +193,7 @@ export class Scanner extends WordScanner {
     this.expect('in');
     for (this.skipLines(); this.isBalanced; this.skipLines()) {
       if (this.ahead(/esac(?![^\s;&|<>()])/y) !== undefined) break;
+      const [start, firstPattern] = [this.at, words.length];
       this.take('(');
       do {
         this.skipBlanks();
@@ -186,7 +201,10 @@ export class Scanner extends WordScanner {
         this.skipBlanks();
       } while (this.take('|'));
       this.expect(')');
+      const patterns = words.slice(firstPattern).map(({ value }) => value);
+      this.addLandmark('pattern', start, [words[0]?.text ?? '', ...patterns]);
       this.scanCommandList(';;');
+      this.addLandmark(';;', this.at);
       this.at += this.ahead(/;;&?|;[&|]/y)?.length ?? 0;
     }
     this.expect('esac');

@@ -71,6 +71,17 @@ export interface Command {
   isPiped: boolean;
 }
 
+/** A place at which a branch, a block or a function begins or ends. */
+export interface Landmark {
+  /** A reserved word, `function` for either form of a definition, or `pattern` or `;;` in `case`. */
+  readonly kind: string;
+  /** Its offsets in the script. */
+  readonly start: number;
+  readonly end: number;
+  /** The name of a function, or the subject of `case` followed by the branch's patterns. */
+  readonly names: readonly string[];
+}
+
 export const newWord = (text = ''): Word => ({
   text,
   value: text,

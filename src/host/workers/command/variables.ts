@@ -1,0 +1,90 @@
+/**
+ * Digests the environment variables that a command's scripts read, so that a new value counts as a
+ * change of the command.
+ *
+ * A value may be a secret, and a short one could be guessed from a plain digest. The digests are
+ * therefore keyed with a random salt, in a file that only its owner can read.
+ */
+import { createHmac, hash, randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { errnoOf, storeError } from '../../../base/errors/errors.ts';
+import type { Environment } from '../../../base/records/environment.ts';
+import { SET_BY_SETUP, VARIABLE_PREFIX } from '../../../base/records/items/item.ts';
+import type { Program } from '../../../base/records/record-kinds.ts';
+import { bytesOfText } from '../../../base/strings/bytes.ts';
+import { inheritedVariables } from '../../../runner/template/shell/variables.ts';
+import { writePrivateFile } from '../../fs/private-file.ts';
+
+export const VARIABLES_MAX = 32;
+const SALT_BYTES = 32;
+const UNSET_DIGEST = hash('sha256', 'unset');
+
+/** Variables that describe the session, the host or the allocation rather than the computation. */
+const PROVIDED_NAMES = [
+  // The login and the shell
+  'HOME|USER|LOGNAME|SHELL|SHLVL|PATH|(OLD)?PWD|HOST(NAME)?|TERM|DISPLAY|LANG|KRB5CCNAME|_',
+  '(LC|SSH|XDG|BASH|X509)_.*|COLUMNS|LINES|E?UID|TMUX.*',
+  // Temporary storage, which many sites create for each batch job
+  '(.*_)?(TMP|TEMP|TMPDIR|SCRATCH|SCRATCHDIR)',
+  // Software environments
+  '(LD_LIBRARY_|PYTHON|MODULE|MAN)PATH|VIRTUAL_ENV|(CONDA|MAMBA|LMOD)_.*',
+  // Schedulers and launchers
+  '(SLURMD?|PBS|SGE|PE|LSB|LSF|LS|_CONDOR|FLUX|OMPI|PMIX?)_.*',
+  'JOB_ID|JOB_NAME|QUEUE|NSLOTS|NHOSTS|NCPUS',
+  // flockstep and the resources that it assigns
+  '(FLOCKSTEP|SYMCC)_.*|.*_(NUM|MAX)_THREADS|.*_VISIBLE_DEVICES|ZE_AFFINITY_MASK|GPU_DEVICE_ORDINAL',
+];
+const PROVIDED = new RegExp(`^(?:${PROVIDED_NAMES.join('|')})$`);
+
+/**
+ * Returns a job's salt, or null if it belongs to another user. If the job has none, a new salt is
+ * returned, and is stored only if `mayCreate` is set.
+ */
+export const readSalt = (path: string, mayCreate: boolean): Uint8Array | null => {
+  try {
+    return readFileSync(path);
+  } catch (error) {
+    if (errnoOf(error) === 'EACCES') return null;
+    if (errnoOf(error) !== 'ENOENT') throw storeError('read', path, error);
+  }
+  const salt = randomBytes(SALT_BYTES);
+  if (mayCreate) writePrivateFile(path, salt);
+  return salt;
+};
+
+/** Returns the digest of a variable, or null without a salt. An unset variable needs no salt. */
+export const variableDigest = (
+  name: string,
+  environment: Environment,
+  salt: () => Uint8Array | null,
+): string | null => {
+  const value = environment[name];
+  if (value === undefined) return UNSET_DIGEST;
+  const key = salt();
+  return (
+    key &&
+    createHmac('sha256', key)
+      .update(bytesOfText(`${name}=${value}`))
+      .digest('hex')
+  );
+};
+
+/**
+ * Lists the variables that the command reads and that its user controls, with their digests.
+ * `fromSetup` names those that `--setup` is known to set.
+ */
+export const variablesOf = (
+  command: readonly string[],
+  environment: Environment,
+  salt: () => Uint8Array | null,
+  fromSetup: readonly string[] = [],
+): Program[] =>
+  inheritedVariables(command, environment)
+    .filter((name) => !PROVIDED.test(name))
+    .slice(0, VARIABLES_MAX)
+    .flatMap((name) => {
+      const sha256 = fromSetup.includes(name)
+        ? SET_BY_SETUP
+        : variableDigest(name, environment, salt);
+      return sha256 === null ? [] : { name: VARIABLE_PREFIX + name, sha256 };
+    });
