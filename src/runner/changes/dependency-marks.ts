@@ -15,7 +15,7 @@ import { withRetry } from '../../base/async/retry-policy.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { Job } from '../../base/records/record-kinds.ts';
-import { readCompletions } from '../ledger/completions.ts';
+import { lastListedTransaction, readCompletions } from '../ledger/completions.ts';
 import { listShards } from '../ledger/deferred.ts';
 
 type Ports = Pick<ReadPorts, 'directory'>;
@@ -66,13 +66,14 @@ const findDependencies = async ({ directory, clock }: ReadPorts, job: Job): Prom
   let isDamaged = false;
   const query = {
     after: 0,
-    until: Infinity,
     mentioning: DEPENDENCY_KEYS,
     checks: 'digest',
     onDamage: (): void => void (isDamaged = true),
   } as const;
   for (const shard of listShards(directory, job)) {
-    for (const { result } of readCompletions(directory, { epoch: job.epoch, shard }, query)) {
+    const place = { epoch: job.epoch, shard };
+    const until = lastListedTransaction(directory, place);
+    for (const { result } of readCompletions(directory, place, { ...query, until })) {
       if (DEPENDENCY_KEYS.some((key) => result[key] !== undefined)) return true;
       await yieldIfDue();
     }

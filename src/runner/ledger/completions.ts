@@ -273,6 +273,16 @@ const everythingUntil = (until: number): CompletionsQuery => ({
 const lastCovered = (directory: Readable, { epoch, shard }: Shard): number =>
   Math.max(0, ...(directory.listFresh(layout.shard(epoch, shard)) ?? []).map(snapshotNumber));
 
+/** The number of the last transaction that a listing shows, for a reader that has no state. */
+export const lastListedTransaction = (directory: Readable, place: Shard): number => {
+  const { epoch, shard } = place;
+  const numbers = (directory.listFresh(layout.shard(epoch, shard)) ?? [])
+    .filter((name) => segmentStart(name) > 0)
+    .map((segment) => directory.listFresh(layout.segment(epoch, shard, segment)) ?? [])
+    .map((names) => highestNumber(names, TRANSACTION_NAME));
+  return Math.max(lastCovered(directory, place), ...numbers);
+};
+
 const damageError = (directory: Readable, { path, text }: InspectionFinding): FlockstepError => {
   const whatToMove = isCompletionsFileName(baseName(path)) ? 'it' : 'its whole directory';
   const remedy =

@@ -25,6 +25,7 @@ const placesOfMarks = (epoch: string): Place[] => [
   [layout.submissions, NUMBER, /^(closed|exports|unlisted)$/],
   [layout.submissions, NUMBER, /^(starts|views|batch-jobs)$/, /^(?!\.|.*\.json$)/],
   [layout.state(epoch), /^coverage$/],
+  [layout.ledger(epoch), NUMBER, /^\d+-[0-9a-f]+$/],
   [layout.state(epoch), /^rounds$/, /^(versions$|doubts$|limits\.|\d+\.(ended$|only\.|kept\.))/],
   [layout.state(epoch), /^selections$/, /^\d+\.listed$/],
   [layout.state(epoch), /^selections$/, NUMBER, /^[0-9a-f]+$/],

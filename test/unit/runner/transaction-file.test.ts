@@ -26,6 +26,7 @@ const failing = (errno: string, failures: number) => {
           if (seen.attempts <= failures) throw storeError('link', path, fault);
           return { outcome: 'created' };
         },
+        hostPath: (path: string) => `/job/${path}`,
         listFresh: (path: string) => void seen.listed.push(path),
       },
     },
@@ -57,6 +58,15 @@ test('a transaction write fails with ENOENT after the timeout if its ledger segm
   const { seen, create } = failing('ENOENT', Infinity);
   await assert.rejects(create(), hasErrno('ENOENT'));
   assert.ok(seen.nowMs >= TIMEOUT_MS && seen.nowMs < 2 * TIMEOUT_MS);
+});
+
+test('the error for a missing segment directory says how to restore one that a copy has dropped', async () => {
+  await assert.rejects(
+    failing('ENOENT', Infinity).create(),
+    (error) =>
+      isFlockstepError(error) &&
+      /\/job\/shard\/segment is missing.*mkdir/.test(`${error.details['remedy']}`),
+  );
 });
 
 test('a transaction write that fails with EIO is attempted three times', async () => {

@@ -16,8 +16,8 @@
  * 3. A links n, and gets ENOENT, or EEXIST with no file to read back.
  * 4. A loads the snapshot and prepares its requests again.
  */
-import { isFlockstepError } from '../../../base/errors/errors.ts';
-import type { CreateOnceOutcome } from '../../../base/ports/directory.ts';
+import { FlockstepError, isFlockstepError, storeErrnoOf } from '../../../base/errors/errors.ts';
+import type { CreateOnceOutcome, SharedDirectory } from '../../../base/ports/directory.ts';
 import { TRANSACTION_BYTES_MAX } from '../../../base/records/limits.ts';
 import type { LedgerContext } from '../types.ts';
 import { wasRetried, withRetry } from '../../../base/async/retry-policy.ts';
@@ -27,6 +27,21 @@ import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 const ATTEMPTS_MAX = 3;
 const PAUSE_MS = 20;
 const PAUSE_MS_MAX = 100;
+
+/** Adds advice to the error if the segment has not become visible. */
+const withSegmentRemedy = (
+  error: unknown,
+  directory: SharedDirectory,
+  segment: string,
+): unknown => {
+  if (!isFlockstepError(error) || storeErrnoOf(error) !== 'ENOENT') return error;
+  const remedy =
+    `If ${directory.hostPath(segment)} is missing because a copy or a cleanup dropped empty ` +
+    'directories, create it with mkdir. Otherwise, check the file server, or restore the job from ' +
+    'a backup. Then run the same command again.';
+  const details = { ...error.details, remedy };
+  return new FlockstepError(error.code, error.message, { details, cause: error.cause });
+};
 
 export const createTransaction = async (
   { ports, ended, visibilityTimeoutMs }: LedgerContext,
@@ -61,13 +76,14 @@ export const createTransaction = async (
       ignoreFailure(error);
       if (isDecided()) return null;
       // The directory has already retried this error for as long as its policy allows.
-      if (wasRetried(directory, error)) throw error;
+      if (wasRetried(directory, error)) throw withSegmentRemedy(error, directory, segmentPath);
       const isStoreError = isFlockstepError(error) && error.code === 'E_STORE';
       const mayKeepWaiting = clock.now() < untilMs && ended() === null;
       const isSegmentInvisible = isStoreError && error.details.errno === 'ENOENT' && mayKeepWaiting;
       await loadNewerSnapshot();
       if (isDecided()) return null;
-      if (!isSegmentInvisible && !(isStoreError && attempt < ATTEMPTS_MAX)) throw error;
+      if (!isSegmentInvisible && !(isStoreError && attempt < ATTEMPTS_MAX))
+        throw withSegmentRemedy(error, directory, segmentPath);
       await clock.sleep(Math.min(PAUSE_MS * attempt, PAUSE_MS_MAX));
       if (isSegmentInvisible) await withRetry(directory, () => directory.listFresh(segmentPath));
     }
