@@ -185,7 +185,9 @@ const finalText = (
   // A failure to write output is reflected in the exit status shown here. Its message is printed
   // separately afterwards.
   const shown = { ...report, exitCode: withWriteFailures(report).exitCode };
-  const retryCommand = report.failed > 0 ? notices.retryCommand() : undefined;
+  // That command has no `--rerun`, so it would abandon an unfinished rerun.
+  const isRerunUnfinished = settings.master.rerun !== undefined && report.remaining > 0;
+  const retryCommand = report.failed > 0 && !isRerunUnfinished ? notices.retryCommand() : undefined;
   return render(shown, { ...contextOf(settings, report), limitEnds, retryCommand });
 };
 

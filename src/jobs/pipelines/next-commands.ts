@@ -31,12 +31,14 @@ const lineOf = async (
   const activity = await readActivity(directory);
   const { job, state } = activity;
   if (job === null || state === null || isJobActive(activity)) return null;
+  const commands = new SuggestedCommands(job, name);
+  const labelled = (purpose: string, command: string): string =>
+    printable(`${followsOthers ? 'then, ' : ''}to ${purpose}: ${command}`);
   const line = (purpose: string, ...options: string[]): string =>
-    printable(
-      `${followsOthers ? 'then, ' : ''}to ${purpose}: ` +
-        new SuggestedCommands(job, name).commandFor({ purpose: 'rerun', options }),
-    );
+    labelled(purpose, commands.commandFor({ purpose: 'rerun', options }));
   const of = name === null ? '' : ` of ${name}`;
+  if (commands.unfinishedRerun !== null && state.phase !== 'done')
+    return labelled(`resume the rerun${of}`, commands.resumeCommand());
   const hasRemaining = openCount(state.items) > 0 && restrictionOfLastRun(job) !== null;
   if (state.items.failed > 0)
     return line(

@@ -8,6 +8,7 @@ import type { Advice } from '../../../base/ports/advice.ts';
 import { locateJob } from '../locate.ts';
 import { JobReader } from '../open.ts';
 import { readStoredLine, workingDirectoryOfJob } from '../stored-line.ts';
+import { readLastRerun, type LastRerun } from './last-rerun.ts';
 import { hasCalls } from './python-files.ts';
 
 /**
@@ -40,6 +41,10 @@ export const BATCH_OPTIONS: readonly string[] = [
 /** One word as `shellLine` quotes it. */
 const QUOTED_WORD = /(?:\$'(?:\\.|[^'\\])*'|'[^']*'|\\.|[^\s'\\])+/g;
 
+/** Whether a stored command line has the option `--only`. */
+export const namesItems = (line: string): boolean =>
+  line.match(QUOTED_WORD)?.find((word) => word === '--only' || word === '--') === '--only';
+
 /**
  * The stored command line of a moved or copied job can be repeated only if the working directory
  * has moved with it. It must not name the old place either, or it would run the original.
@@ -69,6 +74,10 @@ export class SuggestedCommands {
    * verbatim.
    */
   private readonly directory: string | null;
+  /** The last command line, with all its options. */
+  private readonly typedLine: string | undefined;
+  /** The last run's `--rerun`, unless it has ended. */
+  readonly unfinishedRerun: LastRerun | null;
 
   /** `name` is the job's name in messages, or null if it is the job that the user asked about. */
   constructor(job: JobReader, name: string | null) {
@@ -84,6 +93,9 @@ export class SuggestedCommands {
     this.options = words.slice(0, end).filter((word) => word !== '--retry-failed');
     this.operands = words.slice(end);
     this.directory = line && repeatable ? directoryToRepeatIn(job, line, repeatable) : null;
+    this.typedLine = line?.text;
+    const rerun = readLastRerun(directory, view.epoch);
+    this.unfinishedRerun = rerun?.hasEnded === false ? rerun : null;
   }
 
   /** Whether the job supports `--only` and `--touch`. */
@@ -97,6 +109,22 @@ export class SuggestedCommands {
     if (this.isPythonJob)
       return this.scriptText(advice.options.includes('--retry-failed') ? 'failed' : 'changed');
     return this.buildShellCommand(advice, COMMAND_CHARACTERS_MAX) ?? repeatText(advice);
+  }
+
+  /**
+   * Like `commandFor`, for the command that continues the last run. It repeats an interrupted
+   * `--rerun`, without which the items that the rerun has not reached would keep their old results.
+   */
+  resumeCommand(): string {
+    const { unfinishedRerun: rerun, typedLine = '' } = this;
+    if (rerun === null) return this.commandFor({ purpose: 'rerun', options: [] });
+    if (!rerun.isRestricted)
+      return this.commandFor({ purpose: 'rerun', options: ['--rerun', rerun.mode] });
+    // Releases up to 0.6.0 stored the line without these options.
+    return (
+      (namesItems(typedLine) ? this.inDirectory(typedLine, COMMAND_CHARACTERS_MAX) : null) ??
+      `repeat the command with --rerun ${rerun.mode} and the same --only options`
+    );
   }
 
   /** Returns the text that follows "to remake it, " in a message. */
@@ -116,8 +144,6 @@ export class SuggestedCommands {
   }
 
   private buildShellCommand({ purpose, options }: Advice, charactersMax: number): string | null {
-    const { directory } = this;
-    if (directory === null) return null;
     // Advice to keep existing results needs no batch job, so suggest `run`, without the options
     // that only `submit` has.
     const command = purpose === 'keep' ? 'run' : this.command;
@@ -130,6 +156,13 @@ export class SuggestedCommands {
     const line = [shellLine(['flockstep', command, ...options]), ...stored, ...this.operands].join(
       ' ',
     );
+    return this.inDirectory(line, charactersMax);
+  }
+
+  /** Makes `line` run in the job's working directory. Null if the result cannot be pasted. */
+  private inDirectory(line: string, charactersMax: number): string | null {
+    const { directory } = this;
+    if (directory === null) return null;
     const text =
       directory === workingDirectory() ? line : `(${shellLine(['cd', directory])} && ${line})`;
     return text.length <= charactersMax && printable(text) === text ? text : null;

@@ -20,6 +20,7 @@ import type { FlagName } from '../../options/flags.ts';
 import { COMMANDS } from '../../options/table.ts';
 import {
   COMMAND_CHARACTERS_MAX,
+  namesItems,
   repeatText,
 } from '../../../jobs/reader/states/suggested-commands.ts';
 import type { Advice } from '../../../base/ports/advice.ts';
@@ -40,6 +41,7 @@ import {
   unlessExpectedFailure,
 } from '../../../base/errors/expected-failures.ts';
 import { readStoredLine } from '../../../jobs/reader/stored-line.ts';
+import { readLastRerun } from '../../../jobs/reader/states/last-rerun.ts';
 
 type Line = CommandLine['line'];
 
@@ -139,7 +141,8 @@ export const storeCommandLine = (
         ? (readStoredLine(directory, epoch, submission)?.line ?? null)
         : null;
     const line: Line = {
-      text: formatCommandLine(parsed),
+      // Only the same names resume a rerun that `--only` restricts.
+      text: formatCommandLine(typed.flags.rerun === undefined ? parsed : typed),
       directory: escapeRawBytes(workingDirectory()),
       job: directory.root,
       ...(previousLine && { inputsFrom: previousLine.inputsFrom ?? previousLine.text }),
@@ -194,6 +197,16 @@ const hasMoved = (
   return masters.some(({ host }) => host === hostname()) && !existsNow(recorded);
 };
 
+/** The line to show. Once a restricted rerun has ended, that is the line for all items. */
+const lineToShow = (
+  directory: RealDirectory,
+  epoch: string | null,
+  { line, repeatable }: CommandLine,
+): Line => {
+  if (epoch === null || repeatable === undefined || !namesItems(line.text)) return line;
+  return readLastRerun(directory, epoch)?.hasEnded === true ? { ...line, text: repeatable } : line;
+};
+
 /**
  * Reads the command fields of a job's status. `submission` is the number of the latest submission,
  * or 0 if there is none.
@@ -204,7 +217,8 @@ export const readJobCommand = async (
   submission: number,
 ): Promise<Pick<Status, 'commandLine' | 'command' | 'moved'>> => {
   const { epoch } = status;
-  const commandLine = readStoredLine(directory, epoch, submission)?.line ?? null;
+  const stored = readStoredLine(directory, epoch, submission);
+  const commandLine = stored && lineToShow(directory, epoch, stored);
   if (commandLine !== null)
     return { commandLine, ...(hasMoved(directory, commandLine.job, status) && { moved: true }) };
   if (epoch === null) return {};
