@@ -4,6 +4,7 @@ import { beginningOf } from '../../base/strings/numbers.ts';
 import { itemWord } from '../../base/strings/words.ts';
 import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
 import { valuesOf } from '../../base/records/items/values.ts';
+import { isStale } from '../../runner/plan/verdict.ts';
 import { FailureCauses, type GroupedCause } from '../text/causes.ts';
 import { headingsOf } from '../text/headings.ts';
 import {
@@ -37,16 +38,23 @@ export interface ReportFacts extends Pick<
   readonly attempts: readonly EarlierAttempt[];
   /** Returns the error message of a failed item, which may differ from its last line of output. */
   readonly messageOf?: (result: ItemResult) => string;
+  /** Returns why a waiting item has to run. */
+  readonly waitingReasonOf?: (result: ItemResult) => string | undefined;
   /** Returns the job's events, given the time at which its last command ended. */
   readonly events: (endedAt: number) => ReportData['events'];
 }
 
-/** The letters of `ItemColumns.status`. An item that is not current gets `e` (earlier) instead. */
 const LETTERS: Readonly<Record<ItemResult['status'], string>> = {
   done: 'd',
   failed: 'f',
   running: 'r',
   waiting: 'w',
+};
+
+/** The item's letter in `ItemColumns.status`. */
+const letterOf = ({ current, status, state }: ItemResult): string => {
+  if (!current) return 'e';
+  return state !== undefined && isStale({ state }) ? 's' : LETTERS[status];
 };
 
 /**
@@ -286,13 +294,18 @@ const buildRetriedColumns = ({ earlier, from }: Survey, hosts: StringTable): Att
 type NumberColumn = Exclude<keyof ItemColumns, 'names' | 'status'>;
 
 export const packReport = (facts: ReportFacts): Packed<ReportData> => {
-  const { results, attempts: _, messageOf: __, events, ...rest } = facts;
+  const { results, attempts: _, messageOf: __, waitingReasonOf, events, ...rest } = facts;
   const survey = surveyResults(facts);
   const { count, from, endedAt } = survey;
   const [hosts, outcomes, lines] = [new StringTable(), new StringTable(), new StringTable()];
+  const stateTexts = new StringTable();
+  const storeStateText = (text?: string): number => (text ? stateTexts.indexOf(text) : -1);
   const storeLine = createBudgetedInterner('');
   const failures = new Failures();
   const numberOf: Record<NumberColumn, (result: ItemResult, index: number) => number> = {
+    state: ({ state, current }) => (current ? storeStateText(state) : -1),
+    reason: (result) =>
+      storeStateText(result.status === 'waiting' ? waitingReasonOf?.(result) : result.stateReason),
     start: ({ startedAt, current }) => (startedAt === null || !current ? -1 : startedAt - from),
     took: ({ durationMs }) => durationMs ?? -1,
     host: ({ host }) => (host === null ? -1 : hosts.indexOf(host)),
@@ -316,7 +329,7 @@ export const packReport = (facts: ReportFacts): Packed<ReportData> => {
     const result = prepareForDisplay(stored, facts);
     const index = names.length;
     names.push(nameOf(result));
-    letters.write(result.current ? LETTERS[result.status] : 'e', index);
+    letters.write(letterOf(result), index);
     for (const key of keys) numbers[key].push(numberOf[key](result, index));
     const logsArgument = itemWord(result.name, result.item);
     if (result.name !== null && logsArgument !== result.name) logsArguments[index] = logsArgument;
@@ -334,6 +347,7 @@ export const packReport = (facts: ReportFacts): Packed<ReportData> => {
     hosts: hosts.list,
     outcomes: outcomes.list,
     lines: lines.list,
+    stateTexts: stateTexts.list,
     causes,
     events: events(endedAt).map((event) => ({
       ...event,

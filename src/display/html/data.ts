@@ -7,11 +7,17 @@
 export interface ItemColumns {
   readonly names: readonly string[];
   /**
-   * One letter per item: d (done), f (failed), r (running), w (waiting), or e for the earlier
-   * result of an item that is not current. An `e` item has no start time and is excluded from all
-   * statistics.
+   * One letter per item: d (done), s (done but stale, that is, not up to date), f (failed), r
+   * (running), w (waiting), or e for the earlier result of an item that is not current. An `e` item
+   * has no start time and is excluded from all statistics.
    */
   readonly status: string;
+  /**
+   * The state of a done item that is outdated, lost or freed, and the reason for an item's state.
+   * Both are indexes into `ReportData.stateTexts`.
+   */
+  readonly state: readonly number[];
+  readonly reason: readonly number[];
   /** Milliseconds since `ReportData.from`. */
   readonly start: readonly number[];
   /** The duration in milliseconds. */
@@ -90,8 +96,11 @@ export interface CoverageHistory {
   readonly imported: number;
 }
 
-/** `unknown` means that only the job's results remain, without its coordination records. */
-export type ReportJobState = 'queued' | 'running' | 'finished' | 'stopped' | 'unknown';
+/**
+ * `outdated` means that no item is left to run, but the job is not up to date. `unknown` means that
+ * only the job's results remain, without its coordination records.
+ */
+export type ReportJobState = 'queued' | 'running' | 'finished' | 'outdated' | 'stopped' | 'unknown';
 
 export interface ReportData {
   readonly version: 1;
@@ -118,6 +127,7 @@ export interface ReportData {
   readonly outcomes: readonly string[];
   /** The items' last lines of output or, for failed items, their error messages. */
   readonly lines: readonly string[];
+  readonly stateTexts: readonly string[];
   readonly causes: readonly ReportCause[];
   readonly events: readonly JobEvent[];
   /** The commands that the job has used, oldest first. */
@@ -137,6 +147,7 @@ export interface ReportData {
 export const ITEM_HEADINGS = [
   'item',
   'status',
+  'reason',
   'exit',
   'took',
   'tries',

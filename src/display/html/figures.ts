@@ -44,8 +44,14 @@ export const spansOf = ({ items, retried }: ReportData): Span[] => {
 /** A gap of this length in which nothing ran counts as a pause, such as that between two runs. */
 const PAUSE_MS = 60_000;
 
-/** `earlier` counts the results of items that are not current. */
-export type StatusCounts = Record<'done' | 'failed' | 'running' | 'waiting' | 'earlier', number>;
+/**
+ * `stale` counts the done items that are not up to date, and `earlier` the results of items that
+ * are not current.
+ */
+export type StatusCounts = Record<
+  'done' | 'stale' | 'failed' | 'running' | 'waiting' | 'earlier',
+  number
+>;
 
 export interface Totals extends StatusCounts {
   /** From the first start to the last end, or to the time of the report if the job is running. */
@@ -58,9 +64,16 @@ export interface Totals extends StatusCounts {
 }
 
 export const statusCounts = (letters: string): StatusCounts => {
-  const count = { d: 0, f: 0, r: 0, w: 0, e: 0 };
+  const count = { d: 0, s: 0, f: 0, r: 0, w: 0, e: 0 };
   for (const letter of letters) count[letter as keyof typeof count] += 1;
-  return { done: count.d, failed: count.f, running: count.r, waiting: count.w, earlier: count.e };
+  return {
+    done: count.d + count.s,
+    stale: count.s,
+    failed: count.f,
+    running: count.r,
+    waiting: count.w,
+    earlier: count.e,
+  };
 };
 
 export const totalsOf = (
@@ -161,7 +174,7 @@ export const hostsOf = ({ hosts, items, retried }: ReportData): HostFigures[] =>
   for (const [index, hostIndex] of items.host.entries()) {
     const figure = figures[hostIndex];
     if (figure === undefined || items.status[index] === 'e') continue;
-    if (items.status[index] === 'd') figure.done += 1;
+    if (items.status[index] === 'd' || items.status[index] === 's') figure.done += 1;
     if (items.status[index] === 'f') figure.failed += 1;
     figure.commandMs += Math.max(0, items.took[index] ?? 0);
   }

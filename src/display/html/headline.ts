@@ -8,6 +8,7 @@ import type { StatusCounts } from './figures.ts';
 
 const STATES: Readonly<Record<ReportData['state'], string>> = {
   finished: 'Finished',
+  outdated: 'Not up to date',
   queued: 'Queued',
   running: 'Running',
   stopped: 'Stopped',
@@ -16,12 +17,14 @@ const STATES: Readonly<Record<ReportData['state'], string>> = {
 
 export const countText = (count: number): string => count.toLocaleString('en');
 
-const itemsText = ({ done, failed, running, waiting }: StatusCounts): string => {
+const itemsText = ({ done, stale, failed, running, waiting }: StatusCounts): string => {
   const left = running + waiting;
   if (done + failed + left === 0) return 'no items';
-  if (failed + left === 0) return `${done === 1 ? '1 item' : `all ${countText(done)} items`} done`;
+  if (stale + failed + left === 0)
+    return `${done === 1 ? '1 item' : `all ${countText(done)} items`} done`;
   const parts = [
-    `${countText(done)} done`,
+    `${countText(done - stale)} done`,
+    ...(stale === 0 ? [] : [`${countText(stale)} outdated or lost`]),
     ...(failed === 0 ? [] : [`${countText(failed)} failed`]),
     ...(left === 0 ? [] : [`${countText(left)} left`]),
   ];

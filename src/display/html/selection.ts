@@ -15,7 +15,7 @@ export const NO_FILTER: Filter = { text: '', status: '', cause: null, host: null
 
 /** What the table is sorted by: the order of the inputs, a column or a parameter. */
 export type SortKey =
-  'input' | Exclude<keyof ItemColumns, 'line' | 'cause'> | { readonly parameter: number };
+  'input' | Exclude<keyof ItemColumns, 'line' | 'cause' | 'state'> | { readonly parameter: number };
 
 export interface SortOrder {
   readonly key: SortKey;
@@ -51,10 +51,10 @@ const ranksOf = (texts: readonly string[]): Float64Array => {
 };
 
 /**
- * The sort order of the status letters: failed, running, waiting, done, earlier. Failures come
- * first, because they are of most interest to users.
+ * The sort order of the status letters: failed, stale, running, waiting, done, earlier. Failures
+ * come first, because they are of most interest to users.
  */
-const STATUS_ORDER = 'frwde';
+const STATUS_ORDER = 'fsrwde';
 
 /**
  * Computes which items the table shows, and in what order. Unrelated to a run's selection of
@@ -75,12 +75,14 @@ export class ItemRowFinder {
    * block the page while it loads.
    */
   searchIndex(): readonly string[] {
-    const { items, lines, hosts, outcomes, parameters } = this.data;
+    const { items, lines, hosts, outcomes, parameters, stateTexts } = this.data;
     this.texts ??= items.names.map((name, index) => {
       const line = lines[items.line[index] ?? -1] ?? '';
       const host = hosts[items.host[index] ?? -1] ?? '';
       const outcome = outcomes[items.outcome[index] ?? -1] ?? '';
-      let text = `${name}\n${line}\n${host}\n${outcome}`;
+      const state = stateTexts[items.state[index] ?? -1] ?? '';
+      const reason = stateTexts[items.reason[index] ?? -1] ?? '';
+      let text = `${name}\n${line}\n${host}\n${outcome}\n${state}\n${reason}`;
       for (const { values, value } of parameters) text += `\n${values[value[index] ?? -1] ?? ''}`;
       return text.toLowerCase();
     });
@@ -91,7 +93,7 @@ export class ItemRowFinder {
    * Returns a number for each item by which to sort it, or a negative one if its value is unknown.
    */
   private sortValuesOf(key: SortKey): ArrayLike<number> {
-    const { items, hosts, outcomes, parameters } = this.data;
+    const { items, hosts, outcomes, parameters, stateTexts } = this.data;
     const ranked = (texts: readonly string[], indexes: readonly number[]): ArrayLike<number> => {
       const ranks = ranksOf(texts);
       return Float64Array.from(indexes, (index) => ranks[index] ?? -1);
@@ -107,6 +109,8 @@ export class ItemRowFinder {
         return ranksOf(items.names);
       case 'status':
         return Float64Array.from(items.status, (letter) => STATUS_ORDER.indexOf(letter));
+      case 'reason':
+        return ranked(stateTexts, items.reason);
       case 'host':
         return ranked(hosts, items.host);
       case 'outcome':

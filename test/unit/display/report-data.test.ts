@@ -74,6 +74,28 @@ const facts = (results: readonly ItemResult[], more: Partial<ReportFacts> = {}):
 const failure = (name: string, lastLine: string, reason = 'exit status 3'): ItemResult =>
   result(name, { status: 'failed', exitStatus: 3, reason, lastLine });
 
+test('outdated and lost results are counted, filtered and searched apart from freed and current ones', () => {
+  const results = [
+    result('a'),
+    result('b', { state: 'outdated', stateReason: 'fit.py has changed' }),
+    result('c', { state: 'lost', stateReason: 'c.txt is missing' }),
+    result('d', { state: 'freed', stateReason: 'removed by gc' }),
+    result('e', { status: 'waiting', startedAt: null, durationMs: null, host: null }),
+  ];
+  const waitingReasonOf = (): string => 'fit.py has changed';
+  const data = reportData(facts(results, { state: 'stopped', waitingReasonOf }));
+  const headline = headlineOf(data, totalsOf(data, spansOf(data)));
+  assert.equal(headline, 'Stopped: 2 done, 2 outdated or lost, 1 left');
+  assert.equal(hostsOf(data)[0]?.done, 4);
+  const order = { key: 'input', isDescending: false } as const;
+  const rowsFor = (filter: Partial<typeof NO_FILTER>): number[] => [
+    ...new ItemRowFinder(data).rows({ ...NO_FILTER, ...filter }, order),
+  ];
+  assert.deepEqual(rowsFor({ status: 's' }), [1, 2]);
+  assert.deepEqual(rowsFor({ text: 'fit.py' }), [1, 4]);
+  assert.deepEqual(rowsFor({ text: 'freed' }), [3]);
+});
+
 test('a failure shows its message in place of the end of a backtrace', () => {
   const results = [failure('a', 'Execution halted'), failure('b', 'Execution halted')];
   const messageOf = ({ name }: ItemResult): string => (name === 'a' ? 'no rows' : 'no licence');
@@ -143,6 +165,7 @@ test('report totals exclude pauses, and the progress chart counts each item at i
   const totals = totalsOf(data, spans);
   assert.deepEqual(totals, {
     done: 3,
+    stale: 0,
     failed: 1,
     running: 0,
     waiting: 1,

@@ -26,6 +26,7 @@ const NUMBER_CHARACTERS = 11;
 /** Maximum column widths. The details pane shows the full text. */
 const NAME_CHARACTERS_MAX = 60;
 const LINE_CHARACTERS_MAX = 80;
+const REASON_CHARACTERS_MAX = 40;
 const VALUE_CHARACTERS_MAX = 30;
 const ROWS_PRINTED = 200;
 /** Delay between showing the page and building the search index. */
@@ -38,11 +39,15 @@ const HEIGHT_PX_MAX = 12_000_000;
 
 const STATUS: Readonly<Record<string, string>> = {
   d: 'done',
+  s: 'stale',
   f: 'failed',
   r: 'running',
   w: 'waiting',
   e: 'earlier',
 };
+
+/** The status filter's names, where they differ from `STATUS`. */
+const FILTER_NAMES: Readonly<Record<string, string>> = { s: 'outdated or lost' };
 
 interface Column {
   readonly title: string;
@@ -88,6 +93,17 @@ const column = (
   text,
 });
 
+/** The status of each item and, if any item has one, the reason for it. */
+const statusColumns = ({ items, stateTexts }: ReportData): Column[] => {
+  const stateOf = indexedCells(items.state, stateTexts);
+  const statusOf = (item: number): string =>
+    stateOf(item) || (STATUS[items.status[item] ?? ''] ?? '');
+  const status = column('status', 'status', 'status', statusOf);
+  if (stateTexts.length === 0) return [status];
+  const reason = column('reason', 'reason', 'reason minor', indexedCells(items.reason, stateTexts));
+  return [status, { ...reason, characters: widthFor(stateTexts, REASON_CHARACTERS_MAX) }];
+};
+
 const columnsOf = (data: ReportData): Column[] => {
   const { items, hosts, outcomes, lines, causes } = data;
   const lastLine = (item: number): string =>
@@ -110,7 +126,7 @@ const columnsOf = (data: ReportData): Column[] => {
       ...column('item', 'names', 'name', (item) => items.names[item] ?? ''),
       characters: widthFor(items.names, NAME_CHARACTERS_MAX),
     },
-    column('status', 'status', 'status', (item) => STATUS[items.status[item] ?? ''] ?? ''),
+    ...statusColumns(data),
     {
       ...column('last line', null, 'line minor', lastLine),
       characters: widthFor([...plainLines, ...causesWithoutMessage], LINE_CHARACTERS_MAX),
@@ -234,7 +250,11 @@ export class ItemTableView {
       ['', 'all'],
       ...Object.entries(STATUS).filter(([letter]) => found.has(letter)),
     ];
-    this.status.append(...options.map(([value = '', text = '']) => el('option', { value }, text)));
+    this.status.append(
+      ...options.map(([value = '', text = '']) =>
+        el('option', { value }, FILTER_NAMES[value] ?? text),
+      ),
+    );
   }
 
   /** Filters by a cause or a host, and scrolls to the table. */

@@ -32,12 +32,14 @@ const figure = (value: string, name: string, kind = ''): HTMLElement =>
   el('div', kind === '' ? {} : { class: kind }, el('dt', {}, name), el('dd', {}, value));
 
 const header = (data: ReportData, totals: Totals): HTMLElement[] => {
-  const { done, failed, running, waiting, earlier, wallMs, pausedMs, commandMs, atOnce } = totals;
+  const { done, stale, failed, running, waiting, earlier } = totals;
+  const { wallMs, pausedMs, commandMs, atOnce } = totals;
   const left = running + waiting;
   const { from, madeAt, state, place } = data;
   const began = wallMs === 0 ? '' : `From ${momentText(from)} to ${momentText(from + wallMs)}. `;
   const notes: Readonly<Record<ReportData['state'], string>> = {
     finished: '',
+    outdated: '',
     queued: 'The job is waiting for its nodes. ',
     running: 'The job is still running: the charts omit commands that have not finished. ',
     stopped: 'No master was running when this report was written. ',
@@ -59,7 +61,8 @@ const header = (data: ReportData, totals: Totals): HTMLElement[] => {
     el(
       'dl',
       { class: 'figures' },
-      figure(countText(done), 'done'),
+      figure(countText(done - stale), 'done'),
+      ...(stale === 0 ? [] : [figure(countText(stale), 'outdated or lost', 'bad')]),
       figure(countText(failed), 'failed', failed > 0 ? 'bad' : ''),
       figure(
         countText(left),

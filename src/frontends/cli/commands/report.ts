@@ -13,7 +13,8 @@ import { AttemptHistory } from '../../../display/html/history.ts';
 import { renderOutdatedSection } from '../../../display/html/markup.ts';
 import { isReportPage, renderReportPage } from '../../../display/html/page.ts';
 import { replaceRestricted } from '../../../host/fs/user-files.ts';
-import { PlanReader } from '../../../jobs/pipelines/job-plan.ts';
+import { itemPlanIn, PlanReader, type JobPlan } from '../../../jobs/pipelines/job-plan.ts';
+import { verdictOfJob } from '../../../jobs/pipelines/verdict.ts';
 import { bugsOf } from '../../../jobs/reader/exploration/bugs.ts';
 import { coverageHistory } from '../../../jobs/reader/exploration/campaign.ts';
 import { relocateBuild } from '../../../jobs/reader/exploration/moved-build.ts';
@@ -36,6 +37,7 @@ import { packageFile } from '../../../host/process/package-files.ts';
 import { isClosingLine } from '../../../base/strings/failure-message.ts';
 import { LastLines } from '../../../jobs/reader/logs/last-lines.ts';
 import { ResultRecords } from '../../../jobs/store/records.ts';
+import { reasonsText } from '../../../runner/plan/reasons.ts';
 
 const STANDARD_OUTPUT = '-';
 const BEGINNING_BYTES = 4096;
@@ -78,6 +80,14 @@ const readBugs = async (
   return { bugs, reproducerOf: (bug) => toListedBug(bug, output, build) };
 };
 
+const reportStateOf = async (
+  { phase }: JobState,
+  plan: JobPlan | null,
+): Promise<ReportFacts['state']> => {
+  const isOutdated = phase === 'done' && plan !== null && (await verdictOfJob(plan)).error !== null;
+  return isOutdated ? 'outdated' : REPORT_STATE_BY_PHASE[phase];
+};
+
 /**
  * Collects the data for the report. Without a coordination directory, only the results are
  * available.
@@ -91,10 +101,7 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
     fields: true,
     onTransaction: (each) => history.apply(each),
   });
-  // Check for outdated results only while no master is running. The plan compares the stored
-  // results with the current files.
-  const isIdle = job?.hasLedger() === true && state?.phase !== 'running';
-  const plan = isIdle ? await new PlanReader().read(job, options.output) : null;
+  const plan = job?.hasLedger() === true ? await new PlanReader().read(job, options.output) : null;
   const listing = plan === null ? stored : listingWithPlan(stored, plan);
   const results = {
     *[Symbol.iterator](): Generator<ItemResult> {
@@ -122,18 +129,21 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
   const { commands, ...records } = recordsOf(job.directory, job.view.epoch);
   const { campaign } = state;
   const found = campaign && { campaign, ...(await readBugs(job, options.output)) };
-  const reportState = queuedState ?? REPORT_STATE_BY_PHASE[state.phase];
+  const reportState = queuedState ?? (await reportStateOf(state, plan));
   return {
     ...common,
     state: reportState,
     ...(reportState === 'stopped' && {
-      resume: new SuggestedCommands(job, null).commandFor({ purpose: 'rerun', options: [] }),
+      resume: new SuggestedCommands(job, null).resumeCommand(),
     }),
     events: (endedAt) => collectJobEvents({ ...records, losses }, endedAt),
     commands,
     machines: groupMachines(records.views, records.evidence),
     proof: lockText(state.proof),
-    outdated: plan === null ? [] : await outdatedTexts(plan),
+    ...(plan && {
+      outdated: await outdatedTexts(plan),
+      waitingReasonOf: ({ item }) => reasonsText(itemPlanIn(plan, item)?.reasons ?? []),
+    }),
     ...(found && {
       found,
       bugs: found.bugs.filter(isOpenBug).length,
