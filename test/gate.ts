@@ -107,6 +107,7 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'declared paths': ['process/runner/declared-paths', '@gate'],
   '--touch': ['process/runner/touch', '@gate'],
   '--only': ['process/runner/only'],
+  'the verdict on outdated results': ['process/runner/verdict'],
   'suggested commands': ['process/runner/remedies'],
   'paths that are not compared': ['process/runner/path-class-property'],
   'edited inputs and functions': ['process/jobs/edited-inputs'],

@@ -44,15 +44,21 @@ const runSteps = async (
   return { ran: shell.lines('ran'), said, printed };
 };
 
-test('P-370: --only runs one sample and its dependents, and reports the other once @gate', async (context) => {
+test('P-370: --only runs one sample and its dependents, but gathers no outdated one @gate', async (context) => {
   const shell = newProject(context);
   await runSteps(shell);
   editSamples(shell, 'edited');
-  const { ran, said } = await runSteps(shell, ' --only bob');
-  assert.deepEqual(ran, ['align bob', 'merge', 'sort bob']);
-  assert.deepEqual(shell.lines('final/all/stdout'), ['ann old\tchr', 'bob edited\tchr']);
+  const { ran, said } = await runSteps(shell, ' --only bob', STEPS.slice(0, -1));
+  assert.deepEqual(ran, ['align bob', 'sort bob']);
   assert.equal(said.match(/warning:/g)?.length, 1, said);
   assert.match(said, /^ {2}to rerun it: flockstep run .*--only ann .*--output aligned/m);
+  const gather = await shell.expect(
+    1,
+    `run --only bob --rerun changed ${STEPS[3][0]}`,
+    STEPS[3][1],
+  );
+  assert.match(gather.stderr, /ann \(ann.fq has changed\) \[E_OUTDATED\]/);
+  assert.deepEqual(shell.lines('ran'), ran);
   assert.deepEqual((await runSteps(shell)).ran, ['align ann', 'merge', 'sort ann']);
   assert.equal((await runSteps(shell)).said, '');
   const [step, ...command] = STEPS[0];
@@ -199,7 +205,7 @@ test('the advice of a master does not ask for the other masters of its run', asy
   const shell = new Shell(context);
   const line = 'master --create --output out --size 1 --rank 0 --run-id';
   await shell.expect(0, `${line} first`, 'true', ':::', 'ann');
-  const { stderr } = await shell.expect(0, `${line} second`, 'true; true', ':::', 'ann');
+  const { stderr } = await shell.expect(1, `${line} second`, 'true; true', ':::', 'ann');
   assert.match(stderr, /to rerun it: flockstep run --rerun changed --output out -- /);
 });
 

@@ -23,13 +23,17 @@ const about = <Value>(value: Value): Map<string, Value> => new Map([[ITEM, value
 const editedFile = (token: number): Partial<PlanFacts> => ({
   verdicts: about({ token, edited: ['fit.py'] }),
 });
-const loss = (state: 'lost' | 'freed', change?: 'edited'): Partial<PlanFacts> => ({
+const loss = (state: 'lost' | 'freed', change?: 'edited' | 'deleted'): Partial<PlanFacts> => ({
   losses: about({ token: TOKEN, loss: { state, reason: '', ...(change && { change }) } }),
 });
 const revision = (round: number, edited: string[]): Partial<PlanFacts> => ({
   changes: new Map([[round, { edited, before: 'old' }]]),
 });
 const limit = (token: number): Partial<PlanFacts> => ({ misfits: about({ token, reason: '' }) });
+const UPDATED_TOOL: Partial<PlanFacts> = {
+  ...revision(1, ['sh']),
+  isTool: (name) => name === 'sh',
+};
 
 const CASES: [string, ItemState['phase'], Partial<PlanFacts>, string][] = [
   ['no change', 'done', {}, 'up-to-date'],
@@ -56,7 +60,17 @@ const CASES: [string, ItemState['phase'], Partial<PlanFacts>, string][] = [
     'outdated rerun-changed',
   ],
   ['no change', 'failed', {}, 'failed retry-failed'],
-  ['an edited file', 'failed', editedFile(TOKEN), 'failed rerun-changed'],
+  ['an edited file', 'failed', editedFile(TOKEN), 'failed rerun-changed run'],
+  ['a new limit', 'failed', limit(TOKEN), 'failed rerun-changed'],
+  ['an updated tool', 'failed', UPDATED_TOOL, 'failed rerun-changed'],
+  ['an updated tool', 'done', UPDATED_TOOL, 'up-to-date rerun-changed touch'],
+  [
+    'an updated tool and an edited script',
+    'done',
+    { ...UPDATED_TOOL, ...revision(1, ['sh', 'fit.py']) },
+    'outdated rerun-changed touch',
+  ],
+  ['deleted output', 'done', loss('lost', 'deleted'), 'lost rerun-changed touch-only'],
   ['a new command', 'pending', revision(1, []), 'waiting run'],
 ];
 

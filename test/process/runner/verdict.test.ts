@@ -1,0 +1,214 @@
+/** Exit status 0 means that every selected result is up to date. */
+import assert from 'node:assert/strict';
+import { appendFileSync, chmodSync, copyFileSync, existsSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { openJob } from '../../../src/library/api/job/open.ts';
+import { Shell } from '../pipeline-helpers.ts';
+import { setUp } from '../submit-fixture.ts';
+
+const FIT = 'run --output one -- sh fit {} :::';
+
+const writeFit = (shell: Shell, body: string): void =>
+  shell.write('fit', `echo $1 >>ran\n${body}\n`);
+
+/** A finished job whose script has since been edited. */
+const editedJob = async (context: TestContext, items = 'a b'): Promise<Shell> => {
+  const shell = new Shell(context);
+  writeFit(shell, 'echo old $1');
+  await shell.expect(0, `${FIT} ${items}`);
+  writeFit(shell, 'echo new $1');
+  shell.remove('ran');
+  return shell;
+};
+
+/** The arguments of the command that follows `label` in a message. */
+const advised = (text: string, label: string): string =>
+  new RegExp(`^ +${label}[^:]*: flockstep (.*)$`, 'm').exec(text)?.[1]?.replaceAll("'", '') ??
+  assert.fail(`no advice "${label}" in:\n${text}`);
+
+test('a run does the new work, fails for the old results, and its advice settles that', async (context) => {
+  const shell = await editedJob(context);
+  const { stderr } = await shell.expect(1, `${FIT} a b c`);
+  assert.deepEqual(shell.lines('ran'), ['c']);
+  const lastLines = stderr.slice(stderr.indexOf('not up to date'));
+  assert.match(lastLines, /2 results are outdated: a, b \(fit has changed\) \[E_OUTDATED\]/);
+  assert.match(advised(lastLines, 'to keep'), /^run --touch/);
+  const rerun = await shell.expect(0, advised(lastLines, 'to rerun'));
+  assert.match(rerun.stderr, /rerunning because fit has changed/);
+  await shell.expect(0, `${FIT} a b c`);
+  assert.deepEqual(shell.lines('ran'), ['a', 'b', 'c']);
+});
+
+test('no reading command calls an outdated job finished', async (context) => {
+  const shell = await editedJob(context);
+  assert.match((await shell.expect(1, 'status one --json')).stdout, /"state":"outdated"/);
+  assert.doesNotMatch((await shell.expect(1, 'why one')).stdout, /finished/);
+  const { stderr } = await shell.expect(1, 'wait one');
+  const { exitCode, error } = await (await openJob(join(shell.path, 'one'))).wait();
+  assert.deepEqual([exitCode, error?.code], [1, 'E_OUTDATED']);
+  await shell.expect(0, advised(stderr, 'to keep'));
+  for (const reader of ['status', 'why', 'wait']) await shell.expect(0, `${reader} one`);
+  assert.deepEqual(shell.lines('ran'), []);
+});
+
+test('the advice for many items names none of them, and one command settles several causes', async (context) => {
+  const shell = new Shell(context);
+  const items = Array.from({ length: 60 }, (_, at) => `item${at}`);
+  const line = `run --makes out/{} -- cp in/{} out/{} ::: ${items.join(' ')} same`;
+  for (const item of [...items, 'same']) shell.write(`in/${item}`, 'old');
+  await shell.expect(0, line);
+  for (const item of items.slice(1)) shell.write(`in/${item}`, 'new');
+  shell.remove('out/item0');
+  const { stderr } = await shell.expect(1, line);
+  const lastLines = stderr.slice(stderr.indexOf('not up to date'));
+  assert.match(lastLines, /out\/item0 is missing\); 59 more for other reasons/);
+  assert.doesNotMatch(advised(lastLines, 'to rerun'), /--only/);
+  assert.match(advised(lastLines, 'to keep'), /^run --touch --only \* /);
+  await shell.expect(0, advised(lastLines, 'to rerun'));
+  await shell.expect(0, line);
+});
+
+test('with --only, only the named items decide the exit status', async (context) => {
+  const shell = await editedJob(context);
+  const only = (options: string): string => `${FIT} a b`.replace('run', `run ${options}`);
+  await shell.expect(0, only('--only a --rerun changed'));
+  const { stderr } = await shell.expect(1, only('--only b --retry-failed'));
+  await shell.expect(0, advised(stderr.slice(stderr.indexOf('not up to date')), 'to keep'));
+  await shell.expect(0, `${FIT} a b`);
+  assert.deepEqual(shell.lines('ran'), ['a']);
+});
+
+test('a file that is edited after an item has read it fails the same run', async (context) => {
+  const shell = new Shell(context);
+  shell.write('a', 'old');
+  shell.write('b', 'old');
+  shell.write('fit', 'cat $1; [ $1 = a ] || echo new >"$(echo A | tr A a)"');
+  const { stderr } = await shell.expect(1, 'run --workers 1 -- sh fit {} ::: a b');
+  assert.match(stderr, /1 result is outdated: a \(a has changed\) \[E_OUTDATED\]/);
+});
+
+test('a command that edits its own input file does not fail the run', async (context) => {
+  const shell = new Shell(context);
+  shell.write('in/a', 'old\n');
+  await shell.expect(0, 'run --input in', 'echo more >>"$1"', 'sh', '{}');
+});
+
+test('every master of a run exits with its verdict, and only root prints it', async (context) => {
+  const shell = await editedJob(context);
+  const masters = [0, 1].map(
+    (rank) =>
+      shell.start(`${FIT} a b`.replace('run', `master --size 2 --rank ${rank} --run-id r`)).ended,
+  );
+  const ends = await Promise.all(masters);
+  assert.deepEqual(
+    ends.map(({ status, stderr }) => [status, /E_OUTDATED/.test(stderr)]),
+    [
+      [1, true],
+      [1, false],
+    ],
+  );
+});
+
+test('a plain run retries a failed item once its command has changed', async (context) => {
+  const shell = new Shell(context);
+  const line = `${FIT} a`.replace('run', 'run --max-attempts 1');
+  writeFit(shell, 'exit 3');
+  await shell.expect(1, line);
+  await shell.expect(1, line);
+  assert.deepEqual(shell.lines('ran'), ['a']);
+  writeFit(shell, 'true');
+  assert.match((await shell.expect(0, line.replace('run', 'run --dry-run'))).stderr, /1 would run/);
+  await shell.expect(0, line);
+  assert.deepEqual(shell.lines('ran'), ['a', 'a']);
+});
+
+test('a changed compiled program in PATH is reported, and a changed script there fails', async (context) => {
+  const shell = new Shell(context);
+  const at = (name: string): string => join(shell.path, name);
+  mkdirSync(at('bin'));
+  copyFileSync('/bin/sh', at('bin/tool'));
+  shell.write('bin/script', '#!/bin/sh\necho $1 >>ran\n');
+  chmodSync(at('bin/script'), 0o755);
+  shell.before = `PATH=${at('bin')}:$PATH`;
+  const line = 'run -- tool -c script ::: a';
+  await shell.expect(0, line);
+  appendFileSync(at('bin/tool'), 'another build');
+  assert.match((await shell.expect(0, line)).stderr, /warning: .*\(tool has changed\)/);
+  shell.before = undefined;
+  await shell.expect(0, 'wait');
+  shell.before = `PATH=${at('bin')}:$PATH`;
+  assert.equal(shell.lines('ran').length, 1);
+  await shell.expect(0, line.replace('run', 'run --rerun changed'));
+  assert.equal(shell.lines('ran').length, 2);
+  appendFileSync(at('bin/script'), '# edited\n');
+  await shell.expect(1, line);
+  shell.before = undefined;
+  await shell.expect(1, 'wait');
+});
+
+test('a program that --setup builds is compared although nothing is left to run', async (context) => {
+  const shell = new Shell(context);
+  shell.write('build', 'cp source program');
+  shell.write('source', 'echo old');
+  const line = 'run --setup .\t./build -- sh program ::: a';
+  await shell.expect(0, line);
+  await shell.expect(0, line);
+  shell.write('source', 'echo new');
+  assert.match((await shell.expect(1, line)).stderr, /program has changed/);
+});
+
+test('--touch --only accepts deleted output, and a later step is not rerun', async (context) => {
+  const shell = new Shell(context);
+  const first = 'run --output one --makes big/{} -- cp data big/{} ::: a b';
+  const second = ['run --output two --from one', 'echo {} >>ran'] as const;
+  shell.write('data', 'x');
+  await shell.expect(0, first);
+  await shell.expect(0, ...second);
+  shell.remove('big/a');
+  shell.remove('ran');
+  const { stderr } = await shell.expect(1, first);
+  await shell.expect(0, first.replace('run', 'run --touch'));
+  await shell.expect(1, first);
+  await shell.expect(0, advised(stderr, 'to do without'));
+  await shell.expect(0, first.replace('run', 'run --rerun changed'));
+  await shell.expect(0, ...second);
+  assert.deepEqual([shell.lines('ran'), existsSync(join(shell.path, 'big/a'))], [[], false]);
+  shell.remove('big/b');
+  await shell.expect(1, first);
+});
+
+for (const [link, script, expected] of [
+  ['--from one', 'cat {}/stdout >>read', ['new c']],
+  ['--from one --gather --allow-failed', 'cat {}/*/stdout >>read', []],
+  ['--with all=one', 'cat {all}/*/stdout >>read; : {}', []],
+] as const)
+  test(`a step with ${link} reads no outdated result, and fails until there is none`, async (context) => {
+    const shell = await editedJob(context);
+    const values = link.startsWith('--with') ? [':::', 'x'] : [];
+    const step = [`run --output two ${link}`, script, ...values] as const;
+    await shell.expect(1, `${FIT} a b c`);
+    const { stderr } = await shell.expect(1, ...step);
+    assert.deepEqual(shell.lines('read'), expected);
+    assert.match(stderr, /in the earlier step 'one', 2 results are outdated.*E_OUTDATED/);
+    await shell.expect(
+      1,
+      'run --output three --from two --gather --allow-failed',
+      'echo >>gathered',
+    );
+    assert.deepEqual(shell.lines('gathered'), []);
+    await shell.expect(0, advised(stderr, 'to rerun'));
+    await shell.expect(0, ...step);
+    assert.deepEqual(shell.lines('read'), ['new a', 'new b', 'new c']);
+  });
+
+test('submit reports an outdated job although it has nothing to run', async (context) => {
+  const { run, call, lines } = setUp(context);
+  run('echo "echo old" >fit');
+  await call('flockstep run -- sh fit ::: a');
+  run('echo "echo new" >fit');
+  const { stderr } = await call('flockstep submit --time 1h -- sh fit ::: a', 1);
+  assert.equal(stderr.match(/to rerun it: flockstep submit --rerun changed/g)?.length, 1, stderr);
+  assert.match((await call('flockstep wait', 1)).stderr, /E_OUTDATED/);
+  assert.deepEqual(lines('submitted'), []);
+});
