@@ -30,6 +30,7 @@ const STDERR_CHARACTERS_MAX = 4_096;
  * The values of FLOCKSTEP_EVENT.
  *
  * - `done`: all items have finished, though some may have failed.
+ * - `outdated`: all items have finished, but some results are not up to date.
  * - `failures`: the run reached `--max-failures`.
  * - `finding`: `--stop-on-finding` stopped the run.
  * - `time`: the run reached its time limit.
@@ -41,6 +42,7 @@ const STDERR_CHARACTERS_MAX = 4_096;
  */
 export type Event =
   | 'done'
+  | 'outdated'
   | 'failures'
   | 'finding'
   | 'time'
@@ -69,7 +71,7 @@ const EVENT_BY_ERROR_CODE: Readonly<Record<string, Event>> = {
   E_SLOW: 'lock',
   E_INTERRUPTED: 'stopped',
   E_FINDING: 'finding',
-  E_OUTDATED: 'done',
+  E_OUTDATED: 'outdated',
   E_EARLIER_FAILED: 'done',
   E_EARLIER_UNFINISHED: 'stopped',
 };

@@ -29,6 +29,9 @@ const advised = (text: string, label: string): string =>
 
 test('a run does the new work, fails for the old results, and its advice settles that', async (context) => {
   const shell = await editedJob(context);
+  const notify = 'run --notify echo\t$FLOCKSTEP_EVENT:$FLOCKSTEP_EXIT>>event';
+  await shell.expect(1, `${FIT} a b`.replace('run', notify));
+  assert.deepEqual(shell.lines('event'), ['outdated:1']);
   const { stderr } = await shell.expect(1, `${FIT} a b c`);
   assert.deepEqual(shell.lines('ran'), ['c']);
   const lastLines = stderr.slice(stderr.indexOf('not up to date'));
