@@ -4,6 +4,8 @@ import { beginningOf } from '../../base/strings/numbers.ts';
 import { itemWord } from '../../base/strings/words.ts';
 import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
 import { valuesOf } from '../../base/records/items/values.ts';
+import type { ItemPlan } from '../../runner/plan/plan.ts';
+import { reasonsText } from '../../runner/plan/reasons.ts';
 import { isStale } from '../../runner/plan/verdict.ts';
 import { FailureCauses, type GroupedCause } from '../text/causes.ts';
 import { headingsOf } from '../text/headings.ts';
@@ -38,8 +40,8 @@ export interface ReportFacts extends Pick<
   readonly attempts: readonly EarlierAttempt[];
   /** Returns the error message of a failed item, which may differ from its last line of output. */
   readonly messageOf?: (result: ItemResult) => string;
-  /** Returns why a waiting item has to run. */
-  readonly waitingReasonOf?: (result: ItemResult) => string | undefined;
+  /** Returns the item's plan, or null if the job has none for it. */
+  readonly planOf?: (result: ItemResult) => ItemPlan | null;
   /** Returns the job's events, given the time at which its last command ended. */
   readonly events: (endedAt: number) => ReportData['events'];
 }
@@ -110,6 +112,15 @@ const outcomeOf = (result: ItemResult): string => {
   if (result.timedOut) return 'timed out';
   return result.signal ?? (result.exitStatus === null ? '' : `exit ${result.exitStatus}`);
 };
+
+/** A listing calls edited output lost, so only the plan tells the two apart. */
+const stateOf = (result: ItemResult, { planOf }: ReportFacts): string | undefined => {
+  if (!result.current) return undefined;
+  return result.state === 'lost' && planOf?.(result)?.state === 'edited' ? 'edited' : result.state;
+};
+
+const reasonOf = (result: ItemResult, { planOf }: ReportFacts): string | undefined =>
+  result.status === 'waiting' ? reasonsText(planOf?.(result)?.reasons ?? []) : result.stateReason;
 
 const nameOf = ({ name, item }: ItemResult): string => name ?? item.slice(0, 12);
 
@@ -294,7 +305,7 @@ const buildRetriedColumns = ({ earlier, from }: Survey, hosts: StringTable): Att
 type NumberColumn = Exclude<keyof ItemColumns, 'names' | 'status'>;
 
 export const packReport = (facts: ReportFacts): Packed<ReportData> => {
-  const { results, attempts: _, messageOf: __, waitingReasonOf, events, ...rest } = facts;
+  const { results, attempts: _, messageOf: __, planOf: ___, events, ...rest } = facts;
   const survey = surveyResults(facts);
   const { count, from, endedAt } = survey;
   const [hosts, outcomes, lines] = [new StringTable(), new StringTable(), new StringTable()];
@@ -303,9 +314,8 @@ export const packReport = (facts: ReportFacts): Packed<ReportData> => {
   const storeLine = createBudgetedInterner('');
   const failures = new Failures();
   const numberOf: Record<NumberColumn, (result: ItemResult, index: number) => number> = {
-    state: ({ state, current }) => (current ? storeStateText(state) : -1),
-    reason: (result) =>
-      storeStateText(result.status === 'waiting' ? waitingReasonOf?.(result) : result.stateReason),
+    state: (result) => storeStateText(stateOf(result, facts)),
+    reason: (result) => storeStateText(reasonOf(result, facts)),
     start: ({ startedAt, current }) => (startedAt === null || !current ? -1 : startedAt - from),
     took: ({ durationMs }) => durationMs ?? -1,
     host: ({ host }) => (host === null ? -1 : hosts.indexOf(host)),

@@ -13,7 +13,7 @@ export interface ItemColumns {
    */
   readonly status: string;
   /**
-   * The state of a done item that is outdated, lost or freed, and the reason for an item's state.
+   * The state of a done item that is outdated, edited, lost or freed, and the reason for an item's state.
    * Both are indexes into `ReportData.stateTexts`.
    */
   readonly state: readonly number[];

@@ -17,10 +17,11 @@ const STATES: Readonly<Record<ReportData['state'], string>> = {
 
 export const countText = (count: number): string => count.toLocaleString('en');
 
-const itemsText = ({ done, stale, failed, running, waiting }: StatusCounts): string => {
+const itemsText = (counts: StatusCounts, isOutdated: boolean): string => {
+  const { done, stale, failed, running, waiting } = counts;
   const left = running + waiting;
   if (done + failed + left === 0) return 'no items';
-  if (stale + failed + left === 0)
+  if (!isOutdated && stale + failed + left === 0)
     return `${done === 1 ? '1 item' : `all ${countText(done)} items`} done`;
   const parts = [
     `${countText(done - stale)} done`,
@@ -35,7 +36,7 @@ export const headlineOf = (
   { state, bugs }: Pick<ReportData, 'state' | 'bugs'>,
   totals: StatusCounts,
 ): string =>
-  `${STATES[state]}: ${bugs === undefined ? '' : `${plural(bugs, 'bug')}; `}${itemsText(totals)}`;
+  `${STATES[state]}: ${bugs === undefined ? '' : `${plural(bugs, 'bug')}; `}${itemsText(totals, state === 'outdated')}`;
 
 const HOSTS_NAMED = 4;
 

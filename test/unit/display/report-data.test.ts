@@ -78,12 +78,16 @@ test('outdated and lost results are counted, filtered and searched apart from fr
   const results = [
     result('a'),
     result('b', { state: 'outdated', stateReason: 'fit.py has changed' }),
-    result('c', { state: 'lost', stateReason: 'c.txt is missing' }),
+    result('c', { state: 'lost', stateReason: 'c.txt has changed' }),
     result('d', { state: 'freed', stateReason: 'removed by gc' }),
     result('e', { status: 'waiting', startedAt: null, durationMs: null, host: null }),
   ];
-  const waitingReasonOf = (): string => 'fit.py has changed';
-  const data = reportData(facts(results, { state: 'stopped', waitingReasonOf }));
+  const planOf: NonNullable<ReportFacts['planOf']> = ({ name }) => ({
+    state: name === 'c' ? 'edited' : 'outdated',
+    reasons: [{ kind: 'files', text: 'fit.py has changed' }],
+    remedies: [],
+  });
+  const data = reportData(facts(results, { state: 'stopped', planOf }));
   const headline = headlineOf(data, totalsOf(data, spansOf(data)));
   assert.equal(headline, 'Stopped: 2 done, 2 outdated or lost, 1 left');
   assert.equal(hostsOf(data)[0]?.done, 4);
@@ -93,6 +97,7 @@ test('outdated and lost results are counted, filtered and searched apart from fr
   ];
   assert.deepEqual(rowsFor({ status: 's' }), [1, 2]);
   assert.deepEqual(rowsFor({ text: 'fit.py' }), [1, 4]);
+  assert.deepEqual(rowsFor({ text: 'edited' }), [2]);
   assert.deepEqual(rowsFor({ text: 'freed' }), [3]);
 });
 

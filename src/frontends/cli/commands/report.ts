@@ -37,7 +37,6 @@ import { packageFile } from '../../../host/process/package-files.ts';
 import { isClosingLine } from '../../../base/strings/failure-message.ts';
 import { LastLines } from '../../../jobs/reader/logs/last-lines.ts';
 import { ResultRecords } from '../../../jobs/store/records.ts';
-import { reasonsText } from '../../../runner/plan/reasons.ts';
 
 const STANDARD_OUTPUT = '-';
 const BEGINNING_BYTES = 4096;
@@ -142,7 +141,7 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
     proof: lockText(state.proof),
     ...(plan && {
       outdated: await outdatedTexts(plan),
-      waitingReasonOf: ({ item }) => reasonsText(itemPlanIn(plan, item)?.reasons ?? []),
+      planOf: ({ item }) => itemPlanIn(plan, item),
     }),
     ...(found && {
       found,
