@@ -58,9 +58,12 @@ test('a warning is issued if several items overwrite the same file', () => {
     assert.equal(sharedIn(script), undefined, script);
 });
 
-test('a wildcard path in a script, even with brace expansion, gets a notice that it is not checked for changes, but a sed pattern does not', async (t) => {
+test('a wildcard with brace expansion gets a notice that it is not checked for changes, but a sed pattern does not', async (t) => {
   put(enterNewDirectory(t), { 'a/1.fq': '', 'b/1.fq': '' });
   const line = new Line({ command: ['bash', '-c', 'sed s/[0-9]/x/ {a,b}/*.fq; : {}'] });
   await line.run(['item']);
-  assert.match(await noticesOf(line), /^\{a,b\}\/\*\.fq is not compared .* has a wildcard[^\n]*$/);
+  assert.match(
+    await noticesOf(line),
+    /^\{a,b\}\/\*\.fq is not compared .* a wildcard is compared only[^\n]*$/,
+  );
 });

@@ -163,7 +163,7 @@ class HelperSearch {
   private async usesIn(path: string, use: Use, words: Set<string>): Promise<ScriptUses | null> {
     const { context } = this;
     const source = await readFile(bytesOfText(path)).then(textOfBytes, onFailure(''));
-    const script = { source, directory: dirname(path), words };
+    const script = { source, directory: dirname(path), words, isMain: use.isMain === true };
     const language = use.language ?? languageOf(path, source);
     if (language === undefined || source.includes('\0')) return null;
     if (language === 'shell') return shellUses(script, context);
@@ -173,7 +173,7 @@ class HelperSearch {
       await realDirectoryOf(path),
       ...pythonPathOf(context.environment),
     ];
-    return pythonUses({ ...script, modulePath, isMain: use.words !== undefined }, context);
+    return pythonUses({ ...script, modulePath }, context);
   }
 }
 

@@ -22,6 +22,13 @@ export const otherBranches = (
   words: ReadonlySet<string>,
 ): Branch[] => {
   const isSelected = ({ labels }: Branch): boolean => labels.some((label) => words.has(label));
-  const decided = new Set(branches.filter(isSelected).map(({ subject }) => subject));
+  // A lone comparison with a number, such as `$DEBUG = 1`, tests a switch rather than a step.
+  const namesStep = (branch: Branch): boolean =>
+    branch.labels.some((label) => !/^\d+$/.test(label)) ||
+    branches.some(
+      (other) => other !== branch && other.subject === branch.subject && other.labels.length > 0,
+    );
+  const selected = branches.filter((branch) => isSelected(branch) && namesStep(branch));
+  const decided = new Set(selected.map(({ subject }) => subject));
   return branches.filter((branch) => decided.has(branch.subject) && !isSelected(branch));
 };

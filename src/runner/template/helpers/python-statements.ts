@@ -11,7 +11,7 @@ export interface Statement {
 }
 
 const TOKEN =
-  /(?<quote>"""|'''|"|')(?<text>(?:\\.|.)*?)\k<quote>|#[^\n]*|\\\n|[^"'#\\\n()[\]{}]+|./gs;
+  /(?<quote>"""|'''|"|')(?<text>(?:\\.|[^\\])*?)\k<quote>|#[^\n]*|\\\n|[^"'#\\\n()[\]{}]+|./gs;
 
 const statementsOf = (source: string): Statement[] => {
   const statements: Statement[] = [];

@@ -9,7 +9,6 @@ import { mergeUses, type Script, type ScriptUses, type Use } from './uses.ts';
 export interface PythonScript extends Script {
   /** The directories in which modules are looked up, as in `sys.path`. */
   readonly modulePath: readonly string[];
-  readonly isMain: boolean;
 }
 
 const IMPORT = /(?:^|[;:])\s*(?:from\s+(\.*)\s*([\w.]*)\s+)?import\b([^;]*)/g;

@@ -2,6 +2,7 @@
 import { Scanner } from '../shell/scanner.ts';
 import type { Landmark } from '../shell/syntax.ts';
 import { otherBranches, type Branch } from './dispatch.ts';
+import type { Script } from './uses.ts';
 
 type Range = Pick<Branch, 'from' | 'to'>;
 type Condition = Pick<Branch, 'subject' | 'labels'>;
@@ -58,17 +59,23 @@ const blankOut = (source: string, ranges: readonly Range[]): string =>
     source,
   );
 
-/** Returns the script without the code that cannot run when it is given `words`. */
-export const reachableCode = (source: string, words: ReadonlySet<string>): string => {
+/** Returns the script without the code that cannot run when it is given its `words`. */
+export const reachableCode = ({ source, words, isMain }: Script): string => {
   const scanner = new Scanner(source, 'bash');
   scanner.scan();
-  const code = blankOut(source, otherBranches(branchesOf(source, scanner.landmarks), words));
-  let unused = functionsOf(scanner.landmarks);
-  // A script that is not told a function's name may compute it, or define it for another script.
-  if (!unused.some(({ name }) => words.has(name))) return code;
+  const skipped = otherBranches(branchesOf(source, scanner.landmarks), words);
+  const code = blankOut(source, skipped);
+  const functions = functionsOf(scanner.landmarks);
+  // A word may name a function, as in `"$@"`, or complete its name, as in `"run_$1"`.
+  let unused = functions.filter(
+    ({ name }) => ![...words].some((word) => name === word || name.endsWith(`_${word}`)),
+  );
+  // Any other script may compute a function's name, or define the function for its caller.
+  const isDispatcher = isMain && (skipped.length > 0 || unused.length < functions.length);
+  if (!isDispatcher) return code;
   for (;;) {
     const reachable = blankOut(code, unused);
-    const mentioned = new Set([...words, ...reachable.replaceAll(/#.*/g, '').split(/[^\w.-]+/)]);
+    const mentioned = new Set(reachable.replaceAll(/(?<!\S)#.*/g, '').split(/[^\w.-]+/));
     const stillUnused = unused.filter(({ name }) => !mentioned.has(name));
     if (stillUnused.length === unused.length) return reachable;
     unused = stillUnused;

@@ -57,7 +57,7 @@ const mainModuleUses = (words: readonly string[], context: ShellContext): Use[] 
   // After a `cd`, every operand has been prefixed with the directory, even the module's name.
   const [, directory = '.', name = ''] = /^(?:(.*)\/)?(.*)$/s.exec(words[option + 1] ?? '') ?? [];
   const modulePath = [directory, ...pythonPathOf(context.environment)];
-  return moduleUses(`${name}.__main__`, modulePath).map((use) => ({ ...use, words }));
+  return moduleUses(`${name}.__main__`, modulePath).map((use) => ({ ...use, words, isMain: true }));
 };
 
 const usesOfCommand = (
@@ -72,14 +72,15 @@ const usesOfCommand = (
     .flatMap((word) => pathsOf(word, ownDirectory))
     .map((path) => (isAbsolute(path) ? path : `./${path}`));
   if (MENTIONS_ONLY.test(name)) return { uses: [], written };
+  const isMain = name !== '.' && name !== 'source';
   const uses = words.flatMap((word, at): Use[] => {
     if (at === 0 && isBuiltin(word, 'bash')) return [];
     if (at === 0 && PROGRAM_NAME.test(word))
-      return [{ candidates: [word], isSearched: true, words }];
+      return [{ candidates: [word], isSearched: true, words, isMain: true }];
     if (word === '' || word.startsWith('-')) return [];
-    const isShellCode = at === 1 && (name === '.' || name === 'source' || isShell(baseName(name)));
+    const isShellCode = at === 1 && (!isMain || isShell(baseName(name)));
     const candidates = pathsOf(word, ownDirectory);
-    return [{ candidates, words, ...(isShellCode && { language: 'shell' }) }];
+    return [{ candidates, words, isMain, ...(isShellCode && { language: 'shell' }) }];
   });
   return { uses: [...uses, ...mainModuleUses(words, context)], written };
 };
@@ -94,14 +95,14 @@ export const commandUses = (words: readonly string[], context: ShellContext): Sc
   );
 
 export const shellUses = (
-  { source, directory, words }: Script,
+  script: Script,
   context: ShellContext,
-  locatesItself = LOCATES_ITSELF.test(source),
+  locatesItself = LOCATES_ITSELF.test(script.source),
 ): ScriptUses => {
-  const script = ['bash', '-c', reachableCode(source, words)];
+  const words = ['bash', '-c', reachableCode(script)];
   return mergeUses(
-    Array.from(scriptCommands(script, context.environment, context.workdir), (command) =>
-      usesOfCommand(command, locatesItself ? directory : null, context),
+    Array.from(scriptCommands(words, context.environment, context.workdir), (command) =>
+      usesOfCommand(command, locatesItself ? script.directory : null, context),
     ),
   );
 };

@@ -13,6 +13,8 @@ export interface Use {
   readonly language?: Language;
   /** The candidate is a program name, to be looked up in PATH. */
   readonly isSearched?: boolean;
+  /** The file runs as a program of its own, instead of being imported or sourced. */
+  readonly isMain?: boolean;
   /** The words of the command that runs the file. */
   readonly words?: readonly string[];
   /** For an imported Python module, the search path that it inherits. */
@@ -29,6 +31,7 @@ export interface Script {
   readonly source: string;
   /** The directory that contains the script's file. */
   readonly directory: string;
+  readonly isMain: boolean;
   /** The words of the commands that lead to the script, which may select one of its branches. */
   readonly words: ReadonlySet<string>;
 }
