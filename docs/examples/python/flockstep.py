@@ -89,6 +89,7 @@ DEADLINE_SECONDS_MIN = 20
 MARGIN_SECONDS = 2
 BYTES_PER_SECOND_MIN = 1048576
 REPLACED_VARIABLE = "FLOCKSTEP_MPI_REPLACED"
+PROVIDED_VARIABLES = "^(?:HOME|USER|LOGNAME|SHELL|SHLVL|PATH|(OLD)?PWD|HOST(NAME)?|TERM|DISPLAY|LANG|KRB5CCNAME|_|(LC|SSH|XDG|BASH|X509)_.*|COLUMNS|LINES|E?UID|TMUX.*|(.*_)?(TMP|TEMP|TMPDIR|SCRATCH|SCRATCHDIR)|(LD_LIBRARY_|PYTHON|MODULE|MAN)PATH|VIRTUAL_ENV|(CONDA|MAMBA|LMOD)_.*|(SLURMD?|PBS|SGE|PE|LSB|LSF|LS|_CONDOR|FLUX|OMPI|PMIX?)_.*|JOB_ID|JOB_NAME|QUEUE|NSLOTS|NHOSTS|NCPUS|(FLOCKSTEP|SYMCC)_.*|.*_(NUM|MAX)_THREADS|.*_VISIBLE_DEVICES|ZE_AFFINITY_MASK|GPU_DEVICE_ORDINAL)$"  # noqa: E501
 RAISED = 1
 HOST_FAILED = 69
 IDENTITY_START = 12
@@ -2232,6 +2233,8 @@ class Fingerprint:
         self.definitions: dict[int, Any] = {}
         self.modules: set[str] = set()
         self.names: set[str] = set()
+        # The names of the script's globals that the definitions use.
+        self.global_names: set[str] = set()
         # The globals that are random generators of the script.
         self.generators: set[str] = set()
         # These two let a notice name what has changed.
@@ -2278,6 +2281,7 @@ class Fingerprint:
         self.definitions.update(other.definitions)
         self.modules |= other.modules
         self.names |= other.names
+        self.global_names |= other.global_names
         self.generators |= other.generators
 
     def with_duplicate_names(self, version: bytes, value: object) -> bytes:
@@ -2388,6 +2392,7 @@ class Fingerprint:
         self.modules.update(absolute(name, scope.get("__package__")) for name in modules)
         self.names |= mentioned_in(value.__code__)
         used = [Global(name, scope[name]) for name in sorted(variables) if name in scope]
+        self.global_names.update(name for name, _ in used)
         for _, each in used:
             if isinstance(each, types.ModuleType):
                 self._add_submodules(each.__name__, value.__code__)

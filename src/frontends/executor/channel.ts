@@ -36,7 +36,13 @@ export type ExecutorRequest =
 
 type Message =
   | Written
-  | { readonly type: 'ready' }
+  /** The fields tell the program how to compare environment variables. */
+  | {
+      readonly type: 'ready';
+      readonly isResumed: boolean;
+      readonly hasBatchJobs: boolean;
+      readonly setup: string;
+    }
   /** An outdated call runs again, although the program did not ask for that. */
   | ({ readonly type: 'rerun' } & Pick<ExecutorOutcome, 'doubt' | 'file' | 'functions'>)
   | { readonly type: 'running'; readonly id: number }

@@ -13,6 +13,7 @@ import { makeDirectoriesDurable } from '../../host/fs/durable.ts';
 import { yieldIfDue } from '../../host/fs/listing.ts';
 import { openCoordinationDirectory, openOutputDirectory } from '../../host/fs/open.ts';
 import { findJob, portsOf, shareLedger } from '../../jobs/reader/open.ts';
+import { openActiveSubmission } from '../../library/api/steering/queued.ts';
 import { LedgerFollower } from '../../runner/ledger/follower.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { lastCommand } from '../../runner/ledger/selection/revisions.ts';
@@ -150,8 +151,15 @@ class Session {
       if (this.isResumed) this.masterLedger = (await runner.readLedger?.()) ?? [];
       await this.poll();
       this.masterLedger = [];
+      const hasBatchJobs = (await openActiveSubmission(this.directory)) !== null;
+      const { setup = '' } = this.configuration.values;
       channel.listen((requests) => this.enqueue(requests));
-      channel.send({ type: 'ready' });
+      channel.send({
+        type: 'ready',
+        isResumed: this.isResumed || hasBatchJobs,
+        hasBatchJobs,
+        setup,
+      });
       while (!this.isOver) {
         runner.expect?.(calls.awaitsJob && !this.requests.isBusy);
         await this.waitForNextPoll();
@@ -176,9 +184,9 @@ class Session {
    */
   private async conclude(): Promise<void> {
     const { touches, values } = this.configuration;
+    await this.calls.checks.store();
     if (this.phase === 'close') this.calls.checkNames();
     const accepted = await this.calls.storeAccepted();
-    await this.calls.checks.store();
     if (touches) this.channel.send({ type: 'written', paths: this.calls.written.all });
     if (touches && values.quiet !== true)
       await printNotice(`${plural(accepted, 'result')} accepted as up to date; nothing was run`);

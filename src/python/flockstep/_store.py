@@ -81,10 +81,10 @@ def open_present(path: str) -> BinaryIO:
     return open(path, "rb")
 
 
-def replace_file(path: str, content: bytes | memoryview) -> None:
+def replace_file(path: str, content: bytes | memoryview, mode: int = 0o666) -> None:
     temporary = f"{path}.{os.urandom(8).hex()}.tmp"
     try:
-        with open(temporary, "xb") as file:
+        with open(temporary, "xb", opener=lambda name, flags: os.open(name, flags, mode)) as file:
             file.write(content)
             file.flush()
             os.fsync(file.fileno())

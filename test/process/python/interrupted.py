@@ -23,7 +23,7 @@ SCRIPT = f"""
         support.note("ran", n)
         # Keeps the run from ending before its interruption. Calls may begin out of order, so only
         # one of them holds its worker for good.
-        if n >= int(os.environ["LIMIT"]):
+        if n >= int(os.environ["FLOCKSTEP_TEST_LIMIT"]):
             time.sleep(600 if n == {CRASHING} else 0.5)
         if n % 97 == 5:
             raise ValueError(n)
@@ -70,7 +70,8 @@ class Interrupted(unittest.TestCase):
         others = processes_here()
         script = subprocess.Popen(
             [sys.executable, "-Wignore", "sweep.py"],
-            env={**os.environ, "LIMIT": str(seen + 100)},
+            # With this prefix, a new value does not make the results outdated.
+            env={**os.environ, "FLOCKSTEP_TEST_LIMIT": str(seen + 100)},
             start_new_session=True,
         )
         until(lambda: len(lines("seen")) >= seen or script.poll() is not None, pause=0.1)

@@ -158,7 +158,7 @@ class Scientific(unittest.TestCase):
         self.assertEqual(ran.stdout, "c2 cc2\n")
         self.assertRegex(ran.stderr, "^flockstep: rerunning 2 calls.*variable SCALE.*\n$")
 
-    def test_only_the_environment_that_the_script_sets_makes_a_result_outdated(self) -> None:
+    def test_a_variable_that_the_script_sets_before_an_import_is_compared(self) -> None:
         write("model.py", "import os\nMODE = os.getenv('MODE')\ndef mode(): return MODE")
         python(ENVIRONMENT, "fast", SESSION="1")
         said = python(ENVIRONMENT, "exact", SESSION="2").stderr

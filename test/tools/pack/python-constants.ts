@@ -20,6 +20,7 @@ import { DEADLINE_MS_MIN, MARGIN_MS } from '../../../src/host/fs/hangs/deadline.
 import { BYTES_PER_MS_MIN } from '../../../src/host/fs/hangs/pool-watch.ts';
 import { DISMISSAL, STANDBY } from '../../../src/host/lock/standby.ts';
 import { REPLACED_VARIABLE } from '../../../src/host/process/rank-variables.ts';
+import { PROVIDED_VARIABLES } from '../../../src/host/workers/command/variables.ts';
 import { ARRAY_PREFIX } from '../../../src/jobs/store/input-pickles.ts';
 
 /** The constants, keyed by their Python names. */
@@ -47,6 +48,7 @@ const CONSTANTS: Readonly<Record<string, number | string>> = {
   MARGIN_SECONDS: MARGIN_MS / 1000,
   BYTES_PER_SECOND_MIN: BYTES_PER_MS_MIN * 1000,
   REPLACED_VARIABLE,
+  PROVIDED_VARIABLES: PROVIDED_VARIABLES.source,
   RAISED,
   HOST_FAILED,
   IDENTITY_START: IDENTITY_IN_KEY.start,

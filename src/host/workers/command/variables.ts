@@ -34,7 +34,7 @@ const PROVIDED_NAMES = [
   // flockstep and the resources that it assigns
   '(FLOCKSTEP|SYMCC)_.*|.*_(NUM|MAX)_THREADS|.*_VISIBLE_DEVICES|ZE_AFFINITY_MASK|GPU_DEVICE_ORDINAL',
 ];
-const PROVIDED = new RegExp(`^(?:${PROVIDED_NAMES.join('|')})$`);
+export const PROVIDED_VARIABLES = new RegExp(`^(?:${PROVIDED_NAMES.join('|')})$`);
 
 /**
  * Returns a job's salt, or null if it belongs to another user. If the job has none, a new salt is
@@ -80,7 +80,7 @@ export const variablesOf = (
   fromSetup: readonly string[] = [],
 ): Program[] =>
   inheritedVariables(command, environment)
-    .filter((name) => !PROVIDED.test(name))
+    .filter((name) => !PROVIDED_VARIABLES.test(name))
     .slice(0, VARIABLES_MAX)
     .flatMap((name) => {
       const sha256 = fromSetup.includes(name)

@@ -22,6 +22,7 @@ from .._durations import outage_timeout_seconds
 from .._errors import BrokenExecutor, CallFailed, RemoteTraceback, ResumeWarning
 from .._file_stamp import FILES_MAX
 from .._flockstep_error import FlockstepError
+from .._inference.environment_variables import JobFacts
 from .._inference.notices import Notices, changed_text
 from .._outages import note_working, set_outage_timeout
 from .._store import REMEDY, Store
@@ -213,6 +214,7 @@ class Executor(concurrent.futures.Executor):
         self._identities: dict[int, str] = {}
         self._occurrences: collections.Counter[str] = collections.Counter()
         self._versions: set[str] = set()
+        self._job = JobFacts()
         self._notices = Notices()
         self._warned: set[str] = set()
         self._warning_counts: list[int | None] = []
@@ -238,7 +240,8 @@ class Executor(concurrent.futures.Executor):
             if touch:
                 self._connection.send(type="written", paths=list(TOUCHED_OUTPUTS))
             self._functions = Functions(
-                self._store, self._notices, initializer, tuple(initargs), max_tasks_per_child
+                self._store, self._notices, initializer, tuple(initargs), max_tasks_per_child,
+                self._job,
             )
 
     def submit(self, fn: Callable[..., T], /, *args: Any, **kwargs: Any) -> Future[T]:
@@ -458,6 +461,9 @@ class Executor(concurrent.futures.Executor):
         try:
             for message in self._connection.messages():
                 if message["type"] == "ready":
+                    self._job = JobFacts(
+                        message["isResumed"], message["hasBatchJobs"], message["setup"]
+                    )
                     self._ready.set()
                 elif message["type"] == "running":
                     self._start(message["id"])

@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 from .._file_stamp import is_regular_file, name_exists
 from .._flockstep_error import FlockstepError
 from .._inference.command_line import options_digest
+from .._inference.environment_variables import EnvironmentVariables, JobFacts
 from .._inference.fingerprint import Fingerprint, combine
 from .._inference.module_variables import KeyPath
 from .._inference.notices import Notices
@@ -45,10 +46,11 @@ class Functions:
         initializer: Any = None,
         initargs: tuple[Any, ...] = (),
         calls_per_worker: int | None = None,
+        job: JobFacts = JobFacts(),
     ) -> None:
         self.store = store
         self.context = Fingerprint().of(initargs)
-        self.states = StateReader(notices)
+        self.states = StateReader(notices, EnvironmentVariables(store.folder, job))
         self.changes_between = functools.cache(self._changes_between)
         self._calls_per_worker = calls_per_worker
         self._earlier = {key: set(versions) for key, versions in list(SUBMITTED.items())}

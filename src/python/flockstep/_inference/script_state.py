@@ -9,10 +9,10 @@ from importlib.machinery import PathFinder
 from typing import Any
 
 from .._pickling import is_own_generator
-from .._runtime_command import given_environment
 from .._user_code import IMPORTING, is_own_module
 from .assignments import Assignments, Comparison, import_order, is_within, running_script
 from .command_line import options_digest
+from .environment_variables import EnvironmentVariables
 from .fingerprint import ENVIRONMENT_NAMES, Fingerprint, combine
 from .module_variables import UNSET, ModuleVariables, KeyPath, label_of
 from .notices import Notices
@@ -61,15 +61,14 @@ def bytes_of_variable(value: str | None) -> bytes:
 
 
 class StateReader:
-    def __init__(self, notices: Notices) -> None:
+    def __init__(self, notices: Notices, variables: EnvironmentVariables) -> None:
         # A worker gets this before the initializer, whose own changes must then stay.
         self.initial = ScriptState()
         self._notices = notices
         self._large: dict[KeyPath, PartFingerprint] = {}
-        self._environment = dict(os.environ)
-        self._given_environment = {
-            os.fsdecode(name): os.fsdecode(value) for name, value in given_environment().items()
-        }
+        self._variables = variables
+        self._environment = variables.inherited
+        self._given_environment = variables.given
         self._assignments = Assignments(notices, self._environment)
 
     def read(self, used: Fingerprint, sources: dict[str, str], is_initial: bool) -> ScriptState:
@@ -172,6 +171,8 @@ class StateReader:
         for name in compared.environment_names:
             if (value := self._environment.get(name)) != self._given_environment.get(name):
                 state.digests[f"the value of ${name} at import"] = bytes_of_variable(value)
+        for name, digest in self._variables.version_parts(compared.environment_names).items():
+            state.digests.setdefault(f"the value of ${name} at import", digest)
         if ENVIRONMENT_NAMES.isdisjoint(state.names):
             return
         # Only a variable that the code names is stored, because others may hold secrets.
@@ -180,9 +181,11 @@ class StateReader:
             value = os.environ.get(name)
             if value != self._environment.get(name):
                 state.environment[name] = value
-            state.premises[f"${name}"] = combine("value", [bytes_of_variable(value)])
+            state.premises[f"${name}"] = self._variables.digest(name, value).encode()
             if value != self._given_environment.get(name):
                 state.digests[f"${name}"] = bytes_of_variable(value)
+        for name, digest in self._variables.version_parts(state.names).items():
+            state.digests.setdefault(f"${name}", digest)
 
     def _check_generators(
         self, used: Fingerprint, now: ModuleVariables, compared: Comparison
