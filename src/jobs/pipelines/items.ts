@@ -100,7 +100,7 @@ const outputsOf = (match: MatchedResults, labels: readonly string[]): string =>
   JSON.stringify(match.map(({ output }, at) => `${labels[at] ?? ''}/${output}`).toSorted());
 
 export const itemOfMatch = (match: MatchedResults, labels: readonly string[]): StepItem => {
-  const [{ name, origin }] = match;
+  const [{ name, origin, position }] = match;
   // Drop each column's `origin`, which ties it to an input file of the upstream job. In this step,
   // that file's path is just a value.
   const parameters = parametersOf(match).map(({ origin: _, ...column }) => column);
@@ -108,7 +108,12 @@ export const itemOfMatch = (match: MatchedResults, labels: readonly string[]): S
   const idWith = (values: Parameters): string =>
     itemDigestOf({ name, parameters: values }, origin, outputs);
   const item = { name, parameters, origin, id: idWith(parameters), bytes: 0 };
-  return { ...item, from: referencesOf(match), ...(valuesOf(parameters).length > 0 && { idWith }) };
+  return {
+    ...item,
+    from: referencesOf(match),
+    ...(position !== undefined && { position }),
+    ...(valuesOf(parameters).length > 0 && { idWith }),
+  };
 };
 
 export const columnValueIn = (

@@ -108,7 +108,8 @@ export class Product {
     const gathersAllResults = this.step.gathers && this.step.groupBy === undefined;
     const joined = (text: string): string =>
       gathersAllResults ? `${row.name}` : `${text} ${row.name}`;
-    const number = (numberIn(base.parameters) - 1) * this.itemsPerResult + at + 1;
+    const expand = (place: number): number => (place - 1) * this.itemsPerResult + at + 1;
+    const number = expand(numberIn(base.parameters));
     const idOf = (baseId: string): string =>
       hash('sha256', `flockstep-product-v1\0${baseId}\0${row.id}\0${row.name}`);
     const { idWith } = base;
@@ -117,6 +118,7 @@ export class Product {
     return {
       ...base,
       id: idOf(base.id),
+      ...(base.position !== undefined && { position: expand(base.position) }),
       ...(idWith && { idWith: (values: Parameters) => idOf(idWith(inherited(values))) }),
       name: truncateToJsonBytes(joined(base.name), NAME_CHARACTERS_MAX, 'beginning'),
       // Items with the same origin are treated as versions of one input, so origins must be

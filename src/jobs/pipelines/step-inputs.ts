@@ -27,7 +27,7 @@ import {
   type StepItem,
 } from './items.ts';
 import { isOutdated, isUnfinished, namesText, problem } from './problems.ts';
-import { numberIn } from '../../base/records/items/values.ts';
+import { positionOf } from '../../runner/ledger/rules/order.ts';
 import { followUpstreamJobs, openUpstream, type ScanContext } from './following.ts';
 import { isForecastRow } from './forecast.ts';
 import type { EarlierJob } from './step.ts';
@@ -131,9 +131,7 @@ export class StepScan {
     if (groupBy !== undefined && first !== undefined)
       groupValueOf({ name: first[0].name, parameters: parametersOf(first) }, groupBy);
     if (gathers) return;
-    for (const match of matches.toSorted(
-      ([a], [b]) => numberIn(a.parameters) - numberIn(b.parameters) || 0,
-    ))
+    for (const match of matches.toSorted(([a], [b]) => positionOf(a) - positionOf(b) || 0))
       yield* this.offer(itemOfMatch(match, this.labels), product, [match]);
   }
 

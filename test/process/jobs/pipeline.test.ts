@@ -320,3 +320,16 @@ test('a running step detects that an upstream result was replaced or the upstrea
     ['new slow', 'new x'],
   );
 });
+
+test('later steps print in the present order of the first step’s inputs', async (context) => {
+  const shell = new Shell(context);
+  const printed = async (values: string): Promise<string> => {
+    await shell.expect(0, `run --output a -- printf {} ::: ${values}`);
+    await shell.expect(0, 'run --output b --from a', 'cat {}/stdout; printf {2}', ':::', '1', '2');
+    const { stdout } = await shell.expect(0, 'run --output c --from b -k -- cat {}/stdout');
+    assert.equal((await shell.expect(0, 'results c --print')).stdout, stdout);
+    return stdout;
+  };
+  assert.equal(await printed('x y'), 'x1x2y1y2');
+  assert.equal(await printed('y w x'), 'y1y2w1w2x1x2');
+});
