@@ -125,6 +125,7 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   inspect: ['process/frontends/inspect', '@gate'],
   top: ['process/display/terminal-sizes', '@gate'],
   report: ['process/display/report', '@gate'],
+  'outdated results in the report': ['process/display/report-states', '@gate'],
   completion: ['process/frontends/completion', '@gate'],
 };
 

@@ -18,9 +18,9 @@ const PUBLISHED: Readonly<Record<string, string>> = {
   'agent-message': '73fd7e8d92546e08d1b6727ed6b8e7fe02ca73be79db5c6b02f7ac12a1632718',
   'agent-request': 'ade90fcb70237931adc381ee2c45c250af2628625687192b397ade467bcc4400',
   'packed-header': '708ad0b7f8c342451a4cee25c2847cd1d17630e3bf2296b8d8974bc4d43b272c',
-  report: '6607da9ce8bc827528d230d051cf05e5af0500633e094d0a3715f93f3a85acf1',
-  result: '078d68841ee8cbfee796ae768194cc6acedb0ae57a900f324212f450c90ee291',
-  status: 'ae96701138fc0c318aa69e773687f58150e5796f14e3451587b78bee88c3a528',
+  report: '86548df92df80bfcbf94ee50fd4abbb098c0552767983a7c06bddfe6f52ff8f7',
+  result: '3f1fd27752fd99ad30fc640971f304c31b4483b0765e554a6530b121042406cd',
+  status: '905177a478106fc4025497e2edd69de257521816da6bf3fd29c3b2d255c401ce',
 };
 
 /** Shorter blocks, such as a list of strings with its limits, can be identical by coincidence. */
