@@ -9,6 +9,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
+import { untilDraining } from '../batch/draining.ts';
 import { missingSlurm } from '../slurm-cluster.ts';
 import { Site, until } from '../slurm-site.ts';
 import { publishedResults, repository } from '../targets/support.ts';
@@ -147,6 +148,28 @@ describe("submit and the manual's examples on a real Slurm", together, () => {
     await site.run('rm hold; flockstep wait');
     await site.assertDoneOnce();
     assert.equal(await site.cluster.restarts(id), 1);
+  });
+
+  test('a job whose script is edited before a requeue repeats nothing, and ends as outdated', async (context) => {
+    const site = await Site.open(context, { nodes: 1, items: 4 });
+    await site.run('touch hold');
+    const [id = ''] = await site.submit('--workers 1');
+    await site.untilWorking(1);
+    // Replace the file, because the running shell is still reading it.
+    await site.run(`cp -p solve edited; echo 'echo new' >>edited; mv edited solve`);
+    // Send the time-limit warning, so that the batch job requeues itself after this item.
+    const { pid } = (await site.status()).masters[0] ?? assert.fail('no master');
+    await site.run(`kill -USR2 ${pid}`);
+    await untilDraining(join(site.cluster.root, 'flockstep-out'));
+    await site.run('rm hold');
+
+    const { stderr } = await site.run('flockstep wait', 1);
+    assert.match(stderr, /1 result is outdated.*solve.*\[E_OUTDATED\]/);
+    await site.assertDoneOnce();
+    assert.equal(site.witnessed('begun').length, site.items);
+    assert.equal(await site.cluster.restarts(id), 1);
+    assert.deepEqual(await site.cluster.verdict(id), { state: 'FAILED', status: '1:0' });
+    await site.run('flockstep wait', 1);
   });
 
   for (const [how, options] of [
