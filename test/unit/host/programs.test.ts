@@ -22,6 +22,7 @@ test('scripts and binaries anywhere in the command are tracked as programs, but 
     (await programsOf(command)).map(({ name }) => name);
   assert.deepEqual(await named('./solve', 'data.csv', '{}'), ['./solve']);
   assert.deepEqual(await named('sh', '-e', 'plain', 'log'), ['sh', 'plain']);
+  assert.deepEqual(await named('sh', '-c', ': >>"$1"', 'sh', 'log'), ['sh']);
   assert.deepEqual(await named('./solve', '--hook=tool', 'my step.R'), [
     './solve',
     'tool',

@@ -15,6 +15,7 @@ import type { Program } from '../../../base/records/record-kinds.ts';
 import { locateProgram, ELF_MAGIC } from '../../process/locate-program.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { exactEnvironment } from '../../process/raw-bytes.ts';
+import { isShell, scriptsIn } from '../../../runner/template/shell/invocation.ts';
 import {
   commandNames,
   INTERPRETER,
@@ -65,9 +66,12 @@ const findProgramFiles = async (
   workdir: string | undefined,
 ): Promise<Map<string, string>> => {
   const files = new Map<string, string>();
-  const roughWords = command.flatMap((argument) => [
-    ...new Set([argument, ...argument.split(SEPARATORS)]),
-  ]);
+  const roughWords = command.flatMap((argument, at) =>
+    // The `sh` that follows a script is only its $0, so the next argument is not a script.
+    scriptsIn(command).some(({ index }) => index === at - 1) && isShell(argument)
+      ? []
+      : [...new Set([argument, ...argument.split(SEPARATORS)])],
+  );
   const add = async (words: readonly string[], isRoughSplit: boolean): Promise<void> => {
     let followsInterpreter = false;
     for (const [index, word] of words.slice(0, WORDS_MAX).entries()) {
