@@ -110,6 +110,7 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'the verdict on outdated results': ['process/runner/verdict'],
   'suggested commands': ['process/runner/remedies'],
   'paths that are not compared': ['process/runner/path-class-property'],
+  'a job without its empty directories': ['process/runner/empty-directories', '@gate'],
   'edited inputs and functions': ['process/jobs/edited-inputs'],
   'watched inputs': ['process/runner/watch', '@gate'],
   'revoked leases': ['process/runner/leases', '@gate'],

@@ -52,14 +52,14 @@ export class WitnessedJob {
 
   startMaster(name: string, flags: readonly string[], environment = {}): Started {
     const log = (event: string): string =>
-      `echo "$MASTER $FLOCKSTEP_ITEM $FLOCKSTEP_TOKEN ${event}" >> "$1"`;
+      `echo "$HOST $FLOCKSTEP_ITEM $FLOCKSTEP_TOKEN ${event}" >> "$1"`;
     const wait = 'while [ -e "$1" ] && [ ! -e "$1.$FLOCKSTEP_ITEM" ]; do sleep 0.2; done';
     const script = `${log('start')}; ${wait}; cat "$2"; ${log('end')}`;
     const places = ['--dir', this.directory, '--input', this.input, '--output', this.output];
     const limits = ['--create', '--workers', `${WORKERS}`, '--member-ttl', `${TTL_S}`, '--json'];
     const command = ['--', 'sh', '-c', script, 'sh', this.#log, '{}'];
     const argv = cliArgv(['master', ...places, ...limits, ...flags, ...command]);
-    return start(this.#context, argv, { ...environment, MASTER: name });
+    return start(this.#context, argv, { ...environment, HOST: name });
   }
 
   /** The masters are named `RUN/RANK`. */

@@ -229,7 +229,9 @@ const checkKind = async (t: TestContext, kind: Kind, template: Fixture): Promise
       assertRefused(ended, 'E_RECORD', path);
     if (kind.away === null) putBack(path, good);
     else renameSync(path, join(fixture.path, 'away'));
-    assertComplete(await masterHere(t, fixture, words), fixture.output, ITEMS);
+    // The stopped job ran its first item with a different command.
+    const more = [...(words.more ?? []), '--rerun', 'changed'];
+    assertComplete(await masterHere(t, fixture, { ...words, more }), fixture.output, ITEMS);
     if (name === 'a symbolic link' && kind.away !== null)
       assert.deepEqual(readFileSync(`${path}.good`), good, 'its target is neither cut nor written');
   }
@@ -257,7 +259,7 @@ test(
  * Creates a job whose only result is committed and has a complete (sealed) record in the staging
  * directory, but is not yet published.
  */
-const makeCommitting = async (t: TestContext): Promise<{ fixture: Fixture; sealed: string }> => {
+const makeCommitting = async (t: TestContext) => {
   const fixture = makeFixture(t, 1);
   makePaths(fixture);
   const results = join(fixture.output, 'results');
@@ -278,15 +280,15 @@ const makeCommitting = async (t: TestContext): Promise<{ fixture: Fixture; seale
     'result.json',
   );
   assert.ok(existsSync(sealed));
-  return { fixture, sealed };
+  return { fixture, sealed, command };
 };
 
 test('a resumed run rejects a truncated result awaiting publication, but repairs a truncated published copy', async (t) => {
-  const { fixture, sealed } = await makeCommitting(t);
+  const { fixture, sealed, command } = await makeCommitting(t);
   const item = /([0-9a-f]{64})-1/.exec(sealed)?.[1] ?? '';
   const published = join(fixture.output, 'results', item.slice(0, 2), `${item}.json`);
   const whole = readFileSync(sealed);
-  const words = { size: 2, command: ['sh', '-c', 'cat "$1"', 'sh', '{}'] };
+  const words = { size: 2, command };
   writeFileSync(sealed, truncated(whole));
   for (const ended of await mastersHere(t, fixture, words))
     assertRefused(ended, 'E_RECORD', sealed);

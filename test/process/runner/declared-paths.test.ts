@@ -46,8 +46,8 @@ test('a mirrored output tree stays correct as sources change and outputs are del
   shell.write('thumbs/a.jpg', 'OWN');
   const lost =
     /1 result was edited: a.png \(thumbs\/a.jpg has changed\).*1 result is lost: day one\/a.png \(.* is missing\)/s;
-  assert.match((await shell.expect(0, 'why')).stdout.replaceAll('\n', ' '), lost);
-  const listed = await shell.expect(0, 'results --csv --columns state');
+  assert.match((await shell.expect(1, 'why')).stdout.replaceAll('\n', ' '), lost);
+  const listed = await shell.expect(1, 'results --csv --columns state');
   assert.match(listed.stdout, /^lost\s+lost\s/m);
   assert.match(listed.stderr, lost);
   assert.match((await shell.expect(0, `${MIRROR} --dry-run`, CONVERT)).stderr, /2 would run/);
@@ -102,7 +102,7 @@ test('deleting a file in a --makes directory reruns its item and then the downst
   assert.deepEqual(await ranBy(shell, ...last), ['all']);
   shell.remove('runs/y/deep/f');
   assert.match(
-    (await shell.expect(0, ...last)).stderr,
+    (await shell.expect(1, ...last)).stderr,
     /earlier step 'first', .*runs\/y has changed/,
   );
   assert.deepEqual(await ranBy(shell, ...first), ['b']);
@@ -112,7 +112,7 @@ test('deleting a file in a --makes directory reruns its item and then the downst
   assert.deepEqual(shell.lines('all.txt'), ['a', 'b']);
 });
 
-test('a downstream item fails if a --makes path of its upstream item is missing @gate', async (context) => {
+test('a downstream item does not run if a --makes path of its upstream item is missing @gate', async (context) => {
   const shell = new Shell(context);
   const script = 'echo {} >made/{}; [ {} = silent ] || echo done';
   const names = [':::', 'kept', 'loud', 'silent'] as const;
@@ -121,13 +121,15 @@ test('a downstream item fails if a --makes path of its upstream item is missing 
   await shell.expect(0, ...first);
   for (const name of ['loud', 'silent']) shell.remove(`made/${name}`);
   const { stderr } = await shell.expect(1, ...second);
-  assert.match(stderr, /silent in a is lost: made\/silent is missing/);
+  assert.match(stderr, /earlier step 'a', 2 results are lost: .*made\/silent is missing/);
   assert.deepEqual(shell.lines('ran'), ['kept']);
   await shell.expect(1, 'run --output all --from a --gather', 'true');
   await shell.expect(0, ...first);
   assert.deepEqual(await ranBy(shell, ...second), ['loud', 'silent']);
-  // The second step's items are now done, so removing the upstream output does not affect them.
+  // The second step's items are now done, so it succeeds once the deletion has been accepted.
   shell.remove('made');
+  await shell.expect(1, ...second);
+  await shell.expect(0, 'run --output a --touch --only * --makes made/{}', script, ...names);
   assert.deepEqual(await ranBy(shell, ...second), []);
 });
 

@@ -103,7 +103,9 @@ const lastTransactions = (dir: string): { path: string; record: Record<string, u
   return readdirSync(ledger).flatMap((shard) => {
     const [segment = ''] = readdirSync(join(ledger, shard));
     const folder = join(ledger, shard, segment);
-    const numbers = readdirSync(folder).map((name) => Number.parseInt(name, 10));
+    const numbers = readdirSync(folder)
+      .filter((name) => name.endsWith('.json'))
+      .map((name) => Number.parseInt(name, 10));
     const path = join(folder, `${Math.max(0, ...numbers)}.json`);
     if (numbers.length === 0) return [];
     return [{ path, record: JSON.parse(readFileSync(path, 'utf8')) as Record<string, unknown> }];

@@ -105,7 +105,10 @@ const assertContiguous = (directory: string): void => {
     const [segment = '', ...others] = readdirSync(join(directory, layout.shard(epoch, shard)));
     assert.deepEqual(others, []);
     const names = readdirSync(join(directory, layout.segment(epoch, shard, segment)));
-    const numbers = names.map((name) => Number.parseInt(name, 10)).sort((a, b) => a - b);
+    const numbers = names
+      .filter((name) => name.endsWith('.json'))
+      .map((name) => Number.parseInt(name, 10))
+      .sort((a, b) => a - b);
     assert.deepEqual(
       numbers,
       numbers.map((_, index) => index + 1),

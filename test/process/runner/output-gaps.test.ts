@@ -117,9 +117,9 @@ test(
     // lines after leaving, so a job that ended in the meantime would correctly warn that they may
     // be missing.
     const script = `
-      echo "$1" >>"by-$WHO"
+      echo "$1" >>"by-$HOST"
       gate=go
-      if [ "$WHO" = second ] && mkdir held 2>/dev/null; then gate=left; fi
+      if [ "$HOST" = second ] && mkdir held 2>/dev/null; then gate=left; fi
       while [ ! -e $gate ]; do sleep 0.2; done
       sleep 0.1`;
     const joiner = (name: string): Running =>
@@ -141,7 +141,7 @@ test(
           script,
           ...['sh', '{}'],
         ],
-        { cwd: fixture.path, environment: { ...shim.environment, WHO: name } },
+        { cwd: fixture.path, environment: { ...shim.environment, HOST: name } },
       );
     const masters: Running[] = [];
     for (const name of ['first', 'second', 'third']) {

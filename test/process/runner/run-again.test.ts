@@ -9,18 +9,17 @@ import { test } from 'node:test';
 import { flockstep, makeFixture, reportIn, waitUntil, begun } from '../cli-helpers.ts';
 import { printedIn, recordsIn, runToEnd, runWords } from '../job-files.ts';
 
-test('a changed command is reported, and finished items are rerun only with --rerun', async (t) => {
+test('a changed command fails the run, and finished items are rerun only with --rerun', async (t) => {
   const fixture = makeFixture(t, 3);
   const echo = (word: string): string[] => ['--', 'sh', '-c', `echo ${word}; : "$1"`, 'sh', '{}'];
   await runToEnd(fixture, echo('OLD'));
   writeFileSync(join(fixture.input, 'new.txt'), 'new');
   const left = await runToEnd(fixture, echo('NEW'));
-  const reported = left.words.split('\n').filter((line) => line.includes('command has changed'));
-  assert.equal(reported.length, 1, left.words);
+  assert.equal(left.report.error?.code, 'E_OUTDATED');
   assert.match(left.words, /3 results are outdated.*echo OLD.*\n.*flockstep run --rerun changed/);
   const mixed = { '0.txt': 'OLD\n', '1.txt': 'OLD\n', '2.txt': 'OLD\n', 'new.txt': 'NEW\n' };
   assert.deepEqual(printedIn(fixture.output), mixed);
-  assert.deepEqual([left.status, left.report.attempts], [0, 1]);
+  assert.deepEqual([left.status, left.report.attempts], [1, 1]);
 
   const changed = await runToEnd(fixture, ['--rerun', 'changed', ...echo('NEW')]);
   assert.deepEqual([changed.status, changed.report.attempts, changed.report.items], [0, 3, 4]);
@@ -88,7 +87,8 @@ test('results of a job whose state was deleted are never mistaken for those of a
 test('failed items are rerun with --retry-failed or when their input is fixed', async (t) => {
   const fixture = makeFixture(t, 3);
   const cure = join(fixture.path, 'cure');
-  const script = `grep -q 0 "$1" && exit 0; echo no; [ -e ${cure} ] || exit 3`;
+  // The name of the cure is computed, because creating a named file would outdate every result.
+  const script = `grep -q 0 "$1" && exit 0; echo no; [ -e "$(dirname "$1")/../cure" ] || exit 3`;
   const command = ['--', 'sh', '-c', script, 'sh', '{}'];
   const advice = /\.txt: exit status 3: no\n(?:.*\n)*run them again: .*--retry-failed/;
   const first = await runToEnd(fixture, ['--max-attempts', '2', ...command]);

@@ -43,7 +43,7 @@ test('--watch selects the current files and contents, not those from earlier run
   project.write({ 'in/a': 'two' });
   const { status, ran } = await project.run(`${watch} --exclude *.raw --retry-failed`);
   assert.deepEqual([status, ran.length], [0, 1]);
-  assert.deepEqual(await project.results('last,current'), ['bad no', 'one no', 'two yes']);
+  assert.deepEqual(await project.results('last,current', '--all'), ['bad no', 'one no', 'two yes']);
 });
 
 /**
@@ -68,7 +68,8 @@ for (const results of ['table', ...inLongForm('files')])
     assert.deepEqual(outcomeOf(await project.run(options, grow)), [1], 'the other failure is back');
     rmSync(project.at('flockstep-out/results'), { recursive: true });
     const blind = await project.run(`${options} --retry-failed`, grow);
-    assert.deepEqual(outcomeOf(blind), [0, 'bxxx'], 'deleted results lose no open item');
+    assert.deepEqual(outcomeOf(blind), [1, 'bxxx'], 'deleted results lose no open item');
+    assert.match(blind.stderr, /results are lost.*E_OUTDATED/);
     assert.match(blind.stderr, /the result of item .+ is missing, so/);
   });
 

@@ -36,14 +36,14 @@ test('two jobs in one output directory each run their own items and keep their r
   assert.deepEqual(outcomeOf(resumed), [0, '2', '3']);
   assert.doesNotMatch(second.stderr + resumed.stderr, /has changed/);
   const rows = ['1 yes', '2 yes', '3 yes', 'a no', 'b no'];
-  assert.deepEqual(await project.results('input,current'), rows);
+  assert.deepEqual(await project.results('input,current', '--all'), rows);
 });
 
 test('a failed item affects the exit status only while it is selected @gate', async (t) => {
   const project = new Project(t, { 'in/a': 'good', 'in/b': 'bad', list: 'in/a\n', empty: '' });
   assert.deepEqual(outcomeOf(await project.run('--input in')), [1, 'in/a', 'in/b']);
   assert.deepEqual(outcomeOf(await project.run('--input list --retry-failed')), [0]);
-  assert.deepEqual(await project.results(), ['a done yes', 'b failed no']);
+  assert.deepEqual(await project.results(undefined, '--all'), ['a done yes', 'b failed no']);
   project.write({ 'in/c': 'new' });
   const back = await project.run('--input in --max-failures 1');
   assert.deepEqual(outcomeOf(back), [1, 'in/c'], 'an old failure does not count against the limit');
@@ -77,7 +77,10 @@ test("a file's result follows its current content, even after the file is revert
   assert.equal(readFileSync(project.at('tree/a/stdout'), 'utf8'), 'one');
   await project.run('--input more');
   assert.match((await project.ask(['logs', 'a'])).stdout, /^one$/m);
-  assert.deepEqual(await project.results('input,last,current'), ['a one no', 'b other yes']);
+  assert.deepEqual(await project.results('input,last,current', '--all'), [
+    'a one no',
+    'b other yes',
+  ]);
 });
 
 test('rows keep their identity when columns move; edited rows and new columns are reported', async (t) => {
@@ -87,28 +90,29 @@ test('rows keep their identity when columns move; edited rows and new columns ar
   project.write({ 't.csv': 'rate,name\n5,B\n1,A\n' });
   assert.deepEqual(outcomeOf(await run()), [0, 'B5']);
   const listed = await project.ask(['results', '--csv']);
-  assert.match(listed.stdout, /^B 2,B,2,done,.*,no,[^,]*,[^,]*,,,$/m);
-  assert.match(listed.stderr, /\b1\b.*--current/);
+  assert.match(listed.stderr, /\b1\b.*--all/);
   golden(t, listed.stderr);
-  assert.deepEqual(await project.results('name,rate', '--current'), ['A 1', 'B 5']);
+  assert.deepEqual(await project.results('name,rate'), ['A 1', 'B 5']);
+  const all = await project.results('name,rate,current', '--all');
+  assert.deepEqual(all, ['A 1 yes', 'B 2 no', 'B 5 yes']);
   project.write({ 't.csv': 'rate,name,note\n1,A,x\n' });
   const widened = await run();
   assert.match(widened.stderr, /columns of the table have changed \(added: note\)[^]*1 new/);
 });
 
-test('an edited script is reported, and --rerun changed runs its items again once', async (t) => {
+test('an edited script fails the run, and --rerun changed runs its items again once', async (t) => {
   const project = new Project(t);
   await project.run('', values('a', 'b'));
   project.write({ 'work.sh': `${readFileSync(project.at('work.sh'), 'utf8')}# edited\n` });
   const reported = await project.run('', values('a', 'c'));
-  assert.deepEqual(outcomeOf(reported), [0, 'c']);
+  assert.deepEqual(outcomeOf(reported), [1, 'c']);
   assert.match(
     reported.stderr,
     /1 result is outdated: .*\.\/work\.sh has changed.*\n.*--rerun changed/,
   );
   assert.deepEqual(outcomeOf(await project.run('--rerun changed', values('a', 'c'))), [0, 'a']);
   const plain = await project.run('', values('a', 'b', 'c'));
-  assert.deepEqual(outcomeOf(plain), [0], 'a run without --rerun runs no finished item');
+  assert.deepEqual(outcomeOf(plain), [1], 'a run without --rerun runs no finished item');
 });
 
 test('a command line without inputs continues the last selection', async (t) => {

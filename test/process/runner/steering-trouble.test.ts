@@ -127,7 +127,7 @@ test('add accepts table rows, but rejects a table that lacks a column used by th
   golden(t, await job.ask('add --table next.csv'));
   golden(t, await job.ask('add --table wrong.csv', 2));
   golden(t, await job.ask('add', 2));
-  assert.match(await job.ask(line), /^3\+4\nflockstep: warning: --print omitted 1 of 2 /);
+  assert.deepEqual((await job.ask(line)).split('\n').toSorted(), ['1+2', '3+4']);
 });
 
 test('`add --retry-failed` brings a cancelled item back into the live job', async (t) => {

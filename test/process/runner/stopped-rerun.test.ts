@@ -14,11 +14,12 @@ const LINE = '--workers 1 -- sh tool {} ::: a b c d e'.split(' ');
 
 test('stopping a rerun preserves the results of items that it has not started', async (t) => {
   const cwd = temporaryDirectory(t);
-  const succeed = async (words: string[]): ReturnType<typeof command> => {
+  const expect = async (status: number, words: string[]): ReturnType<typeof command> => {
     const ended = await command(words, { cwd });
-    assert.equal(ended.status, 0, ended.stderr);
+    assert.equal(ended.status, status, ended.stderr);
     return ended;
   };
+  const succeed = (words: string[]): ReturnType<typeof command> => expect(0, words);
   writeFileSync(join(cwd, 'tool'), TOOL);
   await succeed(['run', ...LINE]);
   writeFileSync(join(cwd, 'hold'), '');
@@ -31,11 +32,10 @@ test('stopping a rerun preserves the results of items that it has not started', 
   await succeed(['cancel', 'e']);
   await succeed(['gc', '--replaced', '--yes']);
   await succeed(['verify']);
-  const exported = await succeed(['results', '--export', 'exported']);
-  assert.match(exported.stderr, /3 results are outdated: c \(its rerun has not begun\)/);
+  const exported = await expect(1, ['results', '--export', 'exported']);
   assert.match(exported.stderr, /the job is unfinished: 3 items left/);
   assert.equal(readFileSync(join(cwd, 'exported/e/stdout'), 'utf8'), 'of e\n');
-  assert.equal((await succeed(['results', '--print'])).stdout, 'of a\nof c\nof d\nof e\n');
+  assert.equal((await expect(1, ['results', '--print'])).stdout, 'of a\nof c\nof d\nof e\n');
 
   const notice = /the last --rerun all did not finish, so this run keeps 3 results/;
   const preview = await succeed(['run', '--dry-run', ...LINE]);

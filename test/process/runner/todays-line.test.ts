@@ -19,9 +19,9 @@ test('narrowing --accept-exit marks a result as outdated in run, status, why, re
     why,
   );
   assert.doesNotMatch((await shell.expect(0, 'status')).stdout, /outdated/);
-  assert.match((await shell.expect(0, narrowed, ...work)).stderr, why);
-  for (const reader of ['status', 'why', 'results']) {
-    const { stdout, stderr } = await shell.expect(0, reader);
+  assert.match((await shell.expect(1, narrowed, ...work)).stderr, why);
+  for (const reader of ['status', 'why', 'results --csv']) {
+    const { stdout, stderr } = await shell.expect(1, reader);
     assert.match((stdout + stderr).replaceAll(/\s+/g, ' '), why, reader);
   }
   await shell.expect(0, 'report');

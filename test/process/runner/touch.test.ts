@@ -6,6 +6,7 @@ import { describe, test } from 'node:test';
 import { shimForSuite, shimMissing } from '../../fault/shim.ts';
 import { amount } from '../../support/long.ts';
 import { flockstep } from '../cli-helpers.ts';
+import { command } from '../../support/command.ts';
 import { Shell } from '../pipeline-helpers.ts';
 
 type Line = Parameters<Shell['start']>;
@@ -30,8 +31,9 @@ const touch = async (shell: Shell, line: string, ...rest: string[]): Promise<num
   return [accepted!, adopted!, untouched!];
 };
 
+/** The rows that `results` writes, also for a job that is unfinished or outdated. */
 const rowsOf = async (shell: Shell, line: string): Promise<Record<string, unknown>[]> =>
-  (await shell.expect(0, `${line} --jsonl`)).stdout
+  (await command([...line.split(' '), '--jsonl'], { cwd: shell.path })).stdout
     .trim()
     .split('\n')
     .map((row) => JSON.parse(row) as Record<string, unknown>);
@@ -54,10 +56,10 @@ test('--touch keeps a manually edited output, and the downstream step reruns tha
   const shell = new Shell(context);
   await twoSteps(shell);
   shell.write('text/a', 'the a\n');
-  for (const line of [ONE, 'results one'])
-    assert.match((await shell.expect(0, line)).stderr, /edited.*--rerun changed.*--touch/s);
-  for (const line of ['results two', 'why two']) {
-    const { stdout, stderr } = await shell.expect(0, line);
+  for (const line of [ONE, 'results one --csv'])
+    assert.match((await shell.expect(1, line)).stderr, /edited.*--rerun changed.*--touch/s);
+  for (const line of ['results two --csv', 'why two']) {
+    const { stdout, stderr } = await shell.expect(1, line);
     assert.match(
       (stdout + stderr).replaceAll(/\s+/g, ' '),
       /flockstep run --touch --only a .*--output one/,
@@ -100,8 +102,8 @@ test('after --touch accepts an edited script, neither step reruns until the scri
   await twoSteps(shell);
   const printed = (await shell.expect(0, 'results one --print')).stdout;
   appendFileSync(join(shell.path, 'clean.sh'), '# a comment\n');
-  for (const line of [ONE, 'results one'])
-    assert.match((await shell.expect(0, line)).stderr, /has changed.*--rerun changed.*--touch/s);
+  for (const line of [ONE, 'results one --csv'])
+    assert.match((await shell.expect(1, line)).stderr, /has changed.*--rerun changed.*--touch/s);
   assert.deepEqual(await touch(shell, ONE), [2, 0, 0]);
   assert.deepEqual(await ranBy(shell, again(ONE)), []);
   assert.deepEqual(await ranBy(shell, TWO, COUNT), []);
@@ -251,7 +253,7 @@ describe('a kill during --touch', { skip: shimMissing }, () => {
         const options = { cwd: shell.path, environment: shim.environment };
         isKilled = (await flockstep(context, words, options).ended).status !== 0;
 
-        const rows = await rowsOf(shell, 'results job');
+        const rows = await rowsOf(shell, 'results job --all');
         const current = rows.filter((row) => row['current'] === 'yes').length;
         const [accepted = 0, adopted = 0] = await touch(shell, touching, changed);
         leftToDo.add(accepted + adopted);
@@ -265,19 +267,16 @@ describe('a kill during --touch', { skip: shimMissing }, () => {
     });
 });
 
-test('--touch is not suggested if only failed items are outdated', async (context) => {
+test('--touch is suggested for an outdated result, but not for a failed item, which just runs again', async (context) => {
   const shell = new Shell(context);
-  const run = () => shell.expect(1, 'run', 'grep ok {}', ':::', 'ann', 'bob');
-  const advice = async () =>
-    [(await shell.expect(0, 'why')).stdout, (await run()).stderr].map((text) => [
-      text.includes('--rerun'),
-      text.includes('--touch'),
-    ]);
+  const run = (status: number) => shell.expect(status, 'run', 'grep ok {}', ':::', 'ann', 'bob');
   shell.write('ann', 'bad');
   shell.write('bob', 'ok');
-  await run();
+  await run(1);
   shell.write('ann', 'ok');
-  for (const found of await advice()) assert.deepEqual(found, [true, false]);
+  assert.doesNotMatch((await shell.start('why').ended).stdout, /--touch/);
+  await run(0);
   shell.write('bob', 'ok too');
-  for (const found of await advice()) assert.deepEqual(found, [true, true]);
+  assert.match((await shell.expect(1, 'why')).stdout, /--rerun changed.*--touch/s);
+  assert.match((await run(1)).stderr, /--rerun changed.*--touch/s);
 });
