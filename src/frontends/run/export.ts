@@ -63,9 +63,10 @@ const leftoverRemedies = (
   const { otherItems, commandWith } = request;
   const mayKeep = otherItems === 'undecided' && kind !== 'older';
   const keep = mayKeep ? [`to keep them: ${commandWith('--all')}`] : [];
-  if (kind === 'unselected' && whyKept === null)
-    return [`to remove them: ${commandWith('--current')}`, ...keep];
-  return [...startAfresh(request), ...keep];
+  if (kind !== 'unselected') return [...startAfresh(request), ...keep];
+  // No other export can succeed before a run has selected all of its inputs.
+  if (whyKept !== null) return ['to update them: run the job again once it can use all its inputs'];
+  return [`to remove them: ${commandWith('--current')}`, ...keep];
 };
 
 /** Returns the error for the first kind of leftover that the user has not accepted. */

@@ -142,15 +142,16 @@ test('if an upstream result is lost, --gather suggests --rerun changed and its e
   const refused = await shell.expect(1, ...gather);
   assert.match(refused.stderr, /a has lost the results of \w+ \(.*flockstep run --rerun changed/);
   assert.doesNotMatch(refused.stderr, /--retry-failed/);
-  const { stderr } = await shell.expect(0, 'results b --current --export final');
+  const { stderr } = await shell.expect(1, 'results b --current --export final');
   assert.deepEqual(shell.lines('final/all/stdout'), ['ann', 'bob']);
-  assert.match(stderr, /all previously exported files are kept/);
+  assert.match(stderr, /final\/all \(kept because.*a has lost the results.*E_INCOMPLETE/s);
+  assert.doesNotMatch(refused.stderr + stderr, /\bmv /);
 });
 
 test('a rejected input counts as failed in every downstream step and in wait until it is removed @gate', async (context) => {
   const shell = new Shell(context);
   const first = ['run --input in --output a', 'cat {}'] as const;
-  const second = ['run --from a --output b --export e', 'cat {}/stdout'] as const;
+  const second = ['run --from a --output b --export e --current', 'cat {}/stdout'] as const;
   const gather = ['run --from b --gather --output c', 'cat {}/*/stdout >>merged'] as const;
   for (const name of ['ann', 'bob']) shell.write(`in/${name}`, `${name}\n`);
   for (const [line, script] of [first, second]) await shell.expect(0, line, script);
@@ -174,11 +175,11 @@ test('a rejected input counts as failed in every downstream step and in wait unt
     /earlier step; `flockstep why` names it and the problem; paused/,
   );
   await shell.expect(0, 'resume c');
-  await shell.expect(0, 'results b --current --export e');
+  await shell.expect(1, 'results b --current --export e');
   assert.deepEqual([shell.lines('e/bob/stdout'), shell.lines('merged')], [['bob'], []]);
   for (const name of ['bob', 'cat']) shell.remove(`in/${name}`);
   for (const [line, script] of [first, second, gather]) await shell.expect(0, line, script);
-  assert.deepEqual(shell.lines('merged'), ['ann']);
+  assert.deepEqual([shell.lines('e/bob/stdout'), shell.lines('merged')], [[], ['ann']]);
   assert.match((await shell.expect(0, 'status c')).stdout, /^.*: done/);
 });
 
