@@ -13,6 +13,7 @@ import { imitateSlurm } from '../process/imitated-slurm.ts';
 import { command } from '../support/command.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { inLongForm } from '../support/long.ts';
+import { stubSleep } from './sleep-stub.ts';
 import { filesBelow, folder } from './support.ts';
 
 const WITH_KEPT_ITEMS = 'state-399451b.tgz';
@@ -101,10 +102,9 @@ class Job {
     // Each command in the RELEASES archives calls `sleep` once. Replace `sleep` with a stub that
     // logs the item.
     mkdirSync(join(this.root, 'first'));
-    const record = `#!/bin/sh\necho "$FLOCKSTEP_ITEM" >>"${this.path}/ran"\n`;
-    if (archive !== REQUESTS)
-      writeFileSync(join(this.root, 'first/sleep'), record, { mode: 0o755 });
-    this.environment = { PATH: `${this.root}/first:${imitateSlurm(this.root).PATH}` };
+    const record = `echo "$FLOCKSTEP_ITEM" >>"${this.path}/ran"`;
+    const stub = archive === REQUESTS ? {} : stubSleep(join(this.root, 'first'), record);
+    this.environment = { ...stub, PATH: `${this.root}/first:${imitateSlurm(this.root).PATH}` };
     writeFileSync(join(this.path, 'ran'), '');
   }
 
@@ -140,8 +140,9 @@ class Job {
     return JSON.parse(await this.print('status out --json', [0, 1])) as Status;
   }
 
-  async rows(options = '--all --columns item,input,status'): Promise<Row[]> {
-    const lines = (await this.print(`results out --jsonl ${options}`)).trim().split('\n');
+  /** `status` is 1 for the rows of an unfinished job. */
+  async rows(status = 0, options = '--all --columns item,input,status'): Promise<Row[]> {
+    const lines = (await this.print(`results out --jsonl ${options}`, [status])).trim().split('\n');
     return lines.map((line) => JSON.parse(line) as Row);
   }
 
@@ -200,7 +201,7 @@ describe('jobs stored by release 7f1ba5e and later', { concurrency: 3 }, () => {
       const job = new Job(context, archive, 'steered');
       const { paused, items } = await job.status();
       assert.deepEqual([paused, items.items, items.done, items.failed], [true, 62, steeredDone, 1]);
-      const before = await job.rows();
+      const before = await job.rows(1);
       const run = runSteered(job);
       await job.resume(62);
       await checkSteered(job, before, run, steered);
@@ -208,7 +209,7 @@ describe('jobs stored by release 7f1ba5e and later', { concurrency: 3 }, () => {
 
     it(`a paused job from ${archive} can be unpaused before the next run starts`, async (context) => {
       const job = new Job(context, archive, 'steered');
-      const before = await job.rows();
+      const before = await job.rows(1);
       // Accept either status. The request is guaranteed to be stored, but it may time out waiting
       // for the killed master.
       await job.print('resume out --answer-timeout 10', [0, 1]);
@@ -221,7 +222,7 @@ describe('jobs stored by release 7f1ba5e and later', { concurrency: 3 }, () => {
       assert.deepEqual([campaign?.edges, campaign?.crashes], [edges, 1]);
       const [, id] = /^(\w{8}) +open +1 .* 4 bytes /m.exec(await job.print('findings out')) ?? [];
       assert.match(await job.print(`findings out ${id}`), /^report: +none\ninput: .*\/crashes\//m);
-      const done = itemsIn(await job.rows(), 'done');
+      const done = itemsIn(await job.rows(1), 'done');
       assert.equal(done.length, explored);
       const line = 'explore --input in --output out --member-ttl 10 --json -- ../steps.sh {} {out}';
       assert.deepEqual((await countsOf(job.start(line))).slice(1), [28, 28, 0, 0]);
@@ -229,7 +230,7 @@ describe('jobs stored by release 7f1ba5e and later', { concurrency: 3 }, () => {
         [...done, ...job.lines('ran')].toSorted(),
         itemsIn(await job.rows(), 'done'),
       );
-      const findings = (await job.rows('--findings')) as unknown as { path: string }[];
+      const findings = (await job.rows(0, '--findings')) as unknown as { path: string }[];
       assert.deepEqual(
         findings.map(({ path }) => readFileSync(path, 'utf8')),
         ['abab'],

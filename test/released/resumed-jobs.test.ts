@@ -26,6 +26,7 @@ import { command } from '../support/command.ts';
 import { inLongForm, isLong } from '../support/long.ts';
 import { MountFixture, mountsMissing } from '../support/mounts.ts';
 import { cleanEnvironment } from '../support/processes.ts';
+import { stubSleep } from './sleep-stub.ts';
 import { folder } from './support.ts';
 
 /** The paths with which a command line refers to a job. */
@@ -185,7 +186,7 @@ const BEFORE_STOP = 4;
  * the commands themselves need no changes. It also holds back the first run's later executions
  * until that run is stopped.
  */
-const sleepScript = (root: string): string => `#!/bin/sh
+const sleepScript = (root: string): string => `
 echo "$FLOCKSTEP_ITEM" >>"${root}/ran"
 [ -e "${root}/held" ] && [ "$(wc -l <"${root}/ran")" -ge ${BEFORE_STOP} ] || exit 0
 PATH=\${PATH#*:}
@@ -205,14 +206,14 @@ const resume = async (context: TestContext, job: StoredJob, move: Relocation): P
   // The names in some archives begin with `./`.
   const members = ['--no-anchored', job.name, job.name === 'tree' ? 'tree.sh' : 'cmd.sh'];
   execFileSync('tar', ['xzf', join(folder, job.archive), '-C', join(root, 'first'), ...members]);
-  writeFileSync(join(root, 'bin/sleep'), sleepScript(root), { mode: 0o755 });
+  const stub = stubSleep(join(root, 'bin'), sleepScript(root));
   writeFileSync(join(root, 'ran'), '');
   const ran = (): string[] => readFileSync(join(root, 'ran'), 'utf8').split('\n').slice(0, -1);
 
   const first = relativeTo(join(root, 'first', job.name));
   const names = job.stdin === undefined ? [] : readdirSync(join(first.cwd, 'in')).toSorted();
   // Avoid `process.env`, which has a concurrent test's PATH while that test runs a command.
-  const environment = { PATH: `${root}/bin:${cleanEnvironment['PATH']}` };
+  const environment = { ...stub, PATH: `${root}/bin:${cleanEnvironment['PATH']}` };
   const lineAt = (dirs: Dirs): string[] => [
     ...['run', '--output', dirs.output, '--workers', '2', '--member-ttl', '10', '--json'],
     ...job.words(dirs),
