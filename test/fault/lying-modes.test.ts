@@ -27,11 +27,19 @@ const ITEMS = 16;
 
 /**
  * Logs each execution outside the mounts. The fourth and later executions wait for `fixture.allow`.
+ * The fixture's path has a prefix, or the changes in that directory would outdate the results.
  */
-const SCRIPT = `echo x >>"$2/x"
-[ "$(wc -l <"$2/x")" -lt 4 ] || until [ -e "$2/go" ]; do sleep 0.1; done
+const SCRIPT = `cd "\${2#in:}" || exit; echo x >>x
+[ "$(wc -l <x)" -lt 4 ] || until [ -e go ]; do sleep 0.1; done
 sleep 0.4; cat "$1"`;
-const slowCommand = (fixture: Fixture): string[] => ['sh', '-c', SCRIPT, 'sh', '{}', fixture.path];
+const slowCommand = (fixture: Fixture): string[] => [
+  'sh',
+  '-c',
+  SCRIPT,
+  'sh',
+  '{}',
+  `in:${fixture.path}`,
+];
 const hasBegun = (fixture: Fixture, items: number) => (): boolean =>
   linesIn(join(fixture.path, 'x')).length >= items;
 

@@ -53,13 +53,12 @@ test("a temporary failure at any file system call site does not affect a job's r
     assert.match(outages, caller);
 
   const exported = join(fixture.path, 'exported');
-  for (const words of [
-    ['verify', output],
-    ['results', output, '--export', exported],
-  ]) {
-    const { status, stderr } = await flockstep(t, words).ended;
-    assert.equal(status, 0, stderr);
-  }
+  const verified = await flockstep(t, ['verify', output]).ended;
+  assert.equal(verified.status, 0, verified.stderr);
+  const { status, stderr } = await flockstep(t, ['results', output, '--export', exported]).ended;
+  assert.equal(status, 1, stderr);
+  assert.match(stderr, /the output of 1 failed item is missing or incomplete. \[E_INCOMPLETE\]/);
+  assert.doesNotMatch(stderr, /E_EXPORT/);
   const read = (path: string): string => fs.readFileSync(join(exported, path), 'utf8');
   assert.equal(read('0.txt/link'), fs.readFileSync(join(input, '0.txt'), 'utf8'));
   assert.equal(read('1.txt/stdout').split('\n').length, LINES + 1);

@@ -34,12 +34,12 @@ test('editing an input file outdates its result and only the downstream results 
     'results a --export e',
     'results a --print',
   ]) {
-    const { stdout, stderr } = await shell.expect(0, reader);
+    const { stdout, stderr } = await shell.expect(1, reader);
     assert.match(stdout + stderr, /in\/bob has changed/, reader);
     assert.match(stdout + stderr, /--touch --only bob /, reader);
   }
   assert.match(
-    (await shell.expect(0, ...second)).stderr,
+    (await shell.expect(1, ...second)).stderr,
     /step 'a', 1 result is outdated: bob \(in\/bob has/,
   );
   await shell.expect(0, ...first);
@@ -72,14 +72,14 @@ test("editing a table row outdates only that row's result", async (context) => {
   assert.doesNotMatch((await shell.expect(0, ...line)).stderr, /keeping|kept|this time/);
 });
 
-test('a deleted line outdates no result, but an edited one does', async (context) => {
+test('a deleted line outdates the job but no result, and an edited one outdates its result', async (context) => {
   const shell = new Shell(context);
   shell.write('list', 'ann\nbob\ncy\n');
   await shell.expect(1, 'run --each-line list --output a', 'test {} != cy');
   shell.write('list', 'ann\ncy\n');
   assert.deepEqual(await outdatedIn(shell, 'a'), []);
-  for (const reader of ['status a', 'why a', 'results a']) {
-    const { stdout, stderr } = await shell.expect(0, reader);
+  for (const [reader, status] of Object.entries({ 'status a': 1, 'why a': 1, 'results a': 0 })) {
+    const { stdout, stderr } = await shell.expect(status, reader);
     assert.match(stdout + stderr, /list has changed since the last run/, reader);
     assert.doesNotMatch(stdout + stderr, /--rerun/, reader);
   }
@@ -101,7 +101,7 @@ test('editing an exported shell function outdates results, as editing a script d
   const shell = new Shell(context);
   const withHelper = async (text: string, line: string): Promise<string> => {
     const environment = {
-      'BASH_FUNC_work%%': '() {  helper\n}',
+      'BASH_FUNC_work%%': '() {  echo >>ran; helper\n}',
       'BASH_FUNC_helper%%': `() {  ${text}\n}`,
     };
     const ended = await command(line.split(' '), { cwd: shell.path, environment });
@@ -110,7 +110,8 @@ test('editing an exported shell function outdates results, as editing a script d
   };
   const run = 'run --rerun changed -k -- bash -c work ::: a';
   assert.equal(await withHelper('echo old', run), 'old\n');
-  assert.equal(await withHelper('echo old', run), '');
+  assert.equal(await withHelper('echo old', run), 'old\n');
+  assert.equal(shell.lines('ran').length, 1);
   assert.deepEqual(await outdatedIn(shell, 'flockstep-out'), []);
   const reason = await withHelper('echo new', 'results --columns state-reason');
   assert.equal(reason, 'function helper has changed\n');
@@ -123,7 +124,7 @@ test("changes to files used by a shell function outdate results, but changes to 
     command(line.split(' '), {
       cwd: shell.path,
       environment: {
-        'BASH_FUNC_work%%': '() {  ml; sh solve.sh; cat "$FILE"\n}',
+        'BASH_FUNC_work%%': '() {  echo >>ran; ml; sh solve.sh; cat "$FILE"\n}',
         'BASH_FUNC_ml%%': `() {  ${ml}\n}`,
         FILE: 'data.txt',
       },
@@ -134,7 +135,8 @@ test("changes to files used by a shell function outdate results, but changes to 
     shell.write('data.txt', `${data}\n`);
     assert.equal((await run(line)).stdout, `${script}\n${data}\n`);
   }
-  assert.equal((await run(line, ':')).stdout, '');
+  const { status, stdout } = await run(line, ':');
+  assert.deepEqual([status, stdout, shell.lines('ran').length], [0, '2\n2\n', 3]);
   assert.match(
     (await run('run -- work ::: a')).stderr,
     /work is a Bash function, which only Bash can run; use `bash -c/,

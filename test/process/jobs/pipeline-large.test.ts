@@ -42,6 +42,8 @@ test(`with ${ITEMS} upstream items, a step's file requests scale with new result
   // One item stays unfinished, so that the job is still running at every poll.
   const script =
     'echo >>begun; gate=hold; mkdir first && gate=begun; while [ -e $gate ]; do sleep 0.2; done; echo {}';
+  // The synthetic results came from another command.
+  await shell.expect(0, 'run --each-line list --output out --touch', script);
   const run = shell.start('run --output out --workers 2', script);
   await shell.untilLines('begun', 2);
   await waitUntil(

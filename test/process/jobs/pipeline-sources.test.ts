@@ -61,7 +61,8 @@ test('--name applies to results, exports and gathered items, and a corrected row
     shell.write('sheet', `sample,value\nann,${value}\n../up,1\n${value === 'old' ? 'cy,2\n' : ''}`);
     await shell.expect(0, 'run --table sheet --name {sample} --output a', 'echo {value}');
   }
-  assert.deepEqual(await rowsOf(shell, 'a'), ['../up\t1', 'ann\tnew', 'cy\t2']);
+  assert.deepEqual(await rowsOf(shell, 'a'), ['../up\t1', 'ann\tnew']);
+  assert.deepEqual(await rowsOf(shell, 'a --all'), ['../up\t1', 'ann\tnew', 'cy\t2']);
   await shell.expect(0, 'results a --current --export deep/e');
   assert.deepEqual([namesIn(shell, 'deep'), shell.lines('deep/e/ann/stdout')], [['e'], ['new']]);
   const { stdout, stderr } = await shell.expect(
@@ -77,19 +78,20 @@ test('--name applies to results, exports and gathered items, and a corrected row
   assert.match(listed.stderr, /step 'a', sheet has changed/);
 });
 
-test('wait on the last step reports an edited input of the first step, but not one that was only touched', async (context) => {
+test('wait on the last step fails for an edited input of the first step, but not for one that was only touched', async (context) => {
   const shell = new Shell(context);
   for (const name of ['ann', 'bob']) shell.write(`in/${name}`, 'old');
   const steps = async (): Promise<void> => {
     await shell.expect(0, 'run --input in --output a', 'cat {}');
     await shell.expect(0, 'run --from a --gather --output b', 'cat {}/*/stdout');
   };
-  const notice = async (): Promise<string> => (await shell.expect(0, 'wait --quiet b')).stderr;
+  const notice = async (status = 0): Promise<string> =>
+    (await shell.expect(status, 'wait --quiet b')).stderr;
   await steps();
   shell.write('in/ann', 'old');
   assert.equal(await notice(), '');
   shell.write('in/bob', 'new');
-  assert.match(await notice(), /step 'a', 1 result is outdated: bob \(in\/bob has changed/);
+  assert.match(await notice(1), /step 'a', 1 result is outdated: bob \(in\/bob has changed/);
   await steps();
   assert.equal(await notice(), '');
 });
@@ -103,7 +105,7 @@ test('unchanged inputs are rerun when the content of a --with directory changes 
     shell.write('db/sub/v', `${version}\n`);
     if (version === 2) {
       assert.match(
-        (await shell.expect(0, 'wait a')).stderr,
+        (await shell.expect(1, 'wait a')).stderr,
         /db\/sub\/v \(--with db\) has changed/,
       );
       const { stderr } = await shell.expect(0, `${line[0]} --dry-run`, line[1]);
@@ -151,5 +153,5 @@ test("changes to a --with file's index are detected, and files added to a --with
   const { stderr } = await shell.expect(0, line, 'mv {db}/.nfs0001 {db}/a.index', ':::', '1');
   assert.match(stderr, /a\.index .* was added/);
   shell.write('ref.index', 'rebuilt');
-  assert.match((await shell.expect(0, 'why')).stdout, /ref\.index\shas\schanged/);
+  assert.match((await shell.expect(1, 'why')).stdout, /ref\.index\shas\schanged/);
 });

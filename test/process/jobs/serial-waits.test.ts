@@ -73,9 +73,13 @@ test('on a file server, flockstep commands overlap their file operations and use
       .toSorted(),
   );
 
-  await shell.expect(0, 'run --workers 4 --input in --output other', 'echo new >{out}/f; : {}');
+  await shell.expect(
+    0,
+    'run --rerun all --workers 4 --input in --output job',
+    'echo new >{out}/f; : {}',
+  );
   shell.write('copy/1/f', '{"n":0}\n');
-  await expectOverlap(3 * ITEMS, 'results other --export copy');
+  await expectOverlap(3 * ITEMS, 'results job --export copy');
   assert.deepEqual(
     [shell.lines('copy/1/f'), shell.lines('copy/1/f.yours')],
     [['new'], ['{"n":0}']],

@@ -6,12 +6,17 @@ import { test } from 'node:test';
 import { readResults } from 'flockstep';
 import { steeredJob } from '../steering-helpers.ts';
 
-test('readResults returns the results of all jobs that share one output directory', async (t) => {
+test('readResults lists the last of the jobs that share an output directory, or all of them on request', async (t) => {
   const job = steeredJob(t, 0);
   for (const name of ['a', 'b']) mkdirSync(join(job.path, `records-${name}`));
   for (const name of ['a', 'b'])
     await job.ask(`run --output out --dir records-${name} -- echo ::: ${name}`);
-  const names: (string | null)[] = [];
-  for await (const { name } of readResults({ output: join(job.path, 'out') })) names.push(name);
-  assert.deepEqual(names, ['b', 'a']);
+  const namesOf = async (options: { current?: boolean }): Promise<(string | null)[]> => {
+    const names: (string | null)[] = [];
+    for await (const { name } of readResults({ output: join(job.path, 'out'), ...options }))
+      names.push(name);
+    return names;
+  };
+  assert.deepEqual(await namesOf({}), ['b']);
+  assert.deepEqual(await namesOf({ current: false }), ['b', 'a']);
 });

@@ -32,8 +32,8 @@ test("after gc --retire has removed several jobs, only the last job's results co
     await expect(0, 'run --input in --output o -- cat');
     await expect(0, 'gc o --retire --yes');
   }
-  assert.deepEqual(await expect(0, 'results o --current --columns last'), ['newer']);
-  assert.deepEqual(await expect(0, 'results o --columns last'), ['dropped', 'newer']);
+  assert.deepEqual(await expect(0, 'results o --columns last'), ['newer']);
+  assert.deepEqual(await expect(0, 'results o --all --columns last'), ['dropped', 'newer']);
 });
 
 test('an earlier result is preserved when its input directory is replaced by another with the same file names', async (context) => {
@@ -49,9 +49,9 @@ test('an earlier result is preserved when its input directory is replaced by ano
   await run(1, 'tuesday', 'sh copy {} {out}');
   await expect(0, 'gc o --replaced --yes');
   assert.equal(sh('cat o/files/*/* | sort'), 'first\nnow broken\nsecond');
-  const listed = await expect(0, 'results o --columns last,current');
+  const listed = await expect(0, 'results o --all --columns last,current');
   await expect(0, 'gc o --retire --unfinished --yes');
-  assert.deepEqual(await expect(0, 'results o --columns last,current'), listed);
+  assert.deepEqual(await expect(0, 'results o --all --columns last,current'), listed);
   assert.ok(listed.some((line) => line.startsWith('first')));
 });
 

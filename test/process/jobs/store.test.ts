@@ -54,8 +54,8 @@ test('a result that verify --contents finds damaged is reported as lost everywhe
   assert.match((await expect(1, 'verify o --contents')).stdout, /bob: its file f is damaged/);
   assert.deepEqual(await states('o'), ['up-to-date', 'lost']);
   assert.match((await run('--quiet --dry-run')).stderr, /lost: bob \(its file f is damaged\)/);
-  assert.match((await expect(0, 'why o')).stdout, /lost: bob/);
-  assert.match((await expect(0, 'wait --quiet o')).stderr, /lost: bob/);
+  assert.match((await expect(1, 'why o')).stdout, /lost: bob/);
+  assert.match((await expect(1, 'wait --quiet o')).stderr, /lost: bob/);
   await run('--rerun changed');
   assert.equal(sh('find o/history -type f | wc -l'), '1');
   await expect(0, 'verify o --contents');
@@ -83,6 +83,8 @@ test('after gc --files, downstream results stay valid, and a step that needs a d
 test('a result that was edited through an exported hard link is reported as lost', async (context) => {
   const { expect, sh } = project(context);
   await expect(0, 'run --output o --export mine SCRIPT ::: ann', 'seq 300000 >{out}/f');
+  // The root user gets a copy, so make the link that other users get.
+  sh('rm mine/ann/f; ln o/files/*/* mine/ann/f; chmod u+w mine/ann/f');
   sh('printf X 1<>mine/ann/f');
   for (const folder of ['mine', 'mine', 'fresh'])
     assert.match((await expect(1, `results o --export ${folder}`)).stderr, /ann is lost/);
@@ -123,7 +125,7 @@ test("gc's inode counts match find, and gc keeps results that are merely outside
   );
   await expect(0, 'gc o --replaced --yes');
   assert.equal(sh('cat o/files/*/* | sort'), 'bob\nnew');
-  assert.deepEqual(await states('o'), ['up-to-date', 'outdated']);
+  assert.deepEqual(await states('o --all'), ['up-to-date', 'outdated']);
 });
 
 test('P-280: gc removes nothing that a silent master or another job may need', async (context) => {
@@ -310,7 +312,7 @@ test('after gc --files, only the results that a downstream step needs are marked
   assert.deepEqual(new Set(await states('a')), new Set(['freed']));
   await expect(0, first.replace('x y', 'x'), script);
   assert.match((await expect(1, group, reading)).stderr, /is lost.*--rerun changed --output a/);
-  assert.deepEqual(await states('a'), ['lost', 'lost', 'freed', 'freed']);
+  assert.deepEqual(await states('a --all'), ['lost', 'lost', 'freed', 'freed']);
   sh(': >ran');
   await expect(0, first, script);
   assert.equal(sh('sort ran | xargs'), 'x1 x2');
@@ -322,14 +324,14 @@ test('after gc --files, only the results that a downstream step needs are marked
 test('raising --max-output marks only truncated results as lost, even in an indexed job @gate', async (context) => {
   const { expect, sh } = project(context);
   const values = Array.from({ length: 260 }, (_, at) => at + 1).join(' ');
-  const run = (options: string) =>
-    expect(0, `run ${options} --output o SCRIPT ::: 9999 ${values}`, 'echo {} >>ran; seq {}');
+  const run = (options: string, status = 0) =>
+    expect(status, `run ${options} --output o SCRIPT ::: 9999 ${values}`, 'echo {} >>ran; seq {}');
   await run('--max-output 1K');
   sh(': >ran');
   await run('--max-output 1K --rerun changed');
   assert.equal(sh('cat ran'), '');
   assert.match(
-    (await run('--max-output 1M')).stderr,
+    (await run('--max-output 1M', 1)).stderr,
     /1 result is lost: 9999 \(its output was cut/,
   );
   await run('--max-output 1M --rerun changed');

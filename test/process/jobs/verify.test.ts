@@ -65,7 +65,8 @@ const busyShard = (job: Job): { readonly folder: string; readonly highest: numbe
   for (const shard of readdirSync(job.state('ledger')).sort()) {
     const [segment = ''] = readdirSync(job.state(`ledger/${shard}`));
     const folder = job.state(`ledger/${shard}/${segment}`);
-    const highest = Math.max(0, ...readdirSync(folder).map((name) => Number.parseInt(name, 10)));
+    const transactions = readdirSync(folder).filter((name) => !name.startsWith('.'));
+    const highest = Math.max(0, ...transactions.map((name) => Number.parseInt(name, 10)));
     if (highest >= 4) return { folder, highest };
   }
   throw new Error('no shard has four transactions');
