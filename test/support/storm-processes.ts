@@ -60,13 +60,14 @@ export const makeFixture = (context: TestContext, items: number): Fixture => {
  * directory is recreated in between, so that its removal would not make the command fail.
  */
 export const SCRIPT = [
-  'witness=$1 input=$2 out=$4',
+  // Each master has its own WHO, so naming that variable would outdate the others' results.
+  'witness=$1 input=$2 out=$4 who=$(printenv WHO)',
   'set -- "$3"/views/*.json',
-  'echo "$WHO $FLOCKSTEP_ITEM $FLOCKSTEP_TOKEN start $#" >> "$witness"',
+  'echo "$who $FLOCKSTEP_ITEM $FLOCKSTEP_TOKEN start $#" >> "$witness"',
   '[ -z "$out" ] || echo first > "$out/first"',
   '[ -e "$witness.hurry" ] || sleep "$ITEM_S"; cat "$input"',
   '[ -z "$out" ] || { mkdir -p "$out"; echo last > "$out/last"; }',
-  'echo "$WHO $FLOCKSTEP_ITEM $FLOCKSTEP_TOKEN end 0" >> "$witness"',
+  'echo "$who $FLOCKSTEP_ITEM $FLOCKSTEP_TOKEN end 0" >> "$witness"',
 ].join('; ');
 
 /** A preloaded module that blocks the event loop for BLOCKED_MS on SIGURG. */

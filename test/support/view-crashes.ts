@@ -233,8 +233,8 @@ export class ViewJob {
     const { fixture } = this;
     writeFileSync(`${fixture.witness}.hurry`, '');
     for (const { who, ended } of this.living) {
-      const { status, stderr } = await ended;
-      assert.equal(status, 0, `${who}: ${stderr}`);
+      const { status, stdout, stderr } = await ended;
+      assert.equal(status, 0, `${who}: ${stdout}${stderr}`);
     }
     const executions = executionsOf(fixture, this.everybody);
     assert.equal(stormFault(executions, viewsOf(fixture)), null);
