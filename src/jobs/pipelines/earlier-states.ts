@@ -1,6 +1,7 @@
 /** Checks whether an upstream step's results, and its `--with` files, are still up to date. */
 import { realpathSync } from 'node:fs';
 import { join, normalize, resolve } from 'node:path';
+import type { Environment } from '../../base/records/environment.ts';
 import { describeWithOption } from '../../base/records/shared-names.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { printable } from '../../base/strings/words.ts';
@@ -64,17 +65,15 @@ const workingDirectoryOf = ({ name, directory }: NamedJob): string => {
   return output?.endsWith(suffix) === true ? output.slice(0, 1 - suffix.length) : '.';
 };
 
-/**
- * Compares an upstream job's results with the files as they are now. Shell functions are not
- * compared, because a script may define the same function differently for each step.
- */
+/** Compares an upstream job's results with the files as they are now, and with `shell`. */
 export const compareEarlierJob = (
   earlier: NamedJob,
   job: JobReader,
+  shell: Environment,
   inputBytesMax?: number,
 ): Promise<ComparedJob> =>
   readJobFacts(job, null, {
     workingDirectory: workingDirectoryOf(earlier),
     inputBytesMax,
-    shell: {},
+    shell,
   });

@@ -1,6 +1,7 @@
 /** Polls a step's upstream jobs for new results until all of those jobs have ended. */
 import type { EnteredJob, ScanShare } from '../../base/ports/inputs.ts';
 import { type Log, FOR_PEOPLE } from '../../base/ports/log.ts';
+import type { Environment } from '../../base/records/environment.ts';
 import { RealClock } from '../../host/process/clock.ts';
 import { isJobActive, readActivity, type JobActivity } from './activity.ts';
 import { EarlierResults, type UpstreamResults } from './earlier-results.ts';
@@ -28,6 +29,8 @@ export interface ScanContext {
   readonly scope?: ItemScope | undefined;
   /** Whether the run has `--rerun`, so that a done item may run again. */
   readonly isRerun?: boolean;
+  /** The variables with which the earlier steps are compared. */
+  readonly earlierShell: Environment;
   /** In a dry run, what the upstream jobs that are new or outdated would compute. */
   readonly forecasts?: ReadonlyMap<EarlierJob, Forecast> | undefined;
   /** The `endings` of each upstream job, by its name, as the step's last run has recorded them. */

@@ -3,9 +3,11 @@
  * gives each item's state, such as up to date, outdated or lost, and the reasons for it.
  */
 import { isExpectedFailure, onFailure } from '../../base/errors/expected-failures.ts';
+import type { Environment } from '../../base/records/environment.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
 import { HASHED_BYTES_MAX } from '../../base/records/limits.ts';
 import { printable } from '../../base/strings/words.ts';
+import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 import {
   changesOfRow,
   itemStateIn,
@@ -26,6 +28,7 @@ import {
   type ReplacedResults,
   type OutdatedExplainer,
 } from './affected-items.ts';
+import { shellBeforeJob } from './earlier-shell.ts';
 import {
   describeSharedChanges,
   compareEarlierJob,
@@ -185,11 +188,12 @@ export class PlanReader {
 
   /** The job must have a ledger. */
   async read(job: JobReader, output: string | null): Promise<JobPlan> {
-    return this.withEarlierSteps(await readJobFacts(job, output, this.options), THIS_STEP);
+    const own = await readJobFacts(job, output, this.options);
+    return this.withEarlierSteps(own, THIS_STEP, exactEnvironment());
   }
 
   /** Null while the job is running, because that run may bring it up to date. */
-  async readEarlier(earlier: NamedJob): Promise<JobPlan | null> {
+  async readEarlier(earlier: NamedJob, shell: Environment): Promise<JobPlan | null> {
     const { name, directory } = earlier;
     const known = this.plans.get(directory.root);
     if (known !== undefined) return known;
@@ -197,14 +201,18 @@ export class PlanReader {
     const { readsActiveJobs, inputBytesMax } = this.options;
     const job = await (readsActiveJobs === true ? findJob(directory) : endedJobIn(directory));
     if (job?.hasLedger() !== true) return null;
-    const facts = await compareEarlierJob(earlier, job, inputBytesMax);
-    const plan = await this.withEarlierSteps(facts, name);
+    const facts = await compareEarlierJob(earlier, job, shell, inputBytesMax);
+    const plan = await this.withEarlierSteps(facts, name, shell);
     this.plans.set(directory.root, plan);
     return plan;
   }
 
   /** Completes a job's plan by adding the changes in its upstream steps and `--with` inputs. */
-  private async withEarlierSteps(own: ComparedJob, name: string): Promise<JobPlan> {
+  private async withEarlierSteps(
+    own: ComparedJob,
+    name: string,
+    shell: Environment,
+  ): Promise<JobPlan> {
     const { directory } = own.job;
     const [earlier, unreadable]: [JobPlan[], string[]] = [[], []];
     let whyOtherItems = own.lists.map((list) =>
@@ -217,9 +225,11 @@ export class PlanReader {
       const record = mayBeStep(directory) ? await readStep(directory) : null;
       for (const text of record === null ? [] : await describeSharedChanges(directory))
         await addReasons(own, 'shared', () => text);
+      const earlierShell = record === null ? shell : await shellBeforeJob(own.job, shell);
       for (const link of record?.from ?? []) {
         const linked = followLink(directory, link);
-        const plan = linked && (await this.readEarlier({ name: link.name, directory: linked }));
+        const plan =
+          linked && (await this.readEarlier({ name: link.name, directory: linked }, earlierShell));
         if (plan === null || record === null) continue;
         earlier.push(plan);
         whyOtherItems ??= plan.whyOtherItems;

@@ -9,6 +9,7 @@ import { openCount } from '../reader/rules/why.ts';
 import { SuggestedCommands } from '../reader/states/suggested-commands.ts';
 import { followLink } from '../reader/step-record.ts';
 import { isJobActive, readActivity } from './activity.ts';
+import { isOutdated } from './problems.ts';
 import { readCurrentStep } from './step.ts';
 
 /** The option, if any, that kept the job's last run from running all items. */
@@ -46,7 +47,9 @@ const lineOf = async (
       '--retry-failed',
     );
   if (hasRemaining) return line(`run the remaining items${of}`);
-  return followsOthers ? line(`update ${name ?? 'this step'}`) : null;
+  const { problems = [], missing } = (await readCurrentStep(directory))?.end ?? {};
+  const hasWithheldItems = isOutdated(problems) && missing !== undefined;
+  return followsOthers || hasWithheldItems ? line(`update ${name ?? 'this step'}`) : null;
 };
 
 /** Returns one line for each step that has to run, in order, with a purpose and a command. */

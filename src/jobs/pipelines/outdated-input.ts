@@ -106,7 +106,7 @@ export class OutdatedInput {
     try {
       const plans = new Map<EarlierJob, JobPlan>();
       for (const job of this.jobs) {
-        const plan = await reader.readEarlier(job);
+        const plan = await reader.readEarlier(job, this.context.earlierShell);
         if (plan !== null) plans.set(job, plan);
       }
       const hasOnly = this.context.scope !== undefined;

@@ -1,13 +1,13 @@
 /** Predicts what the upstream jobs of a step would compute, from their plans and their dry runs. */
 import { onFailure } from '../../base/errors/expected-failures.ts';
 import { plural } from '../../base/strings/words.ts';
-import type { ItemScope } from '../../runner/ledger/rules/scope.ts';
 import { countUnrepresented, planItem } from '../../runner/plan/plan.ts';
 import { visitCurrent } from '../reader/states/current-items.ts';
 import type { ComingItem } from './earlier-preview.ts';
+import type { ScanContext } from './following.ts';
 import { changesResults, currentPreviewOf, type Forecast } from './forecast.ts';
 import { PLAN_OPTIONS_OF_RUN, PlanReader, type JobPlan } from './job-plan.ts';
-import { jobsOf, type EarlierJob, type ResolvedStep } from './step.ts';
+import { jobsOf, type EarlierJob } from './step.ts';
 
 /** The items that the job's command line would run with `--rerun changed`. */
 const dueItemsIn = async ({ job, facts }: JobPlan): Promise<ComingItem[]> => {
@@ -26,16 +26,19 @@ const dueItemsIn = async ({ job, facts }: JobPlan): Promise<ComingItem[]> => {
 };
 
 /** Returns the forecasts of the upstream jobs that are new, would change or would stay unfinished. */
-export const readForecasts = async (
-  step: ResolvedStep,
-  scope: ItemScope | undefined,
-): Promise<Map<EarlierJob, Forecast>> => {
+export const readForecasts = async ({
+  step,
+  scope,
+  earlierShell,
+}: Pick<ScanContext, 'step' | 'scope' | 'earlierShell'>): Promise<Map<EarlierJob, Forecast>> => {
   const reader = new PlanReader(PLAN_OPTIONS_OF_RUN);
   const forecasts = new Map<EarlierJob, Forecast>();
   for (const job of jobsOf(step)) {
     const preview = await currentPreviewOf(step, job.directory.root);
     // An unreadable job is reported when the step reads it.
-    const plan = job.isNew ? null : await reader.readEarlier(job).catch(onFailure(null));
+    const plan = job.isNew
+      ? null
+      : await reader.readEarlier(job, earlierShell).catch(onFailure(null));
     const named = scope?.upstream?.get(job.directory.root);
     const due = (plan ? await dueItemsIn(plan) : []).filter(
       ({ name }) => named?.has(name) !== false,

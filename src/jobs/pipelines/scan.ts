@@ -13,7 +13,7 @@ import { announceStep } from './related-jobs.ts';
 import { currentPreviewOf } from './forecast.ts';
 import { storeList } from './lists.ts';
 import { OutdatedInput } from './outdated-input.ts';
-import { distinctProblems, isOutdated } from './problems.ts';
+import { distinctProblems, isOutdated, problem } from './problems.ts';
 import { tagOf, type SharedVersions } from './shared/versions.ts';
 import { StepScan, type UpstreamFindings, type ItemSources } from './step-inputs.ts';
 import { recordOf } from './step.ts';
@@ -57,10 +57,17 @@ const conclude = async (
 ): Promise<Problem[]> => {
   const { step, storage, warn, persist } = context;
   const outdated = await outdatedInput.conclude();
+  const inherited = [...findings.problems, ...(versions.end?.problems ?? [])];
+  // An earlier step's last run may have found outdated results that have since been accepted or
+  // restored. Only today's verdict counts, but the items that the run left out are still missing.
+  const hasGap =
+    isOutdated(inherited) && outdated.problems.length === 0 && findings.missing.length > 0;
   const problems = distinctProblems([
     ...outdated.problems,
-    ...findings.problems,
-    ...(versions.end?.problems ?? []),
+    ...inherited.filter(({ kind }) => kind !== 'outdated'),
+    ...(hasGap
+      ? [problem('failed', 'an earlier step has left out items with outdated input')]
+      : []),
   ]);
   const missing = [...findings.missing, ...outdatedInput.withheld];
   for (const { text, ...fields } of outdated.warnings)

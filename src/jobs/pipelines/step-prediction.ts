@@ -70,6 +70,7 @@ export const predictStep = async (job: JobReader, record: StepRecord): Promise<P
       directory: job.directory.root,
       step: stepOfRecord(job.directory, record),
       storage: null,
+      earlierShell: {},
       job: enteredJob(await readOnlySelector(job)),
       log: silentLog,
       warn: () => undefined,

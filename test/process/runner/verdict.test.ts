@@ -205,6 +205,43 @@ for (const [link, script, expected] of [
     assert.deepEqual(shell.lines('read'), ['new a', 'new b', 'new c']);
   });
 
+test("a step is outdated by an earlier step's variable, unless it has its own value", async (context) => {
+  const shell = new Shell(context);
+  const unaware = ['run --output two --from one', 'cat {}/stdout'] as const;
+  shell.before = 'export RATE=1';
+  await shell.expect(0, 'run --output one', 'echo {} $RATE', ':::', 'a');
+  await shell.expect(0, ...unaware);
+  shell.before = 'export RATE=2';
+  assert.match((await shell.expect(1, ...unaware)).stderr, /\$RATE has changed/);
+  await shell.expect(1, 'results two --print');
+  await shell.expect(0, 'run --output three --from two', 'echo {} $RATE');
+  await shell.expect(0, 'results three --print');
+});
+
+test('after an edit is undone, only the items that a step has left out fail the next', async (context) => {
+  const shell = new Shell(context);
+  const [two, three] = ['run --output two --from one -- true {}', 'run --output three --from two'];
+  const failWhileEdited = async (): Promise<void> => {
+    writeFit(shell, 'echo new $1');
+    await shell.expect(1, two);
+    writeFit(shell, 'echo old $1');
+  };
+  writeFit(shell, 'echo old $1');
+  await shell.expect(0, `${FIT} a`);
+  await shell.expect(0, two);
+  await failWhileEdited();
+  await shell.expect(0, three, 'true {}');
+  await shell.expect(
+    0,
+    advised((await shell.expect(1, 'results two --csv')).stderr, 'to complete'),
+  );
+  await shell.expect(0, 'results two --csv');
+  await shell.expect(0, `${FIT} a b`);
+  await failWhileEdited();
+  await shell.expect(0, advised((await shell.expect(1, three, 'true {}')).stderr, 'to update two'));
+  await shell.expect(0, three, 'true {}');
+});
+
 test('submit reports an outdated job although it has nothing to run', async (context) => {
   const { run, call, lines } = setUp(context);
   run('echo "echo old" >fit');

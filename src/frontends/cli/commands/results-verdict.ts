@@ -8,6 +8,7 @@ import { listFirstNames, plural, shellWords } from '../../../base/strings/words.
 import type { OpenedResults } from '../../../jobs/batch/queued-job.ts';
 import { hasUnlistedInputs, whyItemsAreMissing } from '../../../jobs/export/leftovers.ts';
 import { itemPlanIn, type JobPlan } from '../../../jobs/pipelines/job-plan.ts';
+import { readNextCommands } from '../../../jobs/pipelines/next-commands.ts';
 import {
   messageLines,
   messagesOfPlan,
@@ -167,6 +168,19 @@ const unfinishedError = async (shown: Shown): Promise<FlockstepError | null> => 
   ]);
 };
 
+const upstreamError = async (
+  text: string,
+  job: JobReader,
+  parsed: Parsed,
+): Promise<FlockstepError> => {
+  const commands = await readNextCommands(job.directory);
+  const repeat = `to complete them, once the earlier steps are done: ${runCommandOf(job, [])}`;
+  return incomplete(text, [
+    ...(commands.length > 0 ? commands : [repeat]),
+    `to get only what is done: ${commandWith(parsed, '--done')}`,
+  ]);
+};
+
 /** Output has no status column that would reveal a failed item. */
 const failedItemsError = ({ listing, job, parsed }: Shown): FlockstepError | null => {
   if (asksForPart(parsed)) return null;
@@ -213,11 +227,8 @@ export const verdictOfData = async (
   await printMessages(warnings);
   if (error !== null) return error;
   const [upstream] = await upstreamProblemsOf(plan);
-  if (upstream !== undefined && !asksForPart(parsed))
-    return incomplete(upstream, [
-      'to complete them: finish the earlier steps, and run this step again',
-      `to get only what is done: ${commandWith(parsed, '--done')}`,
-    ]);
+  if (plan !== null && upstream !== undefined && !asksForPart(parsed))
+    return upstreamError(upstream, plan.job, parsed);
   return (
     (await unfinishedError(shown)) ??
     (holds === 'output' ? failedItemsError(shown) : null) ??

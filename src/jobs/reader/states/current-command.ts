@@ -51,6 +51,18 @@ const variableNow = (variable: Program, { directory }: JobReader, shell: Environ
   return { ...variable, sha256: variableDigest(name, shell, salt) ?? variable.sha256 };
 };
 
+/** The variables of the job's last command to which `shell` gives no other value. */
+export const readUnchangedVariables = async (
+  job: JobReader,
+  shell: Environment,
+): Promise<string[]> => {
+  const { programs = [] } = (await readAllRevisions(job.ports, job.view.epoch)).at(-1) ?? {};
+  return programs
+    .filter(({ name }) => name.startsWith(VARIABLE_PREFIX))
+    .filter((variable) => variableNow(variable, job, shell).sha256 === variable.sha256)
+    .map(({ name }) => name.slice(VARIABLE_PREFIX.length));
+};
+
 export const jobPathResolver = (job: JobReader, workingDirectory = '.'): PathOf => {
   forgetRenewedNames();
   const base = workingDirectoryOfJob(job) ?? workingDirectory;
