@@ -28,8 +28,14 @@ import type { Ended } from './processes.ts';
 
 export const NAMES = ['ann', 'bob', 'cy'] as const;
 
-const SCRIPT =
-  'read v <"$1"; echo "$v $SALT" >"$2/own"; echo "$SALT" >"$2/common"; echo "${1##*/} $v $SALT" >>"$LOG"';
+/** flockstep would compare a variable that the script expands, but not one that a program reads. */
+const SCRIPT = [
+  'salt=$(printenv SALT)',
+  'read v <"$1"',
+  'echo "$v $salt" >"$2/own"',
+  'echo "$salt" >"$2/common"',
+  'echo "${1##*/} $v $salt" >>"$LOG"',
+].join('; ');
 const WRITES = new Set<string | symbol>([
   'makeDirectory',
   'createOnce',
@@ -81,7 +87,7 @@ export class StoreWorld {
   flockstep(...words: string[]): Promise<Ended> {
     return command(words, {
       cwd: this.cwd,
-      environment: { SALT: `${this.salt}`, LOG: this.path('log') },
+      environment: { SALT: `${this.salt}`, LOG: 'log' },
     });
   }
 
@@ -92,34 +98,24 @@ export class StoreWorld {
       .map((line) => line.split(' '));
   }
 
-  /** Resolves to the names of the items that ran. */
-  async run(...flags: string[]): Promise<string[]> {
-    const before = this.log.length;
-    const options = [
-      '--quiet',
-      '--rehash',
-      '--input',
-      'in',
-      '--output',
-      'out',
-      ...this.flags,
-      ...flags,
-    ];
-    const { status, stderr } = await this.flockstep(
-      'run',
-      ...options,
-      '--',
-      'sh',
-      '-c',
-      SCRIPT,
-      'sh',
-      '{}',
-      '{out}',
+  /** Performs a run that may fail. */
+  async tryRun(...flags: string[]): Promise<Ended> {
+    const ended = await this.flockstep(
+      ...['run', '--quiet', '--rehash', '--input', 'in', '--output', 'out'],
+      ...[...this.flags, ...flags],
+      ...['--', 'sh', '-c', SCRIPT, 'sh', '{}', '{out}'],
     );
-    assert.equal(status, 0, stderr);
     this.selected = new Map(
       NAMES.map((name) => [name, readFileSync(this.path(`in/${name}`), 'utf8').trim()]),
     );
+    return ended;
+  }
+
+  /** Performs a run that must succeed, and resolves to the names of the items that ran. */
+  async run(...flags: string[]): Promise<string[]> {
+    const before = this.log.length;
+    const { status, stderr } = await this.tryRun(...flags);
+    assert.equal(status, 0, stderr);
     return this.log
       .slice(before)
       .map(([name]) => name as string)

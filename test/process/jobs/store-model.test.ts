@@ -68,6 +68,17 @@ const followAdvice = async (world: StoreWorld): Promise<void> => {
   assert.deepEqual((await world.export()).lacking, []);
 };
 
+/** A plain run remakes no lost result, so it fails if there is one, and only then. */
+const checkPlainRun = async (world: StoreWorld, mayBeFreed: boolean): Promise<void> => {
+  const { status, stderr } = await world.tryRun();
+  if (status === 0) {
+    if (!mayBeFreed) assertPresent(world.storedOf(NAMES), 'the run has succeeded');
+    return;
+  }
+  assert.match(stderr, /\[E_OUTDATED\]/);
+  assert.notDeepEqual((await world.export()).lacking, [], stderr);
+};
+
 const history = async (seed: number): Promise<void> => {
   let draws = 0;
   const pick = <const T>(values: readonly T[]): T =>
@@ -75,11 +86,13 @@ const history = async (seed: number): Promise<void> => {
       createHash('sha256').update(`${seed} ${draws++}`).digest().readUInt32BE() % values.length
     ] as T;
   let world = new StoreWorld(root, seed % 3 === 0 ? ['--results', 'table'] : []);
+  let mayBeFreed = false;
   const anyStored = (): string | undefined =>
     pick([...world.filesIn('files'), ...world.filesIn('results')]);
   const gc = async (option: Option): Promise<void> => {
     const { lacking } = await world.export();
     const present = world.storedOf(NAMES).filter(existsSync);
+    mayBeFreed ||= option === 'files';
     const outcome = await world.gc(option, killedAt(pick([Infinity, pick(CALLS)])));
     assert.match(outcome, lacking.length > 0 ? /^(done|killed|E_RECORD)$/ : /^(done|killed)$/);
     const now = await world.export();
@@ -91,7 +104,7 @@ const history = async (seed: number): Promise<void> => {
   const events: Record<string, () => unknown> = {
     edit: () => {
       world.edit(pick(NAMES), pick(['a', 'b']));
-      return world.run();
+      return checkPlainRun(world, mayBeFreed);
     },
     rerun: () => {
       world.salt = 1 - world.salt;

@@ -134,9 +134,8 @@ const checkStep = async (project: Project, step: Step): Promise<number> => {
   for (const notice of outdated)
     for (const suggestion of suggestionsIn(notice)) {
       const [, count, items = ''] = /(\d+) (?:result|failure)[^:]*: (.*)/.exec(notice) ?? [];
-      const { ran } = await project.flockstep(
-        ...wordsOf(suggestion.replace(/^.*?: flockstep/, '')),
-      );
+      const words = wordsOf(suggestion.replace(/^.*?: flockstep/, ''));
+      const { ran } = await project.flockstep(...words);
       const message = `${context}\n\n${suggestion}`;
       if (count === undefined) {
         assert.doesNotMatch(
@@ -154,7 +153,7 @@ const checkStep = async (project: Project, step: Step): Promise<number> => {
         );
         for (const name of items.replaceAll(/ \(.*?\)| and \d+ more/g, '').split(', '))
           assert.ok(settled.includes(name), message);
-        assert.deepEqual(ran, suggestion.startsWith('to keep') ? [] : settled, message);
+        assert.deepEqual(ran, words.includes('--touch') ? [] : settled, message);
       }
       executed += 1;
       project.copy('saved', 'p');

@@ -10,6 +10,16 @@ import { inputOf } from './solver.ts';
 import type { Invocation, Observation, Product, Row } from './terms.ts';
 import { isRunning, signalEach, withDescendants } from '../processes.ts';
 
+interface ListedRow {
+  readonly status: Row['status'] | 'running' | 'waiting';
+  readonly state?: string;
+  readonly last: string;
+  readonly current: string;
+}
+
+const isFinished = (row: ListedRow): row is ListedRow & Pick<Row, 'status'> =>
+  row.status === 'done' || row.status === 'failed';
+
 const linesOf = (text: string): string[] => text.split('\n').slice(0, -1);
 
 /**
@@ -69,12 +79,16 @@ export const commandLine = (context: TestContext): Product => ({
   },
   run: (invocation) => run(context, invocation),
   results: async ({ cwd, output }) => {
-    const words = ['results', '--jsonl', output];
+    const words = ['results', '--jsonl', '--all', output];
     const { status, stdout, stderr } = await inProcess(words, { cwd });
-    assert.equal(status, 0, stderr);
-    return linesOf(stdout).map((line): Row => {
-      const row = JSON.parse(line) as { status: Row['status']; last: string; current: string };
-      return { status: row.status, output: row.last, current: row.current === 'yes' };
-    });
+    const rows = linesOf(stdout).map((line) => JSON.parse(line) as ListedRow);
+    const isComplete = rows.every((row) => isFinished(row) && row.state !== 'outdated');
+    if (status === 0) assert.ok(isComplete, stdout);
+    else assert.match(stderr, /\[E_(OUTDATED|INCOMPLETE)\]/);
+    return rows.filter(isFinished).map((row): Row => ({
+      status: row.status,
+      output: row.last,
+      current: row.current === 'yes',
+    }));
   },
 });

@@ -30,7 +30,6 @@ import { contentDigest } from '../../../src/base/records/content.ts';
 import { commandExpander } from '../../../src/runner/template/expansion.ts';
 import { noResult } from '../../../src/runner/scheduler/attempt.ts';
 import type { MasterOutcome } from '../../../src/coordinator/members/events.ts';
-import { programsOf } from '../../../src/host/workers/command/programs.ts';
 import { isListed } from '../listed.ts';
 import { fails, inputOf, leftBy, versionIn } from './solver.ts';
 import type { Invocation, Observation, Product } from './terms.ts';
@@ -145,12 +144,12 @@ class Run {
     const { run } = this.invocation;
     const options = { ...settings.master, rank };
     const pool = new FunctionPool(options.workers, (argv) => this.execute(argv));
-    const host = await openHost(settings, options, pool);
+    const host = await openHost(settings, options);
     const ports = {
       ...host,
       locks: new FileLocks(settings.dir),
       probes: async () => '',
-      programs: () => programsOf(options.command),
+      workers: () => pool,
       // Use the run number as the PID, so that the masters of earlier runs appear to have exited.
       identity: { observe: () => ({ ...host.identity.observe(), pid: run }) },
       isMissing: ({ pid }: { readonly pid: number }) => pid !== run,
@@ -228,7 +227,7 @@ export const inProcess = (): Product => {
       }),
     results: async ({ output }) => {
       const all: ItemResult[] = [];
-      for await (const result of readResults({ output })) all.push(result);
+      for await (const result of readResults({ output, current: false })) all.push(result);
       return [...listingOf(all, { areMarked: true }).latest()].flatMap(
         ({ status, lastLine, current }) =>
           status === 'done' || status === 'failed' ? [{ status, output: lastLine, current }] : [],

@@ -32,11 +32,12 @@ export class Model {
 
   /** Selects the items of a run, and returns what a dry run is expected to report. */
   begin(request: Request, exists: (path: string) => boolean): Forecast {
-    const { inputs, command, rerun, retryFailed } = request;
+    const { inputs, command, rerun } = request;
     if (this.interrupted !== `${command} ${rerun}`) this.revision += 1;
     this.interrupted = `${command} ${rerun}`;
     if (inputs === null) {
-      for (const item of this.having('failed')) if (retryFailed) item.ending = null;
+      for (const item of this.having('failed'))
+        if (this.runsAgain(item, request)) item.ending = null;
       return { due: this.open(), done: 0, failed: 0 };
     }
     for (const item of this.selection) item.ending ??= item.kept;
@@ -77,9 +78,10 @@ export class Model {
   }
 
   /** Ends a run that was not interrupted, and gives its exit status. */
-  end(): number {
+  end({ command }: Request): number {
     this.interrupted = null;
-    return this.having('failed').length > 0 ? 1 : 0;
+    const isOutdated = this.having('done').some(({ ending }) => ending?.command !== command);
+    return isOutdated || this.having('failed').length > 0 ? 1 : 0;
   }
 
   results(): Row[] {
@@ -132,7 +134,7 @@ export class Model {
   private runsAgain({ ending }: Item, { rerun, retryFailed, command }: Request): boolean {
     if (rerun === 'all' && ending?.revision !== this.revision) return true;
     if (rerun === 'changed' && ending?.command !== command) return true;
-    return retryFailed && ending?.status === 'failed';
+    return ending?.status === 'failed' && (retryFailed || ending.command !== command);
   }
 
   private follow({ input, ending }: Item, request: Request): void {

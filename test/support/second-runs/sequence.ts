@@ -55,7 +55,7 @@ const followRun = (
   if (status === null) model.kill(started, rows);
   if (wasInterrupted && (status === null || status === INTERRUPTED)) return;
   same([], model.open(), `the run ended with ${status} and left items`);
-  same(status, model.end(), 'the exit status differs');
+  same(status, model.end(request), 'the exit status differs');
 };
 
 const playRun = async (
