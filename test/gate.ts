@@ -108,6 +108,7 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   '--touch': ['process/runner/touch', '@gate'],
   '--only': ['process/runner/only'],
   'the verdict on outdated results': ['process/runner/verdict'],
+  'random histories of edits': ['process/runner/edit-histories'],
   'suggested commands': ['process/runner/remedies'],
   'paths that are not compared': ['process/runner/path-class-property'],
   'a job without its empty directories': ['process/runner/empty-directories', '@gate'],

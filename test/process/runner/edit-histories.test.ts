@@ -11,7 +11,12 @@ import { missingPrograms } from '../targets/support.ts';
 
 const skip = missingPrograms({ git: 'git', python3: 'python3' });
 const ROUNDS = amount('FLOCKSTEP_ROUNDS', 5, 12);
-const PLANS = seeds(4, 40).map((seed) => planOf(seed, ROUNDS));
+/**
+ * The four short histories from this seed have every kind of edit. The helper, the index, the
+ * wildcard and the variable each change once in a round of their own, where nothing can mask them.
+ */
+const FIRST_SEED = 35_125;
+const PLANS = seeds(4, 40, FIRST_SEED).map((seed) => planOf(seed, ROUNDS));
 
 for (const plan of PLANS)
   test(

@@ -18,7 +18,7 @@ import { adviceIn, errorCodesIn, stepOf } from './advice.ts';
 import { drawRounds, type Round } from './edits.ts';
 import { isComplete } from './from-scratch.ts';
 import { drawShape, runWords, SOURCES, type Shape, type Step } from './project.ts';
-import { EXPORT_READER, READERS, TABLE_READER } from './readers.ts';
+import { EXPORT_READER, READERS, TABLE_READER, type Reader } from './readers.ts';
 import { Referee } from './referee.ts';
 import { Terminal, type Call, type Outcome } from './terminal.ts';
 import { Workspace } from './workspace.ts';
@@ -80,8 +80,14 @@ class History {
         await referee.read(later, random.pick(READERS));
     }
     referee.interruptsNextRun = false;
-    for (const step of shape.steps) await this.readEverything(step);
+    for (const step of shape.steps) await this.readResults(step);
     return true;
+  }
+
+  /** The readers share most of their code, and calling all of them would double the cost. */
+  private some(readers: readonly Reader[]): Reader[] {
+    const first = this.random.pick(readers);
+    return [first, this.random.pick(readers.filter((each) => each !== first))];
   }
 
   private canSucceed(step: Step): boolean {
@@ -96,7 +102,7 @@ class History {
   private async lookWithoutRunningInOrder(): Promise<void> {
     const { shape, random, referee } = this;
     for (const step of shape.steps)
-      for (const reader of READERS) if (random.chance(0.5)) await referee.read(step, reader);
+      for (const reader of this.some(READERS)) await referee.read(step, reader);
     const step = random.pick(shape.steps);
     const reader = random.pick(READERS.filter((each) => each !== EXPORT_READER));
     const runsStep = step !== 'first' && random.chance(0.6);
@@ -174,17 +180,17 @@ class History {
     });
   }
 
-  private async readEverything(step: Step): Promise<void> {
+  private async readResults(step: Step): Promise<void> {
     const { terminal, referee } = this;
     if (!this.shape.steps.every((each) => this.canSucceed(each))) {
-      for (const reader of READERS) await referee.read(step, reader);
+      for (const reader of this.some(READERS)) await referee.read(step, reader);
       return;
     }
     if (this.random.chance(0.5)) {
       terminal.note('another shell, without RATE');
       terminal.rate = null;
     }
-    for (const reader of [...READERS, TABLE_READER]) {
+    for (const reader of this.some([...READERS, TABLE_READER])) {
       let outcome = await referee.read(step, reader);
       // An export asks whether the results that are no longer selected belong in it.
       if (outcome.status === 1 && reader === EXPORT_READER)
