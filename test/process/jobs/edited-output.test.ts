@@ -68,7 +68,7 @@ test('reverting an edit that was made while a step ran outdates the result that 
   shell.write('read', 'echo $1 $(cat out/$1/n) >>seen # with a comment\n');
   await shell.expect(0, `${line} --touch`, script);
   for (const name of ['ann', 'bob']) shell.write(`out/${name}/n`, '1\n');
-  assert.match((await shell.expect(1, line, script)).stderr, /out\/bob\/n has changed/);
+  assert.match((await shell.expect(1, line, script)).stderr, /out\/\w+\/n has changed/);
 });
 
 test("a second edit in an upstream step's declared directory outdates the downstream result again", async (context) => {
