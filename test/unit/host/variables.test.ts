@@ -1,8 +1,9 @@
 /** Tests which environment variables of a command are compared, and how they are stored. */
 import assert from 'node:assert/strict';
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { createPrivateFile } from '../../../src/host/fs/private-file.ts';
 import { readSalt, variablesOf } from '../../../src/host/workers/command/variables.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
@@ -19,6 +20,8 @@ test('a variable counts if the script reads it before setting it', () => {
     'for A in 1; do read B; export C=1; echo $A $B $C; done': '',
     'A=1 true; echo $A': '$A',
     "awk '{ print $NF }' $1 # $A": '',
+    "B=1; xargs sh -c 'echo $A $B'": '$A',
+    'md -T $TEMP $FLUX_LIMIT $PE_READS $LINES': '$TEMP $FLUX_LIMIT $PE_READS $LINES',
     'cat <<END\n$A\nEND': '$A',
   };
   for (const [script, names] of Object.entries(cases))
@@ -44,6 +47,15 @@ test('a digest depends on the value and on a salt that only its owner can read',
   assert.equal(digest('1'), digest('1'));
   assert.equal(new Set([unset, digest(''), digest('1'), digest('2'), digest('1', 'two')]).size, 5);
   assert.equal(statSync(join(directory, 'one')).mode & 0o777, 0o600);
+});
+
+test('a salt is never replaced by another master', (t) => {
+  const directory = temporaryDirectory(t);
+  const path = join(directory, 'salt');
+  const first = readSalt(path, true);
+  createPrivateFile(path, salt());
+  assert.deepEqual(readSalt(path, true), first);
+  assert.deepEqual(readdirSync(directory), ['salt']);
 });
 
 test("a variable is not compared without access to the job's salt", () => {

@@ -48,6 +48,10 @@ export const inheritedVariables = (
     for (const each of scanner.commands) {
       for (const name of readBy(each)) if (NAME.test(name) && !own.has(name)) inherited.add(name);
       for (const name of setBy(each)) own.add(name);
+      scanScriptsIn(
+        each.words.map(({ value }) => value),
+        own,
+      );
       for (const { value } of each.words) {
         const definition = called.has(value) ? undefined : exportedFunction(value, environment);
         if (definition === undefined) continue;
@@ -56,8 +60,11 @@ export const inheritedVariables = (
       }
     }
   };
-  // A wrapper can set variables too, as in `env RATE=1 sh -c SCRIPT`.
-  for (const { index, shell } of scriptsIn(command))
-    scan(command[index] ?? '', shell, new Set(assignedIn(command.slice(0, index))));
+  const scanScriptsIn = (words: readonly string[], own: Iterable<string>): void => {
+    // A wrapper can set variables too, as in `env RATE=1 sh -c SCRIPT`.
+    for (const { index, shell } of scriptsIn(words))
+      scan(words[index] ?? '', shell, new Set([...own, ...assignedIn(words.slice(0, index))]));
+  };
+  scanScriptsIn(command, []);
   return [...inherited];
 };
