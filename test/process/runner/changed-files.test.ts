@@ -8,27 +8,28 @@ import { openHost, readResults, runMaster } from 'flockstep';
 import { readCurrentPrograms } from '../../../src/runner/changes/attempt-dependencies.ts';
 import { command as inProcess } from '../../support/command.ts';
 import { askUntil, flockstep, makeFixture } from '../cli-helpers.ts';
+import { Shell } from '../pipeline-helpers.ts';
 
 const jobOn = (t: TestContext) => {
   const { path: cwd } = makeFixture(t, 0);
   const write = (name: string, text: string): void =>
     fs.writeFileSync(join(cwd, name), text, { mode: 0o755 });
   /**
-   * Runs flockstep. The result's `ran` field has the lines that the commands appended to the file
-   * `ran`.
+   * Runs flockstep, which must exit with `status`. The result's `ran` field has the lines that the
+   * commands appended to the file `ran`.
    */
-  const call = async (...words: string[]) => {
+  const expect = async (status: number, ...words: string[]) => {
     write('ran', '');
     const ended = await inProcess(words, { cwd });
-    assert.equal(ended.status, 0, ended.stderr);
+    assert.equal(ended.status, status, ended.stderr);
     const ran = fs.readFileSync(join(cwd, 'ran'), 'utf8').trim().split('\n').toSorted().join(' ');
     return { ...ended, ran };
   };
-  return { cwd, write, call };
+  return { cwd, write, expect, call: (...words: string[]) => expect(0, ...words) };
 };
 
 test('--rerun changed finds exactly the items that ran another version of a program', async (t) => {
-  const { cwd, write, call } = jobOn(t);
+  const { cwd, write, call, expect } = jobOn(t);
   // Item 2 edits the program, and item 4 reverts the edit. Without the sleep, several items would
   // share one check of the program's version.
   const version = (name: string): string =>
@@ -36,22 +37,23 @@ test('--rerun changed finds exactly the items that ran another version of a prog
   write('work.sh', version('first'));
   write('next-2', version('edited'));
   write('next-4', version('first'));
-  const run = (...more: string[]) =>
-    call(
+  const run = (status: number, ...more: string[]) =>
+    expect(
+      status,
       ...['run', '--workers', '1', ...more],
       ...['--', './work.sh', ':::', '1', '2', '3', '4', '5'],
     );
-  const { stderr } = await run();
+  const { stderr } = await run(1);
   assert.equal(stderr.match(/\.\/work\.sh changed during the run/g)?.length, 1, stderr);
   assert.doesNotMatch(stderr, /finished item/);
 
   write('work.sh', version('edited'));
-  const kept = await run('--dry-run', '--rerun', 'changed');
+  const kept = await run(0, '--dry-run', '--rerun', 'changed');
   assert.deepEqual(kept.stdout.match(/\d/g), ['1', '2', '4', '5'], 'item 3 has run this version');
 
   write('work.sh', version('first'));
-  assert.match((await run('--quiet')).stderr, /3 results are outdated: .*work\.sh has changed/);
-  assert.equal((await run('--rerun', 'changed')).ran, '2 3 4');
+  assert.match((await run(1, '--quiet')).stderr, /3 results are outdated: .*work\.sh has changed/);
+  assert.equal((await run(0, '--rerun', 'changed')).ran, '2 3 4');
   assert.doesNotMatch((await call('why')).stdout, /changed/);
   const lines = [];
   for await (const { lastLine } of readResults({ output: join(cwd, 'flockstep-out') }))
@@ -60,7 +62,7 @@ test('--rerun changed finds exactly the items that ran another version of a prog
 });
 
 test("editing a file named in a table row after the command exits makes that row's result outdated", async (t) => {
-  const { cwd, write, call } = jobOn(t);
+  const { cwd, write, call, expect } = jobOn(t);
   for (const name of ['a', 'b', 'c', 'd']) write(`${name}.dat`, name === 'd' ? '' : 'old');
   write('sheet.csv', 'from,to\na.dat,a.out\nb.dat,b.out\nc.dat,c.out\nd.dat,d.out\n');
   const script = 'echo {from} >>ran; cp {from} {to}; test -s {from}';
@@ -74,9 +76,11 @@ test("editing a file named in a table row after the command exits makes that row
   fs.chmodSync(join(cwd, 'b.dat'), 0o600);
   fs.rmSync(join(cwd, 'c.dat'));
   write('d.dat', 'corrected');
-  const notice = /a\.out \(a\.dat has changed\).*d\.out \(d\.dat has changed\)/s;
-  assert.match((await call(...words('--dry-run'))).stderr, notice);
-  assert.match((await call('why')).stdout.replaceAll('\n', ' '), notice);
+  const notice = /a\.out \(a\.dat has changed\)/;
+  const { stderr } = await call(...words('--dry-run'));
+  assert.match(stderr, notice);
+  assert.match(stderr, /would run: d\.dat d\.out: d\.dat has changed/);
+  assert.match((await expect(1, 'why')).stdout.replaceAll(/\s+/g, ' '), notice);
   assert.equal((await call(...words('--rerun', 'changed'))).ran, 'a.dat d.dat');
   const last = await call(...words());
   assert.equal(last.ran, '');
@@ -106,7 +110,7 @@ test('--watch follows the latest content of a file and discards the failure of a
       await sleep(200);
       const found: string[] = [];
       try {
-        for await (const { status, lastLine, current } of readResults({ output }))
+        for await (const { status, lastLine, current } of readResults({ output, current: false }))
           found.push(`${status} ${lastLine}${current ? '' : ' (old)'}`.trim());
       } catch {
         // The job has not begun yet.
@@ -130,7 +134,7 @@ test('each edit in a case directory reruns only that case', async (t) => {
   const form = ['--workdir', '{}', '--', './prog', ':::', 'cases/a/', 'cases/b/'];
   const run = async (): Promise<string> => {
     const { ran, stderr } = await call('run', '--rerun', 'changed', ...form);
-    assert.doesNotMatch(stderr, /doubt|changed/);
+    assert.doesNotMatch(stderr, /doubt|outdated/);
     return ran;
   };
   for (const name of ['a', 'b']) {
@@ -168,45 +172,58 @@ test('a file that changed while its command ran causes warnings until --makes or
   assert.deepEqual([repeated.ran, repeated.stderr], ['data', '']);
 });
 
-test('a run warns about an edited helper file until --with lists it, and detects a newly installed program', async (t) => {
-  const { cwd, write, call } = jobOn(t);
-  fs.mkdirSync(join(cwd, 'code'));
-  write('code/helper.sh', 'word=old');
-  write('code/main.sh', '. code/helper.sh; echo $word >>ran');
-  const words = ['--rerun', 'changed', '--', 'sh', '-c', 'sh code/main.sh | sieve', ':::', 'a'];
-  const environment = { PATH: `${cwd}/in:${process.env['PATH']}` };
-  const run = async (...more: string[]): Promise<[string, boolean]> => {
-    write('ran', '');
-    const { stderr } = await flockstep(t, ['run', '--accept-exit', 'any', ...more, ...words], {
-      cwd,
-      environment,
-    }).ended;
-    return [
-      fs.readFileSync(join(cwd, 'ran'), 'utf8'),
-      /code\/helper\.sh[;.] .*--with/.test(stderr),
-    ];
+test('helpers, wildcards, prefixes, variables and newly installed programs are compared @gate', async (t) => {
+  const shell = new Shell(t);
+  const files = { 'code/lib.sh': 'word=old', 'lanes/a_1.fq': '1', 'idx/genome.1': 'x' };
+  for (const [name, text] of Object.entries(files)) shell.write(name, `${text}\n`);
+  shell.write('code/main.sh', '. "$(dirname "$0")/lib.sh"; echo $word $1; cat "$2".*');
+  const script = '{ sh code/main.sh "$RATE" idx/genome; cat lanes/{}_*.fq; } | xargs; sieve || :';
+  const run = (status: number, options = '') =>
+    shell.expect(status, `run --quiet --print${options}`, script, ':::', 'a');
+  const setRate = (rate: string): void => {
+    shell.before = `export RATE=${rate} PATH="$PWD/in:$PATH"`;
   };
-  assert.deepEqual(await run(), ['old\n', false]);
-  write('in/sieve', '#!/bin/sh\n');
-  assert.deepEqual(await run(), ['old\n', false]);
-  write('code/helper.sh', 'word=new');
-  assert.deepEqual(await run(), ['', true]);
-  assert.deepEqual(await run('--with', 'code/helper.sh'), ['new\n', false]);
-  const { stderr } = await call('run', '--dry-run', '--with', './code/helper.sh', ...words);
-  assert.match(
-    stderr,
-    /compared between runs to detect changes: code\/main.sh, .\/code\/helper.sh\n[^]*1 done, 0 would run/,
-  );
+  const install = (): void => {
+    shell.write('in/sieve', '#!/bin/sh\necho sieved\n');
+    fs.chmodSync(join(shell.path, 'in/sieve'), 0o755);
+  };
+  setRate('low');
+  assert.equal((await run(0)).stdout, 'old low x 1\n');
+  const edits = [
+    ['code/lib.sh', () => shell.write('code/lib.sh', 'word=new'), 'new low x 1\n'],
+    ['lanes/a_2.fq', () => shell.write('lanes/a_2.fq', '2'), 'new low x 1 2\n'],
+    ['idx/genome.1', () => shell.write('idx/genome.1', 'y\n'), 'new low y 1 2\n'],
+    ['$RATE', () => setRate('high'), 'new high y 1 2\n'],
+    ['sieve', install, 'new high y 1 2\nsieved\n'],
+  ] as const;
+  for (const [cause, edit, output] of edits) {
+    edit();
+    const { stderr } = await run(1);
+    assert.ok(stderr.includes(`(${cause} has changed). [E_OUTDATED]`), stderr);
+    assert.equal((await run(0, ' --rerun changed')).stdout, output);
+  }
 });
 
 test('changing --setup, or a program that it provides or rebuilds, makes results outdated', async (t) => {
-  const { write, call } = jobOn(t);
+  const { write, expect } = jobOn(t);
   const setup = 'mkdir -p bin; cp tool.in bin/tool; cp built.in built; PATH=$PWD/bin:$PATH';
-  const run = (text: string, ...more: string[]) =>
-    call('run', '--setup', text, ...more, '--', 'sh', '-c', 'tool {}; ./built', ':::', 'a');
+  const run = (status: number, text: string, ...more: string[]) =>
+    expect(
+      status,
+      'run',
+      '--setup',
+      text,
+      ...more,
+      '--',
+      'sh',
+      '-c',
+      'tool {}; ./built',
+      ':::',
+      'a',
+    );
   const rerun = async (): Promise<string> => {
-    const { ran, stderr } = await run(setup, '--rerun', 'changed');
-    assert.doesNotMatch(stderr, /changed/);
+    const { ran, stderr } = await run(0, setup, '--rerun', 'changed');
+    assert.doesNotMatch(stderr, /warning|outdated/);
     return ran;
   };
   write('tool.in', '#!/bin/sh\necho $1 >>ran\n');
@@ -217,43 +234,36 @@ test('changing --setup, or a program that it provides or rebuilds, makes results
   write('tool.in', '#!/bin/sh\necho $1$1 >>ran\n');
   assert.equal(await rerun(), 'aa');
   assert.equal(await rerun(), '');
-  assert.match((await run(`${setup}; :`)).stderr, /1 result is outdated: .*--setup has changed/);
+  assert.match((await run(1, `${setup}; :`)).stderr, /1 result is outdated: .*--setup has changed/);
 });
 
-test('a run that skips --setup warns that its programs were not checked, but still reports known version changes @gate', async (t) => {
-  const { write, call } = jobOn(t);
-  const run = (values: string, ...more: string[]) =>
-    call(
-      'run',
-      '--setup',
-      'PATH=$PWD/in:$PATH',
-      ...more,
-      '--',
-      'tool',
-      ':::',
-      ...values.split(' '),
+test('a script that --setup adds to PATH is compared by a run, and its verdict is kept @gate', async (t) => {
+  const { write, call, expect } = jobOn(t);
+  const run = (status: number, values: string, ...more: string[]) =>
+    expect(
+      status,
+      ...['run', '--setup', 'PATH=$PWD/in:$PATH', ...more],
+      ...['--', 'tool', ':::', ...values.split(' ')],
     );
   const install = (version: string) => write('in/tool', `#!/bin/sh\necho $1-${version} >>ran\n`);
-  const notCompared = /programs that --setup .* are not compared/;
   const changed = /1 result is outdated: .*tool \(from --setup\) has changed/;
   install('old');
-  assert.doesNotMatch((await run('a')).stderr, notCompared);
+  await run(0, 'a');
   install('new');
-  assert.match((await run('a')).stderr, notCompared);
-  assert.match((await run('a', '--dry-run', '--rerun', 'changed')).stderr, notCompared);
+  assert.match((await run(0, 'a', '--dry-run')).stderr, /a dry run skips --setup/);
+  assert.match((await run(1, 'a')).stderr, changed);
 
-  assert.equal((await run('a b')).ran, 'b-new');
-  assert.match((await run('a b')).stderr, changed);
-  assert.match((await call('status')).stdout, changed);
-  assert.equal((await run('a b', '--dry-run', '--rerun', 'changed')).stdout, 'tool a\n');
+  assert.equal((await run(1, 'a b')).ran, 'b-new');
+  assert.match((await expect(1, 'status')).stdout, changed);
+  assert.equal((await run(0, 'a b', '--dry-run', '--rerun', 'changed')).stdout, 'tool a\n');
 
   install('old');
-  assert.equal((await run('a', '--rerun', 'changed')).ran, '');
+  assert.equal((await run(0, 'a', '--rerun', 'changed')).ran, '');
   assert.doesNotMatch((await call('status')).stdout, /outdated/, 'b is outside the selection');
-  assert.equal((await run('a b', '--rerun', 'changed')).ran, 'b-old');
+  assert.equal((await run(0, 'a b', '--rerun', 'changed')).ran, 'b-old');
 });
 
-test('results from concurrent --setup builds do not make each other outdated @gate', async (t) => {
+test('compiled tools that --setup builds on each host do not outdate any result @gate', async (t) => {
   const { cwd, write, call } = jobOn(t);
   for (const name of ['a', 'b']) write(`in/${name}`, name);
   const script = `cd '${cwd}'; touch began-$(cat {}); until [ $(ls | grep -c began) = 2 ]; do sleep 0.05; done; sleep 0.1`;
@@ -267,7 +277,8 @@ test('results from concurrent --setup builds do not make each other outdated @ga
     const programsRun = await ports.versions!.beginCommand();
     return async () => [...(await programsRun()), { name: 'tool (from --setup)', sha256 }];
   };
-  const versions = { ...ports.versions!, beginCommand };
+  const listTools = async () => ['tool (from --setup)'];
+  const versions = { ...ports.versions!, beginCommand, listTools };
   assert.equal((await runMaster(options, { ...ports, versions })).error, null);
   assert.doesNotMatch((await call('status', 'out')).stdout, /outdated/);
 });

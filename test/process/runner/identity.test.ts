@@ -20,16 +20,16 @@ test('a file is the same item whether given by directory, list, absolute path or
   assert.deepEqual(await project.results('input,current'), ['a yes', 'more/c yes', 'sub/b yes']);
 });
 
-test('files of two input directories are different items, and all stay listed', async (t) => {
+test('files of two input directories are different items, and --all lists both', async (t) => {
   const batches = { 'b1/cfg': 'same', 'b1/data': '1', 'b2/cfg': 'same', 'b2/data': '2' };
   const project = new Project(t, batches);
   await project.run('--input b1');
   assert.deepEqual(outcomeOf(await project.run('--input b2')), [0, 'b2/cfg', 'b2/data']);
   const rows = ['b1/cfg same', 'b1/data 1', 'b2/cfg same', 'b2/data 2'];
-  assert.deepEqual(await project.results('input,last'), rows);
+  assert.deepEqual(await project.results('input,last', '--all'), rows);
   assert.match((await project.ask(['logs', 'b1/data'])).stdout, /^1$/m);
   rmSync(project.at('flockstep-out/.flockstep'), { recursive: true });
-  assert.deepEqual(await project.results('input,last'), rows, 'also without the ledger');
+  assert.deepEqual(await project.results('input,last', '--all'), rows, 'also without the ledger');
 });
 
 test('an input directory is treated as moved only if the original no longer exists', async (t) => {
@@ -44,5 +44,9 @@ test('an input directory is treated as moved only if the original no longer exis
   project.write({ 'batch/b': 'another batch' });
   assert.deepEqual(outcomeOf(await project.run('--input batch')), [0, 'batch/b']);
   const rows = ['a 1 yes', 'b 2 no', 'b another batch yes'];
-  assert.deepEqual(await project.results('input,last,current'), rows, 'no result disappears');
+  assert.deepEqual(
+    await project.results('input,last,current', '--all'),
+    rows,
+    'no result disappears',
+  );
 });

@@ -23,11 +23,15 @@ test('a run lists the paths that it does not check for changes, and detects edit
   assert.match(stderr, /done already/);
   assert.match(stderr, /changes in over[^:]* will not cause a rerun, .* too large to track/);
   assert.doesNotMatch(stderr, /filled/);
-  assert.match(stderr, /idx\/genome\.\* is not compared/);
+  assert.doesNotMatch(stderr, /genome/);
   shell.write('filled/a', 'edited');
   const afterEdit = await shell.expect(0, line, ...command);
   assert.match(afterEdit.stderr, /changed after the job last ran: filled[^]*done already/);
   shell.write('mixed/a/r', 'edited');
+  assert.equal(await toRun(), 1);
+  shell.write('idx/genome.1.bt2', 'rebuilt');
+  assert.equal(await toRun(), 2);
+  shell.write('idx/genome.1.bt2', 'x');
   assert.equal(await toRun(), 1);
   shell.write('mixed/table', 'edited');
   assert.equal(await toRun(), 2);
@@ -37,8 +41,7 @@ test('results does not confuse a data file with a program of the same name in PA
   const shell = new Shell(context);
   shell.write('sort', 'data');
   await shell.expect(0, 'run', 'cat sort; : {}', ':::', 'a');
-  const listed = async (): Promise<string> => (await shell.expect(0, 'results --jsonl')).stdout;
-  assert.doesNotMatch(await listed(), /outdated/);
+  assert.doesNotMatch((await shell.expect(0, 'results --jsonl')).stdout, /outdated/);
   shell.write('sort', 'edited');
-  assert.match(await listed(), /outdated/);
+  assert.match((await shell.expect(1, 'results --jsonl')).stdout, /outdated/);
 });

@@ -34,8 +34,7 @@ const NOT_COMPARED = {
 } as const;
 
 const SETUP_NOT_COMPARED =
-  'programs that --setup builds or adds to PATH are not compared between runs; ' +
-  'to rerun items when those programs change, pass --rerun changed';
+  'a dry run skips --setup, so only a real run detects changes to the programs that it provides';
 
 const COMPARED = {
   input: "it is the item's input",
@@ -90,9 +89,7 @@ export const namesWith = (
 interface Wording {
   /** Formats a list of names for the message, and may leave some out. */
   readonly shown?: (names: readonly string[]) => string;
-  /**
-   * The command line has `--setup`, but results are reused without waiting for the setup to run.
-   */
+  /** The command line has `--setup`, which a dry run does not run. */
   readonly skipsSetup?: boolean;
 }
 
