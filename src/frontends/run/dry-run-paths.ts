@@ -43,9 +43,9 @@ export const classifiedPathsIn = async (
   { first, job }: RunPreview,
   { master, step }: Settings,
 ): Promise<ClassifiedPath[]> => {
-  const { command, workdir, shared = {} } = master;
+  const { command, shared = {} } = master;
   const wordsOf = createFileWordFinder(master, Object.values(shared).flatMap(listCompanionFiles));
-  const programs = await programFiles(command, undefined, workdir);
+  const programs = await programFiles(command, undefined, master);
   const found = await findPaths([...first, ...(job?.listed ?? [])], wordsOf, programs);
   // Whether the run would reuse results of the current command. If so, a path counts as compared
   // only if its state was recorded with those results, because there is otherwise nothing to

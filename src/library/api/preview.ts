@@ -372,7 +372,7 @@ export const evaluateJob = async (
   const { command, rerun = null } = options;
   const salt = (): Uint8Array | null => readSalt(ports.directory.hostPath(layout.salt), false);
   const programs = [
-    ...(await programsOf(command, options.workdir)),
+    ...(await programsOf(command, options)),
     ...textsAsPrograms(command, host.equipment?.setup),
     ...variablesOf(command, exactEnvironment(), salt),
   ];
@@ -389,8 +389,7 @@ export const evaluateJob = async (
     store: realStore(ports, resolve(host.output), { streamBytesMax: options.outputBytesMax }),
     faultOfMade: checkDeclaredPath,
     limits: commandLimitsOf(options),
-    listTools: async () =>
-      installedToolsIn(await programFiles(command, undefined, options.workdir)),
+    listTools: async () => installedToolsIn(await programFiles(command, undefined, options)),
   });
   const context = {
     ports,

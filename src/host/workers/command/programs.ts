@@ -27,6 +27,7 @@ import { functionsOf } from './shell-functions.ts';
 import { findHelpers } from './helpers.ts';
 import { readMagicBytes, SCRIPT_EXTENSION } from './program-kinds.ts';
 import { VARIABLES_MAX } from './variables.ts';
+import type { CommandSource } from '../../../runner/template/template.ts';
 import { isResident } from '../../../runner/template/resident.ts';
 
 const PROGRAMS_MAX = 64;
@@ -59,11 +60,13 @@ const resolveProgram = async (
   return magic.startsWith('#!') || magic === ELF_MAGIC ? word : null;
 };
 
+type Places = Pick<CommandSource, 'workdir' | 'makes'>;
+
 /** Maps each word that names a program in `environment` to its file, or to '' if it is missing. */
 const findProgramFiles = async (
   command: readonly string[],
   environment: Environment,
-  workdir: string | undefined,
+  { workdir, makes = [] }: Places,
 ): Promise<Map<string, string>> => {
   const files = new Map<string, string>();
   const roughWords = command.flatMap((argument, at) =>
@@ -105,8 +108,13 @@ const findProgramFiles = async (
   if (isResident(command)) return files;
   const room = ENTRIES_MAX - files.size - functionsOf(command, environment).length;
   const named = new Set([...files.values()].map((file) => resolve(file)));
-  for (const helper of await findHelpers(command, { environment, workdir }, room))
+  const { names, written } = await findHelpers(command, { environment, workdir }, room);
+  for (const helper of names)
     if (!named.has(resolve(helper)) && !files.has(helper)) files.set(helper, helper);
+  // Code that the command writes would change in every attempt, so that no rerun could settle it.
+  const outputs = new Set([...written, ...makes.map((path) => resolve(path))]);
+  for (const [word, file] of files)
+    if (word !== command[0] && file !== '' && outputs.has(resolve(file))) files.delete(word);
   return files;
 };
 
@@ -121,12 +129,12 @@ const findProgramFiles = async (
 export const programFiles = async (
   command: readonly string[],
   afterSetup?: Environment,
-  workdir?: string,
+  places: Places = {},
 ): Promise<Map<string, string>> => {
-  const withoutSetup = await findProgramFiles(command, exactEnvironment(), workdir);
+  const withoutSetup = await findProgramFiles(command, exactEnvironment(), places);
   if (afterSetup === undefined) return withoutSetup;
   return new Map(
-    [...(await findProgramFiles(command, afterSetup, workdir))].map(([word, file]) => [
+    [...(await findProgramFiles(command, afterSetup, places))].map(([word, file]) => [
       file === word || file === withoutSetup.get(word) ? word : word + FROM_SETUP,
       file,
     ]),
@@ -159,10 +167,10 @@ export const textsAsPrograms = (command: readonly string[], setup?: string): Pro
 /** Returns the command's programs with their digests, omitting any that cannot be read. */
 export const programsOf = async (
   command: readonly string[],
-  workdir?: string,
+  places: Places = {},
 ): Promise<Program[]> => {
   const programs: Program[] = [];
-  for (const [name, file] of await programFiles(command, undefined, workdir)) {
+  for (const [name, file] of await programFiles(command, undefined, places)) {
     if (file === '') programs.push({ name, sha256: ABSENT_PROGRAM });
     const sha256 = await sha256OfFile(bytesOfText(file));
     if (sha256 !== null) programs.push({ name: escapeRawBytes(name), sha256 });

@@ -17,19 +17,20 @@ interface Syntax {
 const SYNTAXES: Readonly<Record<IncludingLanguage, Syntax>> = {
   r: {
     comment: /#.*/g,
-    include: /\b(?:source|sourceCpp)\(((?:[^()\n]|\([^()\n]*\))*?["'][^"'\n]+\.\w+["'])/g,
+    include:
+      /\b(?:source|sourceCpp)\(\s*((?:[\w.:]+\()?(?:[^()]|\([^()]*\))*?["'][^"'\n]+\.\w+["'])/g,
     suffixes: [''],
     usesWorkdir: true,
   },
   julia: {
-    comment: /#=[^]*?=#|#.*/g,
+    comment: /#=[^]*?(?:=#|$)|#.*/g,
     include: /\binclude\(([^)\n]*)/g,
     suffixes: [''],
     usesWorkdir: false,
   },
   javascript: {
-    comment: /(?<!\S)(?:\/\*[^]*?\*\/|\/\/.*)/g,
-    include: /\b(?:from|import|require)\s*\(?\s*(["']\.\.?\/[^"'\n]*["'])/g,
+    comment: /(?<!\S)(?:\/\*[^]*?(?:\*\/|$)|\/\/.*)/g,
+    include: /\b(?:from|import|require)[\s(]*(["']\.\.?\/[^"'\n]*["'])/g,
     suffixes: ['', '.js', '/index.js'],
     usesWorkdir: false,
   },
@@ -48,5 +49,5 @@ export const includedUses = (
     const paths = isAbsolute(path) ? [path] : bases.map((base) => join(base, path));
     return { candidates: paths.flatMap((each) => suffixes.map((end) => each + end)), language };
   });
-  return { uses, written: [] };
+  return { uses };
 };

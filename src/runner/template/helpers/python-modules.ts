@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import type { Environment } from '../../../base/records/environment.ts';
 import type { Use } from './uses.ts';
 
+const DEPTH_MAX = 32;
+
 export const pythonPathOf = (environment: Environment): string[] =>
   (environment['PYTHONPATH'] ?? '').split(':').filter((directory) => directory !== '');
 
@@ -15,7 +17,7 @@ export const moduleUses = (
   modulePath: readonly string[],
   directories = modulePath,
 ): Use[] => {
-  const parts = name.split('.');
+  const parts = name.split('.', DEPTH_MAX);
   // An upgrade of flockstep must not make results outdated, wherever its package is installed.
   if (parts[0] === 'flockstep') return [];
   return parts.map((_, at) => {

@@ -1,8 +1,8 @@
 /** Finds the modules that a Python program imports, and the files that it runs and writes. */
-import { isAbsolute, join } from 'node:path';
-import { baseName } from '../../../base/strings/paths.ts';
+import { isAbsolute, join, resolve } from 'node:path';
+import { reachableStatements } from './python-branches.ts';
 import { moduleUses } from './python-modules.ts';
-import { reachableStatements, type Statement } from './python-statements.ts';
+import type { Statement } from './python-statements.ts';
 import { shellUses, type ShellContext } from './shell.ts';
 import { mergeUses, type Script, type ScriptUses, type Use } from './uses.ts';
 
@@ -11,18 +11,21 @@ export interface PythonScript extends Script {
   readonly modulePath: readonly string[];
 }
 
-const IMPORT = /(?:^|[;:])\s*(?:from\s+(\.*)\s*([\w.]*)\s+)?import\b([^;]*)/g;
-const IMPORTED_NAME = /(?:^|,)[\s(]*([\w.*]+)/g;
+const IMPORT = /(?:^|[;:]) ?(?:from (\.*)([\p{ID_Continue}.]*) )?import\b([^;]*)/gu;
+const IMPORTED_NAME = /(?:^|,)[ (]*([\p{ID_Continue}.*]+)/gu;
 const IMPORTS_BY_NAME = /\b(?:import_module|__import__|run_module)\(\s*""\s*[,)]/;
 const EXTENDS_PATH = /\bsys\.path(?:\.insert|\.append|\.extend|\s*\+?=)|\baddsitedir\(/;
 const RUNS =
-  /\b(?:subprocess\.\w+|Popen|check_call|check_output|system|popen|run_path|spec_from_file_location)\(|\bexec\(|^run\(/;
+  /\b(?:subprocess\.\w+|run|call|Popen|check_call|check_output|system|popen|run_path|spec_from_file_location|exec)\(/;
 const WRITES = /\.write_(?:text|bytes)\(/;
 const WRITE_MODE = /^[wax][bt+]*$/;
 const COPIES = /\b(?:shutil\.(?:copy\w*|move)|os\.(?:rename|replace|symlink))\(/;
 const ASSIGNED_NAME = /^(\w+)\s*(?::[^=]+)?=(?!=)/;
+/** Matches a string, or a run of strings that are the components of one path. */
+const PATH_STRINGS = /(?<=\bjoin\([^"[]{0,200})""(?:, ?"")+|""(?:\)? ?\/ ?"")*/g;
 /** Longer expressions are not substituted, so that repeated substitution stays cheap. */
 const VALUE_LENGTH_MAX = 256;
+const ADDED_DIRECTORIES_MAX = 32;
 
 /**
  * Replaces each variable with the expression that was last assigned to it, if that has a string or
@@ -51,7 +54,7 @@ const withAssignedValues = (statements: readonly Statement[]): Statement[] => {
 const addedDirectory = ({ code, strings }: Statement, script: Script, workdir: string): string => {
   const path = strings.join('/');
   if (!code.includes('__file__')) return isAbsolute(path) ? path : join(workdir, path);
-  const parents = code.match(/\.parent\b|\bdirname\(/g)?.length ?? 0;
+  const parents = code.match(/\.par(?:ent|dir)\b|\bdirname\(/g)?.length ?? 0;
   const ancestor = /\.parents\[(\d)\]/.exec(code)?.[1];
   const levels = parents + (ancestor === undefined ? 0 : Number(ancestor) + 1);
   return join(script.directory, '__file__', '../'.repeat(levels), path);
@@ -65,21 +68,33 @@ const importsOf = ({ code }: Statement, directory: string, modulePath: string[])
     );
   });
 
-const writtenBy = ({ code, strings }: Statement): readonly string[] => {
-  if (COPIES.test(code)) return /""[\s)]*$/.test(code) ? strings.slice(-1) : [];
+/** The statement's strings, joined where they form a path, as in `root / "bin" / "fit.R"`. */
+const pathsIn = ({ code, strings }: Statement): string[] => {
+  let used = 0;
+  return Array.from(code.matchAll(PATH_STRINGS), ([text]) =>
+    strings.slice(used, (used += text.split('""').length - 1)).join('/'),
+  );
+};
+
+/** A name that occurs twice is copied elsewhere, as in `shutil.copy("fit.py", out / "fit.py")`. */
+const writtenBy = (statement: Statement): readonly string[] => {
+  const { code, strings } = statement;
+  const isCopy = COPIES.test(code);
   const opensToWrite = code.includes('open(') && strings.some((text) => WRITE_MODE.test(text));
-  return opensToWrite || WRITES.test(code) ? strings : [];
+  if (isCopy ? !/""[\s)]*$/.test(code) : !opensToWrite && !WRITES.test(code)) return [];
+  const paths = pathsIn(statement);
+  const target = isCopy ? paths.at(-1) : paths[0];
+  return target === undefined || paths.indexOf(target) < paths.lastIndexOf(target) ? [] : [target];
 };
 
 export const pythonUses = (script: PythonScript, context: ShellContext): ScriptUses => {
-  const statements = reachableStatements(script.source, script.words, script.isMain);
+  const statements = reachableStatements(script);
   const expanded = withAssignedValues(statements);
-  const modulePath = [
-    ...expanded
-      .filter(({ code }) => EXTENDS_PATH.test(code))
-      .map((statement) => addedDirectory(statement, script, context.workdir)),
-    ...script.modulePath,
-  ];
+  const added = expanded
+    .filter(({ code }) => EXTENDS_PATH.test(code))
+    .slice(0, ADDED_DIRECTORIES_MAX)
+    .map((statement) => addedDirectory(statement, script, context.workdir));
+  const modulePath = [...new Set([...added, ...script.modulePath])];
   const imports = statements.flatMap((statement) =>
     IMPORTS_BY_NAME.test(statement.code)
       ? moduleUses(statement.strings[0] ?? '', modulePath)
@@ -89,13 +104,19 @@ export const pythonUses = (script: PythonScript, context: ShellContext): ScriptU
   // missing from them, as with `sys.executable`.
   const commands = expanded
     .filter(({ code }) => RUNS.test(code))
-    .map(({ code, strings }) =>
+    .map((statement) =>
       shellUses(
-        { ...script, source: `env ${strings.join(' ')}` },
+        { ...script, args: [], source: `env ${pathsIn(statement).join(' ')}` },
         context,
-        code.includes('__file__'),
+        statement.code.includes('__file__'),
       ),
     );
-  const written = expanded.flatMap(writtenBy).map(baseName);
-  return mergeUses([{ uses: imports, written }, ...commands]);
+  const written = expanded
+    .flatMap(writtenBy)
+    .map((path) => (path.includes('/') ? resolve(context.workdir, path) : path));
+  // A module extends the search path of the whole program, not just that of its own imports.
+  const searched = script.isMain
+    ? []
+    : added.map((path) => ({ variable: 'PYTHONPATH', path }) as const);
+  return mergeUses([{ uses: imports, written, searched }, ...commands]);
 };

@@ -1,19 +1,25 @@
 /** Finds the files that a shell script, or a single command, runs, sources and writes. */
 import { isAbsolute, join } from 'node:path';
+import { groupBy } from '../../../base/records/collections.ts';
 import type { Environment } from '../../../base/records/environment.ts';
-import { baseName } from '../../../base/strings/paths.ts';
+import { isBuiltin } from '../shell/builtins.ts';
 import {
   PROGRAM_NAME,
-  inDirectory,
-  scriptCommands,
-  type ScriptCommand,
+  SHIFTS,
+  placedCommands,
+  type PlacedCommand,
 } from '../shell/script-commands.ts';
-import { isBuiltin } from '../shell/builtins.ts';
-import { isShell } from '../shell/invocation.ts';
 import { EXPANDED } from '../shell/syntax.ts';
+import { interpretedIn } from './interpreters.ts';
 import { moduleUses, pythonPathOf } from './python-modules.ts';
 import { reachableCode } from './shell-branches.ts';
-import { mergeUses, type Script, type ScriptUses, type Use } from './uses.ts';
+import {
+  mergeUses,
+  type Script,
+  type ScriptUses,
+  type SearchedDirectory,
+  type Use,
+} from './uses.ts';
 
 export interface ShellContext {
   readonly environment: Environment;
@@ -21,88 +27,153 @@ export interface ShellContext {
   readonly workdir: string;
 }
 
+/** Returns the paths that a word may stand for, the most likely first. */
+type PathsOf = (word: string) => string[];
+
 /** Commands that never run or read the files that they are given. */
 const MENTIONS_ONLY =
   /^(?:echo|printf|:|test|\[|rm|chmod|touch|ls|mkdir|cd|dirname|basename|export|local|readonly|declare)$/;
 const WRITES_LAST_OPERAND = /^(?:cp|mv|ln|install|rsync)$/;
-const PYTHON = /^(?:python[\d.]*|pypy3?)$/;
 const LOCATES_ITSELF = /\$\{?(?:0|BASH_SOURCE)/;
-const ASSIGNS = /^\w+\+?=/;
+/** Matches the usual ways in which a script in `bin` finds the root of its project. */
+const LOCATES_PARENT = /\/\.\.["')\s]|dirname[ "$(]+dirname/;
+const UNKNOWN_DIRECTORY = new RegExp(`^${EXPANDED}(?:/|$)`);
+const ASSIGNS = /^(\w+)\+?=(.*)/s;
+/** A long command lists data rather than code, and each word would keep a copy of the rest. */
+const ARGUMENTS_MAX = 32;
+
+/**
+ * `ownDirectories` is not empty if the script computes its own location, which is then the likely
+ * value of an unknown directory, as in `"$here"/tool`.
+ */
+const pathFinder =
+  (directory: string, ownDirectories: readonly string[]): PathsOf =>
+  (word) => {
+    const isPlaced = isAbsolute(word) || word.startsWith(EXPANDED);
+    const given = isPlaced ? word : join(directory, word);
+    const path = given.replace(UNKNOWN_DIRECTORY, '');
+    if (path.includes(EXPANDED)) return [];
+    const besideScript = isAbsolute(path) ? [] : ownDirectories.map((own) => join(own, path));
+    return path === given ? [join(path), ...besideScript] : besideScript;
+  };
 
 const outputsOf = (words: readonly string[]): readonly string[] => {
   const [name = ''] = words;
   if (name === 'tee') return words.slice(1);
   const editsInPlace = name === 'sed' && words.some((word) => word.startsWith('-i'));
-  if (editsInPlace || WRITES_LAST_OPERAND.test(name)) return words.slice(-1);
+  // With `-t DIRECTORY`, and in `ln -s FILE`, the last operand is a source.
+  const hasTarget = !words.includes('-t') && words.filter((word) => word[0] !== '-').length > 2;
+  if (editsInPlace || (WRITES_LAST_OPERAND.test(name) && hasTarget)) return words.slice(-1);
   return words.filter((_, at) => words[at - 1] === '-o' || words[at - 1] === '--output');
 };
 
-/**
- * The paths that a word may stand for. `ownDirectory` is given if the script computes its own
- * location, which is then the likely value of an unknown directory, as in `"$here"/tool`.
- */
-const pathsOf = (word: string, ownDirectory: string | null): string[] => {
-  const path = word.replace(new RegExp(`^(?:\\./)?${EXPANDED}/`), '');
-  if (path.includes(EXPANDED)) return [];
-  const besideScript = ownDirectory === null || isAbsolute(path) ? [] : [join(ownDirectory, path)];
-  return path === word ? [join(word), ...besideScript] : besideScript;
-};
+/** A target with an unknown directory is left out: `cp fit.py "$out"/fit.py` writes no helper. */
+const writtenBy = (command: PlacedCommand, words: readonly string[]): string[] =>
+  [...command.writes, ...outputsOf(words)]
+    .map((word) => (isAbsolute(word) ? word : `./${join(command.directory, word)}`))
+    .filter((path) => command.isGuess !== true && !path.includes(EXPANDED));
 
-/** The module of `python -m NAME`. */
-const mainModuleUses = (words: readonly string[], context: ShellContext): Use[] => {
-  const python = words.findIndex((word) => PYTHON.test(baseName(word)) || word === EXPANDED);
-  const option = words.indexOf('-m', python);
-  const options = words.slice(python + 1, option);
-  if (python < 0 || option < 0 || !options.every((word) => word.startsWith('-'))) return [];
-  // After a `cd`, every operand has been prefixed with the directory, even the module's name.
-  const [, directory = '.', name = ''] = /^(?:(.*)\/)?(.*)$/s.exec(words[option + 1] ?? '') ?? [];
-  const modulePath = [directory, ...pythonPathOf(context.environment)];
-  return moduleUses(`${name}.__main__`, modulePath).map((use) => ({ ...use, words, isMain: true }));
+const searchedBy = ({ words }: PlacedCommand, pathsOf: PathsOf): SearchedDirectory[] =>
+  words.flatMap((word) => {
+    const [, variable, value = ''] = ASSIGNS.exec(word) ?? [];
+    if (variable !== 'PATH' && variable !== 'PYTHONPATH') return [];
+    const paths = [...new Set(value.split(':'))].filter((entry) => entry !== '');
+    return paths.flatMap(pathsOf).map((path) => ({ variable, path }));
+  });
+
+/** The words after any assignments. A variable or `eval` may hold several, as in `$RUN data`. */
+const commandWordsOf = ({ words }: PlacedCommand): readonly string[] => {
+  const start = words.findIndex((word) => !ASSIGNS.test(word));
+  const [name, ...operands] = start < 0 ? [] : words.slice(start);
+  if (name === undefined) return [];
+  if (name === 'eval') return operands.flatMap((word) => word.split(/[\s;&|"']+/));
+  return [...(/^[^\s/]+\s/.test(name) ? name.split(/\s+/) : [name]), ...operands];
 };
 
 const usesOfCommand = (
-  command: ScriptCommand,
-  ownDirectory: string | null,
-  context: ShellContext,
+  command: PlacedCommand,
+  ownDirectories: readonly string[],
+  { environment }: ShellContext,
 ): ScriptUses => {
-  const start = command.words.findIndex((word) => !ASSIGNS.test(word));
-  const words = start < 0 ? [] : command.words.slice(start);
+  const { directory, document } = command;
+  const pathsOf = pathFinder(directory, ownDirectories);
+  const words = commandWordsOf(command);
+  const effects = { written: writtenBy(command, words), searched: searchedBy(command, pathsOf) };
   const [name = ''] = words;
-  const written = [...command.writes, ...outputsOf(words)]
-    .flatMap((word) => pathsOf(word, ownDirectory))
-    .map((path) => (isAbsolute(path) ? path : `./${path}`));
-  if (MENTIONS_ONLY.test(name)) return { uses: [], written };
-  const isMain = name !== '.' && name !== 'source';
+  if (MENTIONS_ONLY.test(name)) return effects;
+  const argsAfter = (at: number): string[] => words.slice(at + 1, at + 1 + ARGUMENTS_MAX);
+  if (name === '.' || name === 'source')
+    return { uses: [{ candidates: pathsOf(words[1] ?? ''), language: 'shell', args: [] }] };
+  const code = interpretedIn(words);
   const uses = words.flatMap((word, at): Use[] => {
+    const run = { args: argsAfter(at), isMain: true };
     if (at === 0 && isBuiltin(word, 'bash')) return [];
     if (at === 0 && PROGRAM_NAME.test(word))
-      return [{ candidates: [word], isSearched: true, words, isMain: true }];
-    if (word === '' || word.startsWith('-')) return [];
-    const isShellCode = at === 1 && (!isMain || isShell(baseName(name)));
-    const candidates = pathsOf(word, ownDirectory);
-    return [{ candidates, words, isMain, ...(isShellCode && { language: 'shell' }) }];
+      return [{ ...run, candidates: [word], isSearched: true }];
+    if (word === '' || word.startsWith('-') || (at === code?.at && code.kind === 'code')) return [];
+    if (at !== code?.at) return [{ ...run, candidates: pathsOf(word) }];
+    if (code.kind === 'file')
+      return [{ ...run, candidates: pathsOf(word), language: code.language }];
+    const modulePath = [...pathsOf('.'), ...pythonPathOf(environment)];
+    return moduleUses(`${word}.__main__`, modulePath).map((use) => ({ ...use, ...run }));
   });
-  return { uses: [...uses, ...mainModuleUses(words, context)], written };
+  if (code?.kind === 'input')
+    for (const word of command.reads)
+      uses.push({ candidates: pathsOf(word), language: code.language, args: [], isMain: true });
+  // The script of `sh -c` is among the commands already.
+  const isInline = code?.kind === 'code' && code.language !== 'shell';
+  const source = code?.kind === 'input' ? document : isInline ? words[code.at] : undefined;
+  const inline =
+    code && source !== undefined ? [{ language: code.language, source, directory }] : [];
+  return { ...effects, uses, inline };
 };
 
-/** Examines a command line, including the scripts of `sh -c` in it. */
-export const commandUses = (words: readonly string[], context: ShellContext): ScriptUses =>
+/** The values of variables that have several, as in `if …; then FIT=a.py; else FIT=b.py; fi`. */
+const alternativesIn = (commands: readonly PlacedCommand[]): PlacedCommand[] => {
+  const assignments = commands.flatMap((command) => {
+    const [, name, value] = ASSIGNS.exec(command.words.at(-1) ?? '') ?? [];
+    return value === undefined || command.isGuess === true ? [] : { command, name, value };
+  });
+  return [...groupBy(assignments, ({ name }) => name).values()]
+    .filter((all) => all.length > 1)
+    .flat()
+    .map(({ command, value }) => ({ ...command, words: ['env', ...value.split(/\s+/)] }));
+};
+
+const usesOfAll = (
+  commands: readonly PlacedCommand[],
+  ownDirectories: readonly string[],
+  context: ShellContext,
+): ScriptUses =>
   mergeUses(
-    [
-      inDirectory(context.workdir, { words, reads: [], writes: [] }),
-      ...scriptCommands(words, context.environment, context.workdir),
-    ].map((command) => usesOfCommand(command, null, context)),
+    [...commands, ...alternativesIn(commands)].map((command) =>
+      usesOfCommand(command, ownDirectories, context),
+    ),
   );
+
+/** Examines a command line, including the scripts of `sh -c` in it. */
+export const commandUses = (words: readonly string[], context: ShellContext): ScriptUses => {
+  const { environment, workdir } = context;
+  const [program = '', ...args] = words;
+  const own = { words, reads: [], writes: [], directory: workdir };
+  return mergeUses([
+    // The program itself is not relative to `--workdir`.
+    { uses: program.includes('/') ? [{ candidates: [join(program)], args, isMain: true }] : [] },
+    usesOfAll([own, ...placedCommands(words, environment, workdir)], [], context),
+  ]);
+};
 
 export const shellUses = (
   script: Script,
   context: ShellContext,
   locatesItself = LOCATES_ITSELF.test(script.source),
 ): ScriptUses => {
-  const words = ['bash', '-c', reachableCode(script)];
-  return mergeUses(
-    Array.from(scriptCommands(words, context.environment, context.workdir), (command) =>
-      usesOfCommand(command, locatesItself ? script.directory : null, context),
-    ),
-  );
+  const { source, directory, args } = script;
+  const code = reachableCode(script);
+  // The first argument is spelled out, so that a wrapper passes on the name of a step.
+  const forwarding = SHIFTS.test(code) ? code : code.replaceAll(' "$@"', ' "$1" "$@"');
+  const words = ['bash', '-c', forwarding, context.environment['0'] ?? EXPANDED, ...args];
+  const parent = LOCATES_PARENT.test(source) ? [join(directory, '..')] : [];
+  const commands = [...placedCommands(words, context.environment, context.workdir)];
+  return usesOfAll(commands, locatesItself ? [directory, ...parent] : [], context);
 };

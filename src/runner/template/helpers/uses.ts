@@ -15,16 +15,32 @@ export interface Use {
   readonly isSearched?: boolean;
   /** The file runs as a program of its own, instead of being imported or sourced. */
   readonly isMain?: boolean;
-  /** The words of the command that runs the file. */
-  readonly words?: readonly string[];
+  /** Absent for an imported file, which sees the arguments of the importing program. */
+  readonly args?: readonly string[];
   /** For an imported Python module, the search path that it inherits. */
   readonly modulePath?: readonly string[];
 }
 
+/** A program without a file, as in `python -c CODE` or a here-document. */
+export interface InlineCode {
+  readonly language: Language;
+  readonly source: string;
+  /** The directory in which it runs. */
+  readonly directory: string;
+}
+
+/** A directory that a script adds to a search path. */
+export interface SearchedDirectory {
+  readonly variable: 'PATH' | 'PYTHONPATH';
+  readonly path: string;
+}
+
 export interface ScriptUses {
-  readonly uses: readonly Use[];
+  readonly uses?: readonly Use[];
+  readonly inline?: readonly InlineCode[];
+  readonly searched?: readonly SearchedDirectory[];
   /** The files that the script writes. An entry without a slash is a name in any directory. */
-  readonly written: readonly string[];
+  readonly written?: readonly string[];
 }
 
 export interface Script {
@@ -32,11 +48,13 @@ export interface Script {
   /** The directory that contains the script's file. */
   readonly directory: string;
   readonly isMain: boolean;
-  /** The words of the commands that lead to the script, which may select one of its branches. */
-  readonly words: ReadonlySet<string>;
+  /** The script's arguments, which may select one of its branches. */
+  readonly args: readonly string[];
 }
 
 export const mergeUses = (all: readonly ScriptUses[]): ScriptUses => ({
-  uses: all.flatMap(({ uses }) => uses),
-  written: all.flatMap(({ written }) => written),
+  uses: all.flatMap(({ uses = [] }) => uses),
+  inline: all.flatMap(({ inline = [] }) => inline),
+  searched: all.flatMap(({ searched = [] }) => searched),
+  written: all.flatMap(({ written = [] }) => written),
 });

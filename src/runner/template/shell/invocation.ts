@@ -97,7 +97,7 @@ export const scriptsIn = (words: readonly string[]): Script[] => {
 };
 
 /** The position of the first program that `pattern` matches, alone or behind a wrapper, or -1. */
-const programIn = (words: readonly string[], pattern: RegExp): number =>
+export const programIn = (words: readonly string[], pattern: RegExp): number =>
   (WRAPPERS.has(baseName(words[0] ?? '')) ? words : words.slice(0, 1)).findIndex((word) =>
     pattern.test(baseName(word)),
   );

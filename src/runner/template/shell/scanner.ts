@@ -19,6 +19,8 @@ const DELIMITER = /(?:'[^'\n]*'|"[^"\\\n]*"|\\.|[^\s;&|<>()'"\\])+/y;
 const SPLIT_TOKEN = /\$\w*\\\n[\w({['"]|\$\\\n|[<>]\\\n[<>&(|]|\(\\\n\(/;
 /** Matches the NAME in `coproc NAME { …; }`, which is a name only before a compound command. */
 const COMPOUND_AFTER_NAME = /\w+[ \t]+(?=[{(]\s|(?:if|while|until|for|case|\[\[)\s)/y;
+const COMPOUND_BEFORE_PIPE = /(?<=(?:[)}]|\b(?:done|fi|esac))\s*(?:2>&1\s*)?\|)/y;
+const LINE = /(?<=^|\n)[^\n]*/g;
 
 interface HereDocument {
   readonly delimiter: string;
@@ -32,6 +34,8 @@ export class Scanner extends WordScanner {
   /** The functions that the script defines. */
   readonly functions = new Set<string>();
   readonly landmarks: Landmark[] = [];
+  /** For a command in a subshell, the index of the first command after that subshell. */
+  readonly subshellEnds = new Map<Command, number>();
   /** Here-documents whose text begins on the next line. */
   private pendingDocuments: HereDocument[] = [];
 
@@ -43,9 +47,16 @@ export class Scanner extends WordScanner {
   protected scanSubstitutedCommands(closer: ')' | null): void {
     const { pendingDocuments } = this;
     this.pendingDocuments = [];
-    this.scanCommandList(closer);
+    this.scanSubshell(closer);
     if (this.pendingDocuments.length > 0) this.markAmbiguous();
     this.pendingDocuments = pendingDocuments;
+  }
+
+  private scanSubshell(closer: ')' | null): void {
+    const first = this.commands.length;
+    this.scanCommandList(closer);
+    for (const command of this.commands.slice(first))
+      if (!this.subshellEnds.has(command)) this.subshellEnds.set(command, this.commands.length);
   }
 
   /** Scans commands: to the end, to a closing parenthesis, or to the end of a branch of `case`. */
@@ -58,7 +69,7 @@ export class Scanner extends WordScanner {
         return;
       }
       if (this.take('((')) this.collect(() => this.scanArithmetic('(', '))'));
-      else if (this.take('(')) this.scanCommandList(')');
+      else if (this.take('(')) this.scanSubshell(')');
       else if (this.take('||') || this.take(';')) continue;
       else if (this.take('|')) this.markPiped(first);
       else if (this.ahead(/&(?!>)/y) === undefined) this.scanCommand();
@@ -72,9 +83,8 @@ export class Scanner extends WordScanner {
    * all commands from index `first`.
    */
   private markPiped(first: number): void {
-    const isCompound = /(?:[)}]|\b(?:done|fi|esac))\s*(?:2>&1\s*)?\|$/.test(
-      this.script.slice(0, this.at),
-    );
+    COMPOUND_BEFORE_PIPE.lastIndex = this.at;
+    const isCompound = COMPOUND_BEFORE_PIPE.test(this.script);
     for (const command of this.commands.slice(isCompound ? first : -1)) command.isPiped = true;
   }
 
@@ -187,6 +197,7 @@ export class Scanner extends WordScanner {
 
   /** Scans the rest of a `case` command. */
   private scanCase(): void {
+    this.addLandmark('case', this.at);
     this.skipBlanks();
     const words = [this.word()];
     this.skipLines();
@@ -207,6 +218,7 @@ export class Scanner extends WordScanner {
       this.addLandmark(';;', this.at);
       this.at += this.ahead(/;;&?|;[&|]/y)?.length ?? 0;
     }
+    this.addLandmark('esac', this.at);
     this.expect('esac');
     this.commands.push(newCommand('case', words));
   }
@@ -235,16 +247,18 @@ export class Scanner extends WordScanner {
   }
 
   private scanHereDocument({ delimiter, isQuoted, stripsTabs, body }: HereDocument): void {
-    const all = this.script.slice(this.at, this.end).split('\n');
-    const stripped = all.map((line) => (stripsTabs ? line.replace(/^\t+/, '') : line));
-    const count = stripped.includes(delimiter) ? stripped.indexOf(delimiter) : all.length;
-    const lines = all.slice(0, count);
+    const strip = (line: string): string => (stripsTabs ? line.replace(/^\t+/, '') : line);
+    const lines: string[] = [];
+    for (const [line] of this.script.slice(this.at, this.end).matchAll(LINE)) {
+      if (strip(line) === delimiter) break;
+      lines.push(line);
+    }
     const end = Math.min(
       this.end,
       lines.reduce((at, line) => at + line.length + 1, this.at),
     );
-    const linesWithPlaceholders = stripped
-      .slice(0, count)
+    const linesWithPlaceholders = lines
+      .map(strip)
       .filter((line) => line.includes(PLACEHOLDER_MARK));
     const pieces = linesWithPlaceholders.map((line) => line.split(PLACEHOLDER_MARK));
     this.within(end, hereDocumentLimit(delimiter, pieces, /^(?:d?a)?sh$/.test(this.shell)), () =>

@@ -7,7 +7,8 @@ import type { Environment } from '../../../base/records/environment.ts';
 import { DECLARE } from './builtins.ts';
 import { scriptsIn } from './invocation.ts';
 import { Scanner } from './scanner.ts';
-import { EXPANDED, type Word } from './syntax.ts';
+import { EXPANDED, type Command, type Word } from './syntax.ts';
+import { WorkingDirectory } from './working-directory.ts';
 
 /** The first operand of these programs is a script, whatever its name. */
 export const INTERPRETER =
@@ -41,17 +42,26 @@ export interface ScriptCommand {
   readonly replaces?: readonly string[];
   /**
    * After a `cd`, a script may return to an earlier directory in ways that are not tracked, such as
-   * `popd` or the end of a subshell. Each later command is then listed again for every earlier
-   * directory. This flag marks those extra copies.
+   * the end of a function. Each later command is then listed again for every earlier directory.
+   * This flag marks those extra copies.
    */
   readonly isGuess?: boolean;
 }
 
+/** A command whose paths are as the script wrote them, relative to `directory`. */
+export interface PlacedCommand extends ScriptCommand {
+  readonly directory: string;
+  /** The text of its here-document. */
+  readonly document?: string | undefined;
+}
+
+/** A longer value is no path, and repeated substitution could double its length on every line. */
+const VALUE_LENGTH_MAX = 4096;
 const VARIABLE = /\$(?:(\d|\w+)|\{(\w+)\}|\((pwd)\))/g;
 /** Matches constructs with which a script may return to a previous directory. */
 const RETURNS_TO_DIRECTORY = /[(`]|\bpopd\b|\bcd +-(?!\w)|pwd/i;
 /** Matches constructs after which `$1` may no longer be the script's first argument. */
-const SHIFTS = /\bshift\b|\bset\b[^;\n]* --|\( *\)|\bfunction\b/;
+export const SHIFTS = /\bshift\b|\bset\b[^;\n]{0,256} --|\( *\)|\bfunction\b/;
 
 /** Words that may precede the name of a function in its call. */
 const BEFORE_COMMAND = /^(?:\w+=|time$)/;
@@ -100,17 +110,34 @@ export const inDirectory = (
   replaces: replaces.map((path) => prefixDirectory(directory, path)),
 });
 
+const expandCommand = (
+  { words, redirections }: Command,
+  variable: (name: string) => string | undefined,
+): Omit<PlacedCommand, 'directory'> => {
+  const targetsOf = (operators: RegExp): string[] =>
+    redirections
+      .filter(({ operator }) => operators.test(operator))
+      .map(({ target }) => valueOf(target, variable));
+  return {
+    words: words.map((word) => valueOf(word, variable)),
+    reads: targetsOf(/^<$/),
+    writes: targetsOf(/>(?!&)/),
+    replaces: targetsOf(/^&?>\|?$/),
+    document: redirections.find(({ operator }) => operator === '<<')?.target.value,
+  };
+};
+
 /**
  * Yields the commands of each script, including those in the exported functions that it calls.
  * `start` is the directory in which the scripts start. `callers` lists the functions being
  * expanded, to prevent infinite recursion.
  */
-export function* scriptCommands(
+export function* placedCommands(
   words: readonly string[],
   environment: Environment,
   start = '.',
   callers: readonly string[] = [],
-): Generator<ScriptCommand> {
+): Generator<PlacedCommand> {
   for (const { index, shell } of scriptsIn(words)) {
     const script = words[index] ?? '';
     const scanner = new Scanner(script, shell);
@@ -119,26 +146,20 @@ export function* scriptCommands(
     const positionalParameters = SHIFTS.test(script) ? [] : words.slice(index + 1);
     const variable = (name: string): string | undefined =>
       assigned.get(name) ?? positionalParameters[Number(name)] ?? environment[name];
-    const earlierDirectories = new Set<string>();
-    let directory = start;
-    for (const command of scanner.commands) {
-      const values = command.words.map((word) => valueOf(word, variable));
+    const mayReturn = RETURNS_TO_DIRECTORY.test(script);
+    const workingDirectory = new WorkingDirectory(start);
+    for (const [at, command] of scanner.commands.entries()) {
+      const directory = workingDirectory.at(at);
+      const found = expandCommand(command, variable);
+      const values = found.words;
       const [first = '', next = EXPANDED] = values.filter((value) => !value.startsWith('-'));
       const [, name, text] = /^(\w+)=(.*)$/s.exec(DECLARE.has(first) ? next : first) ?? [];
-      if (name !== undefined && text !== undefined) assigned.set(name, text);
-      const targetsOf = (operators: RegExp): string[] =>
-        command.redirections
-          .filter(({ operator }) => operators.test(operator))
-          .map(({ target }) => valueOf(target, variable));
-      const found = {
-        words: values,
-        reads: targetsOf(/^<$/),
-        writes: targetsOf(/>(?!&)/),
-        replaces: targetsOf(/^&?>\|?$/),
-      };
-      yield inDirectory(directory, found);
-      for (const other of earlierDirectories) yield { ...inDirectory(other, found), isGuess: true };
-      yield* scriptCommands(values, environment, directory, callers);
+      if (name !== undefined && text !== undefined)
+        assigned.set(name, text.length > VALUE_LENGTH_MAX ? EXPANDED : text);
+      yield { ...found, directory };
+      for (const other of mayReturn ? workingDirectory.earlier : [])
+        if (other !== directory) yield { ...found, directory: other, isGuess: true };
+      yield* placedCommands(values, environment, directory, callers);
       const call = values.slice(values.findIndex((value) => !BEFORE_COMMAND.test(value)));
       const [callee = ''] = call;
       const body = callers.includes(callee) ? undefined : exportedFunction(callee, environment);
@@ -147,18 +168,27 @@ export function* scriptCommands(
           Object.fromEntries(assigned),
           environment,
         ) as Environment;
-        yield* scriptCommands(
+        yield* placedCommands(
           ['bash', '-c', body.slice('()'.length), ...call],
           variables,
           directory,
           [...callers, callee],
         );
       }
-      if (first === 'cd' || first === 'pushd') {
-        if (RETURNS_TO_DIRECTORY.test(script)) earlierDirectories.add(directory);
-        directory = isAbsolute(next) ? next : join(directory, next);
-      }
+      workingDirectory.follow(values, scanner.subshellEnds.get(command));
     }
+  }
+}
+
+/** Like `placedCommands`, with paths that are relative to the initial working directory. */
+export function* scriptCommands(
+  words: readonly string[],
+  environment: Environment,
+  start = '.',
+): Generator<ScriptCommand> {
+  for (const command of placedCommands(words, environment, start)) {
+    const rewritten = inDirectory(command.directory, command);
+    yield command.isGuess === true ? { ...rewritten, isGuess: true } : rewritten;
   }
 }
 
