@@ -87,7 +87,7 @@ class Project {
 }
 
 const LOSE_FILE = `
-  flockstep results aligned --current --export bams
+  flockstep results aligned --current --export bams || [ -s bams/ann/sorted.bam ]
   rm -f aligned/files/*/$(sha256sum <bams/ann/sorted.bam | cut -c -64)`;
 
 /**
@@ -120,9 +120,9 @@ const followChanges = async (shell: Shell, steps: string): Promise<void> => {
     await compare(together.flatMap(({ aligned }) => aligned));
   }
   await project.drawGenome();
-  for (const reader of ['why', 'wait', 'results'])
+  for (const reader of ['why', 'wait', 'results --csv'])
     assert.match(
-      await shell(`cd final; flockstep ${reader} ../merged 2>&1`),
+      await shell(`cd final; ! flockstep ${reader} ../merged 2>&1`),
       /'index', 1 result is outdated:[^;]*genome\.fa/,
     );
   await compare(['ann', 'bob', 'dee', 'eve']);

@@ -50,6 +50,7 @@ test('row 49: inspect recognizes and validates every file that a job creates @ga
   assert.equal(status, 0);
   assert.deepEqual([...new Set(files.map(({ kind }) => kind))].sort(), [
     'command line',
+    'empty marker',
     'evidence',
     'job',
     'lock of a shard',

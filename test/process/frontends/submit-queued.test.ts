@@ -133,7 +133,7 @@ test('status, results and the other read-only commands work on a job that is sti
     await call('flockstep results --all --columns input,status'),
     /^1\twaiting\n2\twaiting\n/,
   );
-  assert.match(await call('flockstep results --export exported'), /0 results written/);
+  assert.match(await call('flockstep results --export exported', 1), /0 results written/);
   assert.match(await call('flockstep report -o -'), /Queued: 0 done, 2 left/);
   assert.match(
     await call('flockstep logs 2', 1),

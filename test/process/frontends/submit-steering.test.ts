@@ -123,7 +123,7 @@ test('add requests no nodes after a stop or after a run with a different command
   await call('flockstep stop');
   await call(lineOf('--output b'));
   run('begin 2');
-  await call('flockstep run --output b -- echo ::: a');
+  await call('flockstep run --output b -- echo ::: a', 1);
   await call('flockstep add b ::: x');
   await call('flockstep run -- echo ::: a');
   await call('flockstep add ::: x');

@@ -351,25 +351,27 @@ test('submit keeps old results visible while a rerun is queued, and requests one
   assert.equal(states(), 'outdated\noutdated\n');
   run('begin-listed 1; flockstep wait; cp good tool');
   assert.equal(states(), '-\nup-to-date\n');
+  // The failed item would run again with the restored script, so leave it out.
+  const rest = line.replace('a b', 'b');
   assert.match(
-    run(`flockstep submit ${line}`).stderr,
+    run(`flockstep submit ${rest}`).stderr,
     /requesting one node to clean up after the interrupted rerun/,
   );
-  run('begin-listed 2; ! flockstep wait');
+  run('begin-listed 2; flockstep wait');
   assert.equal(run('flockstep results --all --columns status').stdout, 'failed\ndone\n');
   assert.deepEqual(lines('ran'), ['a', 'b']);
 });
 
-test('submit --rerun changed requests a node to check programs that --setup puts on PATH @gate', (context) => {
+test('submit requests a node to check programs that --setup puts on PATH @gate', (context) => {
   const { run, lines } = setUp(context);
   const line = `--setup 'PATH=$PWD/tools:$PATH' -- tool ::: a`;
   run(`mkdir tools; printf '#!/bin/sh\\necho old >>ran\\n' >tools/tool; chmod +x tools/tool`);
   run(`flockstep run ${line} && sed -i s/old/new/ tools/tool`);
   const { stderr } = run(`flockstep submit ${line}`);
-  assert.match(stderr, /programs that --setup .* are not compared/);
   assert.doesNotMatch(stderr, /has changed/);
-  run(`flockstep submit --rerun changed ${line}`);
   assert.equal(lines('queue').length, 1);
-  run('begin-listed 1; flockstep wait');
+  assert.match(run('begin-listed 1; ! flockstep wait').stderr, /tool \(from --setup\) has changed/);
+  run(`flockstep submit --rerun changed ${line}`);
+  run('begin-listed 2; flockstep wait');
   assert.deepEqual(lines('ran'), ['old', 'new']);
 });

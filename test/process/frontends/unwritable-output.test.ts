@@ -253,17 +253,14 @@ test('neither a closed output pipe nor an unwritable notice on stderr makes a co
     child.stdout?.destroy();
     assert.deepEqual(await ended, { status: 0, stdout: '', stderr: '' });
   }
-  // The next run must not report a gap in the output. It reports only the items that it omitted
-  // because they were already done.
-  assert.match(
-    (await inProcess(printing, { cwd: path })).stderr,
-    /^[^\n]*omitted 2 of 2 items[^\n]*\n$/,
-  );
+  // The next run must not report a gap in the output, even if it appends to a file.
+  const appended = await flockstep(t, printing, { cwd: path, before: 'exec >>printed' }).ended;
+  assert.doesNotMatch(appended.stderr, /may not have printed/);
   const options = { cwd: path, before: 'exec 2>/dev/full' };
   assert.equal((await flockstep(t, ['report', 'out'], options).ended).status, 0);
 });
 
-test('a run that cannot write its --print output keeps its results, and the next run warns that --print may not have printed the output', async (t) => {
+test('a run that cannot write its --print output keeps its results, and the next run prints all of them', async (t) => {
   for (const redirection of [TO_FULL_DEVICE, 'exec 2>/dev/full']) {
     const fixture = makeFixture(t, 3);
     const words = ['run', '--input', 'in', '--output', 'out', '--print', fixture.quick];
@@ -273,7 +270,11 @@ test('a run that cannot write its --print output keeps its results, and the next
       assert.match(first.stderr, /all 3 items done \(.*, exit 75\)\n.*\n.*\[E_NO_SPACE\]\n$/);
     const second = await inProcess(words, { cwd: fixture.path });
     assert.equal(second.status, 0);
-    assert.match(second.stderr, /^flockstep: warning: --print may not have printed the output/m);
+    assert.equal(
+      second.stdout,
+      (await inProcess(['results', 'out', '--print'], { cwd: fixture.path })).stdout,
+    );
+    assert.equal(second.stderr.match(/^err$/gm)?.length, 3);
     assert.equal(fixture.executions().length, 3);
   }
 });

@@ -3,6 +3,7 @@
  * the file that marks a coordination directory, a master's command log and event log ("notes"),
  * lock files, and the message payloads that masters exchange.
  */
+import { layout } from '../../../base/records/layout.ts';
 import { createHash } from 'node:crypto';
 import { contentDigest } from '../../../base/records/content.ts';
 import { isDirectory } from '../../../base/records/generated/directory.ts';
@@ -165,6 +166,9 @@ export const describeNotes = (bytes: Uint8Array): Description => {
 /** The content of a lock file that the lock proof uses. Captures the file's ID. */
 const CLUSTER_LOCK = /^symcc-cross-host-lock-v1\n([0-9a-f]{64})\n$/;
 
+/** The names of the empty files in a job, other than lock files (see `layout`). */
+const EMPTY_MARKER = /^(?:\.keep|marks-kept|no-versions|[0-9]+\.tool\.[0-9a-f]+)$/;
+
 /** Returns a problem if the content does not match `digest`, which comes from the file's name. */
 const checkName = (bytes: Uint8Array, digest: string | undefined): string[] =>
   contentDigest(bytes) === digest
@@ -186,6 +190,14 @@ export const describeSchemaless = (
     const headline = 'empty, as expected (the file is used only for locking)';
     const kind = context.name.startsWith('cluster') ? 'free lock of a proof' : 'lock of a shard';
     return { kind, description: { headline } };
+  }
+  if (bytes.length === 0 && EMPTY_MARKER.test(context.name)) {
+    const headline = 'empty, as expected (its path records a fact about the job)';
+    return { kind: 'empty marker', description: { headline } };
+  }
+  if (context.name === layout.salt) {
+    const headline = 'random bytes that keep the digests of environment variables private';
+    return { kind: 'salt', description: { headline } };
   }
   const [, selection, digestInName] = /^([0-9]+)\.([0-9a-f]{64})$/.exec(context.name) ?? [];
   if (digestInName !== undefined && /^\[[0-9]/.test(decodeFileText(bytes.subarray(0, 2)))) {
