@@ -66,11 +66,12 @@ const findCutStdout = (disk: string, output: string, plan: Plan): string[] => {
     encoding: 'utf8',
     maxBuffer: 2 ** 26,
   } as const;
-  const { stdout, stderr } = spawnSync(
+  const { status, stdout, stderr } = spawnSync(
     process.execPath,
     [CLI, 'results', output, '--print'],
     options,
   );
+  if (status !== 0) return [`results ${output} --print exited with ${status}:\n${stderr}`];
   const isWhole = stdout === STDOUT.repeat(itemsOf(plan).length);
   return isWhole ? [] : [`the standard output in ${output} is incomplete:\n${stderr}`];
 };
