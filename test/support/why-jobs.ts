@@ -96,7 +96,7 @@ export const whyOnce = async (context: TestContext, dir: string, cause: string):
  * it hangs.
  */
 export const busy = ({ path }: Fixture): string[] => {
-  const script = `echo "begin $WHO" >>"${join(path, 'marks')}"; [ $WHO = 0 ] && sleep 3600; sleep 0.5; cat "$1"`;
+  const script = `who=$(printenv WHO); echo "begin $who" >>"${join(path, 'marks')}"; [ $who = 0 ] && sleep 3600; sleep 0.5; cat "$1"`;
   return ['sh', '-c', script, 'sh', '{}'];
 };
 

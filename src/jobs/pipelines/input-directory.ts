@@ -292,8 +292,8 @@ export class InputDirectories {
       this.hasWarned = true;
       this.warn(
         `this step modified ${printable(escapeRawBytes(path))}, a result of '${job.name}', ` +
-          'in place, so --rerun changed will repeat both steps every time. To avoid this, ' +
-          'make the command write to another path, or run both commands in one step',
+          'in place, so that step can never stay up to date. Write to another path, declare ' +
+          'only its files instead of their directory, or run both commands in one step',
       );
     };
   }

@@ -85,10 +85,13 @@ export const storeFirstStep = async (
   return readRecord({ directory, clock: new RealClock() }, `${recordsPath}/1.json`, PIPELINE_STEP);
 };
 
+/** A step's run creates this mark, but a copy of a job from 0.6.0 or earlier may lack it. */
+export const hasStepMark = (directory: RealDirectory): boolean =>
+  listNamesSync(directory.root)?.includes(capabilityMark('pipelines')) === true;
+
 /** A quick check: false if no pipeline step has ever used this coordination directory. */
 export const mayBeStep = (directory: RealDirectory): boolean => {
-  if (listNamesSync(directory.root)?.includes(capabilityMark('pipelines')) === true) return true;
-  // A copy of the job may lack the mark.
+  if (hasStepMark(directory)) return true;
   return (directory.listFresh(layout.epochs) ?? [])
     .filter(isHex256)
     .some((epoch) => directory.listFresh(layout.state(epoch))?.includes('steps') === true);

@@ -478,6 +478,16 @@ const selectorOfCopy = async (
 };
 
 /** Previews a run of an existing job, by replaying the start of the run on a copy of its ledger. */
+/** Tells which failed items a run without `--rerun` would retry. Undefined if it retries none. */
+const retryDecisionOf = (
+  judgement: Parameters<typeof rerunDecisionOf>[0],
+  states: readonly ShardState[],
+  { rerun = null, explore }: PreviewedRun['options'],
+): ReturnType<typeof rerunDecisionOf> | undefined =>
+  rerun === null && explore === undefined && states.some(hasFailures)
+    ? rerunDecisionOf(judgement, 'run')
+    : undefined;
+
 const previewInJob = async (
   stored: StoredJob,
   previewedRun: PreviewedRun,
@@ -504,10 +514,7 @@ const previewInJob = async (
   const evaluated = await evaluateJob({ ports, epoch, states }, previewedRun.host, options);
   const { judgement } = evaluated;
   const isOutdated = rerunDecisionOf(judgement);
-  const retriesChanged =
-    rerun === null && options.explore === undefined && states.some(hasFailures);
-  const isRetried = retriesChanged ? rerunDecisionOf(judgement, 'run') : undefined;
-  const hasChanged = rerun === 'changed' ? isOutdated : isRetried;
+  const hasChanged = rerun === 'changed' ? isOutdated : retryDecisionOf(judgement, states, options);
   const rerunRule = { outdated: judgement.outdated, hasChanged, scope };
   const storedStates = storedPositionsOf(states);
   const end = await readLogEnd(ports, epoch);

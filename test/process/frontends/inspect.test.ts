@@ -52,6 +52,7 @@ test('row 49: inspect recognizes and validates every file that a job creates @ga
     'command line',
     'empty marker',
     'evidence',
+    'first matches',
     'job',
     'lock of a shard',
     'log',

@@ -80,7 +80,8 @@ test('non-UTF-8 bytes in arguments and environment variables reach commands unch
     'b@',
     '$none',
   ];
-  const words = ['run', '--output', output, '--masters', '2', '--setup', 'echo @ >../setup'];
+  const setup = ['--setup', 'echo @ >../setup'];
+  const words = ['run', '--output', output, '--masters', '2', ...setup];
   const ended = await flockstep(t, [...words, ...command], { cwd, before }).ended;
   assert.equal(ended.status, 0, ended.stderr);
   assert.equal(ended.stderr.match(/warning: \S+ has the value "\$none/g)?.length, 1);
@@ -89,7 +90,8 @@ test('non-UTF-8 bytes in arguments and environment variables reach commands unch
   assert.deepEqual(got(), expected);
   assert.equal(readFileSync(join(cwd, 'setup'), 'latin1'), 'é\n');
   assert.deepEqual(Object.keys(printedIn(output)), ['$none', String.raw`b\xe9`]);
-  const again = await flockstep(t, ['run', '--output', output, ...command], { cwd, before }).ended;
+  const alone = ['run', '--output', output, ...setup, ...command];
+  const again = await flockstep(t, alone, { cwd, before }).ended;
   assert.equal(again.status, 0, again.stderr);
   assert.deepEqual(got(), expected);
 });

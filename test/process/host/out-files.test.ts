@@ -24,8 +24,8 @@ const succeed = async (...words: readonly string[]): Promise<string> => {
   return stdout;
 };
 
-const exportAll = async ({ path, output }: Fixture): Promise<string> => {
-  await succeed('results', output, '--export', join(path, 'exported'));
+const exportAll = async ({ path, output }: Fixture, ...options: string[]): Promise<string> => {
+  await succeed('results', output, '--export', join(path, 'exported'), ...options);
   return join(path, 'exported');
 };
 
@@ -114,7 +114,7 @@ for (const results of ['files', 'table'])
     const reasons = new Map(reportIn(ended).failedItems.map(({ name, reason }) => [name, reason]));
     assert.match(reasons.get('1.txt') ?? '', /--max-out-bytes/);
     assert.match(reasons.get('2.txt') ?? '', /--max-out-files/);
-    const exported = await exportAll(fixture);
+    const exported = await exportAll(fixture, '--failed');
     assert.deepEqual(
       [0, 1, 2, 3, 4].map((index) => treeOf(join(exported, `${index}.txt`))),
       [
@@ -153,5 +153,14 @@ test('a large output file is hard-linked into place with little memory and witho
   const exported = join(await exportAll(fixture), '0.txt');
   const { size, ino } = fs.statSync(join(exported, 'large'), { bigint: true });
   assert.equal(size, BigInt(bytes));
-  assert.equal(`${ino}\n`, fs.readFileSync(join(exported, 'stdout'), 'utf8'));
+  const written = BigInt(fs.readFileSync(join(exported, 'stdout'), 'utf8'));
+  const stored = fs.readdirSync(join(fixture.output, 'files'), {
+    recursive: true,
+    encoding: 'utf8',
+  });
+  const inodeOf = (name: string) =>
+    fs.statSync(join(fixture.output, 'files', name), { bigint: true }).ino;
+  assert.ok(stored.map(inodeOf).includes(written));
+  // Root could write through a read-only link, so it gets a copy.
+  assert.equal(ino === written, process.getuid?.() !== 0);
 });

@@ -145,7 +145,8 @@ test('with --input and :::, only new values and edited files rerun, and a downst
   assert.deepEqual(await printed('1'), ['a old 1', 'b c old 1']);
   assert.ok(existsSync(join(path, 'out/.flockstep/requires.file-values')));
   file('files/a', 'new');
-  assert.deepEqual(await printed('2', '1'), ['a new 1', 'a new 2', 'b c old 2']);
+  assert.deepEqual(await printed('2', '1'), ['a new 1', 'a new 2', 'b c old 1', 'b c old 2']);
+
   const refused = await inProcess(['add', 'out', '--header', ':', ':::', 'seed', '3'], {
     cwd: path,
   });

@@ -20,7 +20,7 @@ export const COMMAND_CHARACTERS_MAX = 4000;
 
 /** The substitute for a command that is too long to show, or that cannot be reconstructed. */
 export const repeatText = ({ purpose, options }: Advice): string =>
-  `repeat the ${purpose === 'keep' ? '`flockstep run` ' : ''}command` +
+  `repeat the ${purpose === 'keep' ? '`flockstep run`' : "job's"} command` +
   (options.length === 0 ? '' : ` with ${shellLine(options)}`);
 
 /** The options that `submit` has and `run` lacks. Each takes a value. */
@@ -123,7 +123,7 @@ export class SuggestedCommands {
     // Releases up to 0.6.0 stored the line without these options.
     return (
       (namesItems(typedLine) ? this.inDirectory(typedLine, COMMAND_CHARACTERS_MAX) : null) ??
-      `repeat the command with --rerun ${rerun.mode} and the same --only options`
+      `repeat the job's command with --rerun ${rerun.mode} and the same --only options`
     );
   }
 

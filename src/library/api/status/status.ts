@@ -8,7 +8,7 @@ import { FuzzerReader } from '../../../jobs/reader/exploration/fuzzers.ts';
 import type { JobDirs } from '../../../jobs/reader/locate.ts';
 import { findJob, requireJob, type JobReader } from '../../../jobs/reader/open.ts';
 import { readState } from '../../../jobs/reader/state.ts';
-import { mayBeStep } from '../../../jobs/reader/step-record.ts';
+import { hasStepMark } from '../../../jobs/reader/step-record.ts';
 import { statusOf } from '../../../jobs/reader/status-record.ts';
 import type { Status } from '../../../base/records/generated/status.ts';
 import { statusBeforeJob, statusWithAllocations } from '../../../display/text/allocations.ts';
@@ -77,7 +77,9 @@ export const readStatus = async ({ dir, output }: JobDirs): Promise<Status> => {
       ...command,
       ...(joining !== null && { joining }),
     },
-    await readEarlierSteps(directory),
+    status.state === 'running' && !hasStepMark(directory)
+      ? null
+      : await readEarlierSteps(directory),
   );
   // A running job may be replacing its outdated results.
   if (job === null || status.state === 'running' || status.items.items === 0) return withSteps;
