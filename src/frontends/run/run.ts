@@ -364,11 +364,8 @@ const runOne = async (
   const startedMs = performance.now();
   const { master } = settings;
   const { flags, onJoined } = wanted;
-  const { progress, outputs, monitoring, endedItems, figures } = createReporters(
-    settings,
-    wanted,
-    hooks,
-  );
+  const reporters = createReporters(settings, wanted, hooks);
+  const { progress, outputs, monitoring, endedItems, figures } = reporters;
   const stop = listenForStopRequests(settings.parent, master.killGraceMs !== undefined);
   const releaseGuards = installGuards(settings, stop);
   const notes = new Notes(settings);

@@ -78,6 +78,16 @@ const factsOf = ({ input, nullSeparated, copies }: Settings, { items, job }: Run
   };
 };
 
+const warnOfRefusals = (refused: RunPreview['refused'], { warn }: SubmitOrder): void => {
+  for (const { name, text } of refused.slice(0, REFUSALS_SHOWN))
+    warn(`input refused: ${name}: ${text}`);
+  if (refused.length > REFUSALS_SHOWN)
+    warn(
+      `only the first ${REFUSALS_SHOWN} of ${refused.length} refused inputs are listed above; ` +
+        'refused inputs will not run',
+    );
+};
+
 /**
  * Validates the job by previewing its run, and throws the same errors that a master would. Rejected
  * inputs and changed files are reported as warnings, and other remarks as notices.
@@ -123,13 +133,7 @@ export const checkOrder = async (order: SubmitOrder, isDryRun = false): Promise<
     const expansion = commandExpander(settings.master, namesFile)(values);
     if ('refusal' in expansion) warn(`${values.name ?? values.path}: ${expansion.refusal}`);
   }
-  for (const { name, text } of refused.slice(0, REFUSALS_SHOWN))
-    warn(`input refused: ${name}: ${text}`);
-  if (refused.length > REFUSALS_SHOWN)
-    warn(
-      `only the first ${REFUSALS_SHOWN} of ${refused.length} refused inputs are listed above; ` +
-        'refused inputs will not run',
-    );
+  warnOfRefusals(refused, order);
   const { verdict = null, notices: planNotices = [] } = job ?? {};
   // If nothing is left to run, the error of `submit` states the verdict.
   const isEnding = !isDryRun && preview.toRun === 0;

@@ -482,9 +482,9 @@ const selectorOfCopy = async (
 const retryDecisionOf = (
   judgement: Parameters<typeof rerunDecisionOf>[0],
   states: readonly ShardState[],
-  { rerun = null, explore }: PreviewedRun['options'],
+  { rerun, explore }: PreviewedRun['options'],
 ): ReturnType<typeof rerunDecisionOf> | undefined =>
-  rerun === null && explore === undefined && states.some(hasFailures)
+  rerun === undefined && explore === undefined && states.some(hasFailures)
     ? rerunDecisionOf(judgement, 'run')
     : undefined;
 

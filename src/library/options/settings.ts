@@ -426,6 +426,11 @@ const checkAgentInputs = (inputs: readonly string[]): void => {
     refuseUsage('--input - is not allowed: standard input is reserved for requests to the agent');
 };
 
+const callJournalOf = (values: Parsed['values'], directory: string): string => {
+  const given = requireValue(values['call-journal'], '--call-journal');
+  return given === 'state' ? given : resolve(directory, given);
+};
+
 export const settingsOf = (parsed: Parsed, launched: Launched, host: SettingsContext): Settings => {
   const { values, command } = parsed;
   const isRun = command.name === 'run' || command.name === 'explore';
@@ -440,7 +445,6 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: SettingsCon
   const outputAsTyped = requireValue(values.output, '--output');
   const output = resolve(host.directory, outputAsTyped);
   const dir = coordinationPathOf(values, host.directory);
-  const callJournal = requireValue(values['call-journal'], '--call-journal');
   const stored = values['stored-input'];
   const step = stepOptionsOf(parsed, items.values !== null);
   const shared = step?.shared?.map(
@@ -483,7 +487,7 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: SettingsCon
     watch: isAgent ? parsed.typed.has('watch') : (values.watch ?? false),
     clusterKey:
       values['cluster-key'] === undefined ? null : resolve(host.directory, values['cluster-key']),
-    callJournal: callJournal === 'state' ? callJournal : resolve(host.directory, callJournal),
+    callJournal: callJournalOf(values, host.directory),
     json: values.json ?? false,
     quiet: values.quiet ?? false,
     isVerbose: values.verbose ?? false,

@@ -249,6 +249,19 @@ const classifyItem = (
   return { isDone: state?.phase !== 'failed', isSelected: isSelected(state ?? {}, selection) };
 };
 
+/** The programs that have changed since an attempt, and its input if that changed while it ran. */
+const editedNamesOf = (
+  { ending: { item, token, result } }: FoundCompletion,
+  ofRevision: readonly Program[],
+  present: readonly Program[],
+  now: Pick<Comparison, 'excusesInput'>,
+): string[] => {
+  const hasInputChanged = result.inputChanged === true && !now.excusesInput?.(item, token);
+  return editedPrograms([...ofRevision, ...(result.programs ?? [])], present)
+    .concat(hasInputChanged ? [result.name ?? 'an input'] : [])
+    .map((name) => escapeRawBytes(name));
+};
+
 /**
  * Compares each finished attempt's programs and paths with the current ones. Differing paths are
  * evaluated only after all attempts have been read, because one item's record can show that a path
@@ -297,10 +310,7 @@ export const readRerunDecisions = async (
     // `round` is the ledger's name for the item's revision.
     const { round: number = 0 } = found.state ?? {};
     rule.noteWrites(paths, differing, number);
-    const hasInputChanged = result.inputChanged === true && !now.excusesInput?.(item, token);
-    const edited = editedPrograms([...revision.programs, ...(result.programs ?? [])], programs)
-      .concat(hasInputChanged ? [result.name ?? 'an input'] : [])
-      .map((name) => escapeRawBytes(name));
+    const edited = editedNamesOf(found, revision.programs, programs, now);
     if (edited.length > 0 || isRebuilt || result.programs !== undefined)
       verdicts.set(item, { token, edited });
     const same = paths.filter((path) => mayBeDoubted(path) && !differing.includes(path));

@@ -32,8 +32,8 @@ test('a failed item is complete as a row, but not as output', async (context) =>
 
 test('results writes outdated data, but fails', async (context) => {
   const shell = new Shell(context);
-  const run = async (options: string, ...values: string[]): Promise<void> =>
-    void (await shell.expect(0, `run ${options} -- sh tool ::: ${values.join(' ')}`));
+  const run = (options: string, ...values: string[]) =>
+    shell.expect(0, `run ${options} -- sh tool ::: ${values.join(' ')}`);
   shell.write('tool', 'echo old');
   await run('--quiet', 'a', 'b');
   shell.write('tool', 'echo newer');

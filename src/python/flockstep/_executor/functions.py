@@ -135,7 +135,9 @@ class Functions:
         return changes or ["the function or something that it uses"]
 
 
-def source_files(fingerprints: list[Fingerprint], modules: Iterable[str]) -> list[dict[str, object]]:
+def source_files(
+    fingerprints: list[Fingerprint], modules: Iterable[str]
+) -> list[dict[str, object]]:
     """A module counts as a whole, and the script only with the names that the code uses."""
     specs = filter(None, map(find, sorted(modules)))
     files: list[dict[str, object]] = [{"path": os.path.abspath(it.origin or "")} for it in specs]

@@ -56,7 +56,9 @@ def is_provided(name: str, setup: str) -> bool:
 class EnvironmentVariables:
     def __init__(self, folder: str, job: JobFacts) -> None:
         # The script started with `given`, and the workers start with `inherited`.
-        self.given = {os.fsdecode(name): os.fsdecode(it) for name, it in given_environment().items()}
+        self.given = {
+            os.fsdecode(name): os.fsdecode(value) for name, value in given_environment().items()
+        }
         self.inherited = dict(os.environ)
         self._path = os.path.join(folder, FILE_NAME)
         self._job = job
