@@ -1,5 +1,6 @@
 /** Exit status 0 means that every selected result is up to date. */
 import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
 import { appendFileSync, chmodSync, copyFileSync, existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
@@ -240,6 +241,16 @@ test('after an edit is undone, only the items that a step has left out fail the 
   await failWhileEdited();
   await shell.expect(0, advised((await shell.expect(1, three, 'true {}')).stderr, 'to update two'));
   await shell.expect(0, three, 'true {}');
+});
+
+test('a run succeeds if a new item restores the lost file of another', async (context) => {
+  const shell = new Shell(context);
+  const line = ['run --output one', 'echo same >{out}/file; : {}', ':::'] as const;
+  await shell.expect(0, ...line, 'a');
+  const digest = hash('sha256', 'same\n');
+  shell.remove(`one/files/${digest.slice(0, 2)}/${digest}`);
+  await shell.expect(1, ...line, 'a');
+  await shell.expect(0, ...line, 'a', 'b');
 });
 
 test('submit reports an outdated job although it has nothing to run', async (context) => {
