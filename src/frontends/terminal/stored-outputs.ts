@@ -90,7 +90,9 @@ export const inInputOrder = async (
 ): Promise<Iterable<ItemResult>> =>
   job === null
     ? rows
-    : inPresentOrder(rows, await readOrder({ directory: job.directory, epoch: job.view.epoch }));
+    : inPresentOrder(rows, await readOrder({ directory: job.directory, epoch: job.view.epoch }), {
+        renumbers: true,
+      });
 
 export class StoredOutputs {
   private readonly source: OutputSource;

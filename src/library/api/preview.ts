@@ -65,7 +65,7 @@ import { readHeldCancels } from '../../runner/steering/held-cancels.ts';
 import { readLogEnd, type LogEnd } from '../../runner/steering/log.ts';
 import { CorrectedInputs } from '../../runner/ledger/selection/corrected-inputs.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
-import { previewRevision } from '../../runner/ledger/selection/revisions.ts';
+import { checkVariablesAreSet, previewRevision } from '../../runner/ledger/selection/revisions.ts';
 import { PathComparison } from '../../host/inputs/paths/path-comparison.ts';
 import type { Doubts } from '../../runner/changes/rules/rerun-decision.ts';
 import {
@@ -382,6 +382,7 @@ export const evaluateJob = async (
     rerun,
     declarationsOf(options),
   );
+  await checkVariablesAreSet(ports, epoch, request);
   const judgement = await evaluateResults(ports, states, {
     epoch,
     revisions: (await previewRevision(ports, epoch, request, options.scope)).revisions,

@@ -12,7 +12,7 @@ import type { Membership } from './membership.ts';
 import type { Steering } from './steering.ts';
 import { markLimits } from '../changes/limit-marks.ts';
 import { commandLimitsOf } from '../scheduler/attempt-limits.ts';
-import { openRevision } from '../ledger/selection/revisions.ts';
+import { checkVariablesAreSet, openRevision } from '../ledger/selection/revisions.ts';
 import {
   createSelectionMarker,
   checkCanContinue,
@@ -56,16 +56,17 @@ const openSelection = async (membership: Membership): Promise<number> => {
 
 const startRun = async (membership: Membership, job: Job): Promise<Run> => {
   const { options, ports, view, incarnation } = membership;
-  const selection = await openSelection(membership);
   const programs = (await ports.programs?.()) ?? [];
-  const limits = ports.versions && commandLimitsOf(options);
-  if (limits) await markLimits(ports, view.epoch, limits);
   const request = revisionRequest(
     commandIdentity(options),
     programs,
     options.rerun ?? null,
     declarationsOf(options),
   );
+  await checkVariablesAreSet(ports, view.epoch, request);
+  const selection = await openSelection(membership);
+  const limits = ports.versions && commandLimitsOf(options);
+  if (limits) await markLimits(ports, view.epoch, limits);
   const writer = { epoch: view.epoch, incarnation };
   const revision = await openRevision(ports, writer, request, options.scope);
   await settleDependencies(ports, job);

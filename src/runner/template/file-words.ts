@@ -85,7 +85,7 @@ export interface NamedPath {
    * command.
    */
   readonly except?: readonly OutputPattern[];
-  /** What is compared instead if the path does not exist. */
+  /** What is compared instead if the path does not exist, or as well if it is a shared file. */
   readonly pattern?: NamedPattern;
   readonly exemption?: Exemption;
   /** The path is the item's input file, or follows `<`. */

@@ -263,3 +263,50 @@ test('submit reports an outdated job although it has nothing to run', async (con
   assert.match((await call('flockstep wait', 1)).stderr, /E_OUTDATED/);
   assert.deepEqual(lines('submitted'), []);
 });
+
+test('a rebuilt index beside a shared file outdates its readers, but not the indexers', async (context) => {
+  const shell = new Shell(context);
+  const index = (kind: string, status: number) =>
+    shell.expect(status, `run --output ${kind} -- sh index ref/genome.fa ::: ${kind}`);
+  const align = (status: number) => shell.expect(status, 'run -- sh align ref/genome.fa ::: a');
+  shell.write('ref/genome.fa', 'ACGT');
+  shell.write('index', 'echo $$ >$1.$2');
+  shell.write('align', 'cat $1.bwt');
+  await index('bwt', 0);
+  await align(0);
+  await index('fai', 0);
+  await align(0);
+  shell.write('ref/genome.fa.bwt', 'rebuilt');
+  assert.match((await align(1)).stderr, /ref\/genome\.fa\.bwt has changed/);
+  await index('fai', 0);
+});
+
+test('a command that is pasted into a shell without its variable is refused', async (context) => {
+  const shell = new Shell(context);
+  const line = ['echo {} $GAIN >>ran', ':::', 'a'] as const;
+  shell.before = 'export GAIN=2';
+  await shell.expect(0, 'run', ...line);
+  shell.before = 'unset GAIN';
+  for (const option of ['', ' --rerun changed', ' --touch', ' --dry-run'])
+    assert.match((await shell.expect(2, `run${option}`, ...line)).stderr, /reads \$GAIN/);
+  await shell.expect(0, 'results --csv');
+  await shell.expect(0, 'run --rerun all', ...line);
+  await shell.expect(0, 'run', ...line);
+  assert.deepEqual(shell.lines('ran'), ['a', 'a 2']);
+});
+
+test('results lists rows in the order of the last run, with their own numbers and fields', async (context) => {
+  const shell = new Shell(context);
+  for (const values of ['1 3', '1 2 3'])
+    await shell.expect(0, 'run', 'echo \'{"y": {}}\'', ':::', ...values.split(' '));
+  const { stdout } = await shell.expect(0, 'results --csv --columns 1,y');
+  assert.equal(stdout, '1,y\r\n1,1\r\n2,2\r\n3,3\r\n');
+});
+
+test('a run gives no reason for a rerun if only an unselected result is outdated', async (context) => {
+  const shell = new Shell(context);
+  await shell.expect(0, 'run -- echo old ::: a');
+  await shell.expect(0, 'run -- echo new ::: b');
+  const { stderr } = await shell.expect(0, 'run --rerun changed -- echo new ::: b c');
+  assert.doesNotMatch(stderr, /rerunning/);
+});

@@ -113,6 +113,8 @@ export const FUNCTION_PREFIX = 'function ';
 
 /** The name prefix of an environment variable in the list of programs. */
 export const VARIABLE_PREFIX = '$';
+/** The digest of a variable that is not set, which is the SHA-256 of `unset`. */
+export const UNSET_VARIABLE = '6cbf83e080936a8f15fc9acf8777b21dd8ed68c88be41e29f33ed5b5e1adbe52';
 
 /** The digest of a variable that `--setup` sets, which makes its value irrelevant. */
 export const SET_BY_SETUP = 'e'.repeat(64);

@@ -13,6 +13,8 @@ import type { ListOptions } from '../../../jobs/reader/results/job-listing.ts';
 import type { ResultListing } from '../../../jobs/reader/results/listing.ts';
 import { ResultRecords } from '../../../jobs/store/records.ts';
 import { withProgress } from '../../../base/async/reading-progress.ts';
+import { inPresentOrder } from '../../../jobs/reader/results/present-order.ts';
+import { readOrder } from '../../../host/inputs/stored-order.ts';
 import { readPlannedListing } from '../../../library/api/planned-listing.ts';
 import { NO_MASTER_STARTED } from '../../../library/api/steering/queued.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
@@ -213,6 +215,13 @@ const printListing = async (
   await printRows(readsRecords ? { rows: found.rows, prefetch } : found, columns, values);
 };
 
+const inOrderOfLastRun = async ({ chosen, job }: Shown): Promise<SelectedRows> => {
+  if (job?.hasLedger() !== true) return chosen;
+  const positions = await readOrder({ directory: job.directory, epoch: job.view.epoch });
+  const rows = () => inPresentOrder(chosen.rows, positions, { renumbers: false });
+  return { ...chosen, rows: { [Symbol.iterator]: rows } };
+};
+
 const listResults = async (parsed: Parsed, dirs: ResultsDirs): Promise<number> => {
   const { values } = parsed;
   const { all: unfinished = false, fields = false } = values;
@@ -226,7 +235,7 @@ const listResults = async (parsed: Parsed, dirs: ResultsDirs): Promise<number> =
     fields: fields || reading.fields,
   });
   const shown = { ...read, chosen: selectRows(read.listing, values, { unfinished }) };
-  await printListing(shown, dirs.output);
+  await printListing({ ...shown, chosen: await inOrderOfLastRun(shown) }, dirs.output);
   await reportOtherResults(shown);
   if (values.csv === true || values.jsonl === true)
     return conclude(await verdictOfData(shown, 'rows'));

@@ -66,3 +66,21 @@ export const matchEntries = async (
   const during = written.length > 0 && { during: 'changed' as const };
   return [{ ...entry, ...during, directory: digestsOf(unchanged) }, ...(await entriesFor(written))];
 };
+
+/**
+ * Builds the entries for the files named `FILE.*` beside a shared file, such as its index. A command
+ * that writes any of them is an indexer, and gets none: two indexers would outdate each other for
+ * ever. For the same reason, a file that appears later is no change.
+ */
+export const companionEntries = async (
+  [before, after]: readonly [Matches, Matches],
+  fileEntry: FileEntry,
+): Promise<ComparedPath[]> => {
+  const files = [...(after ?? [])];
+  const isWritten = ([path, status]: readonly [string, BigIntStats]): boolean => {
+    const earlier = before?.get(path);
+    return earlier === undefined || changeBetween(earlier, status) === 'written';
+  };
+  if (files.length > COMMON_FILES_MAX || files.some(isWritten)) return [];
+  return Promise.all(files.map(([name, status]) => fileEntry({ name }, status, status)));
+};

@@ -5,11 +5,11 @@
  * A value may be a secret, and a short one could be guessed from a plain digest. The digests are
  * therefore keyed with a random salt, in a file that only its owner can read.
  */
-import { createHmac, hash, randomBytes } from 'node:crypto';
+import { createHmac, randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { errnoOf, storeError, withStoreError } from '../../../base/errors/errors.ts';
 import type { Environment } from '../../../base/records/environment.ts';
-import { SET_BY_SETUP, VARIABLE_PREFIX } from '../../../base/records/items/item.ts';
+import { SET_BY_SETUP, UNSET_VARIABLE, VARIABLE_PREFIX } from '../../../base/records/items/item.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { inheritedVariables } from '../../../runner/template/shell/variables.ts';
@@ -17,7 +17,6 @@ import { createPrivateFile } from '../../fs/private-file.ts';
 
 export const VARIABLES_MAX = 32;
 const SALT_BYTES = 32;
-const UNSET_DIGEST = hash('sha256', 'unset');
 
 /**
  * Variables that describe the session, the host or the allocation rather than the computation. Names
@@ -66,7 +65,7 @@ export const variableDigest = (
   salt: () => Uint8Array | null,
 ): string | null => {
   const value = environment[name];
-  if (value === undefined) return UNSET_DIGEST;
+  if (value === undefined) return UNSET_VARIABLE;
   const key = salt();
   return (
     key &&

@@ -7,26 +7,31 @@ import { mergeRuns, RowSorter } from './sorted-rows.ts';
  * Yields the rows in the order of `positions`. A row that is not current or not in `positions`
  * stays where it is, and the others are sorted into the remaining places. Iterates `rows` twice.
  *
- * The sorted rows lose their column values. `RowSorter` orders rows by their item number, {#}, so
- * their `parameters` are replaced with just an item number that holds the wanted position.
+ * `RowSorter` orders rows by their first item number, {#}, so the position is put in front of a row's
+ * `parameters` under that name. It stays there if `renumbers` is set.
  */
 export function* inPresentOrder(
   rows: Iterable<ItemResult>,
   positions: ReadonlyMap<string | null, number>,
+  { renumbers }: { readonly renumbers: boolean },
 ): Generator<ItemResult> {
   if (positions.size === 0) return yield* rows;
   const positionOf = ({ current, origin, name }: ItemResult): number | undefined =>
     current ? positions.get(origin ?? name) : undefined;
   const sorter = new RowSorter();
+  let hasFields = false;
   for (const row of rows) {
     const position = positionOf(row);
     if (position === undefined) continue;
-    const parameters = [{ name: ITEM_NUMBER, value: `${position}` }];
+    const parameters = [{ name: ITEM_NUMBER, value: `${position}` }, ...row.parameters];
+    hasFields ||= row.fields !== undefined;
     sorter.add({ row: { ...row, parameters }, rank: 0, selection: null, watchedNs: null });
   }
-  const sorted = mergeRuns(sorter.runs());
+  const sorted = mergeRuns(sorter.runs(), hasFields);
   for (const row of rows) {
     const next = positionOf(row) === undefined ? null : sorted.next();
-    yield next?.done === false ? next.value.row : row;
+    if (next?.done !== false) yield row;
+    else if (renumbers) yield next.value.row;
+    else yield { ...next.value.row, parameters: next.value.row.parameters.slice(1) };
   }
 }

@@ -4,6 +4,7 @@ import {
   FROM_SETUP,
   SET_BY_SETUP,
   SETUP_PROGRAM,
+  UNSET_VARIABLE,
 } from '../../../base/records/items/item.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
 
@@ -37,4 +38,16 @@ export const editedPrograms = (
     .filter(({ name, sha256 }) => ![digests.get(name), sha256].includes(SET_BY_SETUP))
     .map(({ name }) => name)
     .concat(hasSetup(recorded) && !hasSetup(present) ? [SETUP_PROGRAM] : []);
+};
+
+/** The variables that had a value and now have none. Empty if a new `--setup` may provide them. */
+export const droppedVariables = (
+  recorded: readonly Program[],
+  present: readonly Program[],
+): string[] => {
+  const edited = editedPrograms(recorded, present);
+  if (edited.includes(SETUP_PROGRAM) || hasSetup(recorded) !== hasSetup(present)) return [];
+  return present
+    .filter(({ name, sha256 }) => sha256 === UNSET_VARIABLE && edited.includes(name))
+    .map(({ name }) => name);
 };

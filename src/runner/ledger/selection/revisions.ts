@@ -2,6 +2,9 @@
  * Stores a job's revisions, the successive versions of its command
  * (runner/ledger/rules/revisions.ts). The root master writes them, and every master reads them.
  */
+import { refuseUsage } from '../../../base/errors/errors.ts';
+import { UNSET_VARIABLE } from '../../../base/records/items/item.ts';
+import { droppedVariables } from '../rules/programs.ts';
 import { sealRecord } from '../../../base/records/envelope.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { REVISION, type Revision } from '../../../base/records/record-kinds.ts';
@@ -124,6 +127,27 @@ const lastRevisionNumber = ({ directory }: ReadPorts, epoch: string): number =>
 
 export const readAllRevisions = (ports: ReadPorts, epoch: string): Promise<Revision[]> =>
   readRevisions(ports, epoch, lastRevisionNumber(ports, epoch));
+
+/**
+ * Throws E_USAGE if the last command is repeated without a variable that it had. That happens when a
+ * suggested command is pasted into a shell, while the variable is exported by the user's script.
+ */
+export const checkVariablesAreSet = async (
+  ports: ReadPorts,
+  epoch: string,
+  { sha256, programs = [], rerun }: RevisionRequest,
+): Promise<void> => {
+  if (rerun === 'all' || !programs.some((each) => each.sha256 === UNSET_VARIABLE)) return;
+  const last = lastRevisionIn(await listWithRetry(ports.directory, layout.revisions(epoch)));
+  const record =
+    last === 0 ? null : await readRecord(ports, layout.revision(epoch, last), REVISION);
+  const [name] = record?.sha256 === sha256 ? droppedVariables(record.programs ?? [], programs) : [];
+  if (name !== undefined)
+    refuseUsage(
+      `the command reads ${name}, which was set in the job's last run but is not set now; ` +
+        'export it, or pass --rerun all to recompute the results without it',
+    );
+};
 
 /** The latest revision's command, for display. */
 export const lastCommand = async (ports: ReadPorts, epoch: string): Promise<string> => {

@@ -159,6 +159,11 @@ export class Selector {
     });
   }
 
+  selects(item: string): boolean {
+    const state = this.stateOf(item);
+    return state !== undefined && isSelected(state, this.selection);
+  }
+
   isDone(found: NewItem): boolean {
     return this.stateOf(this.itemOf(found).item)?.phase === 'done';
   }
