@@ -41,21 +41,22 @@ const coversRow =
     pack.selection(row) === from &&
     (share === undefined || (pack.identityHash(row) >>> 0) % share.size === share.rank);
 
-/**
- * The done and failed items last selected in `from`, optionally restricted to one master's `share`
- * of the inputs.
- */
-const finishedRows = (items: ItemTable, { from, share }: Pick<Keep, 'from' | 'share'>): Rows => {
-  const { rank, size } = share ?? { rank: 0, size: 1 };
-  const done: number[] = [];
-  for (let entry = 0; entry < items.done.count; entry++) {
-    const isCovered =
-      items.done.selection(entry) === from && items.done.identityHash(entry) % size === rank;
-    if (isCovered && items.isCurrentRow(entry)) done.push(entry);
+/** The done items last selected in `from`, optionally restricted to one master's `share`. */
+const doneRows = (items: ItemTable, { from, share }: Pick<Keep, 'from' | 'share'>): number[] => {
+  const { done } = items;
+  const rows: number[] = [];
+  for (let entry = 0, count = done.count; entry < count; entry++) {
+    if (done.selection(entry) !== from) continue;
+    const isInShare = share === undefined || done.identityHash(entry) % share.size === share.rank;
+    if (isInShare && items.isCurrentRow(entry)) rows.push(entry);
   }
-  const failed = items.packed.where(FLAG.failed, coversRow({ from, share: { rank, size } }));
-  return { done, failed: [...failed] };
+  return rows;
 };
+
+const finishedRows = (items: ItemTable, keep: Pick<Keep, 'from' | 'share'>): Rows => ({
+  done: doneRows(items, keep),
+  failed: [...items.packed.where(FLAG.failed, coversRow(keep))],
+});
 
 const keysOf = (items: ItemTable, { done, failed }: Rows): string[] => [
   ...done.map((entry) => items.done.key(entry)),
@@ -86,11 +87,11 @@ export const applyKeep = (
   skipped: Iterable<string>,
 ): { readonly done: number; readonly failed: number } => {
   const except = [...keep.except, ...skipped];
-  const rows = finishedRows(items, keep);
+  const covered = doneRows(items, keep);
   const [exceptDone, exceptPacked] = [items.done, items.packed].map(
     (table) => new Set(except.map((item) => table.find(item))),
   ) as [Set<number>, Set<number>];
-  const done = rows.done.filter((entry) => !exceptDone.has(entry));
+  const done = except.length === 0 ? covered : covered.filter((entry) => !exceptDone.has(entry));
   for (const entry of done) items.done.select(entry, selection);
   const failed = items.packed.select('failed', coversRow(keep), exceptPacked);
   if (keep.pending === true) items.packed.select('pending', coversRow(keep), exceptPacked);
