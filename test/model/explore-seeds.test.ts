@@ -114,7 +114,7 @@ class Campaign {
       createOnce: async (path, bytes, options) => {
         if (this.writeMs(path) > 0) await ports.clock.sleep(this.writeMs(path));
         const made = await ports.directory.createOnce(path, bytes, options);
-        if (!path.includes('/coverage/') || made.outcome !== 'created') return made;
+        if (!/\/coverage\/.*\.json$/.test(path) || made.outcome !== 'created') return made;
         const { inputs } = JSON.parse(Buffer.from(bytes).toString()) as CoverageEntry;
         this.exported += inputs.filter((each) => !each.finding && !each.isRedundant).length;
         return made;

@@ -159,7 +159,8 @@ class Campaign {
     const children = this.#childrenPort(lacks);
     const directory = overriding(ports.directory, {
       createOnce: async (path, bytes, options) => {
-        if (!path.includes('/coverage/')) return ports.directory.createOnce(path, bytes, options);
+        if (!/\/coverage\/.*\.json$/.test(path))
+          return ports.directory.createOnce(path, bytes, options);
         const entry = JSON.parse(Buffer.from(bytes).toString()) as CoverageEntry;
         let outcome!: Awaited<ReturnType<typeof ports.directory.createOnce>>;
         const link = async (): Promise<void> => {
