@@ -48,6 +48,8 @@ export interface OutputSpool {
    * tail is stored (base/records/output-cut.ts).
    */
   readonly bytesMax: number;
+  /** Replaces `bytesMax`, and the limit of the log, for standard output. */
+  readonly stdoutBytesMax?: number;
 }
 
 export interface StreamDigest {

@@ -49,8 +49,6 @@ export const masterOptionsOf = ({
   ...(options.workdir !== undefined && { here: process.cwd() }),
   ...withoutUndefined<MasterOptions>(options),
   command: options.command,
-  // Apply the default for null too, which a JavaScript caller may pass.
-  outputBytesMax: options.outputBytesMax ?? MASTER_DEFAULTS.outputBytesMax,
 });
 
 export const qualificationOptionsOf = (

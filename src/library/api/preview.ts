@@ -4,6 +4,7 @@
  * counted. To save time, a large file that the job has never hashed is read only if the prediction
  * depends on its digest.
  */
+import { streamLimitOf } from '../../runner/scheduler/output-limits.ts';
 import { resolve } from 'node:path';
 import { collectDoubts } from '../../runner/changes/rules/doubts.ts';
 import { itemsOf } from '../../runner/explore/adoption.ts';
@@ -387,7 +388,7 @@ export const evaluateJob = async (
     epoch,
     revisions: (await previewRevision(ports, epoch, request, options.scope)).revisions,
     files: new PathComparison(undefined, host).port,
-    store: realStore(ports, resolve(host.output), { streamBytesMax: options.outputBytesMax }),
+    store: realStore(ports, resolve(host.output), { streamBytesMax: streamLimitOf(options) }),
     faultOfMade: checkDeclaredPath,
     limits: commandLimitsOf(options),
     listTools: async () => installedToolsIn(await programFiles(command, undefined, options)),

@@ -332,14 +332,10 @@ const RESULTS = {
   ),
   'max-output': flag(
     bytes(),
-    'size limit for each of a command’s stdout and stderr. If the output is longer, ' +
-      'flockstep stores the first BYTES and up to 64 KiB from the end, and marks the gap. For ' +
-      '{out}, see --max-out-bytes',
-    {
-      option: 'outputBytesMax',
-      fallback: `${MASTER_DEFAULTS.outputBytesMax / 2 ** 20}M`,
-      notForAgent,
-    },
+    'cut each of a command’s stdout and stderr after BYTES, keeping up to 64 KiB from the end and ' +
+      'marking the gap. By default, stderr is cut after 64M, and an item fails if its stdout ' +
+      'exceeds 1G. For {out}, see --max-out-bytes',
+    { option: 'outputBytesMax', notForAgent },
   ),
   'max-out-bytes': flag(
     bytes(),

@@ -1,4 +1,5 @@
 /** Turns a lease into what a worker needs to run its command. */
+import { spoolLimitsOf } from './output-limits.ts';
 import { resolve } from 'node:path';
 import { attemptNumber } from '../ledger/rules/lease.ts';
 import type { Lease } from '../ledger/ledger.ts';
@@ -34,7 +35,8 @@ export const createAssignmentBuilder = (
 ): AssignmentBuilder => {
   const namesFile = dependencies?.port.namesFile ?? ((): boolean => false);
   const expand = commandExpander(options, namesFile);
-  const { outputBytesMax: bytesMax, here = '.' } = options;
+  const { here = '.' } = options;
+  const spoolLimits = spoolLimitsOf(options);
   return (lease, { path, copy, shared }, out) => {
     const scratch = pool.scratch?.() ?? null;
     const values = {
@@ -75,7 +77,7 @@ export const createAssignmentBuilder = (
         gpus: admission.needsOf(lease).gpus,
         devices: admission.devicesOf(lease),
       }),
-      ...(directory === undefined ? {} : { spool: { directory, bytesMax } }),
+      ...(directory === undefined ? {} : { spool: { directory, ...spoolLimits } }),
     };
   };
 };

@@ -7,7 +7,6 @@ import type { MaxFailures } from '../../base/records/failure-limit.ts';
 import type { AcceptedEnds } from '../../base/records/items/accepted-ends.ts';
 import type { FailureCause } from '../../base/records/items/item.ts';
 import type { ItemNeeds } from '../../base/records/items/needs.ts';
-import { STREAM_BYTES_MAX_DEFAULT } from '../../base/records/limits.ts';
 
 export interface TaskOptions {
   /** How many commands run at once. Default: the number of CPUs. */
@@ -71,8 +70,11 @@ export interface TaskOptions {
   readonly memoryCapacityBytes?: number;
   /** Kills a command that exceeds its memory. By default, that only causes a warning. */
   readonly enforceMemory?: boolean;
-  /** The maximum number of bytes stored from each output stream of an attempt. Default: 64 MiB. */
-  readonly outputBytesMax: number;
+  /**
+   * Cuts each output stream of an attempt after this many bytes. By default, standard error is cut
+   * after 64 MiB, and an item fails if its standard output exceeds 1 GiB.
+   */
+  readonly outputBytesMax?: number;
   /** The number of attempts before an item counts as failed. Default: 3. */
   readonly maxAttempts: number;
   /** The exit statuses and causes after which an item gets another attempt. Default: all. */
@@ -113,7 +115,6 @@ export interface TaskOptions {
 export const TASK_DEFAULTS = {
   feedback: false,
   timeoutMs: 0,
-  outputBytesMax: STREAM_BYTES_MAX_DEFAULT,
   maxAttempts: 3,
   acceptExit: [0],
   maxInterruptions: 3,

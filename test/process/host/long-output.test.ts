@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { noResult } from '../../../src/runner/scheduler/attempt.ts';
 import { fullDiskLineOf } from '../../../src/runner/scheduler/full-disk.ts';
+import { overlongOutputOf } from '../../../src/runner/scheduler/output-limits.ts';
 import { command } from '../../support/command.ts';
 import { sha256, temporaryDirectory } from '../../support/fs.ts';
 import { mountSmall } from '../../support/mounts.ts';
@@ -45,6 +46,23 @@ test('long output is stored only once, and logs does not print a damaged output 
   assert.ok(stdout.includes('output file was removed or is damaged') && !stdout.includes('broken'));
   const { stderr } = await command(['logs', output, 'a', '--json']);
   assert.match(stderr, /incomplete: the stored copy of 1 stream /);
+});
+
+test('standard output is stored whole by default, and only standard error is cut @gate', async (t) => {
+  const output = temporaryDirectory(t);
+  const bytes = 65 * 2 ** 20;
+  await run(output, `head -c ${bytes} /dev/zero; head -c ${bytes} /dev/zero >&2`);
+  const exported = join(output, 'exported');
+  await command(['results', output, '--export', exported]);
+  assert.equal(statSync(join(exported, 'a/stdout')).size, bytes);
+  assert.ok(statSync(join(exported, 'a/stderr')).size < bytes);
+});
+
+test('an item fails if its standard output exceeds 1 GiB, unless --max-output cuts it', () => {
+  const printing = (bytes: number) => ({ stdout: { bytes, sha256: '', truncated: true } });
+  assert.equal(overlongOutputOf(printing(2 ** 30), {}), null);
+  assert.match(overlongOutputOf(printing(2 ** 30 + 1), {}) ?? '', /--max-output/);
+  assert.equal(overlongOutputOf(printing(2 ** 30 + 1), { outputBytesMax: 2 ** 26 }), null);
 });
 
 test('logs reports missing output if the output directory has been removed', async (t) => {

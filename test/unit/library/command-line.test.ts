@@ -63,7 +63,6 @@ test('run has the expected default settings', () => {
     enforceMemory: false,
     oncePerContent: false,
     timeoutMs: 0,
-    outputBytesMax: 64 * 2 ** 20,
     maxAttempts: 3,
     acceptExit: [0],
     shards: null,
