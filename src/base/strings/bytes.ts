@@ -15,12 +15,9 @@ const isUtf8 = (bytes: Buffer): boolean => Buffer.from(bytes.toString()).equals(
 
 export const hasRawBytes = (text: string): boolean => text.search(RAW_BYTE) >= 0;
 
-export const replaceRawBytes = (text: string, replace: (byte: number) => string): string =>
-  text.replaceAll(RAW_BYTE, (raw) => replace(valueOf(raw)));
-
 /** Writes each raw byte as \xNN, for names and messages. */
 export const escapeRawBytes = (text: string): string =>
-  replaceRawBytes(text, (byte) => `\\x${byte.toString(16)}`);
+  text.replaceAll(RAW_BYTE, (raw) => `\\x${valueOf(raw).toString(16)}`);
 
 export const textOfBytes = (bytes: Buffer): string => {
   if (isUtf8(bytes)) return bytes.toString();

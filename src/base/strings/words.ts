@@ -26,13 +26,53 @@ export const printable = (text: string): string =>
   // eslint-disable-next-line no-control-regex
   text.replaceAll(/[\u0000-\u001f\u007f-\u009f\u2028-\u202e\u2066-\u2069]/g, '?');
 
-/** Joins arguments into a command line, quoting those that a shell would split or expand. */
-export const shellWords = (words: readonly string[]): string =>
-  words
-    .map((word) =>
-      /^[A-Za-z0-9_./:=@%+,-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`,
-    )
-    .join(' ');
+/** Matches text that needs no quotes in any shell. zsh expands a leading =. */
+const PLAIN_WORD = /^(?!=)[\w./:=@%+,-]+$/;
+/** What `printable` replaces, and the bytes that are not UTF-8 (bytes.ts). */
+const UNPRINTABLE = /[\p{Cc}\p{Bidi_C}\u2028\u2029\udc80-\udcff]/u;
+/** Also matches what the quotes around a format, history expansion or `printf` would misread. */
+const UNSAFE_IN_FORMAT = new RegExp(`${UNPRINTABLE.source}|['!%\\\\]|^-`, 'gu');
+const FORMAT_ESCAPES: Readonly<Record<string, string>> = {
+  '\n': '\\n',
+  '\t': '\\t',
+  '\\': '\\\\',
+  '%': '%%',
+};
+
+const octalEscapes = (character: string): string => {
+  const isRawByte = /[\udc80-\udcff]/u.test(character);
+  const bytes = isRawByte ? [character.charCodeAt(0) & 0xff] : new TextEncoder().encode(character);
+  return Array.from(bytes, (byte) => `\\${byte.toString(8).padStart(3, '0')}`).join('');
+};
+
+export const insideSingleQuotes = (text: string): string => text.replaceAll("'", `'\\''`);
+
+/**
+ * Quotes text as one word that means the same in dash, bash, zsh and BusyBox. Unprintable
+ * characters go through `printf`, because not all of those shells know `$'…'`. Only final newlines
+ * stay literal, because command substitution would strip them.
+ */
+export const shellWord = (text: string): string => {
+  if (PLAIN_WORD.test(text)) return text;
+  let end = text.length;
+  while (text[end - 1] === '\n') end -= 1;
+  const [body, newlines] = [text.slice(0, end), text.slice(end)];
+  if (!UNPRINTABLE.test(body)) return `'${insideSingleQuotes(text)}'`;
+  const format = body.replaceAll(
+    UNSAFE_IN_FORMAT,
+    (character) => FORMAT_ESCAPES[character] ?? octalEscapes(character),
+  );
+  return `"$(printf '${format}')"${newlines && `'${newlines}'`}`;
+};
+
+export const shellWords = (words: readonly string[]): string => words.map(shellWord).join(' ');
+
+/** The shell line that runs a command, in its working directory if it has one. */
+export const shellCommand = (argv: readonly string[], directory?: string): string => {
+  if (directory === undefined) return shellWords(argv);
+  const path = shellWord(directory);
+  return `(mkdir -p ${path} && cd ${path} && ${shellWords(argv)})`;
+};
 
 const WORD = /(?:\\[\s'"]|\\(?![\s'"])|[^\s'"\\]|'[^']*'|"(?:\\.|[^"\\])*")+/gs;
 const QUOTED = /\\([\s'"])|'([^']*)'|"((?:\\.|[^"\\])*)"/gs;

@@ -12,7 +12,6 @@ import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import { storeErrorWithAdvice } from '../../base/errors/errors.ts';
 import { handledElsewhere, ignoreFailure } from '../../base/errors/expected-failures.ts';
-import { shellWords } from '../../base/strings/words.ts';
 import type {
   Assignment,
   AttemptListener,
@@ -24,11 +23,10 @@ import type { MasterMessage } from '../../base/records/generated/master-message.
 import { outputLayout, PRINT_DIRECTORY } from '../../base/records/output-layout.ts';
 import type { MasterEvent } from '../../coordinator/members/events.ts';
 import { createMarkers, type MasterId, type OutputFlag } from './output-gaps.ts';
-import { shellLineInDirectory, shellLine } from '../../runner/template/expansion.ts';
-import { hasRawBytes } from '../../base/strings/bytes.ts';
 import type { JobDirectories } from './notify.ts';
 import { compact } from '../../base/records/collections.ts';
 import { makeDirectoriesSync } from '../../host/process/make-directories.ts';
+import { shellCommand } from '../../base/strings/words.ts';
 
 export interface ItemOutputOptions {
   readonly print: boolean;
@@ -36,12 +34,6 @@ export interface ItemOutputOptions {
   readonly tag: boolean;
   readonly joblog: string | null;
 }
-
-/**
- * Whether a word of the command must be written with escape sequences. In the job log, a literal
- * tab would start a new column, and many parsers would treat a carriage return as a new line.
- */
-const needsEscapes = (word: string): boolean => /[\t\r]/.test(word) || hasRawBytes(word);
 
 export const outputFlagsOf = ({ print, joblog }: ItemOutputOptions): OutputFlag[] =>
   compact<OutputFlag>([print && 'print', joblog !== null && 'joblog']);
@@ -136,10 +128,7 @@ export class EndedItems implements AttemptListener {
       name: lease.name ?? null,
       place: positionOf(lease),
       ...(lease.position !== undefined && { position: lease.position }),
-      command: shellLineInDirectory(
-        assignment.directory,
-        (assignment.argv.some(needsEscapes) ? shellLine : shellWords)(assignment.argv),
-      ),
+      command: shellCommand(assignment.argv, assignment.directory),
       host: this.host,
       startedAt: result.startedAt ?? 0,
       durationMs: result.durationMs,

@@ -3,14 +3,10 @@
  */
 import { lstatSync } from 'node:fs';
 import { outsideSelectionLines } from '../../display/text/selection-text.ts';
-import { plural, printable } from '../../base/strings/words.ts';
+import { plural, printable, shellCommand } from '../../base/strings/words.ts';
 import { silentLog, type Log } from '../../base/ports/log.ts';
 import { previewHost, type Names, type RunPreview } from '../../library/api/preview.ts';
-import {
-  commandExpander,
-  shellLineInDirectory,
-  shellLine,
-} from '../../runner/template/expansion.ts';
+import { commandExpander } from '../../runner/template/expansion.ts';
 import { resolveVerbatim } from '../../runner/template/working-directory.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
 import { assertValid } from '../../base/records/envelope.ts';
@@ -149,7 +145,7 @@ export const dryRun = async (settings: Settings, formatter: NoticeFormatter): Pr
     if ('argv' in expansion) {
       commands.push({ name, ...expansion, reason: values.reason ?? NEW.text });
       const directory = expansion.directory && resolveVerbatim(process.cwd(), expansion.directory);
-      if (!json) await printData(`${shellLineInDirectory(directory, shellLine(expansion.argv))}\n`);
+      if (!json) await printData(`${shellCommand(expansion.argv, directory)}\n`);
     } else await refuse(name, expansion.refusal);
   }
   for (const { name, refusal } of preview.planned.refused) await refuse(name, NOT_RUN + refusal);

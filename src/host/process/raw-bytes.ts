@@ -6,14 +6,9 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, resolve } from 'node:path';
 import { refuseUsage } from '../../base/errors/errors.ts';
-import {
-  bytesOfText,
-  escapeRawBytes,
-  hasRawBytes,
-  replaceRawBytes,
-  textOfBytes,
-} from '../../base/strings/bytes.ts';
+import { bytesOfText, escapeRawBytes, hasRawBytes, textOfBytes } from '../../base/strings/bytes.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
+import { shellWord } from '../../base/strings/words.ts';
 
 const REPLACEMENT = '\ufffd';
 
@@ -112,11 +107,9 @@ export const spawnable = (invocation: Invocation): Invocation => {
     ({ name, value }) => !SHELL_NAME.test(name) || hasRawBytes(value),
   );
   const words = [...restored.map(({ text }) => text), ...argv];
-  const expressions = words.map((word, index) => {
-    if (!hasRawBytes(word)) return `"\${${index + 1}}"`;
-    const quoted = `'${word.replaceAll("'", String.raw`'\''`)}'`;
-    return replaceRawBytes(quoted, (byte) => `'"$(printf '\\${byte.toString(8)}')"'`);
-  });
+  const expressions = words.map((word, index) =>
+    hasRawBytes(word) ? shellWord(word) : `"\${${index + 1}}"`,
+  );
   // env would treat a program name that contains = as an assignment, so run the program through
   // `nice -n 0`.
   if (argv[0]?.includes('=') === true)

@@ -3,6 +3,7 @@
  * SIGHUP to be ignored, because Node resets that at startup. The shell also sets the size of the
  * thread pool.
  */
+import { shellWord } from '../../base/strings/words.ts';
 import { SIZE_POOL_IN_SHELL } from './thread-pool.ts';
 
 const SIZE_POOL = `case \${1-} in run|explore|master|executor) ${SIZE_POOL_IN_SHELL};; esac`;
@@ -60,7 +61,7 @@ export const standaloneLauncher = (node: string, main: string): string =>
     '# Starts flockstep with its own Node. Symbolic links may point to this file.',
     'flockstep_root=$(command -p readlink -f -- "$0") || exit 126',
     'flockstep_root=${flockstep_root%/*/*}',
-    `flockstep_node=${node.startsWith('/') ? '' : '$flockstep_root/'}'${node.replaceAll("'", "'\\''")}'`,
+    `flockstep_node=${node.startsWith('/') ? '' : '$flockstep_root/'}${shellWord(node)}`,
     DETECT_NOHUP,
     SIZE_POOL,
     `set -- "$flockstep_node" "$flockstep_root/${main}" "$@"`,

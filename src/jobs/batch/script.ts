@@ -7,23 +7,8 @@
  * some of them.
  */
 import { SIZE_POOL_IN_SHELL } from '../../host/process/thread-pool.ts';
-import { bytesOfText, hasRawBytes } from '../../base/strings/bytes.ts';
-import { printable, shellWords } from '../../base/strings/words.ts';
+import { shellWords, shellWord } from '../../base/strings/words.ts';
 import type { BatchSystem } from './batch-system.ts';
-
-/** Whether a byte needs no escape inside $'…': printable ASCII other than ' and backslash. */
-const isPlain = (byte: number): boolean => /[ -&(-[\]-~]/.test(String.fromCharCode(byte));
-
-/** Quotes a word for bash, keeping it on one line. */
-const quoted = (word: string): string => {
-  if (!hasRawBytes(word) && printable(word) === word) return shellWords([word]);
-  const bytes = [...bytesOfText(word)].map((byte) =>
-    isPlain(byte) ? String.fromCharCode(byte) : `\\${byte.toString(8).padStart(3, '0')}`,
-  );
-  return `$'${bytes.join('')}'`;
-};
-
-const quoteWords = (words: readonly string[]): string => words.map(quoted).join(' ');
 
 /**
  * The environment variable that counts the script's restarts within one batch job. A successor
@@ -68,14 +53,14 @@ export const batchScript = (parts: ScriptParts): string => {
   const { identity = parts.identity, ticket } = system.script;
   const master = [
     `"\${program[@]}" master --join --allocation="${identity}.${ticket}"`,
-    ...parts.options.map(quoted),
-    `-- ${quoteWords(parts.command)}`,
+    ...parts.options.map(shellWord),
+    `-- ${shellWords(parts.command)}`,
   ];
   return `#!/bin/bash
 # For each node, flockstep submit runs:
-#   ${quoteWords(parts.submitCommand)}
-${logs === null ? '' : `exec >>${quoted(logs)}/"${id}.log" 2>&1\n`}cd ${quoted(parts.directory)} || exit 69
-${system.script.preamble ?? ''}program=(${quoteWords(program)})
+#   ${shellWords(parts.submitCommand)}
+${logs === null ? '' : `exec >>${shellWord(logs)}/"${id}.log" 2>&1\n`}cd ${shellWord(parts.directory)} || exit 69
+${system.script.preamble ?? ''}program=(${shellWords(program)})
 [ -x "\${program[0]}" ] && [ -r "\${program[1]}" ] || program=(flockstep)
 ${SIZE_POOL_IN_SHELL}
 

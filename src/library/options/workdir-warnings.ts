@@ -3,13 +3,13 @@
  * where the user expects.
  */
 import { isAbsolute, resolve } from 'node:path';
-import { shellLine } from '../../runner/template/expansion.ts';
 import { scriptsIn } from '../../runner/template/shell/invocation.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
 import { parseValueSources } from '../../base/records/items/combinations.ts';
 import { isAtOrBelow } from '../../base/strings/paths.ts';
 import { splitOperands } from './groups.ts';
 import type { Parsed } from './parse.ts';
+import { shellWord, shellWords } from '../../base/strings/words.ts';
 
 /**
  * Whether the word is a relative path that exists from the current directory, and is not a
@@ -25,7 +25,7 @@ const isRelativePathOfFile = (word: string): boolean =>
 const argumentWarnings = (command: readonly string[]): string[] => {
   const word = command.slice(1).find(isRelativePathOfFile);
   if (word === undefined) return [];
-  const shown = shellLine([word]);
+  const shown = shellWord(word);
   return [
     `the command will look for ${shown} in its --workdir; ` +
       `to use the file in the current directory, write "$PWD"/${shown}`,
@@ -67,7 +67,7 @@ const valueWarnings = (combinations: readonly string[], hasHeader: boolean): str
     .flatMap(({ from }) => ('words' in from ? from.words.slice(hasHeader ? 1 : 0) : []))
     .find((each) => /^[^/]+$/.test(each) && namesFile(`${each}/`));
   if (value === undefined) return [];
-  const shown = shellLine([value]);
+  const shown = shellWord(value);
   return [
     `the value ${shown} names a directory but is passed as plain text, ` +
       `so the command will look for it in its --workdir; ` +
@@ -94,7 +94,7 @@ const makesWarnings = (
       !namesFile(each),
   );
   if (path === undefined || workdir.startsWith('{scratch}')) return [];
-  const suggestedPath = shellLine([`${workdir.replace(/\/+$/, '')}/${path}`]);
+  const suggestedPath = shellWords([`${workdir.replace(/\/+$/, '')}/${path}`]);
   return [
     `--makes ${path} is relative to the current directory; for a path in --workdir, write --makes ${suggestedPath}`,
   ];

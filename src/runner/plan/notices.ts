@@ -7,8 +7,7 @@ import type { Advice } from '../../base/ports/advice.ts';
 import { groupBy } from '../../base/records/collections.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { compareNames } from '../../base/strings/name-order.ts';
-import { listFirstNames, plural, printable } from '../../base/strings/words.ts';
-import { shellLine } from '../template/expansion.ts';
+import { listFirstNames, plural, printable, shellWords } from '../../base/strings/words.ts';
 import { visitFinishedItems, type FoundCompletion } from '../ledger/finished-items.ts';
 import { countsOf } from '../ledger/rules/counts.ts';
 import { dependsOnSetup, isFromSetup } from '../ledger/rules/programs.ts';
@@ -187,7 +186,7 @@ export const adviceNaming = (
   let characters = 0;
   for (const [at, name] of names.entries()) {
     const words = onlyOption(name);
-    characters += shellLine(words).length + 1;
+    characters += shellWords(words).length + 1;
     if (at > 0 && characters > NAMES_CHARACTERS_MAX) return { purpose, options: named, first: at };
     named.push(...words);
   }

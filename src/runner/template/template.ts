@@ -2,7 +2,7 @@
  * Splits the arguments of a command into text and placeholders. This happens once, so that
  * expanding the command for an item parses nothing.
  */
-import { scriptsIn } from './shell/invocation.ts';
+import { codeAfterOption, scriptsIn } from './shell/invocation.ts';
 import { contextsIn } from './shell/contexts.ts';
 import { LIMITS, type ShellContext } from './shell/quoting.ts';
 import { PLACEHOLDER_MARK } from './shell/syntax.ts';
@@ -89,13 +89,19 @@ const withShellContexts = (
   });
 };
 
+/** The context in a script for tcsh or fish, or for the login shell that `su -c` starts. */
+const FOREIGN: ShellContext = { quoting: 'none', limits: [LIMITS.foreignShell] };
+
 export const parseCommand = (source: CommandSource): Argument[] => {
   const { command, placeholder } = source;
   const shells = new Map(scriptsIn(command).map(({ index, shell }) => [index, shell]));
+  const foreignScripts = codeAfterOption(command);
   return command.map((argument, index) => {
     const parts = split(argument, placeholder).filter((part) => part !== '');
     const shell = shells.get(index);
-    return shell === undefined ? parts : withShellContexts(parts, shell, source);
+    if (shell !== undefined) return withShellContexts(parts, shell, source);
+    if (!foreignScripts.includes(index) || parts.length === 1) return parts;
+    return parts.map((part) => (typeof part === 'string' ? part : { ...part, context: FOREIGN }));
   });
 };
 

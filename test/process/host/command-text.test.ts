@@ -84,7 +84,6 @@ test('non-UTF-8 bytes in arguments and environment variables reach commands unch
   const words = ['run', '--output', output, '--masters', '2', ...setup];
   const ended = await flockstep(t, [...words, ...command], { cwd, before }).ended;
   assert.equal(ended.status, 0, ended.stderr);
-  assert.equal(ended.stderr.match(/warning: \S+ has the value "\$none/g)?.length, 1);
   const got = (): string[] => readFileSync(join(cwd, 'got'), 'latin1').split('\n').toSorted();
   const expected = ['', 'aé $none vé dé é Né=n', 'aé bé vé dé é Né=n'];
   assert.deepEqual(got(), expected);
@@ -146,6 +145,6 @@ test('tabs and carriage returns in arguments are escaped in the job log', async 
   const lines = readFileSync(join(cwd, 'log'), 'utf8').trimEnd().split('\n').slice(1);
   assert.deepEqual(
     lines.map((line) => line.split('\t').slice(8)),
-    [[String.raw`echo $'a\u0009b'`], [String.raw`echo $'c\u000dd'`]],
+    [[`echo "$(printf 'a\\tb')"`], [`echo "$(printf 'c\\015d')"`]],
   );
 });

@@ -2,6 +2,7 @@
  * Tests how a crashing input is rerun to diagnose the crash, with real compilers, sanitizers,
  * symbolizers and gdb.
  */
+import { shellWord } from '../../../src/base/strings/words.ts';
 import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { hash, randomUUID } from 'node:crypto';
@@ -27,7 +28,7 @@ import type { CoverageBuild } from '../../../src/runner/findings/options.ts';
 import { BatchExaminer } from '../../../src/host/fuzzing/crashes/batch.ts';
 import { classifyCrash } from '../../../src/host/fuzzing/crashes/cause.ts';
 import { CrashExaminer } from '../../../src/host/fuzzing/crashes/examine.ts';
-import { shellWord, reproducingCommand } from '../../../src/host/fuzzing/crashes/invocation.ts';
+import { reproducingCommand } from '../../../src/host/fuzzing/crashes/invocation.ts';
 import { minimize } from '../../../src/host/fuzzing/crashes/minimize.ts';
 import { Processes } from '../../../src/host/fuzzing/crashes/processes.ts';
 import { withSanitizerBuild } from '../../../src/host/fuzzing/crashes/sanitizer-build.ts';

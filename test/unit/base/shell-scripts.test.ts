@@ -8,11 +8,12 @@ import { configurationDigest } from '../../../src/runner/master/configuration.ts
 import {
   commandExpander,
   programVaries,
-  shellSyntaxWarner,
   usesOut,
+  type CommandValues,
 } from '../../../src/runner/template/expansion.ts';
 import { commandIdentity } from '../../../src/runner/template/template.ts';
 import { bytesOfText, textOfBytes } from '../../../src/base/strings/bytes.ts';
+import { shellWords } from '../../../src/base/strings/words.ts';
 import { golden } from '../../support/golden.ts';
 import { amount } from '../../support/long.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
@@ -26,6 +27,16 @@ const expand = (command: string[], path: string, placeholder?: string): string[]
   const values = { path, id: 'f00d', out: path, scratch: path };
   const expansion = commandExpander({ command, placeholder })(values);
   return 'argv' in expansion ? expansion.argv : expansion.refusal;
+};
+
+/** Each kind of placeholder, with an item for which it stands for `text`. */
+const KINDS: Record<string, (text: string) => Partial<CommandValues>> = {
+  '{}': (path) => ({ path }),
+  '{1}': (value) => ({ parameters: [{ name: '1', value }] }),
+  '{cell}': (value) => ({ parameters: [{ name: 'cell', value }] }),
+  '{cell.}': (value) => ({ parameters: [{ name: 'cell', value: `${value}.txt` }] }),
+  '{ref}': (ref) => ({ shared: { ref } }),
+  '{rel}': (name) => ({ name, origin: name }),
 };
 
 /** Scripts that print their placeholder, for any name. */
@@ -87,26 +98,48 @@ const anyName = fc.oneof(
  */
 const outputsOf = (shell: string, scripts: readonly string[], cwd: string): string[] => {
   const input = bytesOfText(scripts.join("\nprintf '\\0'\n"));
-  const { stdout } = spawnSync('xargs', ['-0', shell, '-c'], { input, cwd });
+  const { stdout } = spawnSync('xargs', ['-0', ...shell.split(' '), '-c'], { input, cwd });
   return textOfBytes(stdout).split('\0');
 };
 
-for (const shell of ['dash', 'bash', 'zsh']) {
-  const skip = spawnSync(shell, ['-c', ':']).status === 0 ? false : `${shell} is missing`;
-  test(`any file name reaches the command unchanged under ${shell}`, { skip }, (t) => {
+/** The scripts that print `text` through each kind of placeholder, unless it is refused there. */
+const scriptsPrinting = (text: string, shell: string): string[] =>
+  Object.entries(KINDS).flatMap(([placeholder, valuesFor]) =>
+    [...QUOTABLE, ...LIMITED].flatMap((script) => {
+      const command = [...shell.split(' '), '-c', script.replaceAll('{}', placeholder)];
+      const values = { path: 'other', id: 'f00d', out: text, scratch: text, ...valuesFor(text) };
+      const expansion = commandExpander({ command })(values);
+      assert.ok('argv' in expansion || LIMITED.includes(script), `refused: ${script}`);
+      return 'argv' in expansion ? expansion.argv.slice(-1) : [];
+    }),
+  );
+
+const EXAMPLES = ['a (1).txt', '7', '=ls', 'EOF', '-n\t!', '\n', 'a\nb\n\n', PIECES.join('')];
+
+for (const shell of ['dash', 'bash', 'zsh', 'busybox sh']) {
+  const skip = spawnSync('sh', ['-c', `${shell} -c :`]).status !== 0 && `${shell} is missing`;
+  const examples = EXAMPLES.map((text): [string] => [text]);
+  const parameters = { seed: SEED, numRuns: RUNS + examples.length, examples };
+
+  test(`any text reaches the command unchanged under ${shell}, or is refused`, { skip }, (t) => {
     const cwd = temporaryDirectory(t);
-    const property = fc.property(anyName, (name) => {
-      const scripts = [...QUOTABLE, ...LIMITED].flatMap((script) => {
-        const argv = expand([shell, '-c', script], name);
-        assert.ok(Array.isArray(argv) || LIMITED.includes(script), `refused: ${script}`);
-        return Array.isArray(argv) ? [argv[2] as string] : [];
-      });
+    const property = fc.property(anyName, (text) => {
+      const scripts = [...new Set(scriptsPrinting(text, shell))];
       const outputs = outputsOf(shell, scripts, cwd);
-      for (const [at, script] of scripts.entries()) assert.equal(outputs[at], name, script);
+      for (const [at, script] of scripts.entries()) assert.equal(outputs[at], text, script);
       assert.deepEqual(readdirSync(cwd), []);
     });
-    const examples: [string][] = [['a (1).txt'], ['7'], ['=ls'], ['EOF'], [PIECES.join('')]];
-    fc.assert(property, { seed: SEED, numRuns: RUNS + examples.length, examples });
+    fc.assert(property, parameters);
+  });
+
+  test(`a suggested command means the same under ${shell}`, { skip }, (t) => {
+    const cwd = temporaryDirectory(t);
+    const property = fc.property(anyName, (text) => {
+      const line = shellWords(['printf', '[%s]', text, '', text]);
+      assert.deepEqual(outputsOf(shell, [line], cwd), [`[${text}][][${text}]`]);
+      if (!text.endsWith('\n')) assert.doesNotMatch(line, /[\p{Cc}\p{Cs}]/u);
+    });
+    fc.assert(property, parameters);
   });
 }
 
@@ -306,55 +339,31 @@ test("a custom placeholder is part of the command's identity", () => {
   assert.equal(new Set(digests).size, 3);
 });
 
-const namesFile = (value: string): boolean => ['d/day one.txt', 'a&b'].includes(value);
+const expandValues = (command: string[], values: readonly string[]): string => {
+  const parameters = values.map((value, at) => ({ name: `${at + 1}`, value }));
+  const expansion = commandExpander({ command })({ path: '', id: '', out: '', parameters });
+  return 'argv' in expansion ? (expansion.argv.at(-1) ?? '') : expansion.refusal;
+};
 
-test('a value that names an existing file is shell-quoted, as are its path components', () => {
-  const scriptOf = (script: string, values: readonly string[], exists = namesFile): string => {
-    const parameters = values.map((value, at) => ({ name: `${at + 1}`, value }));
-    const expander = commandExpander({ command: ['sh', '-c', script] }, exists);
-    const expansion = expander({ path: '', id: '', out: '', parameters });
-    return 'argv' in expansion ? (expansion.argv[2] ?? '') : expansion.refusal;
-  };
+test('each value is one word of a script, unless it is the whole script', () => {
   for (const [script, expected] of [
-    ['sort {1} >{1}.sorted', "sort 'd/day one.txt' >'d/day one.txt'.sorted"],
-    ['sort {2} "{1}" >{1/.}', `sort -n -r "d/day one.txt" >'day one'`],
-    ['sort {}', "sort 'd/day one.txt' -n -r"],
-    ['echo {.}', "echo 'd/day one' -n -r"],
-    ['{1}', 'd/day one.txt'],
+    ['sort {2} "{1}" >{1/.}', `sort '-n -r' "d/day one.txt" >'day one'`],
+    ['sort {}', "sort 'd/day one.txt' '-n -r'"],
+    ['{2}', '-n -r'],
   ] as const)
-    assert.equal(scriptOf(script, ['d/day one.txt', '-n -r']), expected);
-  assert.match(scriptOf('eval cat {}', ['a&b']), /^not run: /);
-  assert.equal(scriptOf('eval cat {}', ['a&c']), 'eval cat a&c');
-  assert.equal(scriptOf('cat {}', ['plain.txt'], assert.fail), 'cat plain.txt');
+    assert.equal(expandValues(['sh', '-c', script], ['d/day one.txt', '-n -r']), expected);
+  assert.match(expandValues(['sh', '-c', 'eval cat {}'], ['a&b']), /^not run: /);
 });
 
-test('item values are substituted into a shell script unquoted, with a single warning if any contains shell syntax', (t) => {
-  const warningsFor = (script: string, values: readonly string[]): string[] => {
-    const warnings: string[] = [];
-    const see = shellSyntaxWarner(
-      { command: ['sh', '-c', script, 'sh', '{}'] },
-      namesFile,
-      (text) => warnings.push(text),
-    );
-    for (const value of values) see([{ name: '1', value }]);
-    return warnings;
-  };
-  const [warning, ...more] = warningsFor('cc {1}', ['-O2 -g', 'a;b', '$(c)']);
-  golden(t, warning);
-  assert.deepEqual(more, []);
-  assert.equal(warningsFor('cc "{}"', ['$x']).length, 1);
-  for (const script of ['cc "$1"', '{}', "cc '{}'", 'cc "{}"'])
-    assert.deepEqual(warningsFor(script, ['a;b']), [], script);
-  assert.deepEqual(warningsFor('cat {} >{.}.txt', ['a&b', 'd/day one.txt']), []);
-  for (const script of ['cat in/{}', 'cat {}_1.fq', 'date > {}'])
-    assert.match(warningsFor(script, ['day two']).join(), /split into several words/, script);
-  assert.match(warningsFor('cd d; cat {}', ['a.c b.c', 'day one.txt']).join(), /value "day one/);
-  assert.deepEqual(warningsFor('cat "in/{}"', ['day two']), []);
-  const parameters = [{ name: '1', value: '-O2 *.c' }];
-  const expander = commandExpander({ command: ['sh', '-c', 'cc {} -o {out}/a'] });
-  assert.deepEqual(expander({ path: '', id: '', out: '/o ut', parameters }), {
-    argv: ['sh', '-c', "cc -O2 *.c -o '/o ut'/a"],
-  });
+test('a script for a shell with unknown quoting takes only plain text', () => {
+  for (const start of ['tcsh -f -c', 'nice fish -c', 'su ann -c', 'flock lock -c']) {
+    const scriptFor = (script: string, value: string): string =>
+      expandValues([...start.split(' '), script], [value]);
+    assert.equal(scriptFor('cat {}', 'in/é-1.txt'), 'cat in/é-1.txt');
+    for (const value of ['scan[1]', 'a b', ''])
+      assert.match(scriptFor('cat {}', value), /^not run/);
+    assert.equal(scriptFor('{}', 'cat scan*'), 'cat scan*');
+  }
 });
 
 test('arbitrary bytes round-trip through text and JSON', () => {

@@ -1,6 +1,5 @@
 /** Tests the expansion of a command's placeholders, and the check that its program exists. */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
@@ -8,7 +7,6 @@ import {
   commandEnvironment,
   commandExpander,
   programVaries,
-  shellLine,
   usesOut,
   whyInvalidCommand,
 } from '../../../src/runner/template/expansion.ts';
@@ -137,14 +135,6 @@ test('values are inserted literally, each as its own argument', () => {
   ];
   for (const [command, expected] of cases)
     assert.deepEqual(expandCommand(command, row), expected, command.join(' '));
-});
-
-test('shellLine produces a single line that bash parses back into the original arguments', () => {
-  const words = ['p', 'a b', "it's", '', '$x', "é\n\t\\'", '-o=a/b.c,d', '*'];
-  const line = shellLine(['printf', '%s\\0', ...words]);
-  assert.ok(!line.includes('\n'));
-  const { stdout } = spawnSync('bash', ['-c', line], { encoding: 'utf8' });
-  assert.deepEqual(stdout.split('\0').slice(0, -1), words);
 });
 
 test('usesOut detects {out}, and programVaries detects a placeholder in the program name', () => {

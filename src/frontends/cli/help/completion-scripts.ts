@@ -2,6 +2,7 @@
  * Generates completion scripts for bash, zsh and fish from the command table. After `--` they hand
  * over to the shell's own completion of the user's command.
  */
+import { shellWord } from '../../../base/strings/words.ts';
 import { ERRORS } from '../../../base/errors/errors.ts';
 import { FLAGS, type FlagName, type FlagSpec } from '../../../library/options/flags.ts';
 import { visibleFlags } from './help.ts';
@@ -45,7 +46,6 @@ const brief = (text: string): string => {
   return words.length <= BRIEF_CHARACTERS ? words : `${words.slice(0, BRIEF_CHARACTERS - 1)}…`;
 };
 
-const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
 const COMMAND_NAMES = COMMANDS.map(({ name }) => name);
 const ALL_FLAGS = [...new Set(COMMANDS.flatMap(visibleFlags))];
 
@@ -117,13 +117,13 @@ const zshFlag = (name: FlagName): string => {
   const completions = flagCompletions(name);
   const about = `[${brief(spec.help).replaceAll(/[[\]\\]/g, '\\$&')}]`;
   const value = completions === null ? about : `=${about}:value:${actionOf(completions).zsh}`;
-  return quoted(`${spec.many === true ? '*' : ''}--${name}${value}`);
+  return shellWord(`${spec.many === true ? '*' : ''}--${name}${value}`);
 };
 
 const zshOperand = (place: string, completions: Completions): string[] =>
   completions === 'nothing'
     ? []
-    : [`      ${quoted(`${place}:word:${actionOf(completions).zsh}`)} \\`];
+    : [`      ${shellWord(`${place}:word:${actionOf(completions).zsh}`)} \\`];
 
 const zsh = (): string => {
   const branches = COMMANDS.flatMap((command) => {
@@ -145,7 +145,7 @@ const zsh = (): string => {
     '  local -a known',
     '  if (( CURRENT == 2 )); then',
     '    known=(',
-    ...COMMANDS.map(({ name, summary }) => `      ${quoted(`${name}:${summary}`)}`),
+    ...COMMANDS.map(({ name, summary }) => `      ${shellWord(`${name}:${summary}`)}`),
     '    )',
     "    _describe 'command' known",
     '    return',

@@ -6,8 +6,8 @@ import { existsSync, readSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { versionKey } from '../../fs/file-stamp.ts';
 import type { CoverageBuild } from '../../../runner/findings/options.ts';
-import { bytesOfText, replaceRawBytes } from '../../../base/strings/bytes.ts';
-import { shellWords } from '../../../base/strings/words.ts';
+import { bytesOfText } from '../../../base/strings/bytes.ts';
+import { shellWord } from '../../../base/strings/words.ts';
 import { AFL_INPUT, standaloneDriverWords, withExtension } from '../coverage/harness.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { withFileSync } from '../../fs/descriptors.ts';
@@ -158,20 +158,6 @@ export const invocationOf = (build: CoverageBuild, isOfSanitizerBuild: boolean):
     // usual ones.
     sanitizers: isOfSanitizerBuild && linked.length === 0 ? ['ASAN', 'UBSAN'] : linked,
   };
-};
-
-/**
- * Quotes text as one word for any POSIX shell. Non-UTF-8 bytes and control characters are written
- * with `printf`, so that the result is safe to print.
- */
-export const shellWord = (text: string): string => {
-  const printed = (bytes: Iterable<number>): string =>
-    `'"$(printf '${Array.from(bytes, (byte) => `\\${byte.toString(8)}`).join('')}')"'`;
-  // Newlines stay literal, because command substitution would strip them.
-  const visible = shellWords([text]).replaceAll(/(?!\n)[\p{Cc}\p{Bidi_C}]/gu, (letter) =>
-    printed(Buffer.from(letter)),
-  );
-  return replaceRawBytes(visible, (byte) => printed([byte]));
 };
 
 export const formatAssignments = (variables: Readonly<Record<string, string>>): string[] =>

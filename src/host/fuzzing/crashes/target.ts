@@ -6,6 +6,7 @@
  * - `input/`: a copy of the input.
  * - `logs/`: sanitizer reports, separate from the program's own output.
  */
+import { shellWord } from '../../../base/strings/words.ts';
 import { closeSync, openSync, readdirSync, writeFileSync } from 'node:fs';
 import { chmod, copyFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
@@ -24,7 +25,7 @@ import { treeOf } from '../../process/process-tree.ts';
 import { createPrivateDirectory } from '../../workers/host-resources.ts';
 import { HEADING } from './cause.ts';
 import { Debugger, type Backtrace, type CapturePoint } from './debugger.ts';
-import { formatAssignments, commandLine, invocationOf, shellWord } from './invocation.ts';
+import { formatAssignments, commandLine, invocationOf } from './invocation.ts';
 import type { Invocation } from './invocation.ts';
 import { limitMemory, STACK_SIGNAL } from './out-of-memory.ts';
 import { KILL_WAIT_MS, type Processes } from './processes.ts';

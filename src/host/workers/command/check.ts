@@ -17,7 +17,6 @@ import {
   programVaries,
   whyInvalidCommand,
   whyTooLong,
-  shellLine,
   type StartLimits,
 } from '../../../runner/template/expansion.ts';
 import { exportedFunction } from '../../../runner/template/shell/script-commands.ts';
@@ -29,6 +28,7 @@ import { locateProgram, PATH_DEFAULT } from '../../process/locate-program.ts';
 import { renewName } from '../../fs/name-cache.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { ownLimit } from '../../process/task-limits.ts';
+import { shellWords } from '../../../base/strings/words.ts';
 
 const PAGE_SIZE_KEY = 6n;
 const PAGE_BYTES_USUAL = 4096;
@@ -122,7 +122,7 @@ export const checkCommand = (source: CommandSource, path?: string | null): void 
   const inBash = ['bash', '-c', `${program} "$@"`, 'bash', ...command.slice(1)];
   const functionMessage =
     isFunction &&
-    `${program} is a Bash function, which only Bash can run; use \`${shellLine(inBash)}\` instead`;
+    `${program} is a Bash function, which only Bash can run; use \`${shellWords(inBash)}\` instead`;
   const why =
     refusal ||
     functionMessage ||

@@ -6,9 +6,9 @@ import { refuseUsage } from '../../../base/errors/errors.ts';
 import { closestWord } from '../../../base/strings/closest.ts';
 import { globExpression } from '../../../base/strings/glob.ts';
 import { baseName } from '../../../base/strings/paths.ts';
-import { shellLine } from '../../../runner/template/expansion.ts';
 import { inputIdentity, type InputFacts } from '../../../runner/plan/versions.ts';
 import { findAmong, rejectAmbiguousQuery, type Searchable } from './item-query.ts';
+import { shellWord } from '../../../base/strings/words.ts';
 
 export { globExpression };
 
@@ -22,7 +22,7 @@ export const itemsMatching = <T extends Searchable & InputFacts>(
 ): { readonly items: T[]; readonly isGlob: boolean } => {
   const exact = findAmong(items, query).map(({ state }) => state);
   const identities = [...new Set(exact.flatMap((each) => inputIdentity(each) ?? []))];
-  if (identities.length > 1) rejectAmbiguousQuery(`--only ${shellLine([query])}`, identities);
+  if (identities.length > 1) rejectAmbiguousQuery(`--only ${shellWord(query)}`, identities);
   const glob = exact.length === 0 && /[*?[]/.test(query) ? globExpression(query) : null;
   if (glob === null) return { items: exact, isGlob: false };
   const matching = (partOf: (name: string) => string): T[] =>
@@ -42,6 +42,6 @@ export const refuseUnmatched = (items: Candidates<Searchable>, query: string): n
     query,
     items.flatMap(([, { name }]) => name ?? []),
   );
-  const hint = closest === null ? '' : `; the closest name is ${shellLine([closest])}`;
-  return refuseUsage(`--only ${shellLine([query])} matches no item${hint}`);
+  const hint = closest === null ? '' : `; the closest name is ${shellWord(closest)}`;
+  return refuseUsage(`--only ${shellWord(query)} matches no item${hint}`);
 };

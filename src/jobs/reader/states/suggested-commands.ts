@@ -1,8 +1,7 @@
 /** Builds the commands that messages suggest to the user, from the job's stored command line. */
 import type { Loss } from '../../../base/ports/store.ts';
 import type { CommandLine } from '../../../base/records/generated/command-line.ts';
-import { printable } from '../../../base/strings/words.ts';
-import { shellLine } from '../../../runner/template/expansion.ts';
+import { printable, shellWords } from '../../../base/strings/words.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
 import type { Advice } from '../../../base/ports/advice.ts';
 import { locateJob } from '../locate.ts';
@@ -21,7 +20,7 @@ export const COMMAND_CHARACTERS_MAX = 4000;
 /** The substitute for a command that is too long to show, or that cannot be reconstructed. */
 export const repeatText = ({ purpose, options }: Advice): string =>
   `repeat the ${purpose === 'keep' ? '`flockstep run`' : "job's"} command` +
-  (options.length === 0 ? '' : ` with ${shellLine(options)}`);
+  (options.length === 0 ? '' : ` with ${shellWords(options)}`);
 
 /** The options that `submit` has and `run` lacks. Each takes a value. */
 export const BATCH_OPTIONS: readonly string[] = [
@@ -38,8 +37,8 @@ export const BATCH_OPTIONS: readonly string[] = [
   '--leave-idle',
 ];
 
-/** One word as `shellLine` quotes it. */
-const QUOTED_WORD = /(?:\$'(?:\\.|[^'\\])*'|'[^']*'|\\.|[^\s'\\])+/g;
+/** One word of a stored command line. Lines from 0.6.0 or earlier may use `$'…'`. */
+const QUOTED_WORD = /(?:"\$\(printf '[^']*'\)"|\$'(?:\\.|[^'\\])*'|'[^']*'|\\.|[^\s'\\])+/g;
 
 /** Whether a stored command line has the option `--only`. */
 export const namesItems = (line: string): boolean =>
@@ -153,7 +152,7 @@ export class SuggestedCommands {
       if (command !== this.command && BATCH_OPTIONS.includes(word)) at += 1;
       else stored.push(word);
     }
-    const line = [shellLine(['flockstep', command, ...options]), ...stored, ...this.operands].join(
+    const line = [shellWords(['flockstep', command, ...options]), ...stored, ...this.operands].join(
       ' ',
     );
     return this.inDirectory(line, charactersMax);
@@ -164,7 +163,7 @@ export class SuggestedCommands {
     const { directory } = this;
     if (directory === null) return null;
     const text =
-      directory === workingDirectory() ? line : `(${shellLine(['cd', directory])} && ${line})`;
+      directory === workingDirectory() ? line : `(${shellWords(['cd', directory])} && ${line})`;
     return text.length <= charactersMax && printable(text) === text ? text : null;
   }
 }

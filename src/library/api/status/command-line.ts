@@ -9,7 +9,6 @@ import { join } from 'node:path';
 import { existsNow } from '../../../host/fs/file-stamp.ts';
 import { isLocalFileSystem, mountOf } from '../../../host/fs/mount/mount.ts';
 import { lastSubmissionNumber } from '../../../jobs/batch/submission.ts';
-import { shellLine } from '../../../runner/template/expansion.ts';
 import { RESIDENT_MARK } from '../../../runner/template/resident.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import { writeHint } from '../../../host/fs/job-links.ts';
@@ -26,7 +25,7 @@ import {
 import type { Advice } from '../../../base/ports/advice.ts';
 import { readSpec, type Parsed } from '../../options/parse.ts';
 import { fromArguments } from '../../options/arguments.ts';
-import { splitWords } from '../../../base/strings/words.ts';
+import { splitWords, shellWords, printable } from '../../../base/strings/words.ts';
 import { AGENT_COMMAND, type Settings } from '../../options/settings.ts';
 import { RealClock } from '../../../host/process/clock.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
@@ -79,7 +78,7 @@ const formatCommandLine = (
         ? `--${name}`
         : textsOf(flags, name).flatMap((text) => [`--${name}`, text]),
     );
-  return shellLine(['flockstep', command.name, ...added, ...options, '--', ...operands]);
+  return shellWords(['flockstep', command.name, ...added, ...options, '--', ...operands]);
 };
 
 /** The flags that advice replaces, and those that `run` and `submit` add for their masters. */
@@ -114,7 +113,8 @@ export const commandForAdvice = (parsed: Parsed, advice: Advice): string => {
     flagNamesOf(given).filter((flag) => names.includes(flag)),
   );
   const line = formatCommandLine({ ...parsed, command, flags }, advice.options);
-  return line.length <= COMMAND_CHARACTERS_MAX && !readsPipe(line) ? line : repeatText(advice);
+  const canBePasted = line.length <= COMMAND_CHARACTERS_MAX && printable(line) === line;
+  return canBePasted && !readsPipe(line) ? line : repeatText(advice);
 };
 
 /**
