@@ -8,6 +8,7 @@ import { SessionNotes } from '../../host/process/session-notes.ts';
 import type { EarlierPreview } from '../../jobs/pipelines/earlier-preview.ts';
 import { latestRunOf } from '../../jobs/pipelines/forecast.ts';
 import type { RunPreview } from '../../library/api/preview.ts';
+import type { Touch } from '../../library/api/touch/touch.ts';
 import type { Settings } from '../../library/options/settings.ts';
 
 /** Later steps learn about this many items. They count any others as unknown. */
@@ -29,6 +30,29 @@ export const withEarlierPreviews = (settings: Settings): Settings => {
     wasPreviewed: (output) => previewedOutputs.peek(output) === true,
   };
   return { ...settings, step };
+};
+
+/** The items whose edited or adopted output a dry run of `--touch` would accept. */
+interface CorrectionsNote {
+  /** The digest of its `--only`. */
+  readonly only: string | undefined;
+  readonly run: string;
+  readonly items: readonly string[];
+}
+
+/** Previews `--touch` as if the earlier steps had accepted what their dry runs have found. */
+export const previewTouch = async (touch: Touch, settings: Settings): Promise<void> => {
+  const { scope } = settings.master;
+  const [own, only] = [realPathOf(settings.dir), scope?.digest];
+  const notes = new SessionNotes<CorrectionsNote>('previewed-corrections-1', own);
+  const corrections: (readonly string[])[] = [];
+  for (const job of scope?.isEverything === true ? [] : (scope?.upstream?.keys() ?? [])) {
+    const note = notes.take(job);
+    if (note !== null && note.only === only && note.run === (await latestRunOf(job)))
+      corrections.push(note.items);
+  }
+  await touch.preview(corrections.flat());
+  notes.leave(own, { only, run: await latestRunOf(own), items: touch.corrected });
 };
 
 /** Collects the items that would run, for the dry runs of later steps. */

@@ -1,9 +1,11 @@
 /** A script that passes its arguments to every step of a pipeline behaves like one job. */
 import assert from 'node:assert/strict';
 import { cpSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { openRegistry } from '../../../src/host/process/registry.ts';
 import { waitUntil } from '../../support/wait.ts';
-import { Shell } from '../pipeline-helpers.ts';
+import { adviceIn, Shell } from '../pipeline-helpers.ts';
 
 const STEPS = [
   ['--output index', 'echo index >>ran; cp {} {out}/ref', ':::', 'genome'],
@@ -169,9 +171,47 @@ test('--touch --only, given to every step, passes a correction on and accepts a 
 
   shell.write('out/bob', '77\n');
   await run(' --touch --only bob');
-  await runSteps(shell, ' --touch --only bob', [CORRECTABLE[1]]);
+  const { said } = await runSteps(shell, ' --touch --only bob', [CORRECTABLE[1]]);
+  const [keeping] = /--touch --only [0-9a-f]{12}/.exec(adviceIn(said, 'to keep it')) ?? [];
+  await runSteps(shell, ` ${keeping}`, [CORRECTABLE[1]]);
   await run();
-  assert.deepEqual(shell.lines('final/all/stdout'), ['5 99', '6 1'], 'the step alone keeps it');
+  assert.deepEqual(shell.lines('final/all/stdout'), ['5 99', '6 1'], 'its id keeps it');
+});
+
+/** Deletes the notes that name the test's directory, and leaves those of other tests. */
+const DELETE_NOTES = `grep -rlsFZ "$PWD/" '${join(openRegistry(), 'notes')}' | xargs -0 rm -f`;
+
+for (const [how, step] of Object.entries({
+  'share a session': '"$@"',
+  'have their own sessions @gate': 'setsid -w "$@"',
+  'lose their notes': `${DELETE_NOTES}; "$@"`,
+}))
+  test(`--touch --only passes a correction on if the steps ${how}`, async (context) => {
+    const shell = new Shell(context);
+    shell.write('sheet.csv', 'sample,dose\nann,5\nbob,6\n');
+    await runSteps(shell, '', CORRECTABLE);
+    shell.write('out/ann', '99\n');
+    const lines = CORRECTABLE.map(([options, script]) => `${step} ${options} -- sh -c '${script}'`);
+    shell.before = `set -e; ${lines.join('; ')}; exit`;
+    const { stderr } = await shell.expect(0, 'run --touch --only ann');
+    assert.match(stderr, /accepted: ann.*in two, 1 result is outdated: ann/s);
+    shell.before = undefined;
+    await runSteps(shell, '', CORRECTABLE);
+    assert.deepEqual(shell.lines('final/all/stdout'), ['5 99', '6 1']);
+  });
+
+test('--touch --only passes adopted output on to a step that reads it through --with', async (context) => {
+  const shell = new Shell(context);
+  const steps = [
+    ['--output one --makes out/{}', '[ ! -e broken ] && echo 1 >out/{}', ':::', 'ann'],
+    ['--output two --with one=one --export final', ': {}; cat out/ann', ':::', 'ann'],
+  ] as const;
+  const [[first, ...command]] = steps;
+  await runSteps(shell, '', steps);
+  shell.write('broken');
+  await shell.expect(1, `run --rerun all ${first}`, ...command);
+  shell.write('out/ann', '99\n');
+  assert.match((await runSteps(shell, ' --touch --only ann', steps)).said, /in two, 1 result is/);
 });
 
 test('--touch --only waits for a running earlier step before it follows the name @gate', async (context) => {
