@@ -8,6 +8,7 @@ import { EarlierResults, type UpstreamResults } from './earlier-results.ts';
 import { ForecastResults, type Forecast } from './forecast.ts';
 import type { ItemScope } from '../../runner/ledger/rules/scope.ts';
 import type { NoticeFields } from '../../runner/plan/advice.ts';
+import type { FileWords } from '../../runner/template/file-words.ts';
 import type { StepStorage } from './lists.ts';
 import type { EarlierJob, ResolvedStep } from './step.ts';
 
@@ -29,6 +30,9 @@ export interface ScanContext {
   readonly scope?: ItemScope | undefined;
   /** Whether the run has `--rerun`, so that a done item may run again. */
   readonly isRerun?: boolean;
+  readonly isTouch: boolean;
+  /** Lists the paths that an item's command names. */
+  readonly fileWords: FileWords;
   /** The variables with which the earlier steps are compared. */
   readonly earlierShell: Environment;
   /** In a dry run, what the upstream jobs that are new or outdated would compute. */

@@ -30,6 +30,7 @@ const NO_CONCLUSION: Conclusion = {
   read: { position: '', endings: '' },
   problems: [],
   missing: [],
+  removed: [],
 };
 
 export const latestRunOf = async (dir: string): Promise<string> =>
@@ -98,7 +99,8 @@ export class ForecastResults implements UpstreamResults {
   }
 
   async conclude(options: { readonly mayWrite: boolean }): Promise<Conclusion> {
-    const { read, problems, missing } = (await this.present?.conclude(options)) ?? NO_CONCLUSION;
+    const { read, problems, missing, removed } =
+      (await this.present?.conclude(options)) ?? NO_CONCLUSION;
     const names = new Set([...this.coming.values()].flat().map(({ name }) => name));
     return {
       read,
@@ -107,6 +109,8 @@ export class ForecastResults implements UpstreamResults {
         ...this.unfinished.map((text) => problem('unfinished', text)),
       ],
       missing: missing.filter(({ name }) => !names.has(name)),
+      // The items that would run may remake those paths.
+      removed: names.size === 0 ? removed : [],
     };
   }
 }

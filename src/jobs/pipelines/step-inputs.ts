@@ -32,6 +32,7 @@ import { followUpstreamJobs, openUpstream, type ScanContext } from './following.
 import { isForecastRow } from './forecast.ts';
 import type { EarlierJob } from './step.ts';
 import { Product } from './product.ts';
+import { RemovedOutputs } from './removed-outputs.ts';
 
 export interface ItemSources extends CorrectionSources {
   /** The rows of the step's own `:::` or table, or null if it has none. */
@@ -43,7 +44,7 @@ export interface ItemSources extends CorrectionSources {
 }
 
 /** The combined conclusions about all `--from` jobs. `read` has one entry per job. */
-export interface UpstreamFindings extends Omit<Conclusion, 'read'> {
+export interface UpstreamFindings extends Omit<Conclusion, 'read' | 'removed'> {
   readonly read: StepEnd['read'];
 }
 
@@ -68,6 +69,8 @@ export class StepScan {
   private readonly problems: Problem[] = [];
   /** The items or groups that cannot run, because an upstream result is missing. */
   private missing: NamedItem[] = [];
+  /** Set once the upstream jobs have ended, and so only for the items of a gather. */
+  private removedOutputs: RemovedOutputs | undefined;
 
   constructor(context: ScanContext, sources: ItemSources) {
     const { step } = context;
@@ -112,6 +115,9 @@ export class StepScan {
       );
     }
     const missing = this.missing.flatMap((each) => product.expandMissing(each));
+    for (const { name, parameters } of this.removedOutputs?.withheld ?? [])
+      missing.push({ name, parameters });
+    this.problems.push(...(this.removedOutputs?.problems() ?? []));
     return { read, problems: this.problems, missing };
   }
 
@@ -160,6 +166,7 @@ export class StepScan {
     for (const input of product.itemsOf(base)) {
       this.sources.onValues(input.parameters);
       for (const job of awaited) this.sources.onDependent?.(input, job);
+      if (this.removedOutputs && !(await this.removedOutputs.admits(input))) continue;
       if (!(await this.corrections.tryReuse(input))) yield* this.yieldIfIncluded(input);
     }
   }
@@ -186,6 +193,8 @@ export class StepScan {
       conclusions.push(await this.context.persist(() => each.conclude({ mayWrite })));
     this.problems.push(...conclusions.flatMap(({ problems }) => problems));
     this.missing = conclusions.flatMap(({ missing }) => missing);
+    const removed = conclusions.flatMap((each) => each.removed);
+    this.removedOutputs = new RemovedOutputs(this.context, removed);
     return conclusions.map(({ read }) => read);
   }
 

@@ -71,6 +71,8 @@ export const predictStep = async (job: JobReader, record: StepRecord): Promise<P
       step: stepOfRecord(job.directory, record),
       storage: null,
       earlierShell: {},
+      isTouch: false,
+      fileWords: () => null,
       job: enteredJob(await readOnlySelector(job)),
       log: silentLog,
       warn: () => undefined,

@@ -92,4 +92,6 @@ export interface HostOptions {
 /** Adds the options of a pipeline step, which are available only through the CLI. */
 export interface StepHostOptions extends HostOptions {
   readonly step?: StepOptions | undefined;
+  /** The inputs are listed for `--touch`. */
+  readonly isTouch?: boolean;
 }

@@ -214,6 +214,50 @@ test('--touch --only passes adopted output on to a step that reads it through --
   assert.match((await runSteps(shell, ' --touch --only ann', steps)).said, /in two, 1 result is/);
 });
 
+const QUALITY = [
+  '--output each --table sheet.csv --name {n} --makes qc/{n}.txt',
+  'echo {n} >qc/{n}.txt',
+] as const;
+const REPORT = '--output all --from each --gather --makes report';
+
+for (const [script, remedy, report] of [
+  ['find qc -type f | xargs cat >report', 'they are moved @gate', ['ann']],
+  ['cat qc/*.txt >report', '--touch accepts them', ['ann', 'bob']],
+] as const)
+  test(`a gather refuses a removed sample's declared files until ${remedy}`, async (context) => {
+    const shell = new Shell(context);
+    const steps = [QUALITY, [REPORT, script]] as const;
+    shell.write('sheet.csv', 'n\nann\nbob\n');
+    await runSteps(shell, '', steps);
+    shell.write('sheet.csv', 'n\nann\n');
+    await runSteps(shell, '', [QUALITY]);
+    await runSteps(shell, ' --touch --only ann', steps);
+    for (const options of ['', ' --rerun changed', ' --rerun changed --only ann']) {
+      const { stderr } = await shell.expect(1, `run${options} ${REPORT}`, script);
+      assert.match(stderr, /no longer selected: qc\/bob.txt; move it away/);
+    }
+    assert.deepEqual(shell.lines('qc/bob.txt'), ['bob']);
+    if (report.length === 1) shell.remove('qc/bob.txt');
+    else await shell.expect(0, `run --touch ${REPORT}`, script);
+    await runSteps(shell, '', steps);
+    assert.deepEqual(shell.lines('report'), report);
+    shell.write('sheet.csv', 'n\nann\ncy\n');
+    await runSteps(shell, '', steps);
+    assert.deepEqual(shell.lines('report'), [...report, 'cy']);
+  });
+
+test("a gather runs if it cannot read a removed sample's files, or another item has remade them", async (context) => {
+  const shell = new Shell(context);
+  for (const rows of ['ann,1\nbob,1', 'ann,2']) {
+    shell.write('sheet.csv', `n,version\n${rows}\n`);
+    await runSteps(shell, '', [
+      [QUALITY[0], 'echo {version} >qc/{n}.txt'],
+      [REPORT, 'grep . qc/a*.txt >report'],
+    ]);
+  }
+  assert.deepEqual(shell.lines('report'), ['2']);
+});
+
 test('--touch --only waits for a running earlier step before it follows the name @gate', async (context) => {
   const shell = new Shell(context);
   const first = 'run --output one --rerun all';
