@@ -154,6 +154,48 @@ test('the library does not import CLI code', () => {
   assert.ok(folders.has('src/frontends/submit/') && !folders.has('src/frontends/cli/'));
 });
 
+/**
+ * The only files that may import each module of the host's notes. A note may refuse a run, inform a
+ * dry run or suppress a repeated message, but must not change what a run computes or accepts.
+ */
+const USERS_OF_NOTES: Readonly<Record<string, readonly string[]>> = {
+  'host/process/registry': [
+    'host/process/session-notes',
+    // These only make a process wait for another, or share the host's resources with it.
+    'host/process/start-marks',
+    'host/workers/neighbours',
+    'host/workers/start-turns',
+  ],
+  'host/process/session-notes': [
+    'frontends/run/earlier-previews',
+    'frontends/run/notices',
+    'host/process/failed-runs',
+  ],
+  'host/process/failed-runs': [
+    'frontends/cli/run-command',
+    'frontends/cli/user-command',
+    'jobs/pipelines/starting-runs',
+  ],
+  // Each of these calls it only for a dry run.
+  'frontends/run/earlier-previews': [
+    'frontends/run/dry-run',
+    'frontends/run/run',
+    'frontends/run/touch',
+    'frontends/submit/check',
+    'frontends/submit/order',
+  ],
+};
+
+test('notes on the host are imported only to refuse a run, inform a dry run or avoid repetition', () => {
+  const imports = new Map(sources.map((path) => [path, filesImportedBy(path)]));
+  for (const [module, users] of Object.entries(USERS_OF_NOTES))
+    assert.deepEqual(
+      sources.filter((path) => imports.get(path)?.includes(`src/${module}.ts`)).toSorted(),
+      users.map((user) => `src/${user}.ts`),
+      module,
+    );
+});
+
 test('only directories with a stable interface have an index.ts', () => {
   assert.deepEqual(sources.filter((path) => path === `${folderOf(path)}index.ts`).sort(), [
     'src/coordinator/rpc/index.ts',

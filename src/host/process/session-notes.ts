@@ -2,6 +2,9 @@
  * Lets one command leave a note about a job for later commands of the same login session, such as
  * the next steps of a pipeline's script. The notes are in the host's registry (registry.ts), because
  * a dry run must not write to the job. Each command works without them, so errors are ignored.
+ *
+ * A note may refuse a run, inform a dry run or suppress a repeated message. It must never change
+ * what a run computes or accepts, because steps under `srun` or `ssh` share no session.
  */
 import { hash, randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
