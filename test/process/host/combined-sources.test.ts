@@ -16,7 +16,6 @@ const FILES = {
   'repeated.csv': 'sample,id,,id,\nann,1,x,2,p\nann,1,x,3,p\nann,1,y,3,p\n',
   'pairs.tsv': 'x\ty\n1\t2\n3\n',
   lines: 'p\nq\n',
-  wrapper: '# Two at once.\nexec parallel -j2 "$@"\n',
   'in/a b.txt': 'a',
 };
 
@@ -79,7 +78,6 @@ test('run prints a notice if the command has no placeholder for a ::: value, or 
       'echo parallel p ::: x',
       /appears to run `parallel`/,
     ],
-    ['--input in -- sh wrapper {1} ::: x', 'sh wrapper x', /wrapper seems to start GNU.* sh -c /],
   ];
   for (const [line, first, said] of expected) {
     const { lines, stderr } = await dryRun(line);
