@@ -219,7 +219,7 @@ export const ERRORS = {
   E_EARLIER_FAILED: {
     exitCode: 1,
     cause: 'Items failed in an earlier step (--from), so they are missing from this step.',
-    remedy: 'Fix and rerun the earlier step, then run the later steps again.',
+    remedy: 'Fix the cause, then run the steps again in order.',
   },
   E_EARLIER_UNFINISHED: {
     exitCode: 75,

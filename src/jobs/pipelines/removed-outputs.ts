@@ -46,12 +46,15 @@ export class RemovedOutputs {
   }
 
   async admits(item: StepItem): Promise<boolean> {
-    const { scope, fileWords, persist } = this.context;
-    if (this.removed.length === 0 || !isInScope(scope, item)) return true;
+    const { scope, isTouch, fileWords, persist } = this.context;
+    if (this.removed.length === 0) return true;
+    const accepts = isTouch && isInScope(scope, item);
     const words = fileWords({ ...item, path: item.name }) ?? [];
     let isAdmitted = true;
     for (const made of this.removed.filter((each) => words.some((word) => covers(word, each)))) {
-      const isInWay = this.verdicts.get(made) ?? (await persist(() => this.isInWay(made)));
+      const known = this.verdicts.get(made);
+      const mayChange = known === undefined || (known && accepts);
+      const isInWay = mayChange ? await persist(() => this.isInWay(made, accepts)) : known;
       this.verdicts.set(made, isInWay);
       if (isInWay) isAdmitted = false;
     }
@@ -71,12 +74,12 @@ export class RemovedOutputs {
   }
 
   /** `--touch` accepts a path by storing a list with its record, which is then found by its digest. */
-  private async isInWay(made: MadePath): Promise<boolean> {
-    const { directory, storage, isTouch } = this.context;
+  private async isInWay(made: MadePath, accepts: boolean): Promise<boolean> {
+    const { directory, storage } = this.context;
     if ((await checkDeclaredPath({ name: made.name })) === 'missing') return false;
     const entry = { accepted: { ...made, name: relative('.', made.name) } };
-    const digest = await storeList(isTouch ? storage : null, [entry]);
-    if (isTouch) return false;
+    const digest = await storeList(accepts ? storage : null, [entry]);
+    if (accepts) return false;
     const own = storage ?? (await findStorage(directory));
     return own === null || (await readStepList(own, digest)) === null;
   }
