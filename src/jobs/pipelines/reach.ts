@@ -25,6 +25,8 @@ type JobItem = Searchable & NamedItem & { readonly origin?: string; readonly isD
 /** The items of one job that `--only` reaches. */
 export interface Reach {
   readonly items: readonly NamedItem[];
+  /** Those of `items` that do not merely stem from a group that a named item has left. */
+  readonly current: readonly NamedItem[];
   /** Whether one of them has no result, or cannot be listed until an earlier step has one. */
   readonly isIncomplete: boolean;
   /**
@@ -34,7 +36,7 @@ export interface Reach {
   readonly versions: readonly Parameters[];
 }
 
-export const NO_REACH: Reach = { items: [], isIncomplete: false, versions: [] };
+export const NO_REACH: Reach = { items: [], current: [], isIncomplete: false, versions: [] };
 
 /** Reads the columns of the named items' results that are no longer selected. */
 const readFormerVersions = async (
@@ -126,6 +128,18 @@ export const dependentsAmong = <Item extends InputFacts>(
   return { items: [...dependents], isIncomplete };
 };
 
+/** Like `dependentsAmong`, but without the groups that the reached items have left. */
+export const currentDependentsAmong = <Item extends InputFacts>(
+  items: readonly Item[],
+  record: StepRecord,
+  upstream: readonly Reach[],
+): Item[] =>
+  dependentsAmong(
+    items,
+    record,
+    upstream.map((reach) => ({ ...reach, items: reach.current, versions: [] })),
+  ).items;
+
 export class ReachFinder {
   /** The values of `--only` that name an item in one of the jobs examined so far. */
   readonly matched = new Set<string>();
@@ -183,6 +197,11 @@ export class ReachFinder {
     const items = [...named, ...(dependents?.items ?? [])];
     const reach = {
       items: [...items, ...added],
+      current: [
+        ...named,
+        ...(record ? currentDependentsAmong(all, record, upstream) : []),
+        ...added,
+      ],
       isIncomplete:
         dependents?.isIncomplete === true ||
         items.some(({ isDone }) => !isDone) ||

@@ -508,7 +508,8 @@ export class InputImport {
     if (report === 'made') return;
     const counted = this.takeCounts();
     const { found, added } = known ?? counted;
-    this.context.emit({ kind: 'imported', found, added });
+    // A master that ends before its second scan knows the others' inputs only from the ledger.
+    this.context.emit({ kind: 'imported', found: Math.max(found, added), added });
     this.found = 0;
   }
 

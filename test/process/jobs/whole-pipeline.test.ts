@@ -38,7 +38,7 @@ const runSteps = async (
   let said = '';
   const printed: string[] = [];
   for (const [step, ...command] of steps) {
-    const line = `run${options} --quiet --rerun changed ${step}`;
+    const line = `run --quiet --rerun changed${options} ${step}`;
     const { stdout, stderr } = await shell.expect(0, line, ...command);
     said += stderr;
     printed.push(stdout);
@@ -86,6 +86,8 @@ for (const first of ['echo {sample}', 'echo {sample}; date +%N >&2; date +%N >{o
     await moveAnn('A', '');
     assert.deepEqual(await moveAnn('B', ' --only ann'), ['ann cy', 'bob', 'dee']);
     assert.deepEqual(shell.lines('ran'), ['A', 'B']);
+    await moveAnn('B', ' --only ann --rerun all');
+    assert.deepEqual(shell.lines('ran'), ['B']);
     assert.deepEqual(await moveAnn('D', ' --only ann'), ['ann', 'bob', 'cy', 'dee']);
     assert.deepEqual(await moveAnn('C', ' --only ann'), ['ann dee', 'bob', 'cy']);
   });

@@ -20,6 +20,7 @@ export interface Candidate extends Searchable, Pick<InputFacts, 'byName'> {
   readonly isAwaited?: true;
   /** The input was rejected, so it has no item and can be matched only by its name. */
   readonly isRefused?: true;
+  readonly isDone?: boolean;
 }
 
 /**
@@ -49,7 +50,8 @@ const findCandidates = async (copy: ListedCopy): Promise<[string, Candidate][]> 
     // If the item is already in the job, prefer its stored parameters. They include the number that
     // `results` shows, which is the one that a user would give as `#N`.
     const { parameters = found.parameters } = candidates.get(found.item) ?? {};
-    candidates.set(found.item, { ...found, ...(parameters && { parameters }) });
+    const isDone = selector.stateOf(found.item)?.phase === 'done';
+    candidates.set(found.item, { ...found, isDone, ...(parameters && { parameters }) });
   }
   for (const { name } of copy.refused) candidates.set(`refused ${name}`, { name, isRefused: true });
   return [...candidates];

@@ -10,6 +10,7 @@ import { openCoordinationForReading } from '../../../host/fs/open.ts';
 import { awaitUpstreamEnd } from '../../../jobs/pipelines/following.ts';
 import { currentPreviewOf } from '../../../jobs/pipelines/forecast.ts';
 import {
+  currentDependentsAmong,
   dependentsAmong,
   NO_REACH,
   ReachFinder,
@@ -92,7 +93,7 @@ class ScopeSearch {
         shapeOf(step),
         upstream.map((reach, at) => (followed(at) ? reach : NO_REACH)),
       );
-    const all = [...named, ...(dependents?.items ?? [])];
+    const all = [...named, ...this.withoutFormerGroups(dependents?.items ?? [], upstream)];
     const identities = identitiesOf(all);
     return {
       identities,
@@ -107,6 +108,14 @@ class ScopeSearch {
     };
   }
 
+  /** A group that a named item has left must catch up, but `--rerun all` does not concern it. */
+  private withoutFormerGroups(dependents: Candidate[], upstream: readonly Reach[]): Candidate[] {
+    const { step, settings } = this;
+    if (step === null || settings.master.rerun !== 'all') return dependents;
+    const current = new Set(currentDependentsAmong(dependents, shapeOf(step), upstream));
+    return dependents.filter((item) => current.has(item) || item.isDone !== true);
+  }
+
   /** Returns what `--only` reaches in each upstream job. */
   private async readUpstream(): Promise<Reach[]> {
     const { step, finder } = this;
@@ -117,7 +126,12 @@ class ScopeSearch {
       // The dry run of that step has accepted the same names.
       const isPreviewed = preview?.only === this.digest;
       if (isPreviewed) for (const query of this.only) finder.matched.add(query);
-      reaches.push(isPreviewed ? { ...reach, items: [...reach.items, ...preview.items] } : reach);
+      const coming = isPreviewed ? preview.items : [];
+      reaches.push({
+        ...reach,
+        items: [...reach.items, ...coming],
+        current: [...reach.current, ...coming],
+      });
     }
     return reaches;
   }
