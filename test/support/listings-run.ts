@@ -76,6 +76,8 @@ export const runListings = (seed: number, tally: ListingsTally): Promise<void> =
       else if (random.chance(0.6)) put(name);
     }
     const outcomes = await listings.judge();
+    for (const { found, added } of listings.reported().flat())
+      assert.ok(found >= added, `a master has found ${found} inputs, ${added} of them new`);
     if (isDeadly) tally.deaths += 1;
     else if (isQuiet) {
       tally.quiet += 1;
