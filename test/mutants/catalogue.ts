@@ -967,10 +967,31 @@ export const MUTANTS: readonly Mutant[] = [
     tag: '@mutants',
   },
   {
-    name: 'clean-deletes-an-input-that-was-edited-in-place',
+    name: 'clean-deletes-a-file-that-got-no-backup',
     file: 'host/inputs/paths/ownership.ts',
     text: 'own.get(name)?.overwrote !== true',
     replacement: 'true',
+    tests: ['unit/host/old-output'],
+  },
+  {
+    name: 'rerun-deletes-a-users-input-that-was-edited-in-place',
+    file: 'host/inputs/paths/held-output.ts',
+    text: "origin === 'created' && ",
+    replacement: '',
+    tests: ['unit/host/held-output'],
+  },
+  {
+    name: 'failed-rerun-deletes-the-old-output',
+    file: 'host/inputs/paths/output-attempt.ts',
+    text: 'await held.putBackIfUnused();',
+    replacement: 'await held.putBackIfUnused().then(() => held.discard());',
+    tests: ['unit/host/held-output'],
+  },
+  {
+    name: 'large-file-is-overwritten-without-a-backup',
+    file: 'host/inputs/paths/old-output.ts',
+    text: 'hasContent && isPartial ?',
+    replacement: 'hasContent ?',
     tests: ['unit/host/old-output'],
   },
   {
@@ -1004,8 +1025,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'saved-file-is-dropped-for-another-copy',
     file: 'host/inputs/paths/kept-copies.ts',
-    text: 'findBackupPath(path, name, isEqual)',
-    replacement: 'findBackupPath(path, name, () => true)',
+    text: 'findBackupPath(owner, name, isEqual)',
+    replacement: 'findBackupPath(owner, name, () => true)',
     tests: ['process/host/user-files'],
   },
   {

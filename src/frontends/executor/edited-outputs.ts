@@ -107,6 +107,6 @@ export class EditedOutputs {
 
   private async save(path: string): Promise<void> {
     const tree = await readTree((await realPathOrNull(path)) ?? path);
-    await this.saved.hold(path, () => copyAside(path, tree, ['.']), warn);
+    await this.saved.hold(path, () => copyAside({ path }, tree, ['.']), warn);
   }
 }

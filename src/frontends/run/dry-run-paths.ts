@@ -11,7 +11,6 @@ import {
   type ClassifiedPath,
 } from '../../runner/changes/rules/path-classes.ts';
 import { JobPaths } from '../../runner/changes/rules/job-paths.ts';
-import { plural } from '../../base/strings/words.ts';
 import { fileWordsOf } from '../../runner/template/file-words.ts';
 import { sharedTargetWarning, targetsOfAll } from '../../runner/template/redirections.ts';
 import { outputChanges } from '../../host/inputs/paths/output-changes.ts';
@@ -103,12 +102,6 @@ export const pathLines = (
   ];
 };
 
-const ACTION_TEXTS = {
-  move: 'would move',
-  copy: 'would copy',
-  overwrite: 'could overwrite without a backup',
-} as const;
-
 /**
  * Describes what would happen to existing output. Each path that may contain the user's own data
  * gets a separate line.
@@ -117,24 +110,13 @@ export const actionLines = ({ planned: { actions } }: RunPreview, shownMax: numb
   const deleted = actions.filter(({ action }) => action === 'delete').map(({ path }) => path);
   const more =
     deleted.length > shownMax ? ` and ${deleted.length - shownMax} more (--verbose lists all)` : '';
-  const omitted = new Set(actions.filter(({ action }) => action === 'overwrite').slice(shownMax));
   return [
     ...(deleted.length === 0
       ? []
       : [`would delete: ${deleted.slice(0, shownMax).join(', ')}${more}`]),
-    ...actions
-      .filter((each) => !omitted.has(each))
-      .flatMap(({ action, path, keptAs, reason }) =>
-        action === 'delete'
-          ? []
-          : `${ACTION_TEXTS[action]}: ${path}${keptAs === undefined ? '' : ` to ${keptAs}`}: ${reason}`,
-      ),
-    ...(omitted.size === 0
-      ? []
-      : [
-          `could overwrite without a backup: ${plural(omitted.size, 'more path')} ` +
-            '(--verbose lists all)',
-        ]),
+    ...actions.flatMap(({ action, path, keptAs, reason }) =>
+      keptAs === undefined ? [] : `would ${action}: ${path} to ${keptAs}: ${reason}`,
+    ),
   ];
 };
 

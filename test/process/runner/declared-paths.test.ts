@@ -166,6 +166,7 @@ test('an item owns its --makes path across runs, unless an edited table row take
   assert.deepEqual(treeOf(shell, 'out'), { s1: 'with a note' });
   shell.remove('out/s1');
   await shell.expect(0, `${batch('tuesday')} --retry-failed`, 'cp {} out/{/}');
+  await shell.expect(0, `${batch('tuesday')} --rerun all`, 'cp {} out/{/}');
 
   const rows = 'run --output rows --table sheet.csv --makes fits/{sample}';
   const fit = (rate: number, more = '') => {
@@ -213,12 +214,13 @@ test("a rerun item may take over another item's {#} output path only if that ite
   assert.deepEqual(treeOf(shell, 'out'), { 1: 'b\n', 2: 'a\n' });
 });
 
-test('a retry that appends to partial output gets a warning, and --clean removes that output first', async (context) => {
+test('a retry that appends to partial output fails, and --clean removes that output first', async (context) => {
   const shell = new Shell(context);
   const script = 'echo part >>out/{}; [ "$FLOCKSTEP_ATTEMPT" = 2 ]';
-  const { stderr } = await shell.expect(0, 'run --makes out/{}', script, ':::', 'a');
-  assert.match(stderr, /out\/a \(--makes\) still begins with the content that it had/);
-  await shell.expect(0, 'run --makes out/{} --clean', script, ':::', 'b');
+  const { stderr } = await shell.expect(1, 'run --makes out/{}', script, ':::', 'a', 'b');
+  assert.match(stderr, /appended to old output in out\/a \(--makes\); pass --clean --retry-failed/);
+  await shell.expect(0, 'run --makes out/{} --touch --only a', script, ':::', 'a', 'b');
+  await shell.expect(0, 'run --makes out/{} --clean --retry-failed', script, ':::', 'a', 'b');
   assert.deepEqual(treeOf(shell, 'out'), { a: 'part\npart\n', b: 'part\n' });
   assert.match(
     (await shell.expect(2, 'run --makes log --clean', script, ':::', 'c')).stderr,
@@ -232,8 +234,8 @@ test('messages about a --makes path do not suggest --clean if the path has no pl
   const gather = 'run --from a --gather --output b --makes total --rerun all';
   await shell.expect(0, gather, 'cat {}/*/stdout >>total');
   assert.match(
-    (await shell.expect(0, gather, 'cat {}/*/stdout >>total')).stderr,
-    /appends to this file, move it aside/,
+    (await shell.expect(1, gather, 'cat {}/*/stdout >>total')).stderr,
+    /appended to old output in total \(--makes\); move it aside/,
   );
   assert.doesNotMatch((await shell.expect(1, gather, 'true {}')).stderr, /--clean/);
 });
@@ -332,9 +334,7 @@ test("--clean preserves the user's own files and the results of upstream steps @
   shell.write('items', 'abcdefghijkl'.replaceAll(/./g, '$&\n'));
   const line = 'run --output first --each-line items --makes runs/{}';
   const script = 'mkdir -p runs/{}; echo $$ >runs/{}/OUTPUT';
-  const { stderr: advice } = await shell.expect(0, line, script);
-  assert.match(advice, /such as INPUT, .* the result\. To exclude your own files/);
-  assert.doesNotMatch(advice, /--clean/);
+  assert.doesNotMatch((await shell.expect(0, line, script)).stderr, /warning|--clean/);
   const again = `${line} --clean --rerun all --quiet`;
   const { stderr: plan } = await shell.expect(0, `${again} --dry-run`, script);
   assert.match(
@@ -403,6 +403,23 @@ test('user files backed up by a killed master survive even if their item is no l
   await shell.untilLines('begun', 1);
   run.child.kill('SIGKILL');
   await run.ended;
-  assert.match((await shell.expect(0, line, script, ':::', 'b')).stderr, /kept as res\/a.yours/);
-  assert.deepEqual(treeOf(shell, 'res'), { 'a.yours': 'mine', b: 'new\n' });
+  assert.match((await shell.expect(0, line, script, ':::', 'b')).stderr, /kept as res\/.a.yours/);
+  assert.deepEqual(treeOf(shell, 'res'), { '.a.yours': 'mine', b: 'new\n' });
+});
+
+test('the old files of a --makes directory survive a killed master and a failed rerun @gate', async (context) => {
+  const shell = new Shell(context);
+  const line = 'run --member-ttl 2 --max-attempts 1 --rerun changed --makes out/{}';
+  const run = (status: number, script: string) => shell.expect(status, line, script, ':::', 'a');
+  const oldFiles = () => Object.values(treeOf(shell, 'out')).filter((text) => text === 'old\n');
+  await run(0, 'mkdir out/{}; for i in 1 2 3; do echo old >out/{}/$i; done');
+  const killed = shell.start(line, 'echo >>begun; sleep 60; : {}', ':::', 'a');
+  await shell.untilLines('begun', 1);
+  killed.child.kill('SIGKILL');
+  await killed.ended;
+  assert.deepEqual([treeOf(shell, 'out/a'), oldFiles().length], [{}, 3]);
+  await run(1, 'echo half >out/{}/1; false');
+  assert.deepEqual([treeOf(shell, 'out/a'), oldFiles().length], [{ 1: 'half\n' }, 3]);
+  await run(0, 'echo new >out/{}/1');
+  assert.deepEqual(treeOf(shell, 'out'), { 'a/1': 'new\n' });
 });

@@ -130,17 +130,20 @@ test("a user's file is still backed up if a command has only touched it", async 
   assert.deepEqual(names(), ['.a.yours', '.a.yours/notes']);
 });
 
-test("a user's file at a --makes path is backed up before being overwritten, unless it was there before the job", async (t) => {
+test("a user's file at a --makes path is backed up before being overwritten, under a hidden name until the job has written there", async (t) => {
   put(enterNewDirectory(t), { 'out/old': 'of another job', draft: 'moved in later' });
   awaitTick();
   put('.', { [`.flockstep/${layout.job('job')}`]: '' });
   put('out', { file: 'corrected', 'case/log': 'corrected' });
   fs.renameSync('draft', 'out/moved');
+  await attempt('old', () => {}, { cleans: false });
   for (const name of ['old', 'old', 'file', 'moved', 'case/log'])
     await attempt(name.replace('/log', ''), writing({ [name]: 'result' }), { cleans: false });
+  put('out', { file: 'corrected again' });
+  await attempt('file', writing({ file: 'result' }), { cleans: false });
   assert.deepEqual(
     names().filter((name) => name.endsWith('.yours')),
-    ['.case.yours', 'file.yours', 'moved.yours'],
+    ['.case.yours', '.file.yours', '.moved.yours', '.old.yours', 'file.yours'],
   );
 });
 
@@ -155,7 +158,7 @@ test('--clean backs up a pre-existing input that a command edited in place', asy
   };
   for (const each of [command, command]) await attempt('a', each, { ...options, cleans: false });
   await attempt('a', () => {}, options);
-  assert.deepEqual(names(), ['.a.yours', '.a.yours/INPUT']);
+  assert.equal(fs.readFileSync('out/.a.yours/INPUT', 'utf8'), 'by hand');
 });
 
 for (const cleans of [true, false])
@@ -209,13 +212,13 @@ test('backups work on a file system that rejects chmod, and each overwrite is re
   assert.equal(fs.statSync('out/a.yours').mode & 0o777, 0o600);
 });
 
-test('rewriting a truncated output file does not trigger the append warning', async (t) => {
+test('rewriting a truncated output file does not count as appending', async (t) => {
   enterNewDirectory(t);
-  await attempt('a', writing({ a: 'one two' }));
-  put('out', { a: 'one' });
+  await attempt('a', writing({ a: 'one\none\n' }));
+  put('out', { a: 'one\n' });
   const prepared = await begin('a', { cleans: false });
   assert.ok(prepared && 'findMade' in prepared);
-  put('out', { a: 'one two' });
+  put('out', { a: 'one\none\n' });
   assert.deepEqual(Object.keys(await prepared.findMade(false)), ['made']);
 });
 
@@ -226,15 +229,23 @@ test("replacing a report preserves the old file's restrictive permissions", asyn
   assert.equal(fs.statSync('report').mode & 0o777, 0o600);
 });
 
-test("a user's file too large to back up produces a warning, but --clean still preserves it", async (t) => {
+test("a user's file too large to back up keeps the command from starting, but --clean still preserves it", async (t) => {
   enterNewDirectory(t);
   await attempt('a', writing({ 'a/log': '' }));
   put('out', { 'a/large': '' });
   fs.truncateSync('out/a/large', 2 ** 31);
-  const warnings: string[] = [];
-  await attempt('a', () => {}, { cleans: false, warn: (text) => warnings.push(text) });
-  assert.match(warnings.join(), /^the command may overwrite out\/a\/large without a backup,/);
+  const prepared = await begin('a', { cleans: false });
+  assert.match(JSON.stringify(prepared), /"refusal":.*cannot back up out\/a\/large, .*; move /);
   await attempt('a', () => {});
+  assert.deepEqual(names(), ['.a.yours', '.a.yours/large']);
+});
+
+test("a killed attempt's large file needs no backup, but is never deleted", async (t) => {
+  enterNewDirectory(t);
+  await begin('a', { cleans: false });
+  put('out', { 'a/large': '' });
+  fs.truncateSync('out/a/large', 2 ** 31);
+  for (const cleans of [false, false, true]) await attempt('a', () => {}, { cleans });
   assert.deepEqual(names(), ['.a.yours', '.a.yours/large']);
 });
 

@@ -3,10 +3,11 @@
  * A backup is discarded if it equals the file now in its place or an earlier backup, and is
  * otherwise made permanent.
  *
- * If the `--makes` path NAME is a file, its permanent backup is `NAME.yours`. If it is a directory,
- * the backups go into the hidden sibling directory `.NAME.yours/`. Existing files are never
- * replaced. Copies have only the owner's permission bits, because the original may have been
- * restricted by an ACL, which Node cannot read. An inherited NFSv4 ACL may still grant access.
+ * If the `--makes` path NAME is a file, its permanent backup is `NAME.yours`, or `.NAME.yours` if it
+ * is inherited (old-output.ts). If it is a directory, the backups go into `.NAME.yours/`. Existing
+ * files are never replaced. Copies have only the owner's permission bits, because the original may
+ * have been restricted by an ACL, which Node cannot read. An inherited NFSv4 ACL may still grant
+ * access.
  */
 import type { BigIntStats } from 'node:fs';
 import { access, chmod, constants, lchown, mkdir, symlink, utimes } from 'node:fs/promises';
@@ -25,6 +26,12 @@ import {
 import { syncFile, toUtimesSeconds } from '../../fs/user-files.ts';
 import { cachedStat } from './statuses.ts';
 import { siblingPath, cachedLstat, hashTreeEntry, freshLstat, pathIn, type Tree } from './trees.ts';
+
+/** The path whose files are backed up. See `OldOutput`. */
+export interface BackupSource {
+  readonly path: string;
+  readonly isInherited?: boolean;
+}
 
 export interface BackupOutcome {
   /** The names of the backed-up files that are identical to the file now in their place. */
@@ -92,6 +99,8 @@ const firstUsableName = async (
   return isGood ? candidate : firstUsableName(base, count + 1, isReusable);
 };
 
+const hiddenSiblingOf = (path: string): string => siblingPath(path, `.${basename(path)}`);
+
 /**
  * Returns the directory for the backups from the subdirectory `name` of `path` ('.' for `path`
  * itself).
@@ -103,8 +112,8 @@ const findBackupDirectory = async (path: string, name: string): Promise<string> 
       () => true,
       onFailure(false),
     );
-  if (name === '.') return firstUsableName(siblingPath(path, `.${basename(path)}`), 1, isReusable);
-  return findBackupPath(path, name, isReusable);
+  if (name === '.') return firstUsableName(hiddenSiblingOf(path), 1, isReusable);
+  return findBackupPath({ path }, name, isReusable);
 };
 
 /**
@@ -112,11 +121,12 @@ const findBackupDirectory = async (path: string, name: string): Promise<string> 
  * candidate that either does not exist yet, or holds a file for which `isReusable` returns true.
  */
 export const findBackupPath = async (
-  path: string,
+  { path, isInherited = false }: BackupSource,
   name: string,
   isReusable: IsReusable = () => false,
 ): Promise<string> => {
-  if (name === '.') return firstUsableName(path, 1, isReusable);
+  if (name === '.')
+    return firstUsableName(isInherited ? hiddenSiblingOf(path) : path, 1, isReusable);
   return firstUsableName(
     `${await findBackupDirectory(path, dirname(name))}/${basename(name)}`,
     0,
@@ -129,10 +139,11 @@ export const findBackupPath = async (
  * `settled` incrementally, so that it is accurate even after an error.
  */
 export const preserveChangedFiles = async (
-  path: string,
+  owner: BackupSource,
   saved: Tree,
   settled: BackupOutcome,
 ): Promise<void> => {
+  const { path } = owner;
   const mirrored = new Set<string>();
   const mirror = async (name: string): Promise<void> => {
     if (mirrored.has(name)) return;
@@ -159,7 +170,7 @@ export const preserveChangedFiles = async (
       settled.intact.add(name);
       continue;
     }
-    const place = await findBackupPath(path, name, isEqual);
+    const place = await findBackupPath(owner, name, isEqual);
     if ((await cachedLstat(place)) === null) {
       // The command may have removed the directory that contained the path.
       await makeInputDirectory(bytesOfText(dirname(path)));

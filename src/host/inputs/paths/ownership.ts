@@ -36,7 +36,7 @@ const ALWAYS_READ_BYTES = 64 * 1024;
 const HASHED_BYTES_MAX = 64 * 1024 * 1024;
 export const FILES_AT_ONCE = 16;
 
-const entryOf = (name: string, status: BigIntStats): ListedFile => ({
+export const entryOf = (name: string, status: BigIntStats): ListedFile => ({
   name,
   bytes: Number(status.size),
   inode: keyAcrossMounts(status),
@@ -100,11 +100,14 @@ export const findJobFiles = async (
 export const isDeletable = (own: FileList, name: string): boolean =>
   own.has(name) && own.get(name)?.overwrote !== true;
 
+export const asFinished = (files: readonly ListedFile[]): ListedFile[] =>
+  files.map((file) => ({ ...file, finished: true }));
+
 export const isUnmodified = (before: BigIntStats | undefined, now: BigIntStats): boolean =>
   before !== undefined && changeBetween(before, now) !== 'written';
 
 /** The state of a path when its command started. */
-interface StateAtStart {
+export interface StateAtStart {
   readonly before: Tree;
   /** The files in `before` that belonged to the job. */
   readonly own: FileList;
@@ -137,7 +140,8 @@ export const listAfterAttempt = async (start: StateAtStart, tree: Tree): Promise
   await forEachConcurrently(smallestFirst.values(), FILES_AT_ONCE, async ([name, status]) => {
     const [old, earlier] = [start.before.files.get(name), start.own.get(name)];
     if (isUnmodified(old, status)) {
-      if (earlier !== undefined) list.push(earlier);
+      // Holding a file aside changes its ctime.
+      if (earlier !== undefined) list.push({ ...earlier, ...entryOf(name, status) });
       return;
     }
     if (!isWrittenSince(start.startMs, status)) {

@@ -30,6 +30,7 @@ import {
   mirrorDirectory,
   copyPrivately,
   type BackupOutcome,
+  type BackupSource,
 } from './kept-copies.ts';
 import { pathIn, readTree, type Tree } from './trees.ts';
 
@@ -37,6 +38,8 @@ import { pathIn, readTree, type Tree } from './trees.ts';
 const INCOMPLETE = 'incomplete';
 /** Ends the name of an entry that holds links to permanent backups (earlier-backups.ts). */
 const LINKS_SUFFIX = '.links';
+/** Ends the name of a saved tree whose path was inherited (old-output.ts). */
+const INHERITED_SUFFIX = '.inherited';
 
 /** What the backup directories of a path contain. */
 export interface HeldBackups {
@@ -74,7 +77,11 @@ export const readHeldBackups = async (path: string, search: BackupSearch): Promi
  * Moves `source` into the backup directory next to `path` as a new entry, and returns its new
  * location.
  */
-export const moveAside = async (path: string, source: string, suffix = ''): Promise<string> => {
+export const moveAside = async (
+  { path, isInherited = false }: BackupSource,
+  source: string,
+  suffix = isInherited ? INHERITED_SUFFIX : '',
+): Promise<string> => {
   const root = `${nearbyDirectoryOf(path)}/${Date.now()}${temporaryName()}${suffix}`;
   await makeInputDirectory(bytesOfText(dirname(root)));
   await renameWithRetry(bytesOfText(source), bytesOfText(root));
@@ -95,7 +102,7 @@ export const startEntry = async (path: string): Promise<string> => {
  * failure throws a storage error that names the file.
  */
 export const copyAside = async (
-  path: string,
+  owner: BackupSource,
   tree: Tree,
   names: readonly string[],
 ): Promise<void> => {
@@ -104,6 +111,7 @@ export const copyAside = async (
   const directories = [...tree.directories].filter(
     ([name]) => name === '.' || ancestors.has(`/${name}`),
   );
+  const { path } = owner;
   let current = path;
   try {
     const incomplete = await startEntry(path);
@@ -118,7 +126,7 @@ export const copyAside = async (
       await copyPrivately(source, copy, tree.files.get(name) as BigIntStats);
     }
     for (const [name] of directories) await fsyncDirectory(bytesOfText(pathIn(root, name)));
-    await moveAside(path, root);
+    await moveAside(owner, root);
     await pooledInputCalls.rmdir(bytesOfText(incomplete)).catch(ignoreFailure);
     for (const directory of [nearbyDirectoryOf(path), dirname(path)])
       await fsyncDirectory(bytesOfText(directory));
@@ -132,7 +140,7 @@ export const linkAside = async (path: string, names: readonly string[]): Promise
   if (names.length === 0) return;
   const incomplete = await startEntry(path);
   await linkBackups(path, names, incomplete);
-  await moveAside(path, incomplete, LINKS_SUFFIX);
+  await moveAside({ path }, incomplete, LINKS_SUFFIX);
 };
 
 /** Moves the held backups that are still next to the path out of the command's reach. */
@@ -160,8 +168,9 @@ export const finalizeBackups = async (
   try {
     // Earlier backups are restored first, so that new ones do not take their names.
     for (const tree of trees) {
+      const isInherited = tree.root.endsWith(INHERITED_SUFFIX);
       if (linked.includes(tree)) await restoreBackups(path, tree);
-      else await preserveChangedFiles(path, tree, { intact, kept });
+      else await preserveChangedFiles({ path, isInherited }, tree, { intact, kept });
       finished += 1;
     }
     // Failures are ignored: on NFS, a directory cannot be removed while one of its files is open. A
