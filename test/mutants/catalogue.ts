@@ -236,6 +236,22 @@ export const MUTANTS: readonly Mutant[] = [
     tag: '@mutants',
   },
   {
+    name: 'two-items-redirect-to-one-file',
+    file: 'host/inputs/paths/path-owners.ts',
+    text: 'return this.registerRedirections(input, item);',
+    replacement: 'return null;',
+    tests: ['process/runner/declared-paths'],
+    tag: '@mutants',
+  },
+  {
+    name: 'new-item-takes-a-number-in-use',
+    file: 'runner/ledger/selection/item-numbers.ts',
+    text: 'this.taken.has(proposed)',
+    replacement: 'false',
+    tests: ['process/runner/declared-paths'],
+    tag: '@mutants',
+  },
+  {
     name: 'late-declaration-keeps-overwritten-output',
     file: 'runner/changes/declared-losses.ts',
     text: 'await this.writers.hasLaterAttempt(name, result)',

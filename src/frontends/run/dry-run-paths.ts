@@ -3,6 +3,7 @@
  * "compared" (a change to it makes results outdated), "output" or "not compared". It also reports
  * what a run would do to existing output.
  */
+import { resolve } from 'node:path';
 import {
   classOf,
   namesWith,
@@ -12,13 +13,14 @@ import {
 } from '../../runner/changes/rules/path-classes.ts';
 import { JobPaths } from '../../runner/changes/rules/job-paths.ts';
 import { fileWordsOf } from '../../runner/template/file-words.ts';
-import { sharedTargetWarning, targetsOfAll } from '../../runner/template/redirections.ts';
+import { targetsOfAll } from '../../runner/template/redirections.ts';
 import { outputChanges } from '../../host/inputs/paths/output-changes.ts';
-import { describeChangedOutput, examinePaths } from '../../runner/changes/path-notices.ts';
+import { describeChangedOutput } from '../../runner/changes/path-notices.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
-import { findPaths } from '../../host/inputs/paths/found-paths.ts';
+import { findPaths, fixedPartOf } from '../../host/inputs/paths/found-paths.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 import { programFiles } from '../../host/workers/command/programs.ts';
+import { patternMatcher } from '../../runner/template/wildcards.ts';
 import { listCompanionFiles } from '../../jobs/pipelines/shared/files.ts';
 import type { RunPreview } from '../../library/api/preview.ts';
 import type { Settings } from '../../library/options/settings.ts';
@@ -37,9 +39,21 @@ const createFileWordFinder = (
   return fileWordsOf(master, place, namesFile, companions);
 };
 
+/** Whether a path that is not compared itself stands for files that `--with` or `--from` tracks. */
+const isCovered = async (
+  { name, reason }: ClassifiedPath,
+  shared: readonly string[],
+  earlierResultAt: RunPreview['earlierResultAt'],
+): Promise<boolean> => {
+  if (reason !== 'wildcard' && reason !== 'prefix' && reason !== 'large-directory') return false;
+  if (reason !== 'large-directory' && shared.some(patternMatcher(resolve(name)))) return true;
+  const directory = resolve(fixedPartOf(name));
+  return directory !== process.cwd() && Boolean(await earlierResultAt?.(directory, true));
+};
+
 /** Classifies the paths in the command. Only the items that the dry run lists are examined. */
 export const classifiedPathsIn = async (
-  { first, job }: RunPreview,
+  { first, job, earlierResultAt }: RunPreview,
   { master, step }: Settings,
 ): Promise<ClassifiedPath[]> => {
   const { command, shared = {} } = master;
@@ -53,7 +67,9 @@ export const classifiedPathsIn = async (
     job !== undefined &&
     job.done.count > 0 &&
     !job.notices.some(({ reasons }) => hasReason(reasons, 'command', 'files', 'limit'));
-  const all = (job?.paths ?? new JobPaths()).classify(found, keepsResults);
+  const all: ClassifiedPath[] = [];
+  for (const path of (job?.paths ?? new JobPaths()).classify(found, keepsResults))
+    if (!(await isCovered(path, Object.values(shared), earlierResultAt))) all.push(path);
   const sharedPaths = (step?.shared ?? []).map(({ given: name }): ClassifiedPath => ({
     name,
     reason: 'shared',
@@ -120,26 +136,12 @@ export const actionLines = ({ planned: { actions } }: RunPreview, shownMax: numb
   ];
 };
 
-/**
- * Returns warnings about output files that are not declared with --makes, in two cases: several
- * items would write the same file, or a file that was modified since the last run would be
- * overwritten.
- */
-export const outputWarnings = async (
+/** Warns if a file to which the command redirects was modified since the last run. */
+export const changedOutputWarning = async (
   { first, job }: RunPreview,
   { master }: Settings,
-): Promise<string[]> => {
-  const wordsOf = createFileWordFinder(master);
-  const targets = targetsOfAll(first, wordsOf);
-  const texts = [sharedTargetWarning(targets)];
-  if (job?.timeMarks) {
-    const paths = await findPaths(first, wordsOf, new Map());
-    const sample = { paths, targets, expectsAll: false };
-    texts.push(
-      describeChangedOutput(
-        (await examinePaths(sample, job.paths, outputChanges(job.timeMarks))).changed,
-      ),
-    );
-  }
-  return texts.filter((text) => text !== null);
+): Promise<string | null> => {
+  if (!job?.timeMarks) return null;
+  const targets = targetsOfAll(first, createFileWordFinder(master));
+  return describeChangedOutput(targets, outputChanges(job.timeMarks), false);
 };

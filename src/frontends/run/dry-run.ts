@@ -21,7 +21,12 @@ import {
   describePathReason,
   type ClassifiedPath,
 } from '../../runner/changes/rules/path-classes.ts';
-import { actionLines, outputWarnings, pathLines, classifiedPathsIn } from './dry-run-paths.ts';
+import {
+  actionLines,
+  changedOutputWarning,
+  pathLines,
+  classifiedPathsIn,
+} from './dry-run-paths.ts';
 import { earlierStepFields, earlierStepLines } from './dry-run-steps.ts';
 import { PreviewNote } from './earlier-previews.ts';
 import type { NoticeFormatter } from './notices.ts';
@@ -156,7 +161,8 @@ export const dryRun = async (settings: Settings, formatter: NoticeFormatter): Pr
   const hasSetup = settings.equipment?.setup !== undefined;
   for (const line of quiet ? [] : pathLines(paths, preview, shown, hasSetup)) await notify(line);
   for (const line of actionLines(preview, shown)) await notify(line);
-  for (const text of await outputWarnings(preview, settings)) printWarning(text);
+  const changedOutput = await changedOutputWarning(preview, settings);
+  if (changedOutput !== null) printWarning(changedOutput);
   const notices = noticesOf(preview, formatter);
   const essentials = [...(json ? [] : reasonLines(preview)), ...notices];
   for (const line of quiet ? essentials : summaryLines(preview, notices)) await printNotice(line);

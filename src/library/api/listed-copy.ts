@@ -11,6 +11,7 @@ import { createPreviewInputs, scanInputs, type Preview } from '../../host/inputs
 import { ledgerCopy, storedPositionsOf } from '../../runner/ledger/copy.ts';
 import { emptyShard, type ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { lastSelection } from '../../runner/ledger/selection/selections.ts';
+import { ItemNumbers } from '../../runner/ledger/selection/item-numbers.ts';
 import { Selector } from '../../runner/ledger/selection/selector.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
 import { enteredJob, knownInputsLookup, newItemOf } from '../../runner/scheduler/input-import.ts';
@@ -66,8 +67,10 @@ export const listInCopy = async (
   const continuedSelection =
     stored && !corpus.namesInputs() ? await lastSelection(stored.ports.directory, epoch) : null;
   const selection = continuedSelection?.selection ?? next;
+  const numbers =
+    (stored && (await ItemNumbers.ifUsed(options, [])?.load(stored.ports, states))) ?? undefined;
   const selector = new Selector(
-    { selection },
+    { selection, numbers },
     ledgerCopy(states, { view: next, selection }, silentLog),
   );
   selector.identity = stored

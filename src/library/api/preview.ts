@@ -57,6 +57,8 @@ import {
 import { readJob, warnIfOncePerContentIgnored } from '../../runner/ledger/selection/job-record.ts';
 import { ledgerCopy, storedPositionsOf } from '../../runner/ledger/copy.ts';
 import { readLedger } from '../../runner/ledger/reader.ts';
+import type { Protected } from '../../host/inputs/paths/clean-paths.ts';
+import { ItemNumbers } from '../../runner/ledger/selection/item-numbers.ts';
 import { Selector } from '../../runner/ledger/selection/selector.ts';
 import type { LedgerPorts } from '../../runner/ledger/types.ts';
 import { selectReused } from '../../runner/steering/add.ts';
@@ -111,7 +113,7 @@ export interface Names {
   readonly first: string[];
 }
 
-export interface RunPreview extends Preview {
+export interface RunPreview extends Preview, Pick<Protected, 'earlierResultAt'> {
   /** Why the upstream steps are incomplete. */
   readonly earlierProblems?: readonly string[];
   /** Why the upstream steps would remain unfinished, even if this step does not need all results. */
@@ -517,7 +519,8 @@ const previewInJob = async (
   const { judgement } = evaluated;
   const isOutdated = rerunDecisionOf(judgement);
   const hasChanged = rerun === 'changed' ? isOutdated : retryDecisionOf(judgement, states, options);
-  const rerunRule = { outdated: judgement.outdated, hasChanged, scope };
+  const numbers = await ItemNumbers.ifUsed(options, judgement.revisions)?.load(ports, states);
+  const rerunRule = { outdated: judgement.outdated, hasChanged, scope, numbers };
   const storedStates = storedPositionsOf(states);
   const end = await readLogEnd(ports, epoch);
   const selector = await selectorOfCopy(stored, copy, { selection, ...rerunRule }, options, end);
@@ -593,6 +596,7 @@ export const previewHost = async (
   if (step === undefined) return found;
   return {
     ...withAwaitedSteps(found, step.awaited, open, count),
+    earlierResultAt: inputs.earlierResultAt,
     earlierProblems: step.problems,
     earlierUnfinished: step.unfinished,
   };

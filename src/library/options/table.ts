@@ -86,7 +86,7 @@ const PLACEHOLDERS: Topic = {
     For the input cases/a.txt, {/} is a.txt, {//} is cases, {.} is cases/a and {/.} is a. {rel}
     is the path relative to the --input directory, and {rel.} is the same without the extension.
 
-    {#} is the input’s position, counting from 1. {id} is the input’s SHA-256.
+    {#} is the item’s number, counting from 1. {id} is the input’s SHA-256.
 
     {out} is an empty directory for result files: whatever the command leaves there is stored.
     {scratch} is an empty directory on the local disk, which is removed afterwards.

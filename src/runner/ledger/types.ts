@@ -14,6 +14,7 @@ import type { HeldCancel, LedgerOutcome, LedgerRequest } from './rules/requests.
 import type { Transaction, Job } from '../../base/records/record-kinds.ts';
 import type { ItemScope } from './rules/scope.ts';
 import type { RerunRule } from './rules/selection.ts';
+import type { NewItem } from './rules/requests.ts';
 
 export interface LedgerPorts {
   /**
@@ -47,6 +48,8 @@ export interface LedgerOpener {
 }
 
 export interface SelectorOptions extends RerunRule, Pick<LedgerView, 'selection'> {
+  /** Present if the commands use `{#}` (selection/item-numbers.ts). */
+  readonly numbers?: { assign(item: string, found: NewItem): NewItem } | undefined;
   /** Whether an input is identified by name and content. The default is content alone. */
   readonly isNamed?: boolean;
   /** The inputs that `--only` names. No other item is claimed or rerun. */

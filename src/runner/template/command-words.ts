@@ -92,8 +92,8 @@ const replacedBy = ({ words, replaces = [], isGuess }: ScriptCommand): readonly 
 
 /**
  * Commands that take a lock or test a condition. A script may use them to ensure that only one item
- * writes a shared file. If a script contains one, `replaced` is left empty, to avoid a false
- * warning that items overwrite each other's output.
+ * writes a shared file. If a script contains one, `replaced` is left empty, so that the run
+ * is not refused.
  */
 const GUARDS: ReadonlySet<string | undefined> = new Set(['flock', 'test', '[', '[[']);
 const isGuard = ({ words }: ScriptCommand): boolean => GUARDS.has(words[0]);

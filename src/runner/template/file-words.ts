@@ -94,8 +94,6 @@ export interface NamedPath {
   readonly isValue?: boolean;
   /** The path is at or below the target of a redirection or of `tee`. */
   readonly isWritten?: boolean;
-  /** A redirection or `tee` overwrites the path, rather than appending to it. */
-  readonly isReplaced?: boolean;
 }
 
 /**
@@ -237,7 +235,6 @@ const pathsOf = (
       isRead: read.has(path),
       isValue: valuePaths.has(path),
       isWritten: writes.written.some((each) => isAtOrBelow(path, each)),
-      isReplaced: found.replaced.some((each) => absolute(each) === path),
       outputs,
       ...(pattern !== undefined && { pattern: { text: pattern, outputs: allWrites } }),
       ...(exemption === undefined

@@ -70,12 +70,6 @@ const PATHS: readonly Path[] = [
     script: 'echo >alike/{}.txt',
     namedAs: 'alike/in.txt',
   },
-  {
-    word: 'filled',
-    script: 'mkdir -p filled; touch filled/"$1"',
-    edited: 'filled/a',
-    namedAs: 'filled',
-  },
   { word: 'idx/genome', files: ['idx/genome.1.bt2'] },
   { word: 'public', files: ['public/x'], isSticky: true, namedAs: 'public' },
   { script: 'ls lanes/*.fq', files: ['lanes/1.fq'] },
@@ -125,7 +119,7 @@ const commandOf = (paths: readonly Path[], root: string, random: SeededRandom): 
 };
 
 for (const seed of seeds(LINES_OF_A_ROUND, 100, 0))
-  test(`editing a file that the command names outdates the result, unless the run warned that it does not track that file, seed ${seed}${tagIf(seed === 0 || seed === 3, '@gate')}`, async (context) => {
+  test(`editing a file that the command names outdates the result, unless a dry run says that it is not compared, seed ${seed}${tagIf(seed === 0 || seed === 3, '@gate')}`, async (context) => {
     const root = enterNewDirectory(context);
     const paths = pathsOf(seed);
     const write = (name: string, text: string): void => {

@@ -258,7 +258,7 @@ const fails = (line: string, cwd?: string): boolean =>
 
 test('a downstream command cannot silently corrupt large upstream files', async (context) => {
   const shell = new Shell(context);
-  const making = 'yes {} | head -c 2000000 >{out}/big; echo 1 >{out}/small; echo $PPID >stamp';
+  const making = 'yes {} | head -c 2000000 >{out}/big; echo 1 >{out}/small; echo $PPID >>stamp';
   await shell.expect(0, 'run --output a', making, ':::', 'tries', 'writes', 'before');
   const stored = (): string[] =>
     readdirSync(join(shell.path, 'a/files'), { recursive: true, encoding: 'utf8' });

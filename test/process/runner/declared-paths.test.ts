@@ -204,14 +204,66 @@ test('--clean removes neither the input nor the output of another item', async (
     );
 });
 
-test("a rerun item may take over another item's {#} output path only if that item is also rerun", async (context) => {
+test('an item keeps its {#} across reruns and edits, and a new item gets an unused one', async (context) => {
   const shell = new Shell(context);
-  const run = (status: number, ...values: string[]) =>
-    shell.expect(status, 'run --rerun all --makes out/{#}', 'echo {1} >out/{#}', ':::', ...values);
-  await run(0, 'a', 'b');
-  await run(0, 'b', 'a');
-  assert.match((await run(1, 'a')).stderr, /out\/1 is the output of b/);
-  assert.deepEqual(treeOf(shell, 'out'), { 1: 'b\n', 2: 'a\n' });
+  const run = (options: string) =>
+    shell.expect(
+      0,
+      `run --input in --makes out/{#} ${options}`,
+      'cat {} >out/{#} 2>{#}.log; echo {#}',
+    );
+  for (const name of ['m', 'n']) shell.write(`in/${name}`, name);
+  await run('--quiet');
+  for (const name of ['a', 'b', 'z']) shell.write(`in/${name}`, name);
+  shell.write('in/m', 'edited');
+  assert.match((await run('--dry-run')).stdout, /in\/a >out\/3 /);
+  await run('--touch');
+  await run('--masters 2');
+  const tree = { 1: 'edited', 2: 'n', 3: 'a', 4: 'b', 5: 'z' };
+  assert.deepEqual(treeOf(shell, 'out'), tree);
+  assert.equal((await run('--rerun all -k')).stdout, '3\n4\n1\n2\n5\n');
+  shell.remove('in/a');
+  shell.write('in/c', 'c');
+  assert.equal((await run('-k')).stdout, '4\n7\n1\n2\n5\n');
+  assert.deepEqual(treeOf(shell, 'out'), { ...tree, 7: 'c' });
+});
+
+test('a new group does not take the {#} of another @mutants', async (context) => {
+  const shell = new Shell(context);
+  for (const rows of ['m,1', 'a,2\nm,1']) {
+    shell.write('sheet.csv', `kind,size\n${rows}\n`);
+    await shell.expect(0, 'run --output each --table sheet.csv --makes out/log', 'echo {size}');
+    await shell.expect(0, 'run --output all --from each --group-by kind', 'echo {kind} >out/{#}');
+  }
+  assert.deepEqual(treeOf(shell, 'out'), { 1: 'm\n', 2: 'a\n' });
+});
+
+test('a run is refused if two items would overwrite one regular file with > @mutants', async (context) => {
+  const shell = new Shell(context);
+  for (const name of ['in/x/a', 'in/y/a']) shell.write(name, name);
+  const refusal = /x\/a and y\/a would both overwrite a\.out; /;
+  for (const line of ['run --input in --dry-run', 'run --input in --masters 2'])
+    assert.match((await shell.expect(2, line, 'cat {} >{/}.out')).stderr, refusal);
+  assert.equal(treeOf(shell, '.')['a.out'], undefined);
+  symlinkSync('/dev/null', join(shell.path, 'a.out'));
+  await shell.expect(0, 'run --input in', 'cat {} >{/}.out');
+});
+
+test("a reverted input's result is lost if the command redirects outside {out}", async (context) => {
+  const shell = new Shell(context);
+  const script = 'cat {} >{/}.out; echo done';
+  for (const [content, status] of [
+    ['one', 0],
+    ['two', 0],
+    ['one', 1],
+    ['one', 1],
+  ] as const) {
+    shell.write('in/a', content);
+    await shell.expect(status, 'run --input in', script);
+  }
+  await shell.expect(0, 'run --input in --rerun changed', script);
+  await shell.expect(0, 'run --input in', script);
+  assert.equal(treeOf(shell, '.')['a.out'], 'one');
 });
 
 test('a retry that appends to partial output fails, and --clean removes that output first', async (context) => {
@@ -273,7 +325,7 @@ test('two items with the same --makes path are rejected, even with multiple mast
   assert.deepEqual(shell.lines('ran'), []);
 });
 
-test('a run warns about missing or stale undeclared outputs, and adding --makes reruns only their items @mutants', async (context) => {
+test('a run reports missing or stale undeclared outputs, and adding --makes reruns only their items @mutants', async (context) => {
   const shell = new Shell(context);
   const [line, script] = ['run --input in --rerun changed', 'echo {/} >>ran; cp {} made/{/}'];
   for (const name of ['in/restored', 'in/deleted', 'in/kept', 'made/other'])
@@ -284,8 +336,8 @@ test('a run warns about missing or stale undeclared outputs, and adding --makes 
   }
   shell.write('in/restored', 'first');
   shell.remove('made/deleted');
-  const { stderr } = await shell.expect(0, line, script);
-  assert.match(stderr, /restored was reverted to an earlier version.*--makes/);
+  const { stderr } = await shell.expect(1, 'run --input in', script);
+  assert.match(stderr, /restored .*written for another version of the input/);
   assert.match(stderr, /made\/deleted.* is now missing.*--makes/);
   assert.deepEqual(await ranBy(shell, `${line} --makes made/{/}`, script), ['deleted', 'restored']);
   assert.equal(treeOf(shell, 'made')['restored'], 'first');

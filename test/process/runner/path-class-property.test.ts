@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { DIRECTORY_NAMES_MAX } from '../../../src/base/records/limits.ts';
 import { Shell } from '../pipeline-helpers.ts';
 
-test('a run lists the paths that it does not check for changes, and detects edits to all other paths', async (context) => {
+test('a run names a directory that is too large to compare, and detects edits to all other paths', async (context) => {
   const shell = new Shell(context);
   for (const name of ['mixed/table', 'idx/genome.1.bt2']) shell.write(name, 'x');
   for (let at = 0; at <= DIRECTORY_NAMES_MAX; at += 1) shell.write(`over/${at}.dat`);
@@ -26,7 +26,7 @@ test('a run lists the paths that it does not check for changes, and detects edit
   assert.doesNotMatch(stderr, /genome/);
   shell.write('filled/a', 'edited');
   const afterEdit = await shell.expect(0, line, ...command);
-  assert.match(afterEdit.stderr, /changed after the job last ran: filled[^]*done already/);
+  assert.doesNotMatch(afterEdit.stderr, /filled/);
   shell.write('mixed/a/r', 'edited');
   assert.equal(await toRun(), 1);
   shell.write('idx/genome.1.bt2', 'rebuilt');
@@ -44,4 +44,19 @@ test('results does not confuse a data file with a program of the same name in PA
   assert.doesNotMatch((await shell.expect(0, 'results --jsonl')).stdout, /outdated/);
   shell.write('sort', 'edited');
   assert.match((await shell.expect(1, 'results --jsonl')).stdout, /outdated/);
+});
+
+test('only a dry run says that a path is not compared, unless --from or --with covers it', async (context) => {
+  const shell = new Shell(context);
+  for (const name of ['a.fq', 'ref.fa']) shell.write(name, 'x');
+  await shell.expect(0, 'run --output first --makes qc/{}.txt', 'echo >qc/{}.txt', ':::', 'a');
+  const [line, script] = [
+    'run --output next --from first --with ref.fa',
+    ': *.fq *.fa qc/**.txt {}',
+  ];
+  await shell.expect(0, line, script);
+  assert.doesNotMatch((await shell.expect(0, line, script)).stderr, /not compared/);
+  const { stderr } = await shell.expect(0, `${line} --dry-run`, script);
+  assert.match(stderr, /^flockstep: \*\.fq is not compared/m);
+  assert.doesNotMatch(stderr, /\*\.(?:fa|txt)/);
 });

@@ -63,10 +63,10 @@ test('a rerun that cannot start its commands keeps the results', async (t) => {
   assert.match((await run('run --retry-failed -- echo {} ::: 1T')).stderr, /keeps 1 result /);
 });
 
-test('a failed rerun of a command with {#} keeps only the results whose item numbers are unchanged', async (t) => {
+test('a failed rerun of a command with {#} keeps the results of a reordered list', async (t) => {
   const cwd = temporaryDirectory(t);
   const run = (line: string): ReturnType<typeof command> => command(line.split(' '), { cwd });
   await run('run -- echo {#} ::: 997G 998G 999G');
   await run('run --rerun all --memory-per-item {1} -- echo {#} ::: 999G 998G 997G');
-  assert.equal((await run('results --done --columns input')).stdout, '998G\n');
+  assert.equal((await run('results --done --columns input')).stdout, '999G\n998G\n997G\n');
 });

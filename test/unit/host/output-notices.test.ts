@@ -2,8 +2,7 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { test } from 'node:test';
-import { fileWordsOf } from '../../../src/runner/template/file-words.ts';
-import { sharedTargetWarning, targetsOfAll } from '../../../src/runner/template/redirections.ts';
+import { overwrittenFilesOf, redirectsByItem } from '../../../src/runner/template/redirections.ts';
 import { put } from '../support/inputs.ts';
 import { enterNewDirectory, itemOf, Line } from '../support/line.ts';
 
@@ -19,27 +18,22 @@ test('edited or deleted undeclared output is reported, even beyond the first ten
   assert.equal(await noticesOf(line), '');
   put('.', { 'l.txt': 'edited' });
   rmSync('b.txt');
-  assert.match(await noticesOf(line), /job last ran: b\.txt, l\.txt\. Your command appears/);
+  assert.match(await noticesOf(line), /job last ran: b\.txt, l\.txt\. Your command redirects/);
 });
 
-test('files matching a path prefix in the command count as output if they are newer than the job', async (t) => {
-  put(enterNewDirectory(t), { 'reads/a.fq': '', 'out/README': '', tool: 'touch "$2.bam"' });
-  const line = new Line({ command: ['sh', 'tool', 'reads/{}', 'out/{}'] });
+test('an edit is not reported for output that no redirection names', async (t) => {
+  put(enterNewDirectory(t), { 'out/README': '', tool: 'touch "$1"' });
+  const line = new Line({ command: ['sh', 'tool', 'out/{}.bam'] });
   await line.run(['a']);
-  assert.match(await noticesOf(line), /^reads\/a\.\* is not compared [^\n]*$/);
   put('.', { 'out/a.bam': 'edited' });
-  assert.match(await noticesOf(line), /job last ran: out\/a\.bam\. /);
+  assert.equal(await noticesOf(line), '');
 });
 
-test('a warning is issued if several items overwrite the same file', () => {
+test('a redirection counts as overwriting only if it certainly replaces a known file', () => {
   const sharedIn = (script: string): string | undefined => {
-    const wordsOf = fileWordsOf(
-      { command: ['sh', '-c', script] },
-      { environment: {}, here: '/work' },
-      () => false,
-    );
-    const text = sharedTargetWarning(targetsOfAll(['a x', 'b x', 'b y'].map(itemOf), wordsOf));
-    return /write (\S+),/.exec(text ?? '')?.[1];
+    const overwritten = overwrittenFilesOf({ command: ['sh', '-c', script] }, {});
+    const paths = ['a x', 'b x', 'b y'].flatMap((name) => overwritten?.by(itemOf(name)) ?? []);
+    return paths.find((path, at) => paths.indexOf(path) < at);
   };
   assert.equal(sharedIn('f {} >result.txt'), 'result.txt');
   assert.equal(sharedIn('f {} | tee log'), 'log');
@@ -56,6 +50,13 @@ test('a warning is issued if several items overwrite the same file', () => {
     '(flock 9; f {}) 9>lock',
   ])
     assert.equal(sharedIn(script), undefined, script);
+});
+
+test("a revision's text shows whether its command redirects to an item's file outside {out}", () => {
+  for (const script of ['f {} >{/}.out', 'f 2> "logs/{sample}"', 'f &>o{#}'])
+    assert.ok(redirectsByItem(`sh -c ${script}`), script);
+  for (const script of ['f >{out}/{/}', 'f >"{scratch}"/x', 'f >>ran; g {}', 'awk $1>3{print} {}'])
+    assert.ok(!redirectsByItem(`sh -c ${script}`), script);
 });
 
 test('a wildcard with brace expansion gets a notice that it is not checked for changes, but a sed pattern does not', async (t) => {

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { ComparedPath, MadePath } from '../../../src/base/records/items/item.ts';
@@ -22,11 +22,8 @@ import { JobPaths } from '../../../src/runner/changes/rules/job-paths.ts';
 import { layout } from '../../../src/base/records/layout.ts';
 import { outputChanges } from '../../../src/host/inputs/paths/output-changes.ts';
 import { OutputRecords } from '../../../src/host/inputs/paths/output-records.ts';
-import {
-  describeChangedOutput,
-  examinePaths,
-  samplePaths,
-} from '../../../src/runner/changes/path-notices.ts';
+import { describeChangedOutput } from '../../../src/runner/changes/path-notices.ts';
+import { findPaths } from '../../../src/host/inputs/paths/found-paths.ts';
 import { put } from './inputs.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
@@ -53,7 +50,7 @@ export const awaitTick = (): void => {
   for (const before = touch(); touch() === before;) continue;
 };
 
-const MARKS = { job: '.flockstep/job', logs: '.flockstep/logs', run: '.flockstep/view' };
+const MARKS = { logs: '.flockstep/logs', run: '.flockstep/view' };
 
 /** Creates an item whose values are the space-separated words of `name`. */
 export const itemOf = (name: string) => ({
@@ -101,7 +98,6 @@ export class Line {
   constructor(source: CommandSource) {
     this.source = source;
     awaitTick();
-    put('.', { [MARKS.job]: 'begun' });
   }
 
   async run(names: readonly string[], { cleans = false } = {}): Promise<void> {
@@ -155,9 +151,12 @@ export class Line {
     const items = [...this.last.keys()].map((name) => ({ ...itemOf(name), name }));
     awaitTick();
     put('.', { [MARKS.run]: 'begun' });
-    const sample = await samplePaths(items, this.openPort(), true);
-    const { inputs, changed } = await examinePaths(sample, job, outputChanges(MARKS));
-    return [...notComparedTexts(job.classify(inputs)), describeChangedOutput(changed) ?? []].flat();
+    const place = { environment: { ...process.env }, here: process.cwd() };
+    const wordsOf = fileWordsOf(this.source, place, (name) => existsSync(name));
+    const found = await findPaths(items, wordsOf, await programFiles(this.source.command));
+    const targets = this.openPort().findTargets?.(items) ?? [];
+    const changed = await describeChangedOutput(targets, outputChanges(MARKS), true);
+    return [...notComparedTexts(job.classify(found)), changed ?? []].flat();
   }
 
   private openPort(): ReturnType<typeof realDependencies> {

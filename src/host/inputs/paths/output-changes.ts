@@ -20,8 +20,6 @@ import {
 } from '../../fs/file-stamp.ts';
 import { listEntryNames } from '../../fs/listing.ts';
 import { checkDeclaredPath } from './made-paths.ts';
-import { freshStat } from './statuses.ts';
-import { isBackupCopy, readPathState } from './path-states.ts';
 
 type IsBetweenRuns = (status: BigIntStats | null) => boolean;
 
@@ -61,30 +59,17 @@ const buildBetweenRunsTest = async ({ logs, run }: TimeMarks): Promise<IsBetween
 
 export const outputChanges = (marks: TimeMarks): OutputChanges => {
   let betweenRunsTest: Promise<IsBetweenRuns> | undefined;
-  let jobTimes: Promise<FileTimes | null> | undefined;
   return {
-    changeOf: async (name, looksInside = false) => {
+    changeOf: async (name) => {
       const isBetweenRuns = await (betweenRunsTest ??= buildBetweenRunsTest(marks));
-      const state = looksInside
-        ? await readPathState(name, freshStat).catch(onFailure(null))
-        : null;
-      const status =
-        state?.status ?? (await renewedStatAsync(bytesOfText(name)).catch(onFailure(null)));
+      const status = await renewedStatAsync(bytesOfText(name)).catch(onFailure(null));
       if (status === null) {
         if ((await checkDeclaredPath({ name })) === null) return null;
         return isBetweenRuns(await cachedStatusAsync(bytesOfText(dirname(name))))
           ? 'removed'
           : 'missing';
       }
-      if (!status.isFile() && !status.isDirectory()) return null;
-      const inside = [...(state?.listing ?? [])].filter(([below]) => !isBackupCopy(below));
-      return isBetweenRuns(status) || inside.some(([, each]) => isBetweenRuns(each))
-        ? 'changed'
-        : null;
-    },
-    isYoungerThanJob: async (name) => {
-      const [job, file] = [await (jobTimes ??= timesAt(marks.job)), await timesAt(name)];
-      return job !== null && file !== null && file.modifiedMs >= job.modifiedMs;
+      return status.isFile() && isBetweenRuns(status) ? 'changed' : null;
     },
   };
 };

@@ -123,9 +123,9 @@ export class Selector {
       const state = parent === null ? undefined : this.stateOf(parent);
       return state === undefined || isSelected(state, this.selection);
     });
-    const { outdated, hasChanged, retriesFailed, numbers, scope } = this.options;
-    const inputs = wanted.map((item) => this.withIdentityRule(item));
-    const rule = { outdated, hasChanged, retriesFailed, numbers };
+    const { outdated, hasChanged, retriesFailed, scope } = this.options;
+    const inputs = wanted.map((item) => this.withIdentityRule(this.withNumber(item)));
+    const rule = { outdated, hasChanged, retriesFailed };
     // With `--only`, items outside the scope are selected under an empty rule, so none is rerun.
     if (scope === undefined) return this.addWithDescendants(inputs, rule, signal);
     const tally = emptyTally();
@@ -285,6 +285,11 @@ export class Selector {
   /** The input's key in the ledger, according to the transactions read so far. */
   keyOf(found: NewItem): string {
     return this.itemOf(found).item;
+  }
+
+  /** Returns the input with the `{#}` that its item has or gets. */
+  withNumber(found: NewItem): NewItem {
+    return this.options.numbers?.assign(this.keyOf(found), found) ?? found;
   }
 
   /** Converts an input to its ledger form, with a twin key if needed. */
