@@ -20,10 +20,14 @@ export function* inPresentOrder(
     current ? positions.get(origin ?? name) : undefined;
   const sorter = new RowSorter();
   let hasFields = false;
+  // The sorter does not encode these fields.
+  const states = new Map<string, Pick<ItemResult, 'state' | 'stateReason'>>();
   for (const row of rows) {
     const position = positionOf(row);
     if (position === undefined) continue;
     const parameters = [{ name: ITEM_NUMBER, value: `${position}` }, ...row.parameters];
+    const { state, stateReason } = row;
+    if (state !== undefined) states.set(row.item, { state, ...(stateReason && { stateReason }) });
     hasFields ||= row.fields !== undefined;
     sorter.add({ row: { ...row, parameters }, rank: 0, selection: null, watchedNs: null });
   }
@@ -31,7 +35,13 @@ export function* inPresentOrder(
   for (const row of rows) {
     const next = positionOf(row) === undefined ? null : sorted.next();
     if (next?.done !== false) yield row;
-    else if (renumbers) yield next.value.row;
-    else yield { ...next.value.row, parameters: next.value.row.parameters.slice(1) };
+    else {
+      const { item, parameters } = next.value.row;
+      yield {
+        ...next.value.row,
+        ...states.get(item),
+        parameters: parameters.slice(renumbers ? 0 : 1),
+      };
+    }
   }
 }
