@@ -97,6 +97,8 @@ const replacedBy = ({ words, replaces = [], isGuess }: ScriptCommand): readonly 
  */
 const GUARDS: ReadonlySet<string | undefined> = new Set(['flock', 'test', '[', '[[']);
 const isGuard = ({ words }: ScriptCommand): boolean => GUARDS.has(words[0]);
+/** The keywords with the same effect, which the scanner does not list as commands. */
+const BRANCHES = /(?:^|[\s;(&|])(?:if|case)\s/;
 
 /**
  * Returns a function that lists an item's candidate paths, each with its position in the command,
@@ -110,6 +112,7 @@ export const wordsFinder = (
 ) => {
   const expand = commandExpander(source, namesFile);
   const declared = declaredPathsOf(source);
+  const hasBranches = source.command.some((word) => BRANCHES.test(word));
   return (values: ItemValues): CommandWords | null => {
     const path = values.from === undefined ? values.path : ATTEMPT_DIRECTORY_STUB;
     const stubbedValues = {
@@ -154,7 +157,7 @@ export const wordsFinder = (
         isNonEmpty(text),
       ),
       written: commands.flatMap(writtenBy).filter(isNonEmpty),
-      replaced: commands.some(isGuard) ? [] : commands.flatMap(replacedBy),
+      replaced: hasBranches || commands.some(isGuard) ? [] : commands.flatMap(replacedBy),
       declared: paths.map((each) => each.path),
       common: paths.filter(({ kind }) => kind === 'common').map((each) => each.path),
     };

@@ -46,6 +46,7 @@ test('a redirection counts as overwriting only if it certainly replaces a known 
     'cd "$(mktemp -d)" && f {} >log',
     'f {} >tmp.$$',
     'if [ {1} = a ]; then f >header; fi',
+    'case {1} in a) f >header;; esac',
     'f {} >{out}/r 2>{scratch}/e',
     '(flock 9; f {}) 9>lock',
   ])
