@@ -327,12 +327,13 @@ export const strike = async (
     for (let rank = 0; rank < masters; rank += 1)
       storm.start({ size: masters, rank }, { client: rank % clients });
     const count = (what: string) => tally.happened.set(what, (tally.happened.get(what) ?? 0) + 1);
-    const lieAtMs = lie === null ? Infinity : 4_000;
+    let lieAtMs = 4_000;
     for (const { atMs, what } of happenings) {
-      if (lie !== null && world.now < lieAtMs && atMs >= lieAtMs) {
+      if (lie !== null && atMs >= lieAtMs) {
         await world.sleep(Math.max(0, lieAtMs - world.now));
         beginLying(world, lie);
         count('lie');
+        lieAtMs = Infinity;
       }
       await world.sleep(Math.max(0, atMs - world.now));
       tally.fresh += storm.freshNames();
