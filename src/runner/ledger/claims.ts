@@ -127,6 +127,8 @@ export class Claims {
   /** How many times this master has switched shards since it last obtained a lease. */
   private misses = 0;
   readonly retries = new OpenRetries();
+  /** If so, an ordinary claim must not take a retry that a claim of retries leaves to others. */
+  private putsRetriesFirst = false;
   private retriesPolledAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(context: ClaimContext) {
@@ -184,7 +186,8 @@ export class Claims {
     const nowMs = clock.now();
     if (filter === 'too-large')
       return (_, state) => isInScope(scope, state) && this.limits?.isTooLarge(state) === true;
-    const durations = filter === 'retry' ? this.retryWaitDurations : 0;
+    this.putsRetriesFirst ||= filter === 'retry';
+    const durations = this.putsRetriesFirst ? this.retryWaitDurations : 0;
     const isWanted: ClaimPredicate = (item, state) =>
       isInScope(scope, state) &&
       this.wants?.(item) !== false &&
