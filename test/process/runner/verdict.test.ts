@@ -305,8 +305,14 @@ test('results lists rows in the order of the last run, with their own numbers an
 
 test('a run gives no reason for a rerun if only an unselected result is outdated', async (context) => {
   const shell = new Shell(context);
-  await shell.expect(0, 'run -- echo old ::: a');
-  await shell.expect(0, 'run -- echo new ::: b');
-  const { stderr } = await shell.expect(0, 'run --rerun changed -- echo new ::: b c');
-  assert.doesNotMatch(stderr, /rerunning/);
+  const steps = async (first: string, second: string, values: string): Promise<string> => {
+    await shell.expect(0, `run --rerun changed --output a -- echo ${first} ::: ${values}`);
+    const line = `run --rerun changed --output b --from a -- echo ${second}`;
+    return (await shell.expect(0, line)).stderr;
+  };
+  await steps('old', 'old', 'x');
+  // This replaces the second step's item, which stays in its ledger with the old command.
+  await steps('new', 'old', 'x');
+  assert.match(await steps('new', 'new', 'x'), /rerunning because the command has changed/);
+  assert.doesNotMatch(await steps('new', 'new', 'x y'), /rerunning/);
 });
