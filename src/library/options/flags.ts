@@ -198,7 +198,7 @@ const PARAMETERS = {
     { many: true, notFromEnvironment: true },
   ),
   clean: toggle(
-    "clear an item's --makes paths before each attempt; files that you wrote yourself are kept as NAME.yours",
+    "clear an item's --makes paths before each attempt; files that you wrote yourself are backed up",
     { notFromEnvironment: true },
   ),
   'dry-run': toggle(

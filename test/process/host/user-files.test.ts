@@ -144,7 +144,7 @@ class History {
       .readdirSync('res')
       .filter((name) => fs.statSync(`res/${name}`).isDirectory());
     assert.deepEqual(
-      directories.filter((name) => !/^\.\w+\.yours$/.test(name)),
+      directories,
       this.scripts === FILE_SCRIPTS ? [] : ITEMS,
       'no wildcard matches a kept directory, and nothing stays saved',
     );

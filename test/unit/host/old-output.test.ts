@@ -52,8 +52,10 @@ const attempt = async (value: string, command: () => unknown, options?: Options)
 };
 
 const writing = (files: Record<string, string>) => () => put('out', files);
-const names = (): string[] =>
-  fs.readdirSync('out', { recursive: true, encoding: 'utf8' }).toSorted();
+const names = (directory = 'out'): string[] =>
+  fs.readdirSync(directory, { recursive: true, encoding: 'utf8' }).toSorted();
+/** The contents of the output directory, and of the directory of its hidden backups. */
+const namesWithBackups = (): string[][] => [names(), names('.out.yours')];
 
 test("a suspended master that lost its lease does not remove the new holder's output on waking", async (t) => {
   enterNewDirectory(t);
@@ -77,7 +79,7 @@ test("a master that lost its lease does not record the user's later edits as job
     put('out', { 'a/notes': 'mine' });
   });
   await attempt('a', () => {});
-  assert.deepEqual(names(), ['.a.yours', '.a.yours/notes']);
+  assert.deepEqual(namesWithBackups(), [[], ['a', 'a/notes']]);
 });
 
 test('old output is not removed if the command will not start', async (t) => {
@@ -127,7 +129,7 @@ test("a user's file is still backed up if a command has only touched it", async 
   put('out', { 'a/notes': 'mine' });
   await attempt('a', () => execFileSync('touch', ['out/a/notes']), { cleans: false });
   await attempt('a', () => {});
-  assert.deepEqual(names(), ['.a.yours', '.a.yours/notes']);
+  assert.deepEqual(namesWithBackups(), [[], ['a', 'a/notes']]);
 });
 
 test("a user's file at a --makes path is backed up before being overwritten, under a hidden name until the job has written there", async (t) => {
@@ -141,10 +143,20 @@ test("a user's file at a --makes path is backed up before being overwritten, und
     await attempt(name.replace('/log', ''), writing({ [name]: 'result' }), { cleans: false });
   put('out', { file: 'corrected again' });
   await attempt('file', writing({ file: 'result' }), { cleans: false });
-  assert.deepEqual(
-    names().filter((name) => name.endsWith('.yours')),
-    ['.case.yours', '.file.yours', '.moved.yours', '.old.yours', 'file.yours'],
-  );
+  assert.deepEqual(namesWithBackups(), [
+    ['case', 'case/log', 'file', 'file.yours', 'moved', 'old'],
+    ['case', 'case/log', 'file', 'moved', 'old'],
+  ]);
+});
+
+test('a hidden backup stays beside a path that is not in a subdirectory of the project', async (t) => {
+  const root = enterNewDirectory(t);
+  put(root, { 'project/a/notes': 'mine', 'out/b/notes': 'mine' });
+  process.chdir('project');
+  await attempt('a', () => put('a', { notes: 'new' }), { makes: ['{}'], cleans: false });
+  await attempt('b', () => {}, { makes: ['../out/{}'], command: ['tool'] });
+  for (const backup of ['.a.yours/notes', '../out/.b.yours/notes'])
+    assert.equal(fs.readFileSync(backup, 'utf8'), 'mine');
 });
 
 test('--clean backs up a pre-existing input that a command edited in place', async (t) => {
@@ -158,14 +170,14 @@ test('--clean backs up a pre-existing input that a command edited in place', asy
   };
   for (const each of [command, command]) await attempt('a', each, { ...options, cleans: false });
   await attempt('a', () => {}, options);
-  assert.equal(fs.readFileSync('out/.a.yours/INPUT', 'utf8'), 'by hand');
+  assert.equal(fs.readFileSync('.out.yours/a/INPUT', 'utf8'), 'by hand');
 });
 
 for (const cleans of [true, false])
   test(`a .yours backup is accessible only to its owner, ${cleans ? 'with' : 'without'} --clean`, async (t) => {
     enterNewDirectory(t);
     const modes = () =>
-      ['', '/sub', '/sub/notes'].map((name) => fs.statSync(`out/.a.yours${name}`).mode & 0o777);
+      ['', '/sub', '/sub/notes'].map((name) => fs.statSync(`.out.yours/a${name}`).mode & 0o777);
     const replace = writing({ 'a/sub/notes': 'result' });
     await attempt('a', replace);
     put('out', { 'a/sub/notes': 'mine' });
@@ -173,7 +185,7 @@ for (const cleans of [true, false])
     await attempt('a', replace, { cleans });
     assert.deepEqual(modes(), [0o700, 0o700, cleans ? 0o740 : 0o700]);
     put('out', { 'a/sub/notes': 'private' });
-    fs.chmodSync('out/.a.yours', 0o755);
+    fs.chmodSync('.out.yours/a', 0o755);
     await attempt('a', replace, { cleans });
     assert.equal(modes()[0], 0o700);
   });
@@ -237,7 +249,7 @@ test("a user's file too large to back up keeps the command from starting, but --
   const prepared = await begin('a', { cleans: false });
   assert.match(JSON.stringify(prepared), /"refusal":.*cannot back up out\/a\/large, .*; move /);
   await attempt('a', () => {});
-  assert.deepEqual(names(), ['.a.yours', '.a.yours/large']);
+  assert.deepEqual(namesWithBackups(), [[], ['a', 'a/large']]);
 });
 
 test("a killed attempt's large file needs no backup, but is never deleted", async (t) => {
@@ -246,7 +258,7 @@ test("a killed attempt's large file needs no backup, but is never deleted", asyn
   put('out', { 'a/large': '' });
   fs.truncateSync('out/a/large', 2 ** 31);
   for (const cleans of [false, false, true]) await attempt('a', () => {}, { cleans });
-  assert.deepEqual(names(), ['.a.yours', '.a.yours/large']);
+  assert.deepEqual(namesWithBackups(), [[], ['a', 'a/large']]);
 });
 
 test('backups left by a killed attempt are moved to .yours when the job ends', async (t) => {
@@ -257,7 +269,7 @@ test('backups left by a killed attempt are moved to .yours when the job ends', a
   const warnings: string[] = [];
   for (const records of [recordsOf('job'), recordsOf('job')])
     await records.saved.finalizeAll((text) => warnings.push(text));
-  assert.deepEqual(names(), ['.a.yours', '.a.yours/log']);
+  assert.deepEqual(namesWithBackups(), [[], ['a', 'a/log']]);
   assert.equal(warnings.length, 1);
 });
 
@@ -329,13 +341,7 @@ test("output records from version 0.3.0 still distinguish job output from the us
     [`.flockstep-edits-${records.keyOf('out/c')}/log`]: 'corrected',
   });
   for (const item of ['a', 'b', 'c']) await attempt(item, () => {});
-  assert.deepEqual(names(), [
-    '.b.yours',
-    '.b.yours/log',
-    '.c.yours',
-    '.c.yours/log',
-    '.c.yours/log.yours',
-  ]);
+  assert.deepEqual(namesWithBackups(), [[], ['b', 'b/log', 'c', 'c/log', 'c/log.yours']]);
 });
 
 test("if the output record is damaged, all existing output is backed up as the user's", async (t) => {
@@ -370,9 +376,9 @@ test("a rerun backs up the user's edits even if the output directory or a file i
   fs.rmSync('scratch/table');
   fs.symlinkSync('../fixed', 'scratch/table');
   await attempt('a', write('three'), { cleans: false });
-  const kept = fs.readdirSync('out/.a.yours').toSorted();
+  const kept = fs.readdirSync('.out.yours/a').toSorted();
   assert.deepEqual(
-    kept.map((name) => fs.readFileSync(`out/.a.yours/${name}`, 'utf8')),
+    kept.map((name) => fs.readFileSync(`.out.yours/a/${name}`, 'utf8')),
     ['edited', 'linked'],
   );
 });

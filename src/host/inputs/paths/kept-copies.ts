@@ -3,15 +3,14 @@
  * A backup is discarded if it equals the file now in its place or an earlier backup, and is
  * otherwise made permanent.
  *
- * If the `--makes` path NAME is a file, its permanent backup is `NAME.yours`, or `.NAME.yours` if it
- * is inherited (old-output.ts). If it is a directory, the backups go into `.NAME.yours/`. Existing
- * files are never replaced. Copies have only the owner's permission bits, because the original may
- * have been restricted by an ACL, which Node cannot read. An inherited NFSv4 ACL may still grant
- * access.
+ * If the `--makes` path NAME is a file, its permanent backup is `NAME.yours`. If it is a directory
+ * or is inherited (old-output.ts), the backup is hidden. Existing files are never replaced. Copies
+ * have only the owner's permission bits, because the original may have been restricted by an ACL,
+ * which Node cannot read. An inherited NFSv4 ACL may still grant access.
  */
 import type { BigIntStats } from 'node:fs';
-import { access, chmod, constants, lchown, mkdir, symlink, utimes } from 'node:fs/promises';
-import { basename, dirname } from 'node:path';
+import { access, chmod, constants, lchown, symlink, utimes } from 'node:fs/promises';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { backupNameOf } from '../../../base/strings/yours.ts';
@@ -24,6 +23,7 @@ import {
   pooledInputCalls,
 } from '../../fs/input-calls.ts';
 import { syncFile, toUtimesSeconds } from '../../fs/user-files.ts';
+import { makeDirectories } from '../../process/make-directories.ts';
 import { cachedStat } from './statuses.ts';
 import { siblingPath, cachedLstat, hashTreeEntry, freshLstat, pathIn, type Tree } from './trees.ts';
 
@@ -76,7 +76,8 @@ export const copyPrivately = async (
  * one private.
  */
 export const mirrorDirectory = async (path: string, original: BigIntStats): Promise<void> => {
-  if ((await cachedLstat(path)) === null) await mkdir(bytesOfText(path), 0o700);
+  // Items share the directories of hidden backups, so another may be creating this one.
+  if ((await cachedLstat(path)) === null) await makeDirectories(bytesOfText(path), 0o700);
   else await makePrivate(bytesOfText(path), 0o700);
   await copyOwner(bytesOfText(path), original);
 };
@@ -100,6 +101,23 @@ const firstUsableName = async (
 };
 
 const hiddenSiblingOf = (path: string): string => siblingPath(path, `.${basename(path)}`);
+
+/**
+ * Says where the backup of the file `name` under a declared path belongs. A script that lists the
+ * output's directory would find even a hidden sibling, so hidden backups go beside the outermost
+ * directory in the project: that of `out/ann` is `.out.yours/ann`. `holder` is the highest directory
+ * into which the backup can be renamed.
+ */
+export const backupSourceOf = (
+  owner: BackupSource,
+  name: string,
+  holder = '.',
+): [source: BackupSource, name: string] => {
+  const [top = '', ...below] = relative('.', owner.path).split('/');
+  const isHidden = name !== '.' || owner.isInherited === true;
+  const isInProject = top !== '..' && below.length > 0 && resolve(holder) === process.cwd();
+  return isHidden && isInProject ? [{ path: top }, join(...below, name)] : [owner, name];
+};
 
 /**
  * Returns the directory for the backups from the subdirectory `name` of `path` ('.' for `path`
@@ -145,13 +163,10 @@ export const preserveChangedFiles = async (
 ): Promise<void> => {
   const { path } = owner;
   const mirrored = new Set<string>();
-  const mirror = async (name: string): Promise<void> => {
+  const mirror = async (top: string, name: string, status: BigIntStats): Promise<void> => {
     if (mirrored.has(name)) return;
-    if (name !== '.') await mirror(dirname(name));
-    await mirrorDirectory(
-      await findBackupDirectory(path, name),
-      saved.directories.get(name) as BigIntStats,
-    );
+    if (name !== '.') await mirror(top, dirname(name), status);
+    await mirrorDirectory(await findBackupDirectory(top, name), status);
     mirrored.add(name);
   };
   for (const [name, status] of saved.files) {
@@ -170,11 +185,13 @@ export const preserveChangedFiles = async (
       settled.intact.add(name);
       continue;
     }
-    const place = await findBackupPath(owner, name, isEqual);
+    const [top, below] = backupSourceOf(owner, name, dirname(dirname(saved.root)));
+    const place = await findBackupPath(top, below, isEqual);
     if ((await cachedLstat(place)) === null) {
       // The command may have removed the directory that contained the path.
-      await makeInputDirectory(bytesOfText(dirname(path)));
-      if (name !== '.') await mirror(dirname(name));
+      await makeInputDirectory(bytesOfText(dirname(top.path)));
+      const parent = saved.directories.get(dirname(name)) ?? status;
+      if (below !== '.') await mirror(top.path, dirname(below), parent);
       await renameWithRetry(bytesOfText(source), bytesOfText(place));
     }
     settled.kept.push(place);
