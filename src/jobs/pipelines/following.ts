@@ -69,10 +69,11 @@ export const awaitUpstreamEnd = async (
 export const openUpstream = (
   job: EarlierJob,
   keyedBy: 'name' | 'origin',
-  { warn, scope, forecasts, lastEndings }: ScanContext,
+  { step, warn, scope, forecasts, lastEndings }: ScanContext,
 ): UpstreamResults => {
   const options = {
     keyedBy,
+    isGathered: step.gathers && step.from.includes(job),
     warn,
     named: scope?.upstream?.get(job.directory.root),
     lastEndings: lastEndings?.get(job.name),

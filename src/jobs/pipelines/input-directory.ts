@@ -14,7 +14,6 @@ import type { LayoutOutcome } from '../../base/ports/inputs.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
 import type { Result } from '../../base/records/result.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
-import { printable } from '../../base/strings/words.ts';
 import { CutStreams } from './cut-streams.ts';
 import { DamageCheck, FileHistories } from './damage.ts';
 import { declaredOutputsOpener } from './declared-outputs.ts';
@@ -104,7 +103,6 @@ const findRecord = async (
   return appended ?? records.ofAttempt(attempt);
 };
 
-const SAMPLED_ITEMS_MAX = 10;
 /**
  * On a network file system, upstream results are processed in batches of this size: their records
  * are read concurrently, and then their files are written.
@@ -119,20 +117,8 @@ export class InputDirectories {
   private readonly records = new Map<EarlierJob, ResultRecords>();
   private readonly declaredIn = declaredOutputsOpener();
   private readonly histories = new FileHistories();
-  private readonly warn: (text: string) => void;
-  /**
-   * How many more upstream items to check for in-place modification of their --makes paths. Only
-   * the first few are sampled.
-   */
-  private samplesLeft = SAMPLED_ITEMS_MAX;
-  private hasWarned = false;
 
-  constructor(
-    step: Pick<ResolvedStep, 'from'>,
-    storage: StepStorage,
-    warn: (text: string) => void,
-  ) {
-    this.warn = warn;
+  constructor(step: Pick<ResolvedStep, 'from'>, storage: StepStorage) {
     this.step = step;
     this.storage = storage;
     this.labels = subdirectoryNamesOf(step);
@@ -158,7 +144,7 @@ export class InputDirectories {
       edited: [],
     };
     await target.tree.makeDirectory(basename(path));
-    const modificationChecks: (() => Promise<void>)[] = [];
+    const written: UpstreamPart[] = [];
     try {
       const { tree } = target;
       const all = this.partsOf(await this.membersOf(from), basename(path));
@@ -168,11 +154,8 @@ export class InputDirectories {
           this.resolve(part, tree.root),
         );
         await writeUpstreamResults(parts, target, shouldStop);
-        for (const { job, reference, edited } of parts) {
-          target.edited.push(...edited);
-          if (this.samplesLeft > 0)
-            modificationChecks.push(await this.watchDeclared(job, reference.item));
-        }
+        written.push(...batch);
+        target.edited.push(...parts.flatMap(({ edited }) => edited));
       }
       if (shouldStop()) return { refusal: 'the command was not started' };
     } catch (error) {
@@ -182,8 +165,8 @@ export class InputDirectories {
     }
     const findDamage = async (): Promise<string | null> => {
       const cut = target.cut.end();
-      for (const watch of modificationChecks) await watch();
-      return (await target.damage.afterCommand()) ?? cut;
+      const damage = (await target.damage.afterCommand()) ?? cut;
+      return damage ?? this.findNewEdit(written, new Set(target.edited));
     };
     return {
       path,
@@ -278,24 +261,25 @@ export class InputDirectories {
   }
 
   /**
-   * Resolves to a check to run after the command, which warns if the command has modified the
-   * upstream item's --makes paths.
+   * Returns a reason to fail the attempt if one of these upstream items' --makes paths has been
+   * edited, apart from those in `editedBefore`. A deletion can be accepted, but after an edit, the
+   * two steps would outdate each other for ever.
    */
-  private async watchDeclared(job: EarlierJob, item = ''): Promise<() => Promise<void>> {
-    this.samplesLeft -= 1;
-    const declared = await this.declaredIn(job);
-    const before = (await declared?.listIntactPaths(item)) ?? [];
-    return async () => {
-      const after = (await declared?.listIntactPaths(item)) ?? [];
-      const path = before.find((each) => !after.includes(each));
-      if (path === undefined || this.hasWarned) return;
-      this.hasWarned = true;
-      this.warn(
-        `this step modified ${printable(escapeRawBytes(path))}, a result of '${job.name}', ` +
-          'in place, so that step can never stay up to date. Write to another path, declare ' +
-          'only its files instead of their directory, or run both commands in one step',
-      );
-    };
+  private async findNewEdit(
+    parts: Iterable<UpstreamPart>,
+    editedBefore: ReadonlySet<string>,
+  ): Promise<string | null> {
+    for (const { job, reference } of parts) {
+      const declared = await this.declaredIn(job);
+      const found = reference.item === undefined ? null : await declared?.examine(reference.item);
+      const path = Array.isArray(found) ? found.find((each) => !editedBefore.has(each)) : undefined;
+      if (path !== undefined)
+        return (
+          `${escapeRawBytes(path)}, a result of ${job.name}, changed while the command ran; write ` +
+          'to another path, or declare only the files of that step instead of their directory'
+        );
+    }
+    return null;
   }
 
   private *partsOf(members: Iterable<ResultGroupMember>, top: string): Generator<UpstreamPart> {

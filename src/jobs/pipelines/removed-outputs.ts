@@ -1,12 +1,17 @@
 /**
- * Keeps the `--makes` paths of removed items out of a gather. `{}` holds only current results, but
- * a command such as `multiqc qc` reads whatever is in the directory that it names.
+ * Keeps the `--makes` paths of removed items, and the visible backups of other paths, out of a
+ * gather. `{}` holds only current results, but a command such as `multiqc qc` reads whatever is in
+ * the directory that it or its script names.
  */
-import { relative, resolve } from 'node:path';
+import { dirname, relative, resolve } from 'node:path';
+import { FOR_PEOPLE } from '../../base/ports/log.ts';
 import type { MadePath } from '../../base/records/items/item.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
+import { shellWords } from '../../base/strings/words.ts';
 import { checkDeclaredPath } from '../../host/inputs/paths/made-paths.ts';
 import { isInScope } from '../../runner/ledger/rules/scope.ts';
+import { EarlierBackups } from '../../host/inputs/paths/earlier-backups.ts';
+import { siblingPath } from '../../host/inputs/paths/trees.ts';
 import type { NamedPath } from '../../runner/template/file-words.ts';
 import { patternMatcher } from '../../runner/template/wildcards.ts';
 import { isCoordination, resolveFinalLink } from '../reader/locate.ts';
@@ -16,6 +21,11 @@ import type { ScanContext } from './following.ts';
 import type { StepItem } from './items.ts';
 import { readStepList, storeList, type StepStorage } from './lists.ts';
 import { namesText, problem } from './problems.ts';
+import type { UsesColumn } from './used-columns.ts';
+
+/** Unlike `mv`, this keeps files of the same name apart. */
+const MOVE_AWAY = ['tar', '-rf', 'old-output.tar', '--remove-files', '--'];
+const PATHS_PER_COMMAND = 100;
 
 /** Whether a word stands for the declared path, for a directory above it, or for a part of it. */
 const covers = ({ name, pattern, exemption }: NamedPath, made: MadePath): boolean => {
@@ -24,6 +34,16 @@ const covers = ({ name, pattern, exemption }: NamedPath, made: MadePath): boolea
   return [name, pattern?.text ?? name].some((text) =>
     patternMatcher(resolve(text).split('/').slice(0, depth).join('/'))(made.name),
   );
+};
+
+/** The `NAME.yours` files beside these paths. Hidden backups are elsewhere, or match no wildcard. */
+export const findVisibleBackups = async (paths: readonly MadePath[]): Promise<MadePath[]> => {
+  const backups = new EarlierBackups();
+  const found: MadePath[] = [];
+  for (const { template, name: path } of paths.filter(({ file }) => file !== undefined))
+    for (const name of await backups.listed(path))
+      if (!name.startsWith('.')) found.push({ template, name: siblingPath(path, name) });
+  return found;
 };
 
 const findStorage = async (dir: string): Promise<StepStorage | null> => {
@@ -35,23 +55,25 @@ export class RemovedOutputs {
   /** The items that do not run, because they would read such a path. */
   readonly withheld: StepItem[] = [];
   private readonly context: ScanContext;
-  /** The declared paths of the removed items, with absolute names. */
+  /** The paths that no gather should read, with absolute names. */
   private readonly removed: readonly MadePath[];
+  private readonly scriptsMention: UsesColumn;
   /** Whether each path that a command covers is in the way. */
   private readonly verdicts = new Map<MadePath, boolean>();
 
-  constructor(context: ScanContext, removed: readonly MadePath[]) {
+  constructor(context: ScanContext, removed: readonly MadePath[], scriptsMention: UsesColumn) {
     this.context = context;
     this.removed = removed;
+    this.scriptsMention = scriptsMention;
   }
 
   async admits(item: StepItem): Promise<boolean> {
     const { scope, isTouch, fileWords, persist } = this.context;
-    if (this.removed.length === 0) return true;
     const accepts = isTouch && isInScope(scope, item);
     const words = fileWords({ ...item, path: item.name }) ?? [];
     let isAdmitted = true;
-    for (const made of this.removed.filter((each) => words.some((word) => covers(word, each)))) {
+    for (const made of this.removed) {
+      if (!words.some((word) => covers(word, made)) && !this.isInScriptsDirectory(made)) continue;
       const known = this.verdicts.get(made);
       const mayChange = known === undefined || (known && accepts);
       const isInWay = mayChange ? await persist(() => this.isInWay(made, accepts)) : known;
@@ -62,15 +84,23 @@ export class RemovedOutputs {
     return isAdmitted;
   }
 
-  /** Says why items were withheld, if any were. */
-  problems(): Problem[] {
+  /** Says why items were withheld, if any were, and prints a command that clears the way. */
+  conclude(): Problem[] {
     const inWay = [...this.verdicts].flatMap(([{ name }, isInWay]) => (isInWay ? name : []));
-    const paths = [...new Set(inWay)].map((path) => escapeRawBytes(relative('.', path)));
+    const paths = [...new Set(inWay)].map((path) => relative('.', path));
     if (paths.length === 0) return [];
+    const command = shellWords([...MOVE_AWAY, ...paths.slice(0, PATHS_PER_COMMAND)]);
+    this.context.log.info(FOR_PEOPLE, `to move old output into an archive: ${command}`);
+    const names = namesText(paths.map((path) => escapeRawBytes(path)));
     const text =
-      `the gather would also read output of items that are no longer selected: ${namesText(paths)}; ` +
+      `the gather may also read output that is no longer current: ${names}; ` +
       'move it away, or accept it by running the gather once with --touch';
     return [problem('failed', text)];
+  }
+
+  private isInScriptsDirectory({ name }: MadePath): boolean {
+    const directories = dirname(relative('.', name)).split('/');
+    return directories.some((each) => !each.startsWith('.') && this.scriptsMention(each));
   }
 
   /** `--touch` accepts a path by storing a list with its record, which is then found by its digest. */

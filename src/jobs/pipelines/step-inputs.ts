@@ -33,10 +33,12 @@ import { isForecastRow } from './forecast.ts';
 import type { EarlierJob } from './step.ts';
 import { Product } from './product.ts';
 import { RemovedOutputs } from './removed-outputs.ts';
+import type { UsesColumn } from './used-columns.ts';
 
 export interface ItemSources extends CorrectionSources {
   /** The rows of the step's own `:::` or table, or null if it has none. */
   readonly rows: () => Promise<readonly ScanEntry[] | null>;
+  readonly findWordsOfScripts: () => Promise<UsesColumn>;
   /** Called with the parameters of each item. */
   readonly onValues: (parameters: Parameters) => void;
   /** In a dry run, called for each item that awaits new results of the `--from` job. */
@@ -117,7 +119,7 @@ export class StepScan {
     const missing = this.missing.flatMap((each) => product.expandMissing(each));
     for (const { name, parameters } of this.removedOutputs?.withheld ?? [])
       missing.push({ name, parameters });
-    this.problems.push(...(this.removedOutputs?.problems() ?? []));
+    this.problems.push(...(this.removedOutputs?.conclude() ?? []));
     return { read, problems: this.problems, missing };
   }
 
@@ -194,7 +196,10 @@ export class StepScan {
     this.problems.push(...conclusions.flatMap(({ problems }) => problems));
     this.missing = conclusions.flatMap(({ missing }) => missing);
     const removed = conclusions.flatMap((each) => each.removed);
-    this.removedOutputs = new RemovedOutputs(this.context, removed);
+    if (removed.length > 0) {
+      const scriptsMention = await this.sources.findWordsOfScripts();
+      this.removedOutputs = new RemovedOutputs(this.context, removed, scriptsMention);
+    }
     return conclusions.map(({ read }) => read);
   }
 

@@ -84,6 +84,7 @@ export const predictStep = async (job: JobReader, record: StepRecord): Promise<P
       onValues: () => undefined,
       withKey: async (input) => input,
       findUsedColumns: () => usedColumnsOf(job),
+      findWordsOfScripts: async () => () => false,
     },
   ).entries(false);
   const present = new Map<string, FoundInput>();

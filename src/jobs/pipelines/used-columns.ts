@@ -3,6 +3,8 @@
  * variables, so any occurrence of the name counts, whether in the command line or in a script that
  * it refers to.
  */
+import { resolve } from 'node:path';
+import { isAtOrBelow } from '../../base/strings/paths.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
 import type { ItemNeeds } from '../../base/records/items/needs.ts';
 import type { CommandSource } from '../../runner/template/template.ts';
@@ -46,9 +48,21 @@ export const columnsMentionedIn = async (
   };
 };
 
+const filesRunBy = async (command: readonly string[]): Promise<string[]> =>
+  [...(await programFiles(command)).values()].filter((file) => file !== '');
+
+/** Searches only the user's own scripts, and not the command line or installed programs. */
+export const findWordsOfScripts = async ({ command }: StepCommand): Promise<UsesColumn> => {
+  const files = await filesRunBy(command);
+  return columnsMentionedIn(
+    [],
+    files.filter((file) => isAtOrBelow(resolve(file), process.cwd())),
+  );
+};
+
 export const findUsedColumns = async (source: StepCommand): Promise<UsesColumn> => {
   const { command, workdir = [], makes = [], needs } = source;
-  const files = [...(await programFiles(command)).values()].filter((file) => file !== '');
+  const files = await filesRunBy(command);
   const resourceColumns = (needs?.columns ?? []).map(({ column }) => column);
   const functions = textsAsPrograms(command).flatMap(
     ({ name }) => functionDefinition(name, exactEnvironment()) ?? [],

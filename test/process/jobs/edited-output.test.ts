@@ -92,8 +92,8 @@ test('two steps that modify the same upstream file in place fail instead of repe
     [`run --output ${step} --from a --rerun changed`, `sh append {1} ${step}`] as const;
   await runFirst(shell, 'out/{}/n');
   shell.write('append', 'echo $2 >>out/$1/n');
-  const { stderr } = await shell.start(...run('b')).ended;
-  assert.match(stderr, /this step modified out\/\w+\/n, a result of 'a', in place/);
+  const { stderr } = await shell.expect(1, ...run('b'));
+  assert.match(stderr, /out\/\w+\/n, a result of a, changed while the command ran/);
   for (const step of ['c', 'b', 'c'])
     assert.match((await shell.expect(1, ...run(step))).stderr, /'a', 2 results were edited/);
   assert.deepEqual(shell.lines('out/ann/n'), ['1', 'b']);

@@ -1,5 +1,6 @@
 /** A script that passes its arguments to every step of a pipeline behaves like one job. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { cpSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
@@ -225,10 +226,12 @@ const REPORT = '--output all --from each --gather --makes report';
 for (const [script, remedy, report] of [
   ['find qc -type f | xargs cat >report', 'they are moved @gate', ['ann']],
   ['cat qc/*.txt >report', '--touch accepts them', ['ann', 'bob']],
+  ['sh summarize', 'they are moved, if only its script names the directory', ['ann']],
 ] as const)
   test(`a gather refuses a removed sample's declared files until ${remedy}`, async (context) => {
     const shell = new Shell(context);
     const steps = [QUALITY, [REPORT, script]] as const;
+    shell.write('summarize', 'cat qc/*.txt >report');
     shell.write('sheet.csv', 'n\nann\nbob\n');
     await runSteps(shell, '', steps);
     shell.write('sheet.csv', 'n\nann\n');
@@ -236,7 +239,7 @@ for (const [script, remedy, report] of [
     await runSteps(shell, ' --touch --only ann', steps);
     for (const options of ['', ' --rerun changed', ' --rerun changed --only ann']) {
       const { stderr } = await shell.expect(1, `run${options} ${REPORT}`, script);
-      assert.match(stderr, /no longer selected: qc\/bob.txt; move it away/);
+      assert.match(stderr, /no longer current: qc\/bob.txt; move it away/);
     }
     assert.deepEqual(shell.lines('qc/bob.txt'), ['bob']);
     if (report.length === 1) shell.remove('qc/bob.txt');
@@ -247,6 +250,19 @@ for (const [script, remedy, report] of [
     await runSteps(shell, '', steps);
     assert.deepEqual(shell.lines('report'), [...report, 'cy']);
   });
+
+test('a gather refuses a backup that its wildcard matches @gate', async (context) => {
+  const shell = new Shell(context);
+  shell.write('sheet.csv', 'n\nann\n');
+  await runSteps(shell, '', [QUALITY]);
+  shell.write('qc/ann.txt', 'corrected\n');
+  await runSteps(shell, ' --rerun changed', [QUALITY]);
+  const { stderr } = await shell.expect(1, `run ${REPORT}`, 'cat qc/* >report');
+  assert.match(stderr, /no longer current: qc\/ann.txt.yours;/);
+  execFileSync('sh', ['-c', /into an archive: (.*)/.exec(stderr)?.[1] ?? ''], { cwd: shell.path });
+  await shell.expect(0, `run ${REPORT}`, 'cat qc/* >report');
+  assert.deepEqual(shell.lines('report'), ['ann']);
+});
 
 test("a gather runs if it cannot read a removed sample's files, or another item has remade them", async (context) => {
   const shell = new Shell(context);

@@ -391,15 +391,16 @@ test("--clean preserves the user's own files and the results of upstream steps @
   const { stderr: plan } = await shell.expect(0, `${again} --dry-run`, script);
   assert.match(
     plan,
-    /would delete: runs\/a, .* and 2 more .*\n.*would move: runs\/l\/INPUT to runs\/.l.yours\/INPUT:/,
+    /would delete: runs\/a, .* and 2 more .*\n.*would move: runs\/l\/INPUT to .runs.yours\/l\/INPUT:/,
   );
   const failsOnce = `${script}; [ {} != l -o $FLOCKSTEP_ATTEMPT = 2 ]`;
-  assert.match((await shell.expect(0, again, failsOnce)).stderr, /kept as runs\/.l.yours\/INPUT\n/);
+  assert.match((await shell.expect(0, again, failsOnce)).stderr, /kept as .runs.yours\/l\/INPUT\n/);
   const tree = treeOf(shell, 'runs');
   assert.deepEqual(
     Object.keys(tree).filter((name) => name.includes('yours')),
-    ['.l.yours/INPUT'],
+    [],
   );
+  assert.deepEqual(Object.keys(treeOf(shell, '.runs.yours')), ['l/INPUT']);
   const later = 'run --output second --from first --clean --makes runs/{1}';
   assert.match((await shell.expect(1, later, 'true')).stderr, /a result of first/);
   assert.deepEqual(treeOf(shell, 'runs'), tree);
@@ -426,7 +427,7 @@ test('an edited input inside a --makes directory is detected once --makes is nar
   assert.match(await run(narrowed), /would run: a: cases\/a has changed/);
 });
 
-test('a step that modifies an upstream result in place gets a warning, and backups do not accumulate', async (context) => {
+test('a step that modifies an upstream result in place fails, and backups do not accumulate', async (context) => {
   const shell = new Shell(context);
   for (let day = 1; day <= 3; day += 1) {
     await shell.expect(
@@ -437,11 +438,11 @@ test('a step that modifies an upstream result in place gets a warning, and backu
       'a',
     );
     const tag = await shell.expect(
-      0,
+      1,
       'run --output tag --rerun changed --from draw',
       'echo tagged >>img/{1}',
     );
-    assert.match(tag.stderr, /modified img\/a, a result of 'draw', in place/);
+    assert.match(tag.stderr, /img\/a, a result of draw, changed while the command ran/);
   }
   assert.deepEqual(Object.keys(treeOf(shell, 'img')), ['a', 'a.yours']);
 });
@@ -455,8 +456,9 @@ test('user files backed up by a killed master survive even if their item is no l
   await shell.untilLines('begun', 1);
   run.child.kill('SIGKILL');
   await run.ended;
-  assert.match((await shell.expect(0, line, script, ':::', 'b')).stderr, /kept as res\/.a.yours/);
-  assert.deepEqual(treeOf(shell, 'res'), { '.a.yours': 'mine', b: 'new\n' });
+  assert.match((await shell.expect(0, line, script, ':::', 'b')).stderr, /kept as .res.yours\/a/);
+  assert.deepEqual(treeOf(shell, 'res'), { b: 'new\n' });
+  assert.deepEqual(treeOf(shell, '.res.yours'), { a: 'mine' });
 });
 
 test('the old files of a --makes directory survive a killed master and a failed rerun @gate', async (context) => {

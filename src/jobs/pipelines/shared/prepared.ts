@@ -163,7 +163,7 @@ export class PreparedShared {
     listDigest: string,
   ): Promise<Prepared> {
     const path = join(this.root, name);
-    const directories = new InputDirectories({ from: [job] }, this.run, this.run.warn);
+    const directories = new InputDirectories({ from: [job] }, this.run);
     const created = await directories.create(
       path,
       [{ epoch: this.run.epoch, list: listDigest }],
