@@ -215,6 +215,7 @@ export const formatEventLine = (event: MasterEvent): string | null => {
 const isDetail = (event: MasterEvent): boolean =>
   event.kind === 'renewals' ||
   event.kind === 'quiescent' ||
+  (event.kind === 'imported' && event.found > 0 && event.added === 0) ||
   (event.kind === 'qualified' && !event.verified) ||
   (event.kind === 'joined' && event.size === 1);
 

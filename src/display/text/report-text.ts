@@ -86,6 +86,8 @@ const succeededForSubsetOnly = (report: Report, { hasOnly }: TextContext): boole
   report.error === null &&
   report.remaining + report.failed > 0;
 
+const hadNothingToRun = ({ resumed, attempts }: Report): boolean => resumed && attempts === 0;
+
 /**
  * Chooses the headline. Its counts exclude `earlier`, the done items outside this run's selection.
  * `published` is the number of done items.
@@ -112,9 +114,8 @@ const headlineOf = ({ earlier = 0, ...whole }: Report, context: TextContext): He
   if (refused > 0 && exitCode !== 0)
     return ['yellow', `${plural(refused, 'input')} refused`, `, ${plural(published, 'item')} done`];
   if (items === 0) return ['yellow', 'no inputs', ': nothing was run'];
-  const wasDoneAlready = report.resumed && report.attempts === 0;
   const all = `${items === 1 ? '' : 'all '}${plural(items, 'item')}`;
-  return ['green', wasDoneAlready ? `${all} done already` : `${all} done`];
+  return ['green', hadNothingToRun(report) ? `${all} done already` : `${all} done`];
 };
 
 const timeAndExitText = ({ elapsedSeconds, exitCode }: Report): string =>
@@ -330,8 +331,14 @@ export const textReport = (report: Report, context: TextContext): string => {
   const isJoined = report.view !== null;
   const results = shellWords(['flockstep', 'results', context.output]);
   // An exploration needs no export, because its files are already in corpus/ and crashes/.
+  const hasResults = report.published + report.failed > 0;
+  const suggestsResults =
+    isJoined && hasResults && !(hadNothingToRun(report) && report.exitCode === 0);
   const hasFiles =
-    context.suggestsExport === true && report.published > 0 && report.campaign === undefined;
+    suggestsResults &&
+    context.suggestsExport === true &&
+    report.published > 0 &&
+    report.campaign === undefined;
   return [
     headline(report, context),
     ...errorRows(report, context),
@@ -339,7 +346,7 @@ export const textReport = (report: Report, context: TextContext): string => {
     ...refusedRows(report),
     ...campaignRows(report, context),
     ...failedRows(report, context),
-    ...(isJoined && report.published + report.failed > 0 ? [`results:          ${results}`] : []),
+    ...(suggestsResults ? [`results:          ${results}`] : []),
     ...(hasFiles ? [`export files:     ${results} --export DIR`] : []),
     ...(isJoined && context.isVerbose === true ? detailRows(report) : []),
     '',

@@ -84,8 +84,7 @@ export const classifiedPathsIn = async (
 
 /**
  * Returns the lines that list the paths of each class. Omits paths that could be either input or
- * output, and directories too large to compare, because the dry run prints separate warnings about
- * them.
+ * output, because the dry run prints a separate warning about them.
  */
 export const pathLines = (
   all: readonly ClassifiedPath[],
@@ -100,7 +99,6 @@ export const pathLines = (
     const names = namesWith(all, isWanted);
     return names.length === 0 ? [] : [`${title}: ${list(names)}`];
   };
-  const tooLargeDirectories = job?.doubts.unlisted ?? [];
   return [
     ...line(
       'these paths are compared between runs to detect changes',
@@ -111,10 +109,7 @@ export const pathLines = (
       (reason) => reason === 'absent',
     ),
     ...line('output', (reason) => classOf(reason) === 'output'),
-    ...notComparedTexts(
-      all.filter(({ name }) => !tooLargeDirectories.includes(name.slice(0, -1))),
-      { shown: list, skipsSetup: hasSetup && job !== undefined },
-    ),
+    ...notComparedTexts(all, { shown: list, skipsSetup: hasSetup && job !== undefined }),
   ];
 };
 

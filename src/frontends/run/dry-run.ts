@@ -47,7 +47,7 @@ const namesLines = (title: string, { count, first }: Names): string[] => [
 const noticesOf = ({ job }: RunPreview, formatter: NoticeFormatter): string[] => {
   if (job === undefined) return [];
   const doubts = warningsOfDoubts(job.doubts);
-  return [...warningsOfRun(job.notices, false), ...doubts].flatMap(
+  return [...warningsOfRun(job.notices, true), ...doubts].flatMap(
     ({ text, ...fields }) => formatter.format(text, fields) ?? [],
   );
 };

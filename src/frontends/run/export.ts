@@ -19,6 +19,8 @@ export interface ExportRequest extends Omit<ExportSource, 'epoch' | 'prunes'> {
   readonly job: JobReader | null;
   /** Omits the summary, unless it reports a problem. */
   readonly isQuiet: boolean;
+  /** Also omits the summary if the export changes nothing. */
+  readonly isQuietIfUnchanged?: boolean;
   /** Whether it is an error if the directory holds older results of current items. */
   readonly rejectsOlder: boolean;
   /** Returns the user's command line with additional options. */
@@ -100,7 +102,7 @@ const conflictError = ({ conflicts }: Export, request: ExportRequest): Flockstep
 
 const printSummary = async (
   exporter: Export,
-  { destinationAsTyped, isQuiet }: ExportRequest,
+  { destinationAsTyped, isQuiet, isQuietIfUnchanged }: ExportRequest,
 ): Promise<void> => {
   const { repaired: repairedCount } = exporter.guard;
   const { chosen, cut, missing, removed } = exporter.counts;
@@ -117,7 +119,8 @@ const printSummary = async (
     cut > 0 &&
       `${plural(cut, 'output')} truncated (to keep more, run with --rerun changed and a higher --max-output)`,
   ];
-  if (!isQuiet || repairedCount + missing + cut > 0)
+  const isNews = isQuietIfUnchanged !== true || written + removed > 0;
+  if ((isNews && !isQuiet) || repairedCount + missing + cut > 0)
     await printNotice(parts.filter(Boolean).join('; '));
 };
 

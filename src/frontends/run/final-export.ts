@@ -96,6 +96,7 @@ const exportDoneItems = async (
       listing,
       otherItems,
       isQuiet: quiet,
+      isQuietIfUnchanged: true,
       // The run's own exit status covers its failed and unfinished items.
       rejectsOlder: false,
       // A whole command line might not fit in a batch job's record of its error.

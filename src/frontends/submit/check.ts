@@ -138,7 +138,7 @@ export const checkOrder = async (order: SubmitOrder, isDryRun = false): Promise<
   // If nothing is left to run, the error of `submit` states the verdict.
   const isEnding = !isDryRun && preview.toRun === 0;
   const shownNotices = planNotices.filter((notice) => !isEnding || notice !== verdict);
-  for (const { text, ...fields } of warningsOfRun(shownNotices, !isDryRun)) log.warn(fields, text);
+  for (const { text, ...fields } of warningsOfRun(shownNotices, isDryRun)) log.warn(fields, text);
   outdated ??=
     verdict && notices.outdatedError(verdict.text, { suggestions: suggestionsOf(verdict) });
   const { pending, leased, committing, failed } = job?.counts ?? facts.counts;

@@ -11,16 +11,13 @@
 import type { FoundInput } from '../../base/ports/inputs.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
 import { ITEM_NUMBER, valuesOf, differingColumns } from '../../base/records/items/values.ts';
-import { printable } from '../../base/strings/words.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { LedgerFollower } from '../../runner/ledger/follower.ts';
 import { storeCorrectedValues } from '../reader/corrected-values.ts';
 import { portsOf } from '../reader/open.ts';
 import { endedResult } from '../reader/results/rows.ts';
-import { forcedRerun } from '../../runner/plan/advice.ts';
 import type { ScanContext } from './following.ts';
 import { type StepItem } from './items.ts';
-import { namesText } from './problems.ts';
 import type { UsesColumn } from './used-columns.ts';
 
 export interface CorrectionSources {
@@ -54,8 +51,6 @@ export class Corrections {
   private readonly sources: CorrectionSources;
   /** The reused done items, with their new values, by key. */
   private readonly reused = new Map<string, StepItem>();
-  /** The unused columns whose values have changed, for the warning. */
-  private readonly columns = new Set<string>();
   private done: ReadonlyMap<string, DoneItem> | undefined;
   private usesColumn: UsesColumn | undefined;
 
@@ -81,7 +76,6 @@ export class Corrections {
       const columns = differingColumns(done.parameters, item.parameters);
       this.usesColumn ??= await this.sources.findUsedColumns();
       if (columns.some(this.usesColumn)) continue;
-      for (const column of columns) this.columns.add(column);
       // A reused item keeps its original item number, {#}.
       const numberParameter = done.parameters.filter(({ name }) => name === ITEM_NUMBER);
       const parameters = [...numberParameter, ...valuesOf(item.parameters)];
@@ -96,22 +90,10 @@ export class Corrections {
    * that a downstream step never sees the old values.
    */
   async conclude(): Promise<StepItem[]> {
-    const { storage, job, persist, warn } = this.context;
+    const { storage, job, persist } = this.context;
     const values = new Map(Array.from(this.reused, ([key, { parameters }]) => [key, parameters]));
-    const isNew =
-      storage === null ||
-      (await persist(() => storeCorrectedValues(storage, job?.selection ?? 0, values)));
-    const items = [...this.reused.values()];
-    if (isNew && items.length > 0) {
-      const [names, columns] = [items.map(({ name }) => name), [...this.columns]];
-      warn(
-        printable(
-          `${names.length === 1 ? 'item' : 'items'} ${namesText(names)} will not be rerun, ` +
-            `because the command does not use the columns that changed (${namesText(columns)})`,
-        ),
-        { suggestions: [forcedRerun('if it reads them from environment variables')] },
-      );
-    }
-    return items;
+    if (storage !== null)
+      await persist(() => storeCorrectedValues(storage, job?.selection ?? 0, values));
+    return [...this.reused.values()];
   }
 }

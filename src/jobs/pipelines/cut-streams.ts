@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { cachedStatus } from '../../host/fs/file-stamp.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
-export const REMEDY_FOR_CUT =
+const REMEDY_FOR_CUT =
   'repeat the earlier step with --rerun changed and a higher --max-output, ' +
   'or make its command write to {out}';
 

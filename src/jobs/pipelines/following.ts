@@ -69,12 +69,12 @@ export const awaitUpstreamEnd = async (
 export const openUpstream = (
   job: EarlierJob,
   keyedBy: 'name' | 'origin',
-  { step, warn, scope, forecasts, lastEndings }: ScanContext,
+  { step, log, scope, forecasts, lastEndings }: ScanContext,
 ): UpstreamResults => {
   const options = {
     keyedBy,
     isGathered: step.gathers && step.from.includes(job),
-    warn,
+    notify: (text: string) => log.info(FOR_PEOPLE, text),
     named: scope?.upstream?.get(job.directory.root),
     lastEndings: lastEndings?.get(job.name),
   };

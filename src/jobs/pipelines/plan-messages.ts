@@ -4,7 +4,6 @@
  */
 import { printable } from '../../base/strings/words.ts';
 import { collectDoubts } from '../../runner/changes/rules/doubts.ts';
-import type { Doubts } from '../../runner/changes/rules/rerun-decision.ts';
 import type { Suggestion } from '../../base/ports/advice.ts';
 import { purposeText, warningsOfDoubts, type PlanWarning } from '../../runner/plan/advice.ts';
 import type { PlanNotice } from '../../runner/plan/notices.ts';
@@ -142,15 +141,17 @@ const withStoredLosses = async (plan: JobPlan): Promise<JobPlan> => {
   };
 };
 
-const doubtMessages = ({ job, name }: JobPlan, doubts: Doubts, prefix = ''): PlanMessage[] =>
-  warningsOfDoubts(doubts).map(({ text, suggestions = [] }) => ({
-    kind: 'doubt',
-    subject: text,
-    text: prefix + text,
-    remedies: suggestions.map(
-      (each) => `${each.label}: ${new SuggestedCommands(job, name).commandFor(each)}`,
-    ),
-  }));
+const doubtMessages = ({ job, name, facts }: JobPlan, prefix = ''): PlanMessage[] =>
+  warningsOfDoubts(collectDoubts(facts.states, facts.verdicts)).map(
+    ({ text, suggestions = [] }) => ({
+      kind: 'doubt',
+      subject: text,
+      text: prefix + text,
+      remedies: suggestions.map(
+        (each) => `${each.label}: ${new SuggestedCommands(job, name).commandFor(each)}`,
+      ),
+    }),
+  );
 
 /** Returns the plans in dependency order, without duplicates. */
 const inStepOrder = (plans: readonly JobPlan[]): JobPlan[] => [
@@ -178,12 +179,10 @@ const messagesOfEarlier = async (
   steps: readonly JobPlan[],
   skipsWaiting = false,
 ): Promise<PlanMessages> => {
-  const { name, facts } = plan;
   let own = await ownMessages(plan, true, skipsWaiting);
   if (own.messages.length > 0)
     own = await ownMessages(await withStoredLosses(plan), true, skipsWaiting);
-  const { doubted, gone } = collectDoubts(facts.states, facts.verdicts);
-  const step = `the earlier step '${name}'`;
+  const step = `the earlier step '${plan.name}'`;
   const inStep = ({ kind, text, remedies, subject = text }: PlanMessage): PlanMessage => ({
     kind: kind === 'tool' ? kind : 'outdated',
     subject,
@@ -197,8 +196,7 @@ const messagesOfEarlier = async (
     messages: [
       ...worded.values(),
       ...plan.unreadable.map((text) => messageWithoutRemedy('outdated', text)),
-      ...doubtMessages(plan, { doubted, unlisted: [], gone: [] }, `in ${step}, `),
-      ...doubtMessages(plan, { doubted: [], unlisted: [], gone }, `in ${step}, flockstep `),
+      ...doubtMessages(plan, `in ${step}, `),
     ],
     failure: own.failure && (worded.get(own.failure) ?? inStep(own.failure)),
   };
@@ -216,7 +214,7 @@ export const reviewOfPlan = async (plan: JobPlan): Promise<PlanMessages> => {
       ...earlier.flatMap(({ messages }) => messages),
       ...plan.unreadable.map((text) => messageWithoutRemedy('outdated', text)),
       ...own.messages,
-      ...doubtMessages(plan, collectDoubts(plan.facts.states, plan.facts.verdicts)),
+      ...doubtMessages(plan),
       ...(steps.every(({ isComplete }) => isComplete) ? [] : [INPUTS_NOT_COMPARED]),
     ],
     failure: [...earlier, own].find(({ failure }) => failure !== null)?.failure ?? null,

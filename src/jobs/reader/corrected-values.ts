@@ -82,22 +82,18 @@ export const readCorrectedValues = async (store: JobStore): Promise<CorrectedVal
   return new Map(JSON.parse(Buffer.from(bytes).toString()) as [string, Parameters][]);
 };
 
-/**
- * Resolves to false if the same values were already stored for this selection or the previous one.
- */
 export const storeCorrectedValues = async (
   store: JobStore,
   selection: number,
   values: CorrectedValues,
-): Promise<boolean> => {
+): Promise<void> => {
   const last = lastFileOf(store, selection);
-  if (last === undefined && values.size === 0) return false;
+  if (last === undefined && values.size === 0) return;
   const bytes = Buffer.from(JSON.stringify([...values].toSorted(([a], [b]) => (a < b ? -1 : 1))));
   const digest = contentDigest(bytes);
-  if (last?.digest === digest) return false;
+  if (last?.digest === digest) return;
   const valuesPath = layout.correctedValues(store.epoch, selection);
   await store.directory.makeDirectory(valuesPath);
   const path = `${valuesPath}/${(last?.number ?? 0) + 1}.${digest}`;
   await store.directory.createOnce(path, bytes, { maxBytes: BYTES_MAX });
-  return lastFileOf(store, selection - 1)?.digest !== digest;
 };

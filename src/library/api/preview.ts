@@ -70,7 +70,6 @@ import { CorrectedInputs } from '../../runner/ledger/selection/corrected-inputs.
 import type { MasterOptions } from '../../runner/master/options.ts';
 import { checkVariablesAreSet, previewRevision } from '../../runner/ledger/selection/revisions.ts';
 import { PathComparison } from '../../host/inputs/paths/path-comparison.ts';
-import type { Doubts } from '../../runner/changes/rules/rerun-decision.ts';
 import {
   checkCanContinue,
   lastSelection,
@@ -142,8 +141,8 @@ export interface RunPreview extends Preview, Pick<Protected, 'earlierResultAt'> 
     readonly verdict: PlanNotice | null;
     /** The number of failed items that affect the exit status. */
     readonly failures: number;
-    /** The paths that could not be checked for changes. */
-    readonly doubts: Doubts;
+    /** The paths that changed while a command ran. */
+    readonly doubts: readonly string[];
     /** The placeholder values of the first few inputs. */
     readonly listed: readonly ListedValues[];
     /** What past attempts recorded about the paths in the command. */

@@ -1,12 +1,7 @@
-/**
- * Helpers for detecting lost results: one lists the finished items whose output must be checked,
- * and the other tests whether an attempt is an item's current result.
- */
+/** Lists the finished items whose output must be checked for losses. */
 import type { FinishedItems, ItemEntries } from '../../base/ports/store.ts';
-import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
-import { isSelected } from '../ledger/rules/selection.ts';
+import type { ShardState } from '../ledger/rules/ledger.ts';
 import { attemptsDigest } from '../ledger/rules/state-digest.ts';
-import type { TakenLease } from '../ledger/rules/lease.ts';
 
 /**
  * Omits items that finish during the iteration, so that it terminates even while a fast job keeps
@@ -23,13 +18,3 @@ export const finishedItems = (states: readonly ShardState[]): FinishedItems => (
   done: () => doneItems(states),
   digest: () => attemptsDigest(states),
 });
-
-/** Whether this attempt is the result of a done item in the selection. */
-export const isCurrentResult = (
-  states: readonly ShardState[],
-  { item, token }: TakenLease,
-): boolean => {
-  const { items, selection = 0 } = states[shardOf(item, states.length)] ?? {};
-  const state = items?.get(item);
-  return state?.phase === 'done' && state.grants === token && isSelected(state, selection);
-};

@@ -19,7 +19,7 @@ import { visitFinishedItems, type FoundCompletion } from '../ledger/finished-ite
 import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
 import type { RevisionRequest } from '../ledger/rules/revisions.ts';
 import { pathsExemptedBy, PathRule, withDeclared } from './rules/path-rule.ts';
-import type { RerunDecision, Doubts } from './rules/rerun-decision.ts';
+import type { RerunDecision } from './rules/rerun-decision.ts';
 import { editedPrograms, hasSetup, isFromSetup } from '../ledger/rules/programs.ts';
 import { JobPaths, type ComparedAttempt } from './rules/job-paths.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
@@ -48,20 +48,10 @@ export interface Comparison extends PathComparisonPort {
   readonly until?: readonly number[];
   /** Whether to disregard that the input of this attempt changed while its command ran. */
   readonly excusesInput?: (item: string, token: number) => boolean;
-  /** Called for each attempt that is read. */
-  readonly onAttempt?:
-    ((found: FoundCompletion, paths: readonly ComparedPath[]) => Promise<void>) | undefined;
 }
 
 /** How many results are compared concurrently. */
 const BATCH_SIZE = 32;
-
-/**
- * Whether the path changed while the command ran, or is a directory too large to list. Either may
- * need a warning, because a comparison cannot show that the result is up to date.
- */
-const mayBeDoubted = ({ during, directory }: ComparedPath): boolean =>
-  during === 'changed' || directory?.unlisted === true;
 
 /**
  * Calls `visit` for each finished attempt, with the paths that the attempt recorded. The same
@@ -211,9 +201,6 @@ export interface ComparedResults {
   readonly verdicts: Map<string, RerunDecision>;
 }
 
-const listsAnyPath = ({ edited, doubted, unlisted, gone }: RerunDecision & Doubts): boolean =>
-  [edited, doubted, unlisted, gone].flat().length > 0;
-
 /**
  * Whether `recorded` lists every program in `present`. If `--setup` finished before the revision
  * was stored, its programs are listed in the revision instead of in the attempts.
@@ -299,7 +286,6 @@ export const readRerunDecisions = async (
     const recorded = pathsToCompare(found, own);
     const { item, token, result } = found.ending;
     const revision = revisionIfSameCommand(found);
-    await now.onAttempt?.(found, recorded);
     if (revision === null) return otherCommandEdits.note(found, recorded);
     const declared = exemptPathsOf(found, recorded, declaredBy, now);
     compared.paths.noteUndeclared(noLongerDeclared(result, declared, now));
@@ -313,11 +299,10 @@ export const readRerunDecisions = async (
     const edited = editedNamesOf(found, revision.programs, programs, now);
     if (edited.length > 0 || isRebuilt || result.programs !== undefined)
       verdicts.set(item, { token, edited });
-    const same = paths.filter((path) => mayBeDoubted(path) && !differing.includes(path));
-    const missing = paths.filter((path) => now.isGone?.(path) === true);
+    const same = paths.filter((path) => path.during === 'changed' && !differing.includes(path));
     const state = classifyItem(found, states);
-    const attempt = { token, edited, differing, same, missing, revision: number, ...state };
-    if (differing.length + same.length + missing.length > 0) attemptsToEvaluate.set(item, attempt);
+    const attempt = { token, edited, differing, same, revision: number, ...state };
+    if (differing.length + same.length > 0) attemptsToEvaluate.set(item, attempt);
   };
   await visitConcurrently(ports, states, until, compare);
   warnAboutFailures(ports, now);
@@ -332,7 +317,7 @@ export const readRerunDecisions = async (
     });
   for (const [item, attempt] of attemptsToEvaluate) {
     const decision = compared.paths.evaluateAttempt(attempt);
-    if (listsAnyPath(decision)) verdicts.set(item, decision);
+    if (decision.edited.length + decision.doubted.length > 0) verdicts.set(item, decision);
   }
   for (const decision of otherCommandEdits.verdicts()) verdicts.set(...decision);
   return compared;

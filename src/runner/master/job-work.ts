@@ -363,7 +363,6 @@ export class JobWork {
       markRefused: (text) => markRefused(directory, view.epoch, this.parts.run.selection, text),
       markSuspension: () => createMark(directory, capabilityMark('suspended-attempts')),
       onTakeover: (lease) => membership.lateWrites.noteTakeover(lease),
-      onSuspendedResult: (...result) => membership.suspendedItems.add(...result),
       attempts: control.attempts,
       onScanned: control.touch?.note,
       dependencies: this.changes?.dependenciesContext,

@@ -18,8 +18,8 @@ import { listFirstNames } from '../../base/strings/words.ts';
 import { visitFinishedItems } from '../ledger/finished-items.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
-import { forcedRerun, type NoticeFields } from '../plan/advice.ts';
-import { overlapWith, type DroppedCommand } from './rules/late-writes.ts';
+import { forcedRerun } from '../plan/advice.ts';
+import { mayOverlap, type DroppedCommand } from './rules/late-writes.ts';
 
 const POLL_MS = 2_000;
 
@@ -45,16 +45,10 @@ const nameOfItem = ({ item, name }: Pick<NewItem, 'item' | 'name'>): string =>
 
 const nameOf = ({ input }: Suspect): string => nameOfItem(input);
 
-const withRerun = (label: string, names: readonly string[]): NoticeFields => ({
-  ...DESPITE_QUIET,
-  suggestions: [forcedRerun(label, names)],
-});
-
 export class LateWrites {
   private readonly ports: Ports;
   private readonly suspects = new Map<string, Suspect>();
-  /** The names of the items that this master has taken over from others. */
-  private readonly takenOver = new Set<string>();
+  private hasTakenOver = false;
   /** Until when the last heartbeat rules out an eviction, if this host's clock keeps running. */
   private lastHeartbeat = { safeUntilMs: Number.POSITIVE_INFINITY, limitsPermit: false };
 
@@ -130,9 +124,7 @@ export class LateWrites {
       for (const suspect of overlapped) {
         if (shouldStop()) return;
         const rival = unchanged.get(suspect.input.item);
-        const overlap = rival === undefined ? 'possible' : overlapWith(suspect, rival);
-        if (overlap === 'possible') await this.rerun(suspect, ledger);
-        if (overlap === 'unlikely') this.warnOfDoubt([suspect]);
+        if (rival === undefined || mayOverlap(suspect, rival)) await this.rerun(suspect, ledger);
         this.dismiss(suspect);
       }
       if (this.isPending) await ports.clock.sleep(POLL_MS);
@@ -141,33 +133,24 @@ export class LateWrites {
 
   /** Neither a permit nor a new inode stops a daemon from opening a path again [P-352]. */
   noteTakeover(lease: Lease): void {
-    if (this.takenOver.size === 0)
+    if (!this.hasTakenOver)
       this.ports.log.warn(
         DESPITE_QUIET,
         `taking over ${nameOfItem(lease)} from a master that died or stopped responding; if its ` +
           'commands have started work elsewhere, as `docker run` and `ssh` do, end that work now',
       );
-    this.takenOver.add(nameOfItem(lease));
+    this.hasTakenOver = true;
   }
 
-  /** Names the items that this master has taken over, or has not had time to check. */
+  /** Names the items that this master has not had time to check. No other master knows of them. */
   warnAtExit(): void {
-    if (this.isPending) this.warnOfDoubt([...this.suspects.values()]);
-    if (this.takenOver.size === 0) return;
-    const names = [...this.takenOver];
-    this.ports.log.warn(
-      withRerun('if so, end that work and run', names),
-      `the output of ${listFirstNames(names)} may mix two attempts, if the lost master's commands ` +
-        'went on working after the takeover',
-    );
-  }
-
-  private warnOfDoubt(suspects: readonly Suspect[]): void {
-    this.ports.log.warn(
-      withRerun('to be safe', suspects.map(nameOf)),
-      `the output of ${listFirstNames(suspects.map(nameOf))} may mix two attempts, because this ` +
-        "master's command may have written to it after a takeover",
-    );
+    const names = Array.from(this.suspects.values(), nameOf);
+    if (names.length > 0)
+      this.ports.log.warn(
+        { ...DESPITE_QUIET, suggestions: [forcedRerun('to be safe', names)] },
+        `the output of ${listFirstNames(names)} may mix two attempts, because this ` +
+          "master's command may have written to it after a takeover",
+      );
   }
 
   /**
@@ -191,19 +174,8 @@ export class LateWrites {
     return false;
   }
 
-  private dismiss(suspect: Suspect): void {
-    const { input, token, result } = suspect;
-    const wasKnown = this.suspects.delete(keyOf({ item: input.item, token }));
-    // A client such as `docker run` passes TERM on and exits with its work, but cannot pass on KILL.
-    // `ssh` passes on neither, and exits with 255.
-    const neededKill = result?.signal === 'SIGKILL' || result?.leftoversKilled === true;
-    if (wasKnown && (result === null || neededKill || result.exitStatus === 255))
-      this.ports.log.warn(
-        withRerun('once that has ended', [nameOf(suspect)]),
-        `the output of ${nameOf(suspect)} may mix two attempts: its dropped command may not have ` +
-          'passed TERM on, so work that it started elsewhere, such as a container, may still be ' +
-          'running',
-      );
+  private dismiss({ input, token }: Suspect): void {
+    this.forget({ item: input.item, token });
   }
 
   private async rerun(suspect: Suspect, ledger: Ledger): Promise<void> {

@@ -9,7 +9,6 @@ import type { RequestFollower } from '../steering/follower.ts';
 import type { MemberContext, LifecycleControl } from '../../coordinator/lifecycle/context.ts';
 import type { CarriedWork } from './carried-work.ts';
 import type { LateWrites } from './late-writes.ts';
-import type { SuspendedItems } from './suspended-items.ts';
 
 export interface Membership extends MemberContext {
   readonly options: MasterOptions;
@@ -24,7 +23,6 @@ export interface Membership extends MemberContext {
   readonly lateWrites: LateWrites;
   /** The commands that were running when the master was evicted. This persists too. */
   readonly carried: CarriedWork;
-  readonly suspendedItems: SuspendedItems;
 }
 
 /** A job whose inputs are all in the ledger. */

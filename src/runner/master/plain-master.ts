@@ -17,7 +17,6 @@ import { canFinishListing, LOST_PIPE_TEXT } from './lost-listing.ts';
 import { interrupted, JobRunner } from './job-runner.ts';
 import { CarriedWork } from './carried-work.ts';
 import { LateWrites } from './late-writes.ts';
-import { SuspendedItems } from './suspended-items.ts';
 
 /**
  * Makes the stop signals of `control` also fire when a stop request is found in the request log.
@@ -67,8 +66,7 @@ export const runPlainMaster = (
   const requests = new RequestFollower(options.submission);
   const lateWrites = new LateWrites(ports);
   const carried = new CarriedWork(ports, lateWrites);
-  const suspendedItems = new SuspendedItems();
-  const lasting = { requests, lateWrites, carried, suspendedItems };
+  const lasting = { requests, lateWrites, carried };
   let hasReopenedJob = false;
   let runner: JobRunner | undefined;
   let hasLostPipe = false;
@@ -110,6 +108,5 @@ export const runPlainMaster = (
     .finally(() => {
       timeLimit.dispose();
       lateWrites.warnAtExit();
-      suspendedItems.warn(ports.log);
     });
 };

@@ -2,8 +2,7 @@
  * Turns notices about outdated results into warnings with advice. The advice consists of options.
  * Whoever prints a warning knows the command line, and completes them to commands.
  */
-import { describeDoubts } from '../changes/rules/doubts.ts';
-import type { Doubts } from '../changes/rules/rerun-decision.ts';
+import { listFirstNames } from '../../base/strings/words.ts';
 import type { Advice, Suggestion } from '../../base/ports/advice.ts';
 import { adviceNaming, type PlanNotice } from './notices.ts';
 import { hasReason } from './reasons.ts';
@@ -41,17 +40,17 @@ export const suggestionsOf = ({ advice, count }: PlanNotice): Suggestion[] =>
   advice.map((each) => ({ ...each, label: purposeText(each, count) }));
 
 /**
- * Returns one warning per notice. The state `waiting` means that this run will recompute the items
- * anyway. Such items get a warning only if the cause is an edited table row.
+ * Returns one warning per notice. The state `waiting` means that the run recomputes the items
+ * anyway, so only a dry run mentions them: it says how to keep the result of an edited table row.
  */
-export const warningsOfRun = (notices: readonly PlanNotice[], isRunning: boolean): PlanWarning[] =>
-  notices.flatMap(({ state, count, reasons, text, subject, advice }) => {
+export const warningsOfRun = (notices: readonly PlanNotice[], isDryRun: boolean): PlanWarning[] =>
+  notices.flatMap((notice) => {
+    const { state, reasons, text, subject } = notice;
     const isEditedRow = hasReason(reasons, 'columns') && !hasReason(reasons, 'input');
-    if (state === 'waiting' && !isEditedRow) return [];
-    const stopFirst = state === 'waiting' && isRunning ? ', stop the job and run' : '';
-    const suggestions = advice
-      .filter(({ purpose }) => state !== 'waiting' || purpose === 'keep')
-      .map((each) => ({ ...each, label: purposeText(each, count) + stopFirst }));
+    if (state === 'waiting' && !(isDryRun && isEditedRow)) return [];
+    const suggestions = suggestionsOf(notice).filter(
+      ({ purpose }) => state !== 'waiting' || purpose === 'keep',
+    );
     return { text, subject, suggestions };
   });
 
@@ -73,11 +72,11 @@ export const AFTER_ABANDONED_RERUN: NoticeFields = {
   suggestions: [forcedRerun('to run every item again')],
 };
 
-export const warningsOfDoubts = (doubts: Doubts): PlanWarning[] => [
-  ...describeDoubts({ doubted: doubts.doubted, unlisted: [], gone: [] }).map((text) => ({
-    text,
-    subject: text,
-    suggestions: [forcedRerun('if you made the change yourself')],
-  })),
-  ...describeDoubts({ ...doubts, doubted: [] }).map((text) => ({ text, subject: text })),
-];
+export const warningsOfDoubts = (doubted: readonly string[]): PlanWarning[] => {
+  if (doubted.length === 0) return [];
+  const text =
+    `${listFirstNames(doubted)} changed while the command ran, so the results that depend on ` +
+    `${doubted.length === 1 ? 'it' : 'them'} are in doubt and may be outdated. ` +
+    `If the command made the change, declare its output with --makes`;
+  return [{ text, subject: text, suggestions: [forcedRerun('if you made the change yourself')] }];
+};

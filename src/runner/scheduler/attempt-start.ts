@@ -176,7 +176,6 @@ export class AttemptStart {
         warn: (text) => warn?.(text, DESPITE_QUIET),
       },
     );
-    if (prepared && 'notice' in prepared) this.parts.outcome.warnOnce('replaced', prepared.notice);
     if (isTakeover && prepared && options.makes) this.context.onTakeover?.(lease);
     return prepared;
   }

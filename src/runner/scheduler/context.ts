@@ -39,8 +39,6 @@ export interface WorkContext {
   readonly markSuspension?: () => Promise<void>;
   /** Called before an attempt at `--makes` paths whose previous attempt was lost with its master. */
   readonly onTakeover?: (lease: Lease) => void;
-  /** Called when a result with `suspendedMs` has been published. */
-  readonly onSuspendedResult?: (lease: Lease, suspendedMs: number) => void;
   /**
    * Waits for a valid lock proof, which is required to publish a result. Rejects if there can never
    * be one, because coordination or the proof failed, or this master was evicted.

@@ -105,7 +105,7 @@ test('a watched file that is unchanged is not read in a later run', { skip }, as
   assert.equal(reportIn(await measured(t, fixture, words)).attempts, 1);
   const again = await measured(t, fixture, words);
   assert.deepEqual([reportIn(again).attempts, again.mb < 15], [0, true]);
-  assert.match(again.stderr, /1 input found, 0 new/);
+  assert.match(again.stderr, /1 item done already/);
 });
 
 const LARGE_MB = isLong ? 5_000 : 250;

@@ -33,8 +33,7 @@ test('a step keeps its results when an unused column is corrected, and passes th
   await runFirst(shell, 'female');
   assert.match((await shell.expect(0, `${second[0]} --dry-run`, second[1])).stderr, /0 would run/);
   shell.remove('ran');
-  const { stderr } = await shell.expect(0, ...second);
-  assert.match(stderr, /item ann will not be rerun, .*\(remark\)\n.*: flockstep run --rerun all /);
+  await shell.expect(0, ...second);
   assert.deepEqual(shell.lines('ran'), []);
   await shell.expect(75, 'wait c');
   const { stdout } = await shell.expect(0, 'results b --csv --columns input,remark');
@@ -45,7 +44,6 @@ test('a step keeps its results when an unused column is corrected, and passes th
   assert.deepEqual(followed.toSorted(), ['female', 'male']);
   assert.deepEqual(await ranBy(shell, ...third), ['female']);
 
-  assert.doesNotMatch((await shell.expect(0, ...second)).stderr, /will not be rerun/);
   const again = await ranBy(shell, `${second[0]} --rerun all`, second[1]);
   assert.deepEqual(again, ['ann', 'bob']);
 });

@@ -37,7 +37,7 @@ test(`with ${ITEMS} upstream items, a step's file requests scale with new result
   const results = new EarlierResults(from[0] ?? assert.fail(), {
     keyedBy: 'origin',
     isGathered: false,
-    warn: assert.fail,
+    notify: assert.fail,
   });
   shell.write('hold');
   // One item stays unfinished, so that the job is still running at every poll.

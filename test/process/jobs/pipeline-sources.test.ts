@@ -65,13 +65,9 @@ test('--name applies to results, exports and gathered items, and a corrected row
   assert.deepEqual(await rowsOf(shell, 'a --all'), ['../up\t1', 'ann\tnew', 'cy\t2']);
   await shell.expect(0, 'results a --current --export deep/e');
   assert.deepEqual([namesIn(shell, 'deep'), shell.lines('deep/e/ann/stdout')], [['e'], ['new']]);
-  const { stdout, stderr } = await shell.expect(
-    0,
-    'run --quiet --print --from a --gather',
-    'ls {}',
-  );
+  const { stdout, stderr } = await shell.expect(0, 'run --print --from a --gather', 'ls {}');
   assert.deepEqual(stdout.split('\n').toSorted(), ['', '%2E.%2Fup', 'ann']);
-  assert.match(stderr, /ignoring 1 done item .*: cy\n/);
+  assert.match(stderr, /leaving out 1 done item .*: cy\n/);
   shell.write('sheet', 'sample,value\ndee,3\n');
   const listed = await shell.expect(0, 'results --columns state');
   assert.equal(listed.stdout, 'outdated\n');

@@ -45,7 +45,7 @@ const pollStalledRun = async (
   const directory = openCoordinationForReading(join(output, '.flockstep'));
   const results = new EarlierResults(
     { name: 'a', directory, output },
-    { keyedBy: 'origin', isGathered: false, warn: assert.fail },
+    { keyedBy: 'origin', isGathered: false, notify: assert.fail },
   );
   const { child, ended } = shell.start(...line);
   while (!existsSync(directory.hostPath(layout.view(2))) && child.exitCode === null) await sleep(1);
@@ -236,7 +236,7 @@ test('a step fails if it reads truncated upstream stdout, but not if it reads on
     'run --quiet --from a --output b',
     'cat {}/n >>files; readlink {}/stdout >>placeholders; cp -r {}/. {out}',
   );
-  assert.match(ofFiles.stderr, /truncated the standard output of 100000 in the earlier step 'a'/);
+  assert.equal(ofFiles.stderr, '');
   assert.deepEqual(shell.lines('files'), ['100000', '3']);
   assert.deepEqual(shell.lines('placeholders').map(existsSync), [false]);
   // The pipe hides any failure of `cat`, so flockstep itself must notice that the command read

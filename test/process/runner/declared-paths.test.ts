@@ -174,17 +174,10 @@ test('an item owns its --makes path across runs, unless an edited table row take
     return shell.expect(0, rows + more, 'echo {rate} >fits/{sample}');
   };
   await fit(1);
-  assert.match(
-    (await fit(2)).stderr,
-    /overwriting fits\/ann \(.*--makes\), which was created for /,
-  );
+  await fit(2);
   await fit(3, ' --name {sample}');
-  assert.match(
-    (await fit(4, ' --name {sample}')).stderr,
-    /created for ann before its column values changed/,
-  );
-  assert.doesNotMatch((await fit(4, ' --name {sample} --rerun all')).stderr, /overwriting/);
-  assert.match((await fit(3, ' --name {sample} --rerun all')).stderr, /overwriting/);
+  await fit(4, ' --name {sample}');
+  assert.deepEqual(treeOf(shell, 'fits'), { ann: '4\n' });
 });
 
 test('--clean removes neither the input nor the output of another item', async (context) => {
@@ -292,7 +285,7 @@ test('messages about a --makes path do not suggest --clean if the path has no pl
   assert.doesNotMatch((await shell.expect(1, gather, 'true {}')).stderr, /--clean/);
 });
 
-test("a run warns when a changed --makes path overwrites another row's output", async (context) => {
+test("a changed --makes path may overwrite the output of the row's former version", async (context) => {
   const shell = new Shell(context);
   const fit = (rate: number, path: string) => {
     shell.write('sheet.csv', `sample,rate\nann,${rate}\n`);
@@ -304,7 +297,8 @@ test("a run warns when a changed --makes path overwrites another row's output", 
   };
   await fit(1, 'x/{sample}');
   await fit(2, 'y/{sample}');
-  assert.match((await fit(2, 'x/{sample}')).stderr, /overwriting x\/ann \(declared with --makes\)/);
+  await fit(2, 'x/{sample}');
+  assert.deepEqual(treeOf(shell, 'x'), { ann: '2\n' });
 });
 
 test('edits are detected in an output that was declared with --makes after it was written', async (context) => {
@@ -325,7 +319,7 @@ test('two items with the same --makes path are rejected, even with multiple mast
   assert.deepEqual(shell.lines('ran'), []);
 });
 
-test('a run reports missing or stale undeclared outputs, and adding --makes reruns only their items @mutants', async (context) => {
+test('a run fails for stale undeclared output, and adding --makes also remakes missing output @mutants', async (context) => {
   const shell = new Shell(context);
   const [line, script] = ['run --input in --rerun changed', 'echo {/} >>ran; cp {} made/{/}'];
   for (const name of ['in/restored', 'in/deleted', 'in/kept', 'made/other'])
@@ -338,7 +332,6 @@ test('a run reports missing or stale undeclared outputs, and adding --makes reru
   shell.remove('made/deleted');
   const { stderr } = await shell.expect(1, 'run --input in', script);
   assert.match(stderr, /restored .*written for another version of the input/);
-  assert.match(stderr, /made\/deleted.* is now missing.*--makes/);
   assert.deepEqual(await ranBy(shell, `${line} --makes made/{/}`, script), ['deleted', 'restored']);
   assert.equal(treeOf(shell, 'made')['restored'], 'first');
 });
@@ -358,7 +351,7 @@ test('each combination of file and value has its own --makes path, which is recr
   }
 });
 
-test('a run detects changes in a directory added to --makes later, and reports a missing input @gate', async (context) => {
+test('a run detects changes in a directory added to --makes later, and keeps the results of a missing input @gate', async (context) => {
   const shell = new Shell(context);
   const line = 'run --rerun changed --table cases.csv --makes ran';
   const script = 'echo {case} >>ran; cat ref.txt && ./solve {case}';
@@ -376,8 +369,7 @@ test('a run detects changes in a directory added to --makes later, and reports a
   shell.remove('ref.txt');
   symlinkSync('nowhere', join(shell.path, 'ref.txt'));
   const { stderr } = await shell.expect(0, `${line} --makes {case}`, script);
-  assert.match(stderr, /cannot find ref.txt \(missing or a dangling link\); /);
-  assert.doesNotMatch(stderr, /in doubt/);
+  assert.match(stderr, /^flockstep: all 2 items done already .*\n$/);
 });
 
 test("--clean preserves the user's own files and the results of upstream steps @mutants", async (context) => {

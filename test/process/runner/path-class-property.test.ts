@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { DIRECTORY_NAMES_MAX } from '../../../src/base/records/limits.ts';
 import { Shell } from '../pipeline-helpers.ts';
 
-test('a run names a directory that is too large to compare, and detects edits to all other paths', async (context) => {
+test('a dry run names a directory that is too large to compare, and detects edits to all other paths', async (context) => {
   const shell = new Shell(context);
   for (const name of ['mixed/table', 'idx/genome.1.bt2']) shell.write(name, 'x');
   for (let at = 0; at <= DIRECTORY_NAMES_MAX; at += 1) shell.write(`over/${at}.dat`);
@@ -21,7 +21,8 @@ test('a run names a directory that is too large to compare, and detects edits to
   await shell.expect(0, line, ...command);
   const { stderr } = await shell.expect(0, line, ...command);
   assert.match(stderr, /done already/);
-  assert.match(stderr, /changes in over[^:]* will not cause a rerun, .* too large to track/);
+  const preview = await shell.expect(0, `${line} --dry-run`, ...command);
+  assert.match(preview.stderr, /over\/ is not compared/);
   assert.doesNotMatch(stderr, /filled/);
   assert.doesNotMatch(stderr, /genome/);
   shell.write('filled/a', 'edited');

@@ -61,7 +61,6 @@ describe('a takeover', { concurrency: true, timeout: 300_000 }, () => {
     assert.deepEqual([read('x.txt'), read('seen')], ['whole\n', 'checkpoint\n']);
     assert.equal(statSync(`${cwd}/x.txt`).mode & 0o777, 0o640);
     assert.match(second.words(), /taking over x /);
-    assert.match(second.words(), /x may mix two attempts.*\n.*: flockstep master .*--only x /);
   });
 
   it('P-334: a returning master repairs a file that its command reopened, although it was never suspended @mutants', async (context) => {

@@ -100,7 +100,7 @@ const jobOf = (context: TestContext, ...command: string[]) => {
     return all
       .flatMap(({ item, paths, others }) => {
         const verdict = verdictOn(new JobPaths(rule), paths, others);
-        return (['edited', 'doubted', 'unlisted'] as const).flatMap((kind) =>
+        return (['edited', 'doubted'] as const).flatMap((kind) =>
           verdict[kind].map((name) => `${item} ${kind} ${name}`),
         );
       })

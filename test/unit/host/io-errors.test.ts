@@ -65,14 +65,14 @@ test('a command does not start if a file that may need a backup cannot be examin
   }
 });
 
-test('an input that fails while it is recorded or compared counts neither as output nor as gone', async (t) => {
+test('an input that fails while it is recorded or compared counts neither as output nor as changed', async (t) => {
   put(enterNewDirectory(t), { 'ref.fa': 'acgt' });
   const named = [{ name: 'ref.fa', isLikePath: true, outputs: [] }];
   const recorded = await (await new PathRecorder().begin(named)).paths(false);
   const repair = breakPaths(t, /ref\.fa$/);
   const { port } = new PathComparison();
   assert.deepEqual(await port.differing(recorded), []);
-  assert.deepEqual([port.isGone?.(recorded[0]!), port.failures?.has('ref.fa')], [false, true]);
+  assert.ok(port.failures?.has('ref.fa'));
   const files = await new PathRecorder().begin(named);
   repair();
   const unknown = await files.paths(false);

@@ -7,8 +7,6 @@
  */
 import type { BigIntStats } from 'node:fs';
 import { chmod } from 'node:fs/promises';
-import { messageOf } from '../../../base/errors/errors.ts';
-import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import type { AttemptControl } from '../../../base/ports/inputs.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { listFirstNames } from '../../../base/strings/words.ts';
@@ -91,7 +89,8 @@ const replaceByCopy = async (
 };
 
 /**
- * Gives the files `names` new inodes. Resolves to false if the command must not start.
+ * Gives the files `names` new inodes. Resolves to false if the command must not start. Throws if a
+ * file cannot be copied, because the new output could then be mixed with the old attempt's.
  *
  * This master may itself stall and be replaced. Its successor begins by emptying the directory in
  * which the copies are made, so a late rename cannot put an old copy over the finished output.
@@ -102,24 +101,17 @@ export const giveNewInodes = async (
   control: Control,
 ): Promise<boolean> => {
   if (names.length === 0) return true;
-  const workspace = startEntry(path);
-  const failures = new Map<string, unknown>();
+  const workspace = await startEntry(path);
   const withoutAcl: string[] = [];
   for (const name of names) {
-    const file = pathIn(tree.root, name);
-    try {
-      const status = tree.files.get(name) as BigIntStats;
-      const replacement = await replaceByCopy(file, status, await workspace, control);
-      if (replacement === 'unwanted') return false;
-      if (replacement === 'done-without-acl') withoutAcl.push(file);
-    } catch (error) {
-      ignoreFailure(error);
-      failures.set(file, error);
-    }
+    const [file, status] = [pathIn(tree.root, name), tree.files.get(name) as BigIntStats];
+    const replacement = await replaceByCopy(file, status, workspace, control);
+    if (replacement === 'unwanted') return false;
+    if (replacement === 'done-without-acl') withoutAcl.push(file);
   }
   // A file that a program of the user's created during the dropped attempt looks like the command's.
   const inDirectory = names.filter((name) => name !== '.').map((name) => pathIn(path, name));
-  if (inDirectory.length > failures.size)
+  if (inDirectory.length > 0)
     control.warn(
       `replaced ${listFirstNames(inDirectory)} by copies, to shut out an earlier attempt; ` +
         'restart any program of your own that was writing there',
@@ -128,12 +120,6 @@ export const giveNewInodes = async (
     control.warn(
       `the takeover kept the mode of ${listFirstNames(withoutAcl)}, but GNU cp is missing or ` +
         'could not copy ACLs; if you had set one, set it again',
-    );
-  const [cause] = failures.values();
-  if (failures.size > 0)
-    control.warn(
-      `${listFirstNames([...failures.keys()])} may mix the output of two attempts: an earlier one ` +
-        `may still have it open, and it could not be replaced by a copy (${messageOf(cause)})`,
     );
   return true;
 };

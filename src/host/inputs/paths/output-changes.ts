@@ -67,7 +67,7 @@ export const outputChanges = (marks: TimeMarks): OutputChanges => {
         if ((await checkDeclaredPath({ name })) === null) return null;
         return isBetweenRuns(await cachedStatusAsync(bytesOfText(dirname(name))))
           ? 'removed'
-          : 'missing';
+          : null;
       }
       return status.isFile() && isBetweenRuns(status) ? 'changed' : null;
     },

@@ -50,7 +50,6 @@ export class PathComparison {
   /** Caches whether a listing matches a recorded digest, because many results share both. */
   private readonly matchesByListing = new WeakMap<StatusListing, Map<string, boolean>>();
   /** The recorded paths that `differing` found deleted, but did not count as changes. */
-  private readonly gone = new WeakSet<ComparedPath>();
   private readonly failures = new Map<string, string>();
 
   /** Without `places`, the paths beside an input are not followed when its directory moves. */
@@ -65,7 +64,6 @@ export class PathComparison {
     return {
       followMoves: places && ((roots, history) => followMoves(roots, history, places, pathOf)),
       differing: this.differing,
-      isGone: (path) => this.gone.has(path),
       failures: this.failures,
       absolute: (name) => resolve(this.pathOf(name)),
     };
@@ -96,9 +94,7 @@ export class PathComparison {
       else if (now === undefined) {
         // Deleting a path that the command names causes no rerun, since the rerun could only fail.
         // Deleting a file inside a per-item directory does count as a change.
-        if (during !== undefined || (file ?? directory) === undefined) continue;
-        if (isListed) found.push(path);
-        else if (isOfEarlierRelease !== true) this.gone.add(path);
+        if (isListed && during === undefined && file !== undefined) found.push(path);
       } else if (file !== undefined) {
         const differs = now.isFile() && (await fileDiffers(this.pathOf(name), file, now));
         if (differs || now.isDirectory()) found.push(path);
@@ -162,10 +158,7 @@ export class PathComparison {
     const matches = await this.matches.read(name).catch(this.noteFailure(name));
     if (matches === null) return [path];
     // If all the matches were deleted, a rerun could only fail.
-    if (matches === undefined || matches.size === 0) {
-      if (matches !== undefined && directory.digest !== undefined) this.gone.add(path);
-      return [];
-    }
+    if (matches === undefined || matches.size === 0) return [];
     const fits = patternMatcher(name);
     const files = all.filter((each) => each.directory === undefined && fits(each.name));
     if (directory.digest !== undefined) {

@@ -67,9 +67,7 @@ const lossSearchOf = (
   return {
     epoch: job.view.epoch,
     revisions,
-    // Disable the check for deleted files (`isGone`). A file that is missing on this host may still
-    // be visible to the masters.
-    files: { ...new PathComparison(pathOf, places).port, isGone: undefined },
+    files: new PathComparison(pathOf, places).port,
     store: output === null ? undefined : realStore(job.ports, output, { extendsIndex }),
     faultOfMade: checksDeclaredOutputs
       ? (made, since) => checkDeclaredPath({ ...made, name: pathOf(made.name) }, since)

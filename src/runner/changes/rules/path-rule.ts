@@ -219,15 +219,6 @@ export class PathRule {
     return this.common.has(name);
   }
 
-  /**
-   * The names of the missing paths in `gone`, excluding output and paths inside another missing
-   * path.
-   */
-  inputsAmong(gone: readonly ComparedPath[]): string[] {
-    const names = gone.map(({ name }) => name).filter((name) => !this.isCreated(name));
-    return names.filter((name) => !names.some((other) => name.startsWith(`${other}/`)));
-  }
-
   /** Whether a command created this path, or a directory above it. */
   isCreated(name: string): boolean {
     return isWithinAny(this.created, name);

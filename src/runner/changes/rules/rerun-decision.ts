@@ -4,26 +4,15 @@
 import type { ItemState } from '../../../base/records/items/item.ts';
 
 /**
- * Paths that change detection could not compare, so that it cannot tell whether a result is up to
- * date. None of them causes a rerun.
- */
-export interface Doubts {
-  /** The paths that changed while a command ran, so that it may have read either version. */
-  readonly doubted: readonly string[];
-  /** The directories that are too large to compare. */
-  readonly unlisted: readonly string[];
-  /** The paths that a command has read, and that no longer exist. */
-  readonly gone: readonly string[];
-}
-
-/**
  * Whether the result of the attempt with this lease token is outdated. If an attempt has no
  * `RerunDecision`, the plan checks only whether it ran an outdated version of the command.
  */
-export interface RerunDecision extends Partial<Doubts> {
+export interface RerunDecision {
   readonly token: number;
   /** The programs and files that differ now. Empty if the result is up to date. */
   readonly edited: readonly string[];
+  /** The paths that changed while the command ran. They cause no rerun. */
+  readonly doubted?: readonly string[];
 }
 
 /** The decisions, by item key. */

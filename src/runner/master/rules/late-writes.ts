@@ -21,23 +21,16 @@ export interface DroppedCommand {
 }
 
 /**
- * Whether the command wrote between the start of the `rival` attempt and the recording of that
- * attempt's paths. A comparison with that record cannot reveal such a write.
- *
- * - `excluded`: the command did not run then.
- * - `unlikely`: it may have run, but then outlived the rival. If the paths still match the record,
- *   it has not touched them since, so it was probably stopped with its master.
- * - `possible`: anything else.
+ * Whether the command may have written between the start of the `rival` attempt and the recording
+ * of that attempt's paths. A comparison with that record cannot reveal such a write.
  */
-export const overlapWith = (
+export const mayOverlap = (
   { returnedAt, wasHeld, result }: DroppedCommand,
   { startedAt = Infinity, durationMs }: Pick<AttemptResult, 'startedAt' | 'durationMs'>,
-): 'excluded' | 'unlikely' | 'possible' => {
-  if (returnedAt === null) return 'possible';
+): boolean => {
+  if (returnedAt === null || !wasHeld) return true;
   const hasRivalEndedFirst = startedAt + durationMs + MARGIN_MS <= returnedAt;
-  const wasTerminated = result?.isStopped === true;
-  if (!wasHeld) return hasRivalEndedFirst && wasTerminated ? 'unlikely' : 'possible';
   const hasNeverRunAgain =
-    wasTerminated && result.signal === 'SIGTERM' && result.mayWriteLate !== true;
-  return hasRivalEndedFirst || hasNeverRunAgain ? 'excluded' : 'possible';
+    result?.isStopped === true && result.signal === 'SIGTERM' && result.mayWriteLate !== true;
+  return !hasRivalEndedFirst && !hasNeverRunAgain;
 };
