@@ -24,6 +24,7 @@ const MANUAL: readonly Entry[] = [
   ['process/docs/tutorial'],
   ['process/docs/manual'],
   ['process/docs/how-to'],
+  ['process/docs/ordinary-work'],
   ['process/docs/locks'],
   ['process/docs/coming-from'],
   ['process/docs/launch-scripts'],
