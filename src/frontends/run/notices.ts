@@ -21,7 +21,7 @@ export class NoticeFormatter {
   private readonly settings: Settings;
   /** The subjects of the notices that this session has seen, by job. */
   private readonly printed = new Map<string, string[]>();
-  /** The notice that an earlier step is outdated, which is kept for the run's last lines. */
+  /** The notice about an earlier step that fails this one, which is kept for the run's last lines. */
   private upstreamVerdict: NoticeFields | undefined;
   private notes: SessionNotes<readonly string[]> | undefined;
 
@@ -37,9 +37,10 @@ export class NoticeFormatter {
     return [text, ...this.remediesOf(fields)].map(printable).join('\n  ');
   }
 
-  /** Adds the commands that settle E_OUTDATED to the report of the master that has found it. */
+  /** Adds the commands that settle the run's verdict to the report of the master that has it. */
   withRemedies(report: Report, { suggestions }: MasterOutcome): Report {
-    if (report.error?.code !== 'E_OUTDATED') return report;
+    if (report.error?.code !== 'E_OUTDATED' && report.error?.code !== 'E_EARLIER_FAILED')
+      return report;
     const remedies = this.remediesOf(suggestions ? { suggestions } : (this.upstreamVerdict ?? {}));
     return remedies.length === 0 ? report : { ...report, error: { ...report.error, remedies } };
   }

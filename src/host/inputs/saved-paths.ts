@@ -41,6 +41,7 @@ const filesIn = (path: string, { saved, linked }: HeldBackups): string[] => [
 export class SavedPaths {
   /** The directory that holds the notes. */
   private readonly directory: string;
+  private readonly reported = { hasInherited: false };
 
   constructor(directory: string) {
     this.directory = directory;
@@ -80,7 +81,7 @@ export class SavedPaths {
       return new Set();
     }
     await this.reportLosses(path, held, warn);
-    const intact = await finalizeBackups(path, held, warn);
+    const intact = await finalizeBackups(path, held, warn, this.reported);
     await unlinkQuietly(this.notePathOf(path));
     return intact;
   }

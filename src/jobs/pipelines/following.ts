@@ -37,8 +37,8 @@ export interface ScanContext {
   readonly earlierShell: Environment;
   /** In a dry run, what the upstream jobs that are new or outdated would compute. */
   readonly forecasts?: ReadonlyMap<EarlierJob, Forecast> | undefined;
-  /** The `endings` of each upstream job, by its name, as the step's last run has recorded them. */
-  readonly lastEndings?: ReadonlyMap<string, string> | undefined;
+  /** The step has never run. Only a notice depends on this. */
+  readonly isNewStep?: boolean;
   /** This master's share of the inputs to list, with the scan's abort signal and callbacks. */
   readonly share: ScanShare;
   /** Runs a file operation, and retries it after a file server outage. */
@@ -69,14 +69,14 @@ export const awaitUpstreamEnd = async (
 export const openUpstream = (
   job: EarlierJob,
   keyedBy: 'name' | 'origin',
-  { step, log, scope, forecasts, lastEndings }: ScanContext,
+  { step, log, scope, forecasts, isNewStep }: ScanContext,
 ): UpstreamResults => {
   const options = {
     keyedBy,
     isGathered: step.gathers && step.from.includes(job),
     notify: (text: string) => log.info(FOR_PEOPLE, text),
     named: scope?.upstream?.get(job.directory.root),
-    lastEndings: lastEndings?.get(job.name),
+    isNewStep,
   };
   const forecast = forecasts?.get(job);
   if (forecast === undefined) return new EarlierResults(job, options);

@@ -1,17 +1,13 @@
 /**
- * Keeps the `--makes` paths of removed items, and the visible backups of other paths, out of a
- * gather. `{}` holds only current results, but a command such as `multiqc qc` reads whatever is in
- * the directory that it or its script names.
+ * Keeps old output (old-outputs.ts) out of a gather. `{}` holds only current results, but a command
+ * such as `multiqc qc` reads whatever is in the directory that it or its script names.
  */
 import { dirname, relative, resolve } from 'node:path';
-import { FOR_PEOPLE } from '../../base/ports/log.ts';
 import type { MadePath } from '../../base/records/items/item.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { shellWords } from '../../base/strings/words.ts';
 import { checkDeclaredPath } from '../../host/inputs/paths/made-paths.ts';
 import { isInScope } from '../../runner/ledger/rules/scope.ts';
-import { EarlierBackups } from '../../host/inputs/paths/earlier-backups.ts';
-import { siblingPath } from '../../host/inputs/paths/trees.ts';
 import type { NamedPath } from '../../runner/template/file-words.ts';
 import { patternMatcher } from '../../runner/template/wildcards.ts';
 import { isCoordination, resolveFinalLink } from '../reader/locate.ts';
@@ -26,6 +22,7 @@ import type { UsesColumn } from './used-columns.ts';
 /** Unlike `mv`, this keeps files of the same name apart. */
 const MOVE_AWAY = ['tar', '-rf', 'old-output.tar', '--remove-files', '--'];
 const PATHS_PER_COMMAND = 100;
+const OWN_OUTPUT: ReadonlySet<NamedPath['exemption']> = new Set(['declared', 'common', 'written']);
 
 /** Whether a word stands for the declared path, for a directory above it, or for a part of it. */
 const covers = ({ name, pattern, exemption }: NamedPath, made: MadePath): boolean => {
@@ -34,16 +31,6 @@ const covers = ({ name, pattern, exemption }: NamedPath, made: MadePath): boolea
   return [name, pattern?.text ?? name].some((text) =>
     patternMatcher(resolve(text).split('/').slice(0, depth).join('/'))(made.name),
   );
-};
-
-/** The `NAME.yours` files beside these paths. Hidden backups are elsewhere, or match no wildcard. */
-export const findVisibleBackups = async (paths: readonly MadePath[]): Promise<MadePath[]> => {
-  const backups = new EarlierBackups();
-  const found: MadePath[] = [];
-  for (const { template, name: path } of paths.filter(({ file }) => file !== undefined))
-    for (const name of await backups.listed(path))
-      if (!name.startsWith('.')) found.push({ template, name: siblingPath(path, name) });
-  return found;
 };
 
 const findStorage = async (dir: string): Promise<StepStorage | null> => {
@@ -71,8 +58,11 @@ export class RemovedOutputs {
     const { scope, isTouch, fileWords, persist } = this.context;
     const accepts = isTouch && isInScope(scope, item);
     const words = fileWords({ ...item, path: item.name }) ?? [];
+    // A deleted job may have left the gather's own output, too.
+    const own = words.filter(({ exemption }) => OWN_OUTPUT.has(exemption));
     let isAdmitted = true;
     for (const made of this.removed) {
+      if (own.some(({ name }) => resolve(name) === made.name)) continue;
       if (!words.some((word) => covers(word, made)) && !this.isInScriptsDirectory(made)) continue;
       const known = this.verdicts.get(made);
       const mayChange = known === undefined || (known && accepts);
@@ -84,17 +74,19 @@ export class RemovedOutputs {
     return isAdmitted;
   }
 
-  /** Says why items were withheld, if any were, and prints a command that clears the way. */
+  /** Says why items were withheld, if any were, and suggests commands that clear the way. */
   conclude(): Problem[] {
     const inWay = [...this.verdicts].flatMap(([{ name }, isInWay]) => (isInWay ? name : []));
     const paths = [...new Set(inWay)].map((path) => relative('.', path));
     if (paths.length === 0) return [];
     const command = shellWords([...MOVE_AWAY, ...paths.slice(0, PATHS_PER_COMMAND)]);
-    this.context.log.info(FOR_PEOPLE, `to move old output into an archive: ${command}`);
     const names = namesText(paths.map((path) => escapeRawBytes(path)));
-    const text =
-      `the gather may also read output that is no longer current: ${names}; ` +
-      'move it away, or accept it by running the gather once with --touch';
+    const text = `the gather may also read output that is no longer current: ${names}`;
+    this.context.warn(text, {
+      isVerdict: true,
+      remedies: [`to move it into an archive: ${command}`],
+      suggestions: [{ purpose: 'keep', label: 'to accept it', options: ['--touch'] }],
+    });
     return [problem('failed', text)];
   }
 

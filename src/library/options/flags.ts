@@ -221,7 +221,7 @@ const PIPELINES = {
   ),
   with: flag(
     path('[NAME=]PATH', PATH_NAME),
-    'declare a file, directory or earlier job that every item reads, available as {NAME} if NAME is given; ' +
+    'declare a file, directory or earlier job that every item reads, available as {NAME}, which a job must have; ' +
       'when it changes, the items run again; may be repeated',
     { many: true, notFromEnvironment: true },
   ),

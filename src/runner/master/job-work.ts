@@ -362,7 +362,6 @@ export class JobWork {
       emit: control.onEvent,
       markRefused: (text) => markRefused(directory, view.epoch, this.parts.run.selection, text),
       markSuspension: () => createMark(directory, capabilityMark('suspended-attempts')),
-      onTakeover: (lease) => membership.lateWrites.noteTakeover(lease),
       attempts: control.attempts,
       onScanned: control.touch?.note,
       dependencies: this.changes?.dependenciesContext,

@@ -40,15 +40,11 @@ interface Suspect extends DroppedCommand {
 
 const keyOf = ({ item, token }: LeaseId): string => `${item} ${token}`;
 
-const nameOfItem = ({ item, name }: Pick<NewItem, 'item' | 'name'>): string =>
-  name ?? item.slice(0, 12);
-
-const nameOf = ({ input }: Suspect): string => nameOfItem(input);
+const nameOf = ({ input }: Suspect): string => input.name ?? input.item.slice(0, 12);
 
 export class LateWrites {
   private readonly ports: Ports;
   private readonly suspects = new Map<string, Suspect>();
-  private hasTakenOver = false;
   /** Until when the last heartbeat rules out an eviction, if this host's clock keeps running. */
   private lastHeartbeat = { safeUntilMs: Number.POSITIVE_INFINITY, limitsPermit: false };
 
@@ -129,17 +125,6 @@ export class LateWrites {
       }
       if (this.isPending) await ports.clock.sleep(POLL_MS);
     }
-  }
-
-  /** Neither a permit nor a new inode stops a daemon from opening a path again [P-352]. */
-  noteTakeover(lease: Lease): void {
-    if (!this.hasTakenOver)
-      this.ports.log.warn(
-        DESPITE_QUIET,
-        `taking over ${nameOfItem(lease)} from a master that died or stopped responding; if its ` +
-          'commands have started work elsewhere, as `docker run` and `ssh` do, end that work now',
-      );
-    this.hasTakenOver = true;
   }
 
   /** Names the items that this master has not had time to check. No other master knows of them. */

@@ -16,7 +16,7 @@ export type NoticeFields = {
   readonly subject?: string;
   /** The coordination directory of the earlier step that the notice concerns, if any. */
   readonly earlierStep?: string;
-  /** The notice is the reason for the run's E_OUTDATED, so the run's last lines will state it. */
+  /** The notice is the reason for the run's error, so the run's last lines will state it. */
   readonly isVerdict?: true;
 };
 

@@ -161,23 +161,17 @@ export class AttemptStart {
     if (turns !== undefined) await this.awaitTurn(turns, isOver);
     const attempt = { ...lease, id: itemContentOf(lease), path, shared, out };
     const isTakeover = (lease.losses ?? 0) > 0;
-    const prepared = await corpus.prepareDeclared?.(
-      attempt,
-      dependencies?.conflictOf?.(lease, isOver),
-      {
-        item: lease.item,
-        isTakeover,
-        isWanted: async () => {
-          // `awaitMayStart` rejects if this master was evicted. Return false instead of throwing,
-          // so that the changes already made to the `--makes` paths are still undone.
-          const mayStart = await awaitMayStart().then(() => true, onFailure(false));
-          return mayStart && isWanted();
-        },
-        warn: (text) => warn?.(text, DESPITE_QUIET),
+    return corpus.prepareDeclared?.(attempt, dependencies?.conflictOf?.(lease, isOver), {
+      item: lease.item,
+      isTakeover,
+      isWanted: async () => {
+        // `awaitMayStart` rejects if this master was evicted. Return false instead of throwing,
+        // so that the changes already made to the `--makes` paths are still undone.
+        const mayStart = await awaitMayStart().then(() => true, onFailure(false));
+        return mayStart && isWanted();
       },
-    );
-    if (isTakeover && prepared && options.makes) this.context.onTakeover?.(lease);
-    return prepared;
+      warn: (text) => warn?.(text, DESPITE_QUIET),
+    });
   }
 
   private async awaitTurn(turns: StartTurns, isOver: () => boolean): Promise<void> {

@@ -37,8 +37,6 @@ export interface WorkContext {
   readonly markRefused?: (text: string) => Promise<void>;
   /** Creates the marker that must exist before a result with `suspendedMs` is stored. */
   readonly markSuspension?: () => Promise<void>;
-  /** Called before an attempt at `--makes` paths whose previous attempt was lost with its master. */
-  readonly onTakeover?: (lease: Lease) => void;
   /**
    * Waits for a valid lock proof, which is required to publish a result. Rejects if there can never
    * be one, because coordination or the proof failed, or this master was evicted.

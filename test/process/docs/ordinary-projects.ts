@@ -17,8 +17,6 @@ export interface Project {
   readonly rerunsChanged: boolean;
   /** `fix` outdates a result, instead of making a new item. */
   readonly fixOutdates?: true;
-  /** Whether the last step gathers the samples. */
-  readonly gathers: boolean;
 }
 
 /** The first part of a page that matches `pattern`, so that the test follows the manual. */
@@ -40,7 +38,6 @@ const TUTORIAL: Project = {
     remove() { rm orders/$1.txt; }`,
   editScript: 'echo pause >>price',
   rerunsChanged: false,
-  gathers: false,
 };
 
 const FIXED_NAMES: Project = {
@@ -54,7 +51,6 @@ const FIXED_NAMES: Project = {
   editScript: 'echo pause >>legacy',
   fixOutdates: true,
   rerunsChanged: false,
-  gathers: false,
 };
 
 /** A sample is fixed by pointing its row at other reads. `row NAME SEED` writes them. */
@@ -70,7 +66,6 @@ const GUIDE: Project = {
   functions: `row() { echo gatt$2 >$1.$2.fq; echo $1,$1.$2.fq; }\n${SHEET_FUNCTIONS}`,
   editScript: 'sed -i "s/paste {reads}/pause; &/" steps.sh',
   rerunsChanged: true,
-  gathers: true,
 };
 
 const VARIANTS: Project = {
@@ -86,7 +81,6 @@ const VARIANTS: Project = {
     }\n${SHEET_FUNCTIONS}`,
   editScript: 'echo pause >>align.sh',
   rerunsChanged: true,
-  gathers: true,
 };
 
 export const PROJECTS: readonly Project[] = [TUTORIAL, FIXED_NAMES, GUIDE, VARIANTS];

@@ -33,7 +33,6 @@ const MESSAGES = {
   outdated: /^flockstep: not up to date: |\[E_OUTDATED\]$|^ {2}to (rerun|keep) (it|them): /,
   stopped:
     /^flockstep: (stopping|stopped|a second Ctrl-C)\b|\[E_INTERRUPTED\]$|^ {2}Run the same command again/,
-  'left out': /^flockstep: leaving out 1 done item .*: bob$/,
 };
 type Message = keyof typeof MESSAGES;
 
@@ -132,7 +131,6 @@ const checkMessages = (
 for (const project of PROJECTS)
   test(`${project.name} is quiet through a week of changes`, { skip: project.skip }, async (t) => {
     const week = new Week(t, project);
-    const leftOut = project.gathers ? (['left out'] as const) : [];
     await week.change(`${project.create}\nsed -i 's/ --quiet//' steps.sh; add ann 1; add bob 2`);
     await week.run();
     await week.runWithNothingToDo();
@@ -155,7 +153,7 @@ for (const project of PROJECTS)
     await week.run();
 
     await week.change('remove bob');
-    await week.run('', leftOut);
+    await week.run();
 
     await week.continueInCopy();
     await week.runWithNothingToDo();

@@ -239,7 +239,10 @@ for (const [script, remedy, report] of [
     await runSteps(shell, ' --touch --only ann', steps);
     for (const options of ['', ' --rerun changed', ' --rerun changed --only ann']) {
       const { stderr } = await shell.expect(1, `run${options} ${REPORT}`, script);
-      assert.match(stderr, /no longer current: qc\/bob.txt; move it away/);
+      assert.match(
+        stderr,
+        /no longer current: qc\/bob.txt .*\n.*: tar .*\n.*: flockstep run --touch /,
+      );
     }
     assert.deepEqual(shell.lines('qc/bob.txt'), ['bob']);
     if (report.length === 1) shell.remove('qc/bob.txt');
@@ -258,10 +261,23 @@ test('a gather refuses a backup that its wildcard matches @gate', async (context
   shell.write('qc/ann.txt', 'corrected\n');
   await runSteps(shell, ' --rerun changed', [QUALITY]);
   const { stderr } = await shell.expect(1, `run ${REPORT}`, 'cat qc/* >report');
-  assert.match(stderr, /no longer current: qc\/ann.txt.yours;/);
+  assert.match(stderr, /no longer current: qc\/ann.txt.yours /);
   execFileSync('sh', ['-c', /into an archive: (.*)/.exec(stderr)?.[1] ?? ''], { cwd: shell.path });
   await shell.expect(0, `run ${REPORT}`, 'cat qc/* >report');
   assert.deepEqual(shell.lines('report'), ['ann']);
+});
+
+test("a gather refuses a deleted job's files, but not its own or another step's", async (context) => {
+  const shell = new Shell(context);
+  const gather = ['--output all --from each --gather', 'cat qc/?n* qc/b* >qc/sum.txt'] as const;
+  shell.write('sheet.csv', 'n\nann\nbob\n');
+  await runSteps(shell, '', [QUALITY, gather]);
+  for (const job of ['each', 'all']) shell.remove(job);
+  shell.write('sheet.csv', 'n\nann\n');
+  await runSteps(shell, '', [QUALITY]);
+  shell.write('qc/ann.more.txt');
+  const { stderr } = await shell.expect(1, `run ${gather[0]}`, 'cat qc/* >qc/sum.txt');
+  assert.match(stderr, /no longer current: qc\/bob.txt \[/);
 });
 
 test("a gather runs if it cannot read a removed sample's files, or another item has remade them", async (context) => {

@@ -57,10 +57,9 @@ const takeOver = async (context: TestContext, lateWrite: string) => {
 
 describe('a takeover', { concurrency: true, timeout: 300_000 }, () => {
   it("P-352: a dropped attempt's descriptor does not reach the file, whose content and mode are kept @mutants", async (context) => {
-    const { cwd, second, read } = await takeOver(context, 'echo late >&3');
+    const { cwd, read } = await takeOver(context, 'echo late >&3');
     assert.deepEqual([read('x.txt'), read('seen')], ['whole\n', 'checkpoint\n']);
     assert.equal(statSync(`${cwd}/x.txt`).mode & 0o777, 0o640);
-    assert.match(second.words(), /taking over x /);
   });
 
   it('P-334: a returning master repairs a file that its command reopened, although it was never suspended @mutants', async (context) => {

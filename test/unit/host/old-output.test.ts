@@ -159,6 +159,20 @@ test('a hidden backup stays beside a path that is not in a subdirectory of the p
     assert.equal(fs.readFileSync(backup, 'utf8'), 'mine');
 });
 
+test("one warning stands for all the backups of a deleted job's output", async (t) => {
+  put(enterNewDirectory(t), { 'out/a': 'old', 'out/b': 'old' });
+  const [records, warn] = [recordsOf('job'), t.mock.fn()];
+  const outputs = new DeclaredOutputs({ command: ['tool'], makes: ['out/{}'] }, null);
+  for (const name of ['a', 'b']) {
+    const control = { isWanted: async () => true, warn };
+    const prepared = await outputs.prepare(itemOf(name), records, undefined, control);
+    assert.ok(prepared && 'findMade' in prepared);
+    put('out', { [name]: 'newer' });
+    await prepared.recordEnd?.();
+  }
+  assert.deepEqual([names('.out.yours'), warn.mock.callCount()], [['a', 'b'], 1]);
+});
+
 test('--clean backs up a pre-existing input that a command edited in place', async (t) => {
   put(enterNewDirectory(t), { 'out/a/INPUT': 'by hand' });
   awaitTick();

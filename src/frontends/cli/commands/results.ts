@@ -152,6 +152,7 @@ const omittedResultsError = ({ listing, parsed }: Shown): FlockstepError | null 
   const remedies = [
     `to leave ${them} out: ${commandWith(parsed, '--current')}`,
     `to export ${them} too: ${commandWith(parsed, '--all')}`,
+    'Later exports of this job need the same option.',
   ];
   const text = `the export omits ${plural(names.length, 'result')} from outside the last run`;
   return new FlockstepError('E_EXPORT', `${text}: ${listFirstNames(names)}`, {

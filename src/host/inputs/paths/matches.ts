@@ -58,7 +58,8 @@ export class MatchReader {
     });
   }
 
-  private async expand(pattern: string): Promise<string[] | null> {
+  /** Lists the paths that match, or returns null if there are too many. Some may not exist. */
+  async expand(pattern: string, pathsMax = DIRECTORY_NAMES_MAX): Promise<string[] | null> {
     // Each path ends with a slash, except for the empty one that stands for the working directory.
     let paths = [''];
     for (const component of pattern.split('/')) {
@@ -72,7 +73,7 @@ export class MatchReader {
         const names = await this.listings.getOrCompute(path, () => this.list(path));
         if (names === null) return null;
         for (const name of names) if (fits(name)) found.push(`${path}${name}/`);
-        if (found.length > DIRECTORY_NAMES_MAX) return null;
+        if (found.length > pathsMax) return null;
       }
       paths = found;
     }

@@ -161,6 +161,7 @@ export const finalizeBackups = async (
   path: string,
   { directories, saved, linked }: HeldBackups,
   warn: (text: string) => void,
+  reported: { hasInherited: boolean },
 ): Promise<Set<string>> => {
   const { intact, kept }: BackupOutcome = { intact: new Set(), kept: [] };
   const trees = [...linked, ...saved];
@@ -188,7 +189,15 @@ export const finalizeBackups = async (
         `look for your earlier files in ${[...places].join(' and ')}`,
     );
   }
-  if (kept.length > 0)
+  // A deleted job's output has a backup for every item, so one warning stands for all.
+  if (kept.length > 0 && saved.every(({ root }) => root.endsWith(INHERITED_SUFFIX))) {
+    if (!reported.hasInherited)
+      warn(
+        'files that were at the --makes paths before this job are backed up when they change; ' +
+          `the first is kept as ${kept[0]}`,
+      );
+    reported.hasInherited = true;
+  } else if (kept.length > 0)
     warn(
       `before the command ran, ${path} held data that may be yours; ` +
         `a backup is kept as ${listFirstNames([...new Set(kept)])}`,

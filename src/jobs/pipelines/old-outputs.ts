@@ -1,0 +1,82 @@
+/**
+ * Finds what lies among a job's `--makes` paths but is no current output: the paths of removed
+ * items, visible backups, and what a deleted job has left behind.
+ */
+import { resolve } from 'node:path';
+import type { MadePath } from '../../base/records/items/item.ts';
+import { layout } from '../../base/records/layout.ts';
+import { pathsUpFrom } from '../../base/strings/paths.ts';
+import { fileTimesOf } from '../../host/fs/file-stamp.ts';
+import { EarlierBackups } from '../../host/inputs/paths/earlier-backups.ts';
+import { MatchReader } from '../../host/inputs/paths/matches.ts';
+import { cachedStat } from '../../host/inputs/paths/statuses.ts';
+import { siblingPath } from '../../host/inputs/paths/trees.ts';
+import type { JobReader } from '../reader/open.ts';
+import { workingDirectoryOfJob } from '../reader/stored-line.ts';
+
+interface Row {
+  readonly origin: string;
+  readonly isCurrent: boolean;
+  readonly isFailed: boolean;
+  readonly made: readonly MadePath[] | undefined;
+}
+
+const PLACEHOLDERS = /\{[^{}]*\}/g;
+/** Without a directory of its own, a declaration would match most of the project. */
+const HAS_FIXED_DIRECTORY = /^[^{]*[^{./]\/.*\{/;
+
+/** The `NAME.yours` files beside these paths. Hidden backups are elsewhere, or match no wildcard. */
+const findVisibleBackups = async (paths: readonly MadePath[]): Promise<MadePath[]> => {
+  const backups = new EarlierBackups();
+  const found: MadePath[] = [];
+  for (const { template, name: path } of paths.filter(({ file }) => file !== undefined))
+    for (const name of await backups.listed(path))
+      if (!name.startsWith('.')) found.push({ template, name: siblingPath(path, name) });
+  return found;
+};
+
+/** The unused paths that fit a declaration and predate the job. Newer ones may be another step's. */
+const findLeftovers = async (
+  { directory, view }: JobReader,
+  here: string,
+  templates: ReadonlySet<string>,
+  isUnused: (path: string) => boolean,
+): Promise<MadePath[]> => {
+  const created = await cachedStat(directory.hostPath(layout.job(view.epoch)));
+  const createdMs = created === null ? -Infinity : fileTimesOf(created).modifiedMs;
+  const matches = new MatchReader(cachedStat, { searchesLarge: true });
+  const found: MadePath[] = [];
+  for (const template of [...templates].filter((each) => HAS_FIXED_DIRECTORY.test(each))) {
+    const pattern = resolve(here, template.replaceAll(PLACEHOLDERS, '*'));
+    for (const name of (await matches.expand(pattern, Infinity))?.filter(isUnused) ?? []) {
+      const status = await cachedStat(name);
+      if (status !== null && fileTimesOf(status).modifiedMs < createdMs)
+        found.push({ template, name, ...(status.isDirectory() && { directory: {} }) });
+    }
+  }
+  return found;
+};
+
+/** `rows` are the job's finished items. The names in the result are absolute. */
+export const findOldOutputs = async (job: JobReader, rows: readonly Row[]): Promise<MadePath[]> => {
+  const here = rows.some(({ made }) => made !== undefined) ? workingDirectoryOfJob(job) : null;
+  if (here === null) return [];
+  const pathsOf = ({ made = [] }: Row): MadePath[] =>
+    made.map((each) => ({ ...each, name: resolve(here, each.name) }));
+  const current = rows.filter(({ isCurrent }) => isCurrent);
+  const currentPaths = current.flatMap(pathsOf);
+  const inUse = new Set(currentPaths.map(({ name }) => name));
+  const aboveInUse = new Set([...inUse].flatMap((path) => pathsUpFrom(path)));
+  const isUnused = (path: string): boolean =>
+    !aboveInUse.has(path) && !pathsUpFrom(path).some((up) => inUse.has(up));
+  // A failed item records no paths, but those of its earlier versions are still its own.
+  const failed = new Set(current.filter(({ isFailed }) => isFailed).map(({ origin }) => origin));
+  const removed = rows.filter(({ isCurrent, origin }) => !isCurrent && !failed.has(origin));
+  const templates = new Set(currentPaths.map(({ template }) => template));
+  return [
+    ...[...removed.flatMap(pathsOf), ...(await findVisibleBackups(currentPaths))].filter(
+      ({ name }) => isUnused(name),
+    ),
+    ...(await findLeftovers(job, here, templates, isUnused)),
+  ];
+};
