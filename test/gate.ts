@@ -106,6 +106,7 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'pinned processors': ['process/host/processors', '@gate'],
   'memory limits and retries': ['process/runner/retries', '@gate'],
   'declared paths': ['process/runner/declared-paths', '@gate'],
+  'secrets and a second user': ['process/jobs/secrets', '@gate'],
   '--touch': ['process/runner/touch', '@gate'],
   '--only': ['process/runner/only'],
   'the verdict on outdated results': ['process/runner/verdict'],

@@ -20,7 +20,7 @@ const PUBLISHED: Readonly<Record<string, string>> = {
   'packed-header': '708ad0b7f8c342451a4cee25c2847cd1d17630e3bf2296b8d8974bc4d43b272c',
   report: '86548df92df80bfcbf94ee50fd4abbb098c0552767983a7c06bddfe6f52ff8f7',
   result: '3f1fd27752fd99ad30fc640971f304c31b4483b0765e554a6530b121042406cd',
-  status: '905177a478106fc4025497e2edd69de257521816da6bf3fd29c3b2d255c401ce',
+  status: '11d4a88eded3ab98d75a2ccadcb4309cc3989e30e264c7de08b862c4dcbf6be1',
 };
 
 /** Shorter blocks, such as a list of strings with its limits, can be identical by coincidence. */

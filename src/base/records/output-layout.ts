@@ -55,6 +55,15 @@ export const outputLayout = {
   afl: 'afl',
 } as const;
 
+const OWN_ENTRY =
+  /^(?:results|failures|history|files|corpus|crashes|hangs|bugs|afl|allocations|python|join\.sh)$/;
+/** NFS and FUSE clients rename files that are removed while they are open. */
+const OWN_HIDDEN_ENTRY = /^\.(?:flockstep|[0-9a-f]{16}|nfs[0-9a-f]|fuse_hidden)/;
+
+/** Whether flockstep uses this name at the top of an output directory. */
+export const isOutputEntry = (name: string): boolean =>
+  OWN_ENTRY.test(name) || OWN_HIDDEN_ENTRY.test(name);
+
 /** The epoch prefix that identifies a job in stage names. */
 export const stageOwnerOf = (epoch: string): string => epoch.slice(0, 12);
 

@@ -126,8 +126,9 @@ const runCommand = async (
   text: string,
   timeoutMs: number,
 ): Promise<string | null> => {
-  const child = new Child('/bin/sh', ['-c', command], {
-    env: environment,
+  // The command may contain a secret address, so it stays off the shell's command line.
+  const child = new Child('/bin/sh', ['-c', 'eval "unset flockstep_notify; $flockstep_notify"'], {
+    env: { ...environment, flockstep_notify: command },
     // A separate process group lets us kill the command with all its children, and shields it from
     // terminal signals.
     detached: true,

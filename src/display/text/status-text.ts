@@ -272,7 +272,8 @@ export const formatStatus = (status: Status, columns: number): string => {
     ...(hasItems ? [itemsLine(status)] : []),
     ...(status.items.delayed === undefined ? [] : [delayedLine(status.items.delayed)]),
     ...outsideSelectionLines(status.items, status.incomplete).map((line) => `         ${line}`),
-    ...(status.outdated ?? [])
+    ...[status.outdated ?? [], status.notChecked ?? []]
+      .flat()
       .flatMap((text) => text.split('\n'))
       .map((line) => `         ${line}`),
     ...campaignLines(status.campaign, status.fuzzers).map((line) => `  ${line}`),

@@ -15,6 +15,7 @@ import {
 import { shellWords } from '../../base/strings/words.ts';
 import { JOB_FLAGS, type FlagName, type FlagValues } from '../../library/options/flags.ts';
 import { readSpec, type Parsed } from '../../library/options/parse.ts';
+import { exportLines, secretFlagsOf } from '../../library/options/secrets.ts';
 import { COMMANDS } from '../../library/options/table.ts';
 import { selfWords } from '../../host/process/spawn-self.ts';
 import { SIZE_POOL_IN_SHELL } from '../../host/process/thread-pool.ts';
@@ -94,6 +95,7 @@ export class ExecutorConfiguration {
   readonly isRerunRequested: boolean;
   private readonly commandName: 'submit' | 'master';
   private readonly spec: JobSpec;
+  private readonly secrets: JobFlags;
 
   /**
    * `words` consists of --name=value options, then `--`, then the worker's command. Throws E_USAGE
@@ -131,7 +133,9 @@ export class ExecutorConfiguration {
         `{${ARGUMENTS_PARAMETER}}`,
       ],
     };
-    this.values = readSpec(this.commandName, given, exactEnvironment()).values;
+    const parsed = readSpec(this.commandName, given, exactEnvironment());
+    this.values = parsed.values;
+    this.secrets = secretFlagsOf(parsed);
     this.output = this.values.output ?? '';
     const { only, rerun } = this.values;
     this.only = only === undefined ? null : [only].flat();
@@ -166,6 +170,7 @@ export class ExecutorConfiguration {
       '# To add this host to the job, run: sh join.sh [--workers N]',
       `cd ${shellWords([workingDirectory()])} || exit`,
       SIZE_POOL_IN_SHELL,
+      ...exportLines(this.secrets),
       `exec ${master} "$@" ${shellWords(['--', ...this.spec.operands])}\n`,
     ];
     return writeJobFile(join(this.output, 'join.sh'), lines.join('\n'));

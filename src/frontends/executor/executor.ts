@@ -9,6 +9,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RESIDENT_MARK } from '../../runner/template/resident.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
+import { makeJobPrivate } from '../../host/fs/private-job.ts';
 import { makeDirectoriesDurable } from '../../host/fs/durable.ts';
 import { yieldIfDue } from '../../host/fs/listing.ts';
 import { openCoordinationDirectory, openOutputDirectory } from '../../host/fs/open.ts';
@@ -323,6 +324,7 @@ const openDirectories = async (configuration: ExecutorConfiguration): Promise<Op
       `${output} already holds a job that was started from the command line; ` +
         'use another directory for the Executor',
     );
+  makeJobPrivate({ directory: dir, output }, 'the functions and arguments of the calls');
   await endLatestRemoval(portsOf(directory), output);
   await makeDirectoriesDurable(join(output, PYTHON_DIRECTORY));
   await configuration.writeJoinScript();

@@ -26,6 +26,7 @@ import { checkExport } from '../run/final-export.ts';
 import { checkForScriptBuilds } from '../../host/fuzzing/coverage/hidden-builds.ts';
 import { withExploration } from '../run/explore.ts';
 import { itemNeedsOf, noticeOfMemoryFlag } from '../../library/options/item-needs.ts';
+import { exportLines, omitFlags, secretFlagsOf } from '../../library/options/secrets.ts';
 import { isStream, readLists } from '../run/lists.ts';
 import { requestedOutput } from '../run/outputs.ts';
 import { settingsOf, sourcesOfItems, type Settings } from '../../library/options/settings.ts';
@@ -93,6 +94,8 @@ export interface SubmitOrder extends Pick<Submitter, 'warn'> {
   readonly logs: string;
   /** The flags and command that each master receives. */
   readonly spec: JobSpec;
+  /** The flags of `spec` that must stay off command lines and out of readable files. */
+  readonly secrets: JobFlags;
   /** In-memory copies of the input lists and tables, which `settings` uses instead of the files. */
   readonly inputs: readonly CheckedInput[];
   /**
@@ -218,6 +221,7 @@ export const prepareOrder = async (
     inform: inform,
     notices: new NoticeFormatter(parsed, settings),
     ...work,
+    secrets: secretFlagsOf(parsed),
     environment,
     settings,
     step: await resolvePipelineStep(settings, settings.master),
@@ -233,6 +237,11 @@ export const prepareOrder = async (
   };
 };
 
+export const publicSpecOf = ({ spec, secrets }: SubmitOrder): JobSpec => ({
+  ...spec,
+  flags: omitFlags(spec.flags, secrets),
+});
+
 export const renderBatchScript = (order: SubmitOrder, submission: number): string => {
   const submissionDirectory = join(order.settings.dir, layout.submission(submission));
   return batchScript({
@@ -245,8 +254,9 @@ export const renderBatchScript = (order: SubmitOrder, submission: number): strin
       },
     ),
     program: selfWords(),
+    exports: exportLines(order.secrets),
     options: flagArguments({
-      ...order.spec.flags,
+      ...publicSpecOf(order).flags,
       'stored-input': order.inputs.map((input) => referenceTo(submission, input)),
     }),
     command: order.spec.operands,

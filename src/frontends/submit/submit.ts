@@ -10,11 +10,13 @@ import { haveSameDirectoryHash } from '../../jobs/batch/names.ts';
 import { allocationsOf } from '../../jobs/batch/queue.ts';
 import { reconcile } from '../../jobs/batch/reconcile.ts';
 import { stoppedEnd } from '../../jobs/batch/stop.ts';
-import { STORED_INPUT_BYTES_MAX } from '../../jobs/batch/stored-inputs.ts';
 import { nextSubmissionNumber, StoredSubmission } from '../../jobs/batch/submission.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { makeDirectoriesDurable } from '../../host/fs/durable.ts';
 import { linkJobDirectories } from '../../host/fs/job-links.ts';
+import { writePrivateFile } from '../../host/fs/private-file.ts';
+import { restrictJobTo } from '../../host/fs/private-job.ts';
+import { storedSourcesOf } from '../../library/api/values.ts';
 import { isCoordination, OUTPUT_DEFAULT } from '../../jobs/reader/locate.ts';
 import { boundedText, ERRORS, FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { plural, shellWords } from '../../base/strings/words.ts';
@@ -36,7 +38,7 @@ import {
   tryOptions,
   storeWantedNodes,
 } from './nodes.ts';
-import { renderBatchScript, type SubmitOrder } from './order.ts';
+import { publicSpecOf, renderBatchScript, type SubmitOrder } from './order.ts';
 import { isUpToDate, refreshUpstreamInputs, storeSubmittedStep } from './step.ts';
 import { startLaterSteps } from '../../jobs/batch/later-steps.ts';
 import { storeArguments } from '../../jobs/batch/arguments.ts';
@@ -78,6 +80,8 @@ const createSubmission = async (
   const { settings, system, identity, nodes, jobs, work, replacementsMax } = order;
   const output = await openOutputDirectory(settings.output, { create: true });
   const directory = await openCoordinationDirectory(settings.dir, { create: true });
+  const sources = storedSourcesOf(settings, settings.master, order.step);
+  await restrictJobTo({ directory: directory.root, output }, sources, order.inform);
   linkJobDirectories(directory.root, output);
   await makeDirectoriesDurable(order.logs);
   const number = nextSubmissionNumber(directory);
@@ -96,11 +100,10 @@ const createSubmission = async (
   const stored = await storeChecked(directory, number, order, checked);
   const submission = await StoredSubmission.create(directory, { ...fields, ...job, ...stored });
   if (submission === null) throw concurrentSubmitError(order);
-  await storeArguments(submission, toArguments(order.spec));
-  const script = Buffer.from(renderBatchScript(order, number));
-  const options = { maxBytes: STORED_INPUT_BYTES_MAX };
-  await directory.createOnce(submission.path('script'), script, options);
+  writePrivateFile(submission.script, Buffer.from(renderBatchScript(order, number)));
   storeEnvironment(submission.hostPath('environment'), order.environment);
+  // This also makes the names of the other two files durable.
+  await storeArguments(submission, toArguments(publicSpecOf(order)));
   return submission;
 };
 

@@ -6,7 +6,8 @@
  */
 import { constants } from 'node:fs';
 import { asStoreError } from '../../base/errors/errors.ts';
-import { FILE_MODE, writeAllWith } from './durable.ts';
+import { writeAllWith } from './durable.ts';
+import { FILE_MODE } from './modes.ts';
 import { notRegularError, openError } from './read.ts';
 import { closeAfter, fstatAsync, openAsync } from './descriptors.ts';
 import { pooledCalls } from './file-calls.ts';

@@ -8,6 +8,7 @@
  */
 import { readSync, type BigIntStats } from 'node:fs';
 import { createHash } from 'node:crypto';
+import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import type { ContentFacts, ContentRefusal } from '../../base/ports/output-files.ts';
@@ -24,6 +25,7 @@ import { callsFor, pooledCalls, type FileCalls } from './file-calls.ts';
 import { directoryOf } from './file-names.ts';
 import { fileStatusOf, type FileStatus } from './file-stamp.ts';
 import { callsForInput, pooledInputCalls } from './input-calls.ts';
+import { modeOfCopy } from './modes.ts';
 import { withSyncSlot } from './sync-slots.ts';
 import {
   closeWith,
@@ -233,19 +235,26 @@ const readAndHash = async (
 /**
  * Copies a file to a new path and syncs its data, but not its directory entry. Returns the digest
  * of the copy. A problem with the source is returned as a refusal, whereas a problem with the
- * target is thrown. In both cases the target is removed.
+ * target is thrown. In both cases the target is removed. Unless `mode` is given, the copy is no
+ * more readable than its source.
  */
 export const copyFileDurable = async (
   source: string | Buffer,
   target: string,
   options: ContentOptions,
+  mode?: number,
 ): Promise<ContentFacts | ContentRefusal> => {
   const reader = await openFile(source, options).catch((error: unknown) =>
     refusalOf(error, options),
   );
   if ('kind' in reader) return reader;
   try {
-    return await copyFrom(reader, target, options);
+    return await copyFrom(
+      reader,
+      target,
+      options,
+      mode ?? (await modeOfCopy(source, dirname(target))),
+    );
   } finally {
     await closeFile(reader);
   }
@@ -258,8 +267,9 @@ const copyFrom = async (
   reader: OpenFile,
   target: string,
   options: ContentOptions,
+  mode: number,
 ): Promise<ContentFacts | ContentRefusal> => {
-  const writer = await createOwnFileWith(callsFor(target), target, WRITE_FLAGS);
+  const writer = await createOwnFileWith(callsFor(target), target, WRITE_FLAGS, mode);
   const copy = async (): Promise<ContentFacts | ContentRefusal> => {
     const facts = await readAndHash(reader, options, (bytes) =>
       writeAllWith(pooledCalls, writer, bytes).catch((cause: unknown) =>

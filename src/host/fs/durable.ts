@@ -34,6 +34,7 @@ import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { blockingCalls, callsFor, type FileCalls } from './file-calls.ts';
 import { pathBelow } from './file-names.ts';
 import { isSameFile } from './file-stamp.ts';
+import { DIRECTORY_MODE, FILE_MODE } from './modes.ts';
 import { closeQuietly, notRegularError, openError, openFresh, openWith, isGone } from './read.ts';
 import { closeAfter, closeAsync, fsyncAsync } from './descriptors.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
@@ -41,14 +42,6 @@ import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failure
 const DIRECTORY_FLAGS = constants.O_RDONLY | constants.O_DIRECTORY;
 export const WRITE_FLAGS = constants.O_WRONLY | constants.O_NOFOLLOW;
 export const CREATE_FLAGS = WRITE_FLAGS | constants.O_CREAT | constants.O_EXCL;
-
-/**
- * The modes of new directories and files. They allow reading by everyone, so the umask alone
- * decides who may read the job, as it does for the output directory. They never allow writing by
- * everyone, because masters refuse to work in a world-writable directory.
- */
-export const DIRECTORY_MODE = 0o775;
-export const FILE_MODE = 0o664;
 
 /** Directories whose last fsync has failed. */
 const syncFailed = new Set<string>();
@@ -155,8 +148,13 @@ export const createOwnFile = (path: string, flags: number): number => {
  * Like `createOwnFile`, but uses `calls`. Only the rare recovery from a lost reply is always
  * synchronous.
  */
-export const createOwnFileWith = (calls: FileCalls, path: string, flags: number): Promise<number> =>
-  openWith(calls, path, flags | constants.O_CREAT | constants.O_EXCL, FILE_MODE).catch(
+export const createOwnFileWith = (
+  calls: FileCalls,
+  path: string,
+  flags: number,
+  mode = FILE_MODE,
+): Promise<number> =>
+  openWith(calls, path, flags | constants.O_CREAT | constants.O_EXCL, mode).catch(
     (error: unknown) => reopenOwnFile(path, flags, error),
   );
 

@@ -11,7 +11,7 @@ import { randomBytes } from 'node:crypto';
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { textOrEmpty } from '../process/small-file.ts';
-import { FILE_MODE } from './durable.ts';
+import { FILE_MODE } from './modes.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** The name of the link file in each directory. */

@@ -20,7 +20,6 @@ import type { JournalFiles, SegmentHandle, SegmentName } from '../../base/ports/
 import { appendChunks } from './append.ts';
 import {
   CREATE_FLAGS,
-  FILE_MODE,
   fsyncDirectory,
   makeDirectoriesDurable,
   BLOCKING_WRITE_BYTES_MAX,
@@ -29,6 +28,7 @@ import {
   writeAllAt,
   writeAllWith,
 } from './durable.ts';
+import { FILE_MODE } from './modes.ts';
 import { isSameFile } from './file-stamp.ts';
 import { createOnceAt } from './publish.ts';
 import { readRegularFile, listNamesSync } from './read.ts';

@@ -22,8 +22,6 @@ import type {
 import { copyFileDurable, hashKnownFile } from './content.ts';
 import {
   createOwnFileWith,
-  DIRECTORY_MODE,
-  FILE_MODE,
   fsyncDescriptor,
   fsyncDirectory,
   makeDirectoryOnce,
@@ -35,6 +33,7 @@ import {
   writeAllWith,
   writeNewFile,
 } from './durable.ts';
+import { DIRECTORY_MODE, FILE_MODE } from './modes.ts';
 import { callsFor, noteJobDirectory, type FileCalls } from './file-calls.ts';
 import { pathBelow } from './file-names.ts';
 import { modifiedUsOf, versionKey } from './file-stamp.ts';

@@ -2,10 +2,11 @@
 import { randomBytes } from 'node:crypto';
 import { linkSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { errnoOf, withStoreError } from '../../base/errors/errors.ts';
+import { PRIVATE_FILE_MODE } from './modes.ts';
 
 const writeTemporary = (path: string, bytes: Uint8Array): string => {
   const temporary = `${path}.${randomBytes(8).toString('hex')}`;
-  writeFileSync(temporary, bytes, { mode: 0o600, flag: 'wx', flush: true });
+  writeFileSync(temporary, bytes, { mode: PRIVATE_FILE_MODE, flag: 'wx', flush: true });
   return temporary;
 };
 

@@ -59,15 +59,16 @@ export class DurableContents {
 
   /**
    * Stores a submitted input alongside the commands' output files. `root` must be the output
-   * directory.
+   * directory. See `copyFileDurable` for `mode`.
    */
   async keep(
     content: Parameters<InputPort['keep']>[0],
     maxBytes: number,
+    mode?: number,
   ): Promise<StoreInputOutcome> {
     const write = async (temporary: string): Promise<Written> => {
       if (!('bytes' in content))
-        return copyFileDurable(content.path, temporary, { maxBytes, follow: true });
+        return copyFileDurable(content.path, temporary, { maxBytes, follow: true }, mode);
       const { bytes } = content;
       if (bytes.length > maxBytes)
         return { kind: 'too-large', text: `is larger than ${maxBytes} bytes (--max-item-bytes)` };

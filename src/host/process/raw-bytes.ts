@@ -8,7 +8,8 @@ import { dirname, isAbsolute, resolve } from 'node:path';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { bytesOfText, escapeRawBytes, hasRawBytes, textOfBytes } from '../../base/strings/bytes.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
-import { shellWord } from '../../base/strings/words.ts';
+import { shellWord, shellWords } from '../../base/strings/words.ts';
+import { DEFINE_EXPORT, EXEC_ENV } from './shell-variables.ts';
 
 const REPLACEMENT = '\ufffd';
 
@@ -101,22 +102,24 @@ export const spawnable = (invocation: Invocation): Invocation => {
   }));
   if (!argv.some(hasRawBytes) && !variables.some(({ text }) => hasRawBytes(text)))
     return invocation;
-  // A shell drops variables whose names are not valid shell identifiers, so pass those as arguments
-  // to `env`, along with the variables that have raw bytes.
   const restored = variables.filter(
     ({ name, value }) => !SHELL_NAME.test(name) || hasRawBytes(value),
   );
-  const words = [...restored.map(({ text }) => text), ...argv];
-  const expressions = words.map((word, index) =>
+  const expressions = argv.map((word, index) =>
     hasRawBytes(word) ? shellWord(word) : `"\${${index + 1}}"`,
   );
   // env would treat a program name that contains = as an assignment, so run the program through
   // `nice -n 0`.
   if (argv[0]?.includes('=') === true)
-    expressions.splice(restored.length, 0, '"$(command -pv nice || echo nice)" -n 0');
-  const passedDirectly = variables.filter((variable) => !restored.includes(variable));
+    expressions.unshift('"$(command -pv nice || echo nice)" -n 0');
+  const restore = 'eval "unset flockstep_variables; flockstep_export $flockstep_variables"';
+  const script = `${DEFINE_EXPORT}; ${restore}; ${EXEC_ENV} ${expressions.join(' ')}`;
+  const passedDirectly = variables.filter(({ text }) => !hasRawBytes(text));
   return {
-    argv: ['/bin/sh', '-c', `exec /usr/bin/env -- ${expressions.join(' ')}`, 'sh', ...words],
-    environment: Object.fromEntries(passedDirectly.map(({ name, value }) => [name, value])),
+    argv: ['/bin/sh', '-c', script, 'sh', ...argv],
+    environment: {
+      ...Object.fromEntries(passedDirectly.map(({ name, value }) => [name, value])),
+      flockstep_variables: shellWords(restored.map(({ text }) => text)),
+    },
   };
 };

@@ -4,6 +4,8 @@
  * thread pool.
  */
 import { shellWord } from '../../base/strings/words.ts';
+import { NO_DEBUGGER } from './child.ts';
+import { DEFINE_EXPORT, EXEC_ENV } from './shell-variables.ts';
 import { SIZE_POOL_IN_SHELL } from './thread-pool.ts';
 
 const SIZE_POOL = `case \${1-} in run|explore|master|executor) ${SIZE_POOL_IN_SHELL};; esac`;
@@ -35,16 +37,17 @@ const AS_FIRST_PROCESS = [
   'exit $status',
 ].join('; ');
 
-/**
- * Replaces the shell with `command`, in the original environment. `command` must not contain a
- * single quote.
- */
+/** Replaces the shell with `command`, in the original environment. */
 const execute = (command: string): string =>
-  `flockstep_start() { eval "exec /usr/bin/env -- ${DROPPED_VARIABLES}" '${command}'; }; ` +
+  `${DEFINE_EXPORT}; eval "flockstep_export ${DROPPED_VARIABLES}"; ` +
+  `flockstep_start() { ${EXEC_ENV} ${command}; }; ` +
   `[ $$ = 1 ] || flockstep_start "$@"; ${AS_FIRST_PROCESS}`;
 
+const NODE_OPTION = shellWord(NO_DEBUGGER);
+const START_NODE = execute(`node ${NODE_OPTION} "$0" "$@"`);
+
 /** Makes main.js a shell script too. To Node, the second line is a comment. */
-export const COMMAND_HEADER = `#!/bin/sh\n//bin/sh -c :; ${DETECT_NOHUP}; ${SIZE_POOL}; ${execute('node "$0" "$@"')}\n`;
+export const COMMAND_HEADER = `#!/bin/sh\n//bin/sh -c :; ${DETECT_NOHUP}; ${SIZE_POOL}; ${START_NODE}\n`;
 
 /**
  * Generates `bin/flockstep` for the standalone archive. `node` and `main` are relative to the
@@ -64,7 +67,7 @@ export const standaloneLauncher = (node: string, main: string): string =>
     `flockstep_node=${node.startsWith('/') ? '' : '$flockstep_root/'}${shellWord(node)}`,
     DETECT_NOHUP,
     SIZE_POOL,
-    `set -- "$flockstep_node" "$flockstep_root/${main}" "$@"`,
+    `set -- "$flockstep_node" ${NODE_OPTION} "$flockstep_root/${main}" "$@"`,
     'case $1 in *=*)',
     '  if flockstep_nice=$(command -pv nice); then set -- "$flockstep_nice" -n 0 "$@"',
     `  else set -- /bin/sh -c 'exec "$@"' sh "$@"; fi;;`,

@@ -37,6 +37,7 @@ import {
 import { Pinning, type PinOptions } from './pinning.ts';
 import {
   readChanges,
+  SETUP_VARIABLE,
   setupArguments,
   withChanges,
   type EnvironmentChanges,
@@ -374,8 +375,12 @@ export class HostResources {
       token: 1,
       name: SETUP_NAME,
       timeoutMs: 0,
-      argv: setupArguments(command, captureDirectory, this.sharedEnvironment['PATH']),
-      environment: { FLOCKSTEP_SCRATCH: setup.directory, FLOCKSTEP_HOST_SCRATCH: setup.directory },
+      argv: setupArguments(captureDirectory, this.sharedEnvironment['PATH']),
+      environment: {
+        [SETUP_VARIABLE]: command,
+        FLOCKSTEP_SCRATCH: setup.directory,
+        FLOCKSTEP_HOST_SCRATCH: setup.directory,
+      },
     });
     if (this.isCancelled) return;
     const isDone = result.exitStatus === 0 && result.interruptedBy === undefined;

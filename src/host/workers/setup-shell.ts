@@ -33,7 +33,7 @@ const NOT_PASSED: ReadonlySet<string> = new Set([
  * Shell code that saves the environment on exit. Standard error is redirected so that these
  * commands do not appear in a `set -x` trace.
  */
-const SAVE_ON_EXIT = `__flockstep_files=$2
+const SAVE_ON_EXIT = `__flockstep_files=$1
 __flockstep_save() { /usr/bin/env -0 ${END_SENTINEL} >|"$__flockstep_files/$1" || :; }
 trap '{ __flockstep_save after; } 2>/dev/null' EXIT`;
 
@@ -92,34 +92,33 @@ for __flockstep_name in micromamba mamba; do
     eval "$__flockstep_name() { __flockstep_mamba $__flockstep_name \"\$@\"; }"
 done >/dev/null 2>&1`;
 
+/** Passes the user's command, which may contain secrets, without showing it on a command line. */
+export const SETUP_VARIABLE = 'flockstep_setup';
+
 /**
- * The script that runs the setup. $1 is the user's command, $2 the directory for the saved
- * environments, and $3 the initialization code. It is a single line, so that line numbers in the
- * shell's error messages match those of the user's setup.
+ * The script that runs the setup. $1 is the directory for the saved environments, and $2 the
+ * initialization code. It is a single line, so that line numbers in the shell's error messages match
+ * those of the user's setup.
  */
 const SETUP_SCRIPT =
-  'eval "$3"; __flockstep_save before; eval "set --; $1"; ' +
+  `set -- "$@" "$${SETUP_VARIABLE}"; unset ${SETUP_VARIABLE}; ` +
+  'eval "$2"; __flockstep_save before; eval "set --; $3"; ' +
   '{ set -- "$?"; __flockstep_save after; exit "$1"; } 2>/dev/null';
 
 /**
- * Returns the argv that runs `command` and saves its environment in `directory`. The directory must
- * be private, because the variables may hold secrets.
+ * Returns the argv that runs the command in SETUP_VARIABLE and saves its environment in `directory`.
+ * The directory must be private, because the variables may hold secrets.
  */
-export const setupArguments = (
-  command: string,
-  directory: string,
-  searchPath?: string,
-): string[] => {
+export const setupArguments = (directory: string, searchPath?: string): string[] => {
   const bash = locateProgram('bash', searchPath).file ?? locateProgram('bash').file;
   return bash === null
-    ? ['/bin/sh', '-c', SETUP_SCRIPT, 'sh', command, directory, SAVE_ON_EXIT]
+    ? ['/bin/sh', '-c', SETUP_SCRIPT, 'sh', directory, SAVE_ON_EXIT]
     : [
         bash,
         '--norc',
         '-c',
         SETUP_SCRIPT,
         'bash',
-        command,
         directory,
         `${SAVE_ON_EXIT}\n${BASH_INITIALIZATION}`,
       ];

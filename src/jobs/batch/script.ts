@@ -38,8 +38,10 @@ export interface ScriptParts {
   readonly replacementsMax: number;
   /** The master's working directory. */
   readonly directory: string;
-  /** The paths of the Node executable and flockstep's main script. */
-  readonly program: readonly [string, string];
+  /** The Node executable, its option and flockstep's main script. */
+  readonly program: readonly [string, string, string];
+  /** Shell lines that give the master further flags, through its environment. */
+  readonly exports?: readonly string[];
   /** The master's flags. */
   readonly options: readonly string[];
   readonly command: readonly string[];
@@ -61,8 +63,8 @@ export const batchScript = (parts: ScriptParts): string => {
 #   ${shellWords(parts.submitCommand)}
 ${logs === null ? '' : `exec >>${shellWord(logs)}/"${id}.log" 2>&1\n`}cd ${shellWord(parts.directory)} || exit 69
 ${system.script.preamble ?? ''}program=(${shellWords(program)})
-[ -x "\${program[0]}" ] && [ -r "\${program[1]}" ] || program=(flockstep)
-${SIZE_POOL_IN_SHELL}
+[ -x "\${program[0]}" ] && [ -r "\${program[2]}" ] || program=(flockstep)
+${[SIZE_POOL_IN_SHELL, ...(parts.exports ?? [])].join('\n')}
 
 ${master.join(' \\\n  ')} </dev/null &
 master=$!

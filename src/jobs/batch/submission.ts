@@ -27,7 +27,7 @@
 import { statSync, writeFileSync } from 'node:fs';
 import { dirname, basename } from 'node:path';
 import type { RealDirectory } from '../../host/fs/directory.ts';
-import { FILE_MODE } from '../../host/fs/durable.ts';
+import { FILE_MODE } from '../../host/fs/modes.ts';
 import { inodeOf } from '../../host/fs/file-stamp.ts';
 import { RealClock } from '../../host/process/clock.ts';
 import { latestView } from '../../coordinator/members/stored-view.ts';

@@ -73,6 +73,8 @@ export interface AgentWorld {
   readonly workers: number;
   readonly send: (message: AgentMessage) => void;
   readonly writeFile: WriteFile;
+  /** Closes the job to other users, before this operation stores the program's values in it. */
+  readonly makePrivate?: (operation: 'map' | 'iterate') => void;
   /**
    * Called when a client disconnects while holding items. If omitted, the client is assumed to be
    * alive.
@@ -499,8 +501,10 @@ export class Agent {
 
   private async answer(request: OpenRequest, wait: OperationWait): Promise<AgentMessage> {
     if (request.type === 'publish') return this.withPublishSlot(() => this.publish(request));
-    if (request.type === 'map-wait') return this.maps.wait(request, wait.signal);
     const group = this.group ?? (await this.joined.promise);
+    if (request.type === 'map-wait') this.world.makePrivate?.('map');
+    if (request.type === 'iterate' && request.program) this.world.makePrivate?.('iterate');
+    if (request.type === 'map-wait') return this.maps.wait(request, wait.signal);
     if (request.type === 'unlock') return group.unlock(request);
     return request.type === 'receive'
       ? this.receiveMessages(group, request, wait)

@@ -149,6 +149,12 @@ test(
       },
     );
 
+    await context.test('an early SIGUSR1 opens no debugger in the flockstep command', async () => {
+      const words = program(`import { spawnSync } from 'node:child_process';
+      spawnSync('${main}', ['status', 'out']);`);
+      assert.deepEqual(await early(words), ['program.mjs open', 'status closed']);
+    });
+
     await context.test("an early SIGUSR1 opens no debugger in top's reader process", async () => {
       const words =
         program(`import { followJob } from '${projectRoot}/dist/src/frontends/cli/commands/top-children.js';
@@ -202,8 +208,6 @@ test('Node processes are spawned only by the helpers that disable the SIGUSR1 de
     // This file only prints `process.execPath` in a message.
     .filter((path) => path !== 'src/frontends/cli/require-node.ts')
     .filter((path) => readFileSync(join(projectRoot, path), 'utf8').includes('process.execPath'));
-  // Batch scripts start main.js, which disables the debugger itself, as it does when a user starts
-  // it.
   assert.deepEqual(starters, [
     'src/host/lock/keeper.ts',
     'src/host/process/child.ts',

@@ -5,7 +5,11 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { Neighbours } from '../../../src/host/workers/neighbours.ts';
-import { readChanges, setupArguments } from '../../../src/host/workers/setup-shell.ts';
+import {
+  readChanges,
+  SETUP_VARIABLE,
+  setupArguments,
+} from '../../../src/host/workers/setup-shell.ts';
 import { linesIn, temporaryDirectory } from '../../support/fs.ts';
 import { isRunning } from '../../support/processes.ts';
 import { command } from '../../support/command.ts';
@@ -18,8 +22,8 @@ const writeProgram = (file: string, script: string): void => {
 
 const runSetup = (t: TestContext, command: string, variables: NodeJS.ProcessEnv = {}) => {
   const cwd = temporaryDirectory(t);
-  const [program = '', ...words] = setupArguments(command, cwd);
-  const env = { PATH: '/usr/bin:/bin', ...variables };
+  const [program = '', ...words] = setupArguments(cwd);
+  const env = { PATH: '/usr/bin:/bin', ...variables, [SETUP_VARIABLE]: command };
   const { status, stdout, stderr } = spawnSync(program, words, { cwd, env, encoding: 'utf8' });
   return { status, stdout, stderr, changes: readChanges(cwd) };
 };

@@ -1,7 +1,7 @@
 /** Tests hosts whose mounts, programs or kernel differ from a typical Linux system. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { standaloneLauncher } from '../../../src/host/process/shell-launcher.ts';
@@ -52,8 +52,9 @@ test('the launcher script works with only BusyBox installed, even as PID 1', { s
   const cwd = temporaryDirectory(t);
   mkdirSync(join(cwd, 'a=b/bin'), { recursive: true });
   writeFileSync(join(cwd, 'a=b/bin/start'), standaloneLauncher('sh', 'main'), { mode: 0o755 });
-  symlinkSync('/bin/sh', join(cwd, 'a=b/sh'));
-  writeFileSync(join(cwd, 'a=b/main'), 'read line; echo "$line $1"; exit 7');
+  // This stands in for Node, and so skips its option.
+  writeFileSync(join(cwd, 'a=b/sh'), '#!/bin/sh\nshift; . "$1"', { mode: 0o755 });
+  writeFileSync(join(cwd, 'a=b/main'), 'read line; echo "$line $2"; exit 7');
   const lines = `mkdir -p root/bin root/usr/bin root/dev root/proc; cp -a a=b root
     for file in $(ldd $(command -v busybox) | grep -o '/[^ ]*'); do cp --parents $file root; done
     cp $(command -v busybox) root/bin; touch root/dev/null

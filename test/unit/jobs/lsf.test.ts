@@ -289,7 +289,7 @@ test('a master reads its run limit from bjobs, including for array elements and 
 
 test('the LSF script takes its identity from its arguments and restarts a killed master unless it got SIGINT', (t) => {
   const { bin } = standIns(t, {
-    master: 'echo "$4 ${LSB_NTRIES-none}"; [ "$LSB_JOBID" = 1 ] || kill -INT $PPID; kill -KILL $$',
+    master: 'echo "$5 ${LSB_NTRIES-none}"; [ "$LSB_JOBID" = 1 ] || kill -INT $PPID; kill -KILL $$',
   });
   const [script, master] = [join(bin, 'script'), join(bin, 'master')];
   writeFileSync(
@@ -300,7 +300,7 @@ test('the LSF script takes its identity from its arguments and restarts a killed
       identity: 'later',
       replacementsMax: 1,
       directory: bin,
-      program: [master, master],
+      program: [master, '--option', master],
       options: [],
       logs: bin,
       command: ['true'],

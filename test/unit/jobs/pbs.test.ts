@@ -332,7 +332,7 @@ test('a master gets its wall time from the PBS server, falling back to the submi
 test("the PBS script restores the user's variables, uses the whole node and restarts a killed master", (t) => {
   const { bin } = standIns(t, {
     pbsnodes: `[ "$1" = n2 ] && ${printing(host('n2', 64, '1gb'))}`,
-    master: 'echo "$4 $NCPUS ${OMP_NUM_THREADS-none} $PATH"; kill -KILL $$',
+    master: 'echo "$5 $NCPUS ${OMP_NUM_THREADS-none} $PATH"; kill -KILL $$',
   });
   const [script, nodes, master] = [join(bin, 'script'), join(bin, 'nodes'), join(bin, 'master')];
   writeFileSync(nodes, 'n2.example.org\n');
@@ -344,7 +344,7 @@ test("the PBS script restores the user's variables, uses the whole node and rest
       identity: 'abc',
       replacementsMax: 1,
       directory: bin,
-      program: [master, master],
+      program: [master, '--option', master],
       options: [],
       logs: bin,
       command: ['echo', '\n#PBS -J 1-9'],

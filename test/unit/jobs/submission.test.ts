@@ -131,7 +131,7 @@ test('the batch script passes arguments byte for byte, without allowing #SBATCH 
     identity: '3',
     replacementsMax: 1,
     directory: root,
-    program: [join(root, 'node'), '/dev/null'],
+    program: [join(root, 'node'), '--option', '/dev/null'],
     options: words,
     command: words,
     logs: null,
@@ -150,7 +150,10 @@ test('the batch script passes arguments byte for byte, without allowing #SBATCH 
   );
   assert.deepEqual(
     [status, stdout.toString('latin1').split('\0')],
-    [0, ['/dev/null', 'master', '--join', '--allocation=3.7', ...raw, '--', ...raw, '']],
+    [
+      0,
+      ['--option', '/dev/null', 'master', '--join', '--allocation=3.7', ...raw, '--', ...raw, ''],
+    ],
   );
 });
 

@@ -51,6 +51,7 @@ import { listenForStopRequests } from '../../terminal/stop-requests.ts';
 import { LineSplitter } from '../../../base/strings/lines.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
 import { version } from '../version.ts';
+import { makeJobPrivate } from '../../../host/fs/private-job.ts';
 import { writeWithParents } from '../../../host/fs/user-files.ts';
 import { createFailureLog } from '../../run/agent-failures.ts';
 import { extraMemberNotice } from '../../../library/agent/extra-member.ts';
@@ -228,6 +229,13 @@ const createMasterRunner = (
   };
 };
 
+/** Only `map` stores anything in the output directory. */
+const makePrivate = ({ dir, output }: Settings, operation: 'map' | 'iterate'): void =>
+  makeJobPrivate(
+    { directory: dir, ...(operation === 'map' && { output }) },
+    `the arguments of ${operation}`,
+  );
+
 /**
  * Forces an exit if the agent's shutdown takes too long, unless `signal` aborts first. A clean
  * shutdown needs the file server and the other members, so an outage does not count, and the
@@ -293,6 +301,7 @@ export const agent = async (parsed: Parsed): Promise<number> => {
     version: version(),
     pid: process.pid,
     workers: settings.master.workers,
+    makePrivate: (operation) => makePrivate(settings, operation),
     send: (message) => {
       output.send(message);
       const extraMember = extraMemberNotice(message, settings.master);

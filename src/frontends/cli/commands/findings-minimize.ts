@@ -4,7 +4,7 @@
 import { existsSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { DIRECTORY_MODE } from '../../../host/fs/durable.ts';
+import { DIRECTORY_MODE } from '../../../host/fs/modes.ts';
 import { replaceFile } from '../../../host/fs/user-files.ts';
 import type { Bug } from '../../../jobs/reader/exploration/bugs.ts';
 import {

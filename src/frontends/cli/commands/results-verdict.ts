@@ -15,6 +15,7 @@ import {
   type PlanMessage,
 } from '../../../jobs/pipelines/plan-messages.ts';
 import { readUpstreamProblems } from '../../../jobs/pipelines/problems.ts';
+import { describeDenied } from '../../../jobs/reader/states/denied.ts';
 import { verdictOfJob } from '../../../jobs/pipelines/verdict.ts';
 import type { JobReader } from '../../../jobs/reader/open.ts';
 import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
@@ -225,6 +226,8 @@ export const verdictOfData = async (
   if (wantsOnlyFailed(parsed.values)) return unfinishedError(shown);
   const { error = null, warnings = [] } = plan === null ? {} : await verdictOfJob(plan);
   await printMessages(warnings);
+  const notChecked = plan && (await describeDenied(plan));
+  if (notChecked !== null) await printNotice(notChecked);
   if (error !== null) return error;
   const [upstream] = await upstreamProblemsOf(plan);
   if (plan !== null && upstream !== undefined && !asksForPart(parsed))

@@ -21,7 +21,8 @@ import type {
   LockPort,
   OpenLockOptions,
 } from '../../../base/ports/locks.ts';
-import { FILE_MODE, fsyncDescriptor, writeAllAt } from '../durable.ts';
+import { fsyncDescriptor, writeAllAt } from '../durable.ts';
+import { FILE_MODE } from '../modes.ts';
 import { fileIdentityOf } from '../file-stamp.ts';
 import { releaseFlock, tryFlock } from './flock.ts';
 import { checkLeaf, hostPathOf } from '../paths.ts';

@@ -8,7 +8,7 @@
  */
 import { closeSync, openSync, unlinkSync } from 'node:fs';
 import { errnoOf, storeError } from '../../../base/errors/errors.ts';
-import { FILE_MODE } from '../durable.ts';
+import { FILE_MODE } from '../modes.ts';
 import type { Locking, OpenFile } from './fcntl-lock.ts';
 
 export const nameLocking = (file: OpenFile, lockPath: string): Locking => {

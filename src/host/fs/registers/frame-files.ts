@@ -16,7 +16,8 @@ import {
 } from '../../../base/errors/errors.ts';
 import type { TrailWriter } from '../../../base/ports/directory.ts';
 import { FRAME_FILES_KEPT } from '../../../base/records/limits.ts';
-import { createOwnFile, DIRECTORY_MODE, WRITE_FLAGS, writeAllAt } from '../durable.ts';
+import { createOwnFile, WRITE_FLAGS, writeAllAt } from '../durable.ts';
+import { DIRECTORY_MODE } from '../modes.ts';
 import type { SyncMode } from '../mount/medium.ts';
 import { closeQuietly, isGone } from '../read.ts';
 

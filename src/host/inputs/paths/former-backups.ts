@@ -12,7 +12,7 @@ import { groupBy } from '../../../base/records/collections.ts';
 import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
 import { isAtOrBelow } from '../../../base/strings/paths.ts';
 import { backupNameOf } from '../../../base/strings/yours.ts';
-import { DIRECTORY_MODE, FILE_MODE } from '../../fs/durable.ts';
+import { DIRECTORY_MODE, FILE_MODE } from '../../fs/modes.ts';
 import { listEntryNames } from '../../fs/listing.ts';
 import type { SavedPaths } from '../saved-paths.ts';
 import type { EarlierBackups } from './earlier-backups.ts';

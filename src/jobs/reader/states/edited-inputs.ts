@@ -77,6 +77,8 @@ const isDeleted = async (path: string): Promise<boolean> =>
 export class EditedInputs {
   /** False once a file was skipped because of `readBytesMax`. */
   isComplete = true;
+  /** The origins of the files that this user may not read. */
+  readonly denied = new Set<string>();
   private readonly job: JobReader;
   private readonly digests = new BoundedMap<Promise<string | null>>(FILES_REMEMBERED);
   private bytesLeft: number;
@@ -161,6 +163,7 @@ export class EditedInputs {
       onStatus: (opened) => (status = fileStatusOf(opened)),
     });
     if (small.kind === 'content') return small.sha256;
+    if (small.errno === 'EACCES') this.denied.add(origin);
     if (small.kind !== 'too-large' || status === undefined) return null;
     const { bytes, modifiedNs, changedNs, inode } = status;
     if (isUnhashedContent(origin, recorded)) {

@@ -50,6 +50,8 @@ export interface ComparedJob {
   readonly unlisted: number;
   /** False if an input file was skipped because of `inputBytesMax`. */
   readonly isComplete: boolean;
+  /** The input files that this user may not read. */
+  readonly deniedInputs: readonly string[];
 }
 
 /** Builds the options for finding the job's lost results. */
@@ -147,5 +149,6 @@ export const readJobFacts = async (
     otherLists: rows.hasOtherEdits ? lists.names : [],
     unlisted: rows.added,
     isComplete: files.isComplete,
+    deniedInputs: [...files.denied],
   };
 };

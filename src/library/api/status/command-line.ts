@@ -16,6 +16,7 @@ import { openForReading } from '../../../host/fs/open.ts';
 import { lastCommand } from '../../../runner/ledger/selection/revisions.ts';
 import { flagNamesOf, pickFlags, textsOf } from '../../options/job-spec.ts';
 import type { FlagName } from '../../options/flags.ts';
+import { omitFlags, secretFlagsOf } from '../../options/secrets.ts';
 import { COMMANDS } from '../../options/table.ts';
 import {
   COMMAND_CHARACTERS_MAX,
@@ -69,15 +70,11 @@ const formatCommandLine = (
   { command, flags, typed, operands }: Parsed,
   added: readonly string[] = [],
 ): string => {
-  const options = flagNamesOf(flags)
-    // Omit a --notify that came from the environment. It may contain a secret URL, and is not
-    // needed to resume the job.
-    .filter((name) => name !== 'notify' || typed.has(name))
-    .flatMap((name) =>
-      flags[name] === true
-        ? `--${name}`
-        : textsOf(flags, name).flatMap((text) => [`--${name}`, text]),
-    );
+  const options = flagNamesOf(omitFlags(flags, secretFlagsOf({ flags, typed }))).flatMap((name) =>
+    flags[name] === true
+      ? `--${name}`
+      : textsOf(flags, name).flatMap((text) => [`--${name}`, text]),
+  );
   return shellWords(['flockstep', command.name, ...added, ...options, '--', ...operands]);
 };
 

@@ -17,6 +17,7 @@ import type { Why } from '../../../base/records/generated/why.ts';
 import { ADOPTED } from '../../../base/records/items/item.ts';
 import { compareNames } from '../../../base/strings/name-order.ts';
 import { listFirstNames, plural, printable } from '../../../base/strings/words.ts';
+import { describeDenied } from '../../../jobs/reader/states/denied.ts';
 import { readStoredLine } from '../../../jobs/reader/stored-line.ts';
 import { fetchFinishedItems } from '../../../runner/ledger/finished-items.ts';
 import { hasResult, isSelected } from '../../../runner/ledger/rules/selection.ts';
@@ -128,13 +129,14 @@ export const statusWithVerdict = async (
   job: JobReader,
   output: string | null,
 ): Promise<Status> => {
-  const { error, messages } = await verdictOfJob(
-    await new PlanReader(QUICK_PLAN_LIMITS).read(job, output),
-  );
+  const plan = await new PlanReader(QUICK_PLAN_LIMITS).read(job, output);
+  const { error, messages } = await verdictOfJob(plan);
+  const notChecked = await describeDenied(plan);
   const outdated = problemsAmong(messages).map(textOf);
   return {
     ...status,
     ...(error !== null && status.state === 'done' && { state: 'outdated', exitCode: 1 }),
     ...(outdated.length > 0 && { outdated }),
+    ...(notChecked !== null && { notChecked }),
   };
 };

@@ -7,6 +7,7 @@ import type { FoundInput } from '../../../base/ports/inputs.ts';
 import { silentLog, type Log } from '../../../base/ports/log.ts';
 import { namesUsedBy, rejectAmbiguousColumns } from '../../../runner/template/column-names.ts';
 import { isLocalFileSystem } from '../../../host/fs/mount/mount.ts';
+import { restrictJobTo } from '../../../host/fs/private-job.ts';
 import { RealCorpus } from '../../../host/inputs/corpus.ts';
 import type { NewItem } from '../../../runner/ledger/rules/requests.ts';
 import type { Selector } from '../../../runner/ledger/selection/selector.ts';
@@ -44,6 +45,7 @@ const openCorpus = async (
   host: HostOptions,
 ): Promise<RealCorpus> => {
   const options = await corpusOptions({ ...host, isLocal }, masterOptionsOf({ command: [] }));
+  await restrictJobTo(options, options.storedSources ?? [], (text) => host.log?.info({}, text));
   return new RealCorpus({
     ...options,
     epoch,

@@ -36,6 +36,11 @@ class Connection:
         environment[OUTAGE_SECONDS] = str(outage_timeout_seconds(options))
         if options.get("nodes") is None:
             environment[AUTHKEY] = multiprocessing.current_process().authkey.hex()
+        # Any user can read a command line, and these shell commands may contain secrets.
+        options = dict(options)
+        for name in ("setup", "notify"):
+            if isinstance(options.get(name), str):
+                environment[f"FLOCKSTEP_{name.upper()}"] = str(options.pop(name))
         # Braces in a command would be placeholders.
         escaped = output.replace("%", "%25").replace("{", "%7B")
         words = [find_command(), "executor", *flags_of(options), f"--output={output}"]
