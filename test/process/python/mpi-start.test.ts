@@ -218,15 +218,18 @@ exec(sys.argv[1])`;
       assert.match(stderr.split('\n')[index] ?? '', said);
   });
 
-  test('a rank that has loaded the real mpi4py gets a warning', async (context) => {
+  test('a rank that has loaded the real mpi4py fails the run', async (context) => {
     const program = `import mmap, os, time
 mapped = mmap.mmap(os.open("bin/mpi4py/MPI.so", os.O_RDWR), 0)
-for _ in range(600):
-    if not os.path.getsize("said"): time.sleep(0.1)`;
+while os.path.exists("bin/mpi4py/MPI.so"): time.sleep(0.1)`;
     const script = `mkdir bin/mpi4py; echo >bin/mpi4py/MPI.so
-      mpi -n 2 sh -c '"$PY" maps.py; true' 2>said; cat said`;
-    const lines = await printed(context, script, { 'maps.py': program });
-    assert.match(lines.join('\n'), /^flockstep: warning: rank 0 .* the real mpi4py.*$/);
+      mpi -n 2 sh -c '"$PY" maps.py; true'; echo $?
+      mpi -n 2 sh -c 'timeout 90 "$PY" maps.py; true'; echo $?
+      mpi -n 2 sh -c 'PYTHONPATH=src true'; echo $?
+      rm -r bin/mpi4py`;
+    const { stdout, stderr } = await shell(context, script, { 'maps.py': program });
+    assert.equal(stdout, '1\n1\n0\n', stderr);
+    assert.match(stderr, /^(flockstep: rank 0 on \S+ imported the real mpi4py.*\n){2}$/);
   });
 
   test('masters with different program arguments reject each other, and their directory has mode 0700', async (context) => {

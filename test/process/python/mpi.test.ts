@@ -120,13 +120,11 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
       await eventually(() => !stdout.trim().split(' ').some(isRunning), 'the end of all processes');
     });
 
-  test('mismatched collectives that do not deadlock produce a warning', async (context) => {
+  test('mismatched collectives that do not deadlock fail the run on every master @gate', async (context) => {
     const code = 'from mpi4py.MPI import COMM_WORLD as comm; comm.bcast(1, root=comm.rank)';
-    const { stderr } = await launch(context, 1, ['-n', '2', '-c', code]).ended;
-    assert.match(
-      stderr,
-      /^flockstep: warning: rank 1 did not call the same collectives on COMM_WORLD/,
-    );
+    const { statuses, stderr } = await launch(context, 2, ['-n', '2', '-c', code]).ended;
+    assert.deepEqual(statuses, [1, 1]);
+    assert.match(stderr, /^flockstep: rank 1 did not call the same collectives on COMM_WORLD/);
   });
 
   const WAITS = [

@@ -64,13 +64,6 @@ def _of_command(path: str, words: list[str]) -> Launch:
         commands = (shutil.which(word) for word in words if os.path.basename(word) not in _PREFIXES)
         _refuse_if_linked_with_mpi(next(filter(None, commands), path))
         words = [_with_provided(word) for word in words]
-    if _hides_python_path(words, head):
-        print(
-            f"flockstep: warning: {words[0]} seems to replace or ignore PYTHONPATH, which the "
-            "ranks need in order to import flockstep's mpi4py; if they import another mpi4py, each "
-            "will run alone as rank 0 of 1",
-            file=sys.stderr,
-        )
     if head and not head.startswith((b"#!", _ELF)):
         interpreter = sys.executable if name.endswith(".py") else "/bin/sh"
         return Launch(None, [interpreter, path, *words[1:]], interpreter)
@@ -80,17 +73,6 @@ def _of_command(path: str, words: list[str]) -> Launch:
 def _with_provided(word: str) -> str:
     """For `env PYTHONPATH=src python program.py`."""
     return word.replace("=", f"={PROVIDED}:", 1) if word.startswith("PYTHONPATH=") else word
-
-
-def _hides_python_path(words: list[str], head: bytes) -> bool:
-    line = " ".join(words)
-    if re.search(r"\bpython[\d.]*( -[A-Zbdqsuv]+)* -[BOSbsu]*[EI]|\benv -i ", line):
-        return True
-    if re.match(rb"#!.*sh\b", head):
-        line = os.fsdecode(head)
-    elif not words[0].endswith("sh"):
-        return False
-    return bool(re.search(r"(?m)^[^#\n]*(unset PYTHONPATH|\bPYTHONPATH=(?!.*PYTHONPATH))", line))
 
 
 def _head_of(path: str) -> bytes:

@@ -19,16 +19,16 @@ _CHECK_EXPLANATION = f"""\
 """
 
 
-def unlike_collectives(checksums: dict[int, int | None]) -> str:
+def unlike_collectives(checksums: dict[int, int | None]) -> Failure | None:
     """A rank that only sends in a collective does not wait, so no deadlock shows its error."""
     known = sorted(each for each in checksums.items() if each[1] is not None)
     others = [rank for rank, checksum in known if checksum != known[0][1]]
     if not others:
-        return ""
-    return (
-        f"flockstep: warning: {ranks_text(others)} did not call the same collectives on "
-        f"COMM_WORLD as {rank_name(known[0][0])} (a call or its `root` argument differed), "
-        "so the results may be wrong"
+        return None
+    return Failure(
+        1,
+        f"{ranks_text(others)} did not call the same collectives on COMM_WORLD as "
+        f"{rank_name(known[0][0])}. Every rank must make the same calls, with the same `root`",
     )
 
 
@@ -89,10 +89,8 @@ class Decisions:
             return None
         self._stage = min(self._stages)
         if self._stage == ENDED:
-            if self._exit or self._stop:
-                return self._fail(self._exit or self._stop)
-            if warning := unlike_collectives(self._checksums):
-                self._say(warning)
+            if failure := self._exit or self._stop or unlike_collectives(self._checksums):
+                return self._fail(failure)
         return AllReached(self._stage)
 
     def _fail(self, failure: Failure | None) -> Failure:

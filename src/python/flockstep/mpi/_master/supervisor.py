@@ -43,6 +43,10 @@ _LAST_WAIT_SECONDS = 15
 # Waiting messages beyond this lie in files.
 _MEMORY_BYTES = 32 * 1024 * 1024
 _TICK_SECONDS = 1
+# A real MPI takes longer than this to initialize, so even the shortest program is seen.
+_SEARCH_SECONDS_MIN = 0.01
+# The share of a CPU that the search for it may use, in a rank with many or large processes.
+_SEARCH_SHARE_MAX = 0.02
 
 
 def stopped_by(number: int) -> Failure:
@@ -76,7 +80,7 @@ class Supervisor:
         self._signals_passed: dict[int, Signalled] = {}
         self._pending_signals = PendingSignals()
         self._is_decided = False
-        self._looks_for_real_mpi = self._number == 0 and blocks.ranks > 1
+        self._search_at = 0 if self._number == 0 and blocks.ranks > 1 else math.inf
         self._kill_at = self._give_up_at = math.inf
 
     @property
@@ -101,8 +105,11 @@ class Supervisor:
                 self._tick()
             elif now >= self._pending_signals.due_at:
                 self._pass_due_signal()
+            elif now >= self._search_at:
+                self._search_for_real_mpi()
             else:
-                self._router.turn(min(tick_at, batch_at, self._pending_signals.due_at) - now)
+                due_at = min(tick_at, batch_at, self._pending_signals.due_at, self._search_at)
+                self._router.turn(due_at - now)
             if self._store.error is not None:
                 summary = f"the master on {os.uname().nodename} {self._store.error}"
                 self._fail(Failure(STORE_FAILED_STATUS, summary))
@@ -122,7 +129,6 @@ class Supervisor:
         self._check_children()
         if self._failure is not None:
             return
-        self._warn_of_real_mpi()
         for endpoint in self._endpoints:
             endpoint.expire_wait(self._router.bytes_queued(endpoint))
         activities = self._activities()
@@ -135,15 +141,21 @@ class Supervisor:
             self._last_stuck = stuck
             self._report(stuck or Running())
 
-    def _warn_of_real_mpi(self) -> None:
-        first = self._initial[0]
-        if self._looks_for_real_mpi and not first.is_attached and has_real_mpi4py(first.child.pid):
-            self._looks_for_real_mpi = False
-            self._say(
-                f"flockstep: warning: {first.name} imported the real mpi4py, so each rank runs "
-                "alone as rank 0 of 1. In your command, append to PYTHONPATH instead of "
-                "replacing it, and do not use python -I or -E"
+    def _search_for_real_mpi(self) -> None:
+        """Watches the first rank until it has imported flockstep's mpi4py."""
+        first, cpu_before = self._initial[0], time.thread_time()
+        if first.is_attached or first.has_ended or self._failure is not None:
+            self._search_at = math.inf
+            return
+        if has_real_mpi4py(first.child.pid):
+            what = (
+                "imported the real mpi4py, so each rank would run alone as rank 0 of 1. In your "
+                "command, append to PYTHONPATH instead of replacing it, and do not use "
+                "python -I or -E"
             )
+            self._fail(Failure(1, f"{first.name} {what}"))
+        pause = (time.thread_time() - cpu_before) / _SEARCH_SHARE_MAX
+        self._search_at = time.monotonic() + max(pause, _SEARCH_SECONDS_MIN)
 
     def _stuck(self, activities: list[tuple[int, str]]) -> Stuck | None:
         # After TERM or HUP, an exit handler may be writing the checkpoint.
@@ -328,8 +340,8 @@ class Supervisor:
         for ended in self._spawns.remove_ended():
             is_orderly = self._failure is None and all(each.exited_at is None for each in ended)
             checksums = {each.rank: each.collectives for each in ended}
-            if is_orderly and (warning := unlike_collectives(checksums)):
-                self._say(warning)
+            if is_orderly and (failure := unlike_collectives(checksums)):
+                self._fail(failure)
         self._check_stage()
 
     def _judge_bad_end(self, endpoint: Endpoint, status: int) -> None:

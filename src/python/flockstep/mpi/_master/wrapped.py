@@ -38,13 +38,15 @@ class Wrapped(NamedTuple):
 def has_real_mpi4py(leader: int) -> bool:
     """Detects the real mpi4py in a rank whose command dropped the path to ours.
 
-    A real launcher within the rank gives its own ranks other process groups.
+    A real launcher within the rank gives its own ranks other process groups. So does `timeout`,
+    but its command still belongs to the rank.
     """
     pids = [leader]
     while pids:
         pid = pids.pop()
         with contextlib.suppress(OSError):
-            if os.getpgid(pid) != leader:
+            group = os.getpgid(pid)
+            if group != leader and _status(group, b"Name") != b"timeout":
                 continue
             if "/mpi4py/MPI." in text_or_empty(f"/proc/{pid}/maps"):
                 return True
