@@ -52,6 +52,7 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'the installed wheel': ['process/pack/wheel', '@gate'],
   'the installed tarball': ['process/pack/installed', '@gate'],
   'an exploration with AFL++': ['process/host/afl-campaign', '@gate'],
+  'a rebuilt target': ['process/host/harnesses', '@gate'],
 
   // The coordinator
   'the refusal of local locks': ['process/host/doctor-qualify', '@gate'],

@@ -36,7 +36,6 @@ import { dryRun } from './dry-run.ts';
 import { withResources } from './resource-flags.ts';
 import { noticeOfMemoryFlag } from '../../library/options/item-needs.ts';
 import { withExploration, cpusAfterFuzzers } from './explore.ts';
-import { checkForScriptBuilds } from '../../host/fuzzing/coverage/hidden-builds.ts';
 import { removeEmptyStages } from './empty-stages.ts';
 import { checkExport, exportAtEnd, hasJobEnded, type ExportFailure } from './final-export.ts';
 import { FiguresPublisher } from './figures.ts';
@@ -534,10 +533,6 @@ export const runOrMaster = async (
   const notices = new NoticeFormatter(parsed, settings);
   const memoryUnitNotice = printsNotices && !settings.quiet ? noticeOfMemoryFlag(parsed) : null;
   if (bindingWarning !== null && printsNotices) printWarning(bindingWarning);
-  for (const text of printsNotices
-    ? await checkForScriptBuilds(settings.master.explore?.coverage)
-    : [])
-    printWarning(text);
   if (memoryUnitNotice !== null) await printNotice(memoryUnitNotice);
   // In a batch job, do not validate the export directory. `submit` has already done so, and a batch
   // job that starts late could see another master's unfinished export there.

@@ -23,7 +23,6 @@ import { NoticeFormatter } from '../run/notices.ts';
 import { resolveOnlyScope } from '../../library/api/only/scope.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import { checkExport } from '../run/final-export.ts';
-import { checkForScriptBuilds } from '../../host/fuzzing/coverage/hidden-builds.ts';
 import { withExploration } from '../run/explore.ts';
 import { itemNeedsOf, noticeOfMemoryFlag } from '../../library/options/item-needs.ts';
 import { exportLines, omitFlags, secretFlagsOf } from '../../library/options/secrets.ts';
@@ -191,7 +190,6 @@ export const prepareOrder = async (
   const environment = { ...(variables ?? exactEnvironment()), PWD: directory };
   const nodeSettings = await settingsOfNode(parsed, directory);
   if (nodeSettings.exportTo !== null) checkExport(nodeSettings.exportTo, nodeSettings);
-  for (const text of await checkForScriptBuilds(nodeSettings.master.explore?.coverage)) warn(text);
   const inform = nodeSettings.quiet ? () => undefined : warn;
   const memoryUnitNotice = noticeOfMemoryFlag(parsed);
   if (memoryUnitNotice !== null) inform(memoryUnitNotice);

@@ -78,6 +78,7 @@ import {
 import { readSources } from '../../runner/ledger/selection/source-catalog.ts';
 import { checkCommand } from '../../host/workers/command/check.ts';
 import {
+  coverageAsPrograms,
   installedToolsIn,
   programFiles,
   programsOf,
@@ -376,6 +377,7 @@ export const evaluateJob = async (
   const programs = [
     ...(await programsOf(command, options)),
     ...textsAsPrograms(command, host.equipment?.setup),
+    ...coverageAsPrograms(options),
     ...variablesOf(command, exactEnvironment(), salt),
   ];
   const request = revisionRequest(

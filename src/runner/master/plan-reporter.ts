@@ -51,8 +51,7 @@ export class PlanReporter {
     const mayNameItems = !feedback && explore === undefined && !isWatching;
     const review = await reviewPlan(ports, facts, { mayNameItems, isRunning: true, scope });
     const { notices } = review;
-    // The outcome of an exploration is its findings, which a rebuilt target does not invalidate.
-    if (explore === undefined) this.verdict = review.verdict;
+    this.verdict = review.verdict;
     for (const event of notices.length === 0 ? [] : changeEvents(facts)) {
       const key = JSON.stringify([event.edited, event.misfits]);
       if (!this.events.has(key)) control.onEvent(event);

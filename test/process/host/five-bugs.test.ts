@@ -151,7 +151,7 @@ test(
         await job.call(0, explore('few', 1), EXECUTE);
         const mended = `\n\n${SOURCE.replace('block[4 + ', 'block[3 + ')}`;
         job.compile('target', ASAN, mended);
-        await job.call(0, explore('few', 1), EXECUTE);
+        await job.call(1, explore('few', 1), EXECUTE);
         const { bugs } = await job.findings('few');
         assert.deepEqual([bugs.length, bugs.at(-1)?.id, bugs.at(-1)?.state], [5, ids[0], 'fixed']);
         const open = sorted(bugs.slice(0, -1));

@@ -7,7 +7,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test, type TestContext } from 'node:test';
 import { openCoverageBuild } from '../../../src/host/fuzzing/coverage/coverage-build.ts';
-import { checkForScriptBuilds } from '../../../src/host/fuzzing/coverage/hidden-builds.ts';
 import { Workspace } from '../../../src/host/fuzzing/coverage/workspace.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { processesWith, signalEach } from '../../support/processes.ts';
@@ -235,7 +234,7 @@ const prepare = (t: TestContext, script: string, variables: Record<string, strin
 };
 
 test(
-  'rebuilds are detected for a target run through env, and a wrapper script causes a warning',
+  'a rebuild behind a wrapper or env outdates the results and the coverage @gate',
   { skip },
   async (t) => {
     const job = prepare(t, 'true');
@@ -243,19 +242,16 @@ test(
     fs.writeFileSync(job.path('cover'), `#!/bin/sh\nexec ${job.path('build')} "$@"\n`, {
       mode: 0o755,
     });
-    const [warning, ...others] = await job.explore('./cover {}', '-- ./executor {}');
-    assert.match(
-      warning ?? '',
-      /--coverage: flockstep cannot detect a rebuild .* cover runs.*'env /,
-    );
-    assert.deepEqual(others, []);
+    assert.deepEqual(await job.explore('./cover {}', '-- ./executor {}'), []);
     const openBehindEnv = () => openCoverageBuild(['env', 'A=b', job.path('build'), '@@'], 60_000);
     const before = await openBehindEnv();
-    assert.deepEqual(await checkForScriptBuilds(before), []);
-    const interpreted = { ...before, sanitizerArgv: ['/bin/sh', job.path('cover')] };
-    assert.match((await checkForScriptBuilds(interpreted)).join(), /^--sanitizer-build: /);
     fs.appendFileSync(job.path('build'), 'rebuilt');
     assert.notEqual((await openBehindEnv()).digest, before.digest);
+    const words = ['--hang-timeout', '60', '--coverage', './cover {}', '--', './executor', '{}'];
+    const { status, stderr } = await job.call(...words);
+    assert.equal(status, 1, stderr);
+    assert.match(stderr, /measuring the corpus again[^]*\(build has changed\) \[E_OUTDATED/);
+    assert.deepEqual(await job.explore('./cover {}', '--rerun changed -- ./executor {}'), []);
   },
 );
 
@@ -345,12 +341,19 @@ test(
   },
 );
 
-test('explore warns if the coverage build is replaced during the run', { skip }, async (t) => {
-  const job = prepare(t, 'cp app new; echo >>new; mv new app');
-  fs.copyFileSync(built('file'), job.path('app'));
-  const warnings = await job.explore('./app', '-- ./executor {} {out}');
-  assert.match(warnings.join('\n'), /^[^\n]*\/app changed during the run[^\n]*$/);
-});
+test(
+  'replacing the coverage build during a run, or naming another, fails the run',
+  { skip },
+  async (t) => {
+    const job = prepare(t, 'mv $(echo new) $(echo app); true');
+    for (const name of ['app', 'new', 'other']) fs.copyFileSync(built('file'), job.path(name));
+    fs.appendFileSync(job.path('new'), 'rebuilt');
+    const explore = (...words: string[]) => job.call(...words, '--', './executor', '{}', '{out}');
+    assert.match((await explore('--coverage', './app')).stderr, /app has changed.*E_OUTDATED/);
+    assert.equal((await explore('--coverage', './app', '--rerun', 'changed')).status, 0);
+    assert.match((await explore('--coverage', './other')).stderr, /--coverage.*E_OUTDATED/);
+  },
+);
 
 test('explore warns if the fuzzing driver skips an empty input', { skip }, async (t) => {
   const job = prepare(t, ': >"$2/empty"');

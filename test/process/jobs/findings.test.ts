@@ -152,7 +152,8 @@ int main(void) {
 
 const assertLeakStays = async (job: Campaign, source: string): Promise<void> => {
   const resumed = async (environment = {}, line = 'out'): Promise<ListedBug> => {
-    await job.call(0, `${EXPLORE} --coverage ./target --hang-timeout 60`, EXECUTE, environment);
+    const words = `${EXPLORE} --rerun changed --coverage ./target --hang-timeout 60`;
+    await job.call(0, words, EXECUTE, environment);
     return (await job.findings(line)).bugs[0] ?? assert.fail();
   };
   job.compile('target', ASAN, `\n${source}`);

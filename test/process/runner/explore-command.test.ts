@@ -142,7 +142,7 @@ test(
     }
 
     job.build('-O1', '-DFIXED');
-    const again = await job.call(0, `${line} --json -- ./executor -v {}`);
+    const again = await job.call(1, `${line} --json -- ./executor -v {}`);
     assert.match(again.stderr, /measuring the corpus again\n[^]*with this build: 1 of 3\n/);
     const { campaign, attempts, earlier } = reportIn(again);
     assert.deepEqual([attempts, earlier, campaign?.kept], [1, undefined, 4]);
@@ -156,7 +156,7 @@ test(
     const { stdout } = await job.call(0, 'results out --findings --columns signal,fixed');
     assert.match(stdout, /^SIGABRT\t\d.*\nSIGSEGV\t-\n-\t-\n$/);
     job.build('-O2', '-DFIXED');
-    const third = reportIn(await job.call(0, `${line} --json -- ./executor -v {}`));
+    const third = reportIn(await job.call(1, `${line} --json -- ./executor -v {}`));
     assert.deepEqual([third.attempts, third.campaign?.kept], [0, 4], 'it joins the corpus once');
   },
 );

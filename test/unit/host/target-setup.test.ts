@@ -7,7 +7,6 @@ import { withoutWrappers } from '../../../src/host/process/wrappers.ts';
 import { campaignHints } from '../../../src/display/text/campaign.ts';
 import { noResult } from '../../../src/runner/scheduler/attempt.ts';
 import { splitWords } from '../../../src/base/strings/words.ts';
-import { BuildWatch } from '../../../src/host/fuzzing/coverage/local-children.ts';
 import {
   clearTargetDirectory,
   returnMovedFiles,
@@ -214,36 +213,4 @@ test('replaying a crash uses its stored sanitizer options, but current library a
   assert.deepEqual(merged([kept], gone), [kept]);
   assert.deepEqual(merged([gone], `${none}:suppressions=known`), [kept]);
   assert.deepEqual(merged([gone]), [`${leaks}:`]);
-});
-
-test('replacing a target binary produces one warning, after the new file appears', (t) => {
-  const root = temporaryDirectory(t);
-  const [app, asan] = [`${root}/app`, `${root}/asan`];
-  for (const path of [app, asan]) fs.writeFileSync(path, 'old');
-  const warned: string[] = [];
-  const build = { argv: [app], sanitizerArgv: [asan], digest: '', hangMs: 1 };
-  const watch = new BuildWatch(build, (text) =>
-    warned.push(text.split(' changed during')[0] ?? ''),
-  );
-  const after = (change: () => void): string[] => {
-    change();
-    watch.check();
-    return warned.splice(0);
-  };
-  assert.deepEqual(
-    after(() => fs.rmSync(app)),
-    [],
-  );
-  assert.deepEqual(
-    after(() => fs.writeFileSync(app, 'newer')),
-    [app],
-  );
-  assert.deepEqual(
-    after(() => fs.writeFileSync(app, 'the newest')),
-    [],
-  );
-  assert.deepEqual(
-    after(() => fs.utimesSync(asan, 1, 1)),
-    [asan],
-  );
 });

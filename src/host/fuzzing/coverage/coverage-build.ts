@@ -5,11 +5,13 @@
 import { hash, randomBytes } from 'node:crypto';
 import { statSync, writeFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
-import { hashFile } from '../../fs/content.ts';
+import { resolve } from 'node:path';
+import { hashFile, sha256OfFile } from '../../fs/content.ts';
+import { buildProgramFiles, installedToolsIn } from '../../workers/command/programs.ts';
 import { workingDirectory } from '../../process/raw-bytes.ts';
 import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
-import { hasRawBytes } from '../../../base/strings/bytes.ts';
+import { bytesOfText, hasRawBytes } from '../../../base/strings/bytes.ts';
 import { locateInOwnPath, locateProgram } from '../../process/locate-program.ts';
 import { killMarked } from '../../process/process-group.ts';
 import { withoutWrappers } from '../../process/wrappers.ts';
@@ -64,23 +66,36 @@ export const portableWords = (words: readonly string[]): string[] =>
 /**
  * Returns the executable whose content identifies the build, skipping wrappers such as `timeout`.
  */
-export const targetFileOf = (file: string, words: readonly string[]): string =>
+const targetFileOf = (file: string, words: readonly string[]): string =>
   locateInOwnPath(withoutWrappers([file, ...words])[0] ?? file).file ?? file;
 
+/** The digests of the other programs that a build runs, such as the binary behind a script. */
+const helperDigestsOf = async (argv: readonly string[], target: string): Promise<string[]> => {
+  const files = await buildProgramFiles(argv);
+  for (const tool of await installedToolsIn(files)) files.delete(tool);
+  const helpers = [...files.values()].filter(
+    (file) => file !== '' && resolve(file) !== resolve(target),
+  );
+  const digests = await Promise.all(helpers.map((file) => sha256OfFile(bytesOfText(file))));
+  return digests.filter((digest) => digest !== null);
+};
+
 /**
- * Returns the absolute path of `program`, and the digest of the executable that `targetFileOf`
- * finds.
+ * Returns the absolute path of `program`, and the digests of the executable that `targetFileOf` finds
+ * and of its helpers.
  */
 export const locateBuild = async (
   program: string,
   words: readonly string[],
-): Promise<{ file: string; sha256: string } | { refusal: string }> => {
+): Promise<{ file: string; digests: string } | { refusal: string }> => {
   const { file, refusal } = locateProgram(program, process.env['PATH']);
   if (file === null) return { refusal };
   const target = targetFileOf(file, words);
   const found = await hashFile(target, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
   if (found.kind !== 'content') return { refusal: `${program} ${found.text}` };
-  return { file: toAbsolutePath(file), sha256: found.sha256 };
+  const argv = [toAbsolutePath(file), ...withAbsoluteFileArguments(words)];
+  const helpers = await helperDigestsOf(argv, target);
+  return { file: toAbsolutePath(file), digests: [found.sha256, ...helpers].join() };
 };
 
 /**
@@ -99,7 +114,7 @@ export const openCoverageBuild = async (
   const missing = locateInOwnPath(SHOWMAP).refusal;
   if (missing !== null) refuse(`${missing}; it comes with AFL++`);
   const extensionField = extension === undefined ? {} : { extension };
-  const digestParts = [found.sha256, portableWords(words), ...Object.values(extensionField)];
+  const digestParts = [found.digests, portableWords(words), ...Object.values(extensionField)];
   const { file } = found;
   const harness = await harnessOf({
     argv: [file],

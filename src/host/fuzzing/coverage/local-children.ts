@@ -6,7 +6,7 @@
  * executor may list the coverage features of child NAME in NAME.features, and those of its input in
  * .features. The children are then moved to a workspace (workspace.ts) to be measured.
  */
-import { type BigIntStats, chmodSync, rmSync, statSync } from 'node:fs';
+import { chmodSync, rmSync, statSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
 import { basename } from 'node:path';
 import { copyInput } from '../../fs/input-calls.ts';
@@ -22,7 +22,7 @@ import type {
   MeasurementFailure,
 } from '../../../base/ports/children.ts';
 import type { Assignment } from '../../../base/ports/workers.ts';
-import type { ExploreOptions, CoverageBuild } from '../../../runner/findings/options.ts';
+import type { ExploreOptions } from '../../../runner/findings/options.ts';
 import { invariant } from '../../../base/errors/assert.ts';
 import { errnoOf, isFlockstepError, storeErrorWithAdvice } from '../../../base/errors/errors.ts';
 import { OUTPUT_FILES_MAX } from '../../../base/records/limits.ts';
@@ -34,16 +34,9 @@ import { configureEngine, warnAboutSymccVariables } from './engines.ts';
 import { TargetChecks } from './target-checks.ts';
 import { Workspace, type Source, type WorkspaceOptions } from './workspace.ts';
 import { ignoreFailure, isProgrammingError } from '../../../base/errors/expected-failures.ts';
-import { cachedStatus, isUnchanged } from '../../fs/file-stamp.ts';
-import { withoutWrappers } from '../../process/wrappers.ts';
 import { Scratch } from './scratch.ts';
 
 const FEATURES = '.features';
-/**
- * The interval between checks for a changed build. The builds may be on a file server, which should
- * not get a request for every execution.
- */
-const BUILD_CHECK_MS = 5_000;
 
 export interface LocalChildrenOptions {
   readonly explore: ExploreOptions;
@@ -52,45 +45,6 @@ export interface LocalChildrenOptions {
   /** Files larger than this are skipped. */
   readonly bytesMax: number;
   readonly warn: (text: string) => void;
-}
-
-/** Warns once for each build whose executable changes during the run. */
-export class BuildWatch {
-  readonly #warn: (text: string) => void;
-  /**
-   * The last stat result of each executable. An entry is removed once its change has been reported.
-   */
-  readonly #versions = new Map<string, BigIntStats | null>();
-  #checkedAtMs = performance.now();
-
-  constructor(build: CoverageBuild | null, warn: (text: string) => void) {
-    this.#warn = warn;
-    for (const argv of [build?.argv, build?.sanitizerArgv]) {
-      const [path] = withoutWrappers(argv ?? []);
-      if (path !== undefined) this.#versions.set(path, cachedStatus(bytesOfText(path)));
-    }
-  }
-
-  checkIfDue(): void {
-    if (performance.now() - this.#checkedAtMs >= BUILD_CHECK_MS) this.check();
-  }
-
-  check(): void {
-    this.#checkedAtMs = performance.now();
-    for (const [path, before] of this.#versions) {
-      // A missing build is not reported as changed, because every attempt to start it already
-      // reports an error.
-      const now = cachedStatus(bytesOfText(path)) ?? before;
-      this.#versions.set(path, now);
-      if (isUnchanged(before, now)) continue;
-      this.#versions.delete(path);
-      this.#warn(
-        `${printable(path)} changed during the run, so the coverage and bugs reported may come ` +
-          'from two different builds; the next run will remeasure the corpus and retest ' +
-          'the findings',
-      );
-    }
-  }
 }
 
 export class LocalChildren implements ChildrenPort {
@@ -102,7 +56,6 @@ export class LocalChildren implements ChildrenPort {
   /** The original input of each batch. The executor receives a copy, which it may modify. */
   readonly #originals = new Map<string, string>();
   readonly #workspaceOptions: WorkspaceOptions;
-  readonly #builds: BuildWatch;
   #workspaceCount = 0;
   #isAborted = false;
 
@@ -112,7 +65,6 @@ export class LocalChildren implements ChildrenPort {
     const checks = new TargetChecks(options.warn, extension !== undefined || readsStdin);
     const mark = randomBytes(16).toString('hex');
     this.#workspaceOptions = { coverage, bytesMax: options.bytesMax, mark, checks };
-    this.#builds = new BuildWatch(coverage, options.warn);
     warnAboutSymccVariables(options.explore, options.warn);
   }
 
@@ -208,7 +160,6 @@ export class LocalChildren implements ChildrenPort {
     sources: readonly Source[],
     isKnown: IsKnown,
   ): Promise<Batch | MeasurementFailure> {
-    this.#builds.checkIfDue();
     const workspace = this.#idle.pop() ?? this.#newWorkspace();
     this.#busy.set(batch, workspace);
     if (this.#isAborted) await workspace.stop();
@@ -256,7 +207,6 @@ export class LocalChildren implements ChildrenPort {
   }
 
   async close(): Promise<void> {
-    this.#builds.check();
     await this.#stopAll();
     killMarked(this.#workspaceOptions.mark);
     await this.#scratch.remove();

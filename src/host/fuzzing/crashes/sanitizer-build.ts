@@ -63,7 +63,7 @@ export const withSanitizerBuild = async (
   // The constant 'kept inputs' serves as a version tag. Older releases did not run corpus inputs
   // through the sanitizer build. The tag makes the digest differ from theirs, so resuming one of
   // their jobs measures its corpus again.
-  const parts = ['kept inputs', coverage.digest, found.sha256, portableWords(words)];
+  const parts = ['kept inputs', coverage.digest, found.digests, portableWords(words)];
   const build = {
     ...coverage,
     sanitizerArgv: [found.file, ...resolvedWords],

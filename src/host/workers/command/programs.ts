@@ -7,14 +7,16 @@
  * or run count as programs too (helpers.ts).
  */
 import { hash } from 'node:crypto';
-import { basename, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import type { Environment } from '../../../base/records/environment.ts';
 import { ABSENT_PROGRAM, FROM_SETUP, SETUP_PROGRAM } from '../../../base/records/items/item.ts';
 import { sha256OfFile } from '../../fs/content.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
-import { locateProgram, ELF_MAGIC } from '../../process/locate-program.ts';
+import { locateInOwnPath, locateProgram, ELF_MAGIC } from '../../process/locate-program.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
-import { exactEnvironment } from '../../process/raw-bytes.ts';
+import { exactEnvironment, workingDirectory } from '../../process/raw-bytes.ts';
+import { withoutWrappers } from '../../process/wrappers.ts';
+import type { ExploreOptions } from '../../../runner/findings/options.ts';
 import { isShell, scriptsIn } from '../../../runner/template/shell/invocation.ts';
 import {
   commandNames,
@@ -31,8 +33,8 @@ import type { CommandSource } from '../../../runner/template/template.ts';
 import { isResident } from '../../../runner/template/resident.ts';
 
 const PROGRAMS_MAX = 64;
-/** The length of `programs` in schemas/shared.json, less the entries for `--setup` and variables. */
-const ENTRIES_MAX = 256 - 1 - VARIABLES_MAX;
+/** The length of `programs` in schemas/shared.json, less the entries for options and variables. */
+const ENTRIES_MAX = 256 - 2 - VARIABLES_MAX;
 const WORDS_MAX = 1024;
 const WORD_BYTES_MAX = 4095;
 const SEPARATORS = /[\s;&|()<>'"`=]+/;
@@ -60,13 +62,42 @@ const resolveProgram = async (
   return magic.startsWith('#!') || magic === ELF_MAGIC ? word : null;
 };
 
-type Places = Pick<CommandSource, 'workdir' | 'makes'>;
+type Places = Pick<CommandSource, 'workdir' | 'makes'> & {
+  readonly explore?: Pick<ExploreOptions, 'coverage'> | undefined;
+};
+
+/**
+ * The command of a coverage or sanitizer build, whose paths in `argv` are absolute. It omits the
+ * working directory, which differs between hosts and changes when a project moves.
+ */
+const buildCommandOf = (argv: readonly string[]): string[] => {
+  const here = join(workingDirectory(), '/');
+  const [program = '', ...words] = withoutWrappers(argv);
+  // An interpreter is an installed tool, but the target is not, even if it is in PATH.
+  const isInterpreter = INTERPRETER.test(basename(program)) && !program.startsWith(here);
+  const target = isInterpreter ? basename(program) : (locateInOwnPath(program).file ?? program);
+  return [target, ...words].map((word) =>
+    word.startsWith(here) ? `./${word.slice(here.length)}` : word,
+  );
+};
+
+/** Like `programFiles`, for a coverage or sanitizer build. */
+export const buildProgramFiles = (argv: readonly string[]): Promise<Map<string, string>> =>
+  findProgramFiles(buildCommandOf(argv), exactEnvironment(), {});
+
+/** An entry for the command of the coverage build, so that naming another build is a change too. */
+export const coverageAsPrograms = ({ explore }: Places): Program[] => {
+  const argv = explore?.coverage?.argv;
+  return argv
+    ? [{ name: '--coverage', sha256: hash('sha256', JSON.stringify(buildCommandOf(argv))) }]
+    : [];
+};
 
 /** Maps each word that names a program in `environment` to its file, or to '' if it is missing. */
 const findProgramFiles = async (
   command: readonly string[],
   environment: Environment,
-  { workdir, makes = [] }: Places,
+  { workdir, makes = [], explore }: Places,
 ): Promise<Map<string, string>> => {
   const files = new Map<string, string>();
   const roughWords = command.flatMap((argument, at) =>
@@ -104,6 +135,11 @@ const findProgramFiles = async (
   // item must rerun once the program is installed.
   for (const word of commandNames(command, environment))
     if (!files.has(word) && files.size < PROGRAMS_MAX) files.set(word, '');
+  // The coverage build decides which children an execution keeps, so it is part of the command.
+  for (const [name, file] of explore?.coverage
+    ? await buildProgramFiles(explore.coverage.argv)
+    : [])
+    if (files.size < PROGRAMS_MAX) files.set(name, file);
   // A Python executor tracks the modules of each call itself.
   if (isResident(command)) return files;
   const room = ENTRIES_MAX - files.size - functionsOf(command, environment).length;
