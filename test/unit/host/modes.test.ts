@@ -2,6 +2,11 @@ import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { contentDigest } from '../../../src/base/records/content.ts';
+import { layout } from '../../../src/base/records/layout.ts';
+import { outputLayout } from '../../../src/base/records/output-layout.ts';
+import { DurableContents } from '../../../src/host/inputs/durable-contents.ts';
+import { InputStore } from '../../../src/host/inputs/files/store.ts';
 import { modeOfCopy, readersOf } from '../../../src/host/fs/modes.ts';
 import { restrictJobTo } from '../../../src/host/fs/private-job.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
@@ -43,4 +48,15 @@ test("a job stays open to its table's group, keeps its setgid bit and is never r
     modes.push(statSync(output).mode & 0o7777);
   }
   assert.deepEqual(modes, [0o2775, 0o2770, 0o2700, 0o2700]);
+});
+
+test('the copies of a private listed file and of a private published file are private', async (t) => {
+  const root = temporaryDirectory(t);
+  const path = join(root, 'input');
+  writeFileSync(path, 'secret', { mode: 0o600 });
+  const id = contentDigest(Buffer.from('secret'));
+  await new InputStore({ root, epoch: id, bytesMax: 100 }).add(path, null);
+  await new DurableContents(root).keep({ path }, 100);
+  for (const copy of [layout.input(id, id), outputLayout.file(id)])
+    assert.equal(statSync(join(root, copy)).mode & 0o777, 0o600, copy);
 });
