@@ -163,7 +163,7 @@ test('a communicator keeps its ranks and messages when others leave', async (con
   await cluster.sleep(1_000);
   await last.send(0, 8, 'of 3');
   assert.deepEqual(await waiting, { from: 3, tag: 8, data: 'of 3' });
-  assert.equal((await a.communicator().probe())?.from, -1);
+  assert.equal((await a.communicator().probe())?.from, 1);
   assert.deepEqual(await root.receive({ from: 1 }), { from: 1, tag: 7, data: 'of 1' });
   await assert.rejects(root.receive({ from: 1 }), failure('view'));
   const fromAnybody = assert.rejects(root.receive(), {

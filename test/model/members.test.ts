@@ -251,7 +251,7 @@ test('members join and leave, and a pause shorter than the TTL has no effect', (
     assert.equal(await item?.complete(), 'published');
     assert.equal((await left).exitCode, 0);
     assert.equal(await second.claim(), null);
-    while (first.size > 1) await cluster.sleep(100);
+    while (first.view < 3) await cluster.sleep(100);
     await assert.rejects(first.barrier(), code('E_EXCHANGE', 'view'));
     await first.barrier();
     first.hold(false);

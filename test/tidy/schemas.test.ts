@@ -15,8 +15,8 @@ import { projectRoot } from './files.ts';
  * fields.
  */
 const PUBLISHED: Readonly<Record<string, string>> = {
-  'agent-message': '73fd7e8d92546e08d1b6727ed6b8e7fe02ca73be79db5c6b02f7ac12a1632718',
-  'agent-request': 'ade90fcb70237931adc381ee2c45c250af2628625687192b397ade467bcc4400',
+  'agent-message': '2a2dba025b1bbca98df50e7dbbed0795dae6107cf1dfdb8645e21cae50ceea47',
+  'agent-request': '33f857962316fcee09f0c832e4cd7839936a96d4101e95d6e5c4a0d9a07629c9',
   'packed-header': '708ad0b7f8c342451a4cee25c2847cd1d17630e3bf2296b8d8974bc4d43b272c',
   report: '86548df92df80bfcbf94ee50fd4abbb098c0552767983a7c06bddfe6f52ff8f7',
   result: '3f1fd27752fd99ad30fc640971f304c31b4483b0765e554a6530b121042406cd',

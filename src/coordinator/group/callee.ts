@@ -15,6 +15,7 @@ import { boundedText, messageOf } from '../../base/errors/errors.ts';
 import type { AcceptedCalls } from '../../base/records/generated/accepted-calls.ts';
 import { MEMBER_CALL, type MemberCall } from '../../base/records/generated/member-call.ts';
 import type { MemberReply } from '../../base/records/generated/member-reply.ts';
+import { VIEW_STATUS } from '../wire/messages.ts';
 import { CallAdmission } from './call-admission.ts';
 import { defineRepeatableProcedure, type GroupContext } from './context.ts';
 import { StatefulProcedures } from './stateful-procedures.ts';
@@ -50,6 +51,8 @@ export class Callee {
   /** Runs the procedures whose effects are stored: those of effect class `journal` or `marked`. */
   private readonly stateful: StatefulProcedures;
   private readonly admission = new CallAdmission();
+  /** The rank whose journal this member served first. */
+  private firstJournalRank: number | undefined;
 
   constructor(context: GroupContext) {
     this.context = context;
@@ -88,7 +91,8 @@ export class Callee {
     return this.stateful.close();
   }
 
-  private async answer({ procedure, value }: MemberCall, call: CallContext): Promise<MemberReply> {
+  private async answer(memberCall: MemberCall, call: CallContext): Promise<MemberReply> {
+    const { procedure, value, address } = memberCall;
     const { agent, rosters, store } = this.context;
     if (!this.admission.admit(call)) return this.replyOfResult(CALLEE_LEFT);
     setMaxListeners(0, call.signal);
@@ -99,7 +103,7 @@ export class Callee {
     const declared = agent.served.procedures.get(procedure);
     if (declared === undefined)
       return failureReply('replied', 'OP_ILLEGAL', `no such procedure: ${procedure}`);
-    const from = `rank-${rosters.current.ids.indexOf(call.from)}`;
+    const from = `rank-${rosters.shown.ids.indexOf(call.from)}`;
     const { json, packed } = await store.deliver(value);
     const args = (json ?? {}) as ProcedureRequest['arguments'];
     const request = {
@@ -114,6 +118,11 @@ export class Callee {
     const askUnlessLeaving: typeof ask = (more) =>
       this.admission.isClosed ? Promise.resolve(null) : ask(more);
     const { effect } = declared;
+    if (effect === 'journal') {
+      await rosters.reach(address?.view ?? 0, call.signal);
+      const refusal = this.refusalIfRankChanged(address?.rank);
+      if (refusal !== null) return refusal;
+    }
     const responseOrResult =
       effect === 'journal' || effect === 'marked'
         ? ((await this.stateful.run(declared, call.mark, askUnlessLeaving)) ?? CALLEE_LEFT)
@@ -128,6 +137,25 @@ export class Callee {
     return 'kind' in responseOrResult
       ? this.replyOfResult(responseOrResult)
       : this.replyOfResponse(responseOrResult);
+  }
+
+  /**
+   * A journal belongs to a rank, so a member that has a new rank no longer has the state that the
+   * caller means [P-381]. `calledRank` is undefined for a call by id.
+   */
+  private refusalIfRankChanged(calledRank: number | undefined): MemberReply | null {
+    const { rank } = this.context.rosters;
+    const expected = calledRank ?? this.firstJournalRank ?? rank;
+    if (expected === rank) {
+      this.firstJournalRank ??= rank;
+      return null;
+    }
+    return failureReply(
+      'refused',
+      VIEW_STATUS,
+      `the called member has moved from rank ${expected} to rank ${rank}, and a journal stays ` +
+        'with its rank; call the rank that has the state',
+    );
   }
 
   /**

@@ -8,6 +8,7 @@ import { VIEW_STATUS, type AgentMessageOf, type AgentRequestOf } from '../wire/m
 import { wasAccepted } from './call-admission.ts';
 import { CALL, CALLEE_LEFT } from './callee.ts';
 import type { GroupContext } from './context.ts';
+import { rankOf } from './rosters.ts';
 
 type Answer = AgentMessageOf<'answer'>;
 type Call = AgentRequestOf<'call'>;
@@ -58,7 +59,9 @@ export class Caller {
       if (!hasCode(error, 'E_EXCHANGE')) throw error;
       return failedAnswer(id, { kind: 'refused', status: VIEW_STATUS, text: error.message });
     }
-    const args = { procedure, value: await store.carry(given) };
+    const rank = rankOf(peer);
+    const address = typeof rank === 'number' && { address: { rank, view: rosters.view } };
+    const args = { procedure, value: await store.carry(given), ...address };
     const result = await this.sendInTurn(member, args, request, signal);
     // If the outcome is `unknown`, keep the arguments, because the callee may still read them.
     if (result.kind !== 'unknown' || !rosters.has(member)) void store.release(args.value);
@@ -77,6 +80,7 @@ export class Caller {
         known: null,
       });
     const { outcome, status, text, value } = result.result;
+    if (status === VIEW_STATUS && address) rosters.markNotified();
     const answer = { type: 'answer', id, outcome, ok: status === 'OK', status, text } as const;
     if (value === null) return { ...answer, result: null };
     try {

@@ -5,7 +5,7 @@ import type { MemberLink } from './member-link.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import { groupFailure } from '../wire/wait.ts';
 import type { Recoveries } from './recoveries.ts';
-import { describeRosterMember, type Rosters } from './rosters.ts';
+import { describeRosterMember, type Roster, type Rosters } from './rosters.ts';
 import type { ValueStore, ClientTraits } from './value-store.ts';
 import type { ServedProcedures } from './served.ts';
 import type { ProgramActivity, ProgramObserver } from './activity.ts';
@@ -23,6 +23,8 @@ export interface AgentHooks {
   readonly program: ProgramObserver;
   /** Shows the user a notice, such as the round from which `iterate` resumes. */
   readonly notify: (text: string) => void;
+  /** Gives the program new ranks. Absent unless the client has set `keepsRanks`. */
+  readonly showRanks?: (roster: Roster) => void;
   readonly leave: () => void;
 }
 

@@ -61,7 +61,7 @@ export class Group implements GroupContext {
     this.agent = agent;
     this.link = link;
     this.clock = clock;
-    this.rosters = new Rosters(id, view, new Departures(directory, clock));
+    this.rosters = new Rosters(id, view, new Departures(directory, clock), agent.showRanks);
     const crc32Support = new Crc32Support(directory, this.rosters);
     crc32Support.announce();
     this.store = new ValueStore(link, agent, crc32Support);

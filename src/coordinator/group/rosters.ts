@@ -4,6 +4,8 @@
  *
  * Ranks shift when a member leaves. A rank is never redirected to a different member until the
  * program is notified of the view change, either by a failure with reason `view` or by a recovery.
+ * A program may be in the middle of work that it has split by rank, so it is not even shown the
+ * shift unless a member has joined or died [P-380].
  */
 import { rankOfEndpoint } from '../rpc/index.ts';
 import { contentDigest } from '../../base/records/content.ts';
@@ -41,7 +43,7 @@ const rosterOf = ({ view, members }: View, before?: Roster): Roster => {
 };
 
 /** Converts an endpoint name such as `rank-2` to its rank. Returns ranks and member ids as is. */
-const rankOf = (peer: number | string): number | string => {
+export const rankOf = (peer: number | string): number | string => {
   const rank = typeof peer === 'string' ? rankOfEndpoint(peer) : peer;
   return Number.isNaN(rank) ? peer : rank;
 };
@@ -54,18 +56,24 @@ export class Rosters {
   readonly departures: Departures;
   readonly changed = new Condition();
   current: Roster;
+  /** The roster from which the program reads its rank and the group's size. */
+  shown: Roster;
   /** The number of the latest view that this agent has entered. */
   view: number;
   private readonly history: Roster[];
   /** The latest view that the program has been notified of. */
   private notifiedView: number;
+  /** Absent for a program that takes its ranks from every view. */
+  private readonly onShown: ((roster: Roster) => void) | undefined;
 
-  constructor(ownId: string, view: View, departures: Departures) {
+  constructor(ownId: string, view: View, departures: Departures, onShown?: Rosters['onShown']) {
+    this.onShown = onShown;
     this.ownId = ownId;
     this.departures = departures;
     this.isFounder = view.cause.kind === 'founded';
     this.first = rosterOf(view);
     this.current = this.first;
+    this.shown = this.first;
     this.history = [this.first];
     this.view = view.view;
     this.notifiedView = view.view;
@@ -81,11 +89,27 @@ export class Rosters {
   }
 
   enter(view: View): void {
-    const roster = rosterOf(view, this.current);
-    if (roster !== this.current) this.history.push(roster);
+    const before = this.current;
+    const roster = rosterOf(view, before);
+    if (roster !== before) this.history.push(roster);
     this.current = roster;
     this.view = view.view;
+    const gone = before.ids.filter((id) => !this.has(id));
+    const hasJoiner = roster.ids.length > before.ids.length - gone.length;
+    if (hasJoiner || this.onShown === undefined) this.show(roster);
+    else for (const id of gone) void this.showIfLost(id);
     this.changed.notifyAll();
+  }
+
+  private async showIfLost(id: string): Promise<void> {
+    const departure = await this.departures.of(id);
+    if (departure === 'lost' && this.shown.ids.includes(id)) this.show(this.current);
+  }
+
+  private show(roster: Roster): void {
+    if (roster.view <= this.shown.view) return;
+    this.shown = roster;
+    this.onShown?.(roster);
   }
 
   has(id: string): boolean {
@@ -137,6 +161,7 @@ export class Rosters {
   /** Records that the program was notified of this view, whose ranks apply from now on. */
   markNotified(view = this.view): void {
     this.notifiedView = view;
+    this.show(this.at(view));
   }
 
   /** A phrase that describes how these members left, such as "has finished" or "are gone". */
@@ -219,12 +244,12 @@ export class Rosters {
     const peer = rankOf(recipient);
     const known = ranks.view === undefined ? this.known(ranks.notifiedView) : this.at(ranks.view);
     if (typeof peer === 'string') {
-      if (!this.has(peer))
-        throw groupFailure('view', `${operation}: member ${peer} ${this.describeDeparture(peer)}`);
-      return peer;
+      if (this.has(peer)) return peer;
+      this.show(this.current);
+      throw groupFailure('view', `${operation}: member ${peer} ${this.describeDeparture(peer)}`);
     }
-    const currentHolder = ranks.view === undefined ? this.current.ids[peer] : undefined;
-    const id = known.ids[peer] ?? currentHolder;
+    const shownHolder = ranks.view === undefined ? this.shown.ids[peer] : undefined;
+    const id = known.ids[peer] ?? shownHolder;
     if (id === undefined)
       return refuseUsage(`${operation}: ${noSuchRankText(peer, known.ids.length)}`);
     if (!this.has(id) && ranks.view !== undefined)
@@ -234,7 +259,7 @@ export class Rosters {
         id,
         this.describeDeparture(id),
       );
-    if (!this.has(id) || (currentHolder ?? id) !== id)
+    if (!this.has(id) || (shownHolder ?? id) !== id)
       throw this.viewFailure(operation, known, remedyForShift);
     return id;
   }

@@ -32,7 +32,7 @@ import { Lifetime } from '../../base/async/lifetime.ts';
 import type { MemberHooks } from '../../coordinator/group/member-link.ts';
 import type { MasterControl } from '../../runner/master/membership.ts';
 import type { MasterEvent, MasterOutcome } from '../../coordinator/members/events.ts';
-import { failedRenewalOf, failFastNoticeOf, messageOfEvent } from './events.ts';
+import { failedRenewalOf, failFastNoticeOf, messageOfEvent, ranksMessageOf } from './events.ts';
 import type { GroupOperation, ProcessUse } from '../../coordinator/group/activity.ts';
 import { Group } from '../../coordinator/group/group.ts';
 import { ServedProcedures } from '../../coordinator/group/served.ts';
@@ -424,6 +424,9 @@ export class Agent {
           },
           notify: (text) =>
             this.world.send({ type: 'notice', kind: ITERATION_NOTICE, text: boundedText(text) }),
+          ...(this.hello?.keepsRanks === true && {
+            showRanks: (roster) => this.world.send(ranksMessageOf(roster, link.id)),
+          }),
           leave: () => void (this.askedToLeave ??= this.leave({ type: 'leave', finished: false })),
           program: {
             awaitsItem: () => this.pool.isAwaited,

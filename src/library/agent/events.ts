@@ -3,6 +3,7 @@ import { boundedText } from '../../base/errors/errors.ts';
 import { assertNever } from '../../base/errors/assert.ts';
 import { memberBackText, silentMemberText } from '../../base/strings/outage-text.ts';
 import { printable } from '../../base/strings/words.ts';
+import type { Roster } from '../../coordinator/group/rosters.ts';
 import type { MasterEvent, MasterOutcome } from '../../coordinator/members/events.ts';
 import {
   FAIL_FAST,
@@ -29,6 +30,14 @@ const notice = (
   type: 'notice',
   kind,
   text: boundedText(text),
+});
+
+export const ranksMessageOf = ({ view, ids }: Roster, ownId: string): AgentMessageOf<'ranks'> => ({
+  type: 'ranks',
+  rank: ids.indexOf(ownId),
+  size: ids.length,
+  view,
+  members: [...ids],
 });
 
 /** Names a member without its rank, which could be mistaken for that of an MPI process. */

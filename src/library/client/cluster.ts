@@ -32,6 +32,7 @@ const EVENTS = [
   'waiting',
   'joined',
   'view',
+  'ranks',
   'qualified',
   'renewed',
   'revoked',
@@ -43,8 +44,8 @@ const EVENTS = [
 ] as const;
 
 /**
- * An unsolicited message from the agent. Its `type` is `waiting`, `joined`, `view`, `qualified`,
- * `renewed`, `revoked`, `settled`, `stopping`, `notice`, `progress` or `ended`. See
+ * An unsolicited message from the agent. Its `type` is `waiting`, `joined`, `view`, `ranks`,
+ * `qualified`, `renewed`, `revoked`, `settled`, `stopping`, `notice`, `progress` or `ended`. See
  * docs/reference/agent.md#messages for the main ones, and schemas/agent-message.json for all
  * fields.
  */
@@ -197,8 +198,8 @@ export class Cluster<P = any> {
   }
 
   /**
-   * This member's position among the current members. It decreases when a member with a lower rank
-   * leaves or is lost.
+   * This member's position in `members`. It stays the same when another member finishes, but can
+   * decrease when one dies (docs/reference/groups.md#ranks-and-ids).
    */
   get rank(): number {
     return this.membership.readRank();
@@ -209,7 +210,7 @@ export class Cluster<P = any> {
   }
 
   /**
-   * The current number of members. If another member joins after you have read `size`, your first
+   * The length of `members`. If another member joins after you have read `size`, your first
    * collective fails, because you may have divided the work by the old number
    * (docs/reference/groups.md#which-members-a-collective-expects).
    */
@@ -221,7 +222,7 @@ export class Cluster<P = any> {
     this.membership.assign({ size });
   }
 
-  /** The ids of the current members, by rank. */
+  /** The ids of the members, by rank. They may include members that have finished. */
   get members(): readonly string[] {
     return this.membership.readMembers().members;
   }
@@ -545,7 +546,7 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Returns a communicator for point-to-point messages, with the current members and their ranks.
+   * Returns a communicator for point-to-point messages, with `members` and their ranks.
    * Inside a step of `iterate`, it uses the members and ranks of that round.
    */
   communicator(): Communicator {
@@ -678,11 +679,16 @@ export class Cluster<P = any> {
         this.isJobOpen = true;
         return this.jobOpened.resolve();
       case 'joined':
-      case 'view':
         this.membership.current = message;
         this.view = message.view;
         this.id = message.members[message.rank] ?? '';
-        if (message.type === 'joined') this.epoch = message.epoch;
+        this.epoch = message.epoch;
+        break;
+      case 'view':
+        this.view = message.view;
+        break;
+      case 'ranks':
+        this.membership.current = message;
         break;
       case 'qualified':
       case 'renewed':

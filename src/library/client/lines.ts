@@ -141,6 +141,7 @@ export class AgentConnection {
       readsPacked: true,
       readsCrc32: true,
       outlivesSignals: true,
+      keepsRanks: true,
       pid: process.pid,
     });
   }

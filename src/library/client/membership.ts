@@ -37,7 +37,7 @@ export class ObservedMembership {
     return this.current;
   }
 
-  /** Overrides fields of the current membership, until the agent reports the next view. */
+  /** Overrides fields of the current membership, until the agent reports new ranks. */
   assign(fields: Partial<Ranks>): void {
     this.current = { ...this.current, ...fields };
   }

@@ -196,6 +196,9 @@ const mayRankHaveShifted = (facts: Facts, call: Call): boolean => {
   return call.isByRank && facts.hasSeenLoss(call.member, telling?.ended?.at ?? 0, endOf(call));
 };
 
+const hasRankChanged = (facts: Facts, member: string): boolean =>
+  new Set(facts.seen(member).map((members) => members.indexOf(member))).size > 1;
+
 const checkCall = (facts: Facts, call: Call): void => {
   const { id, member, to, value, failure, isUnfit, isLimited } = call;
   const runs = facts.history.runs.filter((run) => run.value.op === id);
@@ -219,6 +222,7 @@ const checkCall = (facts: Facts, call: Call): void => {
   const isExplained =
     (isLimited && answer.kind !== 'replied') ||
     (answer.status === 'VIEW' && mayRankHaveShifted(facts, call)) ||
+    (answer.status === 'VIEW' && call.procedure === 'ticket' && hasRankChanged(facts, to)) ||
     facts.history.damaged.includes(id) ||
     ![member, to].every((each) => facts.isHealthy(each, endOf(call)));
   const outcome = `${answer.kind} ${answer.status ?? ''} (${answer.text})`;
@@ -227,14 +231,13 @@ const checkCall = (facts: Facts, call: Call): void => {
 
 /**
  * Checks that the `ticket` procedure never returns a number twice. The state of a `journal`
- * procedure belongs to a rank, so this skips members whose rank has changed.
+ * procedure belongs to a rank, so this skips calls by rank to members whose rank has changed.
  */
 const checkTickets = (facts: Facts): void => {
   const given = new Set<string>();
   for (const call of facts.all('call')) {
     const ticket = (call.result as Answer | undefined)?.result?.ticket;
-    const ranks = new Set(facts.seen(call.to).map((members) => members.indexOf(call.to)));
-    if (ticket === undefined || ranks.size > 1) continue;
+    if (ticket === undefined || (call.isByRank && hasRankChanged(facts, call.to))) continue;
     facts.demand(!given.has(`${call.to} ${ticket}`), call, `has got ticket ${ticket} again`);
     given.add(`${call.to} ${ticket}`);
   }

@@ -115,15 +115,16 @@ def fail_rounds():
 
 def finish():
     with member() as m:
-        fixed = m.communicator()
+        fixed, view = m.communicator(), m.view
         m.barrier()
         if fixed.rank == 3:
             sys.exit(0)
         if fixed.rank == 2:
             fixed.receive(0)
             sys.exit(3)
-        while m.size == 4:
+        while m.view == view:
             time.sleep(0.02)
+        check((m.rank, m.size), (fixed.rank, 4))
         if fixed.rank == 1:
             fixed.receive(0)
             return

@@ -129,7 +129,7 @@ class Master(Messages):
     """
 
     # What the greeting tells the agent about this client.
-    _TRAITS = {"readsPacked": True, "readsCrc32": True, "outlivesSignals": True}
+    _TRAITS = {"readsPacked": True, "readsCrc32": True, "outlivesSignals": True, "keepsRanks": True}
 
     def __init__(
         self,
@@ -207,7 +207,11 @@ class Master(Messages):
 
     @property
     def rank(self) -> int:
-        """This member's rank, starting at 0. It decreases when a lower rank leaves or is lost."""
+        """This member's rank, starting at 0.
+
+        It stays the same when another member finishes, but can decrease when one dies. See
+        docs/reference/groups.md#ranks-and-ids.
+        """
         place = self._membership
         self._view_of_rank = place.view
         return place.rank
@@ -218,7 +222,7 @@ class Master(Messages):
 
     @property
     def size(self) -> int:
-        """The number of current members.
+        """The length of `members`.
 
         If another member joins after you have read `size`, your first collective fails, because you
         may have divided the work by the old number. See
@@ -232,7 +236,7 @@ class Master(Messages):
 
     @property
     def members(self) -> tuple[str, ...]:
-        """The ids of the current members, by rank."""
+        """The ids of the members, by rank. They may include members that have finished."""
         return self._read_members().members
 
     @members.setter
@@ -587,13 +591,12 @@ class Master(Messages):
         return last
 
     def communicator(self) -> Communicator:
-        """Returns a `Communicator`, in which the current members keep their ranks.
+        """Returns a `Communicator`, in which `members` keep their ranks.
 
-        Create it before any member can finish. In a step of `iterate`, it contains the members of
-        that round.
+        In a step of `iterate`, it contains the members of that round.
 
-        `Master` has `send`, `receive` and `probe` too, but their ranks shift when a member leaves.
-        If rank 1 leaves and rank 2 takes its number, your next `Master.send` to rank 1 fails with
+        `Master` has `send`, `receive` and `probe` too, but their ranks shift when a member dies.
+        If rank 1 dies and rank 2 takes its number, your next `Master.send` to rank 1 fails with
         `E_EXCHANGE`, so that the wrong member does not get the message. Later sends go to the new
         rank 1. Sending to a rank that does not exist raises the same error. `Master.receive` skips
         the messages from before the last `recover`.
@@ -688,11 +691,12 @@ class Master(Messages):
     def _take(self, message: Json) -> None:
         kind = message["type"]
         if kind in ("joined", "view"):
+            self.view, self.id = message["view"], message["members"][message["rank"]]
+        if kind in ("joined", "ranks" if self._TRAITS["keepsRanks"] else "view"):
             members = tuple(message["members"])
             self._membership = Membership(
                 message["rank"], message["size"], message["view"], members
             )
-            self.view, self.id = message["view"], members[message["rank"]]
         elif kind == "stopping" and message.get("endsClaims"):
             self._claims_end = FlockstepError("E_INTERRUPTED", message["why"])
             self._lines.items.put(self._claims_end)
@@ -729,7 +733,7 @@ class Master(Messages):
 class RelayMaster(Master):
     """A member that carries the messages of other processes, which may compute while it waits."""
 
-    _TRAITS = {**Master._TRAITS, "relays": True, "isIrreplaceable": True}
+    _TRAITS = {**Master._TRAITS, "relays": True, "isIrreplaceable": True, "keepsRanks": False}
 
     def give_up(self) -> None:
         """Leaves without having finished, so that a receive fails on every other member."""
