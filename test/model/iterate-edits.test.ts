@@ -5,7 +5,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { GroupClient } from '../../src/library/client/group-client.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { describeIteration } from '../../src/library/client/program.ts';
 import { UsedValueCheck } from '../../src/coordinator/group/iterate/used-values.ts';
+import { hash } from 'node:crypto';
 import type { Cluster, Step } from '../../src/group.ts';
 import { withTrial, type Trial } from './iterate/program.ts';
 
@@ -30,8 +33,7 @@ const rerun = async (
   return member.iterate('', step, { until: ({ length }) => length >= rounds, compareCode });
 };
 
-const warningsOf = ({ notices }: Trial): string[] =>
-  notices.splice(0).filter((text) => text.startsWith('warning'));
+const outdated = (change: RegExp) => ({ code: 'E_OUTDATED', message: change });
 
 test('iterate with compareCode: false resumes the stored rounds, even after an edit has caused a restart', () =>
   withTrial({ masters: 1 }, async (trial) => {
@@ -39,14 +41,9 @@ test('iterate with compareCode: false resumes the stored rounds, even after an e
     assert.equal(await rerun(trial, addB, 1), 'b');
     assert.match(trial.notices.join(), /a different step function.*round 3.*compareCode: false/);
     assert.equal(await rerun(trial, addB, 4, { compareCode: false }), 'aaab');
-    assert.match(
-      trial.notices.join(),
-      /round 3 of the one started with an earlier step function.*check that it has not overwritten.*was edited/,
-    );
+    assert.match(trial.notices.join(), /round 3 of the one started with an earlier step function/);
     assert.equal(await rerun(trial, addB, 5), 'aaabb');
-    assert.deepEqual(warningsOf(trial), []);
-    assert.equal(await rerun(trial, addA, 5), 'aaabb');
-    assert.match(warningsOf(trial).join(), /the step function has changed/);
+    await assert.rejects(rerun(trial, addA, 5), outdated(/the step function has changed/));
   }));
 
 test('iterate with compareCode: false resumes the latest computation, not a longer earlier one', () =>
@@ -88,30 +85,72 @@ test('iterate reports which fields of the initial state have changed', () =>
     );
   }));
 
-test('iterate warns about changed arguments and an edited main file until it stores a new state', () =>
+test('iterate refuses changed arguments and an edited main file, and keeps the stored state', () =>
   withTrial({ masters: 1 }, async (trial) => {
     await rerun(trial, addA, 1);
     const changed = { words: ['--rate=2'], helper: 'edited' };
-    for (const rounds of [1, 2]) {
-      await rerun(trial, addA, rounds, changed);
-      assert.match(
-        warningsOf(trial).join('\n'),
-        /^warning: the list of arguments has changed .*; the main file has changed .*$/,
+    for (const rounds of [1, 2])
+      await assert.rejects(
+        rerun(trial, addA, rounds, changed),
+        outdated(/arguments and the main file have changed since round 1.*`version`.*compareCode/),
       );
-    }
-    await rerun(trial, addA, 3, changed);
-    assert.deepEqual(warningsOf(trial), []);
+    assert.equal(await rerun(trial, addA, 1), 'a');
+    assert.equal(await rerun(trial, addA, 2, { ...changed, compareCode: false }), 'aa');
+    assert.equal(await rerun(trial, addA, 3, changed), 'aaa');
   }));
 
-test('members started with different arguments iterate together but print a warning', () =>
+const untilTwo = (state: string): boolean => state.length >= 2;
+const untilFour = (state: string): boolean => state.length >= 4;
+
+test('a changed `until` may ask for more rounds, but not accept the stored state', () =>
+  withTrial({ masters: 1 }, async ({ cluster }) => {
+    const runUntil = async (until: typeof untilTwo): Promise<string> => {
+      for (const member of cluster.members) member.kill();
+      return startedWith(await cluster.add(), [], String(until)).iterate('', addA, { until });
+    };
+    assert.equal(await runUntil(untilTwo), 'aa');
+    assert.equal(await runUntil(untilFour), 'aaaa');
+    await assert.rejects(runUntil(untilTwo), outdated(/`until` function has changed/));
+    assert.equal(await runUntil(untilFour), 'aaaa');
+  }));
+
+test('a joiner with other arguments is refused, and one with the same takes part', () =>
   withTrial({ masters: 1 }, async (trial) => {
-    const late = startedWith(await trial.cluster.add(), ['--rate=2']);
-    const early = trial.run(startedWith(trial.cluster.members[0] ?? assert.fail(), []));
-    trial.assertWhole(await Promise.all([early, trial.run(late)]));
-    assert.match(
-      warningsOf(trial).toSorted().join('\n'),
-      /^.*arguments differs on member 0.*\n.*arguments differs on member 1.*$/,
+    const other = startedWith(await trial.cluster.add(), ['--rate=2']);
+    const same = startedWith(await trial.cluster.add(), []);
+    const first = startedWith(trial.cluster.members[0] ?? assert.fail(), []);
+    const [refused, ...outcomes] = await Promise.all(
+      [other, first, same].map((member) => trial.run(member)),
     );
+    trial.assertWhole(outcomes);
+    assert.ok(refused !== undefined && 'error' in refused);
+    assert.match(refused.error.message, /another version of the list of arguments.*compareCode/);
+  }));
+
+test('a joiner whose `until` ends the computation elsewhere is refused', async () => {
+  for (const [own, other] of [
+    [untilTwo, untilFour],
+    [untilFour, untilTwo],
+  ] as const)
+    await withTrial({ masters: 1 }, async ({ cluster }) => {
+      const joiner = await cluster.add();
+      const [last] = await Promise.all([
+        cluster.members[0]?.iterate('', addA, { until: own }),
+        assert.rejects(joiner.iterate('', addA, { until: other }), { code: 'E_IN_USE' }),
+      ]);
+      assert.equal(last?.length, own === untilTwo ? 2 : 4);
+    });
+});
+
+test('members that start together may differ, and store the values of their first rank 0', () =>
+  withTrial({ masters: 2, join: false }, async (trial) => {
+    const [first, second] = trial.cluster.members;
+    assert.ok(first !== undefined && second !== undefined);
+    trial.onStep = (member, round) => member === first && round === 2 && first.kill();
+    void trial.run(startedWith(first, ['share-0']));
+    trial.assertWhole([await trial.run(startedWith(second, ['share-1']))]);
+    const record = trial.world.files.pristine(trial.files('.json').at(-1) ?? '');
+    assert.ok(String(Buffer.from(record ?? [])).includes(hash('sha256', '["share-0"]')));
   }));
 
 test('a newer member cannot join an iterate run of 0.2.0 members, which continue unaffected', () =>
@@ -130,24 +169,45 @@ test('a newer member cannot join an iterate run of 0.2.0 members, which continue
     assert.match(await running, /^a+$/);
   }));
 
-test('iterate stores no string variables in plain text, and detects one changed variable among hundreds', () => {
-  const said: string[] = [];
+test('iterate stores no variable in plain text, and detects one changed variable among hundreds', () => {
   const many = Array.from({ length: 900 }, (_, at) => ({ name: `v${at}`, digest: '0' }));
-  const secrets = [
-    { name: '`API_KEY`', digest: '0', text: 'hunter2' },
-    { name: '`words`', digest: '0', text: "['-phunter2']" },
-    { name: '`hook`', digest: '0', text: "'https://example.org/hunter2'" },
-  ];
-  const shown = ['-1.5e-07', '100', 'True'].map((text) => ({ name: text, digest: '0', text }));
+  const secret = { name: '`PIN`', digest: '0', text: '4711' };
   const checkOf = (digest: string) =>
     new UsedValueCheck(
-      undefined,
-      [...shown, ...secrets, ...many, { name: 'last', digest }],
-      (text) => said.push(text),
+      { first: '', step: '', compareCode: true },
+      { used: [secret, ...many, { name: 'last', digest }] },
     );
   const { values } = checkOf('1');
-  assert.doesNotMatch(JSON.stringify(values), /hunter2/);
-  assert.deepEqual(values.slice(0, shown.length), shown);
-  checkOf('2').compareWithMember('member 1', values);
-  assert.match(said.join(), /a further value .* differs on member 1/);
+  assert.doesNotMatch(JSON.stringify(values), /4711/);
+  assert.deepEqual(checkOf('2').compareWithLeader(values).ofStep, [
+    'another value that the step uses',
+  ]);
+});
+
+test('the main file of release 0.6.0, which includes `until`, matches only if it is unchanged', () => {
+  const checkOf = (source: string) =>
+    new UsedValueCheck(
+      { first: '', step: '', compareCode: true },
+      describeIteration({ words: [], source }, 'step', 'until'),
+    );
+  const used = [{ name: 'the main file', digest: hash('sha256', 'helper  until') }];
+  checkOf('helper step until').checkStored({ state: { round: 1 }, used }, true);
+  assert.throws(
+    () => checkOf('edited step until').checkStored({ state: { round: 1 }, used }, true),
+    outdated(/main file/),
+  );
+});
+
+test('the arguments belong to `until` only if no other code reads them', () => {
+  const until = 'n > process.argv[2]';
+  const differing = (source: string): string[] => {
+    const [one, other] = ['1', '2'].map((word) =>
+      describeIteration({ words: [word], source }, 'step', until),
+    );
+    return (['used', 'until'] as const).filter(
+      (key) => !isDeepStrictEqual(one?.[key], other?.[key]),
+    );
+  };
+  assert.deepEqual(differing(until), ['until']);
+  assert.deepEqual(differing(`rate = process.argv[3]; ${until}`), ['used']);
 });

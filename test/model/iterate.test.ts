@@ -275,7 +275,8 @@ test('a member that joins after the final state is stored does not block the oth
       const until = async ({ marks }: State): Promise<boolean> => {
         if (marks.length < ROUNDS || member.rank === 0) return marks.length === ROUNDS;
         await trial.cluster.sleep(1_000);
-        if (late.length === 0) late.push(await trial.run(await trial.cluster.add()));
+        if (late.length === 0)
+          late.push(await trial.run(await trial.cluster.add(), { compareCode: false }));
         return true;
       };
       return trial.run(member, { until });

@@ -37,6 +37,20 @@ export const MUTANTS: readonly Mutant[] = [
     tests: ['model/lost-listing'],
   },
   {
+    name: 'a-member-that-finishes-renumbers-the-others',
+    file: 'coordinator/group/rosters.ts',
+    text: "departure === 'lost' && this.shown",
+    replacement: 'this.shown',
+    tests: ['model/stable-ranks'],
+  },
+  {
+    name: 'a-different-program-gets-the-stored-results',
+    file: 'coordinator/group/stored-programs.ts',
+    text: 'rosters.isFounder && rosters.first.ids.includes(last.incarnation)',
+    replacement: 'rosters.isFounder',
+    tests: ['model/stored-programs'],
+  },
+  {
     name: 'an-interrupted-scan-ends-the-job',
     file: 'runner/master/view-work.ts',
     text: 'this.work.imports.hasLeftInputs',

@@ -15,8 +15,8 @@ import { projectRoot } from './files.ts';
  * fields.
  */
 const PUBLISHED: Readonly<Record<string, string>> = {
-  'agent-message': '2a2dba025b1bbca98df50e7dbbed0795dae6107cf1dfdb8645e21cae50ceea47',
-  'agent-request': '33f857962316fcee09f0c832e4cd7839936a96d4101e95d6e5c4a0d9a07629c9',
+  'agent-message': 'add252b39bcd11a683c75960f975a4575bb81dc2a857cf1ae34be9c28e5cb918',
+  'agent-request': 'c5a8301cd8d43ae8f71f35502f38c31dc95318d06a716a48d8d2e82177a02a0a',
   'packed-header': '708ad0b7f8c342451a4cee25c2847cd1d17630e3bf2296b8d8974bc4d43b272c',
   report: '86548df92df80bfcbf94ee50fd4abbb098c0552767983a7c06bddfe6f52ff8f7',
   result: '3f1fd27752fd99ad30fc640971f304c31b4483b0765e554a6530b121042406cd',

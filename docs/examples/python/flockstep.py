@@ -2734,13 +2734,6 @@ def only_printed(code: types.CodeType) -> set[str]:
 # --- Lists the values and functions that a step of `iterate` uses, each under its name in the code.
 
 _READS_ALL_ATTRIBUTES = INDIRECT | {"asdict", "astuple", "_asdict"}
-_SHOWN_CHARACTERS_MAX = 40
-
-
-class UsedValue(NamedTuple):
-    digest: bytes
-    # None unless the value is a number or a boolean, because other text may be a secret.
-    text: str | None
 
 
 class _Owner(NamedTuple):
@@ -2750,15 +2743,6 @@ class _Owner(NamedTuple):
     name: object
     value: Any
     unread: dict[Any, object]
-
-
-def _short_text(value: Any) -> str | None:
-    if not isinstance(value, numbers.Real):
-        return None
-    with contextlib.suppress(ValueError):  # Python refuses the digits of a very long integer.
-        if len(text := str(value)) <= _SHOWN_CHARACTERS_MAX:
-            return text
-    return None
 
 
 def _separate_parts(value: Any) -> Mapping[Any, object] | None:
@@ -2777,7 +2761,7 @@ def _separate_parts(value: Any) -> Mapping[Any, object] | None:
 class StepValues:
     def __init__(self, step: Any, step_functions: list[Any], state_definitions: list[Any]) -> None:
         """The code of `step_functions` is left out, because it identifies the computation."""
-        self.values: dict[str, UsedValue] = {}
+        self.values: dict[str, bytes] = {}
         self._step_functions = step_functions
         self._mentioned: set[str] = set()
         # By the name of a dictionary: the keys that are read. None stands for any key.
@@ -2827,16 +2811,16 @@ class StepValues:
         self._seen[name, id(value)] = value
         return is_new
 
-    def _record(self, label: str, value: object, text: str | None = None) -> None:
+    def _record(self, label: str, value: object) -> None:
         """A value that cannot be pickled, such as an open file, belongs to its process."""
         part = PortableFingerprint(value, self._arrays)
         self._definitions += part.definitions.values()
         if part.digest is None:
             return
         # Different scopes may have variables of one name.
-        earlier = self.values.setdefault(label, UsedValue(part.digest, text))
-        if part.digest not in earlier.digest:
-            self.values[label] = UsedValue(earlier.digest + part.digest, None)
+        earlier = self.values.setdefault(label, part.digest)
+        if part.digest not in earlier:
+            self.values[label] = earlier + part.digest
 
     def _add(self, label: str, name: object, value: Any) -> None:
         if not self._is_new(label, value):
@@ -2846,7 +2830,7 @@ class StepValues:
             value = value.__func__
         parts = _separate_parts(value) if len(self._seen) < PARTS_MAX else None
         if parts is None:
-            self._record(f"`{label}`", value, _short_text(value))
+            self._record(f"`{label}`", value)
             return
         self._record(f"`{label}`", type(value))
         if not any(owner.value is value and owner.name == name for owner in self._owners):
@@ -3116,7 +3100,7 @@ def decode_state(value: Any) -> Any:
         ) from error
 
 
-# --- Describes a call of `iterate`, so that the agent can compare it with other calls.
+# --- Describes the program, so that the agent can compare it with other members and earlier runs.
 
 _LITERALS = int, float, complex, str, bytes, slice
 # The limits of a request.
@@ -3167,6 +3151,36 @@ def describe_program(first: object, step: object, version: object) -> Json:
     }
 
 
+def digest_of_until(until: object) -> str:
+    functions = _functions_of(until)
+    values = StepValues(until, functions, []).values
+    code = _digest_of_code(functions, _code_fingerprint)
+    return _digest([code.encode(), *(values[name] for name in sorted(values))])
+
+
+class Script:
+    """The arguments, the main file and the user's modules that the program has imported."""
+
+    def __init__(self) -> None:
+        # The command line of a notebook's kernel names a new connection file after each start.
+        words = [] if sys.argv and "ipykernel" in sys.argv[0] else sys.argv[1:]
+        self._digests = {"the list of arguments": ascii(words).encode()}
+        # Read the files at once, because the user may edit them while the program runs.
+        self._add_modules()
+
+    def describe(self) -> list[Json]:
+        self._add_modules()
+        return _used_fields(self._digests)
+
+    def _add_modules(self) -> None:
+        for module in filter(is_own_module, list(sys.modules)):
+            name = "the main file" if module == "__main__" else f"the module `{module}`"
+            if name not in self._digests:
+                # A notebook has no file, and a module may come from an archive.
+                with contextlib.suppress(OSError), open(file_of(module) or "", "rb") as file:
+                    self._digests[name] = hashlib.sha256(file.read()).digest()
+
+
 def _describe_first(first: Any, definitions: list[Any]) -> list[Json] | None:
     """Lets the agent name the fields and classes in which two first states differ."""
     fields = first if isinstance(first, dict) else getattr(first, "__dict__", {})
@@ -3184,18 +3198,13 @@ def _describe_first(first: Any, definitions: list[Any]) -> list[Json] | None:
     ]
 
 
-def _used_fields(values: dict[str, UsedValue]) -> list[Json]:
+def _used_fields(values: dict[str, bytes]) -> list[Json]:
     listed = list(values.items())
     if rest := listed[_USED_VALUES_MAX - 1:]:
-        together = UsedValue(b"".join(value.digest for _, value in rest), None)
-        listed[_USED_VALUES_MAX - 1:] = [("a further value", together)]
+        listed[_USED_VALUES_MAX - 1:] = [("a further value", b"".join(each for _, each in rest))]
     return [
-        {
-            "name": without_middle(name, _NAME_CHARACTERS_MAX),
-            "digest": _digest([digest])[:16],
-            **({} if text is None else {"text": text}),
-        }
-        for name, (digest, text) in listed
+        {"name": without_middle(name, _NAME_CHARACTERS_MAX), "digest": _digest([digest])[:16]}
+        for name, digest in listed
     ]
 
 
@@ -3217,7 +3226,7 @@ def _digest_of_fingerprint(name: str, fingerprint: PortableFingerprint) -> str:
 
 
 def _digest_of_version(version: object, kind: type[PortableFingerprint]) -> str:
-    """A function counts with its code here, because the warning advises to put it there."""
+    """A function counts with its code here, so that editing it restarts the computation."""
     fingerprint = kind(version)
     bodies = [
         kind((each.__code__, captured(each)))
@@ -3310,7 +3319,7 @@ class Iterations:
             raise FlockstepError("E_USAGE", "iterate: `compare_code` must be True or False")
         try:
             packed = b"".join(self._encode(first).packed())
-            report = describe_program(first, step, version)
+            report = {**describe_program(first, step, version), "until": digest_of_until(until)}
         except FlockstepError as error:
             raise FlockstepError(error.code, f"iterate: {error.text}") from error.__cause__
         interval = int(1000 * store_interval)
@@ -3703,6 +3712,8 @@ class Master(Messages):
             the item's next attempt uses the next value. Unlimited by default.
         max_attempts: The number of attempts before an item counts as failed. The default is 3.
         feedback: Creates a new item from each file that the program leaves in `Item.out`.
+        compare_code: If False, the member may claim items even if a different program has computed
+            the job's results. See docs/reference/groups.md#items.
         **options: Any other option of `flockstep agent`: `retry_delay=10` means `--retry-delay 10`.
             See docs/reference/api-python.md#further-options-of-master.
 
@@ -3751,6 +3762,7 @@ class Master(Messages):
         timeout: _Seconds | Sequence[_Seconds] | None = None,
         max_attempts: int | None = None,
         feedback: bool = False,
+        compare_code: bool = True,
         **options: object,
     ) -> None:
         options.update(
@@ -3777,6 +3789,9 @@ class Master(Messages):
         self._claims_end: FlockstepError | None = None
         self._serve, self._on_event = serve or {}, on_event
         self._held: dict[object, Item] = {}
+        # None once the agent has accepted it.
+        self._script: Script | None = Script()
+        self._compare_code = compare_code
         # The agent suggests a name for a misspelled flag only if the value is a word of its own.
         flags = [word for flag in flags_of(options) for word in flag.split("=", 1)]
         words = [*(command or [find_command()]), "agent", *flags]
@@ -3872,8 +3887,10 @@ class Master(Messages):
         the member, so call any collectives first. See docs/reference/groups.md#items.
 
         Raises:
-            FlockstepError: `E_USAGE` if the program already holds or waits for `workers` items.
+            FlockstepError: `E_USAGE` if the program already holds or waits for `workers` items, and
+                `E_OUTDATED` if a different program has computed the job's results.
         """
+        self._compare_program()
         answer = self._lines.say(self._lines.items, type="claim", count=1).get()
         if isinstance(answer, dict):
             item = Item(self, answer)
@@ -4169,17 +4186,19 @@ class Master(Messages):
             step: All members call `step(state, rank, size)` in each round. What it returns on rank
                 0 is the next state, and must not be None.
             until: Called with each state, including the first. Returns True to stop.
-            version: Changing this value restarts the computation from scratch. Include your data
-                and parameters, because changes to other values only cause a warning.
+            version: Changing this value restarts the computation from scratch. Include what
+                flockstep cannot compare, such as the files that `step` opens.
             store_interval: The minimum interval between stored states, in seconds. The final state
                 is always stored.
-            compare_code: If False, stored rounds are kept when you edit `step`.
+            compare_code: If False, stored rounds are kept when you edit `step` or change a value
+                that it uses.
 
         Raises:
             IterationError: `step` or `until` raised an exception on some member, or a state cannot
                 be pickled or loaded.
             FlockstepError: `E_USAGE` for an invalid argument, `E_IN_USE` if the other members run a
-                different program, and `E_RECORD` if both stored states are damaged.
+                different program, `E_OUTDATED` if the stored state comes from other code or values,
+                and `E_RECORD` if both stored states are damaged.
         """
         last: _T = self._iterations.run(first, step, until, version, store_interval, compare_code)
         return last
@@ -4229,6 +4248,17 @@ class Master(Messages):
                 `E_INTERRUPTED`.
         """
         return NamedLock(self._locks, name, deadline)
+
+    def _compare_program(self) -> None:
+        """If the member stops meanwhile, the claim that follows reports that."""
+        try:
+            if script := self._script:
+                used = script.describe()
+                self._lines.ask(type="compare", used=used, compareCode=self._compare_code)
+        except FlockstepError as error:
+            if error.code != "E_INTERRUPTED":
+                raise
+        self._script = None
 
     def _read_members(self) -> Membership:
         place = self._membership

@@ -199,8 +199,10 @@ export const ERRORS = {
     exitCode: 1,
     cause:
       'No work is left, but some results are outdated, edited or lost, in this job or in an ' +
-      'earlier step.',
-    remedy: 'Repeat the run with --rerun changed to recompute them, or with --touch to keep them.',
+      'earlier step. In a group, the stored results come from other code or values.',
+    remedy:
+      'Repeat the run with --rerun changed to recompute them, or with --touch to keep them. In a ' +
+      'group, the message names the options.',
   },
   E_INCOMPLETE: {
     exitCode: 1,

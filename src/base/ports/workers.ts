@@ -175,6 +175,8 @@ export interface WorkerEvents {
    * their outcomes. Used by pools that select their items with `WorkerPool.wants`.
    */
   follow?(calls: readonly MapCall[]): Promise<FollowedMap>;
+  /** Whether any item of the job has a result. Available wherever `follow` is. */
+  hasResults?(): Promise<boolean>;
 }
 
 /** The lease of a result, with the name and parameters of its item. */

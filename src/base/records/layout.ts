@@ -304,6 +304,10 @@ export const layout = {
     `epochs/${epoch}/iterations/${key}.${number}.json`,
   iterationValue: (epoch: string, key: string, file: string): SharedPath =>
     `epochs/${epoch}/iterations/${key}.${file}`,
+  /** The programs that compute items and maps (coordinator/group/stored-programs.ts). */
+  memberPrograms: (epoch: string): SharedPath => `epochs/${epoch}/programs`,
+  memberProgram: (epoch: string, subject: string, number: number): SharedPath =>
+    `epochs/${epoch}/programs/${subject}.${number}.json`,
   calls: (epoch: string): SharedPath => `epochs/${epoch}/calls`,
   /**
    * The journal in which an RPC endpoint records the calls that it serves, if that journal is

@@ -38,6 +38,8 @@ export interface MainProgram {
   readonly words: readonly string[];
   /** The text of the main file. Null if there is none, as under `node -e`. */
   readonly source: string | null;
+  /** The files that it imports by relative paths, directly or not. */
+  readonly modules?: readonly { readonly name: string; readonly source: string }[];
 }
 
 /**

@@ -55,6 +55,7 @@ const TYPES = new Set([
   'map-claim',
   'map-wait',
   'map-end',
+  'compare',
   'hold',
   'call',
   'respond',

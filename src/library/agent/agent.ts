@@ -36,6 +36,7 @@ import { failedRenewalOf, failFastNoticeOf, messageOfEvent, ranksMessageOf } fro
 import type { GroupOperation, ProcessUse } from '../../coordinator/group/activity.ts';
 import { Group } from '../../coordinator/group/group.ts';
 import { ServedProcedures } from '../../coordinator/group/served.ts';
+import { admitProgram } from '../../coordinator/group/stored-programs.ts';
 import { OpenMaps } from './open-maps.ts';
 import {
   AGENT_VERSION,
@@ -98,7 +99,7 @@ export interface AgentWorld {
 }
 
 /** A request that is answered asynchronously. It is open until its answer has been sent. */
-type OpenRequest = AgentRequestOf<'publish' | 'map-wait' | 'unlock'> | GroupOperation;
+type OpenRequest = AgentRequestOf<'publish' | 'map-wait' | 'unlock' | 'compare'> | GroupOperation;
 
 /** Recognizes an invalid line that was meant to be a collective (`exchange`) request. */
 const EXCHANGE_HEAD = /^\s*\{[^{]*"type"\s*:\s*"exchange"/;
@@ -509,6 +510,10 @@ export class Agent {
     if (request.type === 'iterate' && request.program) this.world.makePrivate?.('iterate');
     if (request.type === 'map-wait') return this.maps.wait(request, wait.signal);
     if (request.type === 'unlock') return group.unlock(request);
+    if (request.type === 'compare') {
+      await admitProgram(group, request, () => this.pool.hasResults());
+      return { type: 'compared', id: request.id };
+    }
     return request.type === 'receive'
       ? this.receiveMessages(group, request, wait)
       : group.answer(request, wait);

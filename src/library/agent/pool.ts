@@ -154,6 +154,10 @@ export class ClientPool implements WorkerPool {
     });
   }
 
+  async hasResults(): Promise<boolean> {
+    return (await (await this.started.promise).hasResults?.()) !== false;
+  }
+
   /** Throws E_LEASE if the client does not hold the item. */
   complete(request: AgentRequestOf<'complete'>): void {
     const held = this.requireHeld(request);

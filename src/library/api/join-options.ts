@@ -153,6 +153,7 @@ export const agentFlagsOf = (options: JoinOptions<unknown>): Flags => {
 /** These options are handled in the calling process, so they have no agent flag. */
 const CLIENT_OPTIONS: Record<keyof MemberOptions, null> = {
   procedures: null,
+  compareCode: null,
   onEvent: null,
   signal: null,
 };

@@ -6,9 +6,7 @@
  * process stays alive until the member has ended. If the agent is killed, the other members may not
  * notice until the member TTL expires.
  */
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { isAbsolute, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { isatty } from 'node:tty';
 import { Cluster, type ClusterEvent } from '../client/cluster.ts';
 import type { AgentChannel, MainProgram } from '../../coordinator/wire/channel.ts';
@@ -30,7 +28,7 @@ import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 import { tightestTaskLimit, withTaskLimit } from '../../host/process/task-limits.ts';
 import { agentPoolVariables, requireRoomForAgent } from '../../jobs/site/agent-threads.ts';
 import { toArguments, type JobFlags, type JobSpec } from '../options/job-spec.ts';
-import { callForeign } from '../../base/errors/expected-failures.ts';
+import { readMainProgram } from './main-program.ts';
 import { EXTRA_MEMBER_NOTICE } from '../agent/extra-member.ts';
 
 /**
@@ -59,19 +57,6 @@ const isPlacedByLauncher = ({ size, join }: JoinOptions<unknown>): boolean =>
   !isInSlurmShell(process.env, [0, 1, 2].some(isatty));
 
 const isInUse = (error: unknown): boolean => isFlockstepError(error) && error.code === 'E_IN_USE';
-
-/**
- * A resumed `map` reuses stored results even if variables captured by its function have changed.
- * For programs without `onEvent`, this listener reports the reuse once, as a process warning.
- */
-const createReuseWarner = (): ((event: ClusterEvent) => void) => {
-  let hasWarned = false;
-  return (event) => {
-    if (hasWarned || event.type !== 'notice' || event.kind !== 'reused') return;
-    hasWarned = true;
-    process.emitWarning(event.text, 'ResumeWarning');
-  };
-};
 
 /**
  * The directories in which this process has a member that was created without `size` or
@@ -103,18 +88,11 @@ const specOf = (options: JoinOptions<unknown>): JobSpec => {
   return { flags: { ...flags, join }, operands: [] };
 };
 
-/** Reads the arguments and the main file of the program that uses the library. */
-const readMainProgram = (): MainProgram => {
-  const path = process.argv[1] ?? '';
-  if (!isAbsolute(path)) return { words: process.argv.slice(1), source: null };
-  // Resolve the path as Node does, because the user may have omitted the file extension.
-  const read = callForeign(() => readFileSync(createRequire(path).resolve(path), 'utf8'));
-  return { words: process.argv.slice(2), source: read.value ?? null };
-};
-
 /** Starts the agent as a child process, and talks to it over its standard input and output. */
 class ProcessChannel implements AgentChannel {
   private readonly child: Child;
+  /** Read at once, because the user may edit the files while the program runs. */
+  private readonly program = readMainProgram();
 
   constructor(spec: JobSpec) {
     const limit = tightestTaskLimit();
@@ -168,7 +146,7 @@ class ProcessChannel implements AgentChannel {
     void this.child.ended.then(() => process.off('beforeExit', checkIdle));
   }
 
-  readonly mainProgram = readMainProgram;
+  readonly mainProgram = (): MainProgram => this.program;
 
   tell(text: string): void {
     console.error(`flockstep: ${text}`);
@@ -208,11 +186,10 @@ export const join = async <P extends Procedures = Procedures>(
   if (options.dir === '' || options.output === '')
     refuseUsage('join: the options `dir` and `output` must not be empty strings');
   warnOfUnknownOptions(options);
-  const listener = options.onEvent ?? createReuseWarner();
   const onEvent = (event: ClusterEvent): void => {
     if (event.type === 'notice' && event.kind === EXTRA_MEMBER_NOTICE)
       process.emitWarning(event.text, 'ExtraMemberWarning');
-    listener(event);
+    options.onEvent?.(event);
   };
   const member = { ...options, onEvent };
   try {

@@ -2,7 +2,7 @@
  * Defines `Cluster`, the API through which a program acts as a member of a group. The coordination
  * itself runs in an agent, with which this class communicates over an `AgentChannel`.
  */
-import { FlockstepError, refuseUsage } from '../../base/errors/errors.ts';
+import { FlockstepError, hasCode, refuseUsage } from '../../base/errors/errors.ts';
 import type { CallOptions, CallResult } from '../../coordinator/rpc/index.ts';
 import { CallSite } from './call-site.ts';
 import type { AgentChannel, ItemFiles } from '../../coordinator/wire/channel.ts';
@@ -23,6 +23,8 @@ import { Maps, type MapOptions } from './map/maps.ts';
 import { deferred, type Deferred } from '../../base/async/queues.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import { ObservedMembership } from './membership.ts';
+import { describeProgram } from './program.ts';
+import { unlessAborted } from '../../base/async/waiting.ts';
 import { checkProcedureName, serve } from './procedures.ts';
 import type { ArgumentsOf, Procedures, ResultOf } from './procedures.ts';
 import { Transfer } from '../../coordinator/wire/values/transfer.ts';
@@ -59,6 +61,11 @@ export interface MemberOptions<P = Procedures> {
   readonly procedures?: P;
   /** Receives every event, including those that come before `join` resolves. */
   readonly onEvent?: (event: ClusterEvent) => void;
+  /**
+   * If false, the member may claim items even if a different program has computed the job's results
+   * (docs/reference/groups.md#items). Default: true.
+   */
+  readonly compareCode?: boolean;
   /** Aborting this signal makes the member leave. */
   readonly signal?: AbortSignal;
 }
@@ -158,6 +165,8 @@ export class Cluster<P = any> {
    * next `claim` reuses such a claim instead of sending another.
    */
   private abandonedClaimCount = 0;
+  /** The comparison that precedes the first claim. Null once it has succeeded. */
+  private itemProgramCheck: Promise<void> | null | undefined;
   private end: ClusterEnd | null = null;
   /**
    * The error that ended this member. Null if the job finished, or the member left or was stopped
@@ -191,7 +200,9 @@ export class Cluster<P = any> {
     this.transfer = new Transfer(files);
     this.group = new GroupClient(this.lines, this.transfer, this.membership);
     this.locks = new LockClient(this.lines);
-    this.maps = new Maps(this.lines, files, this.claimsEnded.promise);
+    this.maps = new Maps(this.lines, files, this.claimsEnded.promise, (...given) =>
+      this.compareProgram(...given),
+    );
     this.iterations = new IterationClient(this.group, this.transfer, this.maps.history, channel);
     this.ended.then(this.claimsEnded.resolve, this.claimsEnded.reject);
     channel.onProgramExit?.((failure, status) => this.abandon(failure, status));
@@ -256,9 +267,14 @@ export class Cluster<P = any> {
    * null once the job is over, the member has left, or a stop signal has arrived.
    *
    * @throws `E_USAGE` if the member would hold or wait for more than `workers` items.
+   * @throws `E_OUTDATED` if a different program has computed the job's results.
    */
   async claim({ signal }: { readonly signal?: AbortSignal } = {}): Promise<Item | null> {
     signal?.throwIfAborted();
+    if (this.itemProgramCheck === undefined)
+      this.itemProgramCheck = this.compareProgram(this.options.compareCode);
+    if (this.itemProgramCheck !== null) await unlessAborted(this.itemProgramCheck, signal);
+    this.itemProgramCheck = null;
     if (this.end !== null || this.failure !== null) return this.claimAfterEnd();
     if (this.hasReceivedStopSignal) return null;
     const site = new CallSite();
@@ -323,10 +339,10 @@ export class Cluster<P = any> {
    * members that run the same map share the calls, and a dead member's calls move to the others.
    * Values and results may be anything that members can exchange.
    *
-   * The results are stored, and the next run of the program reuses them. **flockstep compares no
-   * variable, function or file that `fn` uses,** so put whatever may change into `version`. The
-   * rules are in docs/reference/library.md#clustermap.
+   * The results are stored, and the next run of the program reuses them. The rules are in
+   * docs/reference/library.md#clustermap.
    *
+   * @throws `E_OUTDATED` if the program's arguments or source files have changed since then.
    * @throws A `MapError` on every member if a call fails all `maxAttempts` attempts.
    * @throws `E_USAGE` inside a call of another map, or during `iterate`.
    * @throws `E_INTERRUPTED` after a stop signal.
@@ -353,10 +369,10 @@ export class Cluster<P = any> {
    * `step` may use every collective, and `communicator()`. If a member joins, leaves or dies, the
    * current members repeat the round.
    *
-   * Each state is stored, and the next run of the program resumes from it. **It resumes even if the
-   * program's arguments or main file have changed, with only a warning,** so put the data and the
-   * parameters into `version`. The rules are in docs/reference/iterate.md.
+   * Each state is stored, and the next run of the program resumes from it. The rules are in
+   * docs/reference/iterate.md.
    *
+   * @throws `E_OUTDATED` if the program's arguments or source files have changed since then.
    * @throws An `IterationError` on every member if `step` or `until` throws. The stored state is
    *   kept.
    *
@@ -652,6 +668,26 @@ export class Cluster<P = any> {
     }
     this.lines.send({ type: 'join' }, onRefused);
     await this.jobOpened.promise;
+  }
+
+  /**
+   * Has the agent compare this program with the one that computed the job's items, or the calls of
+   * `map`. If the member stops meanwhile, the operation that follows reports that.
+   */
+  private compareProgram(compareCode = true, map?: string): Promise<void> | null {
+    const program = this.channel.mainProgram?.();
+    if (program === undefined || this.end !== null) return null;
+    const request = {
+      used: describeProgram(program),
+      compareCode,
+      ...(map !== undefined && { map }),
+    };
+    return this.lines.ask({ type: 'compare', ...request }).then(
+      () => {},
+      (error: unknown) => {
+        if (!hasCode(error, 'E_INTERRUPTED')) throw error;
+      },
+    );
   }
 
   private receive(message: AgentMessage): void {

@@ -12,9 +12,10 @@ import {
 } from '../../base/errors/errors.ts';
 import { toPayloadFields, type GroupClient } from './group-client.ts';
 import type { MapHistory } from './map/identity.ts';
-import type { AgentChannel, MainProgram } from '../../coordinator/wire/channel.ts';
+import type { AgentChannel } from '../../coordinator/wire/channel.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../../coordinator/wire/messages.ts';
 import { warnOfIgnored } from './operands.ts';
+import { describeIteration } from './program.ts';
 import type { Ranks } from './membership.ts';
 import { REASON_CHARACTERS_MAX, withoutMiddle } from '../../coordinator/wire/reasons.ts';
 import { isPlain, pack, unpack } from '../../coordinator/wire/values/pack.ts';
@@ -35,12 +36,13 @@ export interface IterateOptions<State> {
   /** Returns whether a state is final. Every member calls it, but only rank 0's answer is used. */
   readonly until: (state: State) => boolean | Promise<boolean>;
   /**
-   * Identifies whatever else the computation depends on, such as its input data. It may be any
-   * value that members can exchange. If it changes, the computation restarts from scratch.
+   * Identifies what flockstep cannot compare, such as the files that the program reads. It may be
+   * any value that members can exchange. If it changes, the computation restarts from scratch.
    */
   readonly version?: unknown;
   /**
-   * If false, the computation resumes from its stored state after an edit of `step`. Default: true.
+   * If false, the computation resumes from its stored state even if the program's code or arguments
+   * have changed. Default: true.
    */
   readonly compareCode?: boolean;
   /** The minimum time between two stored states. The last state is always stored. Default: 0. */
@@ -158,24 +160,6 @@ const digestInitialFields = (first: unknown): Pick<Report, 'firstParts'> => {
 const sha256Of = ({ packed }: LineValue): string | undefined =>
   packed !== undefined && 'sha256' in packed ? packed.sha256 : undefined;
 
-type UsedValues = NonNullable<AgentRequestOf<'iterate'>['used']>;
-
-/**
- * Hashes the program's arguments and main file, so that a resumed `iterate` can warn if they have
- * changed. The variables that `step` captures cannot be inspected, and a change to the arguments or
- * file suggests that they may differ. The source of `step` is removed from the file before hashing,
- * because it is compared separately, subject to `compareCode`.
- */
-const describeMainProgram = ({ words, source }: MainProgram, step: string): UsedValues => {
-  const ofArguments = {
-    name: 'the list of arguments',
-    digest: hash('sha256', JSON.stringify(words)),
-  };
-  if (source === null) return [ofArguments];
-  const compared = source.replace(step, '');
-  return [ofArguments, { name: 'the main file', digest: hash('sha256', compared) }];
-};
-
 export class IterationClient {
   isRunning = false;
   /** The members of the round whose step is running. */
@@ -241,11 +225,10 @@ export class IterationClient {
       version: digestOf(packNamedValue('version', version)),
       earlier: this.history.digest,
     };
-    const main = this.channel.mainProgram?.();
     let report: Report = {
       program,
       compareCode,
-      used: main === undefined ? [] : describeMainProgram(main, sourceOf(step)),
+      ...describeIteration(this.channel.mainProgram?.(), sourceOf(step), sourceOf(until)),
       ...digestInitialFields(unpack(first)),
       canHold: true,
       storeIntervalMs: Math.ceil(storeIntervalMs),

@@ -222,6 +222,7 @@ export class JobWork {
       },
       bring: async (input) => (await this.inputSubmitter.promise)(input),
       follow: async (calls) => (await this.mapCallsReady.promise).follow(calls),
+      hasResults: async () => (await this.mapCallsReady.promise).hasResults(),
       died: (reason, cause) => {
         // If an immediate stop was requested, the worker process was killed on purpose.
         const isKilling = control.now.aborted || jobStopOf(this.lifecycle.state) === 'now';

@@ -7,6 +7,7 @@
  * that its own program requests.
  */
 import type { MapCall, FollowedMap } from '../../base/ports/map-calls.ts';
+import { countsOf } from '../ledger/rules/counts.ts';
 import { hasResult } from '../ledger/rules/selection.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
@@ -102,6 +103,14 @@ export class MapCalls {
       repeat: (item) => this.write(() => ledger.selector.repeat(item)),
     });
     return { reused, next: (signal) => follower.next(signal) };
+  }
+
+  /** Whether any item has a result, be it a call or not. */
+  async hasResults(): Promise<boolean> {
+    const { ledger } = this.context;
+    await ledger.recoverSkippedShards();
+    const { done, committing } = countsOf(ledger.states());
+    return done + committing > 0;
   }
 
   /**

@@ -112,7 +112,7 @@ test(
     const { python, run, output } = programsIn(context);
     const publish = (content: string): string =>
       python(`
-with member() as m:
+with member(compare_code=False) as m:
     m.publish("p", "${content}")
     for item in m.items():
         print(item.fail("no") if item.read() == b"bad" else item.complete(item.read()), end=" ")
@@ -134,7 +134,9 @@ print(m.exit_code, end="")`);
     // An input option starts a new selection, in which the most recently published version must
     // remain current.
     run('mkdir none');
-    python('with member(input="none") as m:\n  for item in m.items(): item.complete(item.read())');
+    python(
+      'with member(input="none", compare_code=False) as m:\n  for item in m.items(): item.complete(item.read())',
+    );
     assert.deepEqual(await current(), ['left for the next run']);
     assert.equal(
       run('flockstep results out --export x; cat x/p/stdout').stdout,

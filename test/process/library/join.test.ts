@@ -3,6 +3,7 @@
  * through a separate agent process.
  */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join as joinPath } from 'node:path';
 import { test, type TestContext } from 'node:test';
@@ -273,15 +274,33 @@ test("concurrent operations beyond the agent's limit do not deadlock", async (co
   );
 });
 
-test('by default, map emits a ResumeWarning when it reuses results from a previous run', async (context) => {
-  const fixture = makeFixture(context, 0);
-  const warn = context.mock.method(process, 'emitWarning', () => {});
-  for (const warnings of [[], ['ResumeWarning']]) {
-    await using cluster = await join(optionsOf(fixture, 1, 0));
-    assert.deepEqual(await cluster.map([1, 2], (value) => 2 * value), [2, 4]);
-    assert.deepEqual(
-      warn.mock.calls.map((call) => call.arguments[1]),
-      warnings,
-    );
-  }
+test('map, iterate and claim refuse a program whose module was edited @gate', (context) => {
+  const { path } = makeFixture(context, 0);
+  const write = (name: string, text: string): void => writeFileSync(joinPath(path, name), text);
+  write(
+    'main.mjs',
+    `import { join } from '${import.meta.resolve('flockstep/group')}';
+    import { model } from './model.mjs';
+    const uses = [
+      (cluster) => cluster.iterate(0, (sum) => sum + model(1), { until: (sum) => sum > 1 }),
+      (cluster) => cluster.map([1, 2], model),
+      async (cluster) => {
+        await cluster.publish({ content: 'an input' });
+        return (await cluster.claim())?.complete();
+      },
+    ];
+    for (const [at, use] of uses.entries()) {
+      const cluster = await join({ dir: 'job' + at, output: 'made' + at, create: true });
+      console.log(await use(cluster).then(String, (error) => error.code));
+      await cluster.leave();
+    }`,
+  );
+  write('model.mjs', "import { gain } from './gain.mjs'; export const model = (x) => gain * x;");
+  const run = (gain: number): string[] => {
+    write('gain.mjs', `export const gain = ${gain};`);
+    const options = { cwd: path, encoding: 'utf8', stdio: 'pipe' } as const;
+    return execFileSync(process.execPath, ['main.mjs'], options).trim().split('\n');
+  };
+  assert.deepEqual(run(1), ['2', '1,2', 'published']);
+  assert.deepEqual(run(100), ['E_OUTDATED', 'E_OUTDATED', 'E_OUTDATED']);
 });

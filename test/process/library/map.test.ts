@@ -54,7 +54,7 @@ const PROGRAM = `
 import { appendFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { join } from ${LIBRARY};
-const [rank, run] = process.argv.slice(2);
+const [rank, run] = [process.argv[2], process.env.RUN];
 const cluster = await join({
   dir: 'out/.flockstep', output: 'out', create: true, size: 2, rank: Number(rank), run,
 });
@@ -77,8 +77,11 @@ test('a map of 200 values that is killed halfway and run again repeats no finish
   writeFileSync(join(cwd, 'program.mjs'), PROGRAM);
   const start = (name: string) =>
     ['0', '1'].map((rank) => {
-      const words = ['program.mjs', rank, name];
-      const child = spawn(process.execPath, words, { cwd, env: cleanEnvironment });
+      const words = ['program.mjs', rank];
+      const child = spawn(process.execPath, words, {
+        cwd,
+        env: { ...cleanEnvironment, RUN: name },
+      });
       pids.add(child.pid!);
       return capture(child).ended.finally(() => pids.delete(child.pid!));
     });

@@ -37,7 +37,17 @@ WITH_LIBRARY = """
     seed, last = map(int, sys.argv[1:])
     with flockstep.Master("job", "out", create=True, quiet=True) as master:
         first = {"round": 0, "dice": dice.Dice(seed)}
-        master.iterate(first, step, until=lambda now: now["round"] == last, version=dice.Dice(0))
+        master.iterate(first, step, until=lambda now: now["round"] >= last, version=dice.Dice(0))
+"""
+
+WITH_ITEMS = """
+    import flockstep
+
+    with flockstep.Master("job", "out", create=True, quiet=True, compare_code=True) as master:
+        import model
+        master.publish("three", content="3")
+        for item in master.items():
+            item.complete(stdout=str(model.GAIN * int(item.read())))
 """
 
 
@@ -45,14 +55,21 @@ def command(*words):
     return subprocess.run([find_command(), *words], capture_output=True, text=True)
 
 
+def refusal(script, *words):
+    write("script.py", script)
+    ended = subprocess.run([sys.executable, "script.py", *words], capture_output=True, text=True)
+    assert ended.returncode == 1 and "E_OUTDATED" in ended.stderr, ended
+    return ended.stderr
+
+
 class Checkpoints(unittest.TestCase):
     def test_a_mended_step_keeps_its_rounds_and_damage_to_them_is_found(self):
         write("script.py", SCRIPT)
         subprocess.run([sys.executable, "script.py", "1", "0"], capture_output=True)
         self.assertRegex(command("why", "out").stdout, r"KeyError:\s+'typo'")
+        self.assertRegex(refusal(SCRIPT, "100", "0"), "`rate` has changed since round 2 .*version")
         mended = SCRIPT.replace("typo", "counts").replace("code=True", "code=False")
-        said = python(mended, "100", "3600").stderr
-        self.assertRegex(said, r": `rate` is 100 now, but was 1 when round \d+ was .*, include")
+        python(mended, "100", "3600")
         job = flockstep.open("out")
         self.assertEqual(job.state()["counts"].most_common(), [("total", 302), ("rounds", 5)])
 
@@ -73,9 +90,19 @@ class Checkpoints(unittest.TestCase):
         os.rename("site-packages/dice/core.py", "site-packages/dice/_core.py")
         write("site-packages/dice/core.py", "from ._core import Dice")
         self.assertEqual(python(WITH_LIBRARY, "1", "3").stdout, "2 ")
+        self.assertIn("the `until` function has changed", refusal(WITH_LIBRARY, "1", "2"))
         other = python(WITH_LIBRARY, "2", "1")
         self.assertEqual(other.stdout, "0 ")
         self.assertIn("(`dice` differs)", other.stderr)
+
+    def test_items_are_refused_to_an_edited_module(self):
+        write("model.py", "GAIN = 1")
+        python(WITH_ITEMS)
+        write("model.py", "GAIN = 100")
+        self.assertIn("the module `model` has changed", refusal(WITH_ITEMS))
+        python(WITH_ITEMS.replace("code=True", "code=False"))
+        records = pathlib.Path("job").glob("epochs/*/programs/*")
+        self.assertIn("the module `model`", command("inspect", *records).stdout)
 
     def test_inspect_shows_the_ranks_of_an_mpi_program(self):
         fields = '"masters": 2, "hasFailed": false, "lines": ["rank 0 computes"]'

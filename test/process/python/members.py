@@ -260,11 +260,11 @@ def reduce_large():
 
 def count_in_rounds():
     """Prints the last state. Only the `until` of rank 0 knows the limit."""
-    limit, by, failing = json.loads(os.environ["ROUNDS"])
+    limit, by = json.loads(os.environ["ROUNDS"])
     with member() as m:
 
         def step(state, rank, size):
-            if rank == 1 and state == failing:
+            if rank == 1 and state == 2 and os.path.exists("broken"):
                 raise KeyError("no such point")
             return state + m.allreduce(by, operator.add) // size
 

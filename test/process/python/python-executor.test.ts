@@ -42,6 +42,7 @@ const TAGS: Readonly<Record<string, Tag>> = {
   a_directory_is_unchanged_in_an_archive_and_by_what_others_add_to_output: '@gate',
   a_mended_step_keeps_its_rounds_and_damage_to_them_is_found: '@gate',
   the_rounds_survive_the_upgrade_of_a_library_but_not_another_seed: '@gate',
+  items_are_refused_to_an_edited_module: '@gate',
   inspect_shows_the_ranks_of_an_mpi_program: '@gate',
   a_large_array_is_stored_once_and_each_call_has_its_own: '@gate',
 };

@@ -3,7 +3,7 @@
  * test/process/python/members.py.
  */
 import assert from 'node:assert/strict';
-import { copyFileSync, readdirSync, readFileSync } from 'node:fs';
+import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test, type TestContext } from 'node:test';
 import { join as joinCluster } from 'flockstep';
@@ -124,7 +124,7 @@ describe('members in Python', SUITE, () => {
 
   test('status, why and gc track an iterate computation through failure, resume and replacement @gate', async (context) => {
     const { root, run } = membersOf(context, 'count_in_rounds');
-    const both = (...rounds: (number | null)[]): Promise<string[]> => {
+    const both = (...rounds: number[]): Promise<string[]> => {
       const environment = { ROUNDS: JSON.stringify(rounds) };
       return Promise.all([0, 1].map((rank) => run({ options: { size: 2, rank }, environment })));
     };
@@ -138,14 +138,16 @@ describe('members in Python', SUITE, () => {
           (path) => /iterations\/[^.]+/.exec(path) ?? [],
         ),
       ).size;
-    assert.deepEqual(await both(3, 1, 2), ['1 KeyError False\n', '1 KeyError True\n']);
+    writeFileSync(join(root, 'broken'), '');
+    assert.deepEqual(await both(3, 1), ['1 KeyError False\n', '1 KeyError True\n']);
+    rmSync(join(root, 'broken'));
     assert.match(await said('status'), /the state of round 2 was stored/);
     assert.match(await said('why'), /program\s+again,\s+it\s+will\s+resume\s+at\s+round\s+3/);
-    await both(1, 7, null);
+    await both(1, 7);
     await said('gc', '--yes', '--retire');
-    assert.deepEqual([await both(3, 1, null), programs()], [['3\n', '3\n'], 2]);
-    assert.deepEqual(await both(4, 1, null), ['4\n', '4\n']);
-    assert.deepEqual(await both(4, 5, null), ['5\n', '5\n']);
+    assert.deepEqual([await both(3, 1), programs()], [['3\n', '3\n'], 2]);
+    assert.deepEqual(await both(4, 1), ['4\n', '4\n']);
+    assert.deepEqual(await both(4, 5), ['5\n', '5\n']);
     assert.equal(programs(), 3);
     await said('gc', '--yes', '--replaced');
     assert.equal(programs(), 1);

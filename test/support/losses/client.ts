@@ -25,6 +25,8 @@ const cluster = await join({
   rank: 0,
   workers: 2,
   maxAttempts: 9,
+  // A resumed run has other arguments.
+  compareCode: false,
   renewIntervalMs: 0,
   memberTtlMs: isResumed ? 2_000 : 20_000,
 }).catch(refused);

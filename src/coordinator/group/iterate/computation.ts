@@ -33,10 +33,11 @@ import {
   type IterationProgram,
   type State,
 } from './records.ts';
-import { finishedNotice, otherComputationNotices } from './notices.ts';
+import { choiceNotice, finishedNotice } from './notices.ts';
 import { stateValueFile } from './state-store.ts';
 import { withoutRecoverAdvice, type Collectives } from '../collectives.ts';
 import type { GroupContext } from '../context.ts';
+import { COMPARE_CODE_OFF, listNames } from '../program-changes.ts';
 import { describeRosterMember, type Roster } from '../rosters.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../../wire/messages.ts';
 import { groupFailure, type OperationWait } from '../../wire/wait.ts';
@@ -80,6 +81,8 @@ interface Setback {
   readonly damaged?: string;
   /** Whether this member's `until` accepted the current state as final. */
   readonly hasAcceptedFinalState?: boolean;
+  /** Whether this member's `until` ends the computation at another round than rank 0's. */
+  readonly hasOtherEnd?: boolean;
 }
 
 /**
@@ -118,6 +121,8 @@ export class Computation {
   private hasFailedDueToOthers = false;
   /** The sequence number of the recovery that began the last meeting. */
   private recovery = 0;
+  /** Whether this member joined with another `until` than rank 0 has. */
+  private hasOtherUntil = false;
 
   constructor(context: ComputationContext, iterateCall: IterateCall, wait: OperationWait) {
     this.context = context;
@@ -153,9 +158,10 @@ export class Computation {
           );
       } else if (verdict.kind === 'compute') {
         this.program = verdict.program;
-        this.warnIfUsedValuesDiffer(roster, statuses);
+        this.reconcileValues(statuses[0]?.used);
         const damaged = statuses.flatMap((each) => each.damaged ?? []);
         setback = yield* this.compute(roster, damaged);
+        if (setback?.hasOtherEnd === true) this.leaveAsIncompatible('a different `until` function');
         if (setback !== null) this.cancelOperations();
         isOver = setback === null || this.hasFinalState(setback);
       }
@@ -211,16 +217,22 @@ export class Computation {
   }
 
   /**
-   * Warns if the variables that `step` uses have different values on different members. Members
-   * that were started together share an output stream, so only rank 0 warns on their behalf.
+   * Members that were started together may have different values, such as their shares of the data.
+   * They all store those of their first rank 0, so that a restart matches whichever of them stored
+   * the last state. A joiner must have these values itself.
    */
-  private warnIfUsedValuesDiffer(roster: Roster, statuses: readonly IterationStatus[]): void {
-    const { rosters } = this.context;
-    if (rosters.isFounder && roster.ids[0] !== rosters.ownId) return;
-    for (const [rank, id] of roster.ids.entries())
-      this.iterateCall.used.compareWithMember(
-        describeRosterMember(roster, id),
-        statuses[rank]?.used,
+  private reconcileValues(ofLeader: IterationStatus['used']): void {
+    const { used } = this.iterateCall;
+    if (this.context.rosters.isFounder) {
+      used.values = ofLeader ?? used.values;
+      return;
+    }
+    const { ofStep, hasOtherUntil } = used.compareWithLeader(ofLeader);
+    this.hasOtherUntil = hasOtherUntil;
+    if (ofStep.length > 0)
+      this.leaveAsIncompatible(
+        `another version of ${listNames(ofStep)}`,
+        `Use separate directories, or if the difference is intended, pass ${COMPARE_CODE_OFF}`,
       );
   }
 
@@ -236,11 +248,21 @@ export class Computation {
       if (record === null && clock.now() < untilMs) continue;
       if (record === null) return false;
       if ((yield* this.callUntil(record.state)).isLast !== true) return false;
+      this.checkFinalState(record);
       notify(finishedNotice(record.state.round));
-      for (const line of otherComputationNotices(this.iterateCall, this.program, this.records()))
-        notify(line);
-      this.iterateCall.used.compareWithStored(record);
+      const choice = choiceNotice(this.iterateCall, this.program, this.records());
+      if (choice !== null) notify(choice);
       return true;
+    }
+  }
+
+  /** A refused member leaves, because the others may be waiting for it in a later call. */
+  private checkFinalState(record: Iteration): void {
+    try {
+      this.iterateCall.used.checkStored(record, true);
+    } catch (error) {
+      if (this.context.rosters.current.ids.length > 1) this.context.agent.leave();
+      throw error;
     }
   }
 
@@ -371,7 +393,11 @@ export class Computation {
         }
         const verdicts = await this.exchange('end-of-until', leader && verdict, roster);
         await leader?.store.sweep(this.state);
-        if (validateMessage(verdicts[0], 'verdict').isLast) return null;
+        const { isLast } = validateMessage(verdicts[0], 'verdict');
+        // If both accept the state that the members resumed from, they may not agree on earlier ones.
+        if (this.hasOtherUntil && (isLast !== verdict.isLast || (isLast && isResumed)))
+          return { roster, hasOtherEnd: true };
+        if (isLast) return null;
         hasAcceptedFinalState = false;
 
         const hold = mayHold && !this.leader.hasStoreIntervalPassed;

@@ -134,10 +134,11 @@ export class Iterations {
 
   private begin(
     requestedProgram: NonNullable<IterateReport['program']>,
-    { storeIntervalMs = 0, canHold = false, compareCode, legacy, used, firstParts }: IterateReport,
+    request: IterateReport,
     wait: OperationWait,
   ): RunningComputation {
     if (this.running !== null) refuseUsage('iterate: this member is already running iterate');
+    const { storeIntervalMs = 0, canHold = false, compareCode, legacy, used, firstParts } = request;
     const { count, digest } = this.finished;
     const earlier = contentDigest(Buffer.from(`${digest} ${requestedProgram.earlier ?? ''}`));
     const { first, step, version } = requestedProgram;
@@ -157,7 +158,7 @@ export class Iterations {
     const iterateCall = {
       program,
       ...(caller && { caller }),
-      used: new UsedValueCheck(caller, used ?? [], this.context.agent.notify),
+      used: new UsedValueCheck(caller, request),
       canHold,
       storeIntervalMs,
       call: this.callCount,

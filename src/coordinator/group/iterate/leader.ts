@@ -1,11 +1,6 @@
 /** Rank 0's duties in `iterate`: choosing the state to resume from, and storing new states. */
 import type { Identity } from './identity.ts';
-import {
-  restartNotice,
-  finishedNotice,
-  otherComputationNotices,
-  resumedNotice,
-} from './notices.ts';
+import { restartNotice, finishedNotice, choiceNotice, resumedNotice } from './notices.ts';
 import type { UsedValueCheck } from './used-values.ts';
 import { readNewestRecords, type IterationProgram, type State } from './records.ts';
 import { stateValueFile, StateStore, type StoredIterationState } from './state-store.ts';
@@ -93,10 +88,15 @@ export class Leader {
     return this.context.clock.now() - this.storedAtMs >= this.iterateCall.storeIntervalMs;
   }
 
-  /** Handles the result of `until`. Returns whether the state must be stored. */
+  /**
+   * Handles the result of `until`. Returns whether the state must be stored. Throws E_OUTDATED if a
+   * changed `until` has accepted the stored state.
+   */
   handleUntilResult({ round }: State, isLast: boolean): boolean {
     const { newestStored } = this;
     const { notify } = this.context.agent;
+    if (isLast && newestStored?.state.round === round)
+      this.iterateCall.used.checkStored(newestStored, true);
     if (this.isNoticeDue) notify((isLast ? finishedNotice : resumedNotice)(round));
     this.isNoticeDue = false;
     if (newestStored?.state.round === round && newestStored.isLast === isLast) return false;
@@ -106,8 +106,8 @@ export class Leader {
   async save(state: State, isLast: boolean): Promise<void> {
     const { clock } = this.context;
     const { newestStored, members } = this;
-    // `used` lists the variables that the step uses, so that a later run can warn if they have
-    // changed. When the same round's state is stored again, keep the list from when it was
+    // `used` lists the variables that the step uses, so that a later run can compare
+    // them. When the same round's state is stored again, keep the list from when it was
     // computed.
     const used =
       newestStored?.state.round === state.round
@@ -133,13 +133,13 @@ export class Leader {
 
   /**
    * Takes over the state store, and tells the user whether the computation resumes or restarts.
-   * `ownState` is this member's current state.
+   * `ownState` is this member's current state. Throws E_OUTDATED if the step's values have changed.
    */
   private async open(program: IterationProgram, { view }: Roster, ownState: State): Promise<void> {
     const { link, agent } = this.context;
     const { clock, notify } = agent;
     const records = readNewestRecords(link.directory, link.epoch, program.position);
-    this.openStore = await StateStore.open({
+    const store = await StateStore.open({
       ...link,
       ...this.iterateCall,
       program,
@@ -147,7 +147,10 @@ export class Leader {
       clock,
       notify,
     });
-    const round = this.newestStored?.state.round ?? 0;
+    const [stored] = store.stored;
+    if (stored !== undefined) this.iterateCall.used.checkStored(stored, false);
+    this.openStore = store;
+    const round = stored?.state.round ?? 0;
     // If this member has computed rounds that are not stored yet, treat the store interval as
     // already elapsed. Otherwise the interval would restart with every new rank 0, and a series of
     // batch jobs that are each shorter than the interval would never store a state.
@@ -156,7 +159,7 @@ export class Leader {
     if (ownState.round > 0 && !this.isNoticeDue) return;
     const notice = round > 0 ? resumedNotice(round) : restartNotice(this.iterateCall, records);
     if (notice !== null && !this.isNoticeDue) notify(notice);
-    for (const line of otherComputationNotices(this.iterateCall, program, records)) notify(line);
-    if (this.newestStored !== undefined) this.iterateCall.used.compareWithStored(this.newestStored);
+    const choice = choiceNotice(this.iterateCall, program, records);
+    if (choice !== null) notify(choice);
   }
 }

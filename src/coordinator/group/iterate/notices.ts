@@ -1,5 +1,6 @@
 /** Notices that explain which stored `iterate` computation is resumed, or why none is. */
 import { printable } from '../../../base/strings/words.ts';
+import { COMPARE_CODE_OFF } from '../program-changes.ts';
 import {
   describeDifference,
   differingParts,
@@ -8,12 +9,11 @@ import {
 } from './identity.ts';
 import { computationKey, type Iteration, type IterationProgram } from './records.ts';
 
-const COMPARE_CODE_OFF = 'compareCode: false (in Python, compare_code=False)';
 const CHANGES_SHOWN_MAX = 3;
 
 export const finishedNotice = (round: number): string =>
   `the computation already finished at round ${round}, so no more rounds will run; ` +
-  'to recompute after changing data or code outside the step function, pass a new `version`';
+  'to recompute it, pass a new `version`';
 
 export const resumedNotice = (round: number): string =>
   `the computation resumes from the stored state of round ${round}`;
@@ -73,35 +73,27 @@ export const restartNotice = (own: Identity, records: readonly Iteration[]): str
   return `${notice}. To resume from round ${round} instead, ${advice}`;
 };
 
-/** Notices about the other computations in `records`, shown when `program` is resumed. */
-export const otherComputationNotices = (
+/** Says which computation is resumed if `compareCode: false` newly matches several of `records`. */
+export const choiceNotice = (
   own: Identity,
   program: IterationProgram,
   records: readonly Iteration[],
-): string[] => {
+): string | null => {
   const chosen = records.find(
     (record) => computationKey(record.program) === computationKey(program),
   );
-  if (chosen === undefined || chosen.state.round === 0) return [];
-  const notices: string[] = [];
+  if (chosen === undefined || chosen.state.round === 0) return null;
   const rounds = records
     .filter((record) => record !== chosen && describeDifference(own, record) === null)
     .map(({ state }) => state.round);
   const longest = Math.max(0, ...rounds);
   const isOptionNew = own.caller?.compareCode === false && chosen.caller?.compareCode !== false;
-  if (isOptionNew && longest > 0) {
-    const step = chosen.program.step === own.program.step ? 'the current' : 'an earlier';
-    notices.push(
-      'this directory holds several computations with different step functions. ' +
-        `Resuming from round ${chosen.state.round} of the one started with ${step} step ` +
-        `function; to resume the one at round ${longest} instead, restore its step ` +
-        `function and remove ${COMPARE_CODE_OFF}`,
-    );
-  }
-  if (chosen !== records[0])
-    notices.push(
-      `another computation has run in this directory since round ${chosen.state.round} was ` +
-        'stored; check that it has not overwritten files that your step function wrote',
-    );
-  return notices;
+  if (!isOptionNew || longest === 0) return null;
+  const step = chosen.program.step === own.program.step ? 'the current' : 'an earlier';
+  return (
+    'this directory holds several computations with different step functions. ' +
+    `Resuming from round ${chosen.state.round} of the one started with ${step} step ` +
+    `function; to resume the one at round ${longest} instead, restore its step ` +
+    `function and remove ${COMPARE_CODE_OFF}`
+  );
 };

@@ -52,6 +52,7 @@ import {
 import { duration, plural } from '../../../base/strings/words.ts';
 import { withKind } from '../../../base/records/lock-kinds.ts';
 import { INPUT_LISTS } from '../../../base/records/generated/input-lists.ts';
+import { MEMBER_PROGRAM } from '../../../base/records/generated/member-program.ts';
 import { FIRST_MATCHES } from '../../../base/records/generated/first-matches.ts';
 import { LAST_LIST } from '../../../base/records/generated/last-list.ts';
 import { COMMAND_LINE } from '../../../base/records/generated/command-line.ts';
@@ -638,6 +639,10 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
       ],
     }),
   ),
+  sealedRecordRow('member program', MEMBER_PROGRAM, RECORD_BYTES_MAX, ({ used }) => ({
+    headline: "identifies the programs that compute the job's items, or the calls of one map",
+    facts: used.map(({ name, digest }) => fact('digest', `${digest} of ${name}`)),
+  })),
   sealedRecordRow('state of iterate', ITERATION, RECORD_BYTES_MAX, (record) => {
     const { program, state, isLast, members, failure } = record;
     return {

@@ -4,7 +4,7 @@
  * own calls.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { MapOutcome } from '../../../base/ports/map-calls.ts';
+import type { MapCall, MapOutcome } from '../../../base/ports/map-calls.ts';
 import { FlockstepError, knownCode, refuseUsage, hasCode } from '../../../base/errors/errors.ts';
 import { isMapCall } from '../../../base/records/items/map-call.ts';
 import type { ItemFiles } from '../../../coordinator/wire/channel.ts';
@@ -21,9 +21,15 @@ export interface MapOptions {
   /** How many calls this member runs at once, at most 1024. Default: 1. */
   readonly concurrency?: number;
   /**
-   * Identifies anything else that the results depend on. Results of another version are not reused.
+   * Identifies what flockstep cannot compare, such as the files that the program reads. Results of
+   * another version are not reused.
    */
   readonly version?: string | number;
+  /**
+   * If false, the stored results are reused even if the program's arguments or source files have
+   * changed. An edit of the function itself still recomputes them. Default: true.
+   */
+  readonly compareCode?: boolean;
   /**
    * Aborting this signal makes `map` reject at once on this member. Calls that are already running
    * still store their results.
@@ -43,6 +49,9 @@ interface ActiveMap {
 }
 
 type MemberEnd = Pick<AgentMessageOf<'ended'>, 'error'>;
+
+/** Returns null if there is no program to compare. */
+type CompareProgram = (compareCode?: boolean, map?: string) => Promise<void> | null;
 
 interface Collected {
   readonly results: unknown[];
@@ -73,9 +82,16 @@ export class Maps {
   /** Settles when this member has ended or has received a stop signal. */
   private readonly ended: Promise<MemberEnd>;
   private readonly activeMaps = new Set<ActiveMap>();
+  private readonly compareProgram: CompareProgram;
   private startedMapCount = 0;
 
-  constructor(lines: AgentConnection, files: ItemFiles, ended: Promise<MemberEnd>) {
+  constructor(
+    lines: AgentConnection,
+    files: ItemFiles,
+    ended: Promise<MemberEnd>,
+    compareProgram: CompareProgram,
+  ) {
+    this.compareProgram = compareProgram;
     this.ended = ended;
     this.lines = lines;
     this.files = files;
@@ -91,7 +107,7 @@ export class Maps {
     // that runs the outer call.
     if (callingMaps.getStore() === this)
       refuseUsage('map: a mapped function cannot start another map');
-    const { concurrency = 1, version, signal } = options;
+    const { concurrency = 1, version, compareCode, signal } = options;
     const values = [...given];
     const identity = this.history.begin(Function.prototype.toString.call(fn), version);
     const map: ActiveMap = {
@@ -104,7 +120,12 @@ export class Maps {
     let digests: string[] | null = null;
     try {
       signal?.throwIfAborted();
-      this.begin(map, identity, values, concurrency);
+      const calls = values.map((value, index) =>
+        createMapCall({ identity, number: map.number }, value, index),
+      );
+      const compared = calls.length === 0 ? null : this.compareProgram(compareCode, identity);
+      if (compared !== null) await unlessAborted(compared, signal);
+      this.begin(map, calls, concurrency);
       const collected = await this.finish(map);
       digests = collected.digests;
       return collected.results as Awaited<R>[];
@@ -135,9 +156,8 @@ export class Maps {
     return true;
   }
 
-  private begin(map: ActiveMap, identity: string, values: unknown[], concurrency: number): void {
+  private begin(map: ActiveMap, calls: readonly MapCall[], concurrency: number): void {
     const { number } = map;
-    const calls = values.map((value, index) => createMapCall({ identity, number }, value, index));
     if (calls.length === 0) return;
     for (const [index, { item }] of calls.entries()) map.indexes.set(item, index);
     this.activeMaps.add(map);

@@ -6,10 +6,8 @@ module, an object or a dictionary counts only if the code that the step reaches 
 from __future__ import annotations
 
 import collections
-import contextlib
 import functools
 import inspect
-import numbers
 import os
 import sys
 import types
@@ -23,13 +21,6 @@ from .value_parts import INDIRECT, PARTS_MAX, parts_of
 from .without_printing import only_printed, without_printing
 
 _READS_ALL_ATTRIBUTES = INDIRECT | {"asdict", "astuple", "_asdict"}
-_SHOWN_CHARACTERS_MAX = 40
-
-
-class UsedValue(NamedTuple):
-    digest: bytes
-    # None unless the value is a number or a boolean, because other text may be a secret.
-    text: str | None
 
 
 class _Owner(NamedTuple):
@@ -39,15 +30,6 @@ class _Owner(NamedTuple):
     name: object
     value: Any
     unread: dict[Any, object]
-
-
-def _short_text(value: Any) -> str | None:
-    if not isinstance(value, numbers.Real):
-        return None
-    with contextlib.suppress(ValueError):  # Python refuses the digits of a very long integer.
-        if len(text := str(value)) <= _SHOWN_CHARACTERS_MAX:
-            return text
-    return None
 
 
 def _separate_parts(value: Any) -> Mapping[Any, object] | None:
@@ -66,7 +48,7 @@ def _separate_parts(value: Any) -> Mapping[Any, object] | None:
 class StepValues:
     def __init__(self, step: Any, step_functions: list[Any], state_definitions: list[Any]) -> None:
         """The code of `step_functions` is left out, because it identifies the computation."""
-        self.values: dict[str, UsedValue] = {}
+        self.values: dict[str, bytes] = {}
         self._step_functions = step_functions
         self._mentioned: set[str] = set()
         # By the name of a dictionary: the keys that are read. None stands for any key.
@@ -116,16 +98,16 @@ class StepValues:
         self._seen[name, id(value)] = value
         return is_new
 
-    def _record(self, label: str, value: object, text: str | None = None) -> None:
+    def _record(self, label: str, value: object) -> None:
         """A value that cannot be pickled, such as an open file, belongs to its process."""
         part = PortableFingerprint(value, self._arrays)
         self._definitions += part.definitions.values()
         if part.digest is None:
             return
         # Different scopes may have variables of one name.
-        earlier = self.values.setdefault(label, UsedValue(part.digest, text))
-        if part.digest not in earlier.digest:
-            self.values[label] = UsedValue(earlier.digest + part.digest, None)
+        earlier = self.values.setdefault(label, part.digest)
+        if part.digest not in earlier:
+            self.values[label] = earlier + part.digest
 
     def _add(self, label: str, name: object, value: Any) -> None:
         if not self._is_new(label, value):
@@ -135,7 +117,7 @@ class StepValues:
             value = value.__func__
         parts = _separate_parts(value) if len(self._seen) < PARTS_MAX else None
         if parts is None:
-            self._record(f"`{label}`", value, _short_text(value))
+            self._record(f"`{label}`", value)
             return
         self._record(f"`{label}`", type(value))
         if not any(owner.value is value and owner.name == name for owner in self._owners):

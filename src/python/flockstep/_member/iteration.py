@@ -11,7 +11,7 @@ from .._inference.notices import Notices
 from .collectives import Collectives
 from .messages import Membership
 from .pack import Json, Parts
-from .program import describe_program
+from .program import describe_program, digest_of_until
 from .states import decode_state, encode_state
 from .transfer import Transfer, value_of
 from .unpack import unpack
@@ -59,7 +59,7 @@ class Iterations:
             raise FlockstepError("E_USAGE", "iterate: `compare_code` must be True or False")
         try:
             packed = b"".join(self._encode(first).packed())
-            report = describe_program(first, step, version)
+            report = {**describe_program(first, step, version), "until": digest_of_until(until)}
         except FlockstepError as error:
             raise FlockstepError(error.code, f"iterate: {error.text}") from error.__cause__
         interval = int(1000 * store_interval)

@@ -32,6 +32,7 @@ from .locks import Locks, NamedLock
 from .messages import Communicator, Membership, Message, Messages, RelayCommunicator
 from .pack import Json
 from .procedures import Journal, Marked, Procedure, effect_class_of, response_to
+from .program import Script
 from .transfer import Copies, Transfer
 
 __all__ = [
@@ -109,6 +110,8 @@ class Master(Messages):
             the item's next attempt uses the next value. Unlimited by default.
         max_attempts: The number of attempts before an item counts as failed. The default is 3.
         feedback: Creates a new item from each file that the program leaves in `Item.out`.
+        compare_code: If False, the member may claim items even if a different program has computed
+            the job's results. See docs/reference/groups.md#items.
         **options: Any other option of `flockstep agent`: `retry_delay=10` means `--retry-delay 10`.
             See docs/reference/api-python.md#further-options-of-master.
 
@@ -157,6 +160,7 @@ class Master(Messages):
         timeout: _Seconds | Sequence[_Seconds] | None = None,
         max_attempts: int | None = None,
         feedback: bool = False,
+        compare_code: bool = True,
         **options: object,
     ) -> None:
         options.update(
@@ -183,6 +187,9 @@ class Master(Messages):
         self._claims_end: FlockstepError | None = None
         self._serve, self._on_event = serve or {}, on_event
         self._held: dict[object, Item] = {}
+        # None once the agent has accepted it.
+        self._script: Script | None = Script()
+        self._compare_code = compare_code
         # The agent suggests a name for a misspelled flag only if the value is a word of its own.
         flags = [word for flag in flags_of(options) for word in flag.split("=", 1)]
         words = [*(command or [find_command()]), "agent", *flags]
@@ -278,8 +285,10 @@ class Master(Messages):
         the member, so call any collectives first. See docs/reference/groups.md#items.
 
         Raises:
-            FlockstepError: `E_USAGE` if the program already holds or waits for `workers` items.
+            FlockstepError: `E_USAGE` if the program already holds or waits for `workers` items, and
+                `E_OUTDATED` if a different program has computed the job's results.
         """
+        self._compare_program()
         answer = self._lines.say(self._lines.items, type="claim", count=1).get()
         if isinstance(answer, dict):
             item = Item(self, answer)
@@ -575,17 +584,19 @@ class Master(Messages):
             step: All members call `step(state, rank, size)` in each round. What it returns on rank
                 0 is the next state, and must not be None.
             until: Called with each state, including the first. Returns True to stop.
-            version: Changing this value restarts the computation from scratch. Include your data
-                and parameters, because changes to other values only cause a warning.
+            version: Changing this value restarts the computation from scratch. Include what
+                flockstep cannot compare, such as the files that `step` opens.
             store_interval: The minimum interval between stored states, in seconds. The final state
                 is always stored.
-            compare_code: If False, stored rounds are kept when you edit `step`.
+            compare_code: If False, stored rounds are kept when you edit `step` or change a value
+                that it uses.
 
         Raises:
             IterationError: `step` or `until` raised an exception on some member, or a state cannot
                 be pickled or loaded.
             FlockstepError: `E_USAGE` for an invalid argument, `E_IN_USE` if the other members run a
-                different program, and `E_RECORD` if both stored states are damaged.
+                different program, `E_OUTDATED` if the stored state comes from other code or values,
+                and `E_RECORD` if both stored states are damaged.
         """
         last: _T = self._iterations.run(first, step, until, version, store_interval, compare_code)
         return last
@@ -635,6 +646,17 @@ class Master(Messages):
                 `E_INTERRUPTED`.
         """
         return NamedLock(self._locks, name, deadline)
+
+    def _compare_program(self) -> None:
+        """If the member stops meanwhile, the claim that follows reports that."""
+        try:
+            if script := self._script:
+                used = script.describe()
+                self._lines.ask(type="compare", used=used, compareCode=self._compare_code)
+        except FlockstepError as error:
+            if error.code != "E_INTERRUPTED":
+                raise
+        self._script = None
 
     def _read_members(self) -> Membership:
         place = self._membership

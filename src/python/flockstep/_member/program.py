@@ -1,17 +1,20 @@
-"""Describes a call of `iterate`, so that the agent can compare it with other calls."""
+"""Describes the program, so that the agent can compare it with other members and earlier runs."""
 from __future__ import annotations
 
+import contextlib
 import functools
 import hashlib
 import re
+import sys
 import types
 from typing import Any, Callable, Iterable
 
 from .._flockstep_error import FlockstepError, without_middle
 from .._inference.fingerprint import captured, sharing_in
 from .._inference.portable_fingerprint import PortableFingerprint
-from .._inference.step_values import StepValues, UsedValue
+from .._inference.step_values import StepValues
 from .._inference.upgrade_fingerprint import UpgradeFingerprint
+from .._user_code import file_of, is_own_module
 from .pack import Json
 from .states import exact_parts, parts_unless_refused
 
@@ -64,6 +67,36 @@ def describe_program(first: object, step: object, version: object) -> Json:
     }
 
 
+def digest_of_until(until: object) -> str:
+    functions = _functions_of(until)
+    values = StepValues(until, functions, []).values
+    code = _digest_of_code(functions, _code_fingerprint)
+    return _digest([code.encode(), *(values[name] for name in sorted(values))])
+
+
+class Script:
+    """The arguments, the main file and the user's modules that the program has imported."""
+
+    def __init__(self) -> None:
+        # The command line of a notebook's kernel names a new connection file after each start.
+        words = [] if sys.argv and "ipykernel" in sys.argv[0] else sys.argv[1:]
+        self._digests = {"the list of arguments": ascii(words).encode()}
+        # Read the files at once, because the user may edit them while the program runs.
+        self._add_modules()
+
+    def describe(self) -> list[Json]:
+        self._add_modules()
+        return _used_fields(self._digests)
+
+    def _add_modules(self) -> None:
+        for module in filter(is_own_module, list(sys.modules)):
+            name = "the main file" if module == "__main__" else f"the module `{module}`"
+            if name not in self._digests:
+                # A notebook has no file, and a module may come from an archive.
+                with contextlib.suppress(OSError), open(file_of(module) or "", "rb") as file:
+                    self._digests[name] = hashlib.sha256(file.read()).digest()
+
+
 def _describe_first(first: Any, definitions: list[Any]) -> list[Json] | None:
     """Lets the agent name the fields and classes in which two first states differ."""
     fields = first if isinstance(first, dict) else getattr(first, "__dict__", {})
@@ -81,18 +114,13 @@ def _describe_first(first: Any, definitions: list[Any]) -> list[Json] | None:
     ]
 
 
-def _used_fields(values: dict[str, UsedValue]) -> list[Json]:
+def _used_fields(values: dict[str, bytes]) -> list[Json]:
     listed = list(values.items())
     if rest := listed[_USED_VALUES_MAX - 1:]:
-        together = UsedValue(b"".join(value.digest for _, value in rest), None)
-        listed[_USED_VALUES_MAX - 1:] = [("a further value", together)]
+        listed[_USED_VALUES_MAX - 1:] = [("a further value", b"".join(each for _, each in rest))]
     return [
-        {
-            "name": without_middle(name, _NAME_CHARACTERS_MAX),
-            "digest": _digest([digest])[:16],
-            **({} if text is None else {"text": text}),
-        }
-        for name, (digest, text) in listed
+        {"name": without_middle(name, _NAME_CHARACTERS_MAX), "digest": _digest([digest])[:16]}
+        for name, digest in listed
     ]
 
 
@@ -114,7 +142,7 @@ def _digest_of_fingerprint(name: str, fingerprint: PortableFingerprint) -> str:
 
 
 def _digest_of_version(version: object, kind: type[PortableFingerprint]) -> str:
-    """A function counts with its code here, because the warning advises to put it there."""
+    """A function counts with its code here, so that editing it restarts the computation."""
     fingerprint = kind(version)
     bodies = [
         kind((each.__code__, captured(each)))
