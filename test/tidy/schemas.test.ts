@@ -15,8 +15,8 @@ import { projectRoot } from './files.ts';
  * fields.
  */
 const PUBLISHED: Readonly<Record<string, string>> = {
-  'agent-message': 'add252b39bcd11a683c75960f975a4575bb81dc2a857cf1ae34be9c28e5cb918',
-  'agent-request': 'c5a8301cd8d43ae8f71f35502f38c31dc95318d06a716a48d8d2e82177a02a0a',
+  'agent-message': '6be90d941fdd0c9294fb68253de93655eb065d68f06c10b4a9766f8304bb54d5',
+  'agent-request': '6518ce46976635fd7c54981debf20764c620d99b89934ad58673f714f55c54df',
   'packed-header': '708ad0b7f8c342451a4cee25c2847cd1d17630e3bf2296b8d8974bc4d43b272c',
   report: '86548df92df80bfcbf94ee50fd4abbb098c0552767983a7c06bddfe6f52ff8f7',
   result: '3f1fd27752fd99ad30fc640971f304c31b4483b0765e554a6530b121042406cd',

@@ -435,6 +435,9 @@ _DECIMAL_BITS_MAX = 2048
 _INTEGER_BITS_MAX = 2**30
 # An envelope adds levels of its own to a value, and the agent limits their sum.
 _INLINE_DEPTH_MAX = 24
+# A subclass of one of these would arrive without its own behaviour.
+_BUILT_IN_TYPES = bool, int, float, str, list, tuple, dict, bytes, bytearray, array.array
+_SENDABLE_TYPES = frozenset({type(None), *_BUILT_IN_TYPES})
 _SURROGATE = re.compile("[\ud800-\udfff]")
 _SURROGATE_PAIR = re.compile("[\ud800-\udbff][\udc00-\udfff]")
 
@@ -442,8 +445,12 @@ _SURROGATE_PAIR = re.compile("[\ud800-\udbff][\udc00-\udfff]")
 class Parts:
     """A value taken apart. Raises E_USAGE for a value that would change, or E_BUDGET."""
 
-    def __init__(self, value: object, wrapper: str | None = None) -> None:
-        """With `wrapper`, the parts are those of a dict that has the value under this key."""
+    def __init__(self, value: object, wrapper: str | None = None, for_digest: bool = False) -> None:
+        """With `wrapper`, the parts are those of a dict that has the value under this key.
+
+        With `for_digest`, a subclass counts as its built-in type. Stored digests depend on that.
+        """
+        self._for_digest = for_digest
         self._own_steps = 0 if wrapper is None else 1
         self._marks: list[Json] = []
         self._arrays: list[memoryview] = []
@@ -462,6 +469,10 @@ class Parts:
         is_plain = not self._is_refused and len(self._marks) == self._spare_marks
         return is_plain and len(self._text) <= bytes_max and b'"__proto__":' not in self._text
 
+    def first_marked_place(self) -> str:
+        """The first part that JSON cannot hold, such as `['a'][0]`."""
+        return "".join(f"[{key!r}]" for mark in self._marks[:1] for key in mark["path"])
+
     def is_exact_json(self, bytes_max: int) -> bool:
         return self.is_json(bytes_max) and not self._is_rewritten
 
@@ -472,6 +483,11 @@ class Parts:
         return [header, *self._arrays]
 
     def _visit(self, value: object) -> Any:
+        if type(value) not in _SENDABLE_TYPES and not self._for_digest:
+            if self._numpy and type(value) is self._numpy.float64:
+                self._visit_numpy(value)
+                return None
+            self._refuse_subclass(value, "a")
         if value is None or isinstance(value, bool):
             return value
         if isinstance(value, float):
@@ -498,6 +514,11 @@ class Parts:
                 f"a {type(value).__name__}", "send dicts, lists, arrays, strings or numbers"
             )
         return None
+
+    def _refuse_subclass(self, value: object, article: str) -> None:
+        for base in _BUILT_IN_TYPES:
+            if isinstance(value, base):
+                self._refuse(f"{article} {type(value).__name__}", f"use a plain {base.__name__}")
 
     def _visit_float(self, value: float) -> float | str:
         if not math.isfinite(value):
@@ -564,6 +585,8 @@ class Parts:
         return visited
 
     def _text_of_key(self, key: object) -> str:
+        if type(key) not in _SENDABLE_TYPES and not self._for_digest:
+            self._refuse_subclass(key, "a dict with a key of the type")
         if isinstance(key, str):
             # JavaScript moves such keys to the front of their object.
             if key.isdigit():
@@ -960,7 +983,7 @@ def _checked(answer: Json | FlockstepError) -> Json:
 
 def _line_of(request: Json) -> bytes:
     """Refuses what is no JSON here, because the agent ends after too many invalid lines."""
-    nullable = ("payload", "data", "on", "name", "state")
+    nullable = ("payload", "data", "on", "name")
     given = {key: value for key, value in request.items() if value is not None or key in nullable}
     try:
         # A rank or a tag may be an integer of NumPy.
@@ -1931,74 +1954,6 @@ def base64_of(content: bytes | str) -> str:
             "publish large input with `path`, and write large output to a file in `item.out`",
         )
     return base64.b64encode(data).decode()
-
-
-# --- An executor's lines on standard error: why calls run again, and what it cannot check.
-
-CAUSES_SHOWN = 3
-# An executor may stay open for hours, so the count is also printed once it has stopped growing.
-QUIET_SECONDS = 3
-
-
-def printable(text: str) -> str:
-    """Shows control characters as Python writes them, so that a terminal does not obey them."""
-    return "".join(each if each.isprintable() else repr(each)[1:-1] for each in text)
-
-
-def print_notice(text: str) -> None:
-    with contextlib.suppress(OSError, ValueError):
-        print(f"flockstep: {printable(text)}", file=sys.stderr, flush=True)
-
-
-class Notices:
-    def __init__(self) -> None:
-        self._lock = threading.RLock()
-        self._said: set[str] = set()
-        self._outdated = 0
-        self._causes: dict[str, None] = {}
-        self._timer: threading.Timer | None = None
-
-    def say(self, text: str, once_for: str = "") -> None:
-        if (key := once_for or text) not in self._said:
-            self._said.add(key)
-            print_notice(text)
-
-    def count_rerun(self, causes: list[str]) -> None:
-        with self._lock:
-            self._outdated += 1
-            self._causes.update(dict.fromkeys(causes))
-            if self._timer is None:
-                self._flush_when_quiet()
-
-    def _flush_when_quiet(self, counted: int = 0) -> None:
-        with self._lock:
-            if self._outdated in (0, counted):
-                return self.flush()
-            self._timer = threading.Timer(QUIET_SECONDS, self._flush_when_quiet, [self._outdated])
-            self._timer.daemon = True
-            # Python starts no thread while it exits. The executor's end prints the line then.
-            with contextlib.suppress(RuntimeError):
-                self._timer.start()
-
-    def flush(self) -> None:
-        with self._lock:
-            if self._timer is not None:
-                self._timer.cancel()
-                print_notice(rerun_text(self._outdated, list(self._causes)))
-            self._outdated, self._causes, self._timer = 0, {}, None
-
-
-def changed_text(causes: list[str]) -> str:
-    if len(causes) > CAUSES_SHOWN:
-        causes = [*causes[:CAUSES_SHOWN], f"{len(causes) - CAUSES_SHOWN} more"]
-    *others, last = causes
-    verb = "have" if last in ("the options of pandas", "the warning filters") else "has"
-    return f"{', '.join(others)} and {last} have changed" if others else f"{last} {verb} changed"
-
-
-def rerun_text(count: int, causes: list[str]) -> str:
-    calls = "call" if count == 1 else "calls"
-    return f"rerunning {count} {calls}, because {changed_text(causes)}"
 
 
 # --- Tells the user's code from that of Python, of installed packages and of this package.
@@ -2992,7 +2947,7 @@ def _is_plain_array(value: Any) -> bool:
 
 
 def _is_plain_numpy_scalar(value: Any) -> bool:
-    """A `float64` is a subclass of `float`, and is packed as one."""
+    """A state with a `float64` is pickled, because the digests of stored states depend on that."""
     is_numpy = isinstance(value, getattr(sys.modules.get("numpy"), "generic", ()))
     return is_numpy and type(value).__name__.rstrip("_") in ELEMENTS.keys() - {"float64"}
 
@@ -3049,9 +3004,9 @@ class _StateUnpickler(pickle.Unpickler):
         return self._arrays[index]
 
 
-def parts_unless_refused(value: object) -> Parts | None:
+def parts_unless_refused(value: object, for_digest: bool = False) -> Parts | None:
     try:
-        return Parts(value)
+        return Parts(value, for_digest=for_digest)
     except FlockstepError as error:
         if error.code != "E_USAGE":
             raise
@@ -3063,7 +3018,31 @@ def exact_parts(state: object) -> Parts | None:
     return parts_unless_refused(state) if _is_plain(state) else None
 
 
-def encode_state(state: object, warn: Callable[[str], None]) -> Parts:
+def _can_pickle(value: object) -> bool:
+    try:
+        _StatePickler(io.BytesIO()).dump(value)
+    except Exception:  # Pickling runs the user's code, which may raise anything.
+        return False
+    return True
+
+
+def _unpicklable_place(value: Any) -> str:
+    """The path to the innermost part that cannot be pickled."""
+    place, seen = "state", set()
+    while id(value) not in seen:
+        seen.add(id(value))
+        parts = {f".{name}": part for name, part in getattr(value, "__dict__", {}).items()}
+        if isinstance(value, (dict, list, tuple)):
+            items = value.items() if isinstance(value, dict) else enumerate(value)
+            parts.update({f"[{key!r}]": part for key, part in items})
+        for step, part in parts.items():
+            if id(part) not in seen and not _can_pickle(part):
+                place, value = place + step, part
+                break
+    return place
+
+
+def encode_state(state: object) -> Parts:
     if (parts := exact_parts(state)) is not None:
         return parts
     file = io.BytesIO()
@@ -3071,17 +3050,11 @@ def encode_state(state: object, warn: Callable[[str], None]) -> Parts:
     try:
         pickler.dump(state)
     except Exception as error:  # Pickling runs the user's code, which may raise anything.
-        text = f"the state cannot be pickled ({type(error).__name__}: {error})"
-        # Release 0.2.0 takes any subclass of a plain type, such as a defaultdict with a lambda.
-        if (parts := parts_unless_refused(state)) is None:
-            raise FlockstepError("E_USAGE", text) from error
-        warn(
-            "warning: the state is saved in a simpler format, because it cannot be pickled "
-            f"({type(error).__name__}: {error}). Subclasses of dict, list and tuple become their "
-            "base types, and repeated references to one object become copies. To avoid this, "
-            "define the state's classes and functions at the top level of a module"
-        )
-        return parts
+        raise FlockstepError(
+            "E_USAGE",
+            f"{_unpicklable_place(state)} cannot be pickled ({type(error).__name__}: {error}). "
+            "Remove it, or define its classes and functions at the top level of a module",
+        ) from error
     return Parts({_PICKLE_KEY: [file.getvalue(), *pickler.arrays]})
 
 
@@ -3127,9 +3100,9 @@ def describe_program(first: object, step: object, version: object) -> Json:
         lasting["=first"] = UpgradeFingerprint(compared, arrays).digest
         definitions = list(fingerprint.definitions.values())
         of_first = _digest_of_fingerprint("the initial state", fingerprint)
-        parts = parts_unless_refused(first)
+        parts = parts_unless_refused(first, for_digest=True)
         legacy_first = of_first if parts is None else _digest(parts.packed())
-    if (parts := parts_unless_refused(version)) is not None:
+    if (parts := parts_unless_refused(version, for_digest=True)) is not None:
         of_version = _digest(parts.packed())
     else:
         of_version = _digest_of_version(version, PortableFingerprint)
@@ -3305,7 +3278,6 @@ class Iterations:
         self._lines, self._transfer, self._collectives = transfer.lines, transfer, collectives
         # The members of the round whose step is running.
         self.round: Membership | None = None
-        self._notices = Notices()
 
     def run(
         self, first: object, step: Callable[[Any, int, int], object],
@@ -3318,8 +3290,9 @@ class Iterations:
         if not isinstance(compare_code, bool):
             raise FlockstepError("E_USAGE", "iterate: `compare_code` must be True or False")
         try:
-            packed = b"".join(self._encode(first).packed())
-            report = {**describe_program(first, step, version), "until": digest_of_until(until)}
+            packed = b"".join(encode_state(first).packed())
+            report = describe_program(first, step, version)
+            report["until"] = digest_of_until(until)
         except FlockstepError as error:
             raise FlockstepError(error.code, f"iterate: {error.text}") from error.__cause__
         interval = int(1000 * store_interval)
@@ -3386,13 +3359,10 @@ class Iterations:
             raise FlockstepError(
                 "E_USAGE", "`step` must return the next state on rank 0, but returned None"
             )
-        parts = self._encode(following)
+        parts = encode_state(following)
         if instruction.get("hold"):
             return {}, b"".join(parts.packed())
         return self._transfer.fields_of_parts("payload", parts, with_sha256=True), b""
-
-    def _encode(self, state: object) -> Parts:
-        return encode_state(state, functools.partial(self._notices.say, once_for="pickle"))
 
 
 def _read_state(given: Json | None, held: bytes) -> Any:
@@ -3596,7 +3566,7 @@ def response_to(request: Json, procedure: Procedure, transfer: Transfer) -> Json
     """The fields of `respond`. Whatever fails, the caller gets an answer."""
     try:
         result, stored = _run(request, procedure)
-        return {"ok": True, **stored, **transfer.fields("result", {} if result is None else result)}
+        return {"ok": True, **stored, **transfer.fields("result", result)}
     except BaseException as error:
         text = without_middle(str(error), REASON_CHARACTERS_MAX)
         return {"ok": False, "thrown": True, "text": text}
@@ -3607,19 +3577,30 @@ def _run(request: Json, procedure: Procedure) -> tuple[Any, Json]:
     arguments, source = value_of(request["arguments"], request.get("packed")), request["from"]
     if isinstance(procedure, Journal):
         # `decide` may change the state in place, so it gets a copy of the initial one.
-        state = request["state"] if "state" in request else _stored(procedure.initial_state)
+        is_initial = "state" not in request
+        state = _stored(procedure.initial_state) if is_initial else _loaded(request, "state")
         before = json.dumps(state)
         result, after = procedure.decide(state, arguments, source)
         after = _stored(after)
-        return result, {} if json.dumps(after) == before else {"state": after}
+        return result, {} if json.dumps(after) == before else _fields_to_store(after)
     if not isinstance(procedure, Marked):
         return procedure(arguments, source), {}
     if request["step"] == "apply":
-        if not procedure.is_applied(request["effect"], request["mark"]):
-            procedure.apply(request["effect"], request["mark"])
-        return None, {}
+        effect = _loaded(request, "effect")
+        if not procedure.is_applied(effect, request["mark"]):
+            procedure.apply(effect, request["mark"])
+        return {}, {}
     result, effect = procedure.prepare(arguments, source)
-    return result, {"effect": _stored(effect)}
+    return result, {} if effect is None else _fields_to_store(_stored(effect))
+
+
+def _fields_to_store(value: object) -> Json:
+    """The agent would turn 1.0 into 1, so it gets the text to store."""
+    return {"json": json.dumps(value, ensure_ascii=False, separators=(",", ":"))}
+
+
+def _loaded(request: Json, name: str) -> Any:
+    return json.loads(request["json"]) if "json" in request else request[name]
 
 
 def _stored(value: object) -> Any:
@@ -3628,9 +3609,9 @@ def _stored(value: object) -> Any:
     if not parts.is_json(_STORED_BYTES_MAX):
         raise FlockstepError(
             "E_USAGE",
-            "the Journal state or Marked effect of this procedure must be plain JSON of at most "
-            "1 MB. Use only dicts with string keys, lists, strings, booleans, None, finite floats "
-            "and integers up to 2**53",
+            f"value{parts.first_marked_place()} cannot be stored: a Journal state or Marked effect "
+            "must be plain JSON of at most 1 MB. Use only dicts with string keys, lists, strings, "
+            "booleans, None, finite floats and integers up to 2**53",
         )
     return parts.json
 
@@ -3987,8 +3968,8 @@ class Master(Messages):
         """Calls a procedure that a member serves, and waits for the outcome.
 
         A failed call raises no exception, so check `ok` in the returned dictionary. If it is true,
-        `result` is the procedure's return value, with `{}` in place of None. Otherwise, `status`
-        and `text` describe the failure. `outcome` is `"replied"`, `"refused"` or `"unknown"`. See
+        `result` is the procedure's return value. Otherwise, `status` and `text` describe the
+        failure. `outcome` is `"replied"`, `"refused"` or `"unknown"`. See
         docs/reference/calls.md#outcomes.
 
         Example:

@@ -10,7 +10,8 @@
 import type { CallResult, ProcedureState } from '../rpc/index.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
 import { within } from '../../base/async/waiting.ts';
-import { FlockstepError } from '../../base/errors/errors.ts';
+import { FlockstepError, refuseUsage } from '../../base/errors/errors.ts';
+import { parseJson } from '../../base/strings/json.ts';
 import type { GroupContext } from './context.ts';
 import type { DeclaredProcedure, ProcedureRequest, Response } from './served.ts';
 
@@ -42,6 +43,12 @@ interface Tenure {
   readonly running: Set<Promise<unknown>>;
 }
 
+/** Adds the stored text if parsing changes it, as it does `1.0`. */
+const storedFields = (kind: 'state' | 'effect', json: string): Partial<ProcedureRequest> => {
+  const value: unknown = JSON.parse(json);
+  return { [kind]: value, ...(JSON.stringify(value) !== json && { json }) };
+};
+
 export class StatefulProcedures {
   private readonly context: GroupContext;
   /**
@@ -69,7 +76,7 @@ export class StatefulProcedures {
     const { state, running } = this.currentTenure();
     const decide = async (): Promise<StatefulCallOutcome> => {
       const json = await state.stateOf(procedure);
-      const before = json === null ? {} : { state: JSON.parse(json) as unknown };
+      const before = json === null ? {} : storedFields('state', json);
       const response = await ask({ step: 'decide', mark, ...before });
       return this.commit(state, 'state', { procedure, mark }, response);
     };
@@ -114,8 +121,10 @@ export class StatefulProcedures {
     call: { readonly procedure: string; readonly mark: string },
     response: Response | null,
   ): Promise<StatefulCallOutcome> {
-    if (response?.[kind] === undefined) return response;
-    const json = JSON.stringify(response[kind]);
+    if (response?.[kind] === undefined && response?.json === undefined) return response;
+    const json = response.json ?? JSON.stringify(response[kind]);
+    if (response.json !== undefined && parseJson(json) === undefined)
+      refuseUsage(`the \`json\` field of the response to "${call.procedure}" is not valid JSON`);
     const bytes = Buffer.byteLength(JSON.stringify(json));
     if (bytes > STATE_BYTES_MAX)
       throw new FlockstepError(
@@ -131,9 +140,9 @@ export class StatefulProcedures {
   /** Has the program make the external change that a `marked` call recorded in the journal. */
   private async apply(entry: { procedure: string; json: string; mark: string }): Promise<void> {
     const { procedure, json, mark } = entry;
-    const effect: unknown = JSON.parse(json);
+    const effect = storedFields('effect', json);
     const from = `rank-${this.context.rosters.rank}`;
-    const question = { procedure, arguments: {}, from, step: 'apply', effect, mark } as const;
+    const question = { procedure, arguments: {}, from, step: 'apply', ...effect, mark } as const;
     const response = await this.context.agent.served.ask(question, this.closing.signal);
     if (response?.ok !== true)
       throw new Error(

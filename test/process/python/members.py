@@ -186,7 +186,10 @@ def keep_effects():
         return text == "noted before" or os.path.exists(f"mark-{mark}")
 
     note = flockstep.Marked(lambda text, _: (array.array("b", [1]), text), write, is_written)
-    with member(serve={"take": flockstep.Journal([], take), "note": note}) as m:
+    swap = flockstep.Journal(None, lambda state, value, _: (state, value))
+    with member(serve={"take": flockstep.Journal([], take), "note": note, "swap": swap}) as m:
+        swapped = [m.call(0, "swap", value)["result"] for value in (1.0, {"2": -0.0, "1": 1}, None)]
+        assert repr(swapped) == "[None, 1.0, {'2': -0.0, '1': 1}]", swapped
         tickets = [m.call(m.id, "take", {"name": name})["result"] for name in "ab"]
         for text in ("noted", "noted before"):
             check(m.call(0, "note", text)["result"], array.array("b", [1]))

@@ -70,14 +70,14 @@ class Plain(Case):
         ]:
             self.assertEqual(repr(unpacked(packed(value))), repr(value))
 
-    def test_a_subclass_arrives_as_its_built_in_class(self):
+    def test_a_subclass_is_refused_except_in_a_digest(self):
         point = collections.namedtuple("Point", "x y")(1, 2)
         one, text = enum.IntEnum("Number", "one").one, enum.Enum("Text", {"a": "b"}, type=str).a
-        ordered = collections.OrderedDict(a=1, b=2)
-        ordered.move_to_end("a")
-        sent = [point, one, {one: text, text: b""}, collections.Counter("aa"), ordered]
-        plain = [(1, 2), 1, {1: "b", "b": b""}, {"a": 2}, {"b": 2, "a": 1}]
-        self.assertEqual(repr(unpacked(packed(sent))), repr(plain))
+        sent = [point, one, {one: 0}, text, collections.Counter("aa"), collections.OrderedDict()]
+        for value in sent:
+            self.assert_raises("E_USAGE", "value['a'][1] is a ", Parts, {"a": [0, value]})
+        plain = [(1, 2), 1, {1: 0}, "b", {"a": 2}, {}]
+        self.assertEqual(b"".join(Parts(sent, for_digest=True).packed()), packed(plain))
 
     def test_what_would_change_is_refused_with_its_place(self):
         for value in [
@@ -190,7 +190,7 @@ class WithNumpy(Case):
                 self.assertEqual(memoryview(got).format, memoryview(cube).format)
             scalar = unpacked(packed(cube[1, 1, 1]))
             self.assertEqual(scalar, cube[1, 1, 1])
-            self.assertIs(type(scalar), float if dtype == "float64" else cube.dtype.type)
+            self.assertIs(type(scalar), cube.dtype.type)
 
     def test_other_arrays_are_refused(self):
         import numpy

@@ -163,7 +163,7 @@ describe('members in Python', SUITE, () => {
       assert.equal(await run({ environment: { STEP: `${step}` } }), `${step + 1}\n`);
   });
 
-  test('without a launcher, a member runs alone and its journal persists across runs', async (context) => {
+  test('without a launcher, a member runs alone and its journal persists across runs @gate', async (context) => {
     const { root, run } = membersOf(context, 'keep_effects');
     assert.deepEqual([await run(), await run()], ['[1, 2]\n', '[3, 4]\n']);
     const marks = readdirSync(root).filter((name) => name.startsWith('mark-'));

@@ -33,8 +33,8 @@ class Box:
     content: object
 
 
-def stored(state, warn=sys.exit):
-    return b"".join(encode_state(state, warn).packed())
+def stored(state):
+    return b"".join(encode_state(state).packed())
 
 
 def loaded(data):
@@ -66,13 +66,13 @@ class Plain(unittest.TestCase):
         with self.assertRaisesRegex(FlockstepError, r"cannot be loaded.*Fox.*\[E_USAGE"):
             loaded(stored(Box(1)).replace(b"Box", b"Fox"))
 
-    def test_a_state_without_a_pickle_is_refused_unless_it_can_be_packed(self):
-        with self.assertRaisesRegex(FlockstepError, "cannot be pickled.*lock"):
-            stored([threading.Lock()])
-        warnings = []
-        state = collections.defaultdict(lambda: 0, a=1)
-        self.assertEqual(loaded(stored(state, warnings.append)), {"a": 1})
-        self.assertEqual(len(warnings), 1)
+    def test_a_state_without_a_pickle_is_refused_with_the_place(self):
+        for part in threading.Lock(), lambda: 0, collections.defaultdict(lambda: 0, a=1):
+            state = {"counts": collections.Counter(), "box": Box([0, part])}
+            state["itself"] = state
+            with self.assertRaises(FlockstepError) as raised:
+                stored(state)
+            self.assertIn("state['box'].content[1] cannot be pickled", raised.exception.text)
 
 
 class WithNumpy(unittest.TestCase):
@@ -111,7 +111,7 @@ class WithNumpy(unittest.TestCase):
             state = Box(np.ones((1000, 1000), order=order))
             data = stored(state)
             tracemalloc.start()
-            encode_state(state, self.fail).packed()
+            encode_state(state).packed()
             self.assertLess(tracemalloc.get_traced_memory()[1], 0.1 * len(data))
             loaded(data)
             self.assertLess(tracemalloc.get_traced_memory()[1], 1.1 * len(data))

@@ -7,10 +7,9 @@ from typing import Any, Callable
 
 from .._constants import REASON_CHARACTERS_MAX
 from .._flockstep_error import FlockstepError, without_middle
-from .._inference.notices import Notices
 from .collectives import Collectives
 from .messages import Membership
-from .pack import Json, Parts
+from .pack import Json
 from .program import describe_program, digest_of_until
 from .states import decode_state, encode_state
 from .transfer import Transfer, value_of
@@ -45,7 +44,6 @@ class Iterations:
         self._lines, self._transfer, self._collectives = transfer.lines, transfer, collectives
         # The members of the round whose step is running.
         self.round: Membership | None = None
-        self._notices = Notices()
 
     def run(
         self, first: object, step: Callable[[Any, int, int], object],
@@ -58,8 +56,9 @@ class Iterations:
         if not isinstance(compare_code, bool):
             raise FlockstepError("E_USAGE", "iterate: `compare_code` must be True or False")
         try:
-            packed = b"".join(self._encode(first).packed())
-            report = {**describe_program(first, step, version), "until": digest_of_until(until)}
+            packed = b"".join(encode_state(first).packed())
+            report = describe_program(first, step, version)
+            report["until"] = digest_of_until(until)
         except FlockstepError as error:
             raise FlockstepError(error.code, f"iterate: {error.text}") from error.__cause__
         interval = int(1000 * store_interval)
@@ -126,13 +125,10 @@ class Iterations:
             raise FlockstepError(
                 "E_USAGE", "`step` must return the next state on rank 0, but returned None"
             )
-        parts = self._encode(following)
+        parts = encode_state(following)
         if instruction.get("hold"):
             return {}, b"".join(parts.packed())
         return self._transfer.fields_of_parts("payload", parts, with_sha256=True), b""
-
-    def _encode(self, state: object) -> Parts:
-        return encode_state(state, functools.partial(self._notices.say, once_for="pickle"))
 
 
 def _read_state(given: Json | None, held: bytes) -> Any:

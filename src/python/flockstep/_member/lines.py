@@ -220,7 +220,7 @@ def _checked(answer: Json | FlockstepError) -> Json:
 
 def _line_of(request: Json) -> bytes:
     """Refuses what is no JSON here, because the agent ends after too many invalid lines."""
-    nullable = ("payload", "data", "on", "name", "state")
+    nullable = ("payload", "data", "on", "name")
     given = {key: value for key, value in request.items() if value is not None or key in nullable}
     try:
         # A rank or a tag may be an integer of NumPy.

@@ -385,8 +385,8 @@ class Master(Messages):
         """Calls a procedure that a member serves, and waits for the outcome.
 
         A failed call raises no exception, so check `ok` in the returned dictionary. If it is true,
-        `result` is the procedure's return value, with `{}` in place of None. Otherwise, `status`
-        and `text` describe the failure. `outcome` is `"replied"`, `"refused"` or `"unknown"`. See
+        `result` is the procedure's return value. Otherwise, `status` and `text` describe the
+        failure. `outcome` is `"replied"`, `"refused"` or `"unknown"`. See
         docs/reference/calls.md#outcomes.
 
         Example:

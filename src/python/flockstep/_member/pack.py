@@ -33,6 +33,9 @@ _DECIMAL_BITS_MAX = 2048
 _INTEGER_BITS_MAX = 2**30
 # An envelope adds levels of its own to a value, and the agent limits their sum.
 _INLINE_DEPTH_MAX = 24
+# A subclass of one of these would arrive without its own behaviour.
+_BUILT_IN_TYPES = bool, int, float, str, list, tuple, dict, bytes, bytearray, array.array
+_SENDABLE_TYPES = frozenset({type(None), *_BUILT_IN_TYPES})
 _SURROGATE = re.compile("[\ud800-\udfff]")
 _SURROGATE_PAIR = re.compile("[\ud800-\udbff][\udc00-\udfff]")
 
@@ -40,8 +43,12 @@ _SURROGATE_PAIR = re.compile("[\ud800-\udbff][\udc00-\udfff]")
 class Parts:
     """A value taken apart. Raises E_USAGE for a value that would change, or E_BUDGET."""
 
-    def __init__(self, value: object, wrapper: str | None = None) -> None:
-        """With `wrapper`, the parts are those of a dict that has the value under this key."""
+    def __init__(self, value: object, wrapper: str | None = None, for_digest: bool = False) -> None:
+        """With `wrapper`, the parts are those of a dict that has the value under this key.
+
+        With `for_digest`, a subclass counts as its built-in type. Stored digests depend on that.
+        """
+        self._for_digest = for_digest
         self._own_steps = 0 if wrapper is None else 1
         self._marks: list[Json] = []
         self._arrays: list[memoryview] = []
@@ -60,6 +67,10 @@ class Parts:
         is_plain = not self._is_refused and len(self._marks) == self._spare_marks
         return is_plain and len(self._text) <= bytes_max and b'"__proto__":' not in self._text
 
+    def first_marked_place(self) -> str:
+        """The first part that JSON cannot hold, such as `['a'][0]`."""
+        return "".join(f"[{key!r}]" for mark in self._marks[:1] for key in mark["path"])
+
     def is_exact_json(self, bytes_max: int) -> bool:
         return self.is_json(bytes_max) and not self._is_rewritten
 
@@ -70,6 +81,11 @@ class Parts:
         return [header, *self._arrays]
 
     def _visit(self, value: object) -> Any:
+        if type(value) not in _SENDABLE_TYPES and not self._for_digest:
+            if self._numpy and type(value) is self._numpy.float64:
+                self._visit_numpy(value)
+                return None
+            self._refuse_subclass(value, "a")
         if value is None or isinstance(value, bool):
             return value
         if isinstance(value, float):
@@ -96,6 +112,11 @@ class Parts:
                 f"a {type(value).__name__}", "send dicts, lists, arrays, strings or numbers"
             )
         return None
+
+    def _refuse_subclass(self, value: object, article: str) -> None:
+        for base in _BUILT_IN_TYPES:
+            if isinstance(value, base):
+                self._refuse(f"{article} {type(value).__name__}", f"use a plain {base.__name__}")
 
     def _visit_float(self, value: float) -> float | str:
         if not math.isfinite(value):
@@ -162,6 +183,8 @@ class Parts:
         return visited
 
     def _text_of_key(self, key: object) -> str:
+        if type(key) not in _SENDABLE_TYPES and not self._for_digest:
+            self._refuse_subclass(key, "a dict with a key of the type")
         if isinstance(key, str):
             # JavaScript moves such keys to the front of their object.
             if key.isdigit():

@@ -69,7 +69,7 @@ def response_to(request: Json, procedure: Procedure, transfer: Transfer) -> Json
     """The fields of `respond`. Whatever fails, the caller gets an answer."""
     try:
         result, stored = _run(request, procedure)
-        return {"ok": True, **stored, **transfer.fields("result", {} if result is None else result)}
+        return {"ok": True, **stored, **transfer.fields("result", result)}
     except BaseException as error:
         text = without_middle(str(error), REASON_CHARACTERS_MAX)
         return {"ok": False, "thrown": True, "text": text}
@@ -80,19 +80,30 @@ def _run(request: Json, procedure: Procedure) -> tuple[Any, Json]:
     arguments, source = value_of(request["arguments"], request.get("packed")), request["from"]
     if isinstance(procedure, Journal):
         # `decide` may change the state in place, so it gets a copy of the initial one.
-        state = request["state"] if "state" in request else _stored(procedure.initial_state)
+        is_initial = "state" not in request
+        state = _stored(procedure.initial_state) if is_initial else _loaded(request, "state")
         before = json.dumps(state)
         result, after = procedure.decide(state, arguments, source)
         after = _stored(after)
-        return result, {} if json.dumps(after) == before else {"state": after}
+        return result, {} if json.dumps(after) == before else _fields_to_store(after)
     if not isinstance(procedure, Marked):
         return procedure(arguments, source), {}
     if request["step"] == "apply":
-        if not procedure.is_applied(request["effect"], request["mark"]):
-            procedure.apply(request["effect"], request["mark"])
-        return None, {}
+        effect = _loaded(request, "effect")
+        if not procedure.is_applied(effect, request["mark"]):
+            procedure.apply(effect, request["mark"])
+        return {}, {}
     result, effect = procedure.prepare(arguments, source)
-    return result, {"effect": _stored(effect)}
+    return result, {} if effect is None else _fields_to_store(_stored(effect))
+
+
+def _fields_to_store(value: object) -> Json:
+    """The agent would turn 1.0 into 1, so it gets the text to store."""
+    return {"json": json.dumps(value, ensure_ascii=False, separators=(",", ":"))}
+
+
+def _loaded(request: Json, name: str) -> Any:
+    return json.loads(request["json"]) if "json" in request else request[name]
 
 
 def _stored(value: object) -> Any:
@@ -101,8 +112,8 @@ def _stored(value: object) -> Any:
     if not parts.is_json(_STORED_BYTES_MAX):
         raise FlockstepError(
             "E_USAGE",
-            "the Journal state or Marked effect of this procedure must be plain JSON of at most "
-            "1 MB. Use only dicts with string keys, lists, strings, booleans, None, finite floats "
-            "and integers up to 2**53",
+            f"value{parts.first_marked_place()} cannot be stored: a Journal state or Marked effect "
+            "must be plain JSON of at most 1 MB. Use only dicts with string keys, lists, strings, "
+            "booleans, None, finite floats and integers up to 2**53",
         )
     return parts.json

@@ -43,9 +43,9 @@ def describe_program(first: object, step: object, version: object) -> Json:
         lasting["=first"] = UpgradeFingerprint(compared, arrays).digest
         definitions = list(fingerprint.definitions.values())
         of_first = _digest_of_fingerprint("the initial state", fingerprint)
-        parts = parts_unless_refused(first)
+        parts = parts_unless_refused(first, for_digest=True)
         legacy_first = of_first if parts is None else _digest(parts.packed())
-    if (parts := parts_unless_refused(version)) is not None:
+    if (parts := parts_unless_refused(version, for_digest=True)) is not None:
         of_version = _digest(parts.packed())
     else:
         of_version = _digest_of_version(version, PortableFingerprint)

@@ -9,7 +9,7 @@ import array
 import io
 import pickle
 import sys
-from typing import Any, Callable
+from typing import Any
 
 from .._flockstep_error import FlockstepError
 from .pack import ELEMENTS, Parts, element_type_of
@@ -34,7 +34,7 @@ def _is_plain_array(value: Any) -> bool:
 
 
 def _is_plain_numpy_scalar(value: Any) -> bool:
-    """A `float64` is a subclass of `float`, and is packed as one."""
+    """A state with a `float64` is pickled, because the digests of stored states depend on that."""
     is_numpy = isinstance(value, getattr(sys.modules.get("numpy"), "generic", ()))
     return is_numpy and type(value).__name__.rstrip("_") in ELEMENTS.keys() - {"float64"}
 
@@ -91,9 +91,9 @@ class _StateUnpickler(pickle.Unpickler):
         return self._arrays[index]
 
 
-def parts_unless_refused(value: object) -> Parts | None:
+def parts_unless_refused(value: object, for_digest: bool = False) -> Parts | None:
     try:
-        return Parts(value)
+        return Parts(value, for_digest=for_digest)
     except FlockstepError as error:
         if error.code != "E_USAGE":
             raise
@@ -105,7 +105,31 @@ def exact_parts(state: object) -> Parts | None:
     return parts_unless_refused(state) if _is_plain(state) else None
 
 
-def encode_state(state: object, warn: Callable[[str], None]) -> Parts:
+def _can_pickle(value: object) -> bool:
+    try:
+        _StatePickler(io.BytesIO()).dump(value)
+    except Exception:  # Pickling runs the user's code, which may raise anything.
+        return False
+    return True
+
+
+def _unpicklable_place(value: Any) -> str:
+    """The path to the innermost part that cannot be pickled."""
+    place, seen = "state", set()
+    while id(value) not in seen:
+        seen.add(id(value))
+        parts = {f".{name}": part for name, part in getattr(value, "__dict__", {}).items()}
+        if isinstance(value, (dict, list, tuple)):
+            items = value.items() if isinstance(value, dict) else enumerate(value)
+            parts.update({f"[{key!r}]": part for key, part in items})
+        for step, part in parts.items():
+            if id(part) not in seen and not _can_pickle(part):
+                place, value = place + step, part
+                break
+    return place
+
+
+def encode_state(state: object) -> Parts:
     if (parts := exact_parts(state)) is not None:
         return parts
     file = io.BytesIO()
@@ -113,17 +137,11 @@ def encode_state(state: object, warn: Callable[[str], None]) -> Parts:
     try:
         pickler.dump(state)
     except Exception as error:  # Pickling runs the user's code, which may raise anything.
-        text = f"the state cannot be pickled ({type(error).__name__}: {error})"
-        # Release 0.2.0 takes any subclass of a plain type, such as a defaultdict with a lambda.
-        if (parts := parts_unless_refused(state)) is None:
-            raise FlockstepError("E_USAGE", text) from error
-        warn(
-            "warning: the state is saved in a simpler format, because it cannot be pickled "
-            f"({type(error).__name__}: {error}). Subclasses of dict, list and tuple become their "
-            "base types, and repeated references to one object become copies. To avoid this, "
-            "define the state's classes and functions at the top level of a module"
-        )
-        return parts
+        raise FlockstepError(
+            "E_USAGE",
+            f"{_unpicklable_place(state)} cannot be pickled ({type(error).__name__}: {error}). "
+            "Remove it, or define its classes and functions at the top level of a module",
+        ) from error
     return Parts({_PICKLE_KEY: [file.getvalue(), *pickler.arrays]})
 
 
