@@ -14,7 +14,7 @@ import { toPayloadFields, type GroupClient } from './group-client.ts';
 import type { MapHistory } from './map/identity.ts';
 import type { AgentChannel } from '../../coordinator/wire/channel.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../../coordinator/wire/messages.ts';
-import { warnOfIgnored } from './operands.ts';
+import { checkOptionNames } from './operands.ts';
 import { describeIteration } from './program.ts';
 import type { Ranks } from './membership.ts';
 import { REASON_CHARACTERS_MAX, withoutMiddle } from '../../coordinator/wire/reasons.ts';
@@ -83,7 +83,7 @@ type InstructionOf<Action> = Extract<Instruction, { action: Action }>;
 type Report = Omit<AgentRequestOf<'iterate'>, 'type' | 'id'>;
 type Thrown = NonNullable<Report['error']>;
 
-const OPTIONS = new Set(['until', 'version', 'compareCode', 'storeIntervalMs']);
+const OPTIONS = ['until', 'version', 'compareCode', 'storeIntervalMs'];
 
 const sourceOf = (step: unknown): string => Function.prototype.toString.call(step);
 
@@ -101,8 +101,7 @@ const checkArguments = (step: unknown, options?: Partial<IterateOptions<never>>)
       'iterate: pass the `version` option, because changes to a bound or built-in step ' +
         'function cannot be detected when the computation resumes',
     );
-  for (const name of Object.keys(options ?? {}))
-    if (!OPTIONS.has(name)) warnOfIgnored(`iterate ignores the option \`${name}\``);
+  checkOptionNames('iterate', options ?? {}, OPTIONS);
 };
 
 /** Serializes a value. `name` identifies it in the error if that is impossible. */

@@ -41,22 +41,29 @@ export const checkTag = (operation: string, tag: unknown): void => {
 };
 
 /**
- * Throws E_USAGE if the filter is not an object, or if it has an unknown key and no `from`, since
- * that key may be a misspelling of `from`. Otherwise, an unknown key causes only a warning, as does
- * a misplaced `deadlineMs` or `signal`.
+ * Throws E_USAGE if the filter is not an object, or if it has an unknown key, which may be a
+ * misspelling of `from` or `tag`. A misplaced `deadlineMs` or `signal` cannot select the wrong
+ * message, so it causes only a warning.
  */
 export const checkFilter = (operation: string, filter: unknown): void => {
   if (typeof filter !== 'object' || filter === null)
     refuseUsage(
       `${operation} takes an object such as { from: 1, tag: 7 }, not ${formatValue(filter)}`,
     );
-  const unknownKey = Object.keys(filter).find((key) => !FILTER_KEYS.has(key));
-  if (unknownKey === undefined) return;
-  const isOption = unknownKey === 'deadlineMs' || unknownKey === 'signal';
-  const remedy = isOption
-    ? 'pass it in the second argument of receive'
-    : 'a filter accepts only `from` and `tag`';
-  if (!isOption && !('from' in filter))
-    refuseUsage(`${operation}: unknown filter key \`${unknownKey}\`; ${remedy}`);
-  warnOfIgnored(`${operation} ignores \`${unknownKey}\` in its filter; ${remedy}`);
+  for (const key of Object.keys(filter).filter((each) => !FILTER_KEYS.has(each))) {
+    if (key !== 'deadlineMs' && key !== 'signal')
+      refuseUsage(
+        `${operation}: unknown filter key \`${key}\`; a filter accepts only \`from\` and \`tag\``,
+      );
+    warnOfIgnored(
+      `${operation} ignores \`${key}\` in its filter; pass it in the second argument of receive`,
+    );
+  }
+};
+
+/** A misspelled `version` would return the results for other data. */
+export const checkOptionNames = (operation: string, options: object, names: string[]): void => {
+  const unknown = Object.keys(options).find((name) => !names.includes(name));
+  if (unknown !== undefined)
+    refuseUsage(`${operation}: unknown option \`${unknown}\`; the options are ${names.join(', ')}`);
 };

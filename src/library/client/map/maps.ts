@@ -13,6 +13,7 @@ import type { AgentConnection } from '../lines.ts';
 import type { AgentMessageOf } from '../../../coordinator/wire/messages.ts';
 import { ignoreRequestFailure } from '../../../coordinator/wire/wait.ts';
 import { unlessAborted } from '../../../base/async/waiting.ts';
+import { checkOptionNames } from '../operands.ts';
 import { createMapCall, outcomeDigestOf, MapHistory } from './identity.ts';
 import { mapErrorOf, failCall, readMapResult, stageResult } from './outcomes.ts';
 
@@ -103,6 +104,7 @@ export class Maps {
     options: MapOptions,
   ): Promise<Awaited<R>[]> {
     checkArguments(fn, options);
+    checkOptionNames('map', options, ['concurrency', 'version', 'compareCode', 'signal']);
     // All members must start the same maps, but a nested map would be started only by the member
     // that runs the outer call.
     if (callingMaps.getStore() === this)
