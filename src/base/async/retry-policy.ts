@@ -82,14 +82,22 @@ const retryLoop = async <T>(
     }
 };
 
-const retryAtOnce = <T>(call: () => T): T => {
+/** Retries a synchronous call, which cannot wait. */
+export const retryAtOnce = <T>(call: () => T, isTransient: (error: unknown) => boolean): T => {
   for (let tries = 1; ; tries++)
     try {
       return call();
-    } catch (thrown) {
-      const error = wrapFileError(thrown);
-      if (tries === IMMEDIATE_TRIES || !isTransientStoreError(error)) throw error;
+    } catch (error) {
+      if (tries === IMMEDIATE_TRIES || !isTransient(error)) throw error;
     }
+};
+
+const retryFileCall = <T>(call: () => T): T => {
+  try {
+    return retryAtOnce(call, (error) => isTransientStoreError(wrapFileError(error)));
+  } catch (error) {
+    throw wrapFileError(error);
+  }
 };
 
 /** Retries for about 1.5 s, for a step whose failure must be reported soon. */
@@ -221,7 +229,7 @@ export class RetryPolicy {
    * for `logSlowCalls`.
    */
   call(method: string, path: string, invoke: () => unknown): unknown {
-    let firstTry: unknown = retryAtOnce(invoke);
+    let firstTry: unknown = retryFileCall(invoke);
     if (!types.isPromise(firstTry)) return firstTry;
     const result = this.retry(() => {
       const current = firstTry ?? invoke();

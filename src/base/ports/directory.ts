@@ -104,9 +104,9 @@ export interface Prefetcher {
 
 export interface SharedDirectory {
   /**
-   * Opens the file by name, reads it and closes it. Returns null if the name is absent (ENOENT) or
-   * the handle went stale (ESTALE). A client may cache "not found" for 30 s, so call `listFresh`
-   * first unless the name is known to exist.
+   * Opens the file by name, reads it and closes it. Returns null if the name is absent. A client
+   * may cache "not found" for 30 s, so call `listFresh` first unless the name is known to
+   * exist.
    *
    * Throws E_RECORD if the file is larger than `maxBytes` or not a regular file. `known` is the
    * result of an earlier read; if the content is unchanged, that same array may be returned.

@@ -7,7 +7,7 @@
  * storing a result and reporting it, the item is never reported; output-gaps.ts detects this case.
  */
 import { randomBytes } from 'node:crypto';
-import { constants, copyFileSync, existsSync, linkSync } from 'node:fs';
+import { constants, copyFileSync, linkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import { storeErrorWithAdvice } from '../../base/errors/errors.ts';
@@ -27,6 +27,7 @@ import type { JobDirectories } from './notify.ts';
 import { compact } from '../../base/records/collections.ts';
 import { makeDirectoriesSync } from '../../host/process/make-directories.ts';
 import { shellCommand } from '../../base/strings/words.ts';
+import { exists } from '../../host/fs/file-stamp.ts';
 
 export interface ItemOutputOptions {
   readonly print: boolean;
@@ -154,7 +155,7 @@ export class EndedItems implements AttemptListener {
       return { bytes, base64, file: null };
     const { output } = this.dirs;
     const published = join(output, outputLayout.file(sha256));
-    if (spooledBytes === bytes && existsSync(published))
+    if (spooledBytes === bytes && exists(published))
       return { bytes, base64: '', file: { path: published, bytes, isOwn: false } };
     // The output was truncated or not published, so print it from the attempt's temporary file.
     // That file is about to be removed, so link or copy it first.

@@ -1,6 +1,5 @@
 /** Converts the exploration flags into settings. `explore` is `run` with these settings applied. */
 import { join, resolve } from 'node:path';
-import { existsSync } from 'node:fs';
 import type { ExploreOptions } from '../../runner/findings/options.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { usesOut } from '../../runner/template/expansion.ts';
@@ -19,6 +18,7 @@ import { locateInOwnPath } from '../../host/process/locate-program.ts';
 import type { FlagValues } from '../../library/options/flags.ts';
 import { placementOf, type Launched } from '../../jobs/site/launcher.ts';
 import { localTaskCount } from '../../jobs/site/cpus.ts';
+import { exists } from '../../host/fs/file-stamp.ts';
 
 /** The default timeout, the same as in SymCC's own drivers. */
 const TIMEOUT_MS = 90_000;
@@ -36,7 +36,7 @@ const RESERVED_FUZZER_OPTION = /^-(?:[iofMSN]|-$)/;
 
 /** Splits a flag's value into words, unless it is the path of an existing file, spaces included. */
 const wordsOf = (flag: string, typed: string): string[] =>
-  (existsSync(typed) ? [typed] : splitWords(typed)) ??
+  (exists(typed) ? [typed] : splitWords(typed)) ??
   refuseUsage(`${flag}: unterminated quote in ${typed}`);
 
 /** Matches a file name derived from the input's, such as {}.out. */

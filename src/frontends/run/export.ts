@@ -2,7 +2,6 @@
  * Implements `--export DIR`: runs the export (jobs/export), and reports what was written, skipped
  * or left over.
  */
-import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { plural, printable, shellWords } from '../../base/strings/words.ts';
@@ -11,6 +10,7 @@ import { whyItemsAreMissing, type LeftoverKind } from '../../jobs/export/leftove
 import type { JobReader } from '../../jobs/reader/open.ts';
 import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
 import { printNotice, printWarning } from '../terminal/output.ts';
+import { exists } from '../../host/fs/file-stamp.ts';
 
 const NAMES_SHOWN = 10;
 
@@ -49,7 +49,7 @@ const LEFTOVER_TEXTS: Readonly<Record<LeftoverKind, string>> = {
 const startAfresh = ({ destinationAsTyped, commandWith }: ExportRequest): string[] => {
   const directory = destinationAsTyped.replace(/(?<=.)\/+$/, '');
   let aside = `${directory}.old`;
-  for (let count = 2; existsSync(aside); count += 1) aside = `${directory}.old${count}`;
+  for (let count = 2; exists(aside); count += 1) aside = `${directory}.old${count}`;
   return [
     `to set the old export aside: ${shellWords(['mv', '--', directory, aside])}`,
     `then, to export again: ${commandWith()}`,

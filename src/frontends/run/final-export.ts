@@ -2,7 +2,7 @@
  * Implements `run --export`: when the job finishes, exports the items that
  * `results --done` would list.
  */
-import { accessSync, constants, existsSync } from 'node:fs';
+import { accessSync, constants } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { findJob } from '../../jobs/reader/open.ts';
 import type { Report } from '../../jobs/reader/report-record.ts';
@@ -25,9 +25,10 @@ import { errorText, printMessage } from '../terminal/output.ts';
 import type { NoticeFormatter } from './notices.ts';
 import { repeatText } from '../../jobs/reader/states/suggested-commands.ts';
 import { realPathOf } from '../../host/fs/paths.ts';
+import { exists } from '../../host/fs/file-stamp.ts';
 
 const nearestExisting = (path: string): string =>
-  existsSync(path) ? path : nearestExisting(dirname(path));
+  exists(path) ? path : nearestExisting(dirname(path));
 
 const isWithin = (path: string, directory: string): boolean =>
   join(realPathOf(path), '/').startsWith(join(realPathOf(directory), '/'));

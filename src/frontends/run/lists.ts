@@ -15,9 +15,10 @@ import { parseInputSources } from '../../host/inputs/files/source.ts';
 import { filesOf, withFiles } from '../../host/inputs/values/load.ts';
 import { isRegularFile, displayNameOf } from '../../host/inputs/values/text.ts';
 import { messageOf, refuseUsage, asStoreError } from '../../base/errors/errors.ts';
-import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { STDIN_PATH, type Settings } from '../../library/options/settings.ts';
 import { renewName } from '../../host/fs/name-cache.ts';
+import { cachedStatus } from '../../host/fs/file-stamp.ts';
 
 const STREAM_BYTES_MAX = 256 * 2 ** 20;
 /**
@@ -30,7 +31,7 @@ const LISTS_MAX = 1024;
 export const isStream = (path: string): boolean => {
   if (path === '-' || /^\/(dev\/(stdin|fd\/\d+)|proc\/self\/fd\/\d+)$/.test(path)) return true;
   // Ignore errors here. An inaccessible path is reported when the inputs are validated.
-  return unlessFailing(() => statSync(path).isFIFO()) === true;
+  return cachedStatus(path)?.isFIFO() === true;
 };
 
 /** Null if there are more than `bytesMax` bytes. */

@@ -14,6 +14,7 @@ import {
   ERRORS,
   remedyOf,
   type FlockstepError,
+  wrapFileError,
 } from '../../base/errors/errors.ts';
 import { writeAllAt } from '../../host/fs/durable.ts';
 import { isClosedPipe, syncData, writeAll } from '../../host/fs/user-files.ts';
@@ -213,7 +214,8 @@ export const failureWarning = ({ message }: FlockstepError): string =>
  * Prints an error and returns its exit status. A recorded write failure is not printed here,
  * because `finishOutput` prints it.
  */
-export const reportFailure = async (error: unknown, command?: string): Promise<number> => {
+export const reportFailure = async (thrown: unknown, command?: string): Promise<number> => {
+  const error = wrapFileError(thrown);
   if (isFlockstepError(error)) {
     if (!writeFailures.has(error)) await printMessage(errorText(error, command));
     return error.exitCode;

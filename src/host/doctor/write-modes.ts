@@ -12,8 +12,8 @@
 import { closeSync, openSync, readdirSync, readFileSync, unlinkSync, writeFileSync } from 'node:fs';
 import { createRegisterFile } from '../fs/registers/register.ts';
 import type { RegisterWriter } from '../../base/ports/directory.ts';
-import { isAbsent } from '../fs/read.ts';
 import { medianOf, formatMilliseconds, pollUntil } from './examination.ts';
+import { isAbsent } from '../fs/presence.ts';
 
 const MESSAGE_BYTES = 4096;
 const ROUNDS = 15;

@@ -30,25 +30,17 @@ import { withSyncSlot } from './sync-slots.ts';
 import {
   closeWith,
   FOLLOWING_FLAGS,
-  isAbsent,
   openWith,
   READ_FLAGS,
   refreshNamesAsync,
   withOpenedSync,
 } from './read.ts';
-import { retryBriefly } from '../../base/async/retry-policy.ts';
-import { isServerErrno } from '../../base/errors/file-failure.ts';
+import { isFileSystemFault } from '../../base/errors/file-failure.ts';
 import { closeAfter } from './descriptors.ts';
 import { renewDirectoryAsync, renewLinkAsync } from './name-cache.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import { doublingPauses } from '../../base/async/waiting.ts';
-
-/**
- * Briefly retries a read after a transient error, so that an input is not rejected merely because
- * the server was busy. Other errors, such as a denied permission, are thrown immediately.
- */
-export const retryInputRead = <T>(read: () => Promise<T>): Promise<T> =>
-  retryBriefly(read, sleep, (error) => isServerErrno(errnoOf(error) ?? null));
+import { isAbsent, retryInputRead } from './presence.ts';
 
 export interface ContentOptions {
   readonly maxBytes: number;
@@ -144,9 +136,24 @@ export const hashFile = (
 ): Promise<ContentFacts | ContentRefusal> =>
   withInput(path, options, (file) => readAndHash(file, options, null));
 
-/** The content digest of the file at `path`; null if it is not a readable file. */
+/** Whether the refusal says nothing about the file, because the file system has failed. */
+export const isUnknown = (found: ContentFacts | ContentRefusal): found is ContentRefusal =>
+  found.kind === 'unreadable' && isFileSystemFault(found.errno ?? '');
+
+/** Like `hashFile`, but throws E_STORE if the file system fails. */
+export const hashFileOrThrow: typeof hashFile = async (path, options) => {
+  const found = await hashFile(path, options);
+  if (!isUnknown(found)) return found;
+  throw storeError(
+    'read',
+    String(path),
+    Object.assign(new Error(found.text), { code: found.errno }),
+  );
+};
+
+/** The content digest of the file at `path`; null if it is not a readable file. Throws E_STORE. */
 export const sha256OfFile = async (path: string | Buffer): Promise<string | null> => {
-  const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
+  const found = await hashFileOrThrow(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
   return found.kind === 'content' ? found.sha256 : null;
 };
 

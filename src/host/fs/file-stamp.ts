@@ -13,6 +13,8 @@
  *   inode and the ctime, which no program can set, so it detects `cp -p` and `mv`.
  * - The stored rule uses a stamp (`stampOf`): the size and modification time, which survive copying
  *   the project. `matchesStamp` in base/records/items/stamp.ts compares stamps.
+ *
+ * The functions that read a status give the three answers of presence.ts.
  */
 import { fstatSync, statSync, type BigIntStats } from 'node:fs';
 import type { FileIdentity } from '../../base/ports/locks.ts';
@@ -26,15 +28,30 @@ import {
   renewName,
   linkTargetOf,
 } from './name-cache.ts';
-import { FOLLOWING_FLAGS, isGone, withOpened, withOpenedSync } from './read.ts';
-import { ignoreFailure, onFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
+import { errnoOf } from '../../base/errors/errors.ts';
+import { unlessUnreachable, unlessUnreachableSync } from './presence.ts';
+import { FOLLOWING_FLAGS, withOpened, withOpenedSync } from './read.ts';
+
+export type StatusOf = (path: Buffer) => Promise<BigIntStats | null>;
+
+/** Undefined if the path does not exist, and null if it is out of reach. */
+const statusOrUndefined = (path: string | Buffer): BigIntStats | null | undefined =>
+  unlessUnreachableSync(path, () => statSync(path, { bigint: true, throwIfNoEntry: false }));
+
+/** An open with O_NONBLOCK fails while another NFS client holds a delegation of the file. */
+const nullIfDelegated = (error: unknown): null => {
+  if (errnoOf(error) !== 'EAGAIN') throw error;
+  return null;
+};
 
 /**
- * Stats a path, following links. Returns null on any error. A network file system may answer from
+ * Stats a path, following links. A network file system may answer from
  * its cache, which is no older than the last time that a process on this host opened the file.
  */
 export const cachedStatus = (path: string | Buffer): BigIntStats | null =>
-  unlessFailing(() => statSync(path, { bigint: true, throwIfNoEntry: false }) ?? null);
+  statusOrUndefined(path) ?? null;
+
+export const exists = (path: string | Buffer): boolean => cachedStatus(path) !== null;
 
 /**
  * Like `cachedStatus`, but also finds a file that an NFS client has cached as missing. It refreshes
@@ -42,14 +59,9 @@ export const cachedStatus = (path: string | Buffer): BigIntStats | null =>
  * directory has changed. This does not help on FUSE, where entries only expire with time.
  */
 const statusAfterRefresh = (path: string | Buffer): BigIntStats | null => {
-  try {
-    return statSync(path, { bigint: true });
-  } catch (error) {
-    ignoreFailure(error);
-    // Give up on any error other than a missing file. This includes ELOOP, so a symbolic link loop
-    // cannot make the recursion below endless.
-    if (!isGone(error)) return null;
-  }
+  // A loop of symbolic links is out of reach, so it cannot make the recursion endless.
+  const status = statusOrUndefined(path);
+  if (status !== undefined) return status;
   const parent = directoryOf(path);
   if (String(parent) === String(path) || freshStatus(parent) === null) return null;
   const target = linkTargetOf(path);
@@ -72,9 +84,13 @@ export const freshStatus = (path: string | Buffer): BigIntStats | null => {
   renewName(path);
   const cached = statusAfterRefresh(path);
   if (cached === null || !(cached.isFile() || cached.isDirectory())) return cached;
-  const opened = unlessFailing(() =>
-    withOpenedSync(path, FOLLOWING_FLAGS, (descriptor) => fstatSync(descriptor, { bigint: true })),
-  );
+  const opened = unlessUnreachableSync(path, () => {
+    try {
+      return withOpenedSync(path, FOLLOWING_FLAGS, (each) => fstatSync(each, { bigint: true }));
+    } catch (error) {
+      return nullIfDelegated(error);
+    }
+  });
   // The open fails if the file is unreadable, or the client has just learned that it is gone.
   return opened ?? cachedStatus(path);
 };
@@ -85,7 +101,7 @@ export const freshStatus = (path: string | Buffer): BigIntStats | null => {
  * code that runs for every item.
  */
 export const cachedStatusAsync = (path: string | Buffer): Promise<BigIntStats | null> =>
-  statAsync(path).catch(onFailure(null));
+  unlessUnreachable(path, () => statAsync(path));
 
 /**
  * Like `statAsync`, but first refreshes the name cache, so that it sees changes that other hosts
@@ -100,13 +116,11 @@ export const renewedStatAsync = async (path: string | Buffer): Promise<BigIntSta
 };
 
 const statusAfterRefreshAsync = async (path: string | Buffer): Promise<BigIntStats | null> => {
-  try {
-    const status = await renewedStatAsync(path);
-    if (status !== null) return status;
-  } catch (error) {
-    ignoreFailure(error);
-    if (!isGone(error)) return null;
-  }
+  const status = await unlessUnreachable(
+    path,
+    async () => (await renewedStatAsync(path)) ?? undefined,
+  );
+  if (status !== undefined) return status;
   const parentDirectory = directoryOf(path);
   if (
     String(parentDirectory) === String(path) ||
@@ -122,7 +136,9 @@ export const freshStatusAsync = async (path: string | Buffer): Promise<BigIntSta
   const found = await statusAfterRefreshAsync(path);
   if (found === null || !(found.isFile() || found.isDirectory())) return found;
   const calls = await callsForInput(path);
-  const opened = await withOpened(calls, path, FOLLOWING_FLAGS, calls.fstat).catch(onFailure(null));
+  const opened = await unlessUnreachable(path, () =>
+    withOpened(calls, path, FOLLOWING_FLAGS, calls.fstat).catch(nullIfDelegated),
+  );
   return opened ?? cachedStatusAsync(path);
 };
 

@@ -8,11 +8,11 @@
 import { opendirSync, type Dirent } from 'node:fs';
 import { opendir } from 'node:fs/promises';
 import { errnoOf } from '../../base/errors/errors.ts';
-import { retryInputRead } from './content.ts';
 import { callsFor } from './file-calls.ts';
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
 import { mapConcurrently } from '../../base/async/concurrency.ts';
 import { fileLanes } from './lanes.ts';
+import { retryInputRead } from './presence.ts';
 
 export interface ListedEntry {
   readonly bytes: Buffer;

@@ -40,15 +40,7 @@ import { modifiedUsOf, versionKey } from './file-stamp.ts';
 import { toUtimesSeconds } from './user-files.ts';
 import { examineEach, yieldIfDue, yieldToEventLoop } from './listing.ts';
 import { LINK_REFUSED } from './publish.ts';
-import {
-  closeWith,
-  isAbsent,
-  nullUnlessOutage,
-  openWith,
-  READ_FLAGS,
-  readWholeFile,
-  withOpened,
-} from './read.ts';
+import { closeWith, openWith, READ_FLAGS, readWholeFile, withOpened } from './read.ts';
 import { renewNamesNow } from './name-cache.ts';
 import { makeAccessible, removeGradually } from './remove-gradually.ts';
 import { limitTo } from '../../base/async/queues.ts';
@@ -60,6 +52,7 @@ import { closeAfter } from './descriptors.ts';
 import { traverse } from './traverse.ts';
 import { lanesFor } from './lanes.ts';
 import type { Concurrency } from '../../base/ports/concurrency.ts';
+import { isAbsent, nullIfUnreachable } from './presence.ts';
 
 const linkAsync = promisify(link);
 
@@ -119,7 +112,7 @@ const checkFileSystem = (operation: string, path: FilePath, outcome: object): vo
  * permission.
  */
 const statusOf = (path: FilePath): Promise<BigIntStats | null> =>
-  callsFor(path).lstat(path).catch(nullUnlessOutage('stat', path));
+  callsFor(path).lstat(path).catch(nullIfUnreachable('stat', path));
 
 const attributesOf = (status: BigIntStats): Attributes => ({
   mode: Number(status.mode) & 0o777,
@@ -318,7 +311,7 @@ export class RealOutputFiles implements OutputFiles {
 
   readLink(path: FilePath): Promise<Uint8Array | null> {
     const exact = this.#exactPath(path);
-    return this.#calls.readlink(exact).catch(nullUnlessOutage('read link', exact));
+    return this.#calls.readlink(exact).catch(nullIfUnreachable('read link', exact));
   }
 
   async versionOf(path: FilePath): Promise<string | null> {
@@ -379,7 +372,9 @@ export class RealOutputFiles implements OutputFiles {
     const modified = toUtimesSeconds(modifiedUsOf(status));
     // Only a file's owner may set its times. A failure is harmless, because the content is stored
     // either way.
-    await this.#calls.utimes(target, new Date(), modified).catch(nullUnlessOutage('write', target));
+    await this.#calls
+      .utimes(target, new Date(), modified)
+      .catch(nullIfUnreachable('write', target));
   }
 
   renewNames(directory: string): Promise<void> {

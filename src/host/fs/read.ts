@@ -17,13 +17,15 @@ import {
   isFlockstepError,
   messageOf,
   outageOf,
+  storeErrnoOf,
   storeError,
 } from '../../base/errors/errors.ts';
 import type { FileReading } from '../../base/ports/directory.ts';
 import { readingProgress } from '../../base/async/reading-progress.ts';
 import { callsFor, type FileCalls } from './file-calls.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
-import { isFileSystemFault } from '../../base/errors/file-failure.ts';
+import { retryAtOnce, retryBriefly } from '../../base/async/retry-policy.ts';
+import { isAbsent } from './presence.ts';
 
 // With O_NONBLOCK, opening a FIFO cannot hang the master. Regular files ignore the flag, except
 // that an NFS delegation held by another client causes EAGAIN, which openForReading handles.
@@ -31,8 +33,6 @@ export const READ_FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW | constants.
 /** Like `READ_FLAGS`, but follows a symbolic link. */
 export const FOLLOWING_FLAGS = constants.O_RDONLY | constants.O_NONBLOCK;
 const BLOCKING_FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW;
-
-const ABSENT_ERRNOS: ReadonlySet<string> = new Set(['ENOENT', 'ENOTDIR', 'ESTALE']);
 
 /** open(2) returns these errnos for a link, socket, device or directory. */
 const IRREGULAR_ERRNOS: ReadonlySet<string> = new Set([
@@ -43,26 +43,9 @@ const IRREGULAR_ERRNOS: ReadonlySet<string> = new Set([
   'EISDIR',
 ]);
 
-/** Whether the error means that there is no file to read, or that its NFS handle went stale. */
-export const isAbsent = (error: unknown): boolean =>
-  ABSENT_ERRNOS.has(errnoOf(error) ?? '') && outageOf(error) === undefined;
-
 /** Whether the error means that the file to be removed or renamed no longer exists. */
 export const isGone = (error: unknown): boolean =>
   ['ENOENT', 'ESTALE'].includes(errnoOf(error) ?? '') && outageOf(error) === undefined;
-
-/**
- * Creates a rejection handler that returns null for a problem with the file itself. It throws if
- * the file system failed, because the file's state is then unknown.
- */
-export const nullUnlessOutage =
-  (operation: string, path: string | Buffer) =>
-  (error: unknown): null => {
-    ignoreFailure(error);
-    if (isFileSystemFault(errnoOf(error) ?? '') || outageOf(error) !== undefined)
-      throw storeError(operation, String(path), error);
-    return null;
-  };
 
 export const notRegularError = (path: string, cause?: unknown): FlockstepError =>
   new FlockstepError('E_RECORD', `${path} is not a regular file; move it away and try again`, {
@@ -78,11 +61,9 @@ export const openError = (operation: string, path: string, error: unknown): Floc
 
 const STALE_RETRIES = 2;
 
-/**
- * open(2) that retries on ESTALE, because the next lookup fetches a new handle. Use it for files
- * that must exist. The functions that poll files, such as `readRegularFile`, instead treat a stale
- * handle as an absent file, since the next poll will try again.
- */
+const isStale = (error: unknown): boolean => (storeErrnoOf(error) ?? errnoOf(error)) === 'ESTALE';
+
+/** open(2) that retries on ESTALE, because the next lookup fetches a new handle. */
 export const openFresh = (path: string | Buffer, flags: number, mode?: number): number => {
   for (let retries = STALE_RETRIES; ; retries--)
     try {
@@ -227,11 +208,7 @@ const readToEnd = (
   return content;
 };
 
-/** Opens the file for `read`. Null if it is absent or its handle went stale. */
-const withOpenFile = (
-  path: string,
-  read: (descriptor: number) => Uint8Array,
-): Uint8Array | null => {
+const readOnce = (path: string, read: (descriptor: number) => Uint8Array): Uint8Array | null => {
   let descriptor: number;
   try {
     descriptor = openForReading(path);
@@ -251,6 +228,10 @@ const withOpenFile = (
   }
 };
 
+/** Opens the file for `read`, and again if its handle goes stale. Null if it is absent. */
+const withOpenFile: typeof readOnce = (path, read) =>
+  retryAtOnce(() => readOnce(path, read), isStale);
+
 /** Like `readRegularFile`, for at most `length` bytes from `offset`. */
 export const readFilePart = (path: string, offset: number, length: number): Uint8Array | null =>
   withOpenFile(path, (descriptor) => {
@@ -269,7 +250,7 @@ export const readFilePart = (path: string, offset: number, length: number): Uint
   });
 
 /**
- * Returns the file's content, or null if it is absent or its handle went stale. Returns `known`
+ * Returns the file's content, or null if it is absent. Returns `known`
  * itself if the content is unchanged, so that polling an idle file allocates no buffer. Throws
  * E_RECORD for anything but a regular file of at most `maxBytes`, and a store error for other
  * failures.
@@ -281,11 +262,7 @@ export const readRegularFile = (
 ): Uint8Array | null =>
   withOpenFile(path, (descriptor) => readToEnd(descriptor, path, maxBytes, known));
 
-/**
- * Like `withOpenFile`, but uses `calls`, which run in the thread pool. Passes the file's size to
- * `read`.
- */
-const withPooledFile = async (
+const readPooledOnce = async (
   calls: FileCalls,
   path: string,
   read: (descriptor: number, size: number) => Promise<Uint8Array>,
@@ -313,6 +290,17 @@ const withPooledFile = async (
     await closeWith(calls, descriptor);
   }
 };
+
+/**
+ * Like `withOpenFile`, but uses `calls`, which run in the thread pool. Passes the file's size to
+ * `read`.
+ */
+const withPooledFile: typeof readPooledOnce = (calls, path, read) =>
+  retryBriefly(
+    () => readPooledOnce(calls, path, read),
+    () => Promise.resolve(),
+    isStale,
+  );
 
 /** Like `readRegularFile`, but uses the thread pool unless the file system is local. */
 export const readWholeFile = async (
@@ -358,11 +346,7 @@ export const readFilePartWith = async (
 /** These errnos mean that the name exists but cannot be read as a file by this user. */
 const REFUSED_ERRNOS: ReadonlySet<string> = new Set(['EACCES', 'EPERM', ...IRREGULAR_ERRNOS]);
 
-/**
- * Reads a path that may hold any kind of file. Unlike `readRegularFile`, it does not throw for a
- * file that is too large (kind 'too-large'), or that is irregular or forbidden (kind 'odd').
- */
-export const examineFile = (path: string, maxBytes: number): FileReading => {
+const examineOnce = (path: string, maxBytes: number): FileReading => {
   let descriptor: number;
   try {
     descriptor = openForReading(path);
@@ -388,10 +372,17 @@ export const examineFile = (path: string, maxBytes: number): FileReading => {
   }
 };
 
+/**
+ * Reads a path that may hold any kind of file. Unlike `readRegularFile`, it does not throw for a
+ * file that is too large (kind 'too-large'), or that is irregular or forbidden (kind 'odd').
+ */
+export const examineFile: typeof examineOnce = (path, maxBytes) =>
+  retryAtOnce(() => examineOnce(path, maxBytes), isStale);
+
 /** The names in a directory, or null if it is absent. */
 export const listNamesSync = (path: string): string[] | null => {
   try {
-    return readdirSync(path);
+    return retryAtOnce(() => readdirSync(path), isStale);
   } catch (error) {
     if (isAbsent(error)) return null;
     throw storeError('list', path, error);
@@ -400,7 +391,7 @@ export const listNamesSync = (path: string): string[] | null => {
 
 /**
  * Lists a directory in sorted order. Returns [] if it does not exist. Unlike `listNamesSync`, it
- * throws for ENOTDIR and ESTALE.
+ * throws for ENOTDIR.
  */
 export const listSortedNames = (path: string): string[] => {
   try {

@@ -8,10 +8,10 @@
 import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import { decodeFileName, pathBelow } from './file-names.ts';
 import { listEntries, type ListedEntry } from './listing.ts';
-import { isAbsent } from './read.ts';
 import type { TreeEntry } from '../../base/ports/output-files.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { traverse } from './traverse.ts';
+import { isAbsent } from './presence.ts';
 
 export interface WalkEntry extends TreeEntry {
   /** The real path, if the name was escaped. */

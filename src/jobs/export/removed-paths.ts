@@ -7,8 +7,9 @@ import { readdir } from 'node:fs/promises';
 import { constants, readdirSync, readlinkSync, type Stats } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ignoreFailure, unlessFailing, onFailure } from '../../base/errors/expected-failures.ts';
-import { closeQuietly, isGone, openFresh } from '../../host/fs/read.ts';
+import { closeQuietly, openFresh } from '../../host/fs/read.ts';
 import { BoundedMap } from '../../base/async/bounded-map.ts';
+import { isAbsent } from '../../host/fs/presence.ts';
 
 const FLAGS = constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW;
 /** A small cache is enough, because an export works on only a few directories at a time. */
@@ -24,7 +25,7 @@ const isGoneFromServer = (path: Buffer, status: Stats): boolean => {
     return false;
   } catch (error) {
     ignoreFailure(error);
-    return isGone(error);
+    return isAbsent(error);
   }
 };
 

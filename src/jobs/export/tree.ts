@@ -13,7 +13,6 @@ import {
   constants,
   createReadStream,
   createWriteStream,
-  existsSync,
   linkSync,
   lstatSync,
   mkdirSync,
@@ -54,6 +53,7 @@ import type { SharedLanes } from '../../base/ports/concurrency.ts';
 import { setAttributes, setDirectoryAttributes } from './attributes.ts';
 import { makeReadOnly, obeysPermissions, WRITE_PERMISSIONS } from '../store/read-only.ts';
 import type { ContentFault } from '../store/damage.ts';
+import { makeDirectoriesSync } from '../../host/process/make-directories.ts';
 
 /** What to write at an export path: bytes in memory, the stored file at `path`, or a link. */
 export type Content =
@@ -96,20 +96,6 @@ export const validateExportPath = (path: string): string => {
     `a stored result is corrupt: it lists a file with the invalid path ${JSON.stringify(path)}, ` +
       'which flockstep will not write',
   );
-};
-
-/**
- * Creates a directory and its parents. Node's recursive mkdir is avoided, because it reports a full
- * quota as ENOENT and hangs on paths under /proc.
- */
-const createRoot = (path: string): void => {
-  if (existsSync(path)) return;
-  createRoot(dirname(path));
-  try {
-    mkdirSync(path);
-  } catch (error) {
-    if (!existsSync(path)) throw storeError('make', path, error);
-  }
 };
 
 /**
@@ -171,7 +157,7 @@ export class ExportTree {
   constructor(root: string, verifyFile?: FileVerifier) {
     this.root = root;
     this.verifyFile = verifyFile;
-    createRoot(root);
+    withStoreError('make', root, () => makeDirectoriesSync(root));
     this.calls = isLocalFileSystem(root) ? blockingCalls : pooledCalls;
     this.lanes = { spare: (this.calls.isQuick ? LOCAL_WRITES_MAX : REMOTE_WRITES_MAX) - 1 };
     const { mode, gid } = statSync(root, { bigint: true });

@@ -5,15 +5,14 @@
  */
 import { resolve } from 'node:path';
 import { isAtOrBelow } from '../../base/strings/paths.ts';
-import { onFailure } from '../../base/errors/expected-failures.ts';
 import type { ItemNeeds } from '../../base/records/items/needs.ts';
 import type { CommandSource } from '../../runner/template/template.ts';
-import { readWholeFile } from '../../host/fs/read.ts';
 import { ELF_MAGIC } from '../../host/process/locate-program.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 import { programFiles, textsAsPrograms } from '../../host/workers/command/programs.ts';
-import { realpath } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import { functionDefinition } from '../../host/workers/command/shell-functions.ts';
+import { unlessUnreachable } from '../../host/fs/presence.ts';
 
 export interface StepCommand extends CommandSource {
   readonly needs?: ItemNeeds | undefined;
@@ -25,9 +24,9 @@ export type UsesColumn = (column: string) => boolean;
 const SCRIPT_BYTES_MAX = 2 ** 20;
 
 const scriptAt = async (file: string): Promise<string | null> => {
-  const bytes = await realpath(file)
-    .then((path) => readWholeFile(path, SCRIPT_BYTES_MAX))
-    .catch(onFailure(null));
+  const bytes = await unlessUnreachable(file, async () =>
+    (await stat(file)).size > SCRIPT_BYTES_MAX ? null : readFile(file),
+  );
   const text = bytes && Buffer.from(bytes).toString();
   return text === null || text.startsWith(ELF_MAGIC) ? null : text;
 };

@@ -21,6 +21,7 @@ import { COORDINATION_DIRECTORY, linkedFrom } from '../../host/fs/job-links.ts';
 import { layout } from '../../base/records/layout.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import { purgeError, detectPurgeOnce } from '../store/purge.ts';
+import { unlessUnreachableSync } from '../../host/fs/presence.ts';
 
 /** A job's two directories. The last component of each path is never a symbolic link. */
 export interface JobDirs {
@@ -251,7 +252,7 @@ export const locateJob = (typed: string | undefined, named: NamedDirs = {}): Job
 };
 
 const epochsIn = (dir: string): string[] =>
-  unlessFailing(() => readdirSync(join(dir, layout.epochs))) ?? [];
+  unlessUnreachableSync(dir, () => readdirSync(join(dir, layout.epochs))) ?? [];
 
 /**
  * Returns the directories that a command may modify. If the user has copied one of a job's two

@@ -1,14 +1,13 @@
 /** Reads the last command line of a job, which library/api/status/command-line.ts stores. */
-import { existsSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import type { RealDirectory } from '../../host/fs/directory.ts';
-import { readRegularFile } from '../../host/fs/read.ts';
-import { openRecord, type RecordKind } from '../../base/records/envelope.ts';
+import { readOptionalRecord } from '../../host/fs/optional-record.ts';
+import type { RecordKind } from '../../base/records/envelope.ts';
 import { COMMAND_LINE, type CommandLine } from '../../base/records/generated/command-line.ts';
 import { layout } from '../../base/records/layout.ts';
 import { highestNumber } from '../../base/records/segment.ts';
 import type { JobReader } from './open.ts';
-import { unlessFailing } from '../../base/errors/expected-failures.ts';
+import { exists } from '../../host/fs/file-stamp.ts';
 
 /**
  * The size limit for a stored command line. Linux allows up to 6 MiB of arguments, and quoting
@@ -16,19 +15,11 @@ import { unlessFailing } from '../../base/errors/expected-failures.ts';
  */
 const BYTES_MAX = 64 * 2 ** 20;
 
-/**
- * Reads a record that is written without fsync, and so may not survive a crash. Null if it is
- * missing or damaged.
- */
 export const readHint = <T extends { digest: string }>(
   directory: RealDirectory,
   path: string,
   kind: RecordKind<T>,
-): T | null => {
-  const bytes = unlessFailing(() => readRegularFile(directory.hostPath(path), BYTES_MAX));
-  const opened = bytes === null ? null : openRecord(bytes, kind);
-  return opened?.ok === true ? opened.value : null;
-};
+): T | null => readOptionalRecord(directory.hostPath(path), BYTES_MAX, kind);
 
 const readCommandLineIn = (directory: RealDirectory, parent: string): CommandLine | null =>
   readHint(directory, layout.commandLine(parent), COMMAND_LINE);
@@ -66,5 +57,5 @@ export const workingDirectoryOfJob = ({ directory, view }: JobReader): string | 
   const path = hasSameRelativePath
     ? resolve(directory.root, relative(line.job, line.directory))
     : line.directory;
-  return existsSync(path) ? path : null;
+  return exists(path) ? path : null;
 };

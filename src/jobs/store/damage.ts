@@ -3,13 +3,11 @@
  * renamed, so that all readers treat the results that refer to it as lost, and so that the job can
  * store the content again.
  */
-import { existsSync, renameSync, type BigIntStats } from 'node:fs';
+import { renameSync, type BigIntStats } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { hashFile } from '../../host/fs/content.ts';
-import { freshStatus, isSameFile, modifiedUsOf } from '../../host/fs/file-stamp.ts';
-import { storeError } from '../../base/errors/errors.ts';
+import { hashFileOrThrow } from '../../host/fs/content.ts';
+import { freshStatus, isSameFile, modifiedUsOf, exists } from '../../host/fs/file-stamp.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
-import { isFileSystemFault } from '../../base/errors/file-failure.ts';
 import { DAMAGED_SUFFIX, outputLayout } from '../../base/records/output-layout.ts';
 import { SMALL_CONTENT_BYTES_MAX, digestOfFile } from './file-digests.ts';
 import type { ContentName, Result } from '../../base/records/result.ts';
@@ -83,12 +81,14 @@ export const verifyContent = async (
   digest: string,
   onStatus: (status: BigIntStats) => void = () => undefined,
 ): Promise<ContentFault | null> => {
-  const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true, onStatus });
+  const found = await hashFileOrThrow(path, {
+    maxBytes: Number.MAX_SAFE_INTEGER,
+    follow: true,
+    onStatus,
+  });
   if (found.kind === 'content') return found.sha256.startsWith(digest) ? null : DAMAGED;
   if (found.kind === 'absent') return MISSING;
-  const { text, errno } = found;
-  if (errno === undefined || !isFileSystemFault(errno)) return { kind: 'unreadable', text };
-  throw storeError('read', path, Object.assign(new Error(text), { code: errno }));
+  return { kind: 'unreadable', text: found.text };
 };
 
 /** Applies `verifyContent` to a stored file, and renames the file if it is damaged. */
@@ -96,5 +96,5 @@ export const verifyStoredFile = async (path: string): Promise<ContentFault | nul
   let statusWhenRead: BigIntStats | null = null;
   const problem = await verifyContent(path, basename(path), (status) => (statusWhenRead = status));
   if (problem?.kind === 'damaged') renameDamaged(path, statusWhenRead);
-  return problem?.kind === 'missing' && existsSync(path + DAMAGED_SUFFIX) ? DAMAGED : problem;
+  return problem?.kind === 'missing' && exists(path + DAMAGED_SUFFIX) ? DAMAGED : problem;
 };

@@ -1,8 +1,8 @@
 /** The short digests by which stored and exported files are recognised. */
 import { createHash } from 'node:crypto';
 import { readSync } from 'node:fs';
-import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { withFileSync } from '../../host/fs/descriptors.ts';
+import { unlessUnreachableSync } from '../../host/fs/presence.ts';
 
 /**
  * When a stored file is exported or passed to a downstream step, it is copied rather than
@@ -16,15 +16,16 @@ const CHUNK_BYTES = 1024 * 1024;
 /** 128 bits are enough to notice an edit. */
 export const shortDigest = (sha256: string): string => sha256.slice(0, 32);
 
-/** The digest of the first `size` bytes. Null for a file that cannot be read. */
+/** The digest of the first `size` bytes. Null for a file that is absent or forbidden. */
 export const digestOfFile = (path: string | Buffer, size: number): string | null => {
-  const [hash, chunk] = [createHash('sha256'), Buffer.allocUnsafe(Math.min(size, CHUNK_BYTES))];
+  const chunk = Buffer.allocUnsafe(Math.min(size, CHUNK_BYTES));
   const digestOf = (descriptor: number): string => {
+    const hash = createHash('sha256');
     for (let left = size, count = 1; left > 0 && count > 0; left -= count) {
       count = readSync(descriptor, chunk, 0, Math.min(left, chunk.length), null);
       hash.update(chunk.subarray(0, count));
     }
     return shortDigest(hash.digest('hex'));
   };
-  return unlessFailing(() => withFileSync(path, 'r', digestOf));
+  return unlessUnreachableSync(path, () => withFileSync(path, 'r', digestOf));
 };

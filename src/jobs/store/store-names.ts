@@ -3,12 +3,13 @@ import { hash } from 'node:crypto';
 import { callsFor, type FileCalls } from '../../host/fs/file-calls.ts';
 import { modifiedUsOf } from '../../host/fs/file-stamp.ts';
 import { yieldIfDue } from '../../host/fs/listing.ts';
-import { FOLLOWING_FLAGS, isAbsent, withOpened } from '../../host/fs/read.ts';
+import { FOLLOWING_FLAGS, withOpened } from '../../host/fs/read.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { PYTHON_DIRECTORY } from '../../base/records/items/python-call.ts';
 import { isTableName, outputLayout } from '../../base/records/output-layout.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 import { lanesFor } from '../../host/fs/lanes.ts';
+import { isAbsent } from '../../host/fs/presence.ts';
 
 const DIRECTORY_NAME = /^[0-9a-f]{2}$/;
 

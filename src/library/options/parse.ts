@@ -2,7 +2,6 @@
  * Parses and validates a command's flags, and fills in missing ones from the environment and the
  * defaults.
  */
-import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import type { Environment } from '../../base/records/environment.ts';
 import { FlockstepError, refuseUsage } from '../../base/errors/errors.ts';
@@ -15,6 +14,7 @@ import { splitCommandLine, type HelpOrVersion } from './arguments.ts';
 import { hintForValue } from './parallel-options.ts';
 import { flagNamesOf, textsOf, type JobFlags, type JobSpec } from './job-spec.ts';
 import { printable } from '../../base/strings/words.ts';
+import { exists } from '../../host/fs/file-stamp.ts';
 
 /** Matches a leading `~` or `~user` that refers to a home directory. */
 const HOME_PREFIX = /^~$|^~[\w.-]*(?=\/)/;
@@ -99,7 +99,7 @@ const readValue = (name: FlagName, source: string, raw: string): unknown => {
  */
 const expandHome = (path: string, source: string, environment: Environment): string => {
   const [start] = HOME_PREFIX.exec(path) ?? [];
-  if (start === undefined || existsSync(start)) return path;
+  if (start === undefined || exists(start)) return path;
   if (start !== '~')
     refuseUsage(
       `${source} ${printable(path)}: flockstep does not expand ${start}; use the full path`,

@@ -3,8 +3,6 @@
  * recorded with the current ones (rules/path-rule.ts).
  */
 import type { PathComparisonPort } from '../../base/ports/inputs.ts';
-import { DESPITE_QUIET } from '../../base/ports/log.ts';
-import { listFirstNames } from '../../base/strings/words.ts';
 import { comparedPathsOf } from '../../base/records/legacy/named-files.ts';
 import { upgradeRevisions } from '../../base/records/legacy/revisions.ts';
 import {
@@ -218,16 +216,6 @@ const visitConcurrently: typeof visitCompletions = async (ports, states, until, 
   await flush();
 };
 
-const warnAboutFailures = ({ log }: Ports, { failures = new Map() }: PathComparisonPort): void => {
-  const [message] = failures.values();
-  if (message === undefined) return;
-  const names = listFirstNames([...failures.keys()].map((name) => escapeRawBytes(name)));
-  log.warn(
-    DESPITE_QUIET,
-    `${message}; the results that depend on ${names} were not checked for changes`,
-  );
-};
-
 const classifyItem = (
   { ending, state }: FoundCompletion,
   states: readonly ShardState[],
@@ -305,7 +293,6 @@ export const readRerunDecisions = async (
     if (differing.length + same.length > 0) attemptsToEvaluate.set(item, attempt);
   };
   await visitConcurrently(ports, states, until, compare);
-  warnAboutFailures(ports, now);
   if (attemptsToEvaluate.size > 0 && rule.needsReads)
     await visitCompletions(ports, states, until, (found, paths) => {
       if (revisionIfSameCommand(found) !== null)

@@ -43,18 +43,29 @@ for (const [what, pattern] of [
     const prepared = await prepare(warnings);
     assert.ok(prepared && 'findMade' in prepared);
     put('out', { 'a/page': 'result' });
-    const repair = breakPaths(t, pattern);
     await prepared.recordEnd?.();
+    const repair = breakPaths(t, pattern);
     await assert.rejects(prepared.findMade(false), { code: 'E_STORE' });
     repair();
     const found = await prepared.findMade(false);
     assert.ok('made' in found);
     assert.equal(await isProvablyIntact(found.made[0]!), true);
     breakPaths(t, pattern);
-    assert.equal(await checkDeclaredPath(found.made[0]!), null);
+    await assert.rejects(checkDeclaredPath(found.made[0]!), { code: 'E_STORE' });
     assert.equal(await isProvablyIntact(found.made[0]!), false);
     assert.deepEqual(warnings, []);
   });
+
+test('output that cannot be listed counts as unsynced, even after the error has passed', async (t) => {
+  enterNewDirectory(t);
+  const prepared = await prepare();
+  assert.ok(prepared && 'findMade' in prepared);
+  put('out', { 'a/page': 'result' });
+  const repair = breakPaths(t, /page$/);
+  await prepared.recordEnd?.();
+  repair();
+  assert.match(JSON.stringify(await prepared.findMade(false)), /"unsynced":.*EUCLEAN/);
+});
 
 test('a command does not start if a file that may need a backup cannot be examined', async (t) => {
   put(enterNewDirectory(t), { 'out/a/notes': 'mine' });
@@ -65,14 +76,12 @@ test('a command does not start if a file that may need a backup cannot be examin
   }
 });
 
-test('an input that fails while it is recorded or compared counts neither as output nor as changed', async (t) => {
+test('an input that fails while it is recorded or compared counts neither as output nor as unchanged', async (t) => {
   put(enterNewDirectory(t), { 'ref.fa': 'acgt' });
   const named = [{ name: 'ref.fa', isLikePath: true, outputs: [] }];
   const recorded = await (await new PathRecorder().begin(named)).paths(false);
   const repair = breakPaths(t, /ref\.fa$/);
-  const { port } = new PathComparison();
-  assert.deepEqual(await port.differing(recorded), []);
-  assert.ok(port.failures?.has('ref.fa'));
+  await assert.rejects(new PathComparison().differing(recorded), /ref\.fa: EUCLEAN/);
   const files = await new PathRecorder().begin(named);
   repair();
   const unknown = await files.paths(false);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { retryInputRead } from '../../../src/host/fs/content.ts';
 import { retryBriefly } from '../../../src/base/async/retry-policy.ts';
+import { retryInputRead } from '../../../src/host/fs/presence.ts';
 
 const failing = (code: string, times: number) => {
   const looks = { count: 0 };

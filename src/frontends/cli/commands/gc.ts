@@ -2,7 +2,6 @@
  * Implements `gc`: reports a job's disk usage and the files that it no longer needs, and removes
  * those files with --yes.
  */
-import { existsSync } from 'node:fs';
 import { removeWithinBudget } from '../../../host/fs/collect.ts';
 import { underAdministrativeLock } from '../../../host/fs/locks/administrative-lock.ts';
 import { openCoordinationForReading, openForReading } from '../../../host/fs/open.ts';
@@ -22,6 +21,7 @@ import { printNotice, printRecord, printWarning } from '../../terminal/output.ts
 import { formatGcReport } from '../../../display/text/collection.ts';
 import { jobDirsOf } from '../job-dirs.ts';
 import { openForWriting } from '../steering/requester.ts';
+import { exists } from '../../../host/fs/file-stamp.ts';
 
 const log: Log = {
   ...silentLog,
@@ -76,7 +76,7 @@ export const gc = async (parsed: Parsed): Promise<number> => {
   if (replaced || files) await throwIfPurged(dirs.dir);
   const directory = isDry ? openCoordinationForReading(dirs.dir) : await openForWriting(dirs);
   const output =
-    dirs.output !== null && (isOutputNamed || existsSync(dirs.output))
+    dirs.output !== null && (isOutputNamed || exists(dirs.output))
       ? openForReading(dirs.output)
       : null;
   const ports = {

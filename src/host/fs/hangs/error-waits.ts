@@ -97,7 +97,7 @@ class Recovery {
       throw markOutageError(this.firstError, 'ended');
     if (!isOutageErrno(errno) || outageOf(error) !== undefined) throw error;
     const waits = policies.size > 0;
-    // Callers take ESTALE for a deleted file, so it is examined even if no call will wait.
+    // A removal takes ESTALE for a deleted file, so it is examined even if no call will wait.
     if (!waits && errno !== 'ESTALE') throw error;
     const roots = [...policies].flatMap((policy) => policy.roots);
     const access = waits ? this.rule.access : 'read';

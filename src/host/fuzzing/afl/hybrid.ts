@@ -4,7 +4,6 @@
  * master runs its own fuzzers. Each of these tasks has a separate loop, so that none delays
  * another.
  */
-import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { makeDirectoryDurable } from '../../fs/durable.ts';
 import type { HybridContext, HybridPort } from '../../../base/ports/hybrid.ts';
@@ -15,6 +14,7 @@ import { Exporter } from './exporter.ts';
 import { Fuzzers } from './fuzzers.ts';
 import { Importer } from './importer.ts';
 import { isProgrammingError } from '../../../base/errors/expected-failures.ts';
+import { exists } from '../../fs/file-stamp.ts';
 
 const PAUSE_MS = { fuzzers: 250, exporter: 500, importer: 1_000, afterError: 10_000 };
 /**
@@ -34,12 +34,12 @@ export const openSyncDirectory = async (sync: string): Promise<void> => {
   const refuse = (why: string): never => {
     throw new FlockstepError('E_DIRECTORY', `--afl-sync: ${why}`);
   };
-  if (existsSync(`${sync}/queue`) && existsSync(`${sync}/fuzzer_stats`))
+  if (exists(`${sync}/queue`) && exists(`${sync}/fuzzer_stats`))
     refuse(
       `${sync} belongs to a single afl-fuzz instance; ` +
         `pass its parent, ${dirname(sync)} (the directory given to afl-fuzz -o)`,
     );
-  if (!existsSync(`${sync}/.`))
+  if (!exists(`${sync}/.`))
     await makeDirectoryDurable(sync).catch((error: unknown) => refuse(messageOf(error)));
 };
 

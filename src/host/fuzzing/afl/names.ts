@@ -4,8 +4,8 @@
  * jobs.
  */
 import { readdir } from 'node:fs/promises';
-import { isAbsent } from '../../fs/read.ts';
 import { storeError } from '../../../base/errors/errors.ts';
+import { isAbsent } from '../../fs/presence.ts';
 
 const EPOCH_DIGITS = 8;
 

@@ -2,9 +2,9 @@
  * Restores the environment variables under which a stored crash was found, so that rerunning it
  * from a shell with different settings does not make it appear fixed.
  */
-import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { CoverageBuild } from '../../../runner/findings/options.ts';
+import { exists } from '../../fs/file-stamp.ts';
 
 /**
  * Dynamic loader variables. Their current values take precedence, because a new build may need
@@ -39,7 +39,7 @@ export const withFormerVariables = (
   };
   const withExistingFiles = (variable: string): string =>
     variable.replaceAll(NAMED_FILE, (option, ...[first, second, third]: (string | undefined)[]) =>
-      existsSync(resolve(directory, first ?? second ?? third ?? ''))
+      exists(resolve(directory, first ?? second ?? third ?? ''))
         ? option
         : currentOption(variable, option),
     );

@@ -19,13 +19,13 @@ import { rankOfName, type Share } from '../../../base/records/items/input-share.
 import { pathBelow } from '../../fs/file-names.ts';
 import { isJobDirectory } from './job-directories.ts';
 import { listEntries, yieldToEventLoop, type ListedEntry } from '../../fs/listing.ts';
-import { isAbsent } from '../../fs/read.ts';
 import { lstatAsync } from '../../fs/input-calls.ts';
 import { cachedStatusAsync, identityKey, touchedNs, versionKey } from '../../fs/file-stamp.ts';
 import { readConcurrently } from './overlapping-reads.ts';
 import { Rechecks } from './rechecks.ts';
 import { childOf, kindOf, walkEntry, type WalkDirectory, type WalkEntry } from '../../fs/walk.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { isAbsent } from '../../fs/presence.ts';
 
 /** The number of consecutive polls that list a directory after it has changed. */
 const LISTINGS_AFTER_CHANGE = 4;

@@ -16,7 +16,7 @@ import type { InputSource } from './source.ts';
 import { isJobDirectory } from './job-directories.ts';
 import { listEntries } from '../../fs/listing.ts';
 import { walkTree, type WalkEntry } from '../../fs/walk.ts';
-import { onFailure } from '../../../base/errors/expected-failures.ts';
+import { unlessUnreachable } from '../../fs/presence.ts';
 
 export type DirectorySource = Extract<InputSource, { kind: 'directory' }>;
 
@@ -140,7 +140,7 @@ export const listInputs = async (
 export const stillListed = async (inputs: readonly ListedInput[]): Promise<ListedInput[]> => {
   const listings = new Map<string, Promise<ReadonlySet<string>>>();
   const namesIn = async (path: string): Promise<ReadonlySet<string>> => {
-    const entries = await listEntries(path).catch(onFailure([]));
+    const entries = (await unlessUnreachable(path, () => listEntries(path))) ?? [];
     return new Set(entries.map(({ bytes }) => bytes.toString('utf8')));
   };
   const still: ListedInput[] = [];

@@ -15,7 +15,7 @@ import { COORDINATION_DIRECTORY, JOB_LINKS } from '../../fs/job-links.ts';
 import type { ListedEntry } from '../../fs/listing.ts';
 import { READ_FLAGS } from '../../fs/read.ts';
 import { readHead } from '../../fs/tail.ts';
-import { unlessFailing } from '../../../base/errors/expected-failures.ts';
+import { unlessUnreachableSync } from '../../fs/presence.ts';
 
 const MARKS: ReadonlySet<string> = new Set([
   layout.marker,
@@ -34,9 +34,11 @@ const FANOUT_NAME = /^[0-9a-f]{2}$/;
 const RESULT = /^[0-9a-f]{64}\.json$/;
 
 const headOf = (path: string | Buffer): string =>
-  unlessFailing(() => readHead(path, HEAD_BYTES, READ_FLAGS).toString('latin1')) ?? '';
+  unlessUnreachableSync(path, () => readHead(path, HEAD_BYTES, READ_FLAGS).toString('latin1')) ??
+  '';
 
-const namesIn = (path: string | Buffer): string[] => unlessFailing(() => readdirSync(path)) ?? [];
+const namesIn = (path: string | Buffer): string[] =>
+  unlessUnreachableSync(path, () => readdirSync(path)) ?? [];
 
 const isCoordinationDirectory = (path: string | Buffer): boolean =>
   headOf(pathBelow(path, layout.marker)).includes('"flockstep-directory-');

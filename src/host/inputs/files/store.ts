@@ -3,7 +3,6 @@
  * them. These are files from an input list that may exist on only one host, and watched files that
  * other programs may still write to.
  */
-import { existsSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { FlockstepError } from '../../../base/errors/errors.ts';
 import { nameDigest } from '../../../base/records/items/item-key.ts';
@@ -16,6 +15,7 @@ import type { ContentFacts, ContentRefusal } from '../../../base/ports/output-fi
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { refreshNamesAsync } from '../../fs/read.ts';
 import { DurableContents } from '../durable-contents.ts';
+import { exists } from '../../fs/file-stamp.ts';
 
 /** A file that another host has just stored is usually visible after this time. */
 const FIRST_WAIT_MS = 100;
@@ -51,7 +51,7 @@ export class InputStore {
     { isNew = false, ...reading }: Parameters<CopyOperations['add']>[0] = {},
   ): Promise<ContentFacts | ContentRefusal> {
     const inputs = layout.inputs(this.epoch);
-    this.existedAtFirstAdd ??= existsSync(`${this.root}/${inputs}`);
+    this.existedAtFirstAdd ??= exists(`${this.root}/${inputs}`);
     const options = { ...reading, maxBytes: this.bytesMax, follow: true };
     if (this.existedAtFirstAdd && !isNew) {
       const found = await hashFile(source, options);

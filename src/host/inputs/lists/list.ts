@@ -5,7 +5,7 @@
  * resolves to the first candidate path that exists. Paths relative to the list file are tried
  * before those relative to the working directory, and the exact text before the trimmed text.
  */
-import { closeSync, constants, createReadStream, existsSync, fstatSync, openSync } from 'node:fs';
+import { closeSync, constants, createReadStream, fstatSync, openSync } from 'node:fs';
 import { isUtf8 } from 'node:buffer';
 import { Socket } from 'node:net';
 import { dirname, posix } from 'node:path';
@@ -19,6 +19,7 @@ import { decodeWindows1252 } from '../encoding.ts';
 import { workingDirectory } from '../../process/raw-bytes.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { exists } from '../../fs/file-stamp.ts';
 
 /**
  * Opens a named pipe without waiting for a writer. It is wrapped in a socket, as Node does for
@@ -140,7 +141,7 @@ export const basesUsed = (lines: Iterable<PathListLine>, bases: readonly Base[])
   for (const line of lines) {
     if (isBlank(line) || line.bytes[0] === SLASH) continue;
     const isThere = (base: Base): boolean =>
-      [...candidatesOf(line, [base])].some(({ path }) => existsSync(Buffer.from(path, 'latin1')));
+      [...candidatesOf(line, [base])].some(({ path }) => exists(Buffer.from(path, 'latin1')));
     used.add(escapeRawBytes(bases.find(isThere)?.path ?? '/'));
     if (++tried === LINES_TRIED) break;
   }

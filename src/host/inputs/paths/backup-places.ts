@@ -17,8 +17,8 @@ import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { isAtOrBelow, pathsUpFrom } from '../../../base/strings/paths.ts';
 import { fsyncDirectory, renameWithRetry } from '../../fs/durable.ts';
-import { cachedStat } from './statuses.ts';
 import { cachedLstat, siblingPath, type Lstat } from './trees.ts';
+import { cachedStatusAsync } from '../../fs/file-stamp.ts';
 
 const STICKY = 0o1000n;
 /** With these errors, a directory refuses the backups, and the next lower one is tried. */
@@ -59,7 +59,7 @@ const isUsable = async (directory: string, lstat: Lstat): Promise<boolean> => {
   const status = await lstat(directory);
   if (status?.isDirectory() !== true) return false;
   if (Number(status.uid) === process.geteuid?.()) return true;
-  return (((await cachedStat(bytesOfText(dirname(directory))))?.mode ?? 0n) & STICKY) === 0n;
+  return (((await cachedStatusAsync(bytesOfText(dirname(directory))))?.mode ?? 0n) & STICKY) === 0n;
 };
 
 export interface BackupSearch {

@@ -10,8 +10,8 @@ import { InputSelection, type InputFilter } from '../files/filters.ts';
 import { fixedPartOf } from './found-paths.ts';
 import { undeletableFilesIn, type OldOutput } from './old-output.ts';
 import { marksJob } from './path-states.ts';
-import { unlessUnreachable } from './statuses.ts';
 import { cachedLstat, realPathOrNull } from './trees.ts';
+import { unlessUnreachable } from '../../fs/presence.ts';
 
 export interface ProtectedPath {
   readonly path: string;

@@ -14,8 +14,8 @@ import { renameWithRetry } from '../../fs/durable.ts';
 import { makeInputDirectory } from '../../fs/input-calls.ts';
 import { listEntryNames } from '../../fs/listing.ts';
 import { copyPrivately, mirrorDirectory } from './kept-copies.ts';
-import { unlessUnreachable } from './statuses.ts';
 import { cachedLstat, pathIn, readTree, siblingPath, type Tree } from './trees.ts';
+import { unlessUnreachable } from '../../fs/presence.ts';
 
 const DIRECTORIES_REMEMBERED = 512;
 

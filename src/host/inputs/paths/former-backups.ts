@@ -7,7 +7,6 @@
 import { hash } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { relative, resolve } from 'node:path';
-import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { groupBy } from '../../../base/records/collections.ts';
 import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
 import { isAtOrBelow } from '../../../base/strings/paths.ts';
@@ -18,6 +17,7 @@ import type { SavedPaths } from '../saved-paths.ts';
 import type { EarlierBackups } from './earlier-backups.ts';
 import { linkAside } from './saved-files.ts';
 import { makeDirectories } from '../../process/make-directories.ts';
+import { unlessUnreachable } from '../../fs/presence.ts';
 
 const DIGEST_DIGITS = 16;
 
@@ -61,7 +61,8 @@ export class FormerBackups {
   ): Promise<() => Promise<void>> {
     const held: string[] = [];
     for (const name of (await this.list()).get(digestOf(itemName)) ?? []) {
-      const content = await readFile(`${this.directory}/${name}`).then(textOfBytes, onFailure(''));
+      const note = `${this.directory}/${name}`;
+      const content = (await unlessUnreachable(note, () => readFile(note).then(textOfBytes))) ?? '';
       const absolute = resolve(this.directory, content);
       if (content === '' || declared.some((each) => isAtOrBelow(absolute, resolve(each)))) continue;
       const path = relative('.', absolute);
@@ -78,8 +79,13 @@ export class FormerBackups {
   }
 
   private list(): Promise<Map<string, string[]>> {
-    return (this.listing ??= listEntryNames(this.directory)
-      .catch(onFailure([]))
-      .then((names) => new Map(groupBy(names, (name) => name.slice(0, DIGEST_DIGITS)))));
+    const { directory } = this;
+    return (this.listing ??= unlessUnreachable(directory, () => listEntryNames(directory)).then(
+      (names) => new Map(groupBy(names ?? [], (name) => name.slice(0, DIGEST_DIGITS))),
+      (error: unknown) => {
+        this.listing = undefined;
+        throw error;
+      },
+    ));
   }
 }

@@ -15,7 +15,7 @@ import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { backupNameOf } from '../../../base/strings/yours.ts';
 import { renameWithRetry } from '../../fs/durable.ts';
-import { modifiedUsOf } from '../../fs/file-stamp.ts';
+import { modifiedUsOf, cachedStatusAsync } from '../../fs/file-stamp.ts';
 import {
   copyInput,
   isChmodRejected,
@@ -24,7 +24,6 @@ import {
 } from '../../fs/input-calls.ts';
 import { syncFile, toUtimesSeconds } from '../../fs/user-files.ts';
 import { makeDirectories } from '../../process/make-directories.ts';
-import { cachedStat } from './statuses.ts';
 import { siblingPath, cachedLstat, hashTreeEntry, freshLstat, pathIn, type Tree } from './trees.ts';
 
 /** The path whose files are backed up. See `OldOutput`. */
@@ -180,7 +179,9 @@ export const preserveChangedFiles = async (
         savedDigest === (await hashTreeEntry(other, otherStatus as BigIntStats))
       );
     };
-    const inPlace = status.isFile() ? cachedStat(bytesOfText(original)) : cachedLstat(original);
+    const inPlace = status.isFile()
+      ? cachedStatusAsync(bytesOfText(original))
+      : cachedLstat(original);
     if (await isEqual(original, await inPlace)) {
       settled.intact.add(name);
       continue;

@@ -14,7 +14,8 @@ import {
   NAMES_REMEMBERED,
   readPathState,
 } from './path-states.ts';
-import { unlessUnreachable, type StatusOf } from './statuses.ts';
+import { type StatusOf } from '../../fs/file-stamp.ts';
+import { unlessUnreachable } from '../../fs/presence.ts';
 
 /**
  * The regular files that match, or are below a directory that does, by path. Null if a directory

@@ -2,7 +2,6 @@
 import type { BigIntStats } from 'node:fs';
 import { resolve } from 'node:path';
 import { BoundedMap } from '../../../base/async/bounded-map.ts';
-import { hasCode } from '../../../base/errors/errors.ts';
 import type { PathComparisonPort } from '../../../base/ports/inputs.ts';
 import type { ComparedPath } from '../../../base/records/items/item.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
@@ -21,7 +20,7 @@ import {
   type PathState,
   type StatusListing,
 } from './path-states.ts';
-import { freshStat } from './statuses.ts';
+import { freshStatusAsync } from '../../fs/file-stamp.ts';
 
 /**
  * Returns the files of a directory that have their own entries in `all`, the recorded paths of one
@@ -49,14 +48,12 @@ export class PathComparison {
   private readonly states = new BoundedMap<Promise<PathState | null>>(NAMES_REMEMBERED);
   /** Caches whether a listing matches a recorded digest, because many results share both. */
   private readonly matchesByListing = new WeakMap<StatusListing, Map<string, boolean>>();
-  /** The recorded paths that `differing` found deleted, but did not count as changes. */
-  private readonly failures = new Map<string, string>();
 
   /** Without `places`, the paths beside an input are not followed when its directory moves. */
   constructor(pathOf: (name: string) => string = (name) => name, places?: InputPlaces) {
     this.pathOf = pathOf;
     this.places = places;
-    this.matches = new MatchReader(freshStat, { pathOf, searchesLarge: true });
+    this.matches = new MatchReader(freshStatusAsync, { pathOf, searchesLarge: true });
   }
 
   get port(): PathComparisonPort {
@@ -64,7 +61,6 @@ export class PathComparison {
     return {
       followMoves: places && ((roots, history) => followMoves(roots, history, places, pathOf)),
       differing: this.differing,
-      failures: this.failures,
       absolute: (name) => resolve(this.pathOf(name)),
     };
   }
@@ -84,8 +80,7 @@ export class PathComparison {
       if (directory !== undefined && during === 'changed' && place === undefined) continue;
       const isListed = directory === undefined && listed.has(name);
       if (isListed && isCheckpoint(name)) continue;
-      const state = isListed ? null : await this.stateOf(path, paths).catch(this.noteFailure(name));
-      if (state === undefined) continue;
+      const state = isListed ? null : await this.stateOf(path, paths);
       const now = listed.get(name) ?? state?.status;
       if (directory !== undefined && state?.listing !== undefined)
         found.push(...this.compareDirectory(path, state.listing, paths, listed));
@@ -104,18 +99,11 @@ export class PathComparison {
     return found;
   };
 
-  private noteFailure(name: string): (error: unknown) => undefined {
-    return (error) => {
-      if (!hasCode(error, 'E_STORE')) throw error;
-      this.failures.set(name, error.message);
-    };
-  }
-
   private stateOf(path: ComparedPath, all: readonly ComparedPath[]): Promise<PathState | null> {
     const { name, directory } = path;
     if (directory === undefined)
       return this.states.getOrCompute(name, () =>
-        freshStat(bytesOfText(this.pathOf(name))).then((status) => status && { status }),
+        freshStatusAsync(bytesOfText(this.pathOf(name))).then((status) => status && { status }),
       );
     const outputs = individualFilesOf(
       path,
@@ -124,7 +112,7 @@ export class PathComparison {
     const { except } = directory;
     const key = [name, JSON.stringify(except ?? []), ...outputs].join('\0');
     return this.states.getOrCompute(key, () =>
-      readPathState(this.pathOf(name), freshStat, listingScopeOf({ outputs, except })),
+      readPathState(this.pathOf(name), freshStatusAsync, listingScopeOf({ outputs, except })),
     );
   }
 
@@ -155,10 +143,10 @@ export class PathComparison {
     listed: Map<string, BigIntStats | null>,
   ): Promise<ComparedPath[]> {
     const { name, directory = {} } = path;
-    const matches = await this.matches.read(name).catch(this.noteFailure(name));
+    const matches = await this.matches.read(name);
     if (matches === null) return [path];
     // If all the matches were deleted, a rerun could only fail.
-    if (matches === undefined || matches.size === 0) return [];
+    if (matches.size === 0) return [];
     const fits = patternMatcher(name);
     const files = all.filter((each) => each.directory === undefined && fits(each.name));
     if (directory.digest !== undefined) {

@@ -11,10 +11,10 @@
  * result.
  */
 import type { BigIntStats } from 'node:fs';
-import { hashFile } from '../../fs/content.ts';
+import { hashFile, isUnknown } from '../../fs/content.ts';
 import { isUnchanged } from '../../fs/file-stamp.ts';
 import { statAsync } from '../../fs/input-calls.ts';
-import { isMissing } from './statuses.ts';
+import { isAbsent } from '../../fs/presence.ts';
 import { Batcher } from '../../../base/async/queues.ts';
 import { ABSENT_PROGRAM, CHANGED_PROGRAM_DIGEST } from '../../../base/records/items/item.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
@@ -29,6 +29,7 @@ export interface ProgramVersion {
   status: BigIntStats | null;
   /** The file's digest, or null if this host cannot read it. */
   readonly sha256: Promise<string | null>;
+  hasFailed?: boolean;
 }
 
 /**
@@ -38,28 +39,30 @@ export interface ProgramVersion {
 const statusAt = (path: Buffer, last: BigIntStats | null): Promise<BigIntStats | null> =>
   statAsync(path).catch((error: unknown) => {
     ignoreFailure(error);
-    return isMissing(error) ? null : last;
+    return isAbsent(error) ? null : last;
   });
 
 /**
  * Hashes a program, whose stat result was `status`. Returns ABSENT_PROGRAM for an empty path (not
- * found in PATH), null if the file is unreadable, and CHANGED_PROGRAM_DIGEST if it vanished or
- * changed during the read.
+ * found in PATH), null if the file is forbidden, and CHANGED_PROGRAM_DIGEST if it vanished,
+ * changed or failed during the read.
  */
 const digestOf = async (path: Buffer, status: BigIntStats | null): Promise<string | null> => {
   if (path.length === 0) return ABSENT_PROGRAM;
   const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
-  if (found.kind === 'unreadable') return null;
+  if (found.kind === 'unreadable' && !isUnknown(found)) return null;
   const isStable = found.kind === 'content' && isUnchanged(status, await statusAt(path, status));
   return isStable ? found.sha256 : CHANGED_PROGRAM_DIGEST;
 };
 
-const versionAt = (name: string, path: Buffer, status: BigIntStats | null): ProgramVersion => ({
-  name,
-  path,
-  status,
-  sha256: digestOf(path, status),
-});
+const versionAt = (name: string, path: Buffer, status: BigIntStats | null): ProgramVersion => {
+  const sha256 = digestOf(path, status).then((digest) => {
+    version.hasFailed = digest === CHANGED_PROGRAM_DIGEST && status?.isFile() === true;
+    return digest;
+  });
+  const version: ProgramVersion = { name, path, status, sha256 };
+  return version;
+};
 
 export class ProgramFileWatch {
   /** The versions as of the last poll. The array is replaced, never modified. */
@@ -91,7 +94,9 @@ export class ProgramFileWatch {
       const version = this.versions[at];
       const path = version?.path ?? bytesOfText(file);
       const status = await statusAt(path, version?.status ?? null);
-      if (version === undefined || !isUnchanged(version.status, status))
+      // A file whose read has failed is read again, although its status is the same.
+      const isUnread = version?.hasFailed === true;
+      if (version === undefined || isUnread || !isUnchanged(version.status, status))
         return versionAt(escapeRawBytes(name), path, status);
       version.status = status;
       return version;

@@ -12,13 +12,13 @@ import { dirname } from 'node:path';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
 import { tidyPath } from '../../../base/strings/paths.ts';
-import { retryInputRead, sha256OfFile } from '../../fs/content.ts';
+import { sha256OfFile } from '../../fs/content.ts';
 import { freshStatusAsync } from '../../fs/file-stamp.ts';
 import { lstatAsync, pooledInputCalls } from '../../fs/input-calls.ts';
 import { examineEach, listEntryNames } from '../../fs/listing.ts';
-import { isMissing, unlessUnreachable } from './statuses.ts';
 import { hashFileHead } from './path-states.ts';
 import { traverse } from '../../fs/traverse.ts';
+import { isAbsent, retryInputRead, unlessUnreachable } from '../../fs/presence.ts';
 
 /** Stat results by path relative to the root. The root itself is `.`. */
 type Statuses = ReadonlyMap<string, BigIntStats>;
@@ -63,7 +63,7 @@ export type Lstat = (path: string) => Promise<BigIntStats | null>;
  */
 export const cachedLstat: Lstat = (path) =>
   retryInputRead(() => lstatAsync(bytesOfText(path))).catch((error: unknown) => {
-    if (isMissing(error)) return null;
+    if (isAbsent(error)) return null;
     throw error;
   });
 

@@ -6,7 +6,6 @@
 import type { BigIntStats } from 'node:fs';
 import { readFile, realpath } from 'node:fs/promises';
 import { basename, dirname, extname, isAbsolute, join, relative, resolve } from 'node:path';
-import { onFailure } from '../../../base/errors/expected-failures.ts';
 import type { Environment } from '../../../base/records/environment.ts';
 import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
 import { isAtOrBelow } from '../../../base/strings/paths.ts';
@@ -28,6 +27,7 @@ import { listEntryNames } from '../../fs/listing.ts';
 import { ELF_MAGIC, locateProgram } from '../../process/locate-program.ts';
 import { isInstalled, type FoundFile } from './installed-files.ts';
 import { readMagicBytes, SCRIPT_EXTENSION } from './program-kinds.ts';
+import { unlessUnreachable } from '../../fs/presence.ts';
 
 /** A larger script is compared, but is not searched for helpers. */
 const SCRIPT_BYTES_MAX = 2 ** 19;
@@ -60,7 +60,7 @@ const nameOf = (path: string): string =>
   isAbsolute(path) && !isAtOrBelow(path, process.cwd()) ? path : relative('.', path);
 
 const realDirectoryOf = async (path: string): Promise<string> => {
-  const real = dirname(await realpath(path).catch(onFailure(path)));
+  const real = dirname((await unlessUnreachable(path, () => realpath(path))) ?? path);
   return isAbsolute(path) ? real : relative('.', real) || '.';
 };
 
@@ -179,8 +179,8 @@ class HelperSearch {
       if (module === '__init__' || directory.includes('\0')) continue;
       const names =
         this.extensionModules.get(directory) ??
-        (await listEntryNames(directory).catch(onFailure<string[]>([]))).filter((name) =>
-          EXTENSION_MODULE.test(name),
+        ((await unlessUnreachable(directory, () => listEntryNames(directory))) ?? []).filter(
+          (name) => EXTENSION_MODULE.test(name),
         );
       this.extensionModules.set(directory, names);
       for (const name of names.filter((each) => EXTENSION_MODULE.exec(each)?.[1] === module))
@@ -207,7 +207,8 @@ class HelperSearch {
     // Opening the file refreshes its cached attributes, which later checks rely on.
     await freshStatusAsync(bytesOfText(path));
     if (status.size > SCRIPT_BYTES_MAX) return;
-    const source = await readFile(bytesOfText(path)).then(textOfBytes, onFailure(''));
+    const bytes = await unlessUnreachable(path, () => readFile(bytesOfText(path)));
+    const source = bytes === null ? '' : textOfBytes(bytes);
     const language = use.language ?? languageOf(path, source);
     if (language === undefined || source.includes('\0')) return;
     const { environment, workdir } = this.context;

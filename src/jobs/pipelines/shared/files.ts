@@ -17,12 +17,11 @@ import { statAsync } from '../../../host/fs/input-calls.ts';
 import { listEntryNames, yieldIfDue } from '../../../host/fs/listing.ts';
 import { readConcurrently } from '../../../host/inputs/files/overlapping-reads.ts';
 import { IGNORED, isCheckpoint } from '../../../host/inputs/paths/path-states.ts';
-import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { matchesStamp, type Stamp } from '../../../base/records/items/stamp.ts';
 import { HASHED_BYTES_MAX } from '../../../base/records/limits.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
-import { nullUnlessOutage } from '../../../host/fs/read.ts';
 import { traverse } from '../../../host/fs/traverse.ts';
+import { nullIfUnreachable, unlessUnreachableSync } from '../../../host/fs/presence.ts';
 
 export interface SharedFile {
   /** The path relative to the `--with` path, or "." for that path itself. */
@@ -39,11 +38,7 @@ const COMPANIONS_MAX = 32;
  * read cannot be a command's input.
  */
 const statusAt = (path: string, statOf = statAsync): Promise<BigIntStats | null> =>
-  statOf(bytesOfText(path)).catch(nullUnlessOutage('read', path));
-
-/** Like `statusAt`, but bypasses this client's attribute cache where possible. */
-const freshStatusAt = async (path: string): Promise<BigIntStats | null> =>
-  (await freshStatusAsync(bytesOfText(path))) ?? statusAt(path);
+  statOf(bytesOfText(path)).catch(nullIfUnreachable('read', path));
 
 const digestAt = async (
   path: string,
@@ -56,7 +51,7 @@ const digestAt = async (
   });
   if (found.kind === 'content') return found.sha256;
   const error = Object.assign(new Error(found.text), { code: found.errno });
-  return nullUnlessOutage('read', path)(error);
+  return nullIfUnreachable('read', path)(error);
 };
 
 /**
@@ -74,7 +69,7 @@ export const listFiles = async (root: string): Promise<SharedFile[]> => {
         const shouldDescend =
           status?.isDirectory() === true && !above.includes(identityKey(status));
         const entries = shouldDescend
-          ? await listEntryNames(path).catch(nullUnlessOutage('read', path))
+          ? await listEntryNames(path).catch(nullIfUnreachable('read', path))
           : null;
         return { status, entries };
       },
@@ -111,7 +106,7 @@ export const readShared = async (
       if (status !== null) file.stamp = stampOf(status);
     };
     const sha256 = bytes > HASHED_BYTES_MAX ? null : await digestAt(path, restamp);
-    if (sha256 === null) restamp(await freshStatusAt(path));
+    if (sha256 === null) restamp(await freshStatusAsync(bytesOfText(path)));
     else file.sha256 = sha256;
   }
   return { files, digest: digestOfShared(root, files) };
@@ -145,7 +140,7 @@ const hasChanged = async (path: string, file: SharedFile): Promise<boolean> => {
   if (isTouched && (await digestAt(path)) !== file.sha256) return true;
   if (cached !== null) lastSeen.set(file, cached);
   if (cached !== null && matchesStamp(file.stamp, stampOf(cached))) return false;
-  const status = await freshStatusAt(path);
+  const status = await freshStatusAsync(bytesOfText(path));
   if (status === null) return true;
   const stamp = stampOf(status);
   if (matchesStamp(file.stamp, stamp)) return false;
@@ -180,7 +175,9 @@ export const firstAdded = async (
 /** Lists the files named `PATH.*`, which is where many programs expect a file's index. */
 export const listCompanionFiles = (path: string): string[] => {
   // The directory may have search permission but not read permission.
-  const names = unlessFailing(() => (statSync(path).isFile() ? readdirSync(dirname(path)) : []));
+  const names = unlessUnreachableSync(path, () =>
+    statSync(path).isFile() ? readdirSync(dirname(path)) : [],
+  );
   return (names ?? [])
     .filter((name) => name.startsWith(`${basename(path)}.`))
     .slice(0, COMPANIONS_MAX)

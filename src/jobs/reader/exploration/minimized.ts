@@ -2,12 +2,13 @@
  * Chooses the input that reproduces a bug, preferring the one created by `findings --minimize`.
  * That file is not in the job's records, so it is found by its path.
  */
-import { existsSync, lstatSync } from 'node:fs';
+import { lstatSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 import type { Bug } from './bugs.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
+import { exists } from '../../../host/fs/file-stamp.ts';
 
 export interface Reproducer {
   /** Absolute. */
@@ -31,7 +32,7 @@ export const minimizedPath = (output: string, { id }: Bug, build: CoverageBuild 
 export const keptPathOf = (output: string, { smallest }: Bug): string => {
   const copy = join(output, smallest.path);
   const stored = join(output, outputLayout.file(smallest.item));
-  return !existsSync(copy) && existsSync(stored) ? stored : copy;
+  return !exists(copy) && exists(stored) ? stored : copy;
 };
 
 /** The smallest input that is known to trigger the bug. */

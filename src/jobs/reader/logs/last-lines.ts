@@ -11,7 +11,7 @@ import {
   lastLineOfTail,
   tailOf,
 } from '../../../base/records/output-cut.ts';
-import { unlessFailing, unlessExpectedFailure } from '../../../base/errors/expected-failures.ts';
+import { unlessExpectedFailure } from '../../../base/errors/expected-failures.ts';
 import { openForReading } from '../../../host/fs/open.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 import {
@@ -28,6 +28,7 @@ import { readTables } from '../../store/table-index.ts';
 import { isStreamIntact } from '../../store/damage.ts';
 import { readRetainedLines, type RetainedLine } from '../../store/freed.ts';
 import { attemptKey } from '../../store/short-keys.ts';
+import { unlessUnreachableSync } from '../../../host/fs/presence.ts';
 
 /** Enough to hold the tail of a truncated stream, and the marker that precedes that tail. */
 const TAIL_BYTES = TAIL_BYTES_MAX + MARKER_BYTES_MAX;
@@ -43,7 +44,9 @@ interface StreamEnd {
 
 /** Reads only the end of the file. Null if it cannot be opened. */
 const readFileEnd = (path: string, bytesMax: number): StreamEnd | null => {
-  const descriptor = unlessFailing(() => openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW));
+  const descriptor = unlessUnreachableSync(path, () =>
+    openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW),
+  );
   if (descriptor === null) return null;
   try {
     const bytes = Buffer.alloc(bytesMax);

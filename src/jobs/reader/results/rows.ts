@@ -3,7 +3,6 @@
  * lacks the information. A record is either a separate file or a line in a table file shared by
  * many results.
  */
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CompletionRecord } from '../../../runner/ledger/completions.ts';
 import { lossesAlone } from '../../../runner/ledger/rules/lease.ts';
@@ -17,6 +16,7 @@ import type { ItemResult, ResultField, ResultsOptions } from './item-result.ts';
 import { NOT_MEASURED } from './measures.ts';
 import { ResultRecords } from '../../store/records.ts';
 import { timeLimitText, memoryLimitText } from '../../../base/records/items/failure-reasons.ts';
+import { exists } from '../../../host/fs/file-stamp.ts';
 
 interface ItemFacts {
   readonly status: ItemResult['status'];
@@ -223,7 +223,7 @@ export class ResultRows {
     if (stdout?.bytes !== 0 || stderr?.bytes !== 0) return failure;
     // The ledger does not record whether a failed command produced files.
     const hasFiles =
-      table === undefined ? existsSync(join(this.#options.output, failure)) : !isEmpty(read());
+      table === undefined ? exists(join(this.#options.output, failure)) : !isEmpty(read());
     return hasFiles ? failure : null;
   }
 

@@ -6,7 +6,6 @@
 import { realpathSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
-import { onFailure } from '../../../base/errors/expected-failures.ts';
 import {
   CALL_CHECKS,
   type OutdatedCall,
@@ -16,6 +15,7 @@ import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { withInputSlot } from '../../../host/fs/sync-slots.ts';
 import { readExecutorRecord, writeExecutorRecord } from './executor-records.ts';
 import { sourceDigest } from './python-source.ts';
+import { unlessUnreachable } from '../../../host/fs/presence.ts';
 
 const FILE_NAME = 'checks.json';
 
@@ -107,8 +107,8 @@ export class CallChecks {
   }
 
   private async digestNow({ path, names }: SourceFile): Promise<string | null> {
-    const text = await withInputSlot(() => readFile(bytesOfText(path), 'utf8')).catch(
-      onFailure(null),
+    const text = await withInputSlot(() =>
+      unlessUnreachable(path, () => readFile(bytesOfText(path), 'utf8')),
     );
     return text === null ? null : sourceDigest(text, names);
   }

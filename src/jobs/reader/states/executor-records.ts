@@ -1,11 +1,10 @@
 /** Reads and replaces the records that a Python executor keeps beside its pickles. */
 import { join } from 'node:path';
 import { asStoreError } from '../../../base/errors/errors.ts';
-import { unlessFailing } from '../../../base/errors/expected-failures.ts';
-import { openRecord, sealRecord, type RecordKind } from '../../../base/records/envelope.ts';
+import { sealRecord, type RecordKind } from '../../../base/records/envelope.ts';
 import { PYTHON_DIRECTORY } from '../../../base/records/items/python-call.ts';
 import { existsNow } from '../../../host/fs/file-stamp.ts';
-import { readRegularFile } from '../../../host/fs/read.ts';
+import { readOptionalRecord } from '../../../host/fs/optional-record.ts';
 import { replaceFile } from '../../../host/fs/user-files.ts';
 
 const BYTES_MAX = 256 * 2 ** 20;
@@ -17,9 +16,7 @@ export const readExecutorRecord = <T extends { digest: string }>(
   kind: RecordKind<T>,
 ): T | null => {
   const path = join(output, PYTHON_DIRECTORY, name);
-  const bytes = existsNow(path) ? unlessFailing(() => readRegularFile(path, BYTES_MAX)) : null;
-  const opened = bytes && openRecord(bytes, kind);
-  return opened?.ok === true ? opened.value : null;
+  return existsNow(path) ? readOptionalRecord(path, BYTES_MAX, kind) : null;
 };
 
 export const writeExecutorRecord = (output: string, name: string, body: object): Promise<void> => {

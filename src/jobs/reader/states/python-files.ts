@@ -9,7 +9,7 @@ import { realpathSync, type BigIntStats } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { ItemEntries } from '../../../base/ports/store.ts';
-import { hashFile, sha256OfFile } from '../../../host/fs/content.ts';
+import { sha256OfFile, hashFileOrThrow } from '../../../host/fs/content.ts';
 import { existsNow, freshStatusAsync, fileTimesOf, stampOf } from '../../../host/fs/file-stamp.ts';
 import { pooledInputCalls } from '../../../host/fs/input-calls.ts';
 import { yieldIfDue } from '../../../host/fs/listing.ts';
@@ -22,18 +22,13 @@ import {
   readPathState,
   type PathState,
 } from '../../../host/inputs/paths/path-states.ts';
-import { freshStat } from '../../../host/inputs/paths/statuses.ts';
 import { shardOf, type ShardState } from '../../../runner/ledger/rules/ledger.ts';
 import type {
   RerunDecision,
   RerunDecisions,
 } from '../../../runner/changes/rules/rerun-decision.ts';
 import { errnoOf } from '../../../base/errors/errors.ts';
-import {
-  ignoreFailure,
-  isExpectedFailure,
-  onFailure,
-} from '../../../base/errors/expected-failures.ts';
+import { isExpectedFailure } from '../../../base/errors/expected-failures.ts';
 import {
   identityIn,
   PYTHON_DIRECTORY,
@@ -54,6 +49,7 @@ import { ResultRecords } from '../../store/records.ts';
 import { BoundedMap } from '../../../base/async/bounded-map.ts';
 import { forEachConcurrently } from '../../../base/async/concurrency.ts';
 import { parseInlineResult } from '../../../base/records/result.ts';
+import { nullIfUnreachable, unlessUnreachable } from '../../../host/fs/presence.ts';
 
 const COMPARISONS_REMEMBERED = 4096;
 /**
@@ -138,7 +134,7 @@ const compareFile = async (path: string, file: UsedFile): Promise<Comparison> =>
   const seen: { now?: NamedFile | null } = {};
   // Opening the file once yields its status and, if it is small, its digest, so most files need no
   // second access.
-  const small = await hashFile(name, {
+  const small = await hashFileOrThrow(name, {
     maxBytes: digest ? ALWAYS_READ_BYTES : 0,
     follow: true,
     onStatus: (status) => (seen.now = namedFileOf(path, status)),
@@ -148,7 +144,9 @@ const compareFile = async (path: string, file: UsedFile): Promise<Comparison> =>
   const comparison = compareStamp(file, now);
   if (comparison !== null) return comparison;
   const content =
-    small.kind === 'content' ? small : await hashFile(name, { maxBytes: now.bytes, follow: true });
+    small.kind === 'content'
+      ? small
+      : await hashFileOrThrow(name, { maxBytes: now.bytes, follow: true });
   return content.kind === 'content' && shortDigest(content.sha256) === digest ? 'same' : 'changed';
 };
 
@@ -172,7 +170,7 @@ const digestOfListing = async (path: string): Promise<string | null> => {
     .toString('latin1')
     .split('*');
   const directory = bytesOfText(end === undefined ? path : dirname(path));
-  const all = await readdir(directory, 'latin1').catch(onFailure(null));
+  const all = await unlessUnreachable(path, () => readdir(directory, 'latin1'));
   if (all === null) return null;
   const names = all.filter(
     (name) => end === undefined || (name.startsWith(start) && name.endsWith(end)),
@@ -194,7 +192,7 @@ const compareLink = async (path: string, [, digest]: UsedFile): Promise<Comparis
   return pooledInputCalls.readlink(bytesOfText(path)).then(
     (target) => (hash('sha256', target).startsWith(digest) ? 'same' : 'changed'),
     (error: unknown) => {
-      ignoreFailure(error);
+      nullIfUnreachable('read link', path)(error);
       return errnoOf(error) === 'EINVAL' ? 'changed' : 'absent';
     },
   );
@@ -230,17 +228,17 @@ const describeNow = async (
     return stamp === null ? null : { stamp };
   }
   if (kind === 'links') {
-    const target = await pooledInputCalls.readlink(name).catch(onFailure(null));
+    const target = await unlessUnreachable(path, () => pooledInputCalls.readlink(name));
     return target && { stamp: hash('sha256', target) };
   }
-  const { status, listing } = (await readPathState(path, freshStat)) ?? {};
+  const { status, listing } = (await readPathState(path, freshStatusAsync)) ?? {};
   if (kind === 'directories' || kind === 'filled') {
     const { digest, coarse } = listing ? digestsOf(filesExcept(listing, [])) : {};
     return listing ? { stamp: digest === undefined ? 'empty' : `${digest} ${coarse}` } : null;
   }
   if (status?.isFile() !== true) return null;
   const { bytes, modifiedNs } = stampOf(status);
-  const found = await hashFile(name, { maxBytes: DIGESTED_BYTES_MAX, follow: true });
+  const found = await hashFileOrThrow(name, { maxBytes: DIGESTED_BYTES_MAX, follow: true });
   return {
     stamp: `${bytes} ${modifiedNs}`,
     ...(found.kind === 'content' && { content: shortDigest(found.sha256) }),
@@ -423,7 +421,7 @@ export class PythonFiles {
       const observed = writes.filter(({ isObserved }) => isObserved);
       const runs = new Set(observed.map(({ selection }) => selection));
       const calls = new Set(observed.map(({ selection, identity }) => `${selection} ${identity}`));
-      const status = calls.size > runs.size ? null : await freshStat(bytesOfText(path));
+      const status = calls.size > runs.size ? null : await freshStatusAsync(bytesOfText(path));
       if (status?.isFile() !== true) return;
       for (const { file } of writes)
         if (await withInputSlot(() => isAsWritten(path, file, status))) return;
@@ -500,7 +498,7 @@ export class PythonFiles {
       if (kind !== 'directories' && kind !== 'filled')
         return withInputSlot(() => COMPARE[kind](path, file));
       const readDirectoryState = (): Promise<PathState | null> =>
-        withInputSlot(() => readPathState(path, freshStat).catch(onFailure(null)));
+        withInputSlot(() => readPathState(path, freshStatusAsync));
       return compareDirectory(await this.directories.getOrCompute(path, readDirectoryState), file);
     });
   }

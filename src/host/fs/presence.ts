@@ -1,0 +1,76 @@
+/**
+ * Gives the three answers about a file: present, absent or unknown. A call that observes a file
+ * returns its value, null or an E_STORE that names the file, respectively.
+ *
+ * A file that is wrongly taken for absent or unchanged gets no backup, loses its content to `gc`, or
+ * lets an outdated result pass. Code that decides anything must therefore not drop the error.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { retryAtOnce, retryBriefly } from '../../base/async/retry-policy.ts';
+import {
+  errnoOf,
+  isFlockstepError,
+  outageOf,
+  storeErrnoOf,
+  storeError,
+} from '../../base/errors/errors.ts';
+import { isServerErrno } from '../../base/errors/file-failure.ts';
+import { textOfBytes } from '../../base/strings/bytes.ts';
+
+type Path = string | Buffer;
+
+const ABSENT_ERRNOS: ReadonlySet<string> = new Set(['ENOENT', 'ENOTDIR']);
+
+/**
+ * Answers from a working file system that no command of this user could read the path either. Any
+ * word of a command is tried as a path, so these are common.
+ */
+const UNREACHABLE_ERRNOS: ReadonlySet<string> = new Set([
+  ...ABSENT_ERRNOS,
+  'ENAMETOOLONG',
+  'ELOOP',
+  'EINVAL',
+  'EILSEQ',
+  'EISDIR',
+  'ENXIO',
+  'ENOTSUP',
+  'ENOSYS',
+  'EACCES',
+  'EPERM',
+  // Node's error for a NUL in a path.
+  'ERR_INVALID_ARG_VALUE',
+]);
+
+/** ESTALE does not mean absent: it also comes from a replaced file, and from a failing server. */
+export const isAbsent = (error: unknown): boolean =>
+  ABSENT_ERRNOS.has(errnoOf(error) ?? '') && outageOf(error) === undefined;
+
+/** A rejection handler that returns null if the path is absent or out of this user's reach. */
+export const nullIfUnreachable =
+  (operation: string, path: Path) =>
+  (error: unknown): null => {
+    const errno = isFlockstepError(error) ? storeErrnoOf(error) : errnoOf(error);
+    if (UNREACHABLE_ERRNOS.has(errno ?? '') && outageOf(error) === undefined) return null;
+    throw storeError(operation, typeof path === 'string' ? path : textOfBytes(path), error);
+  };
+
+const isServerError = (error: unknown): boolean => isServerErrno(errnoOf(error) ?? null);
+
+/**
+ * Briefly retries a read after a transient error, so that an input is not rejected merely because
+ * the server was busy. Other errors, such as a denied permission, are thrown immediately.
+ */
+export const retryInputRead = <T>(read: () => Promise<T>): Promise<T> =>
+  retryBriefly(read, sleep, isServerError);
+
+/** Observes `path` with `call`, which is retried, and so looks the name up again after ESTALE. */
+export const unlessUnreachable = <T>(path: Path, call: () => Promise<T>): Promise<T | null> =>
+  retryInputRead(call).catch(nullIfUnreachable('cannot examine', path));
+
+export const unlessUnreachableSync = <T>(path: Path, call: () => T): T | null => {
+  try {
+    return retryAtOnce(call, isServerError);
+  } catch (error) {
+    return nullIfUnreachable('cannot examine', path)(error);
+  }
+};
