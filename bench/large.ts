@@ -30,7 +30,7 @@ export const TIME = '/usr/bin/time';
 const SIZES = [1_000, 100_000, 1_000_000];
 const SHORT_SIZES = [1_000];
 const OPEN_JOB_LINE = [
-  ...['run', '--each-line', 'list', '--workers', '1'],
+  ...['run', '--each-line', 'list', '--workers', '1', '--verbose'],
   ...['--', 'sh', '-c', 'echo "$1"; sleep 1', 'sh', '{}'],
 ];
 const POLL_MS = 200;

@@ -71,7 +71,9 @@ export class Project {
    * argument.
    */
   async stop(options: string, command: readonly string[] = COMMAND): Promise<string> {
-    const run = this.start(this.prepareRun(`--workers 1 ${options}`, command), { HOLD: '1' });
+    const run = this.start(this.prepareRun(`--workers 1 --verbose ${options}`, command), {
+      HOLD: '1',
+    });
     await waitUntil(() => this.ran().length === 1, 'the first command');
     await waitUntil(() => /found/.test(run.words()), 'the end of the listing');
     run.child.kill('SIGTERM');

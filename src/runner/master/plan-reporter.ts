@@ -59,6 +59,7 @@ export class PlanReporter {
     }
     const unreported = notices
       .filter(({ text }) => !this.warnings.has(text))
+      .filter(({ state }) => scope === undefined || state !== 'waiting')
       .filter((notice) => !isEnding || notice !== this.verdict);
     for (const { text, ...fields } of warningsOfRun(unreported, false))
       ports.log.warn({ ...DESPITE_QUIET, ...FOR_PEOPLE, ...fields }, text);

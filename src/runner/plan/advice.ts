@@ -41,16 +41,17 @@ export const suggestionsOf = ({ advice, count }: PlanNotice): Suggestion[] =>
 
 /**
  * Returns one warning per notice. The state `waiting` means that the run recomputes the items
- * anyway, so only a dry run mentions them: it says how to keep the result of an edited table row.
+ * anyway. That is news only if a new column affects many rows, whose results `--touch` could keep.
  */
 export const warningsOfRun = (notices: readonly PlanNotice[], isDryRun: boolean): PlanWarning[] =>
   notices.flatMap((notice) => {
-    const { state, reasons, text, subject } = notice;
+    const { state, count, reasons, text, subject } = notice;
     const isEditedRow = hasReason(reasons, 'columns') && !hasReason(reasons, 'input');
-    if (state === 'waiting' && !(isDryRun && isEditedRow)) return [];
-    const suggestions = suggestionsOf(notice).filter(
-      ({ purpose }) => state !== 'waiting' || purpose === 'keep',
-    );
+    if (state === 'waiting' && !(isEditedRow && (isDryRun || count > 1))) return [];
+    const stopFirst = state === 'waiting' && !isDryRun ? ', stop the job and run' : '';
+    const suggestions = suggestionsOf(notice)
+      .filter(({ purpose }) => state !== 'waiting' || purpose === 'keep')
+      .map((each) => ({ ...each, label: each.label + stopFirst }));
     return { text, subject, suggestions };
   });
 

@@ -67,7 +67,8 @@ test("editing a table row outdates only that row's result", async (context) => {
   shell.write('sheet', 'value,sample\n1,ann\n3,bob\n');
   assert.deepEqual(await outdatedIn(shell, 'a'), ['bob 2']);
   const { stderr } = await shell.expect(0, ...line);
-  assert.match(stderr, /keeping 1 old result .*all 2 items done; 1 ran this time/s);
+  assert.match(stderr, /all 2 items done; 1 ran this time/);
+  assert.doesNotMatch(stderr, /warning/);
   assert.deepEqual(await outdatedIn(shell, 'a'), []);
   assert.doesNotMatch((await shell.expect(0, ...line)).stderr, /keeping|kept|this time/);
 });

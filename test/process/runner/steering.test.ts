@@ -65,7 +65,7 @@ test('requests made while no master is running are stored for the next run', asy
     /paused, and no master is running; .*\n.* 1 done, 1 failed, 1 left of 3/,
   );
 
-  const run = job.work('run --input in');
+  const run = job.work('run --verbose --input in');
   await waitUntil(
     () => run.words().includes('inputs found') || run.words().includes('input found'),
     'the run',
