@@ -7,7 +7,7 @@ import { realpath, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
-import { isAbsent } from './read.ts';
+import { isAbsent } from './presence.ts';
 
 /**
  * The modes of new directories and files. They allow reading by everyone, so the umask alone

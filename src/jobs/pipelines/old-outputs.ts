@@ -6,10 +6,9 @@ import { resolve } from 'node:path';
 import type { MadePath } from '../../base/records/items/item.ts';
 import { layout } from '../../base/records/layout.ts';
 import { pathsUpFrom } from '../../base/strings/paths.ts';
-import { fileTimesOf } from '../../host/fs/file-stamp.ts';
+import { cachedStatusAsync, fileTimesOf } from '../../host/fs/file-stamp.ts';
 import { EarlierBackups } from '../../host/inputs/paths/earlier-backups.ts';
 import { MatchReader } from '../../host/inputs/paths/matches.ts';
-import { cachedStat } from '../../host/inputs/paths/statuses.ts';
 import { siblingPath } from '../../host/inputs/paths/trees.ts';
 import type { JobReader } from '../reader/open.ts';
 import { workingDirectoryOfJob } from '../reader/stored-line.ts';
@@ -42,14 +41,14 @@ const findLeftovers = async (
   templates: ReadonlySet<string>,
   isUnused: (path: string) => boolean,
 ): Promise<MadePath[]> => {
-  const created = await cachedStat(directory.hostPath(layout.job(view.epoch)));
+  const created = await cachedStatusAsync(directory.hostPath(layout.job(view.epoch)));
   const createdMs = created === null ? -Infinity : fileTimesOf(created).modifiedMs;
-  const matches = new MatchReader(cachedStat, { searchesLarge: true });
+  const matches = new MatchReader(cachedStatusAsync, { searchesLarge: true });
   const found: MadePath[] = [];
   for (const template of [...templates].filter((each) => HAS_FIXED_DIRECTORY.test(each))) {
     const pattern = resolve(here, template.replaceAll(PLACEHOLDERS, '*'));
     for (const name of (await matches.expand(pattern, Infinity))?.filter(isUnused) ?? []) {
-      const status = await cachedStat(name);
+      const status = await cachedStatusAsync(name);
       if (status !== null && fileTimesOf(status).modifiedMs < createdMs)
         found.push({ template, name, ...(status.isDirectory() && { directory: {} }) });
     }
