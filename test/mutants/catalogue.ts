@@ -1064,15 +1064,15 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'start-is-taken-from-another-clock',
     file: 'host/inputs/paths/output-records.ts',
-    text: 'status.dev === (await cachedStat(bytesOfText(directory)).catch(onFailure(null)))?.dev',
-    replacement: 'true',
+    text: '(await cachedStatusAsync(bytesOfText(directory)).catch(onFailure(null)))?.dev',
+    replacement: 'status.dev',
     tests: ['process/host/user-files'],
   },
   {
     name: 'saved-file-is-dropped-for-another-copy',
     file: 'host/inputs/paths/kept-copies.ts',
-    text: 'findBackupPath(owner, name, isEqual)',
-    replacement: 'findBackupPath(owner, name, () => true)',
+    text: 'findBackupPath(top, below, isEqual)',
+    replacement: 'findBackupPath(top, below, () => true)',
     tests: ['process/host/user-files'],
   },
   {

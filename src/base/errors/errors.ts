@@ -220,7 +220,9 @@ export const ERRORS = {
   },
   E_EARLIER_FAILED: {
     exitCode: 1,
-    cause: 'Items failed in an earlier step (--from), so they are missing from this step.',
+    cause:
+      'Items failed in an earlier step (--from), so they are missing from this step, or its ' +
+      'old output is in the way of a gather.',
     remedy: 'Fix the cause, then run the steps again in order.',
   },
   E_EARLIER_UNFINISHED: {

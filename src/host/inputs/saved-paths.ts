@@ -11,6 +11,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { basename, relative, resolve } from 'node:path';
 import { messageOf } from '../../base/errors/errors.ts';
 import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
+import type { AttemptControl } from '../../base/ports/inputs.ts';
 import { bytesOfText, escapeRawBytes, textOfBytes } from '../../base/strings/bytes.ts';
 import { listFirstNames, printable } from '../../base/strings/words.ts';
 import { unlinkQuietly } from '../fs/durable.ts';
@@ -27,7 +28,7 @@ import {
 import { freshLstat, pathIn, siblingPath } from './paths/trees.ts';
 import { makeDirectories } from '../process/make-directories.ts';
 
-type Warn = (text: string) => void;
+type Warn = AttemptControl['warn'];
 
 const LIST_SUFFIX = '.held';
 const THOROUGH_SEARCH: BackupSearch = { lstat: freshLstat, reach: 'all' };

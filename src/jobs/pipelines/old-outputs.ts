@@ -38,18 +38,20 @@ const findVisibleBackups = async (paths: readonly MadePath[]): Promise<MadePath[
 const findLeftovers = async (
   { directory, view }: JobReader,
   here: string,
-  templates: ReadonlySet<string>,
+  current: readonly MadePath[],
   isUnused: (path: string) => boolean,
 ): Promise<MadePath[]> => {
   const created = await cachedStatusAsync(directory.hostPath(layout.job(view.epoch)));
   const createdMs = created === null ? -Infinity : fileTimesOf(created).modifiedMs;
   const matches = new MatchReader(cachedStatusAsync, { searchesLarge: true });
   const found: MadePath[] = [];
-  for (const template of [...templates].filter((each) => HAS_FIXED_DIRECTORY.test(each))) {
+  for (const [template, example] of new Map(current.map((each) => [each.template, each]))) {
+    if (!HAS_FIXED_DIRECTORY.test(template)) continue;
     const pattern = resolve(here, template.replaceAll(PLACEHOLDERS, '*'));
     for (const name of (await matches.expand(pattern, Infinity))?.filter(isUnused) ?? []) {
       const status = await cachedStatusAsync(name);
-      if (status !== null && fileTimesOf(status).modifiedMs < createdMs)
+      const isSameKind = status?.isDirectory() === (example.directory !== undefined);
+      if (status !== null && isSameKind && fileTimesOf(status).modifiedMs < createdMs)
         found.push({ template, name, ...(status.isDirectory() && { directory: {} }) });
     }
   }
@@ -71,11 +73,10 @@ export const findOldOutputs = async (job: JobReader, rows: readonly Row[]): Prom
   // A failed item records no paths, but those of its earlier versions are still its own.
   const failed = new Set(current.filter(({ isFailed }) => isFailed).map(({ origin }) => origin));
   const removed = rows.filter(({ isCurrent, origin }) => !isCurrent && !failed.has(origin));
-  const templates = new Set(currentPaths.map(({ template }) => template));
   return [
     ...[...removed.flatMap(pathsOf), ...(await findVisibleBackups(currentPaths))].filter(
       ({ name }) => isUnused(name),
     ),
-    ...(await findLeftovers(job, here, templates, isUnused)),
+    ...(await findLeftovers(job, here, currentPaths, isUnused)),
   ];
 };

@@ -2,6 +2,7 @@
  * Keeps old output (old-outputs.ts) out of a gather. `{}` holds only current results, but a command
  * such as `multiqc qc` reads whatever is in the directory that it or its script names.
  */
+import { hash } from 'node:crypto';
 import { dirname, relative, resolve } from 'node:path';
 import type { MadePath } from '../../base/records/items/item.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
@@ -18,6 +19,8 @@ import type { StepItem } from './items.ts';
 import { readStepList, storeList, type StepStorage } from './lists.ts';
 import { namesText, problem } from './problems.ts';
 import type { UsesColumn } from './used-columns.ts';
+
+type State = 'gone' | 'accepted' | 'in-way';
 
 /** Unlike `mv`, this keeps files of the same name apart. */
 const MOVE_AWAY = ['tar', '-rf', 'old-output.tar', '--remove-files', '--'];
@@ -45,8 +48,8 @@ export class RemovedOutputs {
   /** The paths that no gather should read, with absolute names. */
   private readonly removed: readonly MadePath[];
   private readonly scriptsMention: UsesColumn;
-  /** Whether each path that a command covers is in the way. */
-  private readonly verdicts = new Map<MadePath, boolean>();
+  /** The state of each path that a command covers. */
+  private readonly states = new Map<MadePath, State>();
 
   constructor(context: ScanContext, removed: readonly MadePath[], scriptsMention: UsesColumn) {
     this.context = context;
@@ -54,29 +57,37 @@ export class RemovedOutputs {
     this.scriptsMention = scriptsMention;
   }
 
-  async admits(item: StepItem): Promise<boolean> {
+  /**
+   * Returns the item to run, or null if old output is in its way. Accepted output becomes part of
+   * the item's identity, so that the gather runs again once that output is gone.
+   */
+  async admit(item: StepItem): Promise<StepItem | null> {
     const { scope, isTouch, fileWords, persist } = this.context;
     const accepts = isTouch && isInScope(scope, item);
     const words = fileWords({ ...item, path: item.name }) ?? [];
     // A deleted job may have left the gather's own output, too.
     const own = words.filter(({ exemption }) => OWN_OUTPUT.has(exemption));
+    const accepted = new Set<string>();
     let isAdmitted = true;
     for (const made of this.removed) {
       if (own.some(({ name }) => resolve(name) === made.name)) continue;
       if (!words.some((word) => covers(word, made)) && !this.isInScriptsDirectory(made)) continue;
-      const known = this.verdicts.get(made);
-      const mayChange = known === undefined || (known && accepts);
-      const isInWay = mayChange ? await persist(() => this.isInWay(made, accepts)) : known;
-      this.verdicts.set(made, isInWay);
-      if (isInWay) isAdmitted = false;
+      const known = this.states.get(made);
+      const mayChange = known === undefined || (known === 'in-way' && accepts);
+      const state = mayChange ? await persist(() => this.stateOf(made, accepts)) : known;
+      this.states.set(made, state);
+      if (state === 'in-way') isAdmitted = false;
+      if (state === 'accepted') accepted.add(relative('.', made.name));
     }
     if (!isAdmitted) this.withheld.push(item);
-    return isAdmitted;
+    if (!isAdmitted || accepted.size === 0) return isAdmitted ? item : null;
+    const { idWith: _, ...rest } = item;
+    return { ...rest, id: hash('sha256', JSON.stringify([item.id, ...[...accepted].toSorted()])) };
   }
 
   /** Says why items were withheld, if any were, and suggests commands that clear the way. */
   conclude(): Problem[] {
-    const inWay = [...this.verdicts].flatMap(([{ name }, isInWay]) => (isInWay ? name : []));
+    const inWay = [...this.states].flatMap(([{ name }, state]) => (state === 'in-way' ? name : []));
     const paths = [...new Set(inWay)].map((path) => relative('.', path));
     if (paths.length === 0) return [];
     const command = shellWords([...MOVE_AWAY, ...paths.slice(0, PATHS_PER_COMMAND)]);
@@ -85,7 +96,9 @@ export class RemovedOutputs {
     this.context.warn(text, {
       isVerdict: true,
       remedies: [`to move it into an archive: ${command}`],
-      suggestions: [{ purpose: 'keep', label: 'to accept it', options: ['--touch'] }],
+      suggestions: [
+        { purpose: 'keep', label: 'to let the next run read it', options: ['--touch'] },
+      ],
     });
     return [problem('failed', text)];
   }
@@ -96,13 +109,13 @@ export class RemovedOutputs {
   }
 
   /** `--touch` accepts a path by storing a list with its record, which is then found by its digest. */
-  private async isInWay(made: MadePath, accepts: boolean): Promise<boolean> {
+  private async stateOf(made: MadePath, accepts: boolean): Promise<State> {
     const { directory, storage } = this.context;
-    if ((await checkDeclaredPath({ name: made.name })) === 'missing') return false;
+    if ((await checkDeclaredPath({ name: made.name })) === 'missing') return 'gone';
     const entry = { accepted: { ...made, name: relative('.', made.name) } };
     const digest = await storeList(accepts ? storage : null, [entry]);
-    if (accepts) return false;
+    if (accepts) return 'accepted';
     const own = storage ?? (await findStorage(directory));
-    return own === null || (await readStepList(own, digest)) === null;
+    return own === null || (await readStepList(own, digest)) === null ? 'in-way' : 'accepted';
   }
 }

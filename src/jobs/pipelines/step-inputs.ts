@@ -165,10 +165,11 @@ export class StepScan {
     const awaited = this.awaitedBy(matches);
     // A group may change although all its known members stay the same.
     const base = awaited.length === 0 ? found : { ...found, id: hash('sha256', found.id) };
-    for (const input of product.itemsOf(base)) {
-      this.sources.onValues(input.parameters);
-      for (const job of awaited) this.sources.onDependent?.(input, job);
-      if (this.removedOutputs && !(await this.removedOutputs.admits(input))) continue;
+    for (const item of product.itemsOf(base)) {
+      this.sources.onValues(item.parameters);
+      for (const job of awaited) this.sources.onDependent?.(item, job);
+      const input = this.removedOutputs ? await this.removedOutputs.admit(item) : item;
+      if (input === null) continue;
       if (!(await this.corrections.tryReuse(input))) yield* this.yieldIfIncluded(input);
     }
   }

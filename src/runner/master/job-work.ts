@@ -12,7 +12,7 @@ import { elapsedMs } from '../../coordinator/lifecycle/outcome.ts';
 import { fullDiskOf, withRetry } from '../../base/async/retry-policy.ts';
 import type { Explorer, ExplorerContext } from '../explore/explorer.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
-import { DESPITE_QUIET } from '../../base/ports/log.ts';
+import { DESPITE_QUIET, FOR_PEOPLE } from '../../base/ports/log.ts';
 import type { HybridPort } from '../../base/ports/hybrid.ts';
 import type { WorkerEvents, WorkerPool, CommandResult } from '../../base/ports/workers.ts';
 import type { View } from '../../base/records/record-kinds.ts';
@@ -370,6 +370,7 @@ export class JobWork {
       isSilent: () => this.firstMembership.own.isSilent,
       isTimeUp: () => wasStoppedByTimeLimit(control),
       warn: (text, switches = {}) => ports.log.warn(switches, text),
+      inform: (text) => ports.log.info(FOR_PEOPLE, text),
       nudge: () => ports.wakeup.nudge(),
     });
     work.setHold('rejoining', this.isPoolCarried);

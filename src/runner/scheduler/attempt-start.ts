@@ -152,7 +152,7 @@ export class AttemptStart {
     { path, shared, out }: Pick<StartingAttempt, 'path' | 'shared' | 'out'>,
     { isOver, isWanted }: Readonly<Record<'isOver' | 'isWanted', () => boolean>>,
   ): Promise<PreparedPaths | null | undefined> {
-    const { corpus, options, dependencies, awaitMayStart, warn } = this.context;
+    const { corpus, options, dependencies, awaitMayStart, warn, inform } = this.context;
     if (options.makes === undefined && dependencies?.hadDeclaredPaths?.() !== true)
       return undefined;
     // If command starts are staggered, wait for this lease's turn before preparing the paths, so
@@ -170,7 +170,7 @@ export class AttemptStart {
         const mayStart = await awaitMayStart().then(() => true, onFailure(false));
         return mayStart && isWanted();
       },
-      warn: (text) => warn?.(text, DESPITE_QUIET),
+      warn: (text, isRoutine) => (isRoutine ? inform?.(text) : warn?.(text, DESPITE_QUIET)),
     });
   }
 

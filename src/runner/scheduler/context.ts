@@ -53,6 +53,7 @@ export interface WorkContext {
   /** True if the master's time limit has made it kill its commands. */
   readonly isTimeUp?: () => boolean;
   readonly warn?: (text: string, fields?: LogSwitches & NoticeFields) => void;
+  readonly inform?: (text: string) => void;
   /**
    * Starts the worker pool, if its start was deferred. It is called once, as soon as the job has an
    * unfinished item.

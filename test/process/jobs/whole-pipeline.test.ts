@@ -252,6 +252,9 @@ for (const [script, remedy, report] of [
     shell.write('sheet.csv', 'n\nann\ncy\n');
     await runSteps(shell, '', steps);
     assert.deepEqual(shell.lines('report'), [...report, 'cy']);
+    shell.remove('qc/bob.txt');
+    await runSteps(shell, '', steps);
+    assert.deepEqual(shell.lines('report'), ['ann', 'cy']);
   });
 
 test('a gather refuses a backup that its wildcard matches @gate', async (context) => {

@@ -45,7 +45,8 @@ test("--clean moves an item's paths aside, moving symlinks rather than their tar
   assert.equal(await clean('out/{}', 'a', 'x -o out/{} >out/{}/old'), '');
   assert.equal(await clean('out/{}/', 'c'), '');
   assert.equal(await clean('out/{}/.', 'd'), '');
-  assert.deepEqual(fs.readdirSync('out'), ['.a.yours', '.c.yours', '.d.yours', 'b']);
+  assert.deepEqual(fs.readdirSync('out'), ['b']);
+  assert.deepEqual(fs.readdirSync('.out.yours'), ['a', 'c', 'd']);
   assert.deepEqual(left(), FILES.slice(1));
 });
 

@@ -120,17 +120,16 @@ test('changing a shared file during a command makes results possibly outdated, a
   assert.equal(await verdicts(), 'a edited all.log, b edited all.log, c edited all.log');
 });
 
-test('if a command names more than 1024 files, only 1024 are checked for changes, and their directory is reported as not fully checked', async (t) => {
+test('if a command names more than 1024 files, only 1024 are checked for changes, and their directory is recorded as unlisted', async (t) => {
   const names = Array.from({ length: 1100 }, (_, index) => `data/${index}`);
-  const { verdicts, last } = jobOf(t, 'x');
+  jobOf(t, 'x');
   edit(...names);
   const port = realDependencies(async () => new Map(), {
     fileWords: () => () => names.map((name) => ({ name, isLikePath: true, outputs: [] })),
   });
   const paths = await (await port.beginFiles(itemOf('a') as never))!.paths(false);
   assert.equal(paths.length, 1024);
-  last.set('a', paths);
-  assert.equal(await verdicts(), 'a unlisted data');
+  assert.deepEqual(paths.at(-1), { name: 'data', directory: { unlisted: true } });
 });
 
 test('a file created by a command is still treated as output in later attempts', async (t) => {
@@ -230,12 +229,12 @@ test('items that share a directory do not make each other outdated', async (t) =
   );
 });
 
-test('a directory argument with too many entries is reported as not checked for changes', async (t) => {
-  const { run, verdicts } = jobOf(t, 'x', 'db');
+test('a directory argument with too many entries is recorded as unlisted', async (t) => {
+  const { run, last } = jobOf(t, 'x', 'db');
   fs.mkdirSync('db');
   for (let at = 0; at <= DIRECTORY_NAMES_MAX; at += 1) fs.writeFileSync(`db/${at}`, '');
   await run('a');
-  assert.equal(await verdicts(), 'a unlisted db');
+  assert.deepEqual(last.get('a'), [{ name: 'db', directory: { unlisted: true } }]);
 });
 
 test('a directory named by all items is examined only once', async (t) => {

@@ -84,7 +84,8 @@ test("a retry finds its own item's checkpoint, but not that of another version o
 test('a directory that the job did not create keeps the files that its command edits in place', async (t) => {
   put(enterNewDirectory(t), { 'out/a/INPUT': 'by hand' });
   for (const text of [' 1', ' 2']) await attempt(() => fs.appendFileSync('out/a/INPUT', text));
-  assert.deepEqual(contents(), ['by hand', 'by hand 1 2']);
+  assert.deepEqual(contents(), ['by hand 1 2']);
+  assert.equal(fs.readFileSync('.out.yours/a/INPUT', 'utf8'), 'by hand');
 });
 
 for (const isRetry of [true, false])

@@ -159,7 +159,7 @@ test('a hidden backup stays beside a path that is not in a subdirectory of the p
     assert.equal(fs.readFileSync(backup, 'utf8'), 'mine');
 });
 
-test("one warning stands for all the backups of a deleted job's output", async (t) => {
+test("one message stands for all the backups of a deleted job's output", async (t) => {
   put(enterNewDirectory(t), { 'out/a': 'old', 'out/b': 'old' });
   const [records, warn] = [recordsOf('job'), t.mock.fn()];
   const outputs = new DeclaredOutputs({ command: ['tool'], makes: ['out/{}'] }, null);

@@ -10,6 +10,7 @@ import { mkdir } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { messageOf, storeError } from '../../../base/errors/errors.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import type { AttemptControl } from '../../../base/ports/inputs.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { pathsUpFrom } from '../../../base/strings/paths.ts';
 import { listFirstNames } from '../../../base/strings/words.ts';
@@ -160,7 +161,7 @@ export const shelterBackups = (path: string, { saved, linked }: HeldBackups): Pr
 export const finalizeBackups = async (
   path: string,
   { directories, saved, linked }: HeldBackups,
-  warn: (text: string) => void,
+  warn: AttemptControl['warn'],
   reported: { hasInherited: boolean },
 ): Promise<Set<string>> => {
   const { intact, kept }: BackupOutcome = { intact: new Set(), kept: [] };
@@ -189,13 +190,10 @@ export const finalizeBackups = async (
         `look for your earlier files in ${[...places].join(' and ')}`,
     );
   }
-  // A deleted job's output has a backup for every item, so one warning stands for all.
+  // A deleted job's output has a backup for every item, so one message stands for all.
   if (kept.length > 0 && saved.every(({ root }) => root.endsWith(INHERITED_SUFFIX))) {
     if (!reported.hasInherited)
-      warn(
-        'files that were at the --makes paths before this job are backed up when they change; ' +
-          `the first is kept as ${kept[0]}`,
-      );
+      warn(`backing up files that predate this job; the first is kept as ${kept[0]}`, true);
     reported.hasInherited = true;
   } else if (kept.length > 0)
     warn(
