@@ -10,7 +10,7 @@ import type { ItemScope } from '../../runner/ledger/rules/scope.ts';
 import type { NoticeFields } from '../../runner/plan/advice.ts';
 import type { FileWords } from '../../runner/template/file-words.ts';
 import type { StepStorage } from './lists.ts';
-import type { EarlierJob, ResolvedStep } from './step.ts';
+import { jobsOf, type EarlierJob, type ResolvedStep } from './step.ts';
 
 /** The bounds of the polling interval, which grows while there are no new results. */
 const POLL_MS = { least: 250, most: 4_000 };
@@ -73,7 +73,7 @@ export const openUpstream = (
 ): UpstreamResults => {
   const options = {
     keyedBy,
-    isGathered: step.gathers && step.from.includes(job),
+    gathered: step.gathers && step.from.includes(job) ? jobsOf(step) : undefined,
     notify: (text: string) => log.info(FOR_PEOPLE, text),
     named: scope?.upstream?.get(job.directory.root),
     isNewStep,

@@ -12,6 +12,8 @@ import { MatchReader } from '../../host/inputs/paths/matches.ts';
 import { siblingPath } from '../../host/inputs/paths/trees.ts';
 import type { JobReader } from '../reader/open.ts';
 import { workingDirectoryOfJob } from '../reader/stored-line.ts';
+import { resultFinderFor } from './declared-outputs.ts';
+import { ancestorsOf, earlierJobAt, type EarlierJob } from './step.ts';
 
 interface Row {
   readonly origin: string;
@@ -58,8 +60,30 @@ const findLeftovers = async (
   return found;
 };
 
-/** `rows` are the job's finished items. The names in the result are absolute. */
-export const findOldOutputs = async (job: JobReader, rows: readonly Row[]): Promise<MadePath[]> => {
+/** One step's declaration may also fit the files of another, as `out/{}.bam` fits `out/a.raw.bam`. */
+const withoutResultsOf = async (
+  gathered: readonly EarlierJob[],
+  paths: readonly MadePath[],
+): Promise<MadePath[]> => {
+  const jobs = [...gathered];
+  for (const job of paths.length === 0 ? [] : gathered.filter(({ isNew }) => !isNew))
+    for (const { path, directory } of await ancestorsOf(job.directory))
+      if (directory !== null) jobs.push(earlierJobAt(path, path));
+  const resultAt = resultFinderFor(jobs);
+  const others: MadePath[] = [];
+  for (const each of paths) if (!(await resultAt?.(each.name, true))) others.push(each);
+  return others;
+};
+
+/**
+ * `rows` are the job's finished items, and `gathered` are all the jobs that the gather reads. The
+ * names in the result are absolute.
+ */
+export const findOldOutputs = async (
+  job: JobReader,
+  rows: readonly Row[],
+  gathered: readonly EarlierJob[],
+): Promise<MadePath[]> => {
   const here = rows.some(({ made }) => made !== undefined) ? workingDirectoryOfJob(job) : null;
   if (here === null) return [];
   const pathsOf = ({ made = [] }: Row): MadePath[] =>
@@ -77,6 +101,6 @@ export const findOldOutputs = async (job: JobReader, rows: readonly Row[]): Prom
     ...[...removed.flatMap(pathsOf), ...(await findVisibleBackups(currentPaths))].filter(
       ({ name }) => isUnused(name),
     ),
-    ...(await findLeftovers(job, here, currentPaths, isUnused)),
+    ...(await withoutResultsOf(gathered, await findLeftovers(job, here, currentPaths, isUnused))),
   ];
 };

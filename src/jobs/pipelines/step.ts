@@ -149,7 +149,7 @@ export const ancestorsOf = async (first: RealDirectory): Promise<Ancestor[]> => 
   return [...found.values()].slice(1);
 };
 
-const earlierJobAt = (name: string, path: string): EarlierJob => {
+export const earlierJobAt = (name: string, path: string): EarlierJob => {
   const directory = openCoordinationForReading(realpathSync(locateJob(path).dir));
   return { name, directory, output: locateResults(path, {}).output };
 };

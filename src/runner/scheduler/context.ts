@@ -5,7 +5,7 @@ import type { LogSwitches } from '../../base/ports/log.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type { AttemptListener, WorkerPool } from '../../base/ports/workers.ts';
-import type { Lease, Ledger } from '../ledger/ledger.ts';
+import type { Ledger } from '../ledger/ledger.ts';
 import type { TaskOptions } from './options.ts';
 import type { MembershipOptions } from '../../coordinator/members/options.ts';
 import type { MasterEvent } from '../../coordinator/members/events.ts';

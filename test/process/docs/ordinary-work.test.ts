@@ -70,7 +70,10 @@ class Week {
 
   /** Runs the steps after a change that outdates a result, and follows the advice if there is any. */
   async update(): Promise<void> {
-    if (this.project.rerunsChanged) return void (await this.run());
+    if (this.project.rerunsChanged) {
+      await this.run();
+      return;
+    }
     const advice = (await this.run('', ['outdated'])).find((line) => line.includes('to rerun'));
     const { status, stderr } = await this.start(advice?.replace(/.*?: /, '') ?? 'false').ended;
     assert.equal(status, 0, stderr);

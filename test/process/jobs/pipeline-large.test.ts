@@ -36,7 +36,6 @@ test(`with ${ITEMS} upstream items, a step's file requests scale with new result
   const { from } = await openStep({ from: [output], gathers: false, allowsFailed: false }, own);
   const results = new EarlierResults(from[0] ?? assert.fail(), {
     keyedBy: 'origin',
-    isGathered: false,
     notify: assert.fail,
   });
   shell.write('hold');

@@ -45,7 +45,7 @@ const pollStalledRun = async (
   const directory = openCoordinationForReading(join(output, '.flockstep'));
   const results = new EarlierResults(
     { name: 'a', directory, output },
-    { keyedBy: 'origin', isGathered: false, notify: assert.fail },
+    { keyedBy: 'origin', notify: assert.fail },
   );
   const { child, ended } = shell.start(...line);
   while (!existsSync(directory.hostPath(layout.view(2))) && child.exitCode === null) await sleep(1);

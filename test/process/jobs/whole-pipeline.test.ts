@@ -283,6 +283,13 @@ test("a gather refuses a deleted job's files, but not its own or another step's"
   assert.match(stderr, /no longer current: qc\/bob.txt \[/);
 });
 
+test("a gather accepts an earlier step's files that fit the declaration of the step after it", async (context) => {
+  const shell = new Shell(context);
+  await shell.expect(0, 'run --output raw --makes aln/{}.raw.txt', ': >aln/{}.raw.txt', ':::', 'a');
+  await shell.expect(0, 'run --output each --from raw --makes aln/{/}.txt', ': >aln/{/}.txt');
+  await shell.expect(0, 'run --output all --from each --gather', 'ls aln');
+});
+
 test("a gather runs if it cannot read a removed sample's files, or another item has remade them", async (context) => {
   const shell = new Shell(context);
   for (const rows of ['ann,1\nbob,1', 'ann,2']) {
