@@ -39,6 +39,21 @@ describe('a file whose state is unknown', { skip: shimMissing, concurrency: 2 },
     assert.equal(shell.lines('starts').length, 3);
   });
 
+  it('a failed sync deletes no file that the command has moved in @mutants', async (context) => {
+    const shell = withFailingSync(context, 'EIO 1');
+    shell.write('raw/ann', 'only copy\n');
+    const { stderr } = await shell.expect(1, MAKES, 'mv raw/{} res/{}', ':::', 'ann');
+    assert.match(stderr, /remove res\/ann before/);
+    assert.deepEqual(shell.lines('res/ann'), ['only copy']);
+  });
+
+  it('a damaged file that cannot be deleted fails its item at once', async (context) => {
+    const shell = new Shell(context);
+    failCalls(shell, 'fsync fail EIO 1 /ann/part$', 'unlink fail EIO * /ann/part$');
+    const script = 'mkdir -p res/{}; [ -e res/{}/part ] || echo >res/{}/part; date +%N >res/{}/end';
+    assert.match((await shell.expect(1, MAKES, script, ':::', 'ann')).stderr, /res\/ann\/part/);
+  });
+
   it('a file system that cannot sync still takes declared files', async (context) => {
     const shell = withFailingSync(context, 'EINVAL *');
     await shell.expect(0, MAKES, ...WRITE);

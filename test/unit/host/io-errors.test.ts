@@ -43,8 +43,8 @@ for (const [what, pattern] of [
     const prepared = await prepare(warnings);
     assert.ok(prepared && 'findMade' in prepared);
     put('out', { 'a/page': 'result' });
-    await prepared.recordEnd?.();
     const repair = breakPaths(t, pattern);
+    await prepared.recordEnd?.();
     await assert.rejects(prepared.findMade(false), { code: 'E_STORE' });
     repair();
     const found = await prepared.findMade(false);
@@ -55,17 +55,6 @@ for (const [what, pattern] of [
     assert.equal(await isProvablyIntact(found.made[0]!), false);
     assert.deepEqual(warnings, []);
   });
-
-test('output that cannot be listed counts as unsynced, even after the error has passed', async (t) => {
-  enterNewDirectory(t);
-  const prepared = await prepare();
-  assert.ok(prepared && 'findMade' in prepared);
-  put('out', { 'a/page': 'result' });
-  const repair = breakPaths(t, /page$/);
-  await prepared.recordEnd?.();
-  repair();
-  assert.match(JSON.stringify(await prepared.findMade(false)), /"unsynced":.*EUCLEAN/);
-});
 
 test('a command does not start if a file that may need a backup cannot be examined', async (t) => {
   put(enterNewDirectory(t), { 'out/a/notes': 'mine' });

@@ -10,11 +10,10 @@ import { rmdir } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
-import { renameWithRetry, unlinkQuietly } from '../../fs/durable.ts';
+import { renameWithRetry } from '../../fs/durable.ts';
 import { makeInputDirectory } from '../../fs/input-calls.ts';
 import { removeGradually } from '../../fs/remove-gradually.ts';
 import { temporaryName } from '../../fs/user-files.ts';
-import { makeDirectories } from '../../process/make-directories.ts';
 import { mirrorDirectory } from './kept-copies.ts';
 import type { OldOutput } from './old-output.ts';
 import { isDeletable, isUnmodified } from './ownership.ts';
@@ -72,22 +71,6 @@ export class HeldOutput {
       this.moved.add(name);
     }
     await removeParents(root, names);
-  }
-
-  /**
-   * Takes away files whose data was lost, because a command may skip or continue existing output. A
-   * full quota may leave no room for a directory, and the files are then deleted.
-   */
-  async setAside(damaged: readonly string[]): Promise<void> {
-    for (const file of damaged) {
-      const target = `${this.directory}/${temporaryName()}`;
-      await makeDirectories(bytesOfText(this.directory), 0o700)
-        .then(() => renameWithRetry(bytesOfText(file), bytesOfText(target)))
-        .catch((error: unknown) => {
-          ignoreFailure(error);
-          return unlinkQuietly(bytesOfText(file));
-        });
-    }
   }
 
   /** Undoes `hold` if the command has written nothing. */

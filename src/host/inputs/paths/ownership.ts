@@ -126,6 +126,13 @@ const isWrittenSince = (startMs: number, status: BigIntStats): boolean => {
   return startMs <= modifiedMs && modifiedMs <= changedMs && !status.isDirectory();
 };
 
+const hasOverwrittenUser = ({ before, saved, own }: StateAtStart, name: string): boolean =>
+  before.files.has(name) && !saved.has(name) && !isDeletable(own, name);
+
+/** Whether the attempt has written the file, which holds no unsaved data of the user's. */
+export const isWorkOfAttempt = (start: StateAtStart, name: string, status: BigIntStats): boolean =>
+  isWrittenSince(start.startMs, status) && !hasOverwrittenUser(start, name);
+
 /**
  * Lists the job's files after an attempt: those that the attempt wrote, and those that already
  * belonged to the job and are unmodified.
@@ -152,7 +159,7 @@ export const listAfterAttempt = async (start: StateAtStart, tree: Tree): Promise
     hashedBytes += Number(status.size);
     const isHashed = hashedBytes <= HASHED_BYTES_MAX;
     const content = isHashed ? await hashTreeEntry(pathIn(tree.root, name), status) : undefined;
-    const overwrote = old !== undefined && !start.saved.has(name) && !isDeletable(start.own, name);
+    const overwrote = hasOverwrittenUser(start, name);
     list.push({
       ...entryOf(name, status),
       ...(content !== undefined && { content }),
