@@ -1,19 +1,22 @@
 /**
  * Finds what lies among a job's `--makes` paths but is no current output: the paths of removed
- * items, visible backups, and what a deleted job has left behind.
+ * items, visible backups, and what failed items and deleted jobs have left behind.
  */
-import { resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import type { MadePath } from '../../base/records/items/item.ts';
-import { layout } from '../../base/records/layout.ts';
 import { pathsUpFrom } from '../../base/strings/paths.ts';
-import { cachedStatusAsync, fileTimesOf } from '../../host/fs/file-stamp.ts';
+import { cachedStatusAsync } from '../../host/fs/file-stamp.ts';
+import { listEntryNames } from '../../host/fs/listing.ts';
+import { unlessUnreachable } from '../../host/fs/presence.ts';
 import { EarlierBackups } from '../../host/inputs/paths/earlier-backups.ts';
+import { HELD_PREFIX } from '../../host/inputs/paths/held-output.ts';
 import { MatchReader } from '../../host/inputs/paths/matches.ts';
 import { siblingPath } from '../../host/inputs/paths/trees.ts';
 import type { JobReader } from '../reader/open.ts';
 import { workingDirectoryOfJob } from '../reader/stored-line.ts';
 import { resultFinderFor } from './declared-outputs.ts';
-import { ancestorsOf, earlierJobAt, type EarlierJob } from './step.ts';
+import { relatedJobs } from './related-jobs.ts';
+import { earlierJobAt, type EarlierJob } from './step.ts';
 
 interface Row {
   readonly origin: string;
@@ -36,39 +39,53 @@ const findVisibleBackups = async (paths: readonly MadePath[]): Promise<MadePath[
   return found;
 };
 
-/** The unused paths that fit a declaration and predate the job. Newer ones may be another step's. */
-const findLeftovers = async (
-  { directory, view }: JobReader,
+/** The files that unfinished reruns have held aside in these directories (held-output.ts). */
+const findHeldOutput = async (
+  template: string,
+  parents: readonly string[],
+): Promise<MadePath[]> => {
+  const found: MadePath[] = [];
+  for (const parent of parents)
+    for (const name of (await unlessUnreachable(parent, () => listEntryNames(parent))) ?? [])
+      if (name.startsWith(HELD_PREFIX))
+        found.push({ template, name: join(parent, name), directory: {} });
+  return found;
+};
+
+/** The unused paths that fit a declaration. A failed item or a deleted job leaves no record. */
+const findUnrecorded = async (
   here: string,
   current: readonly MadePath[],
   isUnused: (path: string) => boolean,
 ): Promise<MadePath[]> => {
-  const created = await cachedStatusAsync(directory.hostPath(layout.job(view.epoch)));
-  const createdMs = created === null ? -Infinity : fileTimesOf(created).modifiedMs;
   const matches = new MatchReader(cachedStatusAsync, { searchesLarge: true });
+  const expand = async (pattern: string): Promise<string[]> =>
+    (await matches.expand(pattern, Infinity)) ?? [];
   const found: MadePath[] = [];
   for (const [template, example] of new Map(current.map((each) => [each.template, each]))) {
     if (!HAS_FIXED_DIRECTORY.test(template)) continue;
     const pattern = resolve(here, template.replaceAll(PLACEHOLDERS, '*'));
-    for (const name of (await matches.expand(pattern, Infinity))?.filter(isUnused) ?? []) {
-      const status = await cachedStatusAsync(name);
-      const isSameKind = status?.isDirectory() === (example.directory !== undefined);
-      if (status !== null && isSameKind && fileTimesOf(status).modifiedMs < createdMs)
-        found.push({ template, name, ...(status.isDirectory() && { directory: {} }) });
-    }
+    const isDirectory = example.directory !== undefined;
+    for (const name of (await expand(pattern)).filter(isUnused))
+      if ((await cachedStatusAsync(name))?.isDirectory() === isDirectory)
+        found.push({ template, name, ...(isDirectory && { directory: {} }) });
+    if (isDirectory)
+      found.push(...(await findHeldOutput(template, await expand(dirname(pattern)))));
   }
   return found;
 };
 
 /** One step's declaration may also fit the files of another, as `out/{}.bam` fits `out/a.raw.bam`. */
-const withoutResultsOf = async (
+const withoutOtherSteps = async (
+  { directory: own }: JobReader,
   gathered: readonly EarlierJob[],
   paths: readonly MadePath[],
 ): Promise<MadePath[]> => {
-  const jobs = [...gathered];
-  for (const job of paths.length === 0 ? [] : gathered.filter(({ isNew }) => !isNew))
-    for (const { path, directory } of await ancestorsOf(job.directory))
-      if (directory !== null) jobs.push(earlierJobAt(path, path));
+  if (paths.length === 0) return [];
+  const jobs: EarlierJob[] = [];
+  const first = gathered.filter(({ isNew }) => !isNew).map(({ directory }) => directory);
+  for await (const { root } of relatedJobs(first))
+    if (root !== own.root) jobs.push(earlierJobAt(root, root));
   const resultAt = resultFinderFor(jobs);
   const others: MadePath[] = [];
   for (const each of paths) if (!(await resultAt?.(each.name, true))) others.push(each);
@@ -101,6 +118,6 @@ export const findOldOutputs = async (
     ...[...removed.flatMap(pathsOf), ...(await findVisibleBackups(currentPaths))].filter(
       ({ name }) => isUnused(name),
     ),
-    ...(await withoutResultsOf(gathered, await findLeftovers(job, here, currentPaths, isUnused))),
+    ...(await withoutOtherSteps(job, gathered, await findUnrecorded(here, currentPaths, isUnused))),
   ];
 };

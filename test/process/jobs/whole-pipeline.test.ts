@@ -278,7 +278,7 @@ test("a gather refuses a deleted job's files, but not its own or another step's"
   for (const job of ['each', 'all']) shell.remove(job);
   shell.write('sheet.csv', 'n\nann\n');
   await runSteps(shell, '', [QUALITY]);
-  shell.write('qc/ann.more.txt');
+  await shell.expect(0, 'run --output more --from each --makes qc/{n}.2.txt', ': >qc/{n}.2.txt');
   const { stderr } = await shell.expect(1, `run ${gather[0]}`, 'cat qc/* >qc/sum.txt');
   assert.match(stderr, /no longer current: qc\/bob.txt \[/);
 });
@@ -288,6 +288,20 @@ test("a gather accepts an earlier step's files that fit the declaration of the s
   await shell.expect(0, 'run --output raw --makes aln/{}.raw.txt', ': >aln/{}.raw.txt', ':::', 'a');
   await shell.expect(0, 'run --output each --from raw --makes aln/{/}.txt', ': >aln/{/}.txt');
   await shell.expect(0, 'run --output all --from each --gather', 'ls aln');
+});
+
+test('a gather refuses what the failed rerun of a removed sample has left', async (context) => {
+  const shell = new Shell(context);
+  const line = 'run --rerun all --output each --table sheet.csv --name {n} --makes qc/{n}';
+  const script = 'mkdir -p qc/{n}; : >qc/{n}/log; [ ! -e broken-{n} ]';
+  shell.write('sheet.csv', 'n\nann\nbob\n');
+  await shell.expect(0, line, script);
+  shell.write('broken-bob');
+  await shell.expect(1, line, script);
+  shell.write('sheet.csv', 'n\nann\n');
+  await shell.expect(0, line, script);
+  const { stderr } = await shell.expect(1, 'run --output all --from each --gather', 'find qc');
+  assert.match(stderr, /no longer current: qc\/.flockstep-old-bob-\w+, qc\/bob \[/);
 });
 
 test("a gather runs if it cannot read a removed sample's files, or another item has remade them", async (context) => {

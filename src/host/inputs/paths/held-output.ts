@@ -19,6 +19,8 @@ import type { OldOutput } from './old-output.ts';
 import { isDeletable, isUnmodified } from './ownership.ts';
 import { cachedLstat, freshLstat, pathIn, readTree, siblingPath, type Tree } from './trees.ts';
 
+export const HELD_PREFIX = '.flockstep-old-';
+
 /**
  * The files that an attempt of `item` starts without. What the item's own unfinished attempt wrote
  * may be a checkpoint, and so may a single file. A directory that the job did not create may hold
@@ -51,7 +53,7 @@ export class HeldOutput {
 
   /** `key` identifies the path within the job. */
   constructor(tree: Tree, key: string) {
-    const name = `.flockstep-old-${basename(tree.root).slice(0, 40)}-${key.slice(0, 16)}`;
+    const name = `${HELD_PREFIX}${basename(tree.root).slice(0, 40)}-${key.slice(0, 16)}`;
     this.tree = tree;
     this.directory = siblingPath(tree.root, name);
     this.ownDirectory = `${this.directory}/${Date.now()}${temporaryName()}`;
