@@ -41,13 +41,14 @@ export const suggestionsOf = ({ advice, count }: PlanNotice): Suggestion[] =>
 
 /**
  * Returns one warning per notice. The state `waiting` means that the run recomputes the items
- * anyway. That is news only if a new column affects many rows, whose results `--touch` could keep.
+ * anyway. That is news only if a new column affects every row, whose results `--touch` could keep.
  */
 export const warningsOfRun = (notices: readonly PlanNotice[], isDryRun: boolean): PlanWarning[] =>
   notices.flatMap((notice) => {
-    const { state, count, reasons, text, subject } = notice;
+    const { state, reasons, text, subject } = notice;
     const isEditedRow = hasReason(reasons, 'columns') && !hasReason(reasons, 'input');
-    if (state === 'waiting' && !(isEditedRow && (isDryRun || count > 1))) return [];
+    const isNews = isDryRun || reasons.some(({ changesHeader }) => changesHeader);
+    if (state === 'waiting' && !(isEditedRow && isNews)) return [];
     const stopFirst = state === 'waiting' && !isDryRun ? ', stop the job and run' : '';
     const suggestions = suggestionsOf(notice)
       .filter(({ purpose }) => state !== 'waiting' || purpose === 'keep')

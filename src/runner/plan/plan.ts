@@ -186,8 +186,11 @@ export const hasBuiltInId = ({ parameters = [] }: InputFacts): boolean =>
 export const changesOfRow = (before: InputFacts, now: InputFacts): Reason[] => {
   const columns = differingColumns(before.parameters ?? [], now.parameters ?? []);
   const kind = inputIdentity(before) === inputIdentity(now) ? 'columns' : 'renamed';
+  const isInBoth = (column: string): boolean =>
+    [before, now].every(({ parameters }) => parameters?.some(({ name }) => name === column));
+  const header = !columns.every(isInBoth) && { changesHeader: true as const };
   if (columns.length > 0)
-    return [{ ...changedColumns(kind, columns), changesId: hasBuiltInId(now) }];
+    return [{ ...changedColumns(kind, columns), changesId: hasBuiltInId(now), ...header }];
   return kind === 'renamed' ? [{ kind, text: 'its name has changed' }] : [];
 };
 

@@ -55,6 +55,8 @@ export interface Reason {
    * but a column named `id` overrides it.
    */
   readonly changesId?: boolean;
+  /** A column was added, removed or renamed, which affects every row. */
+  readonly changesHeader?: true;
   /** The command with which the item ran. */
   readonly before?: string;
 }
