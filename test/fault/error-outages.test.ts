@@ -168,7 +168,11 @@ describe('a file system that answers with errors', { skip: shimMissing, concurre
     await waitUntil(() => /made.*ESHUTDOWN/.test(run.words()), 'the warning');
     site.setRules([]);
     const { status, stderr } = await run.ended;
-    assert.deepEqual([status, site.starts()], [0, ['a', 'b', 'c']], stderr);
+    assert.equal(status, 0, stderr);
+    // A command whose file could not be synced runs once more.
+    assert.match(site.starts().join(''), /^aa?bb?c$/);
+    for (const item of ['a', 'b', 'c'])
+      assert.equal(readFileSync(join(site.path, 'made', item), 'utf8'), `${item}\n`);
   });
 
   it('P-336: a command runs again if the sync of its output failed in an outage @mutants', async (t) => {

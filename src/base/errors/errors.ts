@@ -549,6 +549,8 @@ const systemText = (errno: string, error: unknown): string => {
   return unnamed ?? /^[A-Z0-9]+: (.+?), [a-z]+\b/.exec(message)?.[1] ?? message;
 };
 
+const TICKET_REMEDY = 'Get a new Kerberos ticket with kinit, then run the same command again.';
+
 /**
  * Wraps a failed file operation in an error that names the operation, the path and the errno. A
  * programming error becomes E_INVARIANT, so that it is neither retried nor blamed on the file
@@ -563,10 +565,11 @@ export const storeError = (operation: string, path: string, error: unknown): Flo
   }
   const errno = errnoOf(error) ?? 'unknown';
   const suffix = outageOf(error) === 'timed-out' ? ', for longer than --outage-timeout' : '';
+  const advice = errno in KEY_ERRNOS && { remedy: TICKET_REMEDY };
   return new FlockstepError(
     NO_SPACE_ERRNOS.has(errno) ? 'E_NO_SPACE' : 'E_STORE',
     boundedText(`${operation} ${path}: ${errno} (${systemText(errno, error)})${suffix}`),
-    { details: { operation, path, errno }, cause: error },
+    { details: { operation, path, errno, ...advice }, cause: error },
   );
 };
 
