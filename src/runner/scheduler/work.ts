@@ -107,6 +107,7 @@ export class Scheduler {
   private readonly interruptions: Interruptions;
   private readonly starter: AttemptStart;
   private gate: Gate = CLOSED_GATE;
+  private readonly drainStart = new AbortController();
   /**
    * The number of leases that have left the queue but whose command is not yet assigned to a
    * worker.
@@ -181,7 +182,7 @@ export class Scheduler {
       status: this.status,
       needsOut: context.workload.stagesOut,
       interruptions: this.interruptions,
-      isDraining: () => this.draining,
+      draining: this.drainStart.signal,
       onDiscarded: (lease) => this.unstored.forget(lease),
     });
     const { admission, backlog, contents, outcome, queue, slots } = this;
@@ -201,6 +202,7 @@ export class Scheduler {
 
   private step(event: GateEvent): void {
     this.gate = stepGate(this.gate, event);
+    if (this.draining) this.drainStart.abort();
   }
 
   private get draining(): boolean {
