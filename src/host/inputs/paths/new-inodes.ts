@@ -109,13 +109,6 @@ export const giveNewInodes = async (
     if (replacement === 'unwanted') return false;
     if (replacement === 'done-without-acl') withoutAcl.push(file);
   }
-  // A file that a program of the user's created during the dropped attempt looks like the command's.
-  const inDirectory = names.filter((name) => name !== '.').map((name) => pathIn(path, name));
-  if (inDirectory.length > 0)
-    control.warn(
-      `replaced ${listFirstNames(inDirectory)} by copies, to shut out an earlier attempt; ` +
-        'restart any program of your own that was writing there',
-    );
   if (withoutAcl.length > 0)
     control.warn(
       `the takeover kept the mode of ${listFirstNames(withoutAcl)}, but GNU cp is missing or ` +
