@@ -56,6 +56,8 @@ const startAfresh = ({ destinationAsTyped, commandWith }: ExportRequest): string
   ];
 };
 
+export const REPEATED_EXPORTS_ADVICE = 'If a script runs this export, add the option there.';
+
 /** `whyKept` is why the selection may lack items that the user still wants, or null. */
 const leftoverRemedies = (
   kind: LeftoverKind,
@@ -68,7 +70,7 @@ const leftoverRemedies = (
   if (kind !== 'unselected') return [...startAfresh(request), ...keep];
   // No other export can succeed before a run has selected all of its inputs.
   if (whyKept !== null) return ['to update them: run the job again once it can use all its inputs'];
-  return [`to remove them: ${commandWith('--current')}`, ...keep];
+  return [`to remove them: ${commandWith('--current')}`, ...keep, REPEATED_EXPORTS_ADVICE];
 };
 
 /** Returns the error for the first kind of leftover that the user has not accepted. */

@@ -19,7 +19,7 @@ import { readPlannedListing } from '../../../library/api/planned-listing.ts';
 import { NO_MASTER_STARTED } from '../../../library/api/steering/queued.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { otherItemsOf } from '../../../library/options/settings.ts';
-import { exportResults } from '../../run/export.ts';
+import { exportResults, REPEATED_EXPORTS_ADVICE } from '../../run/export.ts';
 import { errorText, printMessage, printNotice, printWarning } from '../../terminal/output.ts';
 import { streams } from '../../terminal/streams.ts';
 import { namedDirs } from '../job-dirs.ts';
@@ -152,7 +152,7 @@ const omittedResultsError = ({ listing, parsed }: Shown): FlockstepError | null 
   const remedies = [
     `to leave ${them} out: ${commandWith(parsed, '--current')}`,
     `to export ${them} too: ${commandWith(parsed, '--all')}`,
-    'Later exports of this job need the same option.',
+    REPEATED_EXPORTS_ADVICE,
   ];
   const text = `the export omits ${plural(names.length, 'result')} from outside the last run`;
   return new FlockstepError('E_EXPORT', `${text}: ${listFirstNames(names)}`, {
