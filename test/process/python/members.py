@@ -275,6 +275,8 @@ def count_in_rounds():
             print(m.iterate(0, step, until=lambda it: m.rank > 0 or it >= limit, version=by))
         except flockstep.IterationError as error:
             print(error.rank, error.name, error.__cause__ is not None)
+        except flockstep.FlockstepError as error:
+            print(error.code)
         m.barrier()
 
 

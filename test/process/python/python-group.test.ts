@@ -147,6 +147,7 @@ describe('members in Python', SUITE, () => {
     await said('gc', '--yes', '--retire');
     assert.deepEqual([await both(3, 1), programs()], [['3\n', '3\n'], 2]);
     assert.deepEqual(await both(4, 1), ['4\n', '4\n']);
+    assert.deepEqual(await both(2, 1), ['E_OUTDATED\n', 'E_OUTDATED\n']);
     assert.deepEqual(await both(4, 5), ['5\n', '5\n']);
     assert.equal(programs(), 3);
     await said('gc', '--yes', '--replaced');

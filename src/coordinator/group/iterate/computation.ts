@@ -269,10 +269,12 @@ export class Computation {
   /**
    * Whether this member already has the stored final state, in which case it returns instead of
    * going back to the meeting. A meeting needs every member, and could hang: a member that joins
-   * after the final state was stored just reads that state and never attends.
+   * after the final state was stored just reads that state and never attends. If rank 0 has refused
+   * that state, the meeting reports its error to every member.
    */
   private hasFinalState({ hasAcceptedFinalState = false }: Setback): boolean {
-    return hasAcceptedFinalState && this.finishedRecord()?.state.round === this.state.round;
+    const record = hasAcceptedFinalState ? this.finishedRecord() : null;
+    return record?.state.round === this.state.round && this.iterateCall.used.mayReturn(record);
   }
 
   /**

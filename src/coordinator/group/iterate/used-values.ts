@@ -59,6 +59,11 @@ export class UsedValueCheck {
       throw changeError(names, `round ${state.round} was stored`, 'pass a new `version`');
   }
 
+  /** Whether `checkStored` allows this state to be returned as the final one. */
+  mayReturn({ state, used }: Pick<Iteration, 'state' | 'used'>): boolean {
+    return state.round === 0 || this.differencesFrom(used).length === 0;
+  }
+
   /** Compares this member's values with those of rank 0. */
   compareWithLeader(used?: UsedValues): { ofStep: string[]; hasOtherUntil: boolean } {
     const names = this.differencesFrom(used);
