@@ -44,10 +44,26 @@ WITH_ITEMS = """
     import flockstep
 
     with flockstep.Master("job", "out", create=True, quiet=True, compare_code=True) as master:
-        import model
         master.publish("three", content="3")
         for item in master.items():
+            import model
             item.complete(stdout=str(model.GAIN * int(item.read())))
+"""
+
+
+WITH_IMPORTS = """
+    import flockstep
+
+    def helper():
+        import tools.scale
+        return tools.scale.FACTOR
+
+    def step(state, rank, size):
+        from deep import D
+        return state + D * helper()
+
+    with flockstep.Master("job", "out", create=True, quiet=True) as master:
+        print(master.iterate(0, step, until=lambda state: state > 0))
 """
 
 
@@ -94,6 +110,18 @@ class Checkpoints(unittest.TestCase):
         other = python(WITH_LIBRARY, "2", "1")
         self.assertEqual(other.stdout, "0 ")
         self.assertIn("(`dice` differs)", other.stderr)
+
+    def test_a_module_that_is_imported_inside_a_function_is_compared(self):
+        os.mkdir("tools")
+        write("deep.py", "D = 2")
+        write("tools/scale.py", "from .units import FACTOR")
+        write("tools/units.py", "FACTOR = 3")
+        self.assertEqual(python(WITH_IMPORTS).stdout, "6\n")
+        write("deep.py", "D = 20")
+        self.assertIn("the module `deep` has changed", refusal(WITH_IMPORTS))
+        write("deep.py", "D = 2  # A comment is no change.")
+        write("tools/units.py", "FACTOR = 30")
+        self.assertIn(": the module `tools.units` has changed", refusal(WITH_IMPORTS))
 
     def test_items_are_refused_to_an_edited_module(self):
         write("model.py", "GAIN = 1")

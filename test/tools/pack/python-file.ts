@@ -34,6 +34,8 @@ const collect = (path: string, modules: Map<string, Module>): Module => {
   return module;
 };
 
+const wrapped = (text: string): string => text.replaceAll(/(.{80,}?,) /g, '$1\n    ');
+
 const importLines = (imports: Module['imports']): string[] => {
   const namesFrom = (source: string): string[] =>
     [...new Set(imports.flatMap(({ from, names }) => (from === source ? names : [])))].toSorted();
@@ -42,7 +44,7 @@ const importLines = (imports: Module['imports']): string[] => {
     ...namesFrom('').map((name) => `import ${name}`),
     ...[...new Set(imports.map(({ from }) => from))]
       .filter((from) => /^[a-z]/.test(from))
-      .map((from) => `from ${from} import (\n    ${namesFrom(from).join(', ')}\n)`),
+      .map((from) => `from ${from} import (\n    ${wrapped(namesFrom(from).join(', '))}\n)`),
   ];
 };
 

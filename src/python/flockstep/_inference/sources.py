@@ -14,10 +14,10 @@ import importlib.util
 import os
 import sys
 import warnings
-from collections.abc import Iterable
+from typing import Iterable
 
 from .._file_stamp import fresh_status, is_made_after, is_regular_file, version_key
-from .._user_code import absolute, is_library
+from .._user_code import absolute, file_of, is_library, variables_of
 
 
 def find(module: str) -> importlib.machinery.ModuleSpec | None:
@@ -73,6 +73,15 @@ def source_digests(modules: Iterable[str]) -> dict[str, str]:
             imported.update(absolute(name, package) for name in names)
         waiting |= imported - seen
     return digests
+
+
+def script_imports() -> list[str]:
+    """The modules that the main file may import, also within its functions."""
+    path, package = file_of("__main__"), variables_of(sys.modules["__main__"]).get("__package__")
+    if path is None or not is_regular_file(path):
+        return []
+    _, names = parse(path, version_key(fresh_status(path)))
+    return [absolute(name, str(package or "")) for name in names]
 
 
 def drop_stale_bytecode(modules: Iterable[str]) -> None:

@@ -17,6 +17,7 @@ from .._user_code import absolute, is_own_module, variables_of
 from .byte_code import loads_in
 from .fingerprint import ENVIRONMENT_NAMES, INCIDENTAL, mentioned_in, names_in
 from .portable_fingerprint import PortableFingerprint, contents_of, is_users
+from .sources import source_digests
 from .value_parts import INDIRECT, PARTS_MAX, parts_of
 from .without_printing import only_printed, without_printing
 
@@ -51,6 +52,7 @@ class StepValues:
         self.values: dict[str, bytes] = {}
         self._step_functions = step_functions
         self._mentioned: set[str] = set()
+        self._imports: set[str] = set()
         # By the name of a dictionary: the keys that are read. None stands for any key.
         self._keys: dict[object, set[str | None]] = collections.defaultdict(set)
         self._arrays: dict[int, Any] = {}
@@ -62,6 +64,9 @@ class StepValues:
         self._add_bound_values(step)
         self._follow()
         self._add_process_values()
+        # A module that a function imports may not be loaded yet, so its whole source counts.
+        for module, digest in sorted(source_digests(self._imports).items()):
+            self.values[f"the module `{module}`"] = digest.encode()
 
     def _follow(self) -> None:
         """Each function may mention further parts, and each part may lead to further functions."""
@@ -179,8 +184,9 @@ class StepValues:
         parameters = code.co_varnames[:code.co_argcount]
         used.update(zip(reversed(parameters), reversed(function.__defaults__ or ())))
         used.update(function.__kwdefaults__ or {})
-        for imported in imports:
-            module = absolute(imported, scope.get("__package__")).rpartition(".")[0]
+        for imported in (absolute(name, scope.get("__package__")) for name in imports):
+            self._imports.add(imported)
+            module = imported.rpartition(".")[0]
             if module in sys.modules and is_own_module(module):
                 used.setdefault(module, sys.modules[module])
         for name in sorted(used.keys() - only_printed(code)):

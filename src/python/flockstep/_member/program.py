@@ -12,6 +12,7 @@ from typing import Any, Callable, Iterable
 from .._flockstep_error import FlockstepError, without_middle
 from .._inference.fingerprint import captured, sharing_in
 from .._inference.portable_fingerprint import PortableFingerprint
+from .._inference.sources import find, script_imports, source_digests
 from .._inference.step_values import StepValues
 from .._inference.upgrade_fingerprint import UpgradeFingerprint
 from .._user_code import file_of, is_own_module
@@ -75,26 +76,33 @@ def digest_of_until(until: object) -> str:
 
 
 class Script:
-    """The arguments, the main file and the user's modules that the program has imported."""
+    """The arguments, the main file and the user's modules that the program imports."""
 
     def __init__(self) -> None:
         # The command line of a notebook's kernel names a new connection file after each start.
         words = [] if sys.argv and "ipykernel" in sys.argv[0] else sys.argv[1:]
         self._digests = {"the list of arguments": ascii(words).encode()}
         # Read the files at once, because the user may edit them while the program runs.
-        self._add_modules()
+        self._add_modules(_loaded_files())
 
     def describe(self) -> list[Json]:
-        self._add_modules()
+        loaded = _loaded_files()
+        # The code that handles an item may import further modules.
+        modules = sorted(source_digests([*loaded, *script_imports()]))
+        self._add_modules({it: spec.origin for it in modules if (spec := find(it))} | loaded)
         return _used_fields(self._digests)
 
-    def _add_modules(self) -> None:
-        for module in filter(is_own_module, list(sys.modules)):
+    def _add_modules(self, files: dict[str, str | None]) -> None:
+        for module, path in files.items():
             name = "the main file" if module == "__main__" else f"the module `{module}`"
             if name not in self._digests:
                 # A notebook has no file, and a module may come from an archive.
-                with contextlib.suppress(OSError), open(file_of(module) or "", "rb") as file:
+                with contextlib.suppress(OSError), open(path or "", "rb") as file:
                     self._digests[name] = hashlib.sha256(file.read()).digest()
+
+
+def _loaded_files() -> dict[str, str | None]:
+    return {module: file_of(module) for module in list(sys.modules) if is_own_module(module)}
 
 
 def _describe_first(first: Any, definitions: list[Any]) -> list[Json] | None:
