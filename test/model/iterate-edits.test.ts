@@ -99,6 +99,28 @@ test('iterate refuses changed arguments and an edited main file, and keeps the s
     assert.equal(await rerun(trial, addA, 3, changed), 'aaa');
   }));
 
+test('one run with compareCode: false makes a finished computation that of the edited program', () =>
+  withTrial({ masters: 1 }, async (trial) => {
+    await rerun(trial, addA, 2);
+    const helper = 'edited';
+    assert.equal(await rerun(trial, addB, 2, { helper, compareCode: false }), 'aa');
+    assert.equal(await rerun(trial, addB, 2, { helper }), 'aa');
+    await assert.rejects(rerun(trial, addB, 2), outdated(/main file has changed/));
+  }));
+
+test('a finished computation adopts the values that its record lacks, as after an upgrade', () =>
+  withTrial({ masters: 1 }, async ({ cluster }) => {
+    const runWith = async (...sources: string[]): Promise<string> => {
+      for (const member of cluster.members) member.kill();
+      const member = await cluster.add();
+      const modules = sources.map((source) => ({ name: 'model.js', source }));
+      member['channel'].mainProgram = () => ({ words: [], source: '', modules });
+      return member.iterate('', addA, { until: untilTwo });
+    };
+    assert.deepEqual([await runWith(), await runWith('first')], ['aa', 'aa']);
+    await assert.rejects(runWith('second'), outdated(/`model.js` has changed/));
+  }));
+
 const untilTwo = (state: string): boolean => state.length >= 2;
 const untilFour = (state: string): boolean => state.length >= 4;
 

@@ -14,7 +14,7 @@ const VARIABLE = /\b(?:FLOCKSTEP_|SYMCC_)[A-Z_]*[A-Z]\b/g;
  * for flockstep's own tools.
  */
 const NOT_FOR_ITEMS =
-  /^src\/((frontends|library\/options|display\/monitoring|host\/(loader|lock)|testing)\/|host\/process\/(thread-pool|rank-variables|preloads|shell-launcher))/;
+  /^src\/((frontends|library\/options|display\/monitoring|host\/(loader|lock)|testing)\/|host\/process\/(thread-pool|rank-variables|preloads|shell-launcher)|coordinator\/group\/program-changes)/;
 
 const read = (path: string): string => readFileSync(join(projectRoot, path), 'utf8');
 const distinct = (names: readonly string[]): string[] => [...new Set(names)].toSorted();

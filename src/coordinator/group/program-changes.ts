@@ -36,5 +36,6 @@ export const changeError = (
   new FlockstepError(
     'E_OUTDATED',
     `${listNames(names)} ${names.length === 1 ? 'has' : 'have'} changed since ${event}. ` +
-      `To start from scratch, ${restart}; to keep what is stored, pass ${COMPARE_CODE_OFF}`,
+      `To start from scratch, ${restart}; to keep what is stored, run once with ` +
+      `FLOCKSTEP_COMPARE_CODE=0, or pass ${COMPARE_CODE_OFF}`,
   );

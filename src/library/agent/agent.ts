@@ -74,6 +74,8 @@ export interface AgentWorld {
   readonly workers: number;
   readonly send: (message: AgentMessage) => void;
   readonly writeFile: WriteFile;
+  /** Whether to treat every request as if it had `compareCode: false`. */
+  readonly acceptsChangedCode?: boolean;
   /** Closes the job to other users, before this operation stores the program's values in it. */
   readonly makePrivate?: (operation: 'map' | 'iterate') => void;
   /**
@@ -497,7 +499,8 @@ export class Agent {
     }
     const wait = createWait(request, this.world.clock);
     this.openRequests.add(request, wait, lineLength);
-    void this.answer(request, wait).then(
+    const isOverridden = this.world.acceptsChangedCode === true && 'compareCode' in request;
+    void this.answer(isOverridden ? { ...request, compareCode: false } : request, wait).then(
       (message) => this.finishRequest(id, message),
       (error: unknown) => this.finishRequest(id, refusalOf(id, error)),
     );

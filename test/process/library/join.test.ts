@@ -285,7 +285,7 @@ test('map, iterate and claim refuse a program whose module was edited @gate', (c
       (cluster) => cluster.iterate(0, (sum) => sum + model(1), { until: (sum) => sum > 1 }),
       (cluster) => cluster.map([1, 2], model),
       async (cluster) => {
-        await cluster.publish({ content: 'an input' });
+        await cluster.publish({ content: 'input ' + Math.random() });
         return (await cluster.claim())?.complete();
       },
     ];
@@ -296,11 +296,14 @@ test('map, iterate and claim refuse a program whose module was edited @gate', (c
     }`,
   );
   write('model.mjs', "import { gain } from './gain.mjs'; export const model = (x) => gain * x;");
-  const run = (gain: number): string[] => {
+  const run = (gain: number, variables = {}): string[] => {
     write('gain.mjs', `export const gain = ${gain};`);
-    const options = { cwd: path, encoding: 'utf8', stdio: 'pipe' } as const;
+    const env = { ...process.env, ...variables };
+    const options = { cwd: path, env, encoding: 'utf8', stdio: 'pipe' } as const;
     return execFileSync(process.execPath, ['main.mjs'], options).trim().split('\n');
   };
   assert.deepEqual(run(1), ['2', '1,2', 'published']);
   assert.deepEqual(run(100), ['E_OUTDATED', 'E_OUTDATED', 'E_OUTDATED']);
+  for (const variables of [{ FLOCKSTEP_COMPARE_CODE: '0' }, {}])
+    assert.deepEqual(run(100, variables), ['2', '1,2', 'published']);
 });

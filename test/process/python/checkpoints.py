@@ -122,12 +122,16 @@ class Checkpoints(unittest.TestCase):
         write("deep.py", "D = 2  # A comment is no change.")
         write("tools/units.py", "FACTOR = 30")
         self.assertIn(": the module `tools.units` has changed", refusal(WITH_IMPORTS))
+        self.assertEqual(python(WITH_IMPORTS, FLOCKSTEP_COMPARE_CODE="0").stdout, "6\n")
+        self.assertEqual(python(WITH_IMPORTS).stdout, "6\n")
 
     def test_items_are_refused_to_an_edited_module(self):
         write("model.py", "GAIN = 1")
         python(WITH_ITEMS)
         write("model.py", "GAIN = 100")
         self.assertIn("the module `model` has changed", refusal(WITH_ITEMS))
+        python(WITH_ITEMS, FLOCKSTEP_COMPARE_CODE="0")
+        python(WITH_ITEMS)
         python(WITH_ITEMS.replace("code=True", "code=False"))
         records = pathlib.Path("job").glob("epochs/*/programs/*")
         self.assertIn("the module `model`", command("inspect", *records).stdout)

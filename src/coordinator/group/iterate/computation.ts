@@ -143,7 +143,7 @@ export class Computation {
     // that were started together skip this check and meet, so that rank 0's `until` decides for all
     // of them.
     const isJoinerOrAlone = !rosters.isFounder || rosters.first.ids.length === 1;
-    let isOver = isJoinerOrAlone && (yield* this.adoptFinalState(0));
+    let isOver = isJoinerOrAlone && !this.mustRenewFinalState() && (yield* this.adoptFinalState(0));
     while (!isOver) {
       const { roster, statuses, verdict } = await this.meet(setback);
       setback = null;
@@ -254,6 +254,13 @@ export class Computation {
       if (choice !== null) notify(choice);
       return true;
     }
+  }
+
+  /** Only rank 0 stores a state, so a lone member must then go through the meeting. */
+  private mustRenewFinalState(): boolean {
+    const record = this.context.rosters.current.ids.length === 1 ? this.finishedRecord() : null;
+    const { used } = this.iterateCall;
+    return record !== null && used.mayReturn(record) && used.mustRenew(record);
   }
 
   /** A refused member leaves, because the others may be waiting for it in a later call. */

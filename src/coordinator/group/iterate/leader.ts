@@ -99,20 +99,18 @@ export class Leader {
       this.iterateCall.used.checkStored(newestStored, true);
     if (this.isNoticeDue) notify((isLast ? finishedNotice : resumedNotice)(round));
     this.isNoticeDue = false;
-    if (newestStored?.state.round === round && newestStored.isLast === isLast) return false;
+    if (newestStored?.state.round === round) {
+      if (this.iterateCall.used.mustRenew(newestStored)) return true;
+      if (newestStored.isLast === isLast) return false;
+    }
     return isLast || this.hasStoreIntervalPassed;
   }
 
   async save(state: State, isLast: boolean): Promise<void> {
     const { clock } = this.context;
     const { newestStored, members } = this;
-    // `used` lists the variables that the step uses, so that a later run can compare
-    // them. When the same round's state is stored again, keep the list from when it was
-    // computed.
-    const used =
-      newestStored?.state.round === state.round
-        ? (newestStored.used ?? [])
-        : this.iterateCall.used.values;
+    const earlier = newestStored?.state.round === state.round ? newestStored.used : [];
+    const used = this.iterateCall.used.valuesAfter(earlier);
     const at = Math.round(clock.wall());
     try {
       await this.store.save({ state, isLast, members, at, ...(used.length > 0 && { used }) });

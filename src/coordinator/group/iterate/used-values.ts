@@ -28,6 +28,9 @@ const limitListSize = (values: UsedValues): UsedValues => {
   return values;
 };
 
+const isListed = ({ name, digest }: UsedValues[number], list: UsedValues): boolean =>
+  list.some((other) => other.name === name && other.digest === digest);
+
 type Description = Pick<AgentRequestOf<'iterate'>, 'used' | 'until' | 'legacyUsed'>;
 
 export class UsedValueCheck {
@@ -64,6 +67,23 @@ export class UsedValueCheck {
     return state.round === 0 || this.differencesFrom(used).length === 0;
   }
 
+  /**
+   * The list with which a state that has passed `checkStored` is stored again. It keeps the `until`
+   * that led to the state, so that a raised limit can be taken back.
+   */
+  valuesAfter(stored: UsedValues = []): UsedValues {
+    const until = this.isEnabled ? stored.find(({ name }) => name === UNTIL_NAME) : undefined;
+    return this.values.map((value) => (value.name === until?.name ? until : value));
+  }
+
+  /**
+   * Whether the state must be stored again, so that later runs are compared with this program. This
+   * is so after an accepted change, or if an earlier release listed fewer values.
+   */
+  mustRenew({ state, used = [] }: Pick<Iteration, 'state' | 'used'>): boolean {
+    return state.round > 0 && !this.valuesAfter(used).every((value) => isListed(value, used));
+  }
+
   /** Compares this member's values with those of rank 0. */
   compareWithLeader(used?: UsedValues): { ofStep: string[]; hasOtherUntil: boolean } {
     const names = this.differencesFrom(used);
@@ -73,9 +93,7 @@ export class UsedValueCheck {
 
   private differencesFrom(others: UsedValues = []): string[] {
     if (!this.isEnabled) return [];
-    const unchanged = this.legacyValues.filter(({ name, digest }) =>
-      others.some((other) => other.name === name && other.digest === digest),
-    );
+    const unchanged = this.legacyValues.filter((value) => isListed(value, others));
     const compared = this.values.filter(
       ({ name }) => !unchanged.some((each) => each.name === name),
     );

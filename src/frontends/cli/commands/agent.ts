@@ -37,6 +37,7 @@ import { formatEventLine } from '../../../display/text/progress.ts';
 import { Notes } from '../../run/notes.ts';
 import { DATA, errorLine, printJson, printMessage, printWarning } from '../../terminal/output.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
+import { readSwitch } from '../../../library/options/values.ts';
 import { settingsOf, withJoinByDefault, type Settings } from '../../../library/options/settings.ts';
 import { callDeadlineMs } from '../../../host/fs/hangs/deadline.ts';
 import { COMMAND_DEFAULTS } from '../../../host/workers/command/options.ts';
@@ -229,6 +230,16 @@ const createMasterRunner = (
   };
 };
 
+const logOf = (settings: Settings) => ({
+  ...silentLog,
+  warn: ({ isAboutOption }: LogSwitches, message: string): void => {
+    if (isAboutOption === true && !settings.quiet) printWarning(message);
+  },
+  error: (fields: Record<string, unknown>, message: string): void => {
+    if (!settings.quiet) void printMessage(`${message} ${jsonText(fields)}\n`);
+  },
+});
+
 /** Only `map` stores anything in the output directory. */
 const makePrivate = ({ dir, output }: Settings, operation: 'map' | 'iterate'): void =>
   makeJobPrivate(
@@ -285,15 +296,7 @@ export const agent = async (parsed: Parsed): Promise<number> => {
   const stop = listenForStopRequests(null);
   const output = new Output();
   const program = new Program();
-  const log = {
-    ...silentLog,
-    warn: ({ isAboutOption }: LogSwitches, message: string): void => {
-      if (isAboutOption === true && !settings.quiet) printWarning(message);
-    },
-    error: (fields: Record<string, unknown>, message: string): void => {
-      if (!settings.quiet) void printMessage(`${message} ${jsonText(fields)}\n`);
-    },
-  };
+  const log = logOf(settings);
   const { run } = settings.master;
   const agentInstance = new Agent({
     clock: new RealClock(),
@@ -301,6 +304,7 @@ export const agent = async (parsed: Parsed): Promise<number> => {
     version: version(),
     pid: process.pid,
     workers: settings.master.workers,
+    acceptsChangedCode: readSwitch(process.env['FLOCKSTEP_COMPARE_CODE'] || '1') === false,
     makePrivate: (operation) => makePrivate(settings, operation),
     send: (message) => {
       output.send(message);
