@@ -233,3 +233,20 @@ test('the arguments belong to `until` only if no other code reads them', () => {
   assert.deepEqual(differing(until), ['until']);
   assert.deepEqual(differing(`rate = process.argv[3]; ${until}`), ['used']);
 });
+
+test('a variable that the source names is compared, and belongs to `until` if only that names it', () => {
+  const until = 'n > process.env.ROUNDS';
+  const source = `process.env.A; env['B']; process.env?.C; const { D, E: e = F } = process.env; ${until}`;
+  const describeWith = (name: string) =>
+    describeIteration(
+      { words: [], source, variable: (each) => (each === name ? '' : undefined) },
+      'step',
+      until,
+    );
+  const namesIn = (key: 'used' | 'until'): string[] =>
+    ['A', 'B', 'C', 'D', 'E', 'e', 'F', 'ROUNDS'].filter(
+      (name) => !isDeepStrictEqual(describeWith(name)[key], describeWith('')[key]),
+    );
+  assert.deepEqual(namesIn('used'), ['A', 'B', 'C', 'D', 'E']);
+  assert.deepEqual(namesIn('until'), ['ROUNDS']);
+});

@@ -38,8 +38,10 @@ export interface MainProgram {
   readonly words: readonly string[];
   /** The text of the main file. Null if there is none, as under `node -e`. */
   readonly source: string | null;
-  /** The files that it imports by relative paths, directly or not. */
+  /** The user's files that it imports, directly or not. */
   readonly modules?: readonly { readonly name: string; readonly source: string }[];
+  /** Reads an environment variable. One that the login or the scheduler provides counts as unset. */
+  readonly variable?: (name: string) => string | undefined;
 }
 
 /**

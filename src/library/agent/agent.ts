@@ -509,7 +509,8 @@ export class Agent {
   private async answer(request: OpenRequest, wait: OperationWait): Promise<AgentMessage> {
     if (request.type === 'publish') return this.withPublishSlot(() => this.publish(request));
     const group = this.group ?? (await this.joined.promise);
-    if (request.type === 'map-wait') this.world.makePrivate?.('map');
+    if (request.type === 'map-wait' || (request.type === 'compare' && request.map !== undefined))
+      this.world.makePrivate?.('map');
     if (request.type === 'iterate' && request.program) this.world.makePrivate?.('iterate');
     if (request.type === 'map-wait') return this.maps.wait(request, wait.signal);
     if (request.type === 'unlock') return group.unlock(request);

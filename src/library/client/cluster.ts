@@ -23,7 +23,7 @@ import { Maps, type MapOptions } from './map/maps.ts';
 import { deferred, type Deferred } from '../../base/async/queues.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import { ObservedMembership } from './membership.ts';
-import { describeProgram } from './program.ts';
+import { describeMap, describeProgram } from './program.ts';
 import { unlessAborted } from '../../base/async/waiting.ts';
 import { checkProcedureName, serve } from './procedures.ts';
 import type { ArgumentsOf, Procedures, ResultOf } from './procedures.ts';
@@ -678,7 +678,7 @@ export class Cluster<P = any> {
     const program = this.channel.mainProgram?.();
     if (program === undefined || this.end !== null) return null;
     const request = {
-      used: describeProgram(program),
+      used: map === undefined ? describeProgram(program) : describeMap(program),
       compareCode,
       ...(map !== undefined && { map }),
     };

@@ -41,8 +41,8 @@ export interface IterateOptions<State> {
    */
   readonly version?: unknown;
   /**
-   * If false, the computation resumes from its stored state even if the program's code or arguments
-   * have changed. Default: true.
+   * If false, the computation resumes from its stored state even if the program's code, arguments
+   * or environment variables have changed. Default: true.
    */
   readonly compareCode?: boolean;
   /** The minimum time between two stored states. The last state is always stored. Default: 0. */

@@ -295,7 +295,15 @@ test('map, iterate and claim refuse a program whose module was edited @gate', (c
       await cluster.leave();
     }`,
   );
-  write('model.mjs', "import { gain } from './gain.mjs'; export const model = (x) => gain * x;");
+  write(
+    'model.mjs',
+    `import { gain } from '#values/gain';
+    export const model = (x) => gain * x * (process.env.SCALE ?? 1);
+    console.error(process.env.SLURM_JOB_NAME);`,
+  );
+  const aliasTo = (target: string): void =>
+    write('package.json', JSON.stringify({ imports: { '#values/*': { import: target } } }));
+  aliasTo('./*.mjs');
   const run = (gain: number, variables = {}): string[] => {
     write('gain.mjs', `export const gain = ${gain};`);
     const env = { ...process.env, ...variables };
@@ -304,6 +312,11 @@ test('map, iterate and claim refuse a program whose module was edited @gate', (c
   };
   assert.deepEqual(run(1), ['2', '1,2', 'published']);
   assert.deepEqual(run(100), ['E_OUTDATED', 'E_OUTDATED', 'E_OUTDATED']);
-  for (const variables of [{ FLOCKSTEP_COMPARE_CODE: '0' }, {}])
+  for (const variables of [{ FLOCKSTEP_COMPARE_CODE: '0' }, { SLURM_JOB_NAME: 'other' }])
     assert.deepEqual(run(100, variables), ['2', '1,2', 'published']);
+  // A job of items is open to other users, so it stores no digest of a variable.
+  assert.deepEqual(run(100, { SCALE: '5' }), ['E_OUTDATED', 'E_OUTDATED', 'published']);
+  write('gain.v2.mjs', 'export const gain = 7;');
+  aliasTo('./*.v2.mjs');
+  assert.deepEqual(run(100), ['E_OUTDATED', 'E_OUTDATED', 'E_OUTDATED']);
 });

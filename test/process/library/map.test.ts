@@ -54,7 +54,7 @@ const PROGRAM = `
 import { appendFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { join } from ${LIBRARY};
-const [rank, run] = [process.argv[2], process.env.RUN];
+const [rank, run] = [process.argv[2], process.env.SLURM_TEST_RUN];
 const cluster = await join({
   dir: 'out/.flockstep', output: 'out', create: true, size: 2, rank: Number(rank), run,
 });
@@ -80,7 +80,7 @@ test('a map of 200 values that is killed halfway and run again repeats no finish
       const words = ['program.mjs', rank];
       const child = spawn(process.execPath, words, {
         cwd,
-        env: { ...cleanEnvironment, RUN: name },
+        env: { ...cleanEnvironment, SLURM_TEST_RUN: name },
       });
       pids.add(child.pid!);
       return capture(child).ended.finally(() => pids.delete(child.pid!));

@@ -20,7 +20,7 @@ import { DEADLINE_MS_MIN, MARGIN_MS } from '../../../src/host/fs/hangs/deadline.
 import { BYTES_PER_MS_MIN } from '../../../src/host/fs/hangs/pool-watch.ts';
 import { DISMISSAL, STANDBY } from '../../../src/host/lock/standby.ts';
 import { REPLACED_VARIABLE } from '../../../src/host/process/rank-variables.ts';
-import { PROVIDED_VARIABLES } from '../../../src/host/workers/command/variables.ts';
+import { PROVIDED_VARIABLES } from '../../../src/base/records/environment.ts';
 import { ARRAY_PREFIX } from '../../../src/jobs/store/input-pickles.ts';
 
 /** The constants, keyed by their Python names. */

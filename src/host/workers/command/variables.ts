@@ -8,7 +8,7 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { errnoOf, storeError, withStoreError } from '../../../base/errors/errors.ts';
-import type { Environment } from '../../../base/records/environment.ts';
+import { PROVIDED_VARIABLES, type Environment } from '../../../base/records/environment.ts';
 import { SET_BY_SETUP, UNSET_VARIABLE, VARIABLE_PREFIX } from '../../../base/records/items/item.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
@@ -17,28 +17,6 @@ import { createPrivateFile } from '../../fs/private-file.ts';
 
 export const VARIABLES_MAX = 32;
 const SALT_BYTES = 32;
-
-/**
- * Variables that describe the session, the host or the allocation rather than the computation. Names
- * that are also natural for a parameter, such as `TEMP` or `FLUX_LIMIT`, must not match.
- */
-const PROVIDED_NAMES = [
-  // The login and the shell
-  'HOME|USER|LOGNAME|SHELL|SHLVL|PATH|(OLD)?PWD|HOST(NAME)?|TERM|DISPLAY|LANG|KRB5CCNAME|_',
-  '(LC|SSH|XDG|BASH|X509|DBUS)_.*|E?UID|TMUX.*|STY|XAUTHORITY',
-  // Temporary storage, which many sites create for each batch job
-  '(.*_)?(TMP|TMPDIR|SCRATCH|SCRATCHDIR)',
-  // Software environments
-  '(LD_LIBRARY_|PYTHON|MODULE|MAN)PATH|VIRTUAL_ENV|(CONDA|MAMBA|LMOD)_.*',
-  // Schedulers and launchers
-  '(SLURMD?|PBS|SGE|LSB|LSF|_CONDOR|OAR|OMPI|PMIX?|PRTE|PALS|JSM|MV2|MPIRUN)_.*',
-  'FLUX_(JOB_.*|TASK_.*|URI)|PE_HOSTFILE|LS_(SUBCWD|JOBPID)|MPI_LOCAL.*',
-  'JOB_ID|JOB_NAME|QUEUE|NSLOTS|NHOSTS|NCPUS',
-  // flockstep and the resources that it assigns
-  '(FLOCKSTEP|SYMCC)_.*|.*_(NUM|MAX)_THREADS|.*_VISIBLE_DEVICES|ZE_AFFINITY_MASK|GPU_DEVICE_ORDINAL',
-  'PYTHON_CPU_COUNT|CUBACORES',
-];
-export const PROVIDED_VARIABLES = new RegExp(`^(?:${PROVIDED_NAMES.join('|')})$`);
 
 /**
  * Returns a job's salt, or null if it belongs to another user. If the job has none, a new salt is

@@ -27,8 +27,9 @@ export interface MapOptions {
    */
   readonly version?: string | number;
   /**
-   * If false, the stored results are reused even if the program's arguments or source files have
-   * changed. An edit of the function itself still recomputes them. Default: true.
+   * If false, the stored results are reused even if the program's arguments, source files or
+   * environment variables have changed. An edit of the function itself still recomputes them.
+   * Default: true.
    */
   readonly compareCode?: boolean;
   /**
