@@ -124,7 +124,31 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
     const code = 'from mpi4py.MPI import COMM_WORLD as comm; comm.bcast(1, root=comm.rank)';
     const { statuses, stderr } = await launch(context, 2, ['-n', '2', '-c', code]).ended;
     assert.deepEqual(statuses, [1, 1]);
-    assert.match(stderr, /^flockstep: rank 1 did not call the same collectives on COMM_WORLD/);
+    assert.match(stderr, /^flockstep: rank 1 did not call the same collectives as rank 0/);
+  });
+
+  test('a skipped collective fails the run on a derived communicator too', async (context) => {
+    const child = 'from mpi4py import MPI; MPI.Comm.Get_parent()';
+    for (const [calls, expected] of [
+      ['c = w.Dup(); w.rank == 1 or c.bcast(0)', /rank 1 did not .* as rank 0\./],
+      ['c = w.Split(w.rank % 2); w.rank == 2 or c.bcast(0)', /rank 2 did not .* as rank 0\./],
+      [
+        `w.rank or MPI.COMM_SELF.Spawn(sys.executable, ["-c", "${child}"]).bcast(0, MPI.ROOT)`,
+        /rank 0 of spawn \d+ did not .* as rank 0\./,
+      ],
+    ] as const) {
+      const code = `import sys; from mpi4py import MPI; w = MPI.COMM_WORLD; ${calls}`;
+      const { statuses, stderr } = await launch(context, 1, ['-n', '3', '-c', code]).ended;
+      assert.deepEqual(statuses, [1]);
+      assert.match(stderr, expected);
+    }
+  });
+
+  test('ranks may start collectives on different communicators in different orders', async (context) => {
+    const code = `from mpi4py import MPI
+both = [MPI.COMM_WORLD.Dup(), MPI.COMM_WORLD.Dup()]
+MPI.Request.Waitall([each.Ibarrier() for each in both[::-1 if both[0].rank else 1]])`;
+    assert.deepEqual((await launch(context, 1, ['-n', '2', '-c', code]).ended).statuses, [0]);
   });
 
   const WAITS = [

@@ -170,8 +170,8 @@ class Exits(NamedTuple):
 class Collectives(NamedTuple):
     """The interpreter ends in order. It repeats this after the program's finalizers."""
 
-    # It covers the kinds and roots of the rank's collectives on COMM_WORLD.
-    checksum: int
+    # They cover the kinds and roots of the rank's collectives, by the group of the communicator.
+    checksums: dict[str, int]
 
 
 # --- Between masters ---
@@ -224,7 +224,7 @@ class Reached(NamedTuple):
     """To master 0: all ranks of this master have reached the stage."""
 
     stage: int
-    checksums: list[tuple[int, int | None]]
+    checksums: list[tuple[int, dict[str, int] | None]]
 
 
 class AllReached(NamedTuple):

@@ -19,17 +19,20 @@ _CHECK_EXPLANATION = f"""\
 """
 
 
-def unlike_collectives(checksums: dict[int, int | None]) -> Failure | None:
+def unlike_collectives(checksums: dict[int, dict[str, int] | None]) -> Failure | None:
     """A rank that only sends in a collective does not wait, so no deadlock shows its error."""
-    known = sorted(each for each in checksums.items() if each[1] is not None)
-    others = [rank for rank, checksum in known if checksum != known[0][1]]
-    if not others:
-        return None
-    return Failure(
-        1,
-        f"{ranks_text(others)} did not call the same collectives on COMM_WORLD as "
-        f"{rank_name(known[0][0])}. Every rank must make the same calls, with the same `root`",
-    )
+    groups: dict[str, list[tuple[int, int]]] = {}
+    for rank in sorted(checksums):
+        for group, checksum in (checksums[rank] or {}).items():
+            groups.setdefault(group, []).append((rank, checksum))
+    for (first, expected), *rest in groups.values():
+        if others := [rank for rank, checksum in rest if checksum != expected]:
+            return Failure(
+                1,
+                f"{ranks_text(others)} did not call the same collectives as {rank_name(first)}. "
+                "Every rank of a communicator must make the same calls, with the same `root`",
+            )
+    return None
 
 
 class Decisions:
@@ -44,7 +47,7 @@ class Decisions:
         self._exit_texts = {""}
         # The first TERM or HUP. A run whose ranks have handled it must not look complete.
         self._stop: Failure | None = None
-        self._checksums: dict[int, int | None] = {}
+        self._checksums: dict[int, dict[str, int] | None] = {}
         self._warning_keys: set[str] = set()
 
     def take(self, master: int, report: Notice) -> Decision | None:

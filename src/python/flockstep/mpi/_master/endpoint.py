@@ -27,8 +27,8 @@ class Endpoint:
         self.program = program
         # When it has exited with a status other than 0. Its threads and exit handlers may go on.
         self.exited_at: float | None = None
-        # The checksum of its collectives, once its interpreter has ended in order.
-        self.collectives: int | None = None
+        # The checksums of its collectives, once its interpreter has ended in order.
+        self.collectives: dict[str, int] | None = None
         # The rank's last notice of a wait, until its next frame or `expire_wait`.
         self.wait: Waiting | None = None
         self.wrapped: Wrapped | None = None

@@ -67,6 +67,8 @@ class Supervisor:
             None if self._link is None else Batcher(self._link.forward, self._router.active_ranks)
         )
         self._spawns = Spawns(blocks, self._number, self._router)
+        # The checksums of spawned ranks that have ended, for the comparison with their parents.
+        self._spawned_checksums: dict[int, dict[str, int] | None] = {}
         self._decisions = Decisions(blocks.masters, self._say)
         # The frames of ranks that have passed to and from each master.
         self._sent, self._received = [0] * blocks.masters, [0] * blocks.masters
@@ -237,7 +239,7 @@ class Supervisor:
         elif isinstance(notice, (CheckWarning, GivesUp)):
             self._report(notice)
         elif isinstance(notice, Collectives):
-            endpoint.collectives = notice.checksum
+            endpoint.collectives = notice.checksums
         elif isinstance(notice, Spawn) and self._failure is None:
             self._spawns.start(endpoint, notice, len(self._endpoints))
         elif isinstance(notice, CrashHint):
@@ -340,8 +342,10 @@ class Supervisor:
         for ended in self._spawns.remove_ended():
             is_orderly = self._failure is None and all(each.exited_at is None for each in ended)
             checksums = {each.rank: each.collectives for each in ended}
-            if is_orderly and (failure := unlike_collectives(checksums)):
-                self._fail(failure)
+            if is_orderly:
+                self._spawned_checksums.update(checksums)
+                if failure := unlike_collectives(checksums):
+                    self._fail(failure)
         self._check_stage()
 
     def _judge_bad_end(self, endpoint: Endpoint, status: int) -> None:
@@ -365,7 +369,7 @@ class Supervisor:
         if stage > self._own_stage and self._failure is None:
             self._own_stage = stage
             checksums = [(each.rank, each.collectives) for each in self._initial]
-            self._report(Reached(stage, checksums))
+            self._report(Reached(stage, [*checksums, *self._spawned_checksums.items()]))
 
     def _note_exit(self, endpoint: Endpoint, failure: Failure) -> None:
         """Under MPI this rank would wait for the others, which may still print the reason."""

@@ -37,6 +37,9 @@ class Context:
         # The group that sources, destinations and roots refer to.
         self.peers = remote or members
         self.rounds = itertools.count()
+        # A rank that calls no collective at all must be compared with the others too.
+        self.group_key = f"{number_for(sorted(members + remote)):x}"
+        world.collectives.setdefault((self.group_key, 0), 0)
         self.topology: Grid | Graph | Adjacency | None = None
         self.attributes: dict[int, Any] = {}
         self.hints: dict[str, str] = {}

@@ -9,12 +9,13 @@ a collective is given targets, it may receive into them, and then returns views 
 from __future__ import annotations
 
 import struct
+import threading
 import zlib
 from collections.abc import Callable, Generator, Iterable, Sequence
 from typing import Any, Optional, TypeVar
 
 from .._frames import PIECE_BYTES, Bytes
-from .context import WORLD_CONTEXT, Context
+from .context import Context
 from .matching import Receive
 from .world import world
 
@@ -77,12 +78,14 @@ class Round:
         self._leader = self._segment[0]
         self._terms = ", ".join(filter(None, (terms, f"root {self._root}" if self._root else "")))
         purpose = f"{kind} {self._terms}".encode()
-        self._tag = (next(context.rounds) % 2**31) << 32 | zlib.crc32(purpose)
+        index = next(context.rounds)
+        self._tag = (index % 2**31) << 32 | zlib.crc32(purpose)
         self._direct_tag = self._tag ^ 1
         # Whether no rank can complete this collective before all have begun it.
         self._needs_all = False
-        if context.number == WORLD_CONTEXT:
-            world.collectives = zlib.crc32(purpose, world.collectives)
+        # The terms do not count, because a rank that passes PROC_NULL as the root has none.
+        checksum = hash((context.number, index, zlib.crc32(kind.encode()), self._root))
+        world.collectives[context.group_key, threading.get_ident()] += checksum
 
     def broadcast(self, data: Bytes | None, target: memoryview | None = None) -> Steps[Bytes]:
         """The master copies the message for its ranks."""

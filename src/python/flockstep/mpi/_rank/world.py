@@ -1,6 +1,7 @@
 """This process's place among the ranks."""
 from __future__ import annotations
 
+import collections
 import os
 import sys
 from typing import Protocol
@@ -34,8 +35,9 @@ class World:
         self.blocks = Blocks(len(self.members), 1)
         self.is_initialized = self.is_finalized = self.has_failed = False
         self.is_fork_of_rank = False
-        # A checksum of the kinds and roots of this rank's collectives on COMM_WORLD.
-        self.collectives = 0
+        # Checksums of this rank's collectives, by the group of the communicator and by thread.
+        # They are sums, because ranks may use different communicators in different orders.
+        self.collectives: collections.Counter[tuple[str, int]] = collections.Counter()
         # It is set while the rank serves a window.
         self.window_server: _WindowServer | None = None
         # Whether the interpreter is past its exit handlers, so that no other thread can run.
@@ -140,7 +142,10 @@ class World:
 
     def _report_collectives(self) -> None:
         if self.to_master is not None:
-            self.to_master.tell(Collectives(self.collectives))
+            checksums: dict[str, int] = {}
+            for (group, _), checksum in list(self.collectives.items()):
+                checksums[group] = checksums.get(group, 0) + checksum
+            self.to_master.tell(Collectives(checksums))
 
     def leave_to_parent(self) -> None:
         """After a fork. The child of a process without a master is a world of one too."""
