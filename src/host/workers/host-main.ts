@@ -51,7 +51,7 @@ import { PythonStarter } from './command/python-starter.ts';
 import type { HostActivity } from './command/spool-file.ts';
 import { ResidentStarter } from './command/resident-starter.ts';
 import { isResident } from '../../runner/template/resident.ts';
-import { withChanges } from './setup-shell.ts';
+import { withChanges, type EnvironmentChanges } from './setup-shell.ts';
 import { LineSplitter } from '../../base/strings/lines.ts';
 import { mapUncaughtErrors } from '../process/stack-traces.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
@@ -79,9 +79,9 @@ export interface HostConfiguration {
   readonly mark: string;
   /**
    * Variables that commands must get but cannot inherit from the host, because they were removed
-   * from its environment or contain non-UTF-8 bytes.
+   * from its environment or contain non-UTF-8 bytes. Null unsets a variable.
    */
-  readonly withheld?: Readonly<Record<string, string>>;
+  readonly withheld?: EnvironmentChanges;
   readonly commands: CommandOptions;
   readonly guard?: HostGuard | undefined;
 }
@@ -181,7 +181,7 @@ class Host {
     this.configuration = configuration;
     // Read once: enumerating process.env costs more than a quick command's bookkeeping.
     this.environment = markedEnvironment(
-      withoutLauncher({ ...process.env, ...configuration.withheld }),
+      withoutLauncher(withChanges(process.env, configuration.withheld ?? {})),
       configuration.mark,
     );
     this.starter = new PythonStarter(this.environment, configuration.mark);

@@ -93,6 +93,8 @@ export interface PoolOptions {
   /** This master's log. The file and its directory are created with the first record. */
   readonly logPath: string;
   readonly commands?: Partial<CommandOptions>;
+  /** Variables of this process that commands and the setup do not inherit. */
+  readonly unsetVariables?: readonly string[];
   /** If omitted, commands get no worker number, devices, scratch directory or setup. */
   readonly resources?: ResourceOptions;
   /** A host that was started early. If it is still running, it is used instead of a new one. */
@@ -417,7 +419,11 @@ export class HostedWorkerPool implements WorkerPool {
       workers: this.size,
       logPath: this.options.logPath,
       mark: this.mark,
-      withheld: { ...helperEnvironment(process.env).withheld, ...rawVariables() },
+      withheld: {
+        ...helperEnvironment(process.env).withheld,
+        ...rawVariables(),
+        ...Object.fromEntries((this.options.unsetVariables ?? []).map((name) => [name, null])),
+      },
       commands: this.commands,
       guard: this.options.guard,
     };

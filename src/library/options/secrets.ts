@@ -9,6 +9,8 @@ import type { Parsed } from './parse.ts';
 
 const SCRIPT_FLAGS: readonly FlagName[] = ['setup', 'notify'];
 
+export const SECRET_VARIABLES = SCRIPT_FLAGS.map(environmentName);
+
 export const secretFlagsOf = ({ flags, typed }: Pick<Parsed, 'flags' | 'typed'>): JobFlags =>
   pickFlags(
     flags,

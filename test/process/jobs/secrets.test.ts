@@ -142,6 +142,8 @@ import flockstep
 KEY = "hush-global"
 
 def fetch(argument):
+    with open("/proc/self/environ") as file:
+        assert "FLOCKSTEP_SETUP" not in (given := file.read()) and "FLOCKSTEP_NOTIFY" not in given
     return len(argument + KEY + os.environ["TOKEN"] + os.environ.get("LATE", ""))
 
 def step(state, *_):
