@@ -26,6 +26,7 @@ import functools
 import glob
 import hashlib
 import importlib
+import importlib.machinery
 import importlib.util
 import inspect
 import io
@@ -43,6 +44,7 @@ import queue
 import random
 import re
 import signal
+import stat
 import subprocess
 import sys
 import threading
@@ -53,7 +55,8 @@ import typing
 import warnings
 import zlib
 from typing import (
-    Any, Callable, Dict, Iterable, Iterator, Mapping, NamedTuple, NoReturn, Sequence, TypeVar, Union
+    Any, Callable, Dict, Iterable, Iterator, Literal, Mapping, NamedTuple, NoReturn, Sequence,
+    TypeVar, Union
 )
 
 
@@ -2552,6 +2555,234 @@ class PortableFingerprint(PartFingerprint):
         return copyreg.dispatch_table
 
 
+# --- Decides whether a file has changed, by the two rules of host/fs/file-stamp.ts.
+
+ABSENT = "absent"
+# The most files that are observed for one call.
+FILES_MAX = 500
+
+Role = Literal[
+    "read", "module", "named", "written", "appended", "listed", "link", "directory", "filled",
+    "produced",
+]
+
+
+class UsedFile(NamedTuple):
+    role: Role
+    stamp: str
+    is_relative: bool
+
+
+class OwnPath(str):
+    """Marks the paths that this module opens, so that an audit hook can ignore them."""
+
+
+@functools.lru_cache(maxsize=4096)
+def renew_directory(path: str) -> None:
+    """Makes an NFS client notice replaced names on the way, as host/fs/name-cache.ts does."""
+    if os.path.dirname(path) != path:
+        renew_directory(os.path.dirname(path))
+    with contextlib.suppress(OSError):
+        os.close(os.open(OwnPath(path), os.O_RDONLY | os.O_DIRECTORY))
+
+
+def file_type(path: str, *, follows_links: bool = True) -> int:
+    """A constant such as `stat.S_IFDIR`, or 0 for a path that no call could use.
+
+    Unlike the tests of `os.path`, it waits through an outage, and raises other I/O errors.
+    """
+    try:
+        status = status_if_present(path, follows_links=follows_links)
+    except (PermissionError, ValueError):
+        return 0
+    return 0 if status is None else stat.S_IFMT(status.st_mode)
+
+
+def is_directory(path: str) -> bool:
+    return file_type(path) == stat.S_IFDIR
+
+
+def is_regular_file(path: str) -> bool:
+    return file_type(path) == stat.S_IFREG
+
+
+def name_exists(path: str) -> bool:
+    """True also for a dangling link."""
+    return file_type(path, follows_links=False) != 0
+
+
+def fresh_status(path: Any) -> os.stat_result:
+    """Like os.stat, but opens the file, which makes an NFS client ask its server."""
+    name = os.fsdecode(path)
+    return through_outages(name, lambda: ask_for_status(name))
+
+
+def ask_for_status(name: str) -> os.stat_result:
+    try:
+        cached = os.stat(name)
+    except FileNotFoundError:
+        parent = os.path.dirname(name) or os.curdir
+        if os.path.islink(name):
+            return ask_for_status(os.path.join(parent, os.readlink(name)))
+        if parent == name:
+            raise
+        # A client forgets the absent names of a directory when it sees that it has changed.
+        ask_for_status(parent)
+        cached = os.stat(name)
+    # NFS, SMB and FUSE mounts have anonymous devices, whose major number is 0.
+    if os.major(cached.st_dev) != 0:
+        return cached
+    renew_directory(os.path.dirname(os.path.abspath(name)))
+    renew_directory(os.path.dirname(os.path.realpath(name)))
+    if not is_safe_to_open(name, cached):
+        return cached
+    try:
+        descriptor = os.open(OwnPath(name), os.O_RDONLY | os.O_NONBLOCK)
+    except OSError:
+        return os.stat(name)
+    try:
+        return os.fstat(descriptor)
+    finally:
+        os.close(descriptor)
+
+
+def is_safe_to_open(name: str, status: os.stat_result) -> bool:
+    """Opening a FIFO wakes its writer. Closing a file drops this process's fcntl locks on it.
+
+    So a file that the user's code holds open, such as an SQLite database, is left alone.
+    """
+    if not stat.S_ISREG(status.st_mode):
+        return stat.S_ISDIR(status.st_mode)
+    try:
+        descriptors = os.listdir(OwnPath("/proc/self/fd"))
+    except OSError:
+        return False
+    # Names are compared, because fstat makes an NFS client write out each file's changed pages.
+    real_path = os.path.realpath(name)
+    for descriptor in descriptors:
+        with contextlib.suppress(OSError):
+            if os.readlink(f"/proc/self/fd/{descriptor}") == real_path:
+                return False
+    return True
+
+
+def stamp_of(path: Any) -> str | None:
+    """The stored rule: the size and time of a regular file, ABSENT, or None for anything else."""
+    try:
+        status = fresh_status(path)
+    except FileNotFoundError:
+        return ABSENT
+    except (OSError, ValueError):
+        return None
+    return f"{status.st_size} {status.st_mtime_ns}" if stat.S_ISREG(status.st_mode) else None
+
+
+def size_and_time(path: str) -> tuple[int, int] | None:
+    """Like `stamp_of`, but an NFS client may answer from its cache."""
+    try:
+        status = through_outages(path, lambda: os.stat(path))
+    except OSError:
+        return None
+    return (status.st_size, status.st_mtime_ns) if stat.S_ISREG(status.st_mode) else None
+
+
+def identity_of(status: os.stat_result) -> str:
+    """Equal for all names of a file on one host."""
+    return f"{status.st_dev}:{status.st_ino}"
+
+
+def version_key(status: os.stat_result) -> tuple[int, ...]:
+    """The live rule, for a cache of what was read from a file."""
+    return (status.st_ino, status.st_size, status.st_mtime_ns, status.st_ctime_ns)
+
+
+def is_made_after(derived: str, source: str) -> bool:
+    """Whether `derived` was written after the last change of `source`."""
+    return fresh_status(derived).st_mtime_ns > fresh_status(source).st_ctime_ns
+
+
+# --- Digests of the user's own modules, which workers import from their files.
+
+def find(module: str) -> importlib.machinery.ModuleSpec | None:
+    """Finds one of the user's modules, without importing the packages above it."""
+    parent, _, last = module.rpartition(".")
+    if module == "__main__" or not last:
+        return None
+    if module in sys.modules:
+        spec = getattr(sys.modules[module], "__spec__", None)
+    elif parent:
+        folders = getattr(find(parent), "submodule_search_locations", None) or []
+        spec = importlib.machinery.PathFinder.find_spec(last, list(folders))
+    else:
+        spec = importlib.util.find_spec(module)
+    return None if spec is None or is_library(spec.origin or "") else spec
+
+
+@functools.lru_cache(maxsize=4096)
+def parse(path: str, stamp: object) -> tuple[str, list[str]]:
+    """The digest of a file without its comments and layout, and the modules that it may import."""
+    with open(path, "rb") as file:
+        content = file.read()
+    try:
+        with warnings.catch_warnings():
+            warnings.simplefilter("ignore")
+            tree = ast.parse(content)
+    except (SyntaxError, ValueError):
+        return hashlib.sha256(content).hexdigest(), []
+    imports = []
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Import):
+            imports += [alias.name for alias in node.names]
+        elif isinstance(node, ast.ImportFrom):
+            prefix = "." * node.level + (f"{node.module}." if node.module else "")
+            imports += [prefix + alias.name for alias in node.names]
+    return hashlib.sha256(ast.dump(tree).encode()).hexdigest(), imports
+
+
+def source_digests(modules: Iterable[str]) -> dict[str, str]:
+    """By name: those of the modules that are the user's own, and all of them that they import."""
+    digests = {}
+    waiting, seen = set(modules), set()
+    while waiting:
+        module = waiting.pop()
+        seen.add(module)
+        parent = module.rpartition(".")[0]
+        imported = {parent}
+        spec = find(module)
+        if spec and spec.has_location and spec.origin and is_regular_file(spec.origin):
+            stamp = version_key(fresh_status(spec.origin))
+            digests[module], names = parse(spec.origin, stamp)
+            package = parent if spec.submodule_search_locations is None else module
+            imported.update(absolute(name, package) for name in names)
+        waiting |= imported - seen
+    return digests
+
+
+def script_imports() -> list[str]:
+    """The modules that the main file may import, also within its functions."""
+    path, package = file_of("__main__"), variables_of(sys.modules["__main__"]).get("__package__")
+    if path is None or not is_regular_file(path):
+        return []
+    _, names = parse(path, version_key(fresh_status(path)))
+    return [absolute(name, str(package or "")) for name in names]
+
+
+def drop_stale_bytecode(modules: Iterable[str]) -> None:
+    for spec in filter(None, map(find, modules)):
+        if spec.origin and spec.cached and spec.cached != spec.origin:
+            remove_if_stale(spec.cached, spec.origin)
+
+
+def remove_if_stale(bytecode: str, source: str) -> None:
+    """Deletes a .pyc file of the user's that may be older than its source.
+
+    Python compares only the size and whole seconds, so it can miss a quick edit.
+    """
+    with contextlib.suppress(OSError):
+        if not is_made_after(bytecode, source):
+            os.unlink(bytecode)
+
+
 # --- Compiles a function without its printing and logging, to show what its result can depend on.
 
 _STREAM = r"(sys\.)?std(out|err)"
@@ -2719,6 +2950,7 @@ class StepValues:
         self.values: dict[str, bytes] = {}
         self._step_functions = step_functions
         self._mentioned: set[str] = set()
+        self._imports: set[str] = set()
         # By the name of a dictionary: the keys that are read. None stands for any key.
         self._keys: dict[object, set[str | None]] = collections.defaultdict(set)
         self._arrays: dict[int, Any] = {}
@@ -2730,6 +2962,9 @@ class StepValues:
         self._add_bound_values(step)
         self._follow()
         self._add_process_values()
+        # A module that a function imports may not be loaded yet, so its whole source counts.
+        for module, digest in sorted(source_digests(self._imports).items()):
+            self.values[f"the module `{module}`"] = digest.encode()
 
     def _follow(self) -> None:
         """Each function may mention further parts, and each part may lead to further functions."""
@@ -2847,8 +3082,9 @@ class StepValues:
         parameters = code.co_varnames[:code.co_argcount]
         used.update(zip(reversed(parameters), reversed(function.__defaults__ or ())))
         used.update(function.__kwdefaults__ or {})
-        for imported in imports:
-            module = absolute(imported, scope.get("__package__")).rpartition(".")[0]
+        for imported in (absolute(name, scope.get("__package__")) for name in imports):
+            self._imports.add(imported)
+            module = imported.rpartition(".")[0]
             if module in sys.modules and is_own_module(module):
                 used.setdefault(module, sys.modules[module])
         for name in sorted(used.keys() - only_printed(code)):
@@ -3132,26 +3368,33 @@ def digest_of_until(until: object) -> str:
 
 
 class Script:
-    """The arguments, the main file and the user's modules that the program has imported."""
+    """The arguments, the main file and the user's modules that the program imports."""
 
     def __init__(self) -> None:
         # The command line of a notebook's kernel names a new connection file after each start.
         words = [] if sys.argv and "ipykernel" in sys.argv[0] else sys.argv[1:]
         self._digests = {"the list of arguments": ascii(words).encode()}
         # Read the files at once, because the user may edit them while the program runs.
-        self._add_modules()
+        self._add_modules(_loaded_files())
 
     def describe(self) -> list[Json]:
-        self._add_modules()
+        loaded = _loaded_files()
+        # The code that handles an item may import further modules.
+        modules = sorted(source_digests([*loaded, *script_imports()]))
+        self._add_modules({it: spec.origin for it in modules if (spec := find(it))} | loaded)
         return _used_fields(self._digests)
 
-    def _add_modules(self) -> None:
-        for module in filter(is_own_module, list(sys.modules)):
+    def _add_modules(self, files: dict[str, str | None]) -> None:
+        for module, path in files.items():
             name = "the main file" if module == "__main__" else f"the module `{module}`"
             if name not in self._digests:
                 # A notebook has no file, and a module may come from an archive.
-                with contextlib.suppress(OSError), open(file_of(module) or "", "rb") as file:
+                with contextlib.suppress(OSError), open(path or "", "rb") as file:
                     self._digests[name] = hashlib.sha256(file.read()).digest()
+
+
+def _loaded_files() -> dict[str, str | None]:
+    return {module: file_of(module) for module in list(sys.modules) if is_own_module(module)}
 
 
 def _describe_first(first: Any, definitions: list[Any]) -> list[Json] | None:
