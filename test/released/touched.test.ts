@@ -20,7 +20,7 @@ test('output accepted by --touch in release 0.4.0 stays up to date and is backed
   assert.equal(await countAttempts(), 0);
   assert.equal(await countAttempts('--clean', '--rerun', 'all'), 3);
   assert.deepEqual(
-    ['a', 'c'].map((name) => readFileSync(join(cwd, `made/.${name}.yours/page`), 'utf8')),
+    ['a', 'c'].map((name) => readFileSync(join(cwd, `.made.yours/${name}/page`), 'utf8')),
     ['a\ncorrected\n', 'adopted\n'],
   );
 });
