@@ -22,6 +22,7 @@ import {
 import type { SharedPath } from '../../../base/ports/directory.ts';
 import type { LockDescriptor, LockOutcome } from '../../../base/ports/locks.ts';
 import { LockProcess } from './lock-process.ts';
+import { FileLocks } from './locks.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { lockHangs } from '../../../base/records/lock-texts.ts';
@@ -93,6 +94,14 @@ export const createLockWitness = (
       return { failed: messageOf(error), kind: kindOfError(error), errno: storeErrnoOf(error) };
     }
   },
+});
+
+/**
+ * Creates a witness for flock on a local file system. It needs no process, because such a call
+ * cannot hang, and two open files conflict even within one process (flock(2)).
+ */
+export const createLocalWitness = (root: string, path: SharedPath): LockWitness => ({
+  ask: async () => tryOnce(await new FileLocks(root).open(path, { create: false })),
 });
 
 /** On FUSE, a close may take effect some time after it has returned, so contention is retried. */

@@ -2,10 +2,10 @@
  * The nine local probes, which check that a job's coordination and output directories support the
  * file operations that a master needs.
  *
- * Each operation is performed in a private subdirectory, and its effect is read back. Another
- * process, the witness, tries the lock while it is held and while it is free. The first failure is
- * reported with the probe, the cause and the remedy. The private directories are removed
- * afterwards. The probes prove nothing about other hosts.
+ * Each operation is performed in a private subdirectory, and its effect is read back. A witness
+ * tries the lock while it is held and while it is free. The first failure is reported with the
+ * probe, the cause and the remedy. The private directories are removed afterwards. The probes prove
+ * nothing about other hosts.
  */
 import { randomBytes } from 'node:crypto';
 import { closeSync, constants, existsSync, linkSync, openSync, statSync } from 'node:fs';
@@ -35,9 +35,11 @@ import {
   answerText,
   askUntilFree,
   withLockInHelper,
+  createLocalWitness,
   createLockWitness,
   type LockWitness,
 } from '../locks/lock-witness.ts';
+import { isLocalFileSystem } from './mount.ts';
 import { removeGradually } from '../remove-gradually.ts';
 import { closeQuietly, readRegularFile } from '../read.ts';
 import {
@@ -57,6 +59,8 @@ export interface ProbeOptions {
   readonly publicationRoot: string;
   /** The helper process that competes for the lock. Its paths are relative to `stateRoot`. */
   readonly locks: LockProcess;
+  /** True if the master starts alone, and so makes no other lock call until another one joins. */
+  readonly isAlone?: boolean;
   /** The timeout for each answer of the helper. Clamped to between 1 ms and 60 s. */
   readonly timeoutMs?: number | undefined;
   /** The value of --outage-timeout. If `timeoutMs` is not set, this is used instead, unclamped. */
@@ -97,7 +101,7 @@ export interface ProbeContext {
   readonly right: string;
   readonly publication: string;
   readonly lockFile: string;
-  /** Another process, which tries the lock while it is held and after its release. */
+  /** Tries the lock while it is held and after its release. */
   readonly witness: LockWitness;
   readonly timeoutMs: number;
   /** How long attempts to take a lock may still fail after its release. Default: `timeoutMs`. */
@@ -270,9 +274,18 @@ const clampTimeout = (timeoutMs: number): number =>
 const runStage = (stage: ProbeStage, run: () => Promise<void>): Promise<void> =>
   run().catch((error: unknown) => Promise.reject(createProbeError(stage, error)));
 
+/** Starts the helper process only if the probes or the first lock proof will need it. */
+const startWitness = (options: ProbeOptions, lockFile: string): LockWitness => {
+  const { stateRoot, locks, isAlone = false, kind = 'flock' } = options;
+  if (isAlone && kind === 'flock' && isLocalFileSystem(stateRoot))
+    return createLocalWitness(stateRoot, lockFile);
+  locks.warmUp();
+  return createLockWitness(locks, lockFile, kind);
+};
+
 /** Runs all nine probes. Throws E_NOT_QUALIFIED, E_NO_SPACE, E_LIMIT or E_NATIVE. */
 export const probeCapabilities = async (options: ProbeOptions): Promise<void> => {
-  const { stateRoot, publicationRoot, locks, kind = 'flock' } = options;
+  const { stateRoot, publicationRoot, kind = 'flock' } = options;
   await runStage('setup', async () => {
     // Do this even if the directory exists, because the process that created it may not have synced
     // it.
@@ -286,7 +299,7 @@ export const probeCapabilities = async (options: ProbeOptions): Promise<void> =>
     right: `${state}/right`,
     publication: `${publicationRoot}/${name}-p`,
     lockFile: `${state}/${LOCK_FILE}`,
-    witness: createLockWitness(locks, `${name}/${LOCK_FILE}`, kind),
+    witness: startWitness(options, `${name}/${LOCK_FILE}`),
     timeoutMs: options.timeoutMs === undefined ? (options.outageTimeoutMs ?? timeoutMs) : timeoutMs,
     releaseTimeoutMs: timeoutMs,
     kind,
