@@ -6,14 +6,9 @@
  *
  * Only commands that look for a job read the files; masters never do.
  */
-import { randomBytes } from 'node:crypto';
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { retryAtOnce } from '../../base/async/retry-policy.ts';
-import { withStoreError } from '../../base/errors/errors.ts';
-import { unlinkQuietlySync } from './durable.ts';
-import { FILE_MODE } from './modes.ts';
-import { isServerError, unlessUnreachableSync } from './presence.ts';
+import { readSmallFile, replaceSmallFile } from './small-files.ts';
 
 /** The name of the link file in each directory. */
 export const JOB_LINKS = { output: '.flockstep-dir', coordination: '.flockstep-output' } as const;
@@ -28,35 +23,13 @@ export const COORDINATION_DIRECTORY = '.flockstep';
 export const jobDisplayPath = (dir: string): string =>
   basename(dir) === COORDINATION_DIRECTORY ? dirname(dir) : dir;
 
-const textAt = (path: string): string =>
-  unlessUnreachableSync(path, () => readFileSync(path).toString()) ?? '';
-
 /**
  * Given one of a job's two directories, returns the other. `side` says which of the two `directory`
  * is. Returns null if it has no link file.
  */
 export const linkedFrom = (directory: string, side: keyof typeof JOB_LINKS): string | null => {
-  const text = textAt(join(directory, JOB_LINKS[side])).trimEnd();
+  const text = readSmallFile(join(directory, JOB_LINKS[side])).trimEnd();
   return text === '' ? null : resolve(directory, text);
-};
-
-/**
- * Atomically replaces a small file that only readers use, without a sync. A failure must not be
- * ignored, because a reader that lacks the file cannot tell that results are outdated.
- */
-export const writeHint = (path: string, text: string): void => {
-  if (textAt(path) === text) return;
-  const write = (): void => {
-    const temporary = `${path}-${randomBytes(8).toString('hex')}`;
-    try {
-      writeFileSync(temporary, text, { flag: 'wx', mode: FILE_MODE });
-      renameSync(temporary, path);
-    } catch (error) {
-      unlinkQuietlySync(temporary);
-      throw error;
-    }
-  };
-  withStoreError('write', path, () => retryAtOnce(write, isServerError));
 };
 
 /**
@@ -70,8 +43,8 @@ export const linkJobDirectories = (coordinationDirectory: string, output: string
     rmSync(join(output, JOB_LINKS.output), { force: true });
     return;
   }
-  writeHint(join(output, JOB_LINKS.output), `${relative(output, coordinationDirectory)}\n`);
-  writeHint(
+  replaceSmallFile(join(output, JOB_LINKS.output), `${relative(output, coordinationDirectory)}\n`);
+  replaceSmallFile(
     join(coordinationDirectory, JOB_LINKS.coordination),
     `${relative(coordinationDirectory, output)}\n`,
   );

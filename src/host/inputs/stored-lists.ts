@@ -5,7 +5,7 @@
 import { sealRecord } from '../../base/records/envelope.ts';
 import { INPUT_LISTS, type InputLists } from '../../base/records/generated/input-lists.ts';
 import { layout } from '../../base/records/layout.ts';
-import { writeHint } from '../fs/job-links.ts';
+import { replaceSmallFile } from '../fs/small-files.ts';
 import type { Placeholders, ValuesSpec } from './values/load.ts';
 
 /** The list files that a selection was read from and, if it has values, how they were read. */
@@ -26,5 +26,5 @@ export const storeLists = (
   lists: Lists,
 ): void => {
   const record = sealRecord({ schema: INPUT_LISTS.schema, selection, ...lists });
-  writeHint(`${directory}/${layout.inputLists(epoch)}`, Buffer.from(record).toString());
+  replaceSmallFile(`${directory}/${layout.inputLists(epoch)}`, Buffer.from(record).toString());
 };

@@ -11,7 +11,7 @@ import { isLocalFileSystem, mountOf } from '../../../host/fs/mount/mount.ts';
 import { lastSubmissionNumber } from '../../../jobs/batch/submission.ts';
 import { RESIDENT_MARK } from '../../../runner/template/resident.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
-import { writeHint } from '../../../host/fs/job-links.ts';
+import { replaceSmallFile } from '../../../host/fs/small-files.ts';
 import { openForReading } from '../../../host/fs/open.ts';
 import { lastCommand } from '../../../runner/ledger/selection/revisions.ts';
 import { flagNamesOf, pickFlags, textsOf } from '../../options/job-spec.ts';
@@ -158,7 +158,7 @@ export const storeCommandLine = (
     submission,
     ...(isRepeatable && { repeatable }),
   });
-  writeHint(directory.hostPath(layout.commandLine(folder)), Buffer.from(record).toString());
+  replaceSmallFile(directory.hostPath(layout.commandLine(folder)), Buffer.from(record).toString());
 };
 
 /** Reads the job's last command line that can be repeated. Null if there is none. */
