@@ -79,6 +79,21 @@ describe('a file whose state is unknown', { skip: shimMissing, concurrency: 2 },
     assert.deepEqual(shell.lines('res/ann'), ['ann']);
   });
 
+  it('a script that reports a full disk is not done, although it exits with 0', async (context) => {
+    const shell = new Shell(context);
+    const line = [MAKES, 'echo {} | LC_ALL=C dd of=res/{}; true', ':::', 'ann'] as const;
+    failCalls(shell, 'write fail ENOSPC * /res/');
+    await shell.expect(75, ...line);
+    shell.before = undefined;
+    await shell.expect(0, ...line);
+    assert.deepEqual(shell.lines('res/ann'), ['ann']);
+  });
+
+  it('a script may report that another disk is full', async (context) => {
+    const script = 'LC_ALL=C /bin/echo >/dev/full; echo {} >res/{}';
+    await new Shell(context).expect(0, MAKES, script, ':::', 'ann');
+  });
+
   it('declared paths that are read-only from the start stop the run, and fail no item', async (context) => {
     const shell = new Shell(context);
     const options = `${MAKES} --max-attempts 1 --member-ttl 6`;

@@ -1,5 +1,5 @@
 /**
- * Detects a full disk from a failed command's error output. Checking the free space is not enough:
+ * Detects a full disk from a command's error output. Checking the free space is not enough:
  * it ignores quotas, and programs such as gzip remove their partial output.
  */
 import type { CorpusPort } from '../../base/ports/corpus.ts';
@@ -25,6 +25,15 @@ const BYTES_PER_SECOND = 2 ** 30;
 const mayReferToOut = (line: string): boolean =>
   line.includes(STAGE_DIRECTORY) || !ABSOLUTE_PATH.test(line);
 
+/** Returns the line near the end of the command's stderr that reports a full disk, if any. */
+export const findNoSpaceLine = (result: CommandResult): string | undefined => {
+  const { stderrBase64, stderrTailBase64 = stderrBase64 } = result;
+  const lines = Buffer.from(stderrTailBase64 ?? '', 'base64')
+    .toString('utf8')
+    .split('\n');
+  return lines.slice(-LINES_SEARCHED).find((each) => NO_SPACE.test(each));
+};
+
 /**
  * Returns the stderr line that reports that the disk holding {out} is full, or null if there is
  * none.
@@ -37,11 +46,8 @@ export const fullDiskLineOf = async (
   result: CommandResult,
   corpus: Pick<CorpusPort, 'lacksRoom'>,
 ): Promise<string | null> => {
-  const { stderrBase64, stderrTailBase64 = stderrBase64, timedOut, durationMs } = result;
-  const lines = Buffer.from(stderrTailBase64 ?? '', 'base64')
-    .toString('utf8')
-    .split('\n');
-  const line = lines.slice(-LINES_SEARCHED).find((each) => NO_SPACE.test(each));
+  const { timedOut, durationMs } = result;
+  const line = findNoSpaceLine(result);
   if (line === undefined || timedOut || !mayReferToOut(line)) return null;
   if (/quota/i.test(line)) return lastLine(line);
   const writableBytes = Math.max(1, durationMs / 1000) * BYTES_PER_SECOND;
