@@ -26,6 +26,8 @@ export interface WalkOptions {
   readonly admit?: (name: string, leaf: string, isDirectory: boolean) => boolean;
   /** With more entries than this, including directories, the walk stops and returns null. */
   readonly entriesMax?: number;
+  /** Called before a directory below the root is listed. Resolving to false omits it. */
+  readonly mayList?: (path: string | Buffer) => Promise<boolean>;
   /**
    * Called with the entries of every directory below the root. Returning false omits the directory.
    */
@@ -87,7 +89,12 @@ export const walkTree = async (
     }
     return pendingDirectories;
   };
-  const isWhole = await traverse({ name: '', path: root }, { read: listDirectory, visit });
+  const { mayList } = options;
+  const read = async (directory: WalkDirectory): Promise<ListedEntry[] | WalkEntry> =>
+    directory.name === '' || mayList === undefined || (await mayList(directory.path))
+      ? listDirectory(directory)
+      : [];
+  const isWhole = await traverse({ name: '', path: root }, { read, visit });
   return isWhole ? entries.sort(byName) : null;
 };
 

@@ -17,7 +17,7 @@ const put = (root: string, name: string, text = name): void => {
 
 test('a watched file is picked up once, after it is unchanged across two polls', async (t) => {
   const root = temporaryDirectory(t);
-  const cursor = new InputCursor(root, () => true);
+  const cursor = new InputCursor(root, async () => true);
   put(root, 'a');
   put(root, 'deep/er/b');
   assert.deepEqual(await look(cursor), []);
@@ -36,7 +36,7 @@ test('a watched file is picked up once, after it is unchanged across two polls',
 test('watching does not relist unchanged directories but still finds new files', async (t) => {
   const root = temporaryDirectory(t);
   for (let index = 0; index < 20; index++) put(root, `d${index}/f`);
-  const cursor = new InputCursor(root, () => true);
+  const cursor = new InputCursor(root, async () => true);
   for (let times = 0; times < 8; times++) await look(cursor);
   const before = cursor.listings;
   for (let times = 0; times < 20; times++) assert.deepEqual(await look(cursor), []);
@@ -54,7 +54,7 @@ test('only the queue of a watched AFL++ instance is read, in ID order, even afte
   put(root, 'out/crashes/id:000000,sig:11');
   put(root, 'out/queue/id:000000,time:0,orig:seed');
   put(root, 'out/queue/id:000001,src:000000');
-  const cursor = new InputCursor(root, () => true);
+  const cursor = new InputCursor(root, async () => true);
   await look(cursor);
   const first = ['out/queue/id:000000,time:0,orig:seed', 'out/queue/id:000001,src:000000'];
   assert.deepEqual(await look(cursor), first);
@@ -74,12 +74,12 @@ test('each watched file is assigned to exactly one master, and a change in maste
   for (const name of names) put(root, name);
   const taken: string[] = [];
   for (const rank of [0, 1, 2]) {
-    const cursor = new InputCursor(root, () => true);
+    const cursor = new InputCursor(root, async () => true);
     await look(cursor, { rank, size: 3 });
     taken.push(...(await look(cursor, { rank, size: 3 })));
   }
   assert.deepEqual(taken.sort(), names);
-  const cursor = new InputCursor(root, () => true);
+  const cursor = new InputCursor(root, async () => true);
   await look(cursor, { rank: 0, size: 2 });
   await look(cursor, { rank: 0, size: 2 });
   await look(cursor, one);

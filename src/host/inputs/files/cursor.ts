@@ -115,7 +115,7 @@ export const isQueueEntry = (leaf: string): boolean => AFL_NAME.test(leaf);
 
 export class InputCursor {
   private readonly root: string;
-  private readonly admit: (name: string) => boolean;
+  private readonly admit: (name: string) => Promise<boolean>;
   /** The state of each directory, by its path relative to `root`. */
   private readonly known = new Map<string, DirectoryState>();
   /** The directories that could not be listed in the last poll. */
@@ -133,7 +133,7 @@ export class InputCursor {
   private readonly settleMs: number;
 
   /** `admit` decides for each directory whether it is scanned. */
-  constructor(root: string, admit: (name: string) => boolean, settleMs = 0) {
+  constructor(root: string, admit: (name: string) => Promise<boolean>, settleMs = 0) {
     this.root = root;
     this.admit = admit;
     this.settleMs = settleMs;
@@ -167,7 +167,7 @@ export class InputCursor {
       if (known === null) continue;
       visited.add(at.name);
       for (const subdirectory of known.subdirectories)
-        if (this.admit(subdirectory.name)) directories.push(subdirectory);
+        if (await this.admit(subdirectory.name)) directories.push(subdirectory);
       if (visited.size % DIRECTORIES_PER_TURN === 0) await yieldToEventLoop();
     }
     for (const name of this.known.keys()) if (!visited.has(name)) this.known.delete(name);

@@ -5,8 +5,9 @@
  * disappears during the scan is not an input, but a file that is still listed is never skipped
  * silently.
  */
+import type { BigIntStats } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { cachedStatus, identityKey } from '../../fs/file-stamp.ts';
+import { cachedStatus, cachedStatusAsync, identityKey } from '../../fs/file-stamp.ts';
 import { statAsync } from '../../fs/input-calls.ts';
 import { FlockstepError, storeError } from '../../../base/errors/errors.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
@@ -48,27 +49,25 @@ export interface DirectoryListing {
 const FLOCKSTEP_NAME = /^\.flockstep/;
 const RESULT_DIRECTORIES: ReadonlySet<string> = new Set([outputLayout.results, outputLayout.files]);
 
-/** Device and inode, which identify a directory under any path. Null if stat fails. */
-const identityOf = (path: string): string | null => {
-  const status = cachedStatus(path);
-  return status === null ? null : identityKey(status);
-};
+/** Device and inode, which identify a directory under any path. */
+const identityOf = (status: BigIntStats | null): string | null => status && identityKey(status);
+
+/** The caller supplies the stat result, so that it can avoid a call that blocks the heartbeat. */
+type DirectoryFilter = (path: string, status: BigIntStats | null) => boolean;
 
 /**
  * Returns a filter that rejects the directories in which this job keeps its records and results.
  */
-export const outsideOwnDirectories = (
-  directory: string,
-  output: string,
-): ((path: string) => boolean) => {
-  const own = new Set([directory, output].map(identityOf));
-  const outputIdentity = identityOf(output);
+export const outsideOwnDirectories = (directory: string, output: string): DirectoryFilter => {
+  const outputIdentity = identityOf(cachedStatus(output));
+  const own = new Set([identityOf(cachedStatus(directory)), outputIdentity]);
   own.delete(null);
   // Recognize the result subdirectories by name rather than by inode. They may not exist yet when
   // the filter is created, and a stat at that point would make an NFS client cache them as missing.
   const isResultDirectory = (path: string): boolean =>
-    RESULT_DIRECTORIES.has(basename(path)) && identityOf(dirname(path)) === outputIdentity;
-  return (path) => !own.has(identityOf(path)) && !isResultDirectory(path);
+    RESULT_DIRECTORIES.has(basename(path)) &&
+    identityOf(cachedStatus(dirname(path))) === outputIdentity;
+  return (path, status) => !own.has(identityOf(status)) && !isResultDirectory(path);
 };
 
 export const checkInputDirectory = async (path: string): Promise<void> => {
@@ -94,8 +93,8 @@ export const listedInput = (
 });
 
 export interface ListingOptions {
-  /** Decides by its path whether a directory is scanned. */
-  readonly mayEnter: (path: string) => boolean;
+  /** Decides whether a directory is scanned. */
+  readonly mayEnter: DirectoryFilter;
   readonly selection: InputSelection;
   readonly roots: InputRoots;
 }
@@ -114,8 +113,9 @@ export const listInputs = async (
         if (!FLOCKSTEP_NAME.test(leaf)) hidden += 1;
         return false;
       }
-      return selection.admits(name, isDirectory) && (!isDirectory || mayEnter(`${root}/${name}`));
+      return selection.admits(name, isDirectory);
     },
+    mayList: async (path) => mayEnter(String(path), await cachedStatusAsync(path)),
     enter: (path, listed, name) => {
       const belongsToJob = isJobDirectory(path, listed);
       if (belongsToJob) jobDirectories.push(prefix + name);

@@ -189,7 +189,7 @@ export class InputReader {
     const { directory, output, remark } = this.options;
     // If the listing fails, the item's command will report the error.
     const belongsToJob =
-      !outsideOwnDirectories(directory, output)(path) ||
+      !outsideOwnDirectories(directory, output)(path, await cachedStatusAsync(path)) ||
       isJobDirectory(path, await listEntries(path).catch(onFailure([])));
     if (belongsToJob) remark(`skipped a job directory: ${abbreviateName(name)}`);
     return belongsToJob;

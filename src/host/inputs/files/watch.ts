@@ -1,4 +1,5 @@
 /** Polls input directories for new and changed files while the job runs. */
+import { cachedStatus, cachedStatusAsync } from '../../fs/file-stamp.ts';
 import type { FoundInput, ScanShare } from '../../../base/ports/inputs.ts';
 import {
   listedInput,
@@ -44,13 +45,15 @@ export class WatchedDirectories {
     const { mayEnter, selection } = options;
     this.options = options;
     this.cursors = sources.map((source) => {
-      const admit = (name: string): boolean =>
-        selection.admits(name, true) && mayEnter(`${source.path}/${name}`);
+      const admit = async (name: string): Promise<boolean> => {
+        const path = `${source.path}/${name}`;
+        return selection.admits(name, true) && mayEnter(path, await cachedStatusAsync(path));
+      };
       return { source, cursor: new InputCursor(source.path, admit, SETTLE_MS) };
     });
     this.hints = new InputHints(
       sources.map(({ path }) => path),
-      mayEnter,
+      (path) => mayEnter(path, cachedStatus(path)),
     );
   }
 
