@@ -18,7 +18,7 @@ import {
   stateNow,
   type ProcessState,
 } from './process-table.ts';
-import { signalEach, treeOf } from './process-tree.ts';
+import { readProcFile, signalEach, treeOf } from './process-tree.ts';
 
 /** A process in uninterruptible sleep stops late, so the wait for it is bounded. */
 const STOP_WAIT_MS_MAX = 1_000;
@@ -27,17 +27,21 @@ const STOP_WAIT_MS_MAX = 1_000;
  * runs as another user cannot be stopped, and might keep forking forever.
  */
 const SEARCHES_MAX = 20;
-/** How long a monitor (see `listMonitors`) may take to exit once its children have been killed. */
+/** How long a monitor (see `listMonitors`) may take to exit once its container has been killed. */
 export const MONITOR_EXIT_MS = 3_000;
 
 /** The start time of this process. No older process can belong to one of its commands. */
 let ownStartTicks: number | undefined;
 let cachedTable: readonly ProcessState[] | null = null;
-/**
- * Caches the marks and the tag of each process for one snapshot of the process table, so that
- * commands share the reads.
- */
-const knownMarks = new WeakMap<ProcessState, readonly string[]>();
+
+interface Labels {
+  /** The outermost first. */
+  readonly marks: readonly string[];
+  readonly tag: string;
+}
+
+/** Caches the labels for one snapshot of the process table, so that commands share the reads. */
+const knownLabels = new WeakMap<ProcessState, Labels>();
 
 /**
  * Reads the process table at most once per event loop iteration, because many commands may exit
@@ -48,10 +52,10 @@ const currentTable = (): readonly ProcessState[] => {
   return (cachedTable ??= readProcessTable());
 };
 
-const carries = (each: ProcessState, markOrTag: string): boolean => {
-  const marks = knownMarks.get(each) ?? [...marksOf(each.pid), readTag(each.pid)];
-  knownMarks.set(each, marks);
-  return marks.includes(markOrTag);
+const labelsOf = (each: ProcessState): Labels => {
+  const labels = knownLabels.get(each) ?? { marks: marksOf(each.pid), tag: readTag(each.pid) };
+  knownLabels.set(each, labels);
+  return labels;
 };
 
 const signalIfAlive = (each: ProcessState, signal: NodeJS.Signals): void => {
@@ -77,6 +81,8 @@ export class Descendants {
   /** True if KILL was needed and no process had the tag, so that some may have been missed. */
   mayHaveSurvivors = false;
   private readonly mark: string;
+  /** The command's own tag, and those of the commands of a flockstep that it runs. */
+  private readonly tags = new Set<string>();
   private readonly leader: () => number | null;
   private known: readonly ProcessState[] = [];
   /** The processes that `suspend` has stopped, parents first. */
@@ -115,13 +121,24 @@ export class Descendants {
   /** Returns the live processes in `table` that belong to the command. */
   private selectMembers(table: readonly ProcessState[]): readonly ProcessState[] {
     const since = (ownStartTicks ??= processState(process.pid)?.startTicks ?? 0);
-    const processes = table.filter(({ isAlive, startTicks }) => isAlive && startTicks >= since);
+    // The starter shares this process's session, and has a command's tag while it starts that one.
+    const processes = table.filter(
+      ({ isAlive, startTicks, session }) =>
+        isAlive && startTicks >= since && session !== process.pid,
+    );
     const starts = new Map(this.known.map(({ pid, startTicks }) => [pid, startTicks]));
     const leader = this.leader();
     const pids = new Set(leader === null ? [] : [leader]);
-    const ids = [this.mark, tagOf(this.mark)];
+    const innermostMarks = new Set([this.mark]);
+    for (const each of processes) {
+      const { marks } = labelsOf(each);
+      if (!marks.includes(this.mark)) continue;
+      pids.add(each.pid);
+      innermostMarks.add(marks.at(-1) ?? this.mark);
+    }
+    for (const mark of innermostMarks) this.tags.add(tagOf(mark));
     for (const each of processes)
-      if (starts.get(each.pid) === each.startTicks || ids.some((id) => carries(each, id)))
+      if (starts.get(each.pid) === each.startTicks || this.tags.has(labelsOf(each).tag))
         pids.add(each.pid);
     for (const own of pids)
       for (const { pid, parent, session } of processes)
@@ -129,18 +146,10 @@ export class Descendants {
     return processes.filter(({ pid }) => pids.has(pid));
   }
 
-  /**
-   * The daemons that have children and have dropped the mark, such as Podman's conmon. They are
-   * killed last, because Podman's state is damaged unless conmon records the end of its container.
-   */
+  /** Podman's monitors are killed last, because each must record the end of its container. */
   listMonitors(): number[] {
-    const all = this.search();
-    const isMonitor = (each: ProcessState): boolean =>
-      each.session !== this.leader() &&
-      !carries(each, this.mark) &&
-      !all.some(({ pid }) => pid === each.parent) &&
-      all.some(({ parent }) => parent === each.pid);
-    return all.filter(isMonitor).map(({ pid }) => pid);
+    const pids = this.search().map(({ pid }) => pid);
+    return pids.filter((pid) => readProcFile(pid, 'comm') === 'conmon\n');
   }
 
   /** Whether KILL currently leaves out the monitors, and whatever they start to clean up. */
@@ -159,11 +168,10 @@ export class Descendants {
   }
 
   private chooseSpared(): number[] {
-    const { known, mark } = this;
-    if (this.sparesMonitors)
-      return known.filter((each) => !carries(each, mark)).map(({ pid }) => pid);
+    const { known, tags } = this;
+    if (this.sparesMonitors) return treeOf(...this.listMonitors());
     if (this.sparesUntilMs !== null) return [];
-    this.mayHaveSurvivors = known.length > 0 && !known.some((each) => carries(each, tagOf(mark)));
+    this.mayHaveSurvivors = known.length > 0 && !known.some((each) => tags.has(labelsOf(each).tag));
     const monitors = this.listMonitors();
     this.sparesUntilMs = monitors.length > 0 ? performance.now() + MONITOR_EXIT_MS : 0;
     return monitors;

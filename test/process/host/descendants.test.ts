@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { signalBit } from '../../../src/host/process/process-group.ts';
 import { processState } from '../../../src/host/process/process-table.ts';
 import { linesIn, temporaryDirectory } from '../../support/fs.ts';
-import { isRunning, procFile, processesWith, signalEach } from '../../support/processes.ts';
+import { CLI, isRunning, procFile, processesWith, signalEach } from '../../support/processes.ts';
 import { waitUntil } from '../../support/wait.ts';
 import { flockstep } from '../cli-helpers.ts';
 import { itemId, killAllWith, shell, startPool } from '../workers-helpers.ts';
@@ -69,11 +69,18 @@ for (const starter of ['python', 'threads'] as const)
     await waitUntil(() => others.filter(isRunning).length === 1, 'only the daemon to be left');
   });
 
-/** Like a rootless container, `stay` is the child of a daemon that has none of the command's traits. */
-const daemonizing = (place: string, stay: string, name: string): string[] => {
+/**
+ * Like a rootless container, `stay` is the child of a daemon named conmon. `environment` is what
+ * `env` passes on to that daemon, which depends on the release of Podman.
+ */
+const daemonizing = (place: string, stay: string, name: string, environment = '-i'): string[] => {
+  const conmon = join(place, `${name}.bin`, 'conmon');
+  mkdirSync(join(place, `${name}.bin`));
+  symlinkSync('/bin/bash', conmon);
   const monitor = `trap : TERM; bash ${stay} ${name} & until wait $!; [ $? = 137 ]; do :; done
-    echo recorded >${place}/${name}-end`;
-  return [...shell('(env -i setsid bash -c "$0" >/dev/null 2>&1 &); sleep 600'), monitor];
+    sh -c 'sleep 0.3; echo recorded' >${place}/${name}-end`;
+  const start = `(env ${environment} setsid ${conmon} -c "$0" >/dev/null 2>&1 &); sleep 600`;
+  return [...shell(start), monitor];
 };
 
 test('cancelling a command kills its daemons without an environment, children first @gate', async (t) => {
@@ -89,6 +96,28 @@ test('cancelling a command kills its daemons without an environment, children fi
   assert.deepEqual(linesIn(join(place, 'cancelled-end')), ['recorded']);
   bench.pool.killAll();
   await other;
+});
+
+test('a monitor that keeps the environment also records the end of its container', async (t) => {
+  const { place, stay, pidsIn } = prepare(t);
+  const bench = await startPool(t, { starter: 'python', commands: { killGraceMs: 50 } });
+  const cancelled = bench.run(daemonizing(place, stay, 'cancelled', ''), { token: 101 });
+  await pidsIn('cancelled', 1);
+  bench.pool.kill({ item: itemId(1), token: 101 });
+  await cancelled;
+  assert.deepEqual(linesIn(join(place, 'cancelled-end')), ['recorded']);
+});
+
+test('cancelling a command kills the daemons of a flockstep that it runs', async (t) => {
+  const { place, stay, pidsIn } = prepare(t);
+  const bench = await startPool(t, { starter: 'python', commands: { killGraceMs: 50 } });
+  const inner = [process.execPath, CLI, 'run', '--output', join(place, 'inner'), '--'];
+  const script = `(env -i setsid bash ${stay} nested >/dev/null 2>&1 &); trap '' TERM; sleep 600`;
+  const cancelled = bench.run([...inner, 'sh', '-c', script, '{}', ':::', 'a'], { token: 101 });
+  const pids = await pidsIn('nested', 1);
+  bench.pool.kill({ item: itemId(1), token: 101 });
+  await cancelled;
+  assert.deepEqual(pids.filter(isRunning), []);
 });
 
 test('without Python, the attempt after a KILL gets a file that a survivor cannot reach', async (t) => {
