@@ -47,6 +47,7 @@ import {
   markedEnvironment,
   markVariable,
 } from '../process/process-group.ts';
+import { processState } from '../process/process-table.ts';
 import { MONITOR_EXIT_MS } from '../process/descendants.ts';
 import { PythonStarter } from './command/python-starter.ts';
 import type { HostActivity } from './command/spool-file.ts';
@@ -125,6 +126,8 @@ const STARTER_WAIT_MS_MAX = 1_000;
 const KILL_WAIT_MS_MAX = 2_000;
 /** The same after the last monitor is due. The master kills a host that takes much longer. */
 const KILL_MARGIN_MS = 500;
+/** How long an exiting host waits for its log. A master that was killed cannot end that wait. */
+const LOG_WAIT_MS_MAX = 10_000;
 /** A file operation that delays the host's exit for this long is reported. */
 const EXIT_HANG_REPORT_MS = 3_000;
 /** Limits an item's name in a notice. */
@@ -591,6 +594,8 @@ class Host {
   }
 
   poll(): void {
+    // A killed master's pipe stays open for as long as one of its threads hangs in a file call.
+    if (processState(process.ppid)?.letter === 'Z') this.onMasterGone();
     for (const { output, run } of this.workers) {
       output?.flush();
       run?.sampleIgnoredSignals();
@@ -630,7 +635,8 @@ class Host {
     killMarked(this.configuration.mark);
     await withinRealTime(KILL_WAIT_MS_MAX, reaped);
     const closed = Promise.all([...this.earlierLogs, this.log].map((log) => log.close()));
-    await Promise.all([Promise.race([closed, this.hung.promise]), this.starter.awaitReaped()]);
+    const written = withinRealTime(LOG_WAIT_MS_MAX, Promise.race([closed, this.hung.promise]));
+    await Promise.all([written, this.starter.awaitReaped()]);
   }
 }
 
