@@ -118,6 +118,19 @@ describe('how MPI ranks exit', { concurrency: true, timeout: 240_000 }, () => {
     assert.match(stderr, /was stopped by SIGTERM/);
   });
 
+  test('TERM ends a master whose output nobody reads', (context) => {
+    const code = `import subprocess, sys, time
+words = ["-m", "flockstep.mpi", "-n", "1", "yes"]
+with subprocess.Popen([sys.executable, *words], stdout=subprocess.PIPE) as master:
+    master.stdout.read(1)
+    time.sleep(2)
+    master.terminate()
+    sys.exit(master.wait())`;
+    const options = { cwd: temporaryDirectory(context), timeout: 120_000 };
+    const env = { ...process.env, PYTHONPATH: PACKAGE_PATH };
+    assert.equal(spawnSync(PYTHON, ['-c', code], { ...options, env }).status, 143);
+  });
+
   test('a killed MPI program is reported even if its wrapper script exits with 0 @gate', async (context) => {
     const { statuses, stderr } = await wrapped(context, 1, '"$@" killed; true');
     assert.deepEqual(statuses, [1]);

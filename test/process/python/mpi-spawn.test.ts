@@ -116,6 +116,10 @@ describe('flockstep.mpi connects groups of ranks', { skip: missingNumpy(), concu
     assert.match(stderr, /rank 0 of spawn 1 on \S+ failed: ValueError: bad input\nTraceback/);
   });
 
+  test("without a launcher, a worker's failure that ends only a thread fails the parent", async (context) => {
+    assert.deepEqual((await run(context, 0, PROGRAMS, 'collector')).statuses, [1]);
+  });
+
   test('without a launcher, an exiting parent waits for a busy worker, and not for an idle one', async (context) => {
     const { statuses, stdout, stderr } = await run(context, 0, PROGRAMS, 'busy_and_idle');
     assert.deepEqual([statuses, stdout], [[0], 'finished\n'], stderr);

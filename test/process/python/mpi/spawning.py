@@ -2,6 +2,7 @@
 import os
 import signal
 import sys
+import threading
 import time
 from array import array
 
@@ -187,8 +188,19 @@ def busy_and_idle():
     elif world.rank == 0:
         parent.recv(source=0)
     else:
-        time.sleep(13)
+        for _step in range(300):
+            parent.Iprobe()
+            time.sleep(0.05)
         print("finished")
+
+
+def collector():
+    """Only another thread of the parent learns that the child has failed."""
+    if parent:
+        raise ValueError("bad input")
+    thread = threading.Thread(target=spawn(world, "collector", 1).recv)
+    thread.start()
+    thread.join()
 
 
 def crowded():

@@ -125,10 +125,13 @@ class Decisions:
         activities = [(rank, text) for each in stuck.values() for rank, text in each.activities]
         lines = "".join(f"  {line}\n" for line in activity_lines(activities))
         if self._has_parent_left:
-            # As under MPICH, the parent keeps its own exit status, which nobody knows yet.
             summary = "the parent is exiting, so its idle spawned ranks were terminated"
             details = f"flockstep: all spawned ranks are waiting or polling\n{lines}"
-            return self._fail(self._stop or Failure(int(is_checking()), summary, details))
+            # With 0, the parent keeps its own exit status as under MPICH. Nobody knows it yet.
+            status = int(is_checking())
+            if not all(each.is_certain for each in stuck.values()):
+                status, summary = 1, f"{summary}, although a thread or timer was still active"
+            return self._fail(self._stop or Failure(status, summary, details))
         held = {rank for each in stuck.values() for rank in each.held}
         pollers = {rank for each in stuck.values() for rank in each.pollers}
         if pollers and not held:

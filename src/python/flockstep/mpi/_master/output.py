@@ -1,8 +1,10 @@
 """Joins the outputs of the ranks, so that no line has text of two."""
 from __future__ import annotations
 
+import math
 import os
 import select
+import time
 
 # A longer line is passed on in pieces.
 _LINE_BYTES_MAX = 1024 * 1024
@@ -20,6 +22,8 @@ class Output:
         self._redrawing: set[int] = set()
         # The rank whose line is begun and not ended.
         self._unfinished: int | None = None
+        # When the current write began. A reader that has stopped reading blocks it for ever.
+        self.writing_since = math.inf
 
     def take(self, rank: int, data: bytes) -> None:
         held = self._held.setdefault(rank, bytearray())
@@ -66,7 +70,10 @@ class Output:
         while at < len(data):
             end = data.rfind(b"\n", at, at + select.PIPE_BUF) + 1
             end = end or data.find(b"\n", at) + 1 or len(data)
+            self.writing_since = time.monotonic()
             try:
                 at += os.write(self._descriptor, data[at:end])
             except BlockingIOError:
                 select.select([], [self._descriptor], [])
+            finally:
+                self.writing_since = math.inf

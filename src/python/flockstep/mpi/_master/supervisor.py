@@ -7,6 +7,7 @@ import errno
 import math
 import os
 import signal
+import threading
 import time
 from collections.abc import Sequence
 
@@ -101,6 +102,7 @@ class Supervisor:
         """Returns the exit status."""
         signal.set_wakeup_fd(self._wake, warn_on_full_buffer=False)
         handle_unless_ignored((signal.SIGCHLD, *PASSED_SIGNALS), lambda *_: None)
+        handle_unless_ignored(STOP_SIGNALS, self._limit_writes)
         for endpoint in self._endpoints:
             self._router.start(endpoint)
         self._check_children()
@@ -125,6 +127,19 @@ class Supervisor:
                 self._fail(Failure(STORE_FAILED_STATUS, summary))
         self._finish()
         return 0 if self._failure is None else self._failure.status
+
+    def _limit_writes(self, number: int, _frame: object) -> None:
+        """Handles a stop signal, which the loop cannot see while a write blocks it."""
+        handle_unless_ignored(STOP_SIGNALS, lambda *_: None)
+        outputs = self._router.stdout, self._router.stderr
+
+        def exit_if_blocked() -> None:
+            time.sleep(STOP_SECONDS)
+            while time.monotonic() - min(each.writing_since for each in outputs) < STOP_SECONDS:
+                time.sleep(_TICK_SECONDS)
+            os._exit(128 + number)
+
+        threading.Thread(target=exit_if_blocked, daemon=True).start()
 
     def _is_over(self) -> bool:
         if self._failure is None:

@@ -135,8 +135,9 @@ class OwnMaster:
 
     def _error(self) -> MpiError:
         assert self._failure is not None
-        # An exception in an exit handler or a finalizer does not change the exit status.
-        self._is_failure_known |= threading.main_thread().is_alive()
+        # An exception in another thread, an exit handler or a finalizer leaves the exit status 0.
+        main = threading.main_thread()
+        self._is_failure_known |= threading.current_thread() is main and main.is_alive()
         return MpiError(ERR_OTHER, _text_of(self._failure))
 
     def _wait(self) -> Failure:

@@ -132,7 +132,7 @@ class Waits:
         if not self.exited and has_child_process():
             self.end_polls()
             return
-        if not self.exited and not self.has_parent_left:
+        if not self.exited:
             text += f" {_describe(sys._getframe(), operations)}"
             held_for = _held_for(operations)
             # A loop that works in short steps looks idle too, but its variables change.
