@@ -224,6 +224,7 @@ export class Outputs {
     const isJobComplete = exitCode <= 1;
     this.isEnding = true;
     this.order?.end();
+    if (!isJobComplete) for (const stream of Object.values(DATA)) stream.giveUpIfUnread();
     await Promise.all([this.printQueue, this.joblog?.close()]);
     if (isJobComplete && report !== null && report.view !== null) await this.printRest(report);
     for (const stream of Object.values(DATA))

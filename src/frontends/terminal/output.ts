@@ -13,7 +13,7 @@ import {
   storeError,
   ERRORS,
   remedyOf,
-  type FlockstepError,
+  FlockstepError,
   wrapFileError,
 } from '../../base/errors/errors.ts';
 import { writeAllAt } from '../../host/fs/durable.ts';
@@ -25,6 +25,8 @@ import type { FlagValues } from '../../library/options/flags.ts';
 import { endReadingLine, eraseReadingLine } from './reading-line.ts';
 import { setStreams, streams, type Streams } from './streams.ts';
 import { withSourcePositions } from '../../host/process/stack-traces.ts';
+
+const UNREAD_MS = 10_000;
 
 const writeFailures = new Set<FlockstepError>();
 let hasStoredRequest = false;
@@ -49,6 +51,10 @@ export const noteStoredRequest = (): void => void (hasStoredRequest = true);
 export class DataStream {
   /** Set once a write finds that the pipe has no reader. */
   isClosed = false;
+  /** Set once `giveUpIfUnread` has ended a write. */
+  isUnread = false;
+  /** Fails the write that is waiting for the reader, if there is one. */
+  private failWrite: ((error: Error) => void) | null = null;
   private readonly stream: 'stdout' | 'stderr';
   private readonly name: string;
   private failure: FlockstepError | null = null;
@@ -68,9 +74,10 @@ export class DataStream {
       // terminal.
       if (stream instanceof Socket) endReadingLine();
       if (stream instanceof Socket || stream.fd === undefined)
-        return new Promise((resolve, reject) => {
+        return new Promise<void>((resolve, reject) => {
+          this.failWrite = reject;
           stream.write(data, (error) => (error ? reject(error) : resolve()));
-        });
+        }).finally(() => (this.failWrite = null));
       // Write directly, because Node's stream for files ignores short writes.
       writeAllAt(stream.fd, typeof data === 'string' ? Buffer.from(data) : data, null);
       return Promise.resolve();
@@ -82,6 +89,20 @@ export class DataStream {
     const { isTTY, fd } = streams[this.stream];
     if (!isTTY || fd === undefined) return this.write(bytes);
     return this.runUnlessFailed(() => writeAll(fd, bytes));
+  }
+
+  /** From now on, fails a write that waits for the reader through a whole interval. */
+  giveUpIfUnread(): void {
+    let waiting = this.failWrite;
+    const check = (): void => {
+      if (waiting !== null && waiting === this.failWrite) {
+        this.isUnread = true;
+        const message = `nothing is reading ${this.name}, so the rest was not printed`;
+        waiting(new FlockstepError('E_INTERRUPTED', message, { details: { remedy: null } }));
+      }
+      waiting = this.failWrite;
+    };
+    setInterval(check, UNREAD_MS).unref();
   }
 
   /** Flushes a regular file to disk. Some file systems report write errors only at this point. */
@@ -149,6 +170,8 @@ export const printMessage = (text: string | Uint8Array): Promise<void> =>
     if (typeof text === 'string' && text.endsWith('\n')) eraseReadingLine();
     else endReadingLine();
     streams.stderr.write(text, () => resolve());
+    // Both streams may lead into the same pipe.
+    if (DATA.stdout.isUnread || DATA.stderr.isUnread) resolve();
   });
 
 /**

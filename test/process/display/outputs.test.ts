@@ -7,7 +7,9 @@ import { existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { command } from '../../support/command.ts';
+import { CLI } from '../../support/processes.ts';
 import { flockstep, makeFixture } from '../cli-helpers.ts';
+import { Shell } from '../pipeline-helpers.ts';
 
 const LONG_BYTES = 3_000_000;
 
@@ -50,6 +52,14 @@ test('--print does not interleave output from several masters and prints the sam
   assert.equal(lines().length, 7);
   const waiting = join(fixture.output, '.flockstep-stage', 'print');
   assert.deepEqual(existsSync(waiting) ? readdirSync(waiting) : [], []);
+});
+
+test('a stopped run does not wait for ever for a reader of --print', async (t) => {
+  const shell = new Shell(t);
+  const script = `[ {} = long ] && exec seq 100000; ${process.execPath} ${CLI} stop --now; sleep 600`;
+  shell.before = 'mkfifo unread; exec 1<>unread';
+  const words = ['run --print --workers 1', script, ':::', 'long', 'stops'] as const;
+  assert.match((await shell.expect(75, ...words)).stderr, /nothing is reading standard output/);
 });
 
 test('--keep-order prints output in input order, regardless of which item finishes first', async (t) => {
