@@ -621,6 +621,11 @@ export const asStoreError =
  */
 export const wrapFileError = (error: unknown): unknown => {
   const { syscall, path = 'a file' } = (error ?? {}) as NodeJS.ErrnoException;
+  if (syscall === 'uv_cwd') {
+    const details = { remedy: 'Enter it again with: cd "$PWD"' };
+    const message = 'the current directory has been removed or unmounted';
+    return new FlockstepError('E_DIRECTORY', message, { details, cause: error });
+  }
   const isFileError = typeof syscall === 'string' && !/^(spawn|kill)/.test(syscall);
   return isFileError ? storeError(syscall, path, error) : error;
 };
