@@ -23,13 +23,17 @@ export const findNeedlessKills = (entries: readonly Entry[]): string[] =>
     return isExplained ? [] : [`attempt ${attempt} at item ${item} was killed without cause`];
   });
 
-/** Once work has begun, a command must start or end every `idleMsMax` while a host is healthy. */
-export const findStandstill = (entries: readonly Entry[], idleMsMax: number): string[] => {
+/** Once work has begun, one of `signs` must be seen every `idleMsMax` while a host is healthy. */
+export const findStandstill = (
+  entries: readonly Entry[],
+  idleMsMax: number,
+  signs: readonly string[],
+): string[] => {
   const beginsAt = entries.findIndex(({ event }) => event === 'start');
   let idleMs = 0;
   for (const { event, words } of beginsAt === -1 ? [] : entries.slice(beginsAt)) {
     if (event === 'tick') idleMs = words[0] === 'healthy' ? idleMs + TICK_MS : 0;
-    if (event === 'start' || event === 'end') idleMs = 0;
+    if (signs.includes(event)) idleMs = 0;
     if (idleMs > idleMsMax)
       return [`nothing ran for ${idleMs / 1000} s, although a host could work`];
   }

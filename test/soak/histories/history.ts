@@ -16,6 +16,8 @@ import { WORKLOADS } from './workloads.ts';
 const POLL_MS = 250;
 const RESTART_MS = 2_000;
 const RECOVERY_MS = 15_000;
+/** Long enough for a master to notice that it was stalled. */
+const FIRST_SUSPENSION_MS = 15_000;
 /** After an outage, the survivors wait 150 s for a master that may merely be late to reconnect. */
 const ENDING_MS = 420_000;
 
@@ -116,13 +118,27 @@ export class History {
     return new Set(starts.map(({ host }) => host)).size === this.hosts.length;
   }
 
+  /**
+   * As under gang scheduling, no two hosts are ever awake together. All are suspended first, so that
+   * none can take the silence of another for a death in its first turn.
+   */
   private async takeTurns(fault: Fault): Promise<void> {
     const { hosts, plan } = this;
+    const suspend = (host: Host): (() => void) => {
+      let wake = (): void => {};
+      const woken = new Promise<void>((resolve) => (wake = resolve));
+      void host.suffer({ ...fault, kind: 'suspension' }, () => woken);
+      return wake;
+    };
+    const wakers = hosts.map(suspend);
+    await this.sleep(FIRST_SUSPENSION_MS);
     for (let turn = 0; turn * plan.ttlMs < fault.durationMs; turn++) {
-      const suspension = { ...fault, kind: 'suspension', durationMs: plan.ttlMs } as const;
-      const asleep = hosts.filter((_, index) => index !== turn % hosts.length);
-      await Promise.all(asleep.map((host) => this.strike(host, suspension)));
+      const index = turn % hosts.length;
+      wakers[index]!();
+      await this.sleep(plan.ttlMs);
+      wakers[index] = suspend(hosts[index]!);
     }
+    for (const wake of wakers) wake();
   }
 
   /** A host that has lost the job's directory cannot read a request, so it gets signals. */
