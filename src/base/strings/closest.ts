@@ -1,33 +1,40 @@
 /** Finds the word that a user most likely meant. */
 
-const editDistance = (a: string, b: string): number => {
-  let previous = Array.from({ length: b.length + 1 }, (_, index) => index);
-  for (let row = 1; row <= a.length; row += 1) {
-    const current = [row];
-    for (let column = 1; column <= b.length; column += 1) {
-      const change = a[row - 1] === b[column - 1] ? 0 : 1;
-      current[column] = Math.min(
-        (previous[column] ?? 0) + 1,
-        (current[column - 1] ?? 0) + 1,
-        (previous[column - 1] ?? 0) + change,
-      );
+/** A word that needs more edits than this is no plausible correction. */
+const EDITS_MAX = 20;
+
+/**
+ * Returns the edit distance, or Infinity if it exceeds `limit`. Ukkonen's algorithm is used because
+ * its cost is linear in the length of the words, and a name can have 128 KiB.
+ */
+const editDistance = (a: string, b: string, limit: number): number => {
+  if (Math.abs(a.length - b.length) > limit) return Infinity;
+  // For each shift of `b` from -edits to edits, the longest prefix of `a` that so many edits cover.
+  let reached: number[] = [];
+  for (let edits = 0; edits <= limit; edits += 1) {
+    const before = (shift: number): number => reached[shift + edits - 1] ?? -Infinity;
+    const next: number[] = [];
+    for (let shift = -edits; shift <= edits; shift += 1) {
+      let at = Math.max(0, -shift, before(shift - 1), before(shift) + 1, before(shift + 1) + 1);
+      while (at < a.length && a[at] === b[at + shift]) at += 1;
+      if (shift === b.length - a.length && at >= a.length) return edits;
+      next.push(at);
     }
-    previous = current;
+    reached = next;
   }
-  return previous[b.length] ?? 0;
+  return Infinity;
 };
 
 /**
  * Returns the word with the smallest edit distance to `typed`, preferring the first on a tie, or
- * null if `words` is empty.
+ * null if none is close.
  */
 export const closestWord = (typed: string, words: Iterable<string>): string | null => {
   let closest: string | null = null;
-  let leastDistance = Infinity;
+  let limit = EDITS_MAX;
   for (const word of words) {
-    if (Math.abs(word.length - typed.length) >= leastDistance) continue;
-    const found = editDistance(word, typed);
-    if (found < leastDistance) [closest, leastDistance] = [word, found];
+    const distance = editDistance(word, typed, limit);
+    if (distance <= limit) [closest, limit] = [word, distance - 1];
   }
   return closest;
 };

@@ -2,7 +2,7 @@
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { ITEM_NUMBER } from '../../base/records/items/values.ts';
 import { closestWord } from '../../base/strings/closest.ts';
-import { globExpression } from '../../jobs/reader/results/item-patterns.ts';
+import { globMatcher, type Matcher } from '../../base/strings/glob.ts';
 import { nameDigest } from '../../base/records/items/item-key.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import type { ExecutorCall } from './call.ts';
@@ -11,7 +11,7 @@ export class NamedCalls {
   private readonly only: readonly string[];
   private readonly states: () => readonly ShardState[];
   private readonly matched = new Set<string>();
-  private readonly globs = new Map<string, RegExp | null>();
+  private readonly globs = new Map<string, Matcher | null>();
   /** The names seen so far, for a suggestion. */
   private readonly names: string[] = [];
 
@@ -26,7 +26,7 @@ export class NamedCalls {
       (query) =>
         query === name ||
         query === `${ITEM_NUMBER}${id + 1}` ||
-        this.globOf(query)?.test(name) === true,
+        this.globOf(query)?.(name) === true,
     );
     for (const query of matching) this.matched.add(query);
     this.names.push(name);
@@ -43,13 +43,13 @@ export class NamedCalls {
   }
 
   /** A glob needs `*` or `?`, because `f([1, 2])` is a name. A stored call's name is never one. */
-  private globOf(query: string): RegExp | null {
+  private globOf(query: string): Matcher | null {
     if (!/[*?]/.test(query)) return null;
     if (!this.globs.has(query)) {
       const isName = this.states().some(
         ({ items }) => items.keysOf(query, nameDigest(query)).length > 0,
       );
-      this.globs.set(query, isName ? null : globExpression(query));
+      this.globs.set(query, isName ? null : globMatcher(query));
     }
     return this.globs.get(query) ?? null;
   }

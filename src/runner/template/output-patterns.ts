@@ -17,17 +17,26 @@ export type OutputPattern = readonly string[];
 const PATTERNS_MAX = 64;
 const MATCH_ALL: OutputPattern = ['', ''];
 
-const escaped = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`);
+/** Whether `text` starts with the first part, and has the others after it in order. */
+const hasParts = (text: string, [first = '', ...rest]: OutputPattern): boolean => {
+  let at = first.length;
+  return (
+    text.startsWith(first) &&
+    rest.every((part) => {
+      const found = text.indexOf(part, at);
+      at = found + part.length;
+      return found >= 0;
+    })
+  );
+};
 
 /**
  * Returns a predicate that tests whether a path, or one of its parent directories, matches any
  * pattern.
  */
 export const matcherOf = (patterns: readonly OutputPattern[] = []): ((path: string) => boolean) => {
-  if (patterns.length === 0) return () => false;
-  const sources = patterns.map((texts) => texts.map(escaped).join('.*'));
-  const expression = new RegExp(`^(?:${sources.join('|')})(?:/|$)`, 's');
-  return (path) => expression.test(path);
+  const terminated = patterns.map((parts) => [...parts.slice(0, -1), `${parts.at(-1) ?? ''}/`]);
+  return (path) => terminated.some((parts) => hasParts(`${path}/`, parts));
 };
 
 /**

@@ -1,5 +1,5 @@
 /** The patterns whose matches are compared between runs: wildcards, and prefixes of file names. */
-import { globExpression } from '../../base/strings/glob.ts';
+import { globMatcher } from '../../base/strings/glob.ts';
 import { baseName } from '../../base/strings/paths.ts';
 
 const WILDCARD = /[*?]|\[.+\]/;
@@ -27,10 +27,10 @@ export const patternOf = (word: string, name: string, isConstant: boolean): stri
  * name also matches itself, because the brackets in a real directory's name are no wildcard.
  */
 export const componentMatcher = (component: string): ((name: string) => boolean) => {
-  const expression = hasWildcard(component) ? globExpression(component) : null;
+  const matches = hasWildcard(component) ? globMatcher(component) : null;
   return (name) =>
     name === component ||
-    (expression?.test(name) === true && (!name.startsWith('.') || component.startsWith('.')));
+    (matches?.(name) === true && (!name.startsWith('.') || component.startsWith('.')));
 };
 
 /** Returns a test for whether a path matches the pattern, or is below a directory that does. */

@@ -27,7 +27,8 @@ const select = (word: string | undefined): readonly Explanation[] => {
     code,
     ROWS.map((row) => row.code),
   );
-  refuseUsage(`unknown error code ${JSON.stringify(word.slice(0, 40))} (did you mean ${nearest}?)`);
+  const hint = nearest === null ? '' : ` (did you mean ${nearest}?)`;
+  refuseUsage(`unknown error code ${JSON.stringify(word.slice(0, 40))}${hint}`);
 };
 
 export const explain = async ({ operands: [word], values }: Parsed): Promise<number> => {

@@ -297,14 +297,14 @@ export class Inputs {
     return this.firstListing?.appearedIn((await this.listDirectories()).inputs) ?? null;
   }
 
-  private async listingOptions(): Promise<ListingOptions> {
+  private listingOptions(): ListingOptions {
     const { directory, output, filter } = this.options;
     const mayEnter = outsideOwnDirectories(directory, output);
-    return { mayEnter, selection: await InputSelection.of(filter), roots: this.roots };
+    return { mayEnter, selection: new InputSelection(filter), roots: this.roots };
   }
 
   private async listDirectories(): Promise<CombinedListing> {
-    const options = await this.listingOptions();
+    const options = this.listingOptions();
     const listings: DirectoryListing[] = [];
     for (const source of this.directories) {
       const list = () => this.reader.persist(() => listInputs(source, options));
@@ -427,7 +427,7 @@ export class Inputs {
 
   private async *watch(share: ScanShare): AsyncIterable<ScanEntry> {
     for (const { path } of this.directories) await checkInputDirectory(path);
-    const watched = new WatchedDirectories(this.directories, await this.listingOptions());
+    const watched = new WatchedDirectories(this.directories, this.listingOptions());
     const made = this.madeFiles();
     let hasLists = !this.lists.isEmpty;
     try {

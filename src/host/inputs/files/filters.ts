@@ -6,9 +6,10 @@
  * everything in it. An excluded directory is not entered. `NAME.yours`, flockstep's backup of a
  * user's file that a command replaced, is never selected.
  */
-import type picomatch from 'picomatch';
 import { baseName } from '../../../base/strings/paths.ts';
 import { isBackupPath } from '../../../base/strings/yours.ts';
+import { abbreviateName } from './entry.ts';
+import { pathMatcher } from './path-patterns.ts';
 
 /** The options that select input files. They travel as one object from the settings to the scan. */
 export interface InputFilter {
@@ -33,19 +34,16 @@ interface Pattern {
   hasMatched: boolean;
 }
 
-const compilePattern = (
-  typed: string,
-  kind: 'include' | 'exclude',
-  matcher: typeof picomatch,
-): Pattern => {
+const compilePattern = (typed: string, kind: 'include' | 'exclude'): Pattern => {
   const text = typed.replace(/^(?:\.?\/)+/, '');
   const hasTrailingSlash = text.endsWith('/');
   const pattern =
     (hasTrailingSlash ? text.slice(0, -1) + (kind === 'include' ? '/**' : '') : text) || '**';
   const isPath = pattern.includes('/') || text !== typed;
-  const match = matcher(pattern, { dot: true, nonegate: true });
+  const flag = `--${kind} ${JSON.stringify(abbreviateName(typed))}`;
+  const match = pathMatcher(pattern, flag);
   return {
-    flag: `--${kind} ${JSON.stringify(typed)}`,
+    flag,
     matches: (name) => match(isPath ? name : baseName(name)),
     hasMatched: false,
   };
@@ -60,22 +58,10 @@ export class InputSelection {
   /** The first `NAME.yours` backup that was skipped. */
   firstBackup: string | undefined;
 
-  private constructor(include: readonly Pattern[], exclude: readonly Pattern[]) {
-    this.include = include;
-    this.exclude = exclude;
-  }
-
-  /**
-   * Compiles the filter. picomatch is imported only if there are patterns, because loading it takes
-   * as long as running a small job.
-   */
-  static async of({ include, exclude }: InputFilter): Promise<InputSelection> {
-    if (include.length + exclude.length === 0) return new InputSelection([], []);
-    const { default: matcher } = await import('picomatch');
-    return new InputSelection(
-      include.map((pattern) => compilePattern(pattern, 'include', matcher)),
-      exclude.map((pattern) => compilePattern(pattern, 'exclude', matcher)),
-    );
+  /** Throws E_USAGE for a pattern that cannot be used. */
+  constructor({ include, exclude }: InputFilter) {
+    this.include = include.map((pattern) => compilePattern(pattern, 'include'));
+    this.exclude = exclude.map((pattern) => compilePattern(pattern, 'exclude'));
   }
 
   /** `name` is relative to the input directory. */

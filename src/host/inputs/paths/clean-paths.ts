@@ -128,7 +128,7 @@ const findExcludedInput = async (
   for (const root of inputs.roots) {
     const realRoot = await realPathOrNull(root);
     if (realRoot === null || !isAtOrBelow(place, realRoot)) continue;
-    const selection = await InputSelection.of(inputs);
+    const selection = new InputSelection(inputs);
     for (const below of tree.files.keys()) {
       if (mayBeCreated && below === '.') continue;
       if (wouldBeInput(relative(realRoot, join(place, below)), selection)) return join(path, below);

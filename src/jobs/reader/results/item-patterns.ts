@@ -4,13 +4,11 @@
  */
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { closestWord } from '../../../base/strings/closest.ts';
-import { globExpression } from '../../../base/strings/glob.ts';
+import { globMatcher } from '../../../base/strings/glob.ts';
 import { baseName } from '../../../base/strings/paths.ts';
 import { inputIdentity, type InputFacts } from '../../../runner/plan/versions.ts';
 import { findAmong, rejectAmbiguousQuery, type Searchable } from './item-query.ts';
 import { shellWord } from '../../../base/strings/words.ts';
-
-export { globExpression };
 
 /** Pairs of an item's key and its searchable fields. */
 type Candidates<T> = readonly (readonly [string, T])[];
@@ -23,12 +21,12 @@ export const itemsMatching = <T extends Searchable & InputFacts>(
   const exact = findAmong(items, query).map(({ state }) => state);
   const identities = [...new Set(exact.flatMap((each) => inputIdentity(each) ?? []))];
   if (identities.length > 1) rejectAmbiguousQuery(`--only ${shellWord(query)}`, identities);
-  const glob = exact.length === 0 && /[*?[]/.test(query) ? globExpression(query) : null;
-  if (glob === null) return { items: exact, isGlob: false };
+  const matches = exact.length === 0 && /[*?[]/.test(query) ? globMatcher(query) : null;
+  if (matches === null) return { items: exact, isGlob: false };
   const matching = (partOf: (name: string) => string): T[] =>
     items
       .map(([, each]) => each)
-      .filter(({ name }) => typeof name === 'string' && glob.test(partOf(name)));
+      .filter(({ name }) => typeof name === 'string' && matches(partOf(name)));
   const fullNameMatches = matching((name) => name);
   const found =
     fullNameMatches.length > 0
