@@ -103,6 +103,14 @@ class Plain(Case):
         Parts([quarter] * 3).packed()
         self.assert_raises("E_BUDGET", "2 GiB", lambda: Parts([quarter] * 4).packed())
 
+    def test_too_much_text_is_refused_before_it_is_encoded(self):
+        with mock.patch("json.dumps", side_effect=AssertionError):
+            self.assert_raises("E_BUDGET", "2 GiB", Parts, ["x" * 2**20] * 2100)
+
+    def test_the_wrapper_of_a_message_is_no_level_of_its_value(self):
+        Parts(nested(200), "json")
+        self.assert_raises("E_USAGE", "deeper than 200", Parts, nested(201), "json")
+
     def test_only_json_that_the_agent_leaves_alone_goes_inline(self):
         for value in [None, 1, 0.5, "x" * 32766, {"a": ["\U0001F600"]}, nested(24)]:
             self.assertEqual(self.transfer.fields("payload", value), {"payload": value})

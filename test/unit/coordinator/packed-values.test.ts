@@ -8,6 +8,7 @@ import * as fc from 'fast-check';
 import { NdArray } from '../../../src/coordinator/wire/values/nd-array.ts';
 import {
   pack,
+  partsOf,
   sizeOf,
   unpack,
   Unpacker,
@@ -61,6 +62,13 @@ test('the packed encoding is stable, because map uses it to identify calls', () 
 test('a subarray is unpacked into its own buffer', () => {
   const part = unpack(bytesOf(Float64Array.of(1, 2, 3, 4).subarray(1, 3))) as Float64Array;
   assert.deepEqual([part, part.byteOffset, part.buffer.byteLength], [Float64Array.of(2, 3), 0, 16]);
+});
+
+test('neither the wrapper of a message nor a typed array counts as a level of nesting', () => {
+  const nested = (levels: number): unknown =>
+    levels === 0 ? new Uint8Array(1) : [nested(levels - 1)];
+  assert.equal(partsOf({ json: nested(200) }, 1).arrays.length, 1);
+  assert.throws(() => partsOf({ json: nested(201) }, 1), { code: 'E_USAGE' });
 });
 
 test('pack rejects an unsupported value and reports where it is nested', () => {

@@ -82,14 +82,14 @@ class ValueSplitter {
       return this.mark({ type: 'float', number: String(value) }, String(value));
     if (typeof value === 'bigint') return this.visitBigInt(value);
     if (typeof value !== 'object') return this.refuse(value);
-    if (this.path.length >= DEPTH_MAX)
-      refuseUsage(`the value contains itself, or is nested deeper than ${DEPTH_MAX} levels`);
-    if (Array.isArray(value)) return this.visitList(value);
     if (value instanceof NdArray) {
       const { data, dtype, shape } = value as NdArray;
       return this.markBytes(data, { type: 'array', dtype, shape: [...shape], class: 'NdArray' });
     }
     if (ArrayBuffer.isView(value)) return this.visitTyped(value);
+    if (this.path.length - this.wrapperDepth >= DEPTH_MAX)
+      refuseUsage(`the value contains itself, or is nested deeper than ${DEPTH_MAX} levels`);
+    if (Array.isArray(value)) return this.visitList(value);
     if (!isPlain(value) || Object.getOwnPropertySymbols(value).length > 0) this.refuse(value);
     return Object.fromEntries(
       Object.entries(value).map(([key, each]) => [key, this.visitAt(key, each)]),

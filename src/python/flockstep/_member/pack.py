@@ -52,7 +52,7 @@ class Parts:
         self._own_steps = 0 if wrapper is None else 1
         self._marks: list[Json] = []
         self._arrays: list[memoryview] = []
-        self._array_bytes = 0
+        self._array_bytes = self._text_bytes = 0
         # The marks of integers whose digits the agent would write again.
         self._spare_marks = 0
         self._path: list[str | int] = []
@@ -145,7 +145,11 @@ class Parts:
         return value if has_digits else f"an integer of more than {_DECIMAL_BITS_MAX} bits"
 
     def _visit_text(self, value: str) -> str:
-        if not value.isascii() and _SURROGATE.search(value):
+        # Many references to one string take little memory until they are encoded.
+        is_ascii = value.isascii()
+        self._text_bytes += len(value if is_ascii else value.encode(errors="replace"))
+        _check_size(self._text_bytes + self._array_bytes)
+        if not is_ascii and _SURROGATE.search(value):
             self._is_refused = True
             if _SURROGATE_PAIR.search(value):
                 self._refuse(
@@ -155,7 +159,7 @@ class Parts:
         return value
 
     def _visit_container(self, value: list[Any] | tuple[Any, ...] | dict[Any, Any]) -> Any:
-        if len(self._path) >= VALUE_DEPTH_MAX:
+        if len(self._path) - self._own_steps >= VALUE_DEPTH_MAX:
             raise FlockstepError(
                 "E_USAGE",
                 f"the value contains itself, or is nested deeper than {VALUE_DEPTH_MAX} levels",
@@ -229,7 +233,7 @@ class Parts:
     def _mark_bytes(self, size: int, **mark: object) -> None:
         """Checks the limit before an array is copied."""
         self._array_bytes += size
-        _check_size(self._array_bytes)
+        _check_size(self._text_bytes + self._array_bytes)
         self._mark(**mark, bytes=size)
 
     def _mark(self, **mark: object) -> None:
@@ -259,5 +263,6 @@ def _json_bytes(value: object) -> bytes:
 def _check_size(size: int) -> None:
     if size > VALUE_BYTES_MAX:
         raise FlockstepError(
-            "E_BUDGET", f"the value has {size} bytes, but the limit is 2 GiB: send it in parts"
+            "E_BUDGET",
+            f"the value has at least {size} bytes, but the limit is 2 GiB: send it in parts",
         )
