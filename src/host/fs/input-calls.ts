@@ -78,13 +78,20 @@ export const makeInputDirectory = (path: Path): Promise<unknown> =>
   withThread(() => makeDirectories(path));
 
 const DIRECTORIES_REMEMBERED = 4096;
+/**
+ * A deeper directory counts as remote, which is always safe. `realpath` looks up every prefix of a
+ * path, so resolving each directory of a chain would take cubic time.
+ */
+const RESOLVED_DEPTH_MAX = 64;
 const localDirectories = new BoundedMap<Promise<boolean>>(DIRECTORIES_REMEMBERED);
 
 const isLocalDirectory = (directory: Path): Promise<boolean> => {
   const text = String(directory);
   const key = text.startsWith('/') ? text : `${process.cwd()}/${text}`;
   return localDirectories.getOrCompute(key, () =>
-    withThread(() => realpath(directory)).then(isOnLocalMount, onFailure(false)),
+    key.split('/').length > RESOLVED_DEPTH_MAX
+      ? Promise.resolve(false)
+      : withThread(() => realpath(directory)).then(isOnLocalMount, onFailure(false)),
   );
 };
 

@@ -203,6 +203,16 @@ test('a rejected workbook is reported with its specific cause', async (t) => {
   for (const bytes of refused) await assert.rejects(table(bytes), goldenError(t, 'E_USAGE'));
 });
 
+test('a workbook is refused if many rows have a value in a distant column', async (t) => {
+  const rowsTo = (letters: string): string[] =>
+    Array.from({ length: 100 }, (_, at) =>
+      row([text(`x${at}`, `A${at + 1}`), text(`y${at}`, `${letters}${at + 1}`)]),
+    );
+  const { table } = fixture(t);
+  assert.equal((await table(book(sheet(rowsTo('ZZ'))))).items.length, 99);
+  await assert.rejects(table(book(sheet(rowsTo('XFD')))), goldenError(t, 'E_USAGE'));
+});
+
 test('a sparse workbook uses little memory however far apart its cells are', (t) => {
   const file = join(fixture(t).root, 'sparse.xlsx');
   writeFileSync(file, book(sheet([row(['a']), row(['x']), row([text('y', 'XFD1048576')])])));

@@ -4,6 +4,7 @@ import { ITEM_NUMBER } from '../../../base/records/items/values.ts';
 import { nameByPosition, withRepeatsNumbered } from '../../../runner/template/column-names.ts';
 import { possiblePlaceholders } from '../../../runner/template/other-languages.ts';
 import {
+  COLUMNS_MAX,
   countValues,
   isEmpty,
   quoteCell,
@@ -12,7 +13,6 @@ import {
   type RawRow,
 } from './rows.ts';
 
-const COLUMNS_MAX = 255;
 const COLUMN_CHARACTERS_MAX = 256;
 
 const ROW_NUMBERS_NOTICE =
@@ -139,9 +139,11 @@ export const namedColumns = (
   checkAlignment(header, rows);
   const width = Math.max(rowWidthOf(header), rowWidthOf(rows[0] ?? header));
   const headingAt = (at: number): string => (header.cells[at] ?? '').trim();
-  const used = Array.from({ length: width }, (_, at) => at).filter(
-    (at) => headingAt(at) !== '' || rows.some(({ cells }) => !isEmpty(cells[at] ?? '')),
-  );
+  const isUsed = Array.from({ length: width }, (_, at) => headingAt(at) !== '');
+  for (const { cells } of rows)
+    for (let at = 0; at < Math.min(width, cells.length); at += 1)
+      isUsed[at] ||= !isEmpty(cells[at] ?? '');
+  const used = [...isUsed.keys()].filter((at) => isUsed[at] === true);
   const hasRowNames = used[0] === 0 && headingAt(0) === '' && countValues(header) === width - 1;
   const first = hasRowNames ? unnamedColumn(rows, isMultiplied) : { columns: [], remarks: [] };
   const others = hasRowNames ? used.slice(1) : used;

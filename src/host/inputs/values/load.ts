@@ -13,6 +13,7 @@ import {
 } from './groups.ts';
 import type { ItemNeeds } from '../../../base/records/items/needs.ts';
 import type { ValueEntry, ValueLine, LoadedValues } from './loaded.ts';
+import { COLUMNS_MAX } from './rows.ts';
 import { BINARY_TABLE_MESSAGE, readTable, type TableOptions, type InputTableRow } from './table.ts';
 import {
   ITEMS_MAX,
@@ -91,7 +92,6 @@ export const NO_LOADED_VALUES: LoadedValues = {
   remarks: [],
 };
 
-const COLUMNS_MAX = 255;
 const BINARY_LINES_MESSAGE =
   'the file is binary; if its values are separated by NUL characters, pass --null';
 

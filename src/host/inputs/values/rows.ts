@@ -5,6 +5,8 @@
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { abbreviateName } from '../files/entry.ts';
 
+export const COLUMNS_MAX = 255;
+
 export interface RawRow {
   /** The line of the file on which the row starts, counting from 1. */
   readonly line: number;

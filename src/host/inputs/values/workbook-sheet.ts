@@ -1,6 +1,6 @@
 /** Reads the rows of one .xlsx worksheet. Empty rows use no memory. */
 import { refuseUsage } from '../../../base/errors/errors.ts';
-import { countValues, isEmpty, quoteCell, type RawRow } from './rows.ts';
+import { COLUMNS_MAX, countValues, isEmpty, quoteCell, refuseLine, type RawRow } from './rows.ts';
 import {
   isTrue,
   refuseDamaged,
@@ -13,6 +13,11 @@ import { partitionPoint } from '../../../base/records/binary-search.ts';
 
 /** The maximum total number of cells, counting each row up to its last value. */
 const CELLS_MAX = 50_000_000;
+/**
+ * The same for the cells beyond the widest possible table. A value in the last column takes a few
+ * bytes in the file, but 16 384 cells in memory.
+ */
+const FAR_CELLS_MAX = 1_000_000;
 
 interface CellPosition {
   readonly line: number;
@@ -119,6 +124,7 @@ const indexFrom = (rows: readonly RawRow[], line: number): number =>
 class Grid {
   private readonly byLine = new Map<number, SheetRow>();
   private cellCount = 0;
+  private farCellCount = 0;
 
   add(position: CellPosition, text: string): void {
     const { line, column } = position;
@@ -170,6 +176,13 @@ class Grid {
     if (this.cellCount > CELLS_MAX)
       refuseUsage(
         `the sheet exceeds the limit of ${CELLS_MAX} cells (including empty ones) at line ${line}`,
+      );
+    this.farCellCount += Math.max(0, column + 1 - Math.max(cells.length, COLUMNS_MAX));
+    if (this.farCellCount > FAR_CELLS_MAX)
+      refuseLine(
+        line,
+        `too many rows have values beyond column ${COLUMNS_MAX}, such as this one in column ` +
+          `${column + 1}; delete those values, or move the table to the left`,
       );
     while (cells.length < column) cells.push('');
     cells[column] = text;

@@ -1,0 +1,27 @@
+/** Tests `--with` directories that are deeper than ordinary trees. */
+import assert from 'node:assert/strict';
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { listFiles } from '../../../src/jobs/pipelines/shared/files.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+
+test('a deep directory is listed completely, or refused if a path is too long', async (t) => {
+  const root = temporaryDirectory(t);
+  const chain = `${'d'.repeat(30)}/`.repeat(100);
+  const [outer, inner] = [join(root, 'outer'), join(root, 'inner')];
+  for (const top of [outer, inner]) mkdirSync(join(top, chain), { recursive: true });
+  writeFileSync(join(inner, chain, 'f'), '');
+  assert.deepEqual(
+    (await listFiles(inner)).map(({ name }) => name),
+    [`${chain}f`],
+  );
+  const nested = join(outer, chain, 'inner');
+  renameSync(inner, nested);
+  try {
+    await assert.rejects(listFiles(outer), { code: 'E_USAGE' });
+  } finally {
+    // Node cannot remove a tree with such paths.
+    renameSync(nested, inner);
+  }
+});
