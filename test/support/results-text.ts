@@ -30,8 +30,8 @@ export const csvText = (
 export const jsonLines = (rows: Rows, columns: Columns): string[] =>
   render(jsonFormat(columns), rows);
 
-export const linesText = (rows: Rows, columns: Columns): string[] =>
-  render(tabSeparatedFormat(columns), rows);
+export const linesText = (rows: Rows, columns: Columns, { isRaw = false } = {}): string[] =>
+  render(tabSeparatedFormat(columns, { isRaw }), rows);
 
 export const tableText = (
   rows: Rows,

@@ -726,9 +726,11 @@ export const COMMANDS: readonly CommandSpec[] = [
       duration, attempts, host, worker, start, last, reason, out, item and path. For any other
       name, your parameter or field takes precedence.
 
-      With --csv, text that begins with =, +, -, @, a tab or a carriage return is prefixed with
-      an apostrophe, because a spreadsheet would run it as a formula. Negative numbers are exempt. --raw
-      turns this off.
+      In CSV and tab-separated output, text that begins with =, +, - or @ is prefixed with an
+      apostrophe, because a spreadsheet would run it as a formula. In CSV, so is such text after a
+      semicolon, tab or line break. Negative numbers are exempt. --raw turns this off.
+
+      With --jsonl, --fields adds only the fields that each item has.
 
       If an input file was edited, the list shows
       the result for the most recently seen version of the file. If two input directories have

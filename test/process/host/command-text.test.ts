@@ -148,3 +148,20 @@ test('tabs and carriage returns in arguments are escaped in the job log', async 
     [[`echo "$(printf 'a\\tb')"`], [`echo "$(printf 'c\\015d')"`]],
   );
 });
+
+test('control characters in a name or path reach neither messages nor the job log', async (t) => {
+  const { path: cwd } = makeFixture(t, 0);
+  const name = 'a\u001b[2J\u009b';
+  const failing = ['--max-attempts', '1', '--', 'test', 'b', '=', ':::', name, 'b'];
+  const texts: string[] = [];
+  for (const words of [
+    ['run', '--output', name, '--joblog', 'log', ...failing],
+    ['results', name, '--export', `${name}.export`],
+    ['why', name],
+  ]) {
+    const { stdout, stderr } = await runCommand(words, { cwd });
+    texts.push(stdout + stderr);
+  }
+  for (const text of [...texts, readFileSync(join(cwd, 'log'), 'utf8')])
+    assert.match(text, /^[\P{Cc}\t\n]+$/u);
+});

@@ -9,6 +9,8 @@ import { test } from 'node:test';
 import Papa from 'papaparse';
 import { ExportNames, exportDirectoryName } from '../../../src/jobs/export/names.ts';
 import { selectColumns } from '../../../src/frontends/cli/commands/results-columns.ts';
+import { printRows } from '../../../src/frontends/cli/commands/results-rows.ts';
+import { fieldNamesOf, fieldsOf } from '../../../src/jobs/reader/results/fields.ts';
 import { csvText, jsonLines, linesText, tableText } from '../../support/results-text.ts';
 import { listingOf } from '../../../src/jobs/reader/results/listing.ts';
 import { ExportTree } from '../../../src/jobs/export/tree.ts';
@@ -56,7 +58,17 @@ const NAMES = [
 const FORMULAS = NAMES.slice(9);
 
 test('CSV output matches Papa Parse byte for byte', () => {
-  const names = [...NAMES, '', ' a', 'a ', 'a\rb', '"', 'a\ufeffb', "'", '=a"b', 'a\tb'];
+  const names = [
+    ...NAMES.filter((name) => name !== '\tx'),
+    '',
+    ' a',
+    'a ',
+    'a\rb',
+    '"',
+    'a\ufeffb',
+    "'",
+    '=a"b',
+  ];
   const results = names.map((name) => result(name));
   const grid = [
     ['input', 'exit', 'signal'],
@@ -82,6 +94,45 @@ test('CSV output round-trips through a parser, with formulas escaped', () => {
   const plain = [result('plain')];
   const marked = [...csvText(plain, columns(plain))].join('');
   assert.ok(marked.startsWith('input,'), 'no mark where there is no need');
+});
+
+test('no CSV cell is a formula, at whichever separator a spreadsheet splits', () => {
+  const results = ['a;=3+3;', 'b\t=4+4', 'c\n@d', 'e;"=5"', '1;-2;x y'].map((name) => result(name));
+  const chosen = columns(results, 'exit,input');
+  const text = csvText(results, chosen).join('');
+  for (const delimiter of [',', ';', '\t'])
+    for (const cell of Papa.parse<string[]>(text, { delimiter }).data.flat())
+      assert.doesNotMatch(cell, /^"*[=+@]|\n@/);
+  assert.ok(text.endsWith('0,"1;-2;x y"\r\n'));
+  assert.equal(csvText(results, chosen, { isRaw: true })[1], '0,"a;=3+3;"\r\n');
+});
+
+test('tab-separated lines escape formulas, but not numbers or the dash of an empty cell', () => {
+  const names = ['=1+1', '"@a"', '-O2', '-5', '-', 'a=b'];
+  const results = names.map((name) => result(name));
+  const linesOf = (isRaw: boolean): string =>
+    linesText(results, columns(results, 'input'), { isRaw }).join('');
+  assert.equal(linesOf(false), `'=1+1\n'"@a"\n'-O2\n-5\n-\na=b\n`);
+  assert.equal(linesOf(true), `${names.join('\n')}\n`);
+});
+
+test('a JSON row has its own fields and the named ones, but not those of other items', () => {
+  const results = ['{"a":1,"exit":null}', '{"b":2}', 'text'].map((line) =>
+    result('x', { fields: fieldsOf(line) }),
+  );
+  const request = { isForPeople: false, recordOf: () => null, hasAllFields: true };
+  const fieldNames = fieldNamesOf(results);
+  const chosen = selectColumns(results, { ...request, fieldNames, wanted: 'input,b,b' });
+  assert.deepEqual(jsonLines(results, chosen), [
+    '{"input":"x","b":null,"a":1,".exit":null}\n',
+    '{"input":"x","b":2}\n',
+    '{"input":"x","b":null}\n',
+  ]);
+});
+
+test('a table with more columns than a spreadsheet has is refused', async () => {
+  const many = Array.from({ length: 16_385 }, (_, at) => ({ name: `${at}`, value: () => null }));
+  await assert.rejects(printRows({ rows: [] }, many, { csv: true }), { code: 'E_USAGE' });
 });
 
 test('parameters appear as columns, distinct from built-in columns of the same name', () => {

@@ -27,6 +27,8 @@ export interface ResultColumn<Row = ItemResult> extends Pick<BuiltInColumn, 'rea
   readonly value: (result: Row) => Cell;
   /** The text in the terminal table, if it differs from `value`. */
   readonly shown?: (result: Row) => string;
+  /** The name of the JSON field, if `--fields` added this column. */
+  readonly addedField?: string;
 }
 
 /** The maximum number of fields listed in the error message for an unknown column. */
@@ -169,6 +171,14 @@ const visibleBuiltInColumns = (
 
 const positionOf = (name: string): number => BUILT_IN_COLUMNS.findIndex((it) => it.name === name);
 
+const addedFields = (
+  fields: AvailableColumns['fields'],
+  named: readonly ResultColumn[] = [],
+): ResultColumn[] =>
+  [...fields].flatMap(([addedField, column]) =>
+    named.includes(column) ? [] : { ...column, addedField },
+  );
+
 const defaultColumns = (
   samples: readonly ItemResult[],
   { isForPeople, terminalRows = [], hasAllFields = false }: ColumnRequest,
@@ -184,7 +194,7 @@ const defaultColumns = (
   if (!isForPeople)
     placed.push({ place: positionOf(LAST_BEFORE_PARAMETERS), columns: [...parameters.values()] });
   if (hasAllFields)
-    placed.push({ place: positionOf(LAST_BEFORE_FIELDS), columns: [...fields.values()] });
+    placed.push({ place: positionOf(LAST_BEFORE_FIELDS), columns: addedFields(fields) });
   // Some entries share the `place` of the column that they should follow. They come later in
   // `placed`, and the sort is stable, so they end up right after that column.
   return placed.sort((a, b) => a.place - b.place).flatMap(({ columns }) => columns);
@@ -230,6 +240,7 @@ export const selectColumns = (
       // results.
       (samples.length === 0 ? parameterColumn(word) : refuseUnknown(word, available)),
   );
-  const fields = request.hasAllFields === true ? [...available.fields.values()] : [];
-  return [...named, ...fields.filter((field) => !named.includes(field))];
+  return request.hasAllFields === true
+    ? [...named, ...addedFields(available.fields, named)]
+    : named;
 };

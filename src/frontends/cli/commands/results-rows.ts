@@ -1,5 +1,6 @@
 /** Streams the rows of `results` to standard output, in the format that the flags select. */
 import { withProgress } from '../../../base/async/reading-progress.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import { batchesOf } from '../../../base/records/collections.ts';
 import { wantsColour } from '../../../display/text/format.ts';
 import { FILES_PER_BATCH } from '../../../jobs/store/read-ahead.ts';
@@ -17,6 +18,8 @@ import {
 } from './results-text.ts';
 
 const TERMINAL_WIDTH_DEFAULT = 80;
+/** As many as a spreadsheet has. If items have fields of their own, a table grows quadratically. */
+const COLUMNS_MAX = 16_384;
 const CHARACTERS_PER_WRITE = 64 * 1024;
 
 interface Table<Row> {
@@ -35,9 +38,14 @@ const formatFor = <Row extends PrintableRow>(
   { csv = false, jsonl = false, raw = false }: FlagValues,
 ): RowFormat<Row> => {
   const isTerminal = streams.stdout.isTTY;
-  if (csv) return csvFormat(columns, { isTerminal, isRaw: raw });
   if (jsonl) return jsonFormat(columns);
-  if (!isTerminal) return tabSeparatedFormat(columns);
+  if (columns.length > COLUMNS_MAX)
+    refuseUsage(
+      `the table would have ${columns.length} columns, but the limit is ${COLUMNS_MAX}; ` +
+        'use --jsonl, or select fields with --columns',
+    );
+  if (csv) return csvFormat(columns, { isTerminal, isRaw: raw });
+  if (!isTerminal) return tabSeparatedFormat(columns, { isRaw: raw });
   const width = terminalColumns('stdout') ?? TERMINAL_WIDTH_DEFAULT;
   return tableFormat(columns, { width, colour: wantsColour(process.env, isTerminal) });
 };

@@ -7,7 +7,7 @@ import { NOT_ASCII } from '../../../jobs/reader/results/samples.ts';
 import type { Cell } from '../../../display/text/result-columns.ts';
 import type { ResultColumn } from './results-columns.ts';
 
-export type PrintableRow = Partial<Pick<ItemResult, 'status' | 'reason'>> & {
+export type PrintableRow = Partial<Pick<ItemResult, 'status' | 'reason' | 'fields'>> & {
   readonly item: string;
 };
 
@@ -58,30 +58,45 @@ export const tableFormat = <Row extends PrintableRow>(
 };
 
 /**
+ * Matches text that a spreadsheet would read as a formula, also after it has removed quotes.
+ * Negative numbers are exempt.
+ */
+const FORMULA =
+  /^(?!-(?:(?:\d+(?:[.,]\d*)?|[.,]\d+)(?:e[-+]?\d+)?|inf|infinity|nan)$)"*[=+\-@\t\r]/i;
+
+const escapeFormula = (text: string): string => (FORMULA.test(text) ? `'${text}` : text);
+
+/**
  * Formats rows as tab-separated lines. Each item takes exactly one line, even if its values contain
  * newlines or tabs. An empty `last` cell shows why the item failed, and any cell that is still
- * empty shows "-".
+ * empty shows "-". Formulas are escaped unless `isRaw`.
  */
 export const tabSeparatedFormat = <Row extends PrintableRow>(
   columns: readonly ResultColumn<Row>[],
+  { isRaw = false } = {},
 ): RowFormat<Row> => {
-  const textOf = (cell: Cell): string => `${plainOf(cell) ?? ''}` || '-';
+  const textOf = (cell: Cell): string => {
+    const text = printable(`${plainOf(cell) ?? ''}`) || '-';
+    return isRaw || text === '-' ? text : escapeFormula(text);
+  };
   return {
     line: (result) =>
       `${columns
         .map(({ name, value }) =>
           textOf(value(result) || (name === 'last' ? (result.reason ?? null) : value(result))),
         )
-        .map(printable)
         .join('\t')}\n`,
   };
 };
 
-/** Matches cells that a spreadsheet would read as a formula. Negative numbers are exempt. */
-const FORMULA = /^(?!-(?:(?:\d+(?:[.,]\d*)?|[.,]\d+)(?:e[-+]?\d+)?|inf|infinity|nan)$)[=+\-@\t\r]/i;
 const BOM = '\ufeff';
-/** Also quote cells with leading or trailing spaces, which some CSV parsers would trim. */
-const NEEDS_QUOTES = /^ |[",\r\n\ufeff]| $/;
+/** Includes the separators of other locales, and the outer spaces that some parsers would trim. */
+const NEEDS_QUOTES = /^ |[",;\t\r\n\ufeff]| $/;
+/**
+ * A spreadsheet that splits at semicolons or tabs ignores a quote that follows a comma, so each of
+ * these parts of a quoted value can become a cell.
+ */
+const LATER_PART = /(?<=[;\t\r\n])[^;\t\r\n]+/g;
 
 const quoted = (text: string): string => `"${text.replaceAll('"', '""')}"`;
 
@@ -98,8 +113,8 @@ export const csvFormat = <Row extends PrintableRow>(
     const plain = plainOf(cell);
     if (typeof plain !== 'string' || plain === '') return `${plain ?? ''}`;
     const text = isTerminal ? printable(plain) : plain;
-    if (!isRaw && FORMULA.test(text)) return quoted(`'${text}`);
-    return NEEDS_QUOTES.test(text) ? quoted(text) : text;
+    if (!NEEDS_QUOTES.test(text) && (isRaw || !FORMULA.test(text))) return text;
+    return quoted(isRaw ? text : escapeFormula(text).replaceAll(LATER_PART, escapeFormula));
   };
   const head = `${columns.map(({ name }) => textOf(name)).join(',')}\r\n`;
   const lineOf = (result: Row): string => {
@@ -123,15 +138,22 @@ export const csvFormat = <Row extends PrintableRow>(
 const jsonOf = (cell: Cell): string =>
   typeof cell === 'object' && cell !== null ? escapeJsonForTerminal(cell.json) : jsonText(cell);
 
+/** A row omits the columns of `--fields` that it lacks, because each item may have its own. */
 export const jsonFormat = <Row extends PrintableRow>(
   columns: readonly ResultColumn<Row>[],
 ): RowFormat<Row> => {
   // Remove duplicates, so that a column that was requested twice produces one key.
-  const members = Object.entries(
-    Object.fromEntries(columns.map(({ name, value }) => [name, value])),
-  );
+  const distinct = [...new Map(columns.map((column) => [column.name, column])).values()];
+  const fixed = distinct.filter(({ addedField }) => addedField === undefined);
+  const byField = new Map(distinct.map((column) => [column.addedField, column]));
+  const fieldsAt = distinct.findIndex(({ addedField }) => addedField !== undefined);
   return {
-    line: (result) =>
-      `{${members.map(([name, value]) => `${jsonText(name)}:${jsonOf(value(result))}`).join(',')}}\n`,
+    line: (result) => {
+      const own = result.fields?.flatMap(({ name }) => byField.get(name) ?? []) ?? [];
+      const members = [...fixed.slice(0, fieldsAt), ...own, ...fixed.slice(fieldsAt)].map(
+        ({ name, value }) => `${jsonText(name)}:${jsonOf(value(result))}`,
+      );
+      return `{${members.join(',')}}\n`;
+    },
   };
 };

@@ -250,7 +250,7 @@ export const results = async (parsed: Parsed): Promise<number> => {
   const isPrint = wantsPrint(parsed);
   const { csv = false, jsonl = false, raw = false } = isPrint ? {} : values;
   if (csv && jsonl) refuseUsage('--csv and --jsonl are mutually exclusive');
-  if (raw && !csv) refuseUsage('--raw needs --csv');
+  if (raw && jsonl) refuseUsage('--raw does not apply to --jsonl');
   const dirs = locateResults(parsed.operands[0], namedDirs(parsed));
   if (isPrint) return printStoredOutput(parsed, dirs);
   if (values.findings === true) {

@@ -142,6 +142,8 @@ def convert_call(row: dict[str, Any], stored: StoredValues | None) -> None:
             for column, value in row.items() if column.startswith("result.") and value is not None
         }:
             row["result"] = members
+    for column in ("result", "error"):
+        row.setdefault(column, None)
     for column in INTERNAL:
         row.pop(column, None)
 
