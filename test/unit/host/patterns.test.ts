@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { closestWord } from '../../../src/base/strings/closest.ts';
 import { globMatcher } from '../../../src/base/strings/glob.ts';
 import { InputSelection } from '../../../src/host/inputs/files/filters.ts';

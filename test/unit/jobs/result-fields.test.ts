@@ -134,9 +134,8 @@ test('any JSON key becomes a column without colliding with built-in or parameter
     [...jsonLines(results, columns(results, 'status,rate,.status', true))],
     [
       '{"status":"done","rate":"0.1",".status":"sat","__proto__":1.0,"constructor":"c",".rate":2,' +
-        '"..rate":3,".{rate}":4,".":5,"late":null}\n',
-      '{"status":"done","rate":null,".status":null,"__proto__":null,"constructor":null,".rate":null,' +
-        '"..rate":null,".{rate}":null,".":null,"late":"\\u009b"}\n',
+        '"..rate":3,".{rate}":4,".":5}\n',
+      '{"status":"done","rate":null,".status":null,"late":"\\u009b"}\n',
     ],
   );
   assert.deepEqual(

@@ -90,6 +90,9 @@ class Job:
         """
         flags = flags_of({"current": current and unfinished, "all": unfinished or not current})
         rows = self._read("results", "--jsonl", "--fields", *flags)
+        # All rows get the same keys, as in a table.
+        blank = dict.fromkeys(key for row in rows for key in row)
+        rows = [{**blank, **row} for row in rows]
         if not unfinished:
             rows = [row for row in rows if row["status"] in ("done", "failed")]
         stored = StoredValues(Store(self.directory.removesuffix("/.flockstep")))
@@ -142,8 +145,6 @@ def convert_call(row: dict[str, Any], stored: StoredValues | None) -> None:
             for column, value in row.items() if column.startswith("result.") and value is not None
         }:
             row["result"] = members
-    for column in ("result", "error"):
-        row.setdefault(column, None)
     for column in INTERNAL:
         row.pop(column, None)
 
