@@ -50,9 +50,9 @@ test('docs/reference/errors.md agrees with the error table (npm run generate:doc
   );
 });
 
-test('docs/reference/filesystems.md agrees with docs/evidence (npm run generate:docs)', () =>
+test('the pages on file systems agree with docs/evidence (npm run generate:docs)', () =>
   assertBlocks(
-    'docs/reference/filesystems.md',
+    ['docs/reference/filesystems.md', 'docs/filesystem-tests.md'],
     fileSystemBlocks(join(projectRoot, 'docs', 'evidence')),
   ));
 

@@ -1,4 +1,4 @@
-/** The generated parts of docs/reference/filesystems.md, from the runs in docs/evidence. */
+/** The generated parts of the pages on file systems, from the runs in docs/evidence. */
 import { table } from '../../../bench/page.ts';
 import { rigNamed, RIGS } from '../../rig/catalogue.ts';
 import { outcomeOf } from '../../rig/faults.ts';

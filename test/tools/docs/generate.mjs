@@ -30,7 +30,8 @@ await markdown('reference/cli.md', cliMarkdown());
 await markdown('reference/errors.md', errorsMarkdown());
 const entries = withProject(path('..'), {}, (project) => entriesOf(project, path('..')));
 for (const [page, text] of await apiPages(entries)) await markdown(`reference/${page}`, text);
-await fill('reference/filesystems.md', fileSystemBlocks(path('evidence')));
+for (const page of ['reference/filesystems.md', 'filesystem-tests.md'])
+  await fill(page, fileSystemBlocks(path('evidence')));
 const measured = JSON.parse(readFileSync(path('benchmarks.json'), 'utf8'));
 await fill('performance.md', performanceBlocks(measured));
 await fill('internals/benchmarks.md', performanceBlocks(measured));

@@ -106,7 +106,7 @@ class Job:
 
         The state comes from the most recent computation, in Python or TypeScript, and is None if no
         round was stored. It may be a pickle, so loading it can run code from the job directory. See
-        docs/reference/iterate.md#read-the-newest-state.
+        docs/how-to/rounds.md#read-the-newest-state.
 
         Raises:
             FlockstepError: `E_RECORD` if the state is damaged, and `E_USAGE` if one of its classes
