@@ -18,6 +18,7 @@ export const EXCEPTIONS: Readonly<Record<string, TestSet>> = {
   'calls/requester': 'quick',
   'model/masters': 'quick',
   'model/takeover': 'quick',
+  'model/transcripts': 'quick',
   'process/frontends/cli': 'quick',
   'process/docs/demonstration': 'quick',
   'process/host/combined-sources': 'quick',
