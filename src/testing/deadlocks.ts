@@ -12,7 +12,7 @@
  * forever. So if only the last condition fails, a warning lists the waiting operations.
  */
 import type { AgentMessage, AgentRequest } from '../coordinator/wire/messages.ts';
-import { VISIBILITY_TIMEOUT_MS } from '../base/records/limits.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../base/records/timing.ts';
 import { describeLock } from '../base/records/lock-names.ts';
 import { RealWork } from './real-work.ts';
 import type { SimulatedWorld } from './sim/index.ts';

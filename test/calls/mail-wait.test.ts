@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HEARTBEAT_MS } from '../../src/base/records/limits.ts';
+import { HEARTBEAT_MS } from '../../src/base/records/timing.ts';
 import { MailWait } from '../../src/coordinator/rpc/mail-wait.ts';
 
 /**

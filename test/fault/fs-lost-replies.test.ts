@@ -15,7 +15,7 @@ import {
 import { describe, it, type TestContext } from 'node:test';
 import { RealDirectory } from '../../src/host/fs/directory.ts';
 import { openCoordinationDirectory } from '../../src/host/fs/open.ts';
-import { VISIBILITY_TIMEOUT_MS } from '../../src/base/records/limits.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../src/base/records/timing.ts';
 import type { DriverAnswer, DriverCall } from '../support/fs-driver.ts';
 import { drive, valueOf } from '../support/drive.ts';
 import { assertOneWinnerEach } from '../support/race.ts';

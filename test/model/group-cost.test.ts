@@ -6,7 +6,7 @@
  */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { HEARTBEAT_MS } from '../../src/base/records/limits.ts';
+import { HEARTBEAT_MS } from '../../src/base/records/timing.ts';
 import { startCluster, type TestMember } from '../../src/testing/index.ts';
 import { SimulatedWakeup } from '../../src/testing/sim/wakeup.ts';
 

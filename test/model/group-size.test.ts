@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { HEARTBEAT_MS } from '../../src/base/records/limits.ts';
+import { HEARTBEAT_MS } from '../../src/base/records/timing.ts';
 import { startCluster, type ClusterOptions, type TestMember } from '../../src/testing/index.ts';
 
 /**

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HEARTBEAT_MS } from '../../src/base/records/limits.ts';
+import { HEARTBEAT_MS } from '../../src/base/records/timing.ts';
 import { enterView, closePorts } from '../../src/coordinator/lifecycle/enter.ts';
 import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { overriding } from '../support/overriding.ts';

@@ -11,12 +11,12 @@ import {
   formatName,
   parseName,
   readListing,
-  TTL_MS,
   type Held,
   type Holder,
   type State,
 } from '../../src/host/lock/rules/names.ts';
 import * as realRules from '../../src/host/lock/rules/protocol.ts';
+import { LOCK_TTL_MS } from '../../src/base/records/timing.ts';
 
 export type Rules = typeof realRules;
 
@@ -64,7 +64,7 @@ const FIRST_TOKEN = 10;
 const OUTAGE_MS = 60_000;
 const holderOf = (index: number): Holder => ({
   ...{
-    ttlMs: TTL_MS.fallback,
+    ttlMs: LOCK_TTL_MS.fallback,
     user: '',
     host: '',
     job: '',
@@ -152,7 +152,7 @@ class Step {
           : rules.observe(before, states, OUTAGE_MS, true);
       this.seen.add(before.unseenMs === Infinity ? 'newcomer' : 'stall');
     }
-    own.watch = { ...own.watch!, silentMs: own.watch!.silentMs + TTL_MS.fallback / 2 };
+    own.watch = { ...own.watch!, silentMs: own.watch!.silentMs + LOCK_TTL_MS.fallback / 2 };
   }
 
   private statusOf(state: State): realRules.ProcessStatus {
@@ -165,7 +165,7 @@ class Step {
     const { rules, limits } = this;
     const states = this.list();
     own.watch = rules.observe(own.watch, states, 0);
-    const canWait = own.watch?.state.kind === 'held' && own.watch.silentMs < TTL_MS.fallback;
+    const canWait = own.watch?.state.kind === 'held' && own.watch.silentMs < LOCK_TTL_MS.fallback;
     if (canWait && limits.clocks !== 'stopped' && this.choose(2) === 1) this.wait(own, states);
     const isLocal = limits.clocks !== 'outages';
     const decision =

@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { HEARTBEAT_MS } from '../../src/base/records/limits.ts';
+import { HEARTBEAT_MS } from '../../src/base/records/timing.ts';
 import { memberIntervalsFor } from '../../src/coordinator/members/rules/intervals.ts';
 import { SeededRandom, simulate } from '../../src/testing/sim/index.ts';
 import { Storm } from '../support/storm-world.ts';

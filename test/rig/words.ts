@@ -19,7 +19,8 @@ import {
   lockIdentity,
 } from '../../src/coordinator/proof/rules/digest.ts';
 import { layout } from '../../src/base/records/layout.ts';
-import { HEARTBEAT_MS, registerCapacityBytes } from '../../src/base/records/limits.ts';
+import { registerCapacityBytes } from '../../src/base/records/limits.ts';
+import { HEARTBEAT_MS } from '../../src/base/records/timing.ts';
 import { WriteModeControl } from '../../src/coordinator/members/write-mode.ts';
 import { createExchange } from '../../src/coordinator/members/exchange.ts';
 import { PeerRegister, Peers } from '../../src/coordinator/members/peers.ts';

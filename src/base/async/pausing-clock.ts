@@ -8,7 +8,7 @@
  */
 import type { Clock } from '../ports/clock.ts';
 import type { OutagePort } from '../ports/outages.ts';
-import { OUTAGE_MS_MIN } from '../records/limits.ts';
+import { OUTAGE_MS_MIN } from '../records/timing.ts';
 
 /** A sleep wakes up this often. A pause of any length costs it at most one such step. */
 const SLEEP_STEP_MS = 1_000;

@@ -12,7 +12,8 @@ import {
   decodeRecordFault,
   isUnknownFormat,
 } from '../records/envelope.ts';
-import { DAMAGE_TIMEOUT_MS, RECORD_BYTES_MAX, VISIBILITY_TIMEOUT_MS } from '../records/limits.ts';
+import { DAMAGE_TIMEOUT_MS, RECORD_BYTES_MAX } from '../records/limits.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../records/timing.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { SharedDirectory } from '../ports/directory.ts';
 import { withRetry } from './retry-policy.ts';

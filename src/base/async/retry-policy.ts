@@ -1,5 +1,5 @@
 /**
- * Retries file operations that fail transiently. base/errors/file-failure.ts decides which errors
+ * Retries file operations that fail transiently. retry-decision.ts decides which errors
  * are retried and for how long.
  *
  * Each master creates one RetryPolicy (coordinator/lifecycle/enter.ts) and passes it to
@@ -24,7 +24,8 @@ import {
   messageOf,
   outageOf,
 } from '../errors/errors.ts';
-import { isServerErrno, mayBeTransient, decideRetry } from '../errors/file-failure.ts';
+import { isServerErrno, mayBeTransient } from '../errors/file-failure.ts';
+import { decideRetry } from './retry-decision.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { CorpusPort } from '../ports/corpus.ts';
 import type { SharedDirectory } from '../ports/directory.ts';

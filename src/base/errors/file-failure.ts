@@ -1,25 +1,5 @@
-/**
- * Decides what a master does after a failed file operation:
- *
- *   again     the error may be transient: the whole step is retried, with a new file
- *   give-up   the error is permanent or has lasted too long: this master exits, and the others continue
- *
- * A master stops retrying before the others would presume it dead and take over its leases, so that
- * it can report the file error as the cause of its exit.
- *
- * These rules concern the errors of single files. The failure of a whole directory is an outage
- * (host/fs/hangs/error-waits.ts), and base/async/full-disk.ts handles a lack of space.
- */
+/** Classifies the errors of file operations, for example as transient or as part of an outage. */
 import { errnoOf, NO_SPACE_ERRNOS } from './errors.ts';
-
-export type RetryDecision = 'again' | 'give-up';
-
-/**
- * The fraction of `--member-ttl` for which a failing step is retried. A master that cannot write
- * its heartbeat eventually suspends itself (coordinator/members/register.ts). Retries end before
- * that, so that the master reports the file error as the cause, rather than its own silence.
- */
-const RETRY_SHARE_OF_TTL = 0.8;
 
 /**
  * Errors caused by a failed connection to the file server, an expired credential, or a temporary
@@ -89,12 +69,6 @@ export const UNREACHABLE_ERRNOS: ReadonlySet<string> = new Set([
   'ERR_INVALID_ARG_VALUE',
 ]);
 
-/**
- * The minimum number of attempts. Elapsed time alone is not enough, because the process may have
- * been suspended between two attempts.
- */
-const FAILURES_MIN = 5;
-
 export const isServerErrno = (errno: string | null): boolean =>
   errno !== null && SERVER_ERRNO_SET.has(errno);
 
@@ -134,18 +108,3 @@ export const mayBeTransient = (errno: string | null): boolean =>
  */
 export const isFileSystemFault = (errno: string): boolean =>
   TRANSIENT.has(errno) && errno !== 'EACCES' && errno !== 'EPERM';
-
-export interface FailureStreak {
-  /** Consecutive failures. */
-  readonly failures: number;
-  /** The time since the first failed attempt began. */
-  readonly lastedMs: number;
-  readonly memberTtlMs: number;
-}
-
-export const lastsTooLong = ({ failures, lastedMs, memberTtlMs }: FailureStreak): boolean =>
-  failures >= FAILURES_MIN && lastedMs >= memberTtlMs * RETRY_SHARE_OF_TTL;
-
-export const decideRetry = (
-  streak: FailureStreak & { readonly errno: string | null },
-): RetryDecision => (mayBeTransient(streak.errno) && !lastsTooLong(streak) ? 'again' : 'give-up');

@@ -12,7 +12,8 @@ import {
 } from '../../base/records/generated/accepted-calls.ts';
 import { parseJson } from '../../base/strings/json.ts';
 import { layout } from '../../base/records/layout.ts';
-import { HEARTBEAT_MS, VISIBILITY_DEADLINE_MS } from '../../base/records/limits.ts';
+import { VISIBILITY_DEADLINE_MS } from '../../base/records/limits.ts';
+import { HEARTBEAT_MS } from '../../base/records/timing.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /**

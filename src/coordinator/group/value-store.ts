@@ -20,7 +20,7 @@ import { FlockstepError, refuseUsage } from '../../base/errors/errors.ts';
 import type { Packed } from '../../base/records/generated/agent-request.ts';
 import type { Value as Carried } from '../../base/records/generated/group-request.ts';
 import { layout } from '../../base/records/layout.ts';
-import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../base/records/timing.ts';
 import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
 import { parentOf } from '../../base/strings/paths.ts';
 import { nextPollMs } from '../members/rules/intervals.ts';

@@ -17,8 +17,8 @@ import {
   CALL_ROOM_BYTES,
   MASTERS_INLINE_MAX,
   registerCapacityBytes,
-  HEARTBEAT_MS,
 } from '../../base/records/limits.ts';
+import { HEARTBEAT_MS } from '../../base/records/timing.ts';
 import { explainIsolation } from '../../base/mounts/mount-diagnoses.ts';
 import { newFrameState } from '../members/rules/register.ts';
 import { boundedWithSuffix } from '../../base/strings/error-text.ts';

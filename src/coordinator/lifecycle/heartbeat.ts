@@ -4,7 +4,7 @@
  * are fast while peers may be waiting for such a message, and slow otherwise.
  */
 import type { RetryPolicy } from '../../base/async/retry-policy.ts';
-import { HEARTBEAT_MS } from '../../base/records/limits.ts';
+import { HEARTBEAT_MS } from '../../base/records/timing.ts';
 import type { ViewMembership } from '../members/membership.ts';
 import { memberIntervalsOf } from '../members/intervals.ts';
 import type { OwnRegister } from '../members/register.ts';

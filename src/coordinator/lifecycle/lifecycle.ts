@@ -33,7 +33,7 @@ import type { MemberWork } from './work.ts';
 import { Condition } from '../../base/async/waiting.ts';
 import { outageTimeoutOf, ridesOutOutages, suspensionTimeoutOf } from '../members/outage-policy.ts';
 import { ProofRetries } from './proof-retries.ts';
-import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
+import { OUTAGE_MS_MIN } from '../../base/records/timing.ts';
 
 export type WorkFactory = (lifecycle: MasterLifecycle) => MemberWork;
 

@@ -9,7 +9,7 @@
 import { elapsedMs } from './outcome.ts';
 import type { MasterLifecycle } from './lifecycle.ts';
 import type { QuiescenceProof } from '../members/events.ts';
-import { HEARTBEAT_MS } from '../../base/records/limits.ts';
+import { HEARTBEAT_MS } from '../../base/records/timing.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import { isLeaving, jobStopOf, type StopRequest } from './rules/lifecycle.ts';
 import { allLeave } from '../members/rules/view-change.ts';

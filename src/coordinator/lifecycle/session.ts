@@ -33,12 +33,7 @@ import { endStuckStop } from './stuck-stop.ts';
 import { ViewRun } from './view-run.ts';
 import type { MemberContext } from './context.ts';
 import type { OrderlyExit } from './work.ts';
-
-/**
- * Extra time allowed after the shutdown grace period. The worker pool normally stops within the
- * grace period itself.
- */
-const KILL_MARGIN_MS = 5_000;
+import { SHUTDOWN_MARGIN_MS } from '../../base/records/timing.ts';
 
 /** Long enough for a leaving member to wait until its last replies have been read. */
 const MEMBER_CALLS_CLOSE_MS = 2_000;
@@ -204,7 +199,7 @@ export class MasterSession {
     await Promise.all([calls, prover.settled(), this.stopWork(runStep)]);
     prover.concede(error);
     prover.reportRenewals();
-    const graceMs = options.shutdownGraceMs + KILL_MARGIN_MS;
+    const graceMs = options.shutdownGraceMs + SHUTDOWN_MARGIN_MS;
     await shutdownStep(
       ports,
       'stopping its workers, so commands may still be running on this host',

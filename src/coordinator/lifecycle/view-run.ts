@@ -19,7 +19,7 @@ import {
   hasCode,
 } from '../../base/errors/errors.ts';
 import { largeViewBeatMs } from '../members/rules/intervals.ts';
-import { HEARTBEAT_MS } from '../../base/records/limits.ts';
+import { HEARTBEAT_MS } from '../../base/records/timing.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import { isLeaving, jobStopOf } from './rules/lifecycle.ts';
 import { endsJob } from '../members/rules/view-change.ts';

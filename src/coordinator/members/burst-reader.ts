@@ -13,7 +13,8 @@
  */
 import type { Clock } from '../../base/ports/clock.ts';
 import type { DirectFile } from '../../base/ports/directory.ts';
-import { HEARTBEAT_MS, REGISTER_PAGE_BYTES } from '../../base/records/limits.ts';
+import { REGISTER_PAGE_BYTES } from '../../base/records/limits.ts';
+import { HEARTBEAT_MS } from '../../base/records/timing.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
 import type { PeerRegister } from './peers.ts';
 import { capacityOf, decodeLine } from './rules/register.ts';

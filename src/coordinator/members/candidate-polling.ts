@@ -2,7 +2,8 @@
  * Decides how often a candidate (a master waiting to enter a view) polls the others and writes its
  * own register, the state file that they poll [P-188].
  */
-import { HEARTBEAT_MS, RENDEZVOUS_POLL_MS } from '../../base/records/limits.ts';
+import { RENDEZVOUS_POLL_MS } from '../../base/records/limits.ts';
+import { HEARTBEAT_MS } from '../../base/records/timing.ts';
 import { memberIntervalsOf, PollBackoff } from './intervals.ts';
 import {
   NO_TOKEN,

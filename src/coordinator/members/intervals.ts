@@ -8,7 +8,7 @@ import {
   missingProcessTimeoutMs,
   type MemberIntervals,
 } from './rules/intervals.ts';
-import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
+import { OUTAGE_MS_MIN } from '../../base/records/timing.ts';
 import type { ViewMembership } from './membership.ts';
 import type { MembershipOptions } from './options.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';

@@ -4,6 +4,12 @@
  */
 import type { CarrierOption } from './rules/write-mode.ts';
 import type { LockOption } from '../../base/records/lock-kinds.ts';
+import {
+  CLUSTER_TIMEOUT_MS,
+  MEMBER_TTL_MS,
+  RENEW_INTERVAL_MS,
+  RENEW_JITTER,
+} from '../../base/records/timing.ts';
 
 /** Options of every master that enters a view, whether it runs a job or only proves the lock. */
 export interface MembershipOptions {
@@ -65,11 +71,8 @@ export const MEMBERSHIP_DEFAULTS = {
   carrier: 'auto',
   lock: 'auto',
   joinTimeoutMs: 60_000,
-  // The TTL must exceed several heartbeats plus the longest measured delay before a write becomes
-  // visible (5 s on CephFS). A renewal must also complete within a third of the TTL, and took 3 s
-  // between two busy NFSv4 clients.
-  memberTtlMs: 30_000,
-  clusterTimeoutMs: 30_000,
-  renewIntervalMs: 60_000,
-  renewJitter: 0.1,
+  memberTtlMs: MEMBER_TTL_MS.fallback,
+  clusterTimeoutMs: CLUSTER_TIMEOUT_MS.fallback,
+  renewIntervalMs: RENEW_INTERVAL_MS,
+  renewJitter: RENEW_JITTER,
 } as const satisfies MembershipOptions;

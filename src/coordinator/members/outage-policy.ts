@@ -1,5 +1,5 @@
 /** How long a master waits for a file server that does not respond [P-330]. */
-import { OUTAGE_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { OUTAGE_TIMEOUT_MS, RECONNECT_MS_MAX } from '../../base/records/timing.ts';
 import { isUnanswered, type FailureCause } from '../../base/errors/failure-kinds.ts';
 import { MEMBERSHIP_DEFAULTS } from './options.ts';
 
@@ -9,12 +9,6 @@ export interface OutageOptions {
   readonly failFast?: boolean | undefined;
   readonly outageTimeoutMs?: number | undefined;
 }
-
-/**
- * The maximum difference between the times at which two clients reconnect to a recovered server.
- * Clients retransmit with exponential backoff, which Linux caps at 120 s (TCP_RTO_MAX).
- */
-export const RECONNECT_MS_MAX = 120_000;
 
 /**
  * Enough time to evict a dead member and prove the lock again, even if the master that proposes the

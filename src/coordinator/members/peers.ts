@@ -14,7 +14,8 @@ import { hasMasterExited, capacityOf, chooseNewestLine, decodeLine } from './rul
 import type { LineReading, SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import { layout } from '../../base/records/layout.ts';
-import { DAMAGE_TIMEOUT_MS, HEARTBEAT_MS, MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
+import { DAMAGE_TIMEOUT_MS, MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
+import { HEARTBEAT_MS } from '../../base/records/timing.ts';
 import type { SingleWriteMode, WriteModeRead } from './rules/write-mode.ts';
 import { CarriedWait, type Check } from './rules/carried-wait.ts';
 import { missingProcessTimeoutMs } from './rules/intervals.ts';

@@ -31,8 +31,12 @@ import {
   hasMasterExited,
   type FrameState,
 } from './rules/register.ts';
-import { lastsTooLong } from '../../base/errors/file-failure.ts';
-import { HEARTBEAT_MS } from '../../base/records/limits.ts';
+import { lastsTooLong } from '../../base/async/retry-decision.ts';
+import {
+  HEARTBEAT_MS,
+  SELF_SUSPEND_FRACTION,
+  STARVED_FRACTION,
+} from '../../base/records/timing.ts';
 import type { RegisterWriter, TrailWriter } from '../../base/ports/directory.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 import type { WriteModeControl } from './write-mode.ts';
@@ -51,22 +55,10 @@ const FRAME_VERSION = FRAME.schema as Frame['schema'];
 export type CallAnnouncer = (roomBytes: number) => string;
 
 /**
- * A master suspends itself after being silent for this fraction of the TTL [P-174]. It counts from
- * the start of its last write, whereas its peers count from when they see that write, so it always
- * times out first. The margin allows for a local clock that runs 10% slow.
- */
-const SELF_SUSPEND_FRACTION = 0.9;
-
-/**
  * The interval between in-place writes in `fresh-name` mode. It allows for a heartbeat timer that
  * fires early.
  */
 const IN_PLACE_INTERVAL_MS = 0.8 * HEARTBEAT_MS;
-/**
- * If no write was tried for this fraction of the TTL, the heartbeat timer is being starved. It
- * equals two heartbeats.
- */
-const STARVED_FRACTION = 1 / 4;
 /** Delay before frame files are tried again after a failure. */
 const FRAME_FILES_RETRY_MS = 5_000;
 

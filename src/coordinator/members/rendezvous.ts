@@ -8,7 +8,8 @@
  */
 import { FlockstepError, knownCode } from '../../base/errors/errors.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
-import { MASTERS_INLINE_MAX, OUTAGE_MS_MIN } from '../../base/records/limits.ts';
+import { MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
+import { OUTAGE_MS_MIN } from '../../base/records/timing.ts';
 import type { Roster, View } from '../../base/records/record-kinds.ts';
 import { foundedBy, rankIn, type Member } from './rules/view.ts';
 import { layout } from '../../base/records/layout.ts';

@@ -14,7 +14,8 @@
 import { FlockstepError, knownCode, hasCode } from '../../base/errors/errors.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { layout } from '../../base/records/layout.ts';
-import { OWN_NAME_TIMEOUT_MS, OUTAGE_MS_MIN } from '../../base/records/limits.ts';
+import { OWN_NAME_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { OUTAGE_MS_MIN, SELF_STALL_MS } from '../../base/records/timing.ts';
 import { ABORT, VIEW, type View } from '../../base/records/record-kinds.ts';
 import { endsJob, EVICTED_TEXT } from './rules/view-change.ts';
 import { latestViewNumber, rankIn, validateView, nameOfRank } from './rules/view.ts';
@@ -28,8 +29,6 @@ import type { PeerFailure } from './peers.ts';
 import { reconnectMsOf } from './outage-policy.ts';
 import { mustAwait, SilentMembers } from './silent-members.ts';
 
-/** If two checks are this much further apart than expected, this master itself was stalled. */
-const SELF_STALL_MS = 2_000;
 const LISTING_INTERVAL_MS = 1_000;
 /** Options for reading a file that has just appeared in a directory listing. */
 const LISTED_FILE_OPTIONS = { absentMs: OWN_NAME_TIMEOUT_MS };

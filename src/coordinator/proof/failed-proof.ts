@@ -11,7 +11,7 @@ import {
   knownCode,
   type ErrorCode,
 } from '../../base/errors/errors.ts';
-import { HEARTBEAT_MS } from '../../base/records/limits.ts';
+import { HEARTBEAT_MS } from '../../base/records/timing.ts';
 import type { ProofResult } from './rules/result.ts';
 import type { ViewMembership } from '../members/membership.ts';
 import { isSlow } from '../../base/errors/failure-kinds.ts';

@@ -27,7 +27,7 @@ import {
 import { proveSomeKind } from './lock-kind.ts';
 import type { ViewMembership } from '../members/membership.ts';
 import { isInconclusive } from '../members/outage-policy.ts';
-import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
+import { OUTAGE_MS_MIN } from '../../base/records/timing.ts';
 
 /**
  * Polling is deliberately slow: root may run many probations at once, and each poll blocks its

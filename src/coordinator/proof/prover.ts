@@ -22,8 +22,8 @@ import {
   LOCK_HOLDERS_MAX,
   RECORD_BYTES_MAX,
   VISIBILITY_DEADLINE_MS,
-  OUTAGE_MS_MIN,
 } from '../../base/records/limits.ts';
+import { OUTAGE_MS_MIN } from '../../base/records/timing.ts';
 import { proofMs, reachOf } from './rules/phases.ts';
 import {
   failedAtFirst,

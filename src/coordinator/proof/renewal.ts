@@ -44,7 +44,7 @@ import type { NonceFiles } from './nonce-files.ts';
 import { ROOT_CHANGE_CODES, detectRootChange } from './root-change.ts';
 import { renewalFailureText } from '../../base/records/proof-failure.ts';
 import { awaitsSpace, isInconclusive } from '../members/outage-policy.ts';
-import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
+import { OUTAGE_MS_MIN } from '../../base/records/timing.ts';
 
 export interface RenewalContext {
   readonly membership: ViewMembership;

@@ -44,14 +44,10 @@ import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
 import { ProofNames, type NameSources } from './names.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 import { doublingPauses } from '../../base/async/waiting.ts';
+import { NAME_VISIBLE_MS_MAX } from '../../base/records/timing.ts';
 
 /** Poll interval while waiting for a holder's write to become visible. */
 const POLL_MS = 5;
-/**
- * How long to wait for another master's nonce file to appear. This exceeds the longest measured
- * delay before a new file becomes visible (5 s on CephFS).
- */
-const NAME_VISIBLE_MS_MAX = 6_000;
 
 /** The read methods that returned the expected nonce, which a null reading indicates. */
 const currentReadMethods = (readings: NonceReadings): ReadMethod[] =>

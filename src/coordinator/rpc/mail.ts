@@ -26,7 +26,7 @@ import {
   type MailAnnouncement,
   type WaitingMail,
 } from './rules/announcements.ts';
-import { HEARTBEAT_MS } from '../../base/records/limits.ts';
+import { HEARTBEAT_MS } from '../../base/records/timing.ts';
 import { isIncarnation } from '../../base/records/ids.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
 import type { Clock } from '../../base/ports/clock.ts';

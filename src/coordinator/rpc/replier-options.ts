@@ -9,6 +9,7 @@ import type { Procedure } from './rules/procedure.ts';
 import type { ReplierLimits, ReplierRules } from './rules/replier/state.ts';
 import type { PublisherPoint } from './publisher.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
+import { CALL_LEASE_MS } from '../../base/records/timing.ts';
 
 /** Session limits and timeouts. */
 export interface ReplierSettings extends ReplierLimits {
@@ -29,7 +30,7 @@ export const REPLIER_SETTINGS: ReplierSettings = {
   clientsMax: 2_048,
   sessionsPerClientMax: 8,
   slotBudget: 16_384,
-  leaseMs: 90_000,
+  leaseMs: CALL_LEASE_MS,
   graceMs: 10_000,
   afterRestart: 'reanimate',
   growMs: 2_000,

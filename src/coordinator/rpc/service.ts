@@ -25,7 +25,7 @@ import { Requester, type RequesterOutbox } from './requester.ts';
 import type { CallTally } from './tally.ts';
 import { endpointOfRank, isEndpoint, rankOfEndpoint } from './mail-directories.ts';
 import { hasMasterExited } from '../members/rules/register.ts';
-import { RECONNECT_MS_MAX } from '../members/outage-policy.ts';
+import { RECONNECT_MS_MAX } from '../../base/records/timing.ts';
 
 /** How long a leaving master waits for its last answers to be received. */
 export const DELIVERY_MS = 1_000;

@@ -50,7 +50,7 @@ import { asOneRun } from './one-run.ts';
 import { Recall } from './recall.ts';
 import { handOverToDownstreamSteps } from '../run/step.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
-import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../base/records/timing.ts';
 
 /**
  * How long other masters wait for the root master to record the submission's outcome before doing

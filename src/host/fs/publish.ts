@@ -35,8 +35,8 @@ import {
   DAMAGE_TIMEOUT_MS,
   OWN_NAME_TIMEOUT_MS,
   RECORD_BYTES_MAX,
-  VISIBILITY_TIMEOUT_MS,
 } from '../../base/records/limits.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../base/records/timing.ts';
 import {
   fsyncDirectory,
   BLOCKING_WRITE_BYTES_MAX,

@@ -5,8 +5,9 @@ import { errnoOf } from '../../base/errors/errors.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { Child, NO_DEBUGGER } from '../process/child.ts';
 import type { Holder } from './rules/names.ts';
-import { STANDBY, STANDBY_TTL_MS_MIN } from './standby.ts';
+import { STANDBY } from './standby.ts';
 import { Table, type Report } from './table.ts';
+import { LOCK_STANDBY_TTL_MS_MIN } from '../../base/records/timing.ts';
 
 const SHELL = '/bin/sh';
 const EXIT_WAIT_MS = 1_000;
@@ -100,7 +101,7 @@ const keepers = new Map<string, Keeper>();
 export const keeperFor = ({ ttlMs, scope }: Holder, program: string): Keeper => {
   const plan = {
     program,
-    canStandBy: ttlMs >= STANDBY_TTL_MS_MIN,
+    canStandBy: ttlMs >= LOCK_STANDBY_TTL_MS_MIN,
     isDetached: scope === 'process',
   };
   const key = JSON.stringify([plan, process.geteuid?.(), process.getgroups?.()]);

@@ -8,11 +8,7 @@
  * stays the same for one wait, or if the lifeline closes while a lock is held. So it does at once on
  * a host without timeout(1).
  */
-
-/** Longer than the interval between heartbeats. */
-const WAIT_SECONDS = 3;
-/** The shell can take two waits to notice a late heartbeat, which is too long for a shorter TTL. */
-export const STANDBY_TTL_MS_MIN = 15_000;
+import { LOCK_STANDBY_WAIT_MS } from '../../base/records/timing.ts';
 
 /** A batch system signals every process of a job, and the keeper must outlive the holder. */
 export const IGNORED_SIGNALS = ['HUP', 'INT', 'QUIT', 'TERM', 'USR1', 'USR2', 'ALRM', 'XCPU'];
@@ -22,6 +18,6 @@ export const STANDBY = [
   'stand_by() { while read -r line; do seen=',
   'while read -r oldest <$table; do [ "$oldest" != "$seen" ] || return 0; seen=$oldest',
   // With KILL, timeout would kill itself too, and leave its child as a zombie.
-  `timeout -s VTALRM ${WAIT_SECONDS} cat && break; done; done; [ -s $table ]; }`,
+  `timeout -s VTALRM ${LOCK_STANDBY_WAIT_MS / 1000} cat && break; done; done; [ -s $table ]; }`,
   'if [ ! -r $table ] || stand_by <&4; then exec "$@"; fi',
 ].join('; ');

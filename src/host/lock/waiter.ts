@@ -1,7 +1,7 @@
 /** Polls a lock until this process has claimed it, or must give up. */
 import { errnoOf, type FlockstepError } from '../../base/errors/errors.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
-import { OUTAGE_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { LOCK_REFRESH_MS, OUTAGE_TIMEOUT_MS } from '../../base/records/timing.ts';
 import { inheritedNonces } from './command.ts';
 import type { LockDirectory } from './directory.ts';
 import { explainFailure, isSystemError, lockError } from './failures.ts';
@@ -12,7 +12,6 @@ import * as rules from './rules/protocol.ts';
 import { Tenure } from './tenure.ts';
 
 const POLL_MS = { first: 2, growth: 1.5, most: 250 };
-const REFRESH_MS = 1_000;
 /** A listing that takes longer than this is reported as the reason for the wait. */
 const UNANSWERED_MS = 2_500;
 
@@ -118,7 +117,7 @@ export class Waiter {
     // A waiter can read during an NFSv4 grace period, but the holder cannot send heartbeats. The
     // refresh then blocks or fails as they do, so that time does not count as silence.
     const isSuspect = this.watch !== null && rules.isOverdue(this.watch);
-    const isDue = isSuspect && performance.now() - this.refreshedAtMs >= REFRESH_MS;
+    const isDue = isSuspect && performance.now() - this.refreshedAtMs >= LOCK_REFRESH_MS;
     const failure = isDue ? await this.refresh().catch((error: Error) => error) : undefined;
     if (failure) this.hasFailed = true;
     const outcome = await this.act(await this.look());

@@ -63,6 +63,7 @@ import { COMMAND_DEFAULTS, type CommandOptions } from './command/options.ts';
 import { pausingClock } from '../../base/async/pausing-clock.ts';
 import { RealClock, TIMER_MS_MAX } from '../process/clock.ts';
 import { outages } from '../fs/hangs/outages.ts';
+import { PERMIT_STEP_FRACTION } from '../../base/records/timing.ts';
 
 /** How messages refer to the worker host. */
 const HOST_DESCRIPTION = "flockstep's helper process for running commands";
@@ -84,9 +85,8 @@ const ASSIGNMENT_TTL_MS = 250;
 /**
  * The host runs commands only until its run permit expires (run-permit.ts), and each heartbeat
  * renews the permit. Heartbeats can be very frequent, so a renewal is sent only if it moves the
- * expiry by this fraction of the permit's duration, or by PERMIT_STEP_MS_MAX if that is less.
+ * expiry by PERMIT_STEP_FRACTION of the permit's duration, or by this time if that is less.
  */
-const PERMIT_STEP_FRACTION = 1 / 20;
 const PERMIT_STEP_MS_MAX = 1_000;
 
 export interface PoolOptions {

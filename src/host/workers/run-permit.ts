@@ -9,7 +9,7 @@
 import { open } from 'node:fs/promises';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { WorkerPermit } from '../../base/records/generated/worker-permit.ts';
-import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
+import { OUTAGE_MS_MIN } from '../../base/records/timing.ts';
 import { monotonicMs } from './messages.ts';
 
 export class RunPermit {

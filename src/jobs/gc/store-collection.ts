@@ -14,7 +14,8 @@ import { FlockstepError, refuseUsage, wrapFileError } from '../../base/errors/er
 import { isDefiniteFailure } from '../../base/errors/expected-failures.ts';
 import type { Collection } from '../../base/records/generated/collection.ts';
 import { layout } from '../../base/records/layout.ts';
-import { RECORD_BYTES_MAX, VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../base/records/timing.ts';
 import {
   outputLayout,
   parseStageName,

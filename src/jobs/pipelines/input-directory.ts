@@ -11,7 +11,7 @@ import { findJob } from '../reader/open.ts';
 import { fitsBelow } from '../export/tree.ts';
 import { ResultRecords } from '../store/records.ts';
 import type { LayoutOutcome } from '../../base/ports/inputs.ts';
-import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../base/records/timing.ts';
 import type { Result } from '../../base/records/result.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { CutStreams } from './cut-streams.ts';

@@ -30,8 +30,7 @@ import {
 } from '../../runner/master/overview.ts';
 import { absentHosts } from './absent-hosts.ts';
 import { withAwaitedMasters } from './awaited-masters.ts';
-import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
-import { RECONNECT_MS_MAX } from '../../coordinator/members/outage-policy.ts';
+import { OUTAGE_MS_MIN, RECONNECT_MS_MAX } from '../../base/records/timing.ts';
 import { livenessFromOverview } from './liveness.ts';
 import { hasMasterExited } from '../../coordinator/members/rules/register.ts';
 import { MemberStateReader, type MemberStates } from './member-states.ts';

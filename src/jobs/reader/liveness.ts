@@ -11,7 +11,7 @@
 import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { layout } from '../../base/records/layout.ts';
-import { BEAT_MS_MAX } from '../../coordinator/members/rules/intervals.ts';
+import { BEAT_MS_MAX } from '../../base/records/timing.ts';
 import type { Frame, Overview, View } from '../../base/records/record-kinds.ts';
 import {
   overviewPauseMs,

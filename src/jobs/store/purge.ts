@@ -10,7 +10,7 @@ import { FlockstepError } from '../../base/errors/errors.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { isHex256 } from '../../base/records/ids.ts';
 import { layout } from '../../base/records/layout.ts';
-import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../base/records/timing.ts';
 import { VIEW } from '../../base/records/record-kinds.ts';
 import { segmentStart } from '../../base/records/segment.ts';
 

@@ -9,7 +9,7 @@ import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
-import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../base/records/timing.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import { listedPosition, readAt, type LogPorts } from '../../runner/steering/log.ts';
 import { existsNow } from '../../host/fs/file-stamp.ts';

@@ -6,7 +6,7 @@ import { callForeign } from '../../base/errors/expected-failures.ts';
 import { printable } from '../../base/strings/words.ts';
 import { acquire } from '../../host/lock/acquire.ts';
 import type { Holding } from '../../host/lock/holding.ts';
-import { TTL_MS } from '../../host/lock/rules/names.ts';
+import { LOCK_TTL_MS } from '../../base/records/timing.ts';
 import type { HeldLock } from '../client/locks.ts';
 
 /** The options of `withLock`. */
@@ -42,13 +42,15 @@ const checkOptions = (options: LockOptions): void => {
   const isKnown = (key: string): boolean => OPTION_NAMES.includes(key);
   if (typeof options !== 'object' || options === null || !Object.keys(options).every(isKnown))
     refuseUsage(`withLock: the only valid options are { ${OPTION_NAMES.join(', ')} }`);
-  const { deadlineMs = 0, ttlMs = TTL_MS.fallback, signal, log } = options;
+  const { deadlineMs = 0, ttlMs = LOCK_TTL_MS.fallback, signal, log } = options;
   if (typeof deadlineMs !== 'number' || !(deadlineMs >= 0))
     refuseUsage(
       'withLock: deadlineMs must be a number, 0 or more; omit it to wait without a limit',
     );
-  if (typeof ttlMs !== 'number' || !(ttlMs >= TTL_MS.least && ttlMs <= TTL_MS.most))
-    refuseUsage(`withLock: ttlMs must be a number from ${TTL_MS.least} to ${TTL_MS.most}`);
+  if (typeof ttlMs !== 'number' || !(ttlMs >= LOCK_TTL_MS.least && ttlMs <= LOCK_TTL_MS.most))
+    refuseUsage(
+      `withLock: ttlMs must be a number from ${LOCK_TTL_MS.least} to ${LOCK_TTL_MS.most}`,
+    );
   if (signal !== undefined && typeof signal?.throwIfAborted !== 'function')
     refuseUsage('withLock: signal must be an AbortSignal');
   if (log !== undefined && typeof log !== 'function')
@@ -91,7 +93,7 @@ export const withLock = async <T>(
   if (typeof block !== 'function')
     refuseUsage('withLock: the second argument must be a function; options come third');
   checkOptions(options);
-  const { deadlineMs = Infinity, ttlMs = TTL_MS.fallback, signal, log = warn } = options;
+  const { deadlineMs = Infinity, ttlMs = LOCK_TTL_MS.fallback, signal, log = warn } = options;
   const enclosing = (enclosingBlocks.getStore() ?? []).filter((each) => runningBlocks.has(each));
   const holding = await acquire(location, {
     deadlineMs,

@@ -6,14 +6,11 @@
 import { MASTER_DEFAULTS, type MasterOptions } from '../../runner/master/options.ts';
 import { CARRIER_OPTIONS } from '../../coordinator/members/rules/write-mode.ts';
 import {
-  CLUSTER_TIMEOUT_MS_MAX,
-  HEARTBEAT_MS,
   ITEM_BYTES_MAX_DEFAULT,
   MASTERS_MAX,
   OUTPUT_FILES_MAX,
   OUTPUT_FILES_MAX_DEFAULT,
   SHARDS_MAX,
-  OUTAGE_TIMEOUT_MS,
 } from '../../base/records/limits.ts';
 import {
   allocationTime,
@@ -34,7 +31,12 @@ import {
   YEAR_SECONDS,
   type ValueKind,
 } from './values.ts';
-import { TTL_MS } from '../../host/lock/rules/names.ts';
+import {
+  CLUSTER_TIMEOUT_MS,
+  LOCK_TTL_MS,
+  MEMBER_TTL_MS,
+  OUTAGE_TIMEOUT_MS,
+} from '../../base/records/timing.ts';
 import { LOCK_VALUES } from './lock-values.ts';
 import { causes, delays } from './value-lists.ts';
 import { LOCK_OPTIONS } from '../../base/records/lock-kinds.ts';
@@ -509,7 +511,7 @@ const MASTERS = {
     fallback: String(MASTER_DEFAULTS.joinTimeoutMs / 1000),
   }),
   'member-ttl': flag(
-    seconds((8 * HEARTBEAT_MS) / 1000, 3600),
+    seconds(MEMBER_TTL_MS.least / 1000, MEMBER_TTL_MS.most / 1000),
     'a master that writes no heartbeat for this long counts as lost, and the others run its items',
     { option: 'memberTtlMs', fallback: String(MASTER_DEFAULTS.memberTtlMs / 1000) },
   ),
@@ -532,7 +534,7 @@ const FILE_SYSTEM = {
     { option: 'lock', fallback: MASTER_DEFAULTS.lock },
   ),
   'cluster-timeout': flag(
-    seconds(0.1, CLUSTER_TIMEOUT_MS_MAX / 1000),
+    seconds(CLUSTER_TIMEOUT_MS.least / 1000, CLUSTER_TIMEOUT_MS.most / 1000),
     'time limit for each cross-host lock test (proof)',
     { option: 'clusterTimeoutMs', fallback: String(MASTER_DEFAULTS.clusterTimeoutMs / 1000) },
   ),
@@ -736,7 +738,7 @@ const OTHERS = {
     'give up if the lock is not acquired within this time; 0 tries once (default: no limit)',
   ),
   ttl: flag(LOCK_VALUES.ttl, 'let others take the lock if this host is silent for this long', {
-    fallback: String(TTL_MS.fallback / 1000),
+    fallback: String(LOCK_TTL_MS.fallback / 1000),
   }),
   'probe-timeout': flag(seconds(1, 600), 'time limit per probe', { fallback: '20' }),
   now: toggle('also terminate the running commands, and wait for the masters to exit'),

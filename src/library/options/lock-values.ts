@@ -1,8 +1,8 @@
 /** The values of `lock`'s flags. They are apart from flags.ts, which `lock` does not load. */
-import { TTL_MS } from '../../host/lock/rules/names.ts';
+import { LOCK_TTL_MS } from '../../base/records/timing.ts';
 import { seconds, YEAR_SECONDS } from './values.ts';
 
 export const LOCK_VALUES = {
   deadline: seconds(0, YEAR_SECONDS),
-  ttl: seconds(TTL_MS.least / 1000, TTL_MS.most / 1000),
+  ttl: seconds(LOCK_TTL_MS.least / 1000, LOCK_TTL_MS.most / 1000),
 };

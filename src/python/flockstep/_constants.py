@@ -5,6 +5,15 @@ ENTRIES_MAX = 1000
 ROWS_BYTES_MAX = 131072
 LOCK_NAME_CHARACTERS_MAX = 1024
 LOCK_LEAVE_GRACE_SECONDS = 5
+LOCK_TTL_MS_LEAST = 1000
+LOCK_TTL_MS_DEFAULT = 30000
+LOCK_TTL_MS_MOST = 86400000
+LOCK_BEATS_PER_TTL = 4
+LOCK_HEARTBEAT_MS_MAX = 2000
+LOCK_OVERDUE_BEATS = 1.5
+LOCK_RECORDED_SILENCE_MS_MIN = 500
+LOCK_REFRESH_SECONDS = 1
+RECONNECT_MS_MAX = 120000
 LOCK_STANDBY_TTL_MS_MIN = 15000
 LOCK_STANDBY = "trap \"\" HUP INT QUIT TERM USR1 USR2 ALRM XCPU; cd /; PATH=/usr/bin:/bin:$PATH table=/proc/self/fd/3; stand_by() { while read -r line; do seen=; while read -r oldest <$table; do [ \"$oldest\" != \"$seen\" ] || return 0; seen=$oldest; timeout -s VTALRM 3 cat && break; done; done; [ -s $table ]; }; if [ ! -r $table ] || stand_by <&4; then exec \"$@\"; fi"  # noqa: E501
 RANK_MAX = 1023

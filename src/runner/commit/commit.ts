@@ -56,7 +56,7 @@ import type { OutputFile, ResultPort } from '../../base/ports/results.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { CommandResult } from '../../base/ports/workers.ts';
 import { contentDigest } from '../../base/records/content.ts';
-import { decideRetry } from '../../base/errors/file-failure.ts';
+import { decideRetry } from '../../base/async/retry-decision.ts';
 import type {
   AttemptResult,
   ItemState,

@@ -13,7 +13,8 @@ import type {
   FilePath,
   OutputFiles,
 } from '../../base/ports/output-files.ts';
-import { OWN_NAME_TIMEOUT_MS, VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { OWN_NAME_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../base/records/timing.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { type Directories } from './directories.ts';
 import { isFailedSync } from './stage-errors.ts';

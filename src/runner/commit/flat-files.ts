@@ -8,7 +8,7 @@
  */
 import type { OutputFiles } from '../../base/ports/output-files.ts';
 import type { ExposedFile } from '../../base/ports/results.ts';
-import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../base/records/timing.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import { Directories } from './directories.ts';
 import { parentOf } from '../../base/strings/paths.ts';

@@ -29,11 +29,8 @@ import { isFollower } from '../../base/records/items/input-share.ts';
 import { leasesOf } from './rules/lease.ts';
 import type { WorkReport, ViewRank } from './rules/shard-owners.ts';
 import { committingIn, failedIn, ledgerDigest, type FailedItem } from './rules/counts.ts';
-import {
-  SHARDS_MAX,
-  SNAPSHOT_EVERY_DEFAULT,
-  VISIBILITY_TIMEOUT_MS,
-} from '../../base/records/limits.ts';
+import { SHARDS_MAX, SNAPSHOT_EVERY_DEFAULT } from '../../base/records/limits.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../base/records/timing.ts';
 import { CommitBatch, isBatchable } from './commit-batch.ts';
 import { isSetAside } from './rules/selection.ts';
 import { readJob } from './selection/job-record.ts';

@@ -9,7 +9,7 @@ import { listEvenIfNew } from '../../base/async/record-reader.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { shardOf, type ShardState } from './rules/ledger.ts';
-import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../base/records/timing.ts';
 import type { Transaction } from '../../base/records/record-kinds.ts';
 import { readJob } from './selection/job-record.ts';
 import { ShardReader } from './shard/reader.ts';

@@ -14,9 +14,7 @@ import type { Ledger } from '../ledger/ledger.ts';
 import type { UnsettledAttempt } from '../scheduler/unsettled.ts';
 import type { Scheduler } from '../scheduler/work.ts';
 import type { LateWrites } from './late-writes.ts';
-
-/** How long to wait for terminated commands to exit. */
-const DISCARD_MS = 10_000;
+import { DISCARD_MS } from '../../base/records/timing.ts';
 
 interface Cargo {
   readonly pool: WorkerPool;

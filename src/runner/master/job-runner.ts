@@ -40,12 +40,10 @@ import type {
 import type { RootValues } from '../../coordinator/members/agreement.ts';
 import { JobInView } from './view-work.ts';
 import { noCounters } from '../scheduler/attempt.ts';
+import { UNLIMITED_PERMIT_MS } from '../../base/records/timing.ts';
 
 /** Maximum number of failed items that a final report names. The ledger has all of them. */
 const FAILED_ITEMS_LISTED = 100;
-
-/** Longer than any outage that is worth waiting for, and short enough for a timer. */
-const UNLIMITED_PERMIT_MS = 20 * 24 * 3_600_000;
 
 type ExitStatus = Pick<MasterOutcome, 'exitCode' | 'error' | 'suggestions'>;
 

@@ -4,6 +4,7 @@
  */
 import { MEMBERSHIP_DEFAULTS, type MembershipOptions } from '../../coordinator/members/options.ts';
 import { SNAPSHOT_EVERY_DEFAULT } from '../../base/records/limits.ts';
+import { SHUTDOWN_GRACE_MS } from '../../base/records/timing.ts';
 import type { ItemScope } from '../ledger/rules/scope.ts';
 import { TASK_DEFAULTS, type TaskOptions } from '../scheduler/options.ts';
 
@@ -40,7 +41,7 @@ interface RunOptions {
 const RUN_DEFAULTS = {
   shards: null,
   snapshotEvery: SNAPSHOT_EVERY_DEFAULT,
-  shutdownGraceMs: 30_000,
+  shutdownGraceMs: SHUTDOWN_GRACE_MS,
 } as const satisfies RunOptions;
 
 export type MasterOptions = MembershipOptions & TaskOptions & RunOptions;

@@ -12,7 +12,7 @@ import type { RegisterWriter, SharedDirectory } from '../../base/ports/directory
 import type { StatusReport } from '../ledger/rules/shard-owners.ts';
 import { layout } from '../../base/records/layout.ts';
 import { RECORD_BYTES_MAX, REGISTER_PAGE_BYTES } from '../../base/records/limits.ts';
-import { BEAT_MS_MAX } from '../../coordinator/members/rules/intervals.ts';
+import { BEAT_MS_MAX } from '../../base/records/timing.ts';
 import { OVERVIEW, type Overview, type View } from '../../base/records/record-kinds.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { encodeText, parseLatestRecord } from '../../coordinator/members/rules/register.ts';

@@ -9,7 +9,7 @@
 import type { Clock } from '../../base/ports/clock.ts';
 import type { InputPort, OpenedContent } from '../../base/ports/inputs.ts';
 import { openedItemOf } from '../ledger/rules/requests.ts';
-import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../base/records/timing.ts';
 import { textOfValues } from '../../base/records/items/values.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import type { Lease } from '../ledger/ledger.ts';

@@ -10,13 +10,13 @@
  */
 import { isLost } from '../../coordinator/members/intervals.ts';
 import { PeerRegister, pollQuietly, REGISTER_BYTES_MAX } from '../../coordinator/members/peers.ts';
-import { BEAT_MS_MAX, memberIntervalsFor } from '../../coordinator/members/rules/intervals.ts';
+import { memberIntervalsFor } from '../../coordinator/members/rules/intervals.ts';
 import { hasMasterExited } from '../../coordinator/members/rules/register.ts';
 import type { Clock } from '../../base/ports/clock.ts';
-import { VISIBILITY_DEADLINE_MS, OUTAGE_MS_MIN } from '../../base/records/limits.ts';
+import { VISIBILITY_DEADLINE_MS } from '../../base/records/limits.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
-import { RECONNECT_MS_MAX } from '../../coordinator/members/outage-policy.ts';
+import { BEAT_MS_MAX, OUTAGE_MS_MIN, RECONNECT_MS_MAX } from '../../base/records/timing.ts';
 
 /**
  * The pause between polls starts at `first` and doubles up to `max`, so that a short watch ends

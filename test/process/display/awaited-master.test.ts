@@ -4,7 +4,7 @@ import { copyFileSync, cpSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { OUTAGE_MS_MIN } from '../../../src/base/records/limits.ts';
+import { OUTAGE_MS_MIN } from '../../../src/base/records/timing.ts';
 import { JobFollower } from '../../../src/jobs/reader/follow.ts';
 import { command } from '../../support/command.ts';
 import { askUntil, begun, flockstep, makeFixture, waitUntil } from '../cli-helpers.ts';

@@ -11,7 +11,6 @@ import { LockDirectory } from '../../../src/host/lock/directory.ts';
 import {
   formatName,
   readListing,
-  TTL_MS,
   type Held,
   type Holder,
   type NoState,
@@ -22,6 +21,7 @@ import type { Tenure } from '../../../src/host/lock/tenure.ts';
 import { Waiter } from '../../../src/host/lock/waiter.ts';
 import type { SimulatedMaster, Timer } from '../../../src/testing/sim/index.ts';
 import { clientOf, type Commands, type Session } from './session.ts';
+import { LOCK_TTL_MS } from '../../../src/base/records/timing.ts';
 
 const START_WALL_MS = 1_800_000_000_000;
 const CALL_MS = 1;
@@ -104,7 +104,7 @@ const useVirtualTime = ({ world }: Session, { mock }: TestContext): void => {
 };
 
 const holderOn = (host: string): Holder => ({
-  ttlMs: TTL_MS.fallback,
+  ttlMs: LOCK_TTL_MS.fallback,
   user: 'ann',
   host,
   job: '',
@@ -127,7 +127,7 @@ export const lockCommands = (session: Session, context: TestContext): Commands =
     tenures.set(host, tenure);
     note(host, `holds the lock, with token ${tenure.held.token}`);
     for (;;) {
-      await process.ports.clock.sleep(heartbeatMs(TTL_MS.fallback));
+      await process.ports.clock.sleep(heartbeatMs(LOCK_TTL_MS.fallback));
       if (!tenures.has(host)) return;
       const outcome = await tenure.beat();
       if (outcome !== 'done') return note(host, `has lost the lock: ${outcome}`);

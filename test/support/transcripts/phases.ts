@@ -22,7 +22,7 @@ const joinIntoLines = (actions: readonly string[]): string[] =>
   actions.reduce<string[]>((lines, action) => {
     const joined = `${lines.at(-1)}; ${action}`;
     const fits = lines.length > 0 && joined.length <= LINE_CHARACTERS_MAX;
-    return fits ? lines.with(-1, joined) : [...lines, action];
+    return fits ? [...lines.slice(0, -1), joined] : [...lines, action];
   }, []);
 
 export class PhasePrinter {

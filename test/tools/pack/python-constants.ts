@@ -1,13 +1,22 @@
 /** Generates the Python module of the constants on which Python and TypeScript must agree. */
 import { DOMAIN } from '../../../src/base/records/envelope.ts';
 import { IDENTITY_IN_KEY, OUTCOME_BYTES_MAX } from '../../../src/base/records/items/python-call.ts';
-import {
-  DIRECTORY_NAMES_MAX,
-  MASTERS_MAX,
-  OUTAGE_TIMEOUT_MS,
-} from '../../../src/base/records/limits.ts';
+import { DIRECTORY_NAMES_MAX, MASTERS_MAX } from '../../../src/base/records/limits.ts';
 import { LOCK_NAME_CHARACTERS_MAX } from '../../../src/base/records/lock-names.ts';
-import { LEAVE_GRACE_MS } from '../../../src/coordinator/group/locks/named-locks.ts';
+import {
+  CALL_DEADLINE_MARGIN_MS,
+  CALL_DEADLINE_MS_MIN,
+  LEAVE_GRACE_MS,
+  LOCK_BEATS_PER_TTL,
+  LOCK_HEARTBEAT_MS_MAX,
+  LOCK_OVERDUE_BEATS,
+  LOCK_RECORDED_SILENCE_MS_MIN,
+  LOCK_REFRESH_MS,
+  LOCK_TTL_MS,
+  RECONNECT_MS_MAX,
+  LOCK_STANDBY_TTL_MS_MIN,
+  OUTAGE_TIMEOUT_MS,
+} from '../../../src/base/records/timing.ts';
 import { MEMBERSHIP_DEFAULTS } from '../../../src/coordinator/members/options.ts';
 import {
   DETAILS_CHARACTERS_MAX,
@@ -16,9 +25,8 @@ import {
 import { DEPTH_MAX, VALUE_BYTES_MAX } from '../../../src/coordinator/wire/values/pack.ts';
 import { INLINE_BYTES_MAX } from '../../../src/coordinator/wire/values/transfer.ts';
 import { HOST_FAILED, RAISED } from '../../../src/frontends/executor/outcomes.ts';
-import { DEADLINE_MS_MIN, MARGIN_MS } from '../../../src/host/fs/hangs/deadline.ts';
 import { BYTES_PER_MS_MIN } from '../../../src/host/fs/hangs/pool-watch.ts';
-import { STANDBY, STANDBY_TTL_MS_MIN } from '../../../src/host/lock/standby.ts';
+import { STANDBY } from '../../../src/host/lock/standby.ts';
 import { REPLACED_VARIABLE } from '../../../src/host/process/rank-variables.ts';
 import { PROVIDED_VARIABLES } from '../../../src/base/records/environment.ts';
 import { ARRAY_PREFIX } from '../../../src/jobs/store/input-pickles.ts';
@@ -30,7 +38,16 @@ const CONSTANTS: Readonly<Record<string, number | string>> = {
   ROWS_BYTES_MAX: OUTCOME_BYTES_MAX / 2,
   LOCK_NAME_CHARACTERS_MAX,
   LOCK_LEAVE_GRACE_SECONDS: LEAVE_GRACE_MS / 1000,
-  LOCK_STANDBY_TTL_MS_MIN: STANDBY_TTL_MS_MIN,
+  LOCK_TTL_MS_LEAST: LOCK_TTL_MS.least,
+  LOCK_TTL_MS_DEFAULT: LOCK_TTL_MS.fallback,
+  LOCK_TTL_MS_MOST: LOCK_TTL_MS.most,
+  LOCK_BEATS_PER_TTL,
+  LOCK_HEARTBEAT_MS_MAX,
+  LOCK_OVERDUE_BEATS,
+  LOCK_RECORDED_SILENCE_MS_MIN,
+  LOCK_REFRESH_SECONDS: LOCK_REFRESH_MS / 1000,
+  RECONNECT_MS_MAX,
+  LOCK_STANDBY_TTL_MS_MIN,
   LOCK_STANDBY: STANDBY,
   RANK_MAX: MASTERS_MAX - 1,
   DETAILS_CHARACTERS_MAX,
@@ -44,8 +61,8 @@ const CONSTANTS: Readonly<Record<string, number | string>> = {
   TTL_SECONDS_DEFAULT: MEMBERSHIP_DEFAULTS.memberTtlMs / 1000,
   CLUSTER_TIMEOUT_SECONDS_DEFAULT: MEMBERSHIP_DEFAULTS.clusterTimeoutMs / 1000,
   OUTAGE_TIMEOUT_SECONDS_DEFAULT: OUTAGE_TIMEOUT_MS.fallback / 1000,
-  DEADLINE_SECONDS_MIN: DEADLINE_MS_MIN / 1000,
-  MARGIN_SECONDS: MARGIN_MS / 1000,
+  DEADLINE_SECONDS_MIN: CALL_DEADLINE_MS_MIN / 1000,
+  MARGIN_SECONDS: CALL_DEADLINE_MARGIN_MS / 1000,
   BYTES_PER_SECOND_MIN: BYTES_PER_MS_MIN * 1000,
   REPLACED_VARIABLE,
   PROVIDED_VARIABLES: PROVIDED_VARIABLES.source,

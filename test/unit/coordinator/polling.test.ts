@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HEARTBEAT_MS } from '../../../src/base/records/limits.ts';
+import { HEARTBEAT_MS } from '../../../src/base/records/timing.ts';
 import {
   pollIntervalFor,
   type PollFacts,

@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { findMount, isLocalType, unsafeKind } from '../../../src/host/lock/rules/mounts.ts';
+import { LOCK_TTL_MS } from '../../../src/base/records/timing.ts';
 import * as names from '../../../src/host/lock/rules/names.ts';
 import * as rules from '../../../src/host/lock/rules/protocol.ts';
 import { PACKAGE_PATH } from '../../support/python.ts';
@@ -99,7 +100,7 @@ test("a waiter's decisions match the vectors", () => {
 
 test('the longest name fits in a directory entry', () => {
   const { user, host, job } = names.LABEL_LENGTHS;
-  const ttlMs = names.TTL_MS.most;
+  const ttlMs = LOCK_TTL_MS.most;
   const nonce = 'f'.repeat(12);
   const name = formatName({
     ...{ kind: 'held', token: 1e15 - 1, releaser: nonce, beat: 2 ** 32, silentMs: ttlMs },

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import type { MemberState } from '../../../src/base/records/generated/member-state.ts';
 import type { Overview } from '../../../src/base/records/record-kinds.ts';
 import { isRecentlySeen } from '../../../src/jobs/reader/liveness.ts';
-import { BEAT_MS_MAX } from '../../../src/coordinator/members/rules/intervals.ts';
+import { BEAT_MS_MAX } from '../../../src/base/records/timing.ts';
 import { groupText, interruptionText, memberLines } from '../../../src/display/text/group.ts';
 import {
   groupOf,

@@ -22,7 +22,7 @@ import { unlessFailing, isExpectedFailure } from '../../../base/errors/expected-
 import { isIterationMessage } from '../../../base/records/generated/iteration-message.ts';
 import type { IterationMessage } from '../../../base/records/generated/iteration-message.ts';
 import { layout } from '../../../base/records/layout.ts';
-import { HEARTBEAT_MS, VISIBILITY_TIMEOUT_MS } from '../../../base/records/limits.ts';
+import { HEARTBEAT_MS, VISIBILITY_TIMEOUT_MS } from '../../../base/records/timing.ts';
 import { withRetry } from '../../../base/async/retry-policy.ts';
 import { continuedRecord } from './identity.ts';
 import {

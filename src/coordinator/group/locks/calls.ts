@@ -1,7 +1,7 @@
 /** The RPCs that agents use to implement named locks. Each of them is safe to repeat. */
 import type { LockCall } from '../../../base/records/generated/lock-call.ts';
 import { isLockReply, type LockReply } from '../../../base/records/generated/lock-reply.ts';
-import { HEARTBEAT_MS } from '../../../base/records/limits.ts';
+import { HEARTBEAT_MS } from '../../../base/records/timing.ts';
 import type { GroupContext } from '../context.ts';
 
 export const LOCK_PROCEDURE = 'flockstep.lock';

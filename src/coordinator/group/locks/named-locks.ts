@@ -15,6 +15,7 @@ import { describeRosterMember } from '../rosters.ts';
 import { LOCK_PROCEDURE } from './calls.ts';
 import { LockRequester, type LockRefusal, type NamedLockRequest } from './requester.ts';
 import { LockServer } from './server.ts';
+import { LEAVE_GRACE_MS } from '../../../base/records/timing.ts';
 
 export interface HeldNamedLock {
   /** The id of the program's request. */
@@ -24,12 +25,6 @@ export interface HeldNamedLock {
   readonly token: number;
   readonly sinceMs: number;
 }
-
-/**
- * How long a leaving member waits for its running blocks. The wait is bounded, because a block may
- * never end, or may itself be waiting for the member to leave.
- */
-export const LEAVE_GRACE_MS = 5_000;
 
 const leavingError = (name: string): FlockstepError =>
   new FlockstepError(

@@ -8,7 +8,7 @@ import { deferred, type Deferred } from '../../../base/async/queues.ts';
 import { doublingPauses } from '../../../base/async/waiting.ts';
 import { contentDigest } from '../../../base/records/content.ts';
 import type { LockReply } from '../../../base/records/generated/lock-reply.ts';
-import { HEARTBEAT_MS } from '../../../base/records/limits.ts';
+import { HEARTBEAT_MS } from '../../../base/records/timing.ts';
 import type { GroupContext } from '../context.ts';
 import { callLockProcedure, LOCK_BATCH_MAX, type LockCallOf } from './calls.ts';
 import type { LockDecision } from './rules/table.ts';

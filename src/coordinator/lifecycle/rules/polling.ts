@@ -1,5 +1,5 @@
 /** How often the main loop polls its peers. The interval grows while nothing changes [P-188]. */
-import { HEARTBEAT_MS } from '../../../base/records/limits.ts';
+import { HEARTBEAT_MS } from '../../../base/records/timing.ts';
 import { BUSY_POLL_MS, nextPollMs, type MemberIntervals } from '../../members/rules/intervals.ts';
 
 /** Initial poll interval while a worker is idle or this master waits for a peer. */

@@ -4,7 +4,13 @@
  * file server low. A waiting master's polling interval grows to an eighth of the time that it has
  * waited so far, so the delay that polling adds stays small relative to the wait.
  */
-import { HEARTBEAT_MS, MASTERS_INLINE_MAX } from '../../../base/records/limits.ts';
+import { MASTERS_INLINE_MAX } from '../../../base/records/limits.ts';
+import {
+  BEAT_FRACTION,
+  BEAT_MS_MAX,
+  HEARTBEAT_MS,
+  MISSING_PROCESS_TIMEOUT_MS_MIN,
+} from '../../../base/records/timing.ts';
 
 export interface MemberIntervals {
   /** Interval between writes of an unchanged register. */
@@ -13,12 +19,6 @@ export interface MemberIntervals {
   readonly pollMs: number;
 }
 
-/**
- * The heartbeat interval as a fraction of the member TTL. A live master can thus miss several
- * heartbeats before it is presumed dead.
- */
-const BEAT_FRACTION = 1 / 8;
-export const BEAT_MS_MAX = 5_000;
 /** The longest polling interval, as a fraction of the heartbeat interval. */
 const POLL_FRACTION = 2 / 3;
 /** A waiting master's polling interval, as a fraction of the time that it has waited so far. */
@@ -60,12 +60,6 @@ export const nextPollMs = (
   waitedMs: number,
   { leastMs, mostMs }: { readonly leastMs: number; readonly mostMs: number },
 ): number => Math.min(mostMs, Math.max(leastMs, waitedMs * WAIT_FRACTION));
-
-/**
- * The minimum silence before a master whose process has disappeared counts as lost. It gives that
- * master's commands time to exit too.
- */
-const MISSING_PROCESS_TIMEOUT_MS_MIN = 3_000;
 
 /** The silence after which a master whose process has disappeared counts as lost. */
 export const missingProcessTimeoutMs = (memberTtlMs: number): number =>

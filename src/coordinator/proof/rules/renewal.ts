@@ -26,6 +26,7 @@ import {
 } from '../../../base/records/generated/renewal-request.ts';
 import type { Hex256 } from '../../../base/records/ids.ts';
 import type { ProofResult } from './result.ts';
+import { RENEWAL_TTL_DIVISOR } from '../../../base/records/timing.ts';
 
 /** The values that are constant within a view. */
 interface RenewalConstants {
@@ -74,7 +75,10 @@ export const renewalTiming = (
 ): RenewalTiming => ({
   intervalSeconds: options.renewIntervalMs / 1000,
   timeoutSeconds:
-    Math.max(Math.min(options.clusterTimeoutMs, options.memberTtlMs / 3), neededMs) / 1000,
+    Math.max(
+      Math.min(options.clusterTimeoutMs, options.memberTtlMs / RENEWAL_TTL_DIVISOR),
+      neededMs,
+    ) / 1000,
   jitterFraction: options.renewJitter,
 });
 

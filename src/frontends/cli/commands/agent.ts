@@ -59,13 +59,12 @@ import { extraMemberNotice } from '../../../library/agent/extra-member.ts';
 import { pausingClock } from '../../../base/async/pausing-clock.ts';
 import { outages } from '../../../host/fs/hangs/outages.ts';
 import { reconnectMsOf, ridesOutOutages } from '../../../coordinator/members/outage-policy.ts';
+import { DISCONNECT_MARGIN_MS } from '../../../base/records/timing.ts';
 
 /** Input is paused while the output that the program has not read exceeds this size. */
 const BACKLOG_BYTES_MAX = 1024 * 1024;
 /** Informational events are dropped while the unread output exceeds this size. */
 const EVENT_BACKLOG_BYTES_MAX = 64 * 1024;
-/** After the program disconnects, the agent has the shutdown grace plus this margin to exit. */
-const DISCONNECT_MARGIN_MS = 10_000;
 /** How long to wait at exit for pending writes to the log. */
 const LOG_CLOSE_MS = 5_000;
 const PARENT_POLL_MS = 500;

@@ -1,7 +1,7 @@
 /** Parses the command line of `flockstep lock`. */
 import { parseArgs } from 'node:util';
 import { refuseUsage } from '../../../base/errors/errors.ts';
-import { TTL_MS } from '../../../host/lock/rules/names.ts';
+import { LOCK_TTL_MS } from '../../../base/records/timing.ts';
 import { requireUtf8Path } from '../../../host/process/raw-bytes.ts';
 import { LOCK_VALUES } from '../../../library/options/lock-values.ts';
 import { readSwitch } from '../../../library/options/values.ts';
@@ -94,7 +94,7 @@ export const parseLockArguments = (
     path,
     command: command ?? [],
     deadlineMs: read('deadline', LOCK_VALUES.deadline) ?? Infinity,
-    ttlMs: read('ttl', LOCK_VALUES.ttl) ?? TTL_MS.fallback,
+    ttlMs: read('ttl', LOCK_VALUES.ttl) ?? LOCK_TTL_MS.fallback,
     isQuiet: read('quiet', toggle) ?? false,
     isJson: read('json', toggle) ?? false,
   };

@@ -3,7 +3,8 @@ import { openLock } from '../../../host/lock/acquire.ts';
 import type { LockDirectory } from '../../../host/lock/directory.ts';
 import { explainFailure } from '../../../host/lock/failures.ts';
 import { newHolder, processStatus } from '../../../host/lock/identity.ts';
-import { describeHolder, TTL_MS, type State } from '../../../host/lock/rules/names.ts';
+import { describeHolder, type State } from '../../../host/lock/rules/names.ts';
+import { LOCK_TTL_MS } from '../../../base/records/timing.ts';
 
 /** `ageMs` is the time since the holder's last heartbeat. */
 const recordOf = (path: string, state: State | null, ageMs: number): object => {
@@ -17,7 +18,7 @@ const recordOf = (path: string, state: State | null, ageMs: number): object => {
 const textOf = (state: State | null, ageMs: number): string => {
   if (state === null) return 'free (not created yet)';
   if (state.kind === 'free') return 'free';
-  const isDead = processStatus(state.holder, newHolder(TTL_MS.fallback, 'process')) === 'dead';
+  const isDead = processStatus(state.holder, newHolder(LOCK_TTL_MS.fallback, 'process')) === 'dead';
   const command = state.holder.scope === 'command' ? ', but whose command may still run' : '';
   const fate = isDead ? `, which has exited${command}` : '';
   const age = `${state.silentMs > 0 ? 'at least ' : ''}${Math.floor(ageMs / 1000)} s`;

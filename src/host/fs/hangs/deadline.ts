@@ -1,13 +1,6 @@
 /** The deadline for a file system call, and the error message for a call that exceeds it. */
 import { printable } from '../../../base/strings/words.ts';
-
-/**
- * The minimum deadline. A busy machine can delay a call for seconds, however short the member TTL
- * is.
- */
-export const DEADLINE_MS_MIN = 20_000;
-/** The amount by which the default deadline exceeds the member TTL. */
-export const MARGIN_MS = 2_000;
+import { CALL_DEADLINE_MARGIN_MS, CALL_DEADLINE_MS_MIN } from '../../../base/records/timing.ts';
 
 /**
  * Hang detection measures time by counting ticks of this length, so that time in which the process
@@ -20,7 +13,7 @@ export const HANG_TICK_MS = 500;
  * have evicted this one anyway.
  */
 export const callDeadlineMs = (memberTtlMs: number): number =>
-  Math.max(memberTtlMs + MARGIN_MS, DEADLINE_MS_MIN);
+  Math.max(memberTtlMs + CALL_DEADLINE_MARGIN_MS, CALL_DEADLINE_MS_MIN);
 
 export const hangText = (name: string, path: string, waitedMs: number): string =>
   `the file system call ${name} on ${printable(path)} ` +

@@ -5,7 +5,7 @@
  * another Ctrl-C.
  */
 import { workerData } from 'node:worker_threads';
-import { OUTAGE_MS_MIN } from '../../../base/records/limits.ts';
+import { OUTAGE_MS_MIN } from '../../../base/records/timing.ts';
 import { BlockingCall } from './blocking-call.ts';
 import { hangText, HANG_TICK_MS } from './deadline.ts';
 import { killForHang, noticeLine, SLOTS, warnOfOutage, type GuardData } from './guard-shared.ts';

@@ -21,7 +21,7 @@ import type { CallName } from './blocking-call.ts';
 import { hangText, HANG_TICK_MS } from './deadline.ts';
 import { pooledCallsInProgress, type PooledCall } from './watched-calls.ts';
 import type { SlowCall } from './outages.ts';
-import { OUTAGE_MS_MIN } from '../../../base/records/limits.ts';
+import { OUTAGE_MS_MIN } from '../../../base/records/timing.ts';
 
 /** The lowest throughput expected of a working file system: 1 MiB/s. */
 export const BYTES_PER_MS_MIN = 1024 ** 2 / 1000;

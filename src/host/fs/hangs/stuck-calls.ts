@@ -1,5 +1,5 @@
 /** Finds the calls on the user's files that would keep a stopping master from exiting [P-338]. */
-import { OUTAGE_MS_MIN } from '../../../base/records/limits.ts';
+import { OUTAGE_MS_MIN } from '../../../base/records/timing.ts';
 import type { StuckCall } from '../../../base/strings/outage-text.ts';
 import { isAtOrBelow } from '../../../base/strings/paths.ts';
 import { WHOLE_FILE_CALLS } from './pool-watch.ts';

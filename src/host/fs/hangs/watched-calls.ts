@@ -24,7 +24,7 @@ import { recoverBlocking, recoverPooled, type FailedCall } from './error-waits.t
 import { countLosses, sharedMountOf } from './lost-mounts.ts';
 import { ruleOf } from './repeatable-calls.ts';
 import { outages } from './outages.ts';
-import { OUTAGE_MS_MIN } from '../../../base/records/limits.ts';
+import { OUTAGE_MS_MIN } from '../../../base/records/timing.ts';
 
 export interface PooledCall {
   readonly name: CallName;

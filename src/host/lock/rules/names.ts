@@ -3,8 +3,6 @@
  * format, and test/vectors/lock.json checks it against python/flockstep/_lock/rules.py.
  */
 
-export const TTL_MS = { least: 1_000, fallback: 30_000, most: 86_400_000 } as const;
-
 export interface Holder {
   readonly ttlMs: number;
   readonly user: string;

@@ -2,19 +2,21 @@
  * The rules of the lock (docs/internals/lock.md). Each change of state is one rename from the old
  * name to the new one. No name is used twice, so a rename succeeds only from the current state.
  */
-import { TTL_MS, type Free, type Held, type Holder, type State } from './names.ts';
-
-const HEARTBEAT_MS_MAX = 2_000;
-/** Recording less would let impatient waiters change the name faster than its holder can find it. */
-const RECORDED_SILENCE_MS_MIN = 500;
-/** TCP retransmits at least this often, so a client is back this long after its server. */
-const RECONNECT_MS_MAX = 120_000;
+import { type Free, type Held, type Holder, type State } from './names.ts';
+import {
+  LOCK_BEATS_PER_TTL,
+  LOCK_HEARTBEAT_MS_MAX,
+  LOCK_OVERDUE_BEATS,
+  LOCK_RECORDED_SILENCE_MS_MIN,
+  LOCK_TTL_MS,
+  RECONNECT_MS_MAX,
+} from '../../../base/records/timing.ts';
 
 export const heartbeatMs = (ttlMs: number): number =>
-  Math.min(HEARTBEAT_MS_MAX, Math.floor(ttlMs / 4));
+  Math.min(LOCK_HEARTBEAT_MS_MAX, Math.floor(ttlMs / LOCK_BEATS_PER_TTL));
 
 /** The time without a heartbeat after which the next one is late. */
-export const overdueMs = (ttlMs: number): number => 1.5 * heartbeatMs(ttlMs);
+export const overdueMs = (ttlMs: number): number => LOCK_OVERDUE_BEATS * heartbeatMs(ttlMs);
 
 /** The state from which a new lock is claimed. Its token lets tokens rise across a deletion. */
 export const initialState = (wallMs: number): Free => ({
@@ -131,7 +133,7 @@ export const date = (watch: Watch, ageMs: number): Watch =>
  * outage, and a client that backs off can take as long again to reconnect.
  */
 export const silenceLimitMs = ({ unseenMs }: Watch, ttlMs: number, isLocal: boolean): number =>
-  isLocal || ttlMs < TTL_MS.fallback
+  isLocal || ttlMs < LOCK_TTL_MS.fallback
     ? ttlMs
     : Math.max(ttlMs, Math.min(unseenMs, RECONNECT_MS_MAX));
 
@@ -169,6 +171,6 @@ export const isOverdue = ({ state, silentMs }: Watch): boolean =>
  * is too little. Without this, deadlines shorter than the TTL would never recover a dead host's lock.
  */
 export const recordSilence = ({ state, silentMs }: Watch): Held | null =>
-  state.kind === 'held' && silentMs - state.silentMs >= RECORDED_SILENCE_MS_MIN
+  state.kind === 'held' && silentMs - state.silentMs >= LOCK_RECORDED_SILENCE_MS_MIN
     ? { ...state, silentMs: Math.floor(silentMs) }
     : null;

@@ -1,5 +1,6 @@
 /** The options that apply to every command that a master runs, with their defaults. */
 import { STREAM_BYTES_MAX_DEFAULT } from '../../../base/records/limits.ts';
+import { KILL_GRACE_MS } from '../../../base/records/timing.ts';
 
 export interface CommandOptions {
   /** The time that a command has to exit after SIGTERM, before it gets SIGKILL. */
@@ -15,7 +16,7 @@ export interface CommandOptions {
 }
 
 export const COMMAND_DEFAULTS: CommandOptions = {
-  killGraceMs: 2000,
+  killGraceMs: KILL_GRACE_MS,
   leftoverWaitMs: 5000,
   outputBytesMax: STREAM_BYTES_MAX_DEFAULT,
 };

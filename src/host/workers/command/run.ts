@@ -38,6 +38,7 @@ import { TimeLimit } from './time-limit.ts';
 import { Fence } from './fence.ts';
 import { reenterWorkingDirectory } from '../../fs/hangs/working-directory.ts';
 import { doublingPauses } from '../../../base/async/waiting.ts';
+import { FENCE_DELAY_MS_MAX } from '../../../base/records/timing.ts';
 
 /**
  * How long to wait for a killed group. Only a member in uninterruptible sleep takes noticeable
@@ -70,8 +71,6 @@ const RESERVATION_SAMPLE_MS = 1_000;
  * period.
  */
 const AFTER_FENCE_MS = 5_000;
-/** A fence that begins later than this after the permit's expiry may come after a takeover. */
-const FENCE_DELAY_MS_MAX = 1_000;
 /**
  * Before killing leftovers, `killLeftovers` checks for a file server outage. If that check itself
  * takes this long, the server is slow and the leftovers may be waiting for it, so they get more

@@ -8,7 +8,7 @@
  */
 import type { LogRecord } from '../../../base/records/generated/log-record.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
-import { VISIBILITY_TIMEOUT_MS } from '../../../base/records/limits.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../../base/records/timing.ts';
 import type { Transaction } from '../../../base/records/record-kinds.ts';
 import { entryOf, executionEntryOf, incarnationOf, listLogs, type LogEntry } from './log-reader.ts';
 import { LogTail } from './log-tail.ts';

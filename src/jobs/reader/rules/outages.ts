@@ -1,6 +1,6 @@
 /** Merges the file server outages that individual masters have logged into one list for the job. */
 import type { Note } from '../../../base/records/generated/note.ts';
-import { OUTAGE_MS_MIN } from '../../../base/records/limits.ts';
+import { OUTAGE_MS_MIN } from '../../../base/records/timing.ts';
 
 /** Times are Unix milliseconds by the clocks of the hosts, and serve only for display. */
 export interface JobOutage {

@@ -4,7 +4,7 @@
  */
 import { pausingClock } from '../../../base/async/pausing-clock.ts';
 import { isFlockstepError, outageOf } from '../../../base/errors/errors.ts';
-import { OUTAGE_TIMEOUT_MS } from '../../../base/records/limits.ts';
+import { OUTAGE_TIMEOUT_MS } from '../../../base/records/timing.ts';
 import { waitThroughErrors } from '../../../host/fs/hangs/error-waits.ts';
 import { outages } from '../../../host/fs/hangs/outages.ts';
 import { RealClock } from '../../../host/process/clock.ts';

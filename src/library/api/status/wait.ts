@@ -14,7 +14,7 @@ import { followThroughOutages } from './outage-wait.ts';
 import { RealClock } from '../../../host/process/clock.ts';
 import { findJob, portsOf, type JobReader } from '../../../jobs/reader/open.ts';
 import { isOutOfSpace } from '../../../jobs/reader/space-probe.ts';
-import { OUTAGE_TIMEOUT_MS } from '../../../base/records/limits.ts';
+import { OUTAGE_TIMEOUT_MS } from '../../../base/records/timing.ts';
 import { readState } from '../../../jobs/reader/state.ts';
 import { arrivedMasters } from '../../../jobs/reader/why/masters.ts';
 import { FlockstepError, knownCode } from '../../../base/errors/errors.ts';

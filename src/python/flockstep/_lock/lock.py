@@ -8,12 +8,12 @@ import sys
 import threading
 from collections.abc import Iterator
 
+from .._constants import LOCK_TTL_MS_LEAST, LOCK_TTL_MS_MOST
 from .._flockstep_error import FlockstepError
 from .._held_lock import HeldLock, is_in_event_loop
 from .directory import LockDirectory
 from .failures import explain_failure
 from .holding import Holding, active, new_holding
-from .names import TTL_MS_LEAST, TTL_MS_MOST
 from .sleepers import run_blocking, run_in_loop
 
 # The blocks that the current thread or task has entered. Some may have ended since.
@@ -158,8 +158,8 @@ def _ending(holding: Holding, error: BaseException | None) -> Iterator[None]:
 
 
 def checked_ttl_ms(ttl: float) -> int:
-    if not TTL_MS_LEAST <= 1000 * _seconds(ttl) <= TTL_MS_MOST:
-        limits = f"{TTL_MS_LEAST // 1000} to {TTL_MS_MOST // 1000}"
+    if not LOCK_TTL_MS_LEAST <= 1000 * _seconds(ttl) <= LOCK_TTL_MS_MOST:
+        limits = f"{LOCK_TTL_MS_LEAST // 1000} to {LOCK_TTL_MS_MOST // 1000}"
         raise FlockstepError("E_USAGE", f"Lock: the ttl must be from {limits} seconds")
     return round(1000 * _seconds(ttl))
 

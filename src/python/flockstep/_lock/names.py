@@ -4,7 +4,6 @@ from __future__ import annotations
 import re
 from typing import NamedTuple
 
-TTL_MS_LEAST, TTL_MS_DEFAULT, TTL_MS_MOST = 1000, 30_000, 86_400_000
 # These limits keep a name within the 255 bytes that file systems allow.
 USER_LENGTH, HOST_LENGTH, JOB_LENGTH = 32, 48, 32
 

@@ -5,11 +5,12 @@ import math
 import re
 from typing import NamedTuple
 
-from .names import TTL_MS_DEFAULT, Holder, State
+from .._constants import (
+    LOCK_BEATS_PER_TTL, LOCK_HEARTBEAT_MS_MAX, LOCK_OVERDUE_BEATS, LOCK_RECORDED_SILENCE_MS_MIN,
+    LOCK_TTL_MS_DEFAULT, RECONNECT_MS_MAX,
+)
+from .names import Holder, State
 
-HEARTBEAT_MS_MAX = 2000
-RECORDED_SILENCE_MS_MIN = 500
-RECONNECT_MS_MAX = 120_000
 _LOCAL = "ext[234]|xfs|btrfs|zfs|f2fs|bcachefs|tmpfs|ramfs|overlay"
 _SMB = "cifs|smb3|smbfs|smbnetfs"
 _OBJECT_STORE = (
@@ -28,11 +29,11 @@ class Watch(NamedTuple):
 
 
 def heartbeat_ms(ttl_ms: int) -> int:
-    return min(HEARTBEAT_MS_MAX, ttl_ms // 4)
+    return min(LOCK_HEARTBEAT_MS_MAX, ttl_ms // LOCK_BEATS_PER_TTL)
 
 
 def overdue_ms(ttl_ms: int) -> float:
-    return 1.5 * heartbeat_ms(ttl_ms)
+    return LOCK_OVERDUE_BEATS * heartbeat_ms(ttl_ms)
 
 
 def initial_state(wall_ms: float) -> State:
@@ -103,7 +104,7 @@ def date(watch: Watch, age_ms: float) -> Watch:
 
 
 def silence_limit_ms(watch: Watch, ttl_ms: int, is_local: bool) -> float:
-    if is_local or ttl_ms < TTL_MS_DEFAULT:
+    if is_local or ttl_ms < LOCK_TTL_MS_DEFAULT:
         return ttl_ms
     return max(ttl_ms, min(watch.unseen_ms, RECONNECT_MS_MAX))
 
@@ -130,7 +131,7 @@ def is_overdue(watch: Watch) -> bool:
 
 def record_silence(watch: Watch) -> State | None:
     state = watch.state
-    if state.holder is None or watch.silent_ms - state.silent_ms < RECORDED_SILENCE_MS_MIN:
+    if state.holder is None or watch.silent_ms - state.silent_ms < LOCK_RECORDED_SILENCE_MS_MIN:
         return None
     return state._replace(silent_ms=int(watch.silent_ms))
 

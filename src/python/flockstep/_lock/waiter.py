@@ -8,7 +8,7 @@ import threading
 import time
 from contextlib import suppress
 
-from .._constants import OUTAGE_TIMEOUT_SECONDS_DEFAULT
+from .._constants import LOCK_REFRESH_SECONDS, OUTAGE_TIMEOUT_SECONDS_DEFAULT
 from .._flockstep_error import FlockstepError
 from . import rules
 from .directory import LockDirectory
@@ -18,7 +18,6 @@ from .names import Holder, State, describe_holder
 from .tenure import Tenure
 
 POLL_SECONDS_FIRST, POLL_GROWTH, POLL_SECONDS_MOST = 0.002, 1.5, 0.25
-REFRESH_SECONDS = 1
 # A listing that takes longer than this is reported as the reason for the wait.
 UNANSWERED_SECONDS = 2.5
 # Lists the nonces of the `flockstep lock` commands under which this process runs.
@@ -131,7 +130,7 @@ class Waiter:
         # refresh then blocks or fails as they do, so that time does not count as silence.
         is_suspect = self._watch is not None and rules.is_overdue(self._watch)
         failure = None
-        if is_suspect and time.monotonic() - self._refreshed_at >= REFRESH_SECONDS:
+        if is_suspect and time.monotonic() - self._refreshed_at >= LOCK_REFRESH_SECONDS:
             try:
                 self._refresh()
             except OSError as error:

@@ -22,6 +22,7 @@ import type {
   SlotAddress,
 } from '../envelope.ts';
 import type { SessionLimits } from '../replier/table.ts';
+import { CALL_RETRY_MS } from '../../../../base/records/timing.ts';
 
 export interface RequesterTiming {
   /** The delay before the first retry of an unanswered request. It doubles up to `retryMsMax`. */
@@ -39,8 +40,8 @@ export interface RequesterTiming {
 }
 
 export const REQUESTER_TIMING: RequesterTiming = {
-  retryMs: 2_000,
-  retryMsMax: 30_000,
+  retryMs: CALL_RETRY_MS.first,
+  retryMsMax: CALL_RETRY_MS.most,
   trustMs: 20_000,
   drainMs: 5_000,
   attemptsMax: 8,
