@@ -28,6 +28,12 @@ export interface EarlierAttempt {
   readonly worker: number;
 }
 
+export interface AttemptFailure {
+  readonly reason: string;
+  /** The command's own error message, or '' if it is unknown. */
+  readonly message: string;
+}
+
 /**
  * The input of `packReport`. Inherited fields are copied unchanged. Times are Unix milliseconds.
  */
@@ -42,6 +48,8 @@ export interface ReportFacts extends Pick<
   readonly messageOf?: (result: ItemResult) => string;
   /** Returns the item's plan, or null if the job has none for it. */
   readonly planOf?: (result: ItemResult) => ItemPlan | null;
+  /** Returns the error of an unfinished item's last failed attempt, or null if none has failed. */
+  readonly failureOf?: (result: ItemResult) => AttemptFailure | null;
   /** Returns the job's events, given the time at which its last command ended. */
   readonly events: (endedAt: number) => ReportData['events'];
 }
@@ -70,6 +78,7 @@ const TOTAL_CHARACTERS_MAX = 4_000_000;
 const CAUSES_MAX = 200;
 const PARAMETERS_MAX = 8;
 const FIELDS_MAX = 24;
+const OMITTED_NAMES_MAX = 3;
 
 const REMEMBERED_TEXTS_MAX = 100_000;
 
@@ -119,8 +128,12 @@ const stateOf = (result: ItemResult, { planOf }: ReportFacts): string | undefine
   return result.state === 'lost' && planOf?.(result)?.state === 'edited' ? 'edited' : result.state;
 };
 
-const reasonOf = (result: ItemResult, { planOf }: ReportFacts): string | undefined =>
-  result.status === 'waiting' ? reasonsText(planOf?.(result)?.reasons ?? []) : result.stateReason;
+const reasonOf = (result: ItemResult, { planOf, failureOf }: ReportFacts): string | undefined => {
+  const failure = failureOf?.(result);
+  if (failure) return `an attempt failed: ${failure.reason}`;
+  if (result.status !== 'waiting') return result.stateReason;
+  return reasonsText(planOf?.(result)?.reasons ?? []);
+};
 
 const nameOf = ({ name, item }: ItemResult): string => name ?? item.slice(0, 12);
 
@@ -128,17 +141,20 @@ const shortLine = (line: string): string =>
   line.length > LINE_CHARACTERS_MAX ? `${beginningOf(line, LINE_CHARACTERS_MAX)}…` : line;
 
 /**
- * Prepares a result for display. A failed item shows its error message instead of the last line of
- * a backtrace. A Python call shows only its result or error, because its parameters and the rest of
- * its last line are internal to the Python executor.
+ * Prepares a result for display. A failed item, or one that awaits a retry, shows its error message.
+ * A Python call shows only its result or error, because its parameters and the rest of its last
+ * line are internal to the Python executor.
  */
-const prepareForDisplay = (stored: ItemResult, { messageOf }: ReportFacts): ItemResult => {
-  const hasMessage = stored.status === 'failed' && messageOf !== undefined;
-  const result = hasMessage ? { ...stored, lastLine: messageOf(stored) } : stored;
+const prepareForDisplay = (
+  stored: ItemResult,
+  { messageOf, failureOf }: ReportFacts,
+): ItemResult => {
+  const message = stored.status === 'failed' ? messageOf?.(stored) : failureOf?.(stored)?.message;
+  const result = message === undefined ? stored : { ...stored, lastLine: message };
   if (pythonCallOf(result) === null) return result;
   const fields = (result.fields ?? []).filter(({ name }) => /^result(?:$|\.)/.test(name));
   const error = result.fields?.find(({ name }) => name === 'error')?.text;
-  const lastLine = result.status === 'failed' ? (error ?? result.lastLine) : '';
+  const lastLine = result.status === 'failed' ? (error ?? result.lastLine) : (message ?? '');
   return { ...result, parameters: [], fields, lastLine };
 };
 
@@ -196,6 +212,7 @@ interface TextColumn {
  * fields.
  */
 class NamedColumns {
+  readonly omitted = new Set<string>();
   private readonly parameters = new Map<string, TextColumn>();
   private readonly fields = new Map<string, TextColumn>();
 
@@ -254,6 +271,7 @@ class NamedColumns {
         value: new PackedList(),
         store: createBudgetedInterner('…'),
       });
+    if (!columns.has(name) && this.omitted.size < OMITTED_NAMES_MAX) this.omitted.add(name);
     return columns.get(name);
   }
 }
@@ -305,7 +323,7 @@ const buildRetriedColumns = ({ earlier, from }: Survey, hosts: StringTable): Att
 type NumberColumn = Exclude<keyof ItemColumns, 'names' | 'status'>;
 
 export const packReport = (facts: ReportFacts): Packed<ReportData> => {
-  const { results, attempts: _, messageOf: __, planOf: ___, events, ...rest } = facts;
+  const { results, attempts: _, messageOf: _m, planOf: _p, failureOf: _f, events, ...rest } = facts;
   const survey = surveyResults(facts);
   const { count, from, endedAt } = survey;
   const [hosts, outcomes, lines] = [new StringTable(), new StringTable(), new StringTable()];
@@ -353,6 +371,7 @@ export const packReport = (facts: ReportFacts): Packed<ReportData> => {
     items: { names, status: letters.toString(), ...numbers, cause },
     retried: buildRetriedColumns(survey, hosts),
     parameters: named.all(count),
+    omitted: [...named.omitted].map(shortLine),
     words: logsArguments,
     hosts: hosts.list,
     outcomes: outcomes.list,

@@ -122,6 +122,8 @@ export interface ReportData {
   readonly retried: AttemptColumns;
   /** The parameters of the items, followed by the fields parsed from their last lines of output. */
   readonly parameters: readonly Parameter[];
+  /** The first few parameters and fields for which the table has no room. */
+  readonly omitted: readonly string[];
   readonly hosts: readonly string[];
   /** The ways in which commands ended, such as "exit 3", "timed out" or the name of a signal. */
   readonly outcomes: readonly string[];

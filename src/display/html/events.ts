@@ -24,7 +24,7 @@ const viewEvents = (
       const who = plural(incarnations.length, 'master');
       return `${who} on ${hostsText(incarnations.map(hostOf))}`;
     };
-    const lost = [...(losses.get(view) ?? [])];
+    const lost = [...(losses.get(view) ?? [])].filter(([, count]) => count > 0);
     const items = lost.reduce((sum, [, count]) => sum + count, 0);
     const all = mastersText(members.map(({ incarnation }) => incarnation));
     const changeTexts =

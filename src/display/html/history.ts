@@ -1,5 +1,5 @@
 /**
- * Replays the ledger's transactions to collect two things that the report cannot get from results:
+ * Replays the ledger's transactions to collect what the report cannot get from results:
  * the attempts before each item's last, and the leases that masters still held when they left or
  * were dropped.
  */
@@ -14,6 +14,10 @@ export class AttemptHistory {
    * then by master ID (incarnation).
    */
   readonly losses = new Map<number, Map<string, number>>();
+  /** The error message of each item's last failed attempt. */
+  readonly messages = new Map<string, string>();
+  /** Undoes the count of an item's last loss, for a master that resumes its attempt [P-335]. */
+  private readonly undoLoss = new Map<string, () => void>();
   /** The holder of each leased item, by shard. */
   private readonly holders = new Map<number, Map<string, string>>();
 
@@ -25,6 +29,8 @@ export class AttemptHistory {
       if (operation.kind === 'view') this.countLosses(holders, view, new Set(operation.members));
       else if (operation.kind === 'claim') holders.set(operation.item, incarnation);
       else if (isOnItem(operation)) holders.delete(operation.item);
+      if (operation.kind === 'claim' && operation.resumes) this.undoLoss.get(operation.item)?.();
+      if (operation.kind === 'fail') this.messages.set(operation.item, operation.said ?? '');
       if (operation.kind !== 'fail' && operation.kind !== 'complete') continue;
       const { startedAt, durationMs, host, worker } = operation.result ?? {};
       if (startedAt !== undefined && durationMs !== undefined && host !== undefined)
@@ -49,6 +55,7 @@ export class AttemptHistory {
       const lost = this.losses.get(view) ?? new Map<string, number>();
       lost.set(holder, (lost.get(holder) ?? 0) + 1);
       this.losses.set(view, lost);
+      this.undoLoss.set(item, () => lost.set(holder, (lost.get(holder) ?? 1) - 1));
     }
   }
 }

@@ -56,6 +56,12 @@ const ranksOf = (texts: readonly string[]): Float64Array => {
  */
 const STATUS_ORDER = 'fsrwde';
 
+/** The form in which texts are compared, because an accent can be written in two ways. */
+const searchForm = (text: string): string => text.toLowerCase().normalize();
+
+/** The runs of letters and of digits in a text, each between spaces. */
+const wholeWords = (text: string): string => ` ${text.match(/\p{L}+|\p{N}+/gu)?.join(' ')} `;
+
 /**
  * Computes which items the table shows, and in what order. Unrelated to a run's selection of
  * inputs.
@@ -84,7 +90,7 @@ export class ItemRowFinder {
       const reason = stateTexts[items.reason[index] ?? -1] ?? '';
       let text = `${name}\n${line}\n${host}\n${outcome}\n${state}\n${reason}`;
       for (const { values, value } of parameters) text += `\n${values[value[index] ?? -1] ?? ''}`;
-      return text.toLowerCase();
+      return searchForm(text);
     });
     return this.texts;
   }
@@ -142,23 +148,34 @@ export class ItemRowFinder {
     return order;
   }
 
-  /** Returns the indexes of the matching items, in sorted order. */
+  /** Moves the item named `phrase` to the top, followed by those whose names have it as words. */
+  private withNamesFirst(rows: Uint32Array, phrase: string): Uint32Array {
+    const texts = this.searchIndex();
+    const wanted = wholeWords(phrase);
+    const groups: [number[], number[], number[]] = [[], [], []];
+    for (const item of rows) {
+      const [name = ''] = (texts[item] ?? '').split('\n', 1);
+      groups[name === phrase ? 0 : wholeWords(name).includes(wanted) ? 1 : 2].push(item);
+    }
+    return Uint32Array.from(groups.flat());
+  }
+
+  /** Returns the indexes of the matching items. Unless a column is sorted, the best come first. */
   rows(filter: Filter, order: SortOrder): Uint32Array {
     const all = this.orderOf(order);
     const { items } = this.data;
-    const words = filter.text
-      .toLowerCase()
-      .split(/\s+/)
-      .filter((word) => word !== '');
+    const phrase = searchForm(filter.text).trim();
+    const words = phrase.split(/\s+/).filter((word) => word !== '');
     const { status, cause, host } = filter;
     if (words.length === 0 && status === '' && cause === null && host === null) return all;
     const texts = words.length === 0 ? [] : this.searchIndex();
-    return all.filter(
+    const rows = all.filter(
       (item) =>
         (status === '' || items.status[item] === status) &&
         (cause === null || items.cause[item] === cause) &&
         (host === null || items.host[item] === host) &&
         words.every((word) => texts[item]?.includes(word) === true),
     );
+    return words.length > 0 && order.key === 'input' ? this.withNamesFirst(rows, phrase) : rows;
   }
 }

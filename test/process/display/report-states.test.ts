@@ -7,7 +7,7 @@ import { gunzipSync } from 'node:zlib';
 import type { ReportData } from '../../../src/display/html/data.ts';
 import { openBrowser, openReport } from '../../support/browser.ts';
 import { command } from '../../support/command.ts';
-import { flockstep, makeFixture, waitUntil } from '../cli-helpers.ts';
+import { askUntil, flockstep, makeFixture, waitUntil } from '../cli-helpers.ts';
 import { missingPrograms, programPath } from '../targets/support.ts';
 
 const JOB = '--output job --workers 1 -- sh step.sh {} ::: 1 2 3 4';
@@ -91,3 +91,19 @@ for (const [options, results] of RERUNS)
     assert.equal(await print(cwd, 'results job --print'), results);
     assert.doesNotMatch(await print(cwd, 'why job'), /to resume/);
   });
+
+test('the report gives the error of an item that awaits a retry', async (t) => {
+  const { path: cwd } = makeFixture(t, 0);
+  writeFileSync(join(cwd, 'step.sh'), '[ "$1" != 2 ] || { echo "no licence" >&2; exit 3; }');
+  const run = flockstep(t, `run --retry-delay 1h ${JOB}`.split(' '), { cwd });
+  await askUntil(
+    () => print(cwd, 'results job --jsonl'),
+    (text) => text.trimEnd().split('\n').length === 3,
+  );
+  run.child.kill('SIGTERM');
+  await run.ended;
+  const { items, stateTexts, lines } = await readReport(cwd);
+  assert.equal(items.status, 'dwdd');
+  assert.equal(stateTexts[items.reason[1] ?? -1], 'an attempt failed: exit status 3');
+  assert.equal(lines[items.line[1] ?? -1], 'no licence');
+});

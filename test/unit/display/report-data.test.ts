@@ -18,6 +18,7 @@ import { headlineOf } from '../../../src/display/html/headline.ts';
 import { AttemptHistory } from '../../../src/display/html/history.ts';
 import { assignLanes } from '../../../src/display/html/lanes.ts';
 import { NO_FILTER, ItemRowFinder } from '../../../src/display/html/selection.ts';
+import { NameShortener } from '../../../src/display/html/short-names.ts';
 import type { ItemResult } from '../../../src/jobs/reader/results/item-result.ts';
 import { NOT_MEASURED } from '../../../src/jobs/reader/results/measures.ts';
 import type { Dated } from '../../../src/jobs/reader/records.ts';
@@ -409,4 +410,48 @@ test('the report lists results outside the selection but excludes them from stat
     [computeDurationStatistics(data).p99Ms, hostsOf(data)[0]?.commandMs],
     [1000, 1000],
   );
+});
+
+test('a search lists the item of that name first, and finds an accent in either form', () => {
+  const names = ['sample 15', 'sample_5.txt', 'sample 7', 'sample 5', 'cafe\u0301', 'caf\u00e9 2'];
+  const results = names.map((name) => result(name, { lastLine: '5 reads' }));
+  const finder = new ItemRowFinder(reportData(facts(results)));
+  const found = (text: string, key: 'input' | 'names' = 'input'): number[] => [
+    ...finder.rows({ ...NO_FILTER, text }, { key, isDescending: false }),
+  ];
+  assert.deepEqual(found('Sample 5'), [3, 1, 0, 2]);
+  assert.deepEqual(found('sample 5', 'names'), [3, 2, 0, 1]);
+  for (const text of ['caf\u00e9', 'cafe\u0301']) assert.deepEqual(found(text), [4, 5]);
+});
+
+test('a long name is shortened to the parts that other names lack', () => {
+  const names = ['ann', 'bob'].flatMap((who) => [1, 2].map((lane) => `data/${who}/lane${lane}.fq`));
+  const shortener = new NameShortener(names);
+  const shortened = (width: number): string[] =>
+    names.map((name) => shortener.shorten(name, (text) => text.length <= width));
+  assert.deepEqual(shortened(20), names);
+  assert.deepEqual(shortened(7), ['…ann…1…', '…ann…2…', '…bob…1…', '…bob…2…']);
+  const lanes = ['data/run/lane1/all/reads.fq', 'data/run/lane2/all/reads.fq'];
+  assert.match(
+    new NameShortener(lanes).shorten(lanes[0]!, (text) => text.length <= 9),
+    /lane1/,
+  );
+});
+
+test('an attempt that its master resumed does not count as run again', () => {
+  const history = new AttemptHistory();
+  const item = '1'.repeat(64);
+  const apply = (number: number, operation: Transaction['operations'][number]): void =>
+    history.apply({
+      shard: 0,
+      view: number,
+      incarnation: 'b',
+      operations: [operation],
+    } as Transaction);
+  apply(1, { kind: 'claim', item, token: 1 });
+  apply(2, { kind: 'view', members: ['a'] });
+  apply(3, { kind: 'claim', item, token: 1, resumes: true });
+  const views = [dated(view(2, ['a'], { kind: 'changed', evicted: ['b'] }), BEGAN)];
+  const [event] = collectJobEvents({ views, evidence: [], aborts: [], losses: history.losses }, 0);
+  assert.match(event?.text ?? '', /stopped responding$/);
 });

@@ -70,7 +70,11 @@ export const longTable = (
   const first = table(caption, columns, rows.slice(0, ROWS_SHOWN));
   if (rows.length <= ROWS_SHOWN) return [first];
   const more = button(`Show all ${rows.length}`, () => {
-    first.replaceWith(table(caption, columns, rows));
+    const whole = table(caption, columns, rows);
+    first.replaceWith(whole);
+    const added = whole.querySelectorAll('tbody tr')[ROWS_SHOWN] as HTMLElement;
+    added.tabIndex = -1;
+    added.focus();
     more.remove();
   });
   return [first, more];

@@ -13,6 +13,7 @@ import {
   type SortOrder,
   type SortKey,
 } from '../selection.ts';
+import { NameShortener } from '../short-names.ts';
 import { button, el, section, type ElementChild } from './dom.ts';
 import { momentText, formatTrimmedDuration } from '../../text/time.ts';
 
@@ -23,6 +24,8 @@ const SCROLLBAR_PX = 20;
 const OVERSCAN_ROWS = 10;
 /** The number of characters that fit in the narrowest value column. */
 const NUMBER_CHARACTERS = 11;
+/** A number's whole part is shown in full if it has at most 20 digits, as a 64-bit count does. */
+const WHOLE_PART = /^[-+]?\d{1,20}(?!\d)/;
 /** Maximum column widths. The details pane shows the full text. */
 const NAME_CHARACTERS_MAX = 60;
 const LINE_CHARACTERS_MAX = 80;
@@ -100,9 +103,21 @@ const statusColumns = ({ items, stateTexts }: ReportData): Column[] => {
     stateOf(item) || (STATUS[items.status[item] ?? ''] ?? '');
   const status = column('status', 'status', 'status', statusOf);
   if (stateTexts.length === 0) return [status];
-  const reason = column('reason', 'reason', 'reason minor', indexedCells(items.reason, stateTexts));
+  const reason = column('reason', 'reason', 'reason', indexedCells(items.reason, stateTexts));
   return [status, { ...reason, characters: widthFor(stateTexts, REASON_CHARACTERS_MAX) }];
 };
+
+/** The parameters and fields, except one that only repeats the items' names. */
+const valueColumns = ({ items, parameters }: ReportData): Column[] =>
+  parameters
+    .map(({ name, values, value }, parameter) => ({
+      title: name,
+      key: { parameter },
+      className: 'value',
+      characters: widthFor([name, ...values.map(cellOf)], VALUE_CHARACTERS_MAX),
+      text: indexedCells(value, values),
+    }))
+    .filter(({ text }) => items.names.some((name, item) => text(item) !== name));
 
 const columnsOf = (data: ReportData): Column[] => {
   const { items, hosts, outcomes, lines, causes } = data;
@@ -128,29 +143,20 @@ const columnsOf = (data: ReportData): Column[] => {
     },
     ...statusColumns(data),
     {
-      ...column('last line', null, 'line minor', lastLine),
+      ...column('last line', null, 'line', lastLine),
       characters: widthFor([...plainLines, ...causesWithoutMessage], LINE_CHARACTERS_MAX),
     },
-    ...data.parameters.map(({ name, values, value }, parameter): Column => ({
-      title: name,
-      key: { parameter },
-      className: 'value minor',
-      characters: widthFor(
-        [name, ...values.map((text) => cellOf(text, 'value'))],
-        VALUE_CHARACTERS_MAX,
-      ),
-      text: indexedCells(value, values),
-    })),
-    column('exit', 'outcome', 'exit minor', indexedCells(items.outcome, outcomes)),
+    ...valueColumns(data),
+    column('exit', 'outcome', 'exit', indexedCells(items.outcome, outcomes)),
     column('took', 'took', 'number', numberCells(items.took, formatTrimmedDuration)),
     ...usage
       .filter(({ key }) => items[key].some((value) => value >= 0))
       .map(({ title, key, text }) =>
-        column(title, key, 'number usage minor', numberCells(items[key], text)),
+        column(title, key, 'number usage', numberCells(items[key], text)),
       ),
-    column('tries', 'attempts', 'number tries minor', numberCells(items.attempts, String)),
-    column('host', 'host', 'host minor', indexedCells(items.host, hosts)),
-    column('began', 'start', 'began minor', began),
+    column('tries', 'attempts', 'number tries', numberCells(items.attempts, String)),
+    column('host', 'host', 'host', indexedCells(items.host, hosts)),
+    column('began', 'start', 'began', began),
   ];
 };
 
@@ -158,14 +164,25 @@ const columnsOf = (data: ReportData): Column[] => {
  * Returns the text of a cell. A long number is rounded to fit, because the browser would otherwise
  * cut off its end, hiding an exponent such as `e-12`. The details pane shows all digits.
  */
-const cellOf = (text: string, className: string): string =>
-  (className === 'name' ? null : shortNumber(text, NUMBER_CHARACTERS)) ?? text;
+const cellOf = (text: string): string => {
+  const wholeLength = WHOLE_PART.exec(text)?.[0].length ?? 0;
+  return shortNumber(text, Math.max(NUMBER_CHARACTERS, wholeLength + '.00…'.length)) ?? text;
+};
+
+const omissionNote = ({ omitted, place }: ReportData): HTMLElement[] => {
+  if (omitted.length === 0) return [];
+  const command = shellWords(['flockstep', 'results', place, '--csv', '--fields']);
+  const text = `The table has no room for some columns, such as ${omitted.join(', ')}. To list all: `;
+  return [el('p', { class: 'quiet omitted' }, text, el('code', {}, command))];
+};
 
 export class ItemTableView {
   readonly element: HTMLElement;
   private readonly data: ReportData;
   private readonly columns: readonly Column[];
   private readonly selection: ItemRowFinder;
+  private readonly shortener: NameShortener;
+  private readonly ruler = el('canvas').getContext('2d');
   private filter = NO_FILTER;
   private order: SortOrder = { key: 'input', isDescending: false };
   /** The indexes of the items that match the filter, in display order. */
@@ -207,6 +224,7 @@ export class ItemTableView {
     this.data = data;
     this.columns = columnsOf(data);
     this.selection = new ItemRowFinder(data);
+    this.shortener = new NameShortener(data.items.names);
     this.rows = this.selection.rows(this.filter, this.order);
     this.table.append(el('thead', {}, this.head), this.topSpacer, this.body, this.bottomSpacer);
     this.pane.append(this.table);
@@ -214,6 +232,7 @@ export class ItemTableView {
     this.element = section(
       'items',
       'Items',
+      ...omissionNote(data),
       el(
         'div',
         { class: 'tools', role: 'search' },
@@ -241,6 +260,7 @@ export class ItemTableView {
     // page layout does not shift while the user searches.
     this.pane.style.maxHeight = `${(this.data.items.names.length + 1) * ROW_PX + SCROLLBAR_PX}px`;
     this.draw();
+    addEventListener('resize', () => this.draw());
     setTimeout(() => this.selection.searchIndex(), SEARCH_INDEX_DELAY_MS);
   }
 
@@ -262,22 +282,26 @@ export class ItemTableView {
     this.search.value = '';
     this.status.value = '';
     this.updateFilter({ ...NO_FILTER, ...part });
-    this.element.scrollIntoView();
-    this.table.focus({ preventScroll: true });
+    this.reveal();
   }
 
   /** Scrolls to an item, clearing the filter first if it hides the item. */
   show(item: number): void {
     if (!this.rows.includes(item)) this.only({});
     this.selectRow(this.rows.indexOf(item));
+    this.reveal();
+  }
+
+  private reveal(): void {
     this.element.scrollIntoView();
+    this.table.focus({ preventScroll: true });
   }
 
   private updateFilter(part: Partial<Filter>): void {
     this.filter = { ...this.filter, ...part };
     const { cause, host } = this.filter;
     const chip = (text: string, without: Partial<Filter>): HTMLElement =>
-      button(`${text} ×`, () => this.updateFilter(without), {
+      button(`${text} ×`, () => this.removeFilter(without), {
         'aria-label': `Remove filter ${text}`,
       });
     this.chips.replaceChildren(
@@ -285,6 +309,12 @@ export class ItemTableView {
       ...(host === null ? [] : [chip(this.data.hosts[host] ?? '', { host: null })]),
     );
     this.refreshRows();
+  }
+
+  /** The filter's button disappears, so the focus must move on. */
+  private removeFilter(without: Partial<Filter>): void {
+    this.updateFilter(without);
+    this.table.focus({ preventScroll: true });
   }
 
   /** Applies the filter and the sort order, clears the selection and scrolls to the top. */
@@ -365,8 +395,9 @@ export class ItemTableView {
       length,
       printedRowsMax ?? Math.floor(this.firstVisibleRow) + visibleRows + OVERSCAN_ROWS,
     );
+    const fits = this.nameFitter();
     const rows = Array.from(this.rows.subarray(from, to), (item, index) =>
-      this.rowOf(item, from + index),
+      this.rowOf(item, from + index, fits),
     );
     this.body.replaceChildren(...rows);
     const isScaled = this.rows.length * ROW_PX > HEIGHT_PX_MAX;
@@ -387,7 +418,21 @@ export class ItemTableView {
     this.highlightSelectedRow();
   }
 
-  private rowOf(item: number, rowIndex: number): HTMLElement {
+  /** Returns a test of whether a text fits in the column of names. In print, names wrap. */
+  private nameFitter(): (text: string) => boolean {
+    const { ruler } = this;
+    const [heading] = this.head.cells;
+    if (ruler === null || heading === undefined || this.isPrinting) return () => true;
+    const { fontSize, fontFamily } = getComputedStyle(this.table);
+    const widthPx = heading.clientWidth - Number.parseFloat(getComputedStyle(heading).paddingRight);
+    ruler.font = `${fontSize} ${fontFamily}`;
+    // The table's digits are all as wide as a zero.
+    return (text) => ruler.measureText(text.replaceAll(/\d/g, '0')).width <= widthPx;
+  }
+
+  private rowOf(item: number, rowIndex: number, fits: (text: string) => boolean): HTMLElement {
+    const shown = (text: string, className: string): string =>
+      className === 'name' ? this.shortener.shorten(text, fits) : cellOf(text);
     const row = el(
       'tr',
       {
@@ -396,7 +441,7 @@ export class ItemTableView {
         class: STATUS[this.data.items.status[item] ?? ''] ?? '',
       },
       ...this.columns.map(({ className, text }) =>
-        el('td', { class: className }, cellOf(text(item), className)),
+        el('td', { class: className }, shown(text(item), className)),
       ),
     );
     row.dataset['place'] = String(rowIndex);

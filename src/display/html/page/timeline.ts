@@ -32,6 +32,8 @@ const BAND_GAP_PX = 3;
 const HOST_CHARACTERS_MAX = 20;
 /** An event is described when the pointer is closer than this to its marker. */
 const NEAR_PX = 4;
+/** A click takes effect only after this, because it may begin a double click, which resets the zoom. */
+const DOUBLE_CLICK_MS = 400;
 
 /** All the lanes of one host. `top` is the band's distance in pixels from the top of the chart. */
 interface Band {
@@ -336,9 +338,12 @@ export const timelineSection = (
       readout.textContent = printable(pointedAt(plot, data, bands.bands).text);
     };
     const plot = charts.add(container, chartOf(data, wallMs, bands, onPointerMove));
-    plot.over.addEventListener('click', () => {
+    let pendingClick: ReturnType<typeof setTimeout> | undefined;
+    plot.over.addEventListener('mousedown', () => clearTimeout(pendingClick));
+    plot.over.addEventListener('click', ({ detail: clicks }) => {
       const { span } = pointedAt(plot, data, bands.bands);
-      if (span !== null) onItemClick(span.item);
+      if (span !== null && clicks === 1)
+        pendingClick = setTimeout(() => onItemClick(span.item), DOUBLE_CLICK_MS);
     });
   };
   return { element, draw };

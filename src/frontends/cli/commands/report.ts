@@ -14,6 +14,7 @@ import { renderOutdatedSection } from '../../../display/html/markup.ts';
 import { isReportPage, renderReportPage } from '../../../display/html/page.ts';
 import { replaceRestricted } from '../../../host/fs/user-files.ts';
 import { itemPlanIn, PlanReader, type JobPlan } from '../../../jobs/pipelines/job-plan.ts';
+import { itemStateIn } from '../../../runner/plan/plan.ts';
 import { verdictOfJob } from '../../../jobs/pipelines/verdict.ts';
 import { bugsOf } from '../../../jobs/reader/exploration/bugs.ts';
 import { coverageHistory } from '../../../jobs/reader/exploration/campaign.ts';
@@ -70,6 +71,15 @@ const messageReader = (output: string): ((result: ItemResult) => string) => {
     return record === null ? result.lastLine : lines.messageOf(record);
   };
 };
+
+/** The ledger keeps the reason for good, but the message only until a snapshot covers it. */
+const failureReader =
+  ({ facts }: JobPlan, { messages }: AttemptHistory): NonNullable<ReportFacts['failureOf']> =>
+  ({ item, status }) => {
+    if (status !== 'waiting' && status !== 'running') return null;
+    const { reason = '', attempts = 0 } = itemStateIn(facts.states, item) ?? {};
+    return reason === '' || attempts === 0 ? null : { reason, message: messages.get(item) ?? '' };
+  };
 
 const readBugs = async (
   job: Parameters<typeof bugsOf>[0],
@@ -143,6 +153,7 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
     ...(plan && {
       outdated: await outdatedTexts(plan),
       planOf: ({ item }) => itemPlanIn(plan, item),
+      failureOf: failureReader(plan, history),
     }),
     ...(found && {
       found,
