@@ -57,7 +57,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'src/base/strings/': ['string-width'],
   'src/coordinator/rpc/': ['ajv/dist/2020.js'],
   'src/host/fs/': ['fs-ext', 'proper-lockfile', 'chokidar'],
-  'src/host/inputs/': ['chokidar', 'fflate', 'saxen'],
+  'src/host/inputs/': ['@exodus/bytes/encoding-lite.js', 'chokidar', 'fflate', 'saxen'],
   'src/display/html/': ['uplot'],
   'src/library/options/': ['commander'],
   'src/frontends/cli/': ['chokidar'],

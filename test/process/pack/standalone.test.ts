@@ -56,7 +56,7 @@ test(
         assert.match(name, /^flockstep-[0-9.]+-linux-\w+$/);
         assert.deepEqual(readdirSync(join(root, place)), [name]);
         assert.match(requirements, /glibc 2\.\d+ or newer/);
-        const licences = ['flockstep', 'node', 'fs-ext', 'ajv'].map(
+        const licences = ['flockstep', 'node', 'fs-ext', 'ajv', 'exodus-bytes'].map(
           (each) => `licenses/${each}.txt`,
         );
         for (const path of ['share/man/man1/flockstep.1', 'share/python/flockstep.py', ...licences])

@@ -13,7 +13,7 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { basename, join, relative, resolve } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { requirementsOf, type Requirements } from './binaries.ts';
 import { standaloneLauncher } from '../../../src/host/process/shell-launcher.ts';
 
@@ -81,7 +81,8 @@ const addDependencies = (folder: string): void => {
     copy(dependency, join(folder, PACKAGE, relative(PROJECT, dependency)));
     const licence = readdirSync(dependency).find((name) => /^licen[cs]e/i.test(name));
     if (licence === undefined) throw new Error(`${dependency} has no licence file`);
-    copy(join(dependency, licence), join(folder, 'licenses', `${basename(dependency)}.txt`));
+    const name = dependency.replace(/.*\/node_modules\/@?/, '').replace('/', '-');
+    copy(join(dependency, licence), join(folder, 'licenses', `${name}.txt`));
   }
   // Keep only the addon itself, because its other build files contain paths from this machine.
   rmSync(join(folder, PACKAGE, 'node_modules/fs-ext/build'), { recursive: true });

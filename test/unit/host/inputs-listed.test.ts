@@ -34,19 +34,10 @@ const SAVED: Readonly<Record<string, Uint8Array | string>> = {
   'saved by Notepad, with a byte order mark and CRLF': `\ufeff${lines('\r\n')}`,
   'written by PowerShell in UTF-16': utf16(lines('\r\n')),
   'in big-endian UTF-16': utf16(lines('\n'), { isSwapped: true }),
-  'in little-endian UTF-16 without a byte order mark': utf16(lines('\n'), { mark: '' }),
-  'in big-endian UTF-16 without a byte order mark': utf16(lines('\n'), {
-    mark: '',
-    isSwapped: true,
-  }),
   'with classic Mac (CR) line endings': lines('\r'),
   'with mixed line endings': 'in/a\r\nin/two words\nin/é\r\n',
   'written by find -print0': lines('\0'),
   'with trailing whitespace and blank lines': `\n  \t\n${lines(' \t\n')}\n\r\n`,
-  'in a Windows code page, although the file names on disk are UTF-8': Buffer.from(
-    lines('\n'),
-    'latin1',
-  ),
 };
 
 for (const [title, bytes] of Object.entries(SAVED))
@@ -56,6 +47,13 @@ for (const [title, bytes] of Object.entries(SAVED))
     assert.deepEqual(refusedIn(entries), []);
     assert.deepEqual(namesOf(entries), NAMES);
   });
+
+test('a list in UTF-16 without a byte order mark is refused, not split at its NULs', (t) => {
+  for (const isSwapped of [false, true]) {
+    const { corpus, list } = withList(t, utf16('in/a\n', { mark: '', isSwapped }));
+    assert.throws(() => corpus(list), { code: 'E_USAGE' });
+  }
+});
 
 test('splitting an input list into lines strips each LF, CRLF or NUL terminator', () => {
   const reported = (text: string): string[] =>

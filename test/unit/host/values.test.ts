@@ -33,6 +33,7 @@ test('line endings and encodings do not change the items', async (t) => {
     'UTF-8 with a mark': '\uFEFFüber a\n/x/y z\n',
     'UTF-16': utf16('über a\r\n/x/y z\r\n'),
     'UTF-16, the other order': utf16('über a\r\n/x/y z\r\n', true),
+    'UTF-16 with a stray byte': Buffer.concat([utf16('über a\r\n/x/y z\r\n'), Buffer.from('\n')]),
     'Windows-1252': Buffer.from('über a\r\n/x/y z\r\n', 'latin1'),
   };
   for (const [how, text] of Object.entries(texts)) {
@@ -43,6 +44,7 @@ test('line endings and encodings do not change the items', async (t) => {
       how,
     );
   }
+  await assert.rejects(lines(Buffer.from('efbbbffc0a', 'hex')), failsWith('E_USAGE', /line 1/));
   const { remarks, rows } = await lines(Buffer.from([0x80, 0x92, 0x0a]));
   assert.deepEqual(rows, ['€’']);
   golden(t, remarks.join());

@@ -1,6 +1,6 @@
 /**
- * Reads a list of paths and splits it into lines. The list may be UTF-8 or UTF-16, with or without
- * a byte order mark; any other bytes are kept as they are. Lines end with LF, CR LF, CR or NUL.
+ * Reads a list of paths and splits it into lines. UTF-16 with a byte order mark is converted to
+ * UTF-8; any other bytes are kept as they are. Lines end with LF, CR LF, CR or NUL.
  *
  * A NUL anywhere means that all lines end with NUL, as `find -print0` writes them, so names may
  * then contain line breaks. Input that is not text is refused before much of it is read.
@@ -8,7 +8,7 @@
 import type { Readable } from 'node:stream';
 import { FlockstepError } from '../../../base/errors/errors.ts';
 import { abbreviateName } from '../files/entry.ts';
-import { markedEncoding, toUtf8 } from '../encoding.ts';
+import { decodeText, hasUtf16Mark, withoutUtf8Mark } from '../encoding.ts';
 
 const LIST_BYTES_MAX = 1024 * 1024 * 1024;
 /** Sixteen times the maximum path length on Linux. */
@@ -19,20 +19,15 @@ const LINE_ENDS: readonly number[] = [NUL, LF, CR];
 const [SPACE, DELETE] = [32, 127];
 const TEXT_CONTROLS: ReadonlySet<number> = new Set([...LINE_ENDS, 9, 12, 27]);
 
-/** UTF-16 without a byte order mark is detected from this many bytes. */
-const UNMARKED_BYTES = 4096;
-
 const TOO_LONG = `a line is longer than ${LINE_BYTES_MAX} bytes`;
-
-const isUtf16 = (text: Buffer): boolean => markedEncoding(text)?.startsWith('utf-16') === true;
 
 /**
  * A list of NUL-terminated paths has no empty entries and no control characters, unlike most binary
- * files.
+ * files. In UTF-16 without a byte order mark, a line break looks like an entry of its own.
  */
 const isBinary = (head: Buffer): boolean =>
   head.includes(NUL) &&
-  (head.includes('\0\0') ||
+  (/^\0|\0\n?\0/.test(head.toString('latin1')) ||
     head.some((byte) => byte === DELETE || (byte < SPACE && !TEXT_CONTROLS.has(byte))));
 
 /**
@@ -40,7 +35,8 @@ const isBinary = (head: Buffer): boolean =>
  * `isNull` is the --null flag.
  */
 export const validateListHead = (head: Buffer, isNull = false): string | null => {
-  if (!isNull && !isUtf16(head) && isBinary(head)) return 'it is binary';
+  if (!isNull && !hasUtf16Mark(head) && isBinary(head))
+    return 'it is binary, or UTF-16 without a byte order mark';
   const hasEnd = LINE_ENDS.some((end) => head.includes(end));
   return head.length > LINE_BYTES_MAX && !hasEnd ? TOO_LONG : null;
 };
@@ -80,32 +76,8 @@ export const readListText = async (
     lineBytes = lastLineEnd < 0 ? lineBytes + chunk.length : chunk.length - lastLineEnd - 1;
     chunks.push(chunk);
   }
-  return decodeList(chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks), isNull);
-};
-
-/**
- * Detects UTF-16 without a byte order mark. In such text, every other byte of the ASCII characters
- * is NUL: at even offsets (`nulAt` 0) for big-endian, and at odd ones for little-endian. A list of
- * NUL-terminated one-letter names looks the same, so a line feed is also required.
- */
-const isUnmarkedUtf16 = (text: Buffer, nulAt: 0 | 1): boolean => {
-  const head = text.subarray(0, UNMARKED_BYTES);
-  let [nuls, hasEnd] = [0, false];
-  for (let at = 0; at + 1 < head.length; at += 2) {
-    if (head[at + 1 - nulAt] === NUL) return false;
-    if (head[at + nulAt] !== NUL) continue;
-    nuls += 1;
-    hasEnd ||= head[at + 1 - nulAt] === LF;
-  }
-  // More than half of the two-byte units must contain a NUL.
-  return hasEnd && 4 * nuls > head.length;
-};
-
-/** Converts UTF-16 to UTF-8 and removes the byte order mark. */
-const decodeList = (text: Buffer, isNull: boolean): Buffer => {
-  if (isNull) return toUtf8(text);
-  if (isUnmarkedUtf16(text, 0)) return toUtf8(text, 'utf-16be');
-  return toUtf8(text, isUnmarkedUtf16(text, 1) ? 'utf-16le' : 'utf-8');
+  const text = chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks);
+  return hasUtf16Mark(text) ? Buffer.from(await decodeText(text)) : withoutUtf8Mark(text);
 };
 
 export interface PathListLine {

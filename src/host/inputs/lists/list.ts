@@ -15,7 +15,6 @@ import { decodeFileName } from '../../fs/file-names.ts';
 import { readListText, type PathListLine } from './lines.ts';
 import type { InputSource } from '../files/source.ts';
 import { streamOf } from '../copies.ts';
-import { decodeWindows1252 } from '../encoding.ts';
 import { workingDirectory } from '../../process/raw-bytes.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
@@ -104,8 +103,6 @@ function* spellingsOf({ bytes, hasReturn }: PathListLine): Generator<string> {
   const trimmed = text.replaceAll(BLANKS, '');
   if (trimmed !== text && trimmed !== '') yield trimmed;
   if (hasReturn) yield `${text}\r`;
-  if (trimmed !== '' && !isUtf8(bytes))
-    yield latin1(decodeWindows1252(Buffer.from(trimmed, 'latin1')));
 }
 
 export const isBlank = ({ bytes }: PathListLine): boolean =>

@@ -118,7 +118,7 @@ const readLines = async (
   access: SourceAccess,
 ): Promise<{ lines: () => Iterable<ValueLine>; isGuessed: boolean }> => {
   const bytes = await readBytes(file, { endsWithNul, whyNoNul: BINARY_LINES_MESSAGE, ...access });
-  const { text, isGuessed } = decode(bytes, displayNameOf(file));
+  const { text, isGuessed } = await decode(bytes, displayNameOf(file));
   if (!endsWithNul && text.includes('\0'))
     refuseUsage(`${displayNameOf(file)}: ${BINARY_LINES_MESSAGE}`);
   const whole = endsWithNul ? text : normalizeNewlines(text);
@@ -283,7 +283,7 @@ const loadTable = async (
   };
   const bytes = await readBytes(file, { ...reading, ...access });
   if (access.signal?.aborted === true) return NO_LOADED_VALUES;
-  const decoded = isWorkbook(bytes) ? null : decode(bytes, displayNameOf(file));
+  const decoded = isWorkbook(bytes) ? null : await decode(bytes, displayNameOf(file));
   try {
     const { columns, rows, description, remarks } = await readTable(
       decoded?.text ?? bytes,

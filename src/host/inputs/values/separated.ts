@@ -3,8 +3,9 @@
  * by spaces if the names are quoted, as R's `write.table` writes them.
  *
  * Quoting follows RFC 4180, except that blanks may surround the quotes. Each row may end with LF,
- * CR LF or CR, and a line break inside quotes is preserved. Papa Parse is not used because it
- * allows only one kind of line ending per file, and no blank before a quote.
+ * CR LF or CR, and a line break inside quotes is preserved. Neither csv-parse nor Papa Parse
+ * can drop the blanks around quotes and keep those of unquoted values, so either would change the
+ * keys of stored items.
  */
 import { isComment } from './header.ts';
 import { countValues, isEmpty, refuseLine, type RawRow } from './rows.ts';

@@ -15,7 +15,7 @@ import {
 import { abbreviateName } from '../files/entry.ts';
 import { openPipe } from '../lists/list.ts';
 import { copyOf, streamOf, type Copies } from '../copies.ts';
-import { decodeWindows1252, markedEncoding, toUtf8 } from '../encoding.ts';
+import { decodeText, hasUtf16Mark, withoutUtf8Mark } from '../encoding.ts';
 import { renewName } from '../../fs/name-cache.ts';
 import { throwIfUnknown } from '../../fs/presence.ts';
 
@@ -51,11 +51,11 @@ const refuse = (what: string, why: string): never => refuseUsage(`${abbreviateNa
 
 /**
  * Detects mixed encodings. Returns the number of the first line that is not UTF-8 if another line
- * has valid non-ASCII UTF-8, and otherwise 0.
+ * has valid non-ASCII UTF-8 or the text has a byte order mark, and otherwise 0.
  */
 const firstMixedLine = (bytes: Buffer): number => {
   let firstInvalid = 0;
-  let hasOtherUtf8 = false;
+  let hasOtherUtf8 = withoutUtf8Mark(bytes) !== bytes;
   for (let start = 0, line = 1; start < bytes.length; line += 1) {
     const found = bytes.indexOf(NEWLINE, start);
     const end = found < 0 ? bytes.length : found;
@@ -68,17 +68,16 @@ const firstMixedLine = (bytes: Buffer): number => {
 };
 
 /** Throws E_USAGE if the text mixes two encodings. `what` names the text in that message. */
-export const decode = (bytes: Buffer, what = 'the text'): Decoded => {
-  const utf8 = toUtf8(bytes);
-  if (isUtf8(utf8)) return { text: utf8.toString(), isGuessed: false };
-  const firstInvalid = firstMixedLine(bytes);
+export const decode = async (bytes: Buffer, what: string): Promise<Decoded> => {
+  const isGuessed = !isUtf8(bytes) && !hasUtf16Mark(bytes);
+  const firstInvalid = isGuessed ? firstMixedLine(bytes) : 0;
   if (firstInvalid > 0)
     refuse(
       what,
       `line ${firstInvalid} is not UTF-8, but other lines are. ` +
         'Mixed encodings are not supported, so convert that line to UTF-8',
     );
-  return { text: decodeWindows1252(bytes), isGuessed: true };
+  return { text: await decodeText(bytes), isGuessed };
 };
 
 /** Whether the path can be read more than once, unlike a pipe or standard input. */
@@ -168,7 +167,7 @@ const readChunks = async (
       refuse(what, `the input exceeds the size limit of ${TEXT_BYTES_MAX} bytes`);
     if (head.length < HEAD_BYTES) head = Buffer.concat(chunks);
     if (isBinaryFormat?.(head) === true) continue;
-    const mayHaveNul = endsWithNul || markedEncoding(head)?.startsWith('utf-16') === true;
+    const mayHaveNul = endsWithNul || hasUtf16Mark(head);
     const why = !mayHaveNul && chunk.includes(NUL) ? whyNoNul : limits.add(chunk);
     if (why !== null) refuse(what, why);
   }

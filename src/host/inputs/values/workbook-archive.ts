@@ -6,7 +6,7 @@
 import { isUtf8 } from 'node:buffer';
 import { posix } from 'node:path';
 import { messageOf, refuseUsage } from '../../../base/errors/errors.ts';
-import { toUtf8 } from '../encoding.ts';
+import { hasUtf16Mark } from '../encoding.ts';
 import { abbreviateName } from '../files/entry.ts';
 
 const UNPACKED_BYTES_MAX = 256 * 1024 * 1024;
@@ -69,7 +69,9 @@ const localName = (name: string): string => name.slice(name.indexOf(':') + 1);
 const normalizePartName = (name: string): string =>
   name.replaceAll('\\', '/').replace(/^\//, '').toLowerCase();
 
-type Libraries = Pick<typeof import('fflate'), 'unzipSync'> & typeof import('saxen');
+type Libraries = Pick<typeof import('fflate'), 'unzipSync'> &
+  typeof import('saxen') &
+  Pick<typeof import('@exodus/bytes/encoding-lite.js'), 'legacyHookDecode'>;
 
 export class Archive {
   private readonly bytes: Buffer;
@@ -93,8 +95,12 @@ export class Archive {
   }
 
   static async open(bytes: Buffer): Promise<Archive> {
-    const [{ unzipSync }, { Parser }] = await Promise.all([import('fflate'), import('saxen')]);
-    return new Archive(bytes, { unzipSync, Parser });
+    const [{ unzipSync }, { Parser }, { legacyHookDecode }] = await Promise.all([
+      import('fflate'),
+      import('saxen'),
+      import('@exodus/bytes/encoding-lite.js'),
+    ]);
+    return new Archive(bytes, { unzipSync, Parser, legacyHookDecode });
   }
 
   has(part: string): boolean {
@@ -159,11 +165,11 @@ export class Archive {
       ({ name, originalSize }) => normalizePartName(name) === key && originalSize <= size,
     );
     if (duplicate !== undefined) refuseDamaged(`it contains ${abbreviateName(part)} twice`);
-    const utf8 = toUtf8(Buffer.from(content.buffer, content.byteOffset, content.length));
-    if (!isUtf8(utf8)) refuseDamaged(`${abbreviateName(part)} is neither UTF-8 nor UTF-16`);
+    if (!isUtf8(content) && !hasUtf16Mark(content))
+      refuseDamaged(`${abbreviateName(part)} is neither UTF-8 nor UTF-16`);
     // XML 1.0, section 2.11, requires line endings to be normalized to LF, which saxen leaves to
     // its caller.
-    return utf8.toString().replaceAll(/\r\n?/g, '\n');
+    return this.libraries.legacyHookDecode(content).replaceAll(/\r\n?/g, '\n');
   }
 
   private unzip(filter: import('fflate').UnzipFileFilter): Uint8Array[] {
