@@ -95,7 +95,7 @@ describe('a paused mount', { skip: bindfsMissing, concurrency: true, timeout: 30
     site.release('a');
     const { status, stderr } = await run.ended;
     assert.deepEqual([status, site.starts().length], [0, 1], stderr);
-    assert.match(stderr, /^.*not responding \(\w+ on \/.*up to 59m.*\n.*responding again .*\n$/);
+    assert.match(stderr, /^.*not responding \(\w+ on \/.*up to 59 min.*\n.*responding again .*\n$/);
     const why = await site.start('a', 'why --json').ended;
     assert.equal(why.status, 0);
     assert.match(why.stdout, /"cause":"outage","text":"[^"]*outage of \d/);

@@ -79,7 +79,7 @@ const mask = (text: string): string =>
  */
 export const maskRun = (text: string): string =>
   text
-    .replaceAll(/\b\d+(\.\d+)? (ms|s|min)\b/g, '<duration>')
+    .replaceAll(/\b(\d+ min )?\d+(\.\d+)? (ms|s|min)\b/g, '<duration>')
     .replaceAll(/\bpid \d+/g, 'pid <pid>')
     .replaceAll(new RegExp(`\\b(on|host) ${literal(hostname())}(?![\\w-])`, 'g'), '$1 <host>');
 

@@ -499,7 +499,7 @@ def _write_probe(path: str) -> None:
 
 def _warn_of_wait(place: str, error: OSError, left_seconds: float) -> None:
     minutes, seconds = divmod(int(left_seconds), 60)
-    left = f"{minutes}m {seconds}s" if minutes else f"{seconds}s"
+    left = f"{minutes} min {seconds} s" if minutes else f"{seconds} s"
     # Standard error may be a file on the same server.
     with contextlib.suppress(OSError, ValueError):
         print(

@@ -8,7 +8,7 @@
 import { hasCode, storeErrnoOf, type FlockstepError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import { DESPITE_QUIET, type Log } from '../ports/log.ts';
-import { outageDurationText } from '../strings/outage-text.ts';
+import { durationText } from '../strings/words.ts';
 import { pausingClock } from './pausing-clock.ts';
 
 interface FullDiskOptions {
@@ -77,7 +77,7 @@ export class FullDisk {
     if (stakeMs !== Infinity)
       this.warnOnce(
         'deadline',
-        `waiting up to ${outageDurationText(leftMs)} more for space; after that, the work that ` +
+        `waiting up to ${durationText(leftMs)} more for space; after that, the work that ` +
           'has not been stored is lost',
       );
     if (isDraining?.() === true)

@@ -71,7 +71,7 @@ const UNITS = [
   ['m', 60_000],
 ] as const;
 
-/** Formats a duration as users type it: 2h, 90m, 45s. */
+/** Writes the exact value of an option, as users type it: 2h, 90m. Otherwise, use `durationText`. */
 export const formatCompactDuration = (ms: number): string => {
   const unit = UNITS.find(([, length]) => ms > 0 && ms % length === 0);
   return unit === undefined ? `${ms / 1000}s` : `${ms / unit[1]}${unit[0]}`;

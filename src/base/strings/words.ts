@@ -6,12 +6,20 @@
 export const plural = (count: number, noun: string): string =>
   `${count} ${noun}${count === 1 ? '' : 's'}`;
 
-export const duration = (seconds: number): string => {
-  if (seconds < 10) return `${seconds.toFixed(1)} s`;
-  if (seconds < 120) return `${Math.round(seconds)} s`;
-  const minutes = Math.floor(Math.round(seconds) / 60);
-  if (minutes < 120) return `${minutes} min ${Math.round(seconds) % 60} s`;
-  return `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
+/** Formats a duration in at most two units: 40 ms, 1.5 s, 12 s, 29 min 50 s, 2 h, 3 d 4 h. */
+export const durationText = (ms: number): string => {
+  if (ms >= 0.5 && ms < 999.5) return `${Math.round(ms)} ms`;
+  if (ms < 10_000) return `${Math.max(0, Math.round(ms / 100)) / 10} s`;
+  const seconds = Math.round(ms / 1000);
+  const [minutes, hours] = [Math.floor(seconds / 60), Math.floor(seconds / 3600)];
+  const parts = [
+    `${Math.floor(hours / 24)} d`,
+    `${hours % 24} h`,
+    `${minutes % 60} min`,
+    `${seconds % 60} s`,
+  ];
+  const isNonzero = (part: string): boolean => !part.startsWith('0');
+  return parts.slice(parts.findIndex(isNonzero)).slice(0, 2).filter(isNonzero).join(' ');
 };
 
 export const sizeText = (bytes: number): string => {

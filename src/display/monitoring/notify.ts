@@ -9,7 +9,7 @@ import { reenterWorkingDirectory } from '../../host/fs/hangs/working-directory.t
 import { Child } from '../../host/process/child.ts';
 import { withoutLauncher } from '../../host/workers/launcher-variables.ts';
 import { boundedText, messageOf } from '../../base/errors/errors.ts';
-import { duration, printable } from '../../base/strings/words.ts';
+import { durationText, printable } from '../../base/strings/words.ts';
 import type { Report } from '../../jobs/reader/report-record.ts';
 import type { Campaign } from '../../base/ports/exploration.ts';
 import { bugCountOf, formatBugTitle } from '../text/campaign.ts';
@@ -145,7 +145,7 @@ const runCommand = async (
   // A background process of the command may still hold this pipe.
   child.process.stderr?.destroy();
   if (startError !== null) return `could not be started: ${messageOf(startError)}`;
-  if (timedOut) return `did not exit within ${duration(timeoutMs / 1000)}`;
+  if (timedOut) return `did not exit within ${durationText(timeoutMs)}`;
   if (status === 0) return null;
   const last = lastLine(child.stderrTail, Infinity);
   const how = signal === null ? `exited with status ${status}` : `was killed by ${signal}`;

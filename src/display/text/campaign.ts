@@ -4,7 +4,7 @@
  */
 import type { Campaign, NewBugs } from '../../base/ports/exploration.ts';
 import type { Status } from '../../base/records/generated/status.ts';
-import { duration, plural, printable, shellWords } from '../../base/strings/words.ts';
+import { durationText, plural, printable, shellWords } from '../../base/strings/words.ts';
 import { compact } from '../../base/records/collections.ts';
 
 /** Bug titles need a limit, because they may include the full name of a C++ template. */
@@ -92,7 +92,8 @@ const fuzzersLine = ({ instances, active, executions }: NonNullable<Status['fuzz
 export const campaignLines = (campaign?: Campaign, fuzzers?: Status['fuzzers']): string[] => {
   if (campaign === undefined) return [];
   const { edges, kept, discarded, imported, newestBug, secondsSinceNewEdge: seconds } = campaign;
-  const last = seconds === undefined ? '' : `, last new edge found ${duration(seconds)} ago`;
+  const last =
+    seconds === undefined ? '' : `, last new edge found ${durationText(1000 * seconds)} ago`;
   const imports = imported === 0 ? '' : `; ${plural(imported, 'import')}`;
   return compact([
     `edges  ${edges}${last}`,

@@ -19,7 +19,7 @@ import { assertValid } from '../../base/records/envelope.ts';
 import { DOCTOR, type Doctor } from '../../base/records/generated/doctor.ts';
 import { boundedText } from '../../base/strings/error-text.ts';
 import { paint } from './format.ts';
-import { duration, printable } from '../../base/strings/words.ts';
+import { durationText, printable } from '../../base/strings/words.ts';
 import {
   isConfirmedByPeer,
   lacksOnlyLocks,
@@ -141,7 +141,7 @@ const isForOneHost = (record: Doctor): boolean =>
 
 const formatConclusion = (record: Doctor, colour: boolean): string => {
   const where = printable(record.directory);
-  const suffix = `(${duration(record.elapsedMs / 1000)}, exit ${record.exitCode})`;
+  const suffix = `(${durationText(record.elapsedMs)}, exit ${record.exitCode})`;
   const isProved = !record.findings.some(({ code }) => code === 'lock-unproven');
   const how = isProved ? 'tested with two mounts' : 'tested from this host only';
   const forSeveralHosts = 'for masters on several hosts';

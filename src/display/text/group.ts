@@ -1,6 +1,6 @@
 /** Describes what the members of a group are doing, for `status`, `top` and `why`. */
 import { fit, displayWidthOf } from '../../base/strings/columns.ts';
-import { plural, toSentence } from '../../base/strings/words.ts';
+import { durationText, plural, toSentence } from '../../base/strings/words.ts';
 import type { Status } from '../../base/records/generated/status.ts';
 import { describeLock } from '../../base/records/lock-names.ts';
 import { isRound } from '../../base/records/member-state.ts';
@@ -9,7 +9,6 @@ import type {
   GroupMemberStatus,
   GroupWaitStatus,
 } from '../../jobs/reader/rules/group.ts';
-import { formatRoughDuration } from './job-tables.ts';
 import { groupBy } from '../../base/records/collections.ts';
 
 const NAMES_SHOWN = 6;
@@ -68,7 +67,7 @@ const describeWaitTarget = (wait: GroupWaitStatus, whom = ranksText(wait.ranks))
 
 /** Returns the phrase that follows "has", such as "waited 5 s for an item". */
 const describeWaitWithDuration = (wait: GroupWaitStatus, whom?: string): string =>
-  `${wait.type === 'probe' ? 'polled' : 'waited'} ${formatRoughDuration(wait.seconds)} ` +
+  `${wait.type === 'probe' ? 'polled' : 'waited'} ${durationText(1000 * wait.seconds)} ` +
   describeWaitTarget(wait, whom);
 
 /**
@@ -87,7 +86,7 @@ const mainWaitOf = ({ state, waits }: GroupMemberStatus): GroupWaitStatus | unde
  */
 const describeState = ({ state, silentSeconds }: GroupMemberStatus, isPlural = false): string => {
   const [has, is] = isPlural ? ['have', 'are'] : ['has', 'is'];
-  const since = silentSeconds === undefined ? '' : ` for ${formatRoughDuration(silentSeconds)}`;
+  const since = silentSeconds === undefined ? '' : ` for ${durationText(1000 * silentSeconds)}`;
   return {
     computes: isPlural ? 'compute' : 'computes',
     waits: isPlural ? 'wait' : 'waits',
@@ -196,7 +195,7 @@ const unreceivedSentences = ({ members }: GroupStatus): string[] =>
  * put "has held" before it.
  */
 const heldLockTexts = ({ locks = [] }: GroupMemberStatus): string[] =>
-  locks.map(({ name, seconds }) => `${describeLock(name)} for ${formatRoughDuration(seconds)}`);
+  locks.map(({ name, seconds }) => `${describeLock(name)} for ${durationText(1000 * seconds)}`);
 
 const holderSentences = ({ members }: GroupStatus): string[] => {
   const sentences = members.flatMap((member) =>
@@ -284,7 +283,7 @@ export const iterationText = (iteration: NonNullable<Status['iteration']>): stri
   const stored =
     storedSecondsAgo === undefined
       ? 'no state is stored yet'
-      : `${which} was stored ${formatRoughDuration(storedSecondsAgo)} ago`;
+      : `${which} was stored ${durationText(1000 * storedSecondsAgo)} ago`;
   if (round !== undefined)
     return `running round ${round} with ${plural(members, 'member')}; ${stored}`;
   return storedSecondsAgo === undefined

@@ -2,7 +2,7 @@
 import type { Status } from '../../base/records/generated/status.ts';
 import { compareNames } from '../../base/strings/name-order.ts';
 import { fit, displayWidthOf } from '../../base/strings/columns.ts';
-import { plural } from '../../base/strings/words.ts';
+import { durationText, plural } from '../../base/strings/words.ts';
 import { groupBy, total } from '../../base/records/collections.ts';
 
 export type Master = Status['masters'][number];
@@ -62,16 +62,8 @@ export const sortHostRows = (rows: readonly HostRow[], sort: Sort): HostRow[] =>
     return difference === 0 ? compareNames(a.host, b.host) : difference;
   });
 
-/** A duration rounded to a single unit. */
-export const formatRoughDuration = (seconds: number): string => {
-  if (seconds < 100) return `${Math.round(seconds)} s`;
-  if (seconds < 100 * 60) return `${Math.round(seconds / 60)} min`;
-  if (seconds < 48 * 3600) return `${Math.round(seconds / 3600)} h`;
-  return `${Math.round(seconds / 86_400)} days`;
-};
-
 const HOST_COLUMNS_MIN = 8;
-const NUMBER_COLUMNS = { busy: 7, done: 8, failed: 6, seen: 7 } as const;
+const NUMBER_COLUMNS = { busy: 7, done: 8, failed: 6, seen: 11 } as const;
 
 /** Width of a column of names on a terminal with `columns` columns. */
 const nameColumns = (names: readonly string[], columns: number): number =>
@@ -128,13 +120,13 @@ const textsOf = (row: HostRow): HostTexts => {
   const item =
     slowest === null
       ? ''
-      : `${formatRoughDuration(slowest.seconds)}  ${slowest.name || slowest.item}`;
+      : `${durationText(1000 * Math.round(slowest.seconds))}  ${slowest.name || slowest.item}`;
   return {
     host: host === '' ? '(no name)' : host,
     busy: `${row.busy}/${row.workers}`,
     done: `${row.done}`,
     failed: `${row.failed}`,
-    seen: formatRoughDuration(row.seenSeconds),
+    seen: durationText(1000 * Math.round(row.seenSeconds)),
     slowest: silent > 0 ? lost : item,
   };
 };
@@ -148,7 +140,7 @@ export const idleLine = (rows: readonly HostRow[], columns: number): string => {
   return joinCells([`${head}${rows.map(({ host }) => host).join(', ')}`], columns);
 };
 
-const AGO_COLUMNS = 6;
+const AGO_COLUMNS = 11;
 const FAILURE_TITLE = 'failed item';
 
 export const failureTable = (
@@ -166,7 +158,7 @@ export const failureTable = (
     );
   const line = ({ host, item, name, reason, lastLine, secondsAgo }: StatusFailure): string => {
     const why = lastLine === '' ? reason : `${reason}: ${lastLine}`;
-    return lineOf(name || item, formatRoughDuration(secondsAgo), host, why);
+    return lineOf(name || item, durationText(1000 * Math.round(secondsAgo)), host, why);
   };
   return { head: lineOf(FAILURE_TITLE, 'ago', 'host', 'why'), line };
 };

@@ -12,7 +12,7 @@ import type { MasterEvent } from '../../coordinator/members/events.ts';
 import { campaignBrief, newBugsText } from './campaign.ts';
 import { withinSelection } from './selection-text.ts';
 import { paint } from './format.ts';
-import { duration, plural, printable } from '../../base/strings/words.ts';
+import { durationText, plural, printable } from '../../base/strings/words.ts';
 import { withKind } from '../../base/records/lock-kinds.ts';
 import {
   memberBackText,
@@ -106,7 +106,7 @@ export const formatCounterLine = (
   const runningText = running === undefined ? '' : `, ${running} running`;
   const activity =
     counters.isPaused === true ? `, paused${runningText}` : `${outlook}${runningText}${rate}`;
-  return `${progressBar(ended, items)} ${ended}/${items} items${failures}${activity}, ${duration(elapsedMs / 1000)}`;
+  return `${progressBar(ended, items)} ${ended}/${items} items${failures}${activity}, ${durationText(elapsedMs)}`;
 };
 
 const renewalCounts = ({
@@ -160,12 +160,12 @@ export const formatEventLine = (event: MasterEvent): string | null => {
     case 'qualified':
       return event.verified
         ? `lock verified across ${plural(event.clients, 'client')}${withKind(event.lock)} ` +
-            `in ${duration(event.elapsedMs / 1000)}`
-        : `no lock proof needed on a single host (${duration(event.elapsedMs / 1000)})`;
+            `in ${durationText(event.elapsedMs)}`
+        : `no lock proof needed on a single host (${durationText(event.elapsedMs)})`;
     case 'renewed':
       return event.verified
         ? null
-        : `the periodic lock proof failed after ${duration(event.elapsedMs / 1000)}; ` +
+        : `the periodic lock proof failed after ${durationText(event.elapsedMs)}; ` +
             'flockstep will either recover automatically with a new proof, or exit and say why';
     case 'renewals':
       return renewalsText(event);
@@ -205,7 +205,7 @@ export const formatEventLine = (event: MasterEvent): string | null => {
     case 'draining':
       return `stopping: ${printable(event.why)}`;
     case 'quiescent':
-      return `all masters agree that no work remains (${duration(event.elapsedMs / 1000)})`;
+      return `all masters agree that no work remains (${durationText(event.elapsedMs)})`;
     case 'progress':
       return null;
   }

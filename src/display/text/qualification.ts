@@ -11,7 +11,7 @@ import { QUALIFICATION, type Qualification } from '../../base/records/generated/
 import { NO_COUNTS } from '../../coordinator/proof/rules/phases.ts';
 import type { QualificationOutcome } from '../../coordinator/lifecycle/qualification.ts';
 import { paint } from './format.ts';
-import { duration, plural, printable } from '../../base/strings/words.ts';
+import { durationText, plural, printable } from '../../base/strings/words.ts';
 import { withKind } from '../../base/records/lock-kinds.ts';
 
 export type { Qualification };
@@ -86,7 +86,7 @@ const formatConclusion = (record: Qualification, colour: boolean): string => {
   const synthetic = record.syntheticTopology
     ? ', but the hosts were simulated, so locking between real hosts was not tested'
     : '';
-  const time = duration(record.elapsedMs / 1000);
+  const time = durationText(record.elapsedMs);
   const suffix = `(${time}, exit ${record.exitCode})`;
   const masters = plural(record.masters, 'master');
   if (record.exitCode === 0) {

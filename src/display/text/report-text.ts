@@ -10,8 +10,8 @@ import { campaignHints, campaignLines, findingsHint } from './campaign.ts';
 import type { Report } from '../../jobs/reader/report-record.ts';
 import { outsideSelectionLines } from './selection-text.ts';
 import {
+  durationText,
   formatRemainingCount,
-  duration,
   plural,
   printable,
   shellWords,
@@ -119,7 +119,7 @@ const headlineOf = ({ earlier = 0, ...whole }: Report, context: TextContext): He
 };
 
 const timeAndExitText = ({ elapsedSeconds, exitCode }: Report): string =>
-  `(${duration(elapsedSeconds)}, exit ${exitCode})`;
+  `(${durationText(1000 * elapsedSeconds)}, exit ${exitCode})`;
 
 const limitEndsText = ({ limitEnds }: TextContext): string => {
   const { timeout = 0, memory = 0 } = limitEnds ?? {};
@@ -262,7 +262,7 @@ const masterRows = (report: Report): string[] => {
     String(master.published),
     String(master.failed),
     String(master.adopted),
-    duration(master.busyMs / 1000),
+    durationText(master.busyMs),
   ]);
   return alignColumns([head, ...rows], (at) => head[at] !== 'host').map((row) => `  ${row}`);
 };

@@ -6,7 +6,7 @@
 import { pythonCallOf, valueTextIn } from '../../base/records/items/python-call.ts';
 import type { Result } from '../../base/records/result.ts';
 import { formatCompactDuration } from '../../base/strings/error-text.ts';
-import { duration, sizeText } from '../../base/strings/words.ts';
+import { durationText, sizeText } from '../../base/strings/words.ts';
 import type { ItemResult, ResultField } from '../../jobs/reader/results/item-result.ts';
 import { momentText } from './time.ts';
 
@@ -79,8 +79,7 @@ const numericCells = (
   shown: ({ [key]: number }) => (number === null ? '' : text(number)),
 });
 
-const secondsCells = (key: NumericKey): Cells =>
-  numericCells(key, (ms) => duration(ms / 1000), 1000);
+const secondsCells = (key: NumericKey): Cells => numericCells(key, durationText, 1000);
 
 /** The minimum CPU time worth showing. Anything less would appear as 0.0 s. */
 const CPU_MS_SHOWN_MIN = 50;

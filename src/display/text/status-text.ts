@@ -7,7 +7,6 @@ import {
   hostRows,
   idleLine,
   isIdle,
-  formatRoughDuration,
   sortHostRows,
   failureTable,
   hostTable,
@@ -17,8 +16,7 @@ import {
 } from './job-tables.ts';
 import { allocationsText, earlyRefusals } from './allocations.ts';
 import { outsideSelectionLines, withinSelection } from './selection-text.ts';
-import { formatRemainingCount, plural, printable } from '../../base/strings/words.ts';
-import { outageDurationText } from '../../base/strings/outage-text.ts';
+import { durationText, formatRemainingCount, plural, printable } from '../../base/strings/words.ts';
 import { withKind } from '../../base/records/lock-kinds.ts';
 import { stepLines } from './steps.ts';
 import { abridgeList } from './format.ts';
@@ -77,7 +75,7 @@ const awaitedText = ({ masters }: Status): string | null => {
   const [first, ...others] = masters.filter(({ awaitedSeconds }) => awaitedSeconds !== undefined);
   if (first === undefined) return null;
   const more = others.length === 0 ? '' : ` and ${plural(others.length, 'other')}`;
-  const left = outageDurationText(1000 * (first.awaitedSeconds ?? 0));
+  const left = durationText(1000 * (first.awaitedSeconds ?? 0));
   return `waiting for the silent master ${first.rank} on ${first.host}${more}; up to ${left} more`;
 };
 
@@ -93,7 +91,7 @@ export const headline = (status: Status): string => {
   if (awaited !== null) return `flockstep: ${runPrefix}${awaited}`;
   const age = omitsHeartbeatAge
     ? ''
-    : `, last heartbeat ${formatRoughDuration(heartbeatAgeSeconds)} ago`;
+    : `, last heartbeat ${durationText(1000 * heartbeatAgeSeconds)} ago`;
   return `flockstep: ${runPrefix}${stateText(status)}${age}`;
 };
 
@@ -150,7 +148,7 @@ export const lockText = (
 const livenessText = ({ lifecycle, alive, silentSeconds, stopped }: Master): string => {
   if (alive) return lifecycle ?? 'running';
   if (lifecycle === 'failed') return 'has failed';
-  const since = silentSeconds === undefined ? '' : ` for ${formatRoughDuration(silentSeconds)}`;
+  const since = silentSeconds === undefined ? '' : ` for ${durationText(1000 * silentSeconds)}`;
   return `${stopped === true ? 'suspended' : 'no heartbeat'}${since}`;
 };
 
@@ -181,7 +179,7 @@ export const absentLines = (status: Status): string[] => {
   const lost = absent.filter(({ cause }) => cause === 'lost');
   const refused = absent.filter(({ cause }) => cause === 'refused');
   const when = ({ secondsAgo }: { secondsAgo: number }): string =>
-    `${formatRoughDuration(secondsAgo)} ago`;
+    `${durationText(1000 * secondsAgo)} ago`;
   const names = lost.map((it) => `${it.host} (pid ${it.pid}, ${when(it)})`);
   const causes = refused.map((it) => `${it.host} (${when(it)}): ${it.text}`);
   return [

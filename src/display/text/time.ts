@@ -1,5 +1,4 @@
-/** Formats durations, and timestamps in the local time zone. */
-import { duration } from '../../base/strings/words.ts';
+/** Formats timestamps in the local time zone. */
 
 const twoDigits = (number: number): string => String(number).padStart(2, '0');
 
@@ -22,12 +21,3 @@ export const zoneText = (milliseconds: number): string => {
   const [hours, rest] = [Math.floor(Math.abs(minutes) / 60), Math.abs(minutes) % 60];
   return minutes === 0 ? 'UTC' : `UTC${sign}${hours}${rest === 0 ? '' : `:${twoDigits(rest)}`}`;
 };
-
-/**
- * Formats a duration compactly: in milliseconds below one second, and without a trailing "0 s" or
- * "0 min".
- */
-export const formatTrimmedDuration = (milliseconds: number): string =>
-  milliseconds < 1000
-    ? `${Math.round(milliseconds)} ms`
-    : duration(milliseconds / 1000).replace(/(?<=[a-z]) 0 (s|min)$/, '');

@@ -13,8 +13,7 @@ import {
 } from '../../jobs/reader/rules/why.ts';
 import { ERRORS, knownCode } from '../../base/errors/errors.ts';
 import { formatTimeLeft } from '../../runner/master/rules/time-left.ts';
-import { outageDurationText } from '../../base/strings/outage-text.ts';
-import { duration, plural, shellWords } from '../../base/strings/words.ts';
+import { durationText, plural, shellWords } from '../../base/strings/words.ts';
 import { groupText, interruptionText } from './group.ts';
 import { abridgeList } from './format.ts';
 import { compact } from '../../base/records/collections.ts';
@@ -29,8 +28,6 @@ interface CauseText {
 }
 
 type CauseOfKind<K extends WhyCause['kind']> = WhyCause & { readonly kind: K };
-
-const durationText = (ms: number): string => duration(ms / 1000);
 
 const nameOf = ({ rank, host, pid }: MasterFacts): string =>
   `Master ${rank} on ${host} (pid ${pid})`;
@@ -47,7 +44,7 @@ const whenReassigned = (backMs: number | null): string => {
 };
 
 const describeWait = (awaitedMs: number, held: number): string =>
-  `The other masters are waiting for it, for up to ${outageDurationText(awaitedMs)} more.` +
+  `The other masters are waiting for it, for up to ${durationText(awaitedMs)} more.` +
   (held === 0 ? '' : ` Then they will take over its ${plural(held, 'item')}.`);
 
 /** How long a master has been silent, and what that means for its items. */

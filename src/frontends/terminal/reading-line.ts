@@ -3,7 +3,7 @@
  * erased afterwards.
  */
 import { readingProgress, type ReadingListener } from '../../base/async/reading-progress.ts';
-import { duration, sizeText } from '../../base/strings/words.ts';
+import { durationText, sizeText } from '../../base/strings/words.ts';
 import { streams } from './streams.ts';
 
 /**
@@ -77,7 +77,7 @@ export class ReadingLine implements ReadingListener {
     if (nowMs < this.#nextDrawMs) return;
     this.#nextDrawMs = nowMs + REDRAW_MS;
     const what = this.#pass || `reading the job: ${sizeText(this.#bytes)} so far`;
-    const line = `flockstep: ${what}, ${duration((nowMs - this.#beganMs) / 1000)} elapsed`;
+    const line = `flockstep: ${what}, ${durationText(nowMs - this.#beganMs)} elapsed`;
     this.#terminal.write(`${ERASE}${line.slice(0, (this.#terminal.columns || Infinity) - 1)}`);
     clearTimeout(this.#eraseTimer);
     this.#eraseTimer = setTimeout(() => this.erase(), IDLE_MS).unref();

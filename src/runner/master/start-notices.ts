@@ -4,7 +4,7 @@
  */
 import type { Ledger } from '../ledger/ledger.ts';
 import type { JobRevision } from '../ledger/rules/revisions.ts';
-import { duration, plural } from '../../base/strings/words.ts';
+import { durationText, plural } from '../../base/strings/words.ts';
 import type { Membership } from './membership.ts';
 import {
   findAbandonedRevision,
@@ -91,7 +91,7 @@ export class StartNotices {
     const longestMs = remainingWaitsMs.reduce((most, ms) => Math.max(most, ms));
     ports.log.warn(
       {},
-      `waiting up to ${duration(longestMs / 1000)} to retry ${plural(remainingWaitsMs.length, 'item')} from an ` +
+      `waiting up to ${durationText(longestMs)} to retry ${plural(remainingWaitsMs.length, 'item')} from an ` +
         'earlier run; to wait less, lower --retry-delay',
     );
   }

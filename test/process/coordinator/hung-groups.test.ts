@@ -16,7 +16,7 @@ const TIMEOUT_MS = 300_000;
 const plain = (text: string): string =>
   text
     .replaceAll(`(${hostname()})`, '(HOST)')
-    .replaceAll(/\b\d+ (s|min)\b/g, 'TIME')
+    .replaceAll(/\b(\d+ min )?[\d.]+ (ms|s|min)\b/g, 'TIME')
     .trimEnd();
 
 const hang = (context: TestContext, program: string, size: number) => {

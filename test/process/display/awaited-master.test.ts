@@ -32,12 +32,12 @@ describe('a silent master', { concurrency: true }, () => {
     for (const { child } of masters) child.kill('SIGSTOP');
     await sleep(OUTAGE_MS_MIN + 1_000);
     survivor.child.kill('SIGCONT');
-    const warning = /warning: master 0 \(host .*no heartbeat for .*waiting up to 2m \d+s more/;
+    const warning = /warning: master 0 \(host .*no heartbeat for .*waiting up to 2 min \d+ s more/;
     await waitUntil(() => warning.test(survivor.words()), 'the warning');
     const { stdout: status } = await command(['status', dir]);
-    assert.match(status, /: waiting for the silent master 0 on \S+; up to [12]m.* more\n/);
+    assert.match(status, /: waiting for the silent master 0 on \S+; up to [12] min.* more\n/);
     const why = (await command(['why', dir])).stdout.replaceAll('\n', ' ');
-    assert.match(why, /^Master 0 on .* waiting for it, for up to [12]m.* more/);
+    assert.match(why, /^Master 0 on .* waiting for it, for up to [12] min.* more/);
     assert.doesNotMatch(why, /proving/);
     root.child.kill('SIGCONT');
     await waitUntil(() => /master 0 .* is responding again/.test(survivor.words()), 'the return');

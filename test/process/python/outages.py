@@ -67,7 +67,7 @@ class Outages(unittest.TestCase):
             self.assertEqual(os.listdir(f"{self.folder}/python"), [packed["path"].split("/")[-1]])
             with self.outage(180, name):
                 self.assertEqual(value_of(None, packed), DATA)
-            self.assertRegex(self.stderr.getvalue(), rf"^.*warning: .*{name}.*29m 50s.*\n$")
+            self.assertRegex(self.stderr.getvalue(), rf"^.*warning: .*{name}.*29 min 50 s.*\n$")
             os.remove(packed["path"])
 
     def test_a_value_waits_for_space_as_long_as_the_program_has_run(self):

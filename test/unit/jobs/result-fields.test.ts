@@ -77,7 +77,7 @@ test('cpu-time and peak-memory are numeric in data output, formatted in tables a
       shown?.(row),
     ]);
   assert.deepEqual(cells(measured), [1.5, '1.5 s', 3 * 2 ** 20, '3 MiB']);
-  assert.deepEqual(cells({ ...measured, cpuMs: 0, peakMemoryBytes: null }), [0, '0.0 s', null, '']);
+  assert.deepEqual(cells({ ...measured, cpuMs: 0, peakMemoryBytes: null }), [0, '0 s', null, '']);
 });
 
 test('JSON result fields preserve their order and exact digits', () => {

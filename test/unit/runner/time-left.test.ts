@@ -76,9 +76,9 @@ test('the remaining-time estimate is rounded more coarsely for longer durations'
       'less than 1 min left',
       'about 12 min left',
       'about 35 min left',
-      'about 2.5 h left',
+      'about 2 h 30 min left',
       'about 13 h left',
-      'about 3 days left',
+      'about 3 d left',
     ],
   );
 });

@@ -10,6 +10,7 @@ import { outcomeErrorOf, timeLimitReason } from '../../../src/coordinator/lifecy
 import type { MasterControl } from '../../../src/runner/master/membership.ts';
 import { reserveMs, DurationEstimate } from '../../../src/runner/master/rules/deadline.ts';
 import { formatCompactDuration } from '../../../src/base/strings/error-text.ts';
+import { durationText } from '../../../src/base/strings/words.ts';
 import { stoppedEarly } from '../../../src/coordinator/members/events.ts';
 
 const MINUTE = 60_000;
@@ -132,4 +133,18 @@ test('durations are printed in command-line notation', () => {
     '1.5s',
     '1d',
   ]);
+});
+
+test('a duration is shown in at most two adjacent units, and carries over when it is rounded', () => {
+  for (const [ms, text] of [
+    [-5, '0 s'],
+    [40.4, '40 ms'],
+    [999.6, '1 s'],
+    [1540, '1.5 s'],
+    [59_600, '1 min'],
+    [1_790_000, '29 min 50 s'],
+    [3_605_000, '1 h'],
+    [273_660_000, '3 d 4 h'],
+  ] as const)
+    assert.equal(durationText(ms), text);
 });

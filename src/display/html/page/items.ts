@@ -3,7 +3,7 @@
  * have far more items than a browser renders quickly.
  */
 import { shortNumber } from '../../../base/strings/numbers.ts';
-import { printable, shellWords, sizeText } from '../../../base/strings/words.ts';
+import { durationText, printable, shellWords, sizeText } from '../../../base/strings/words.ts';
 import type { ITEM_HEADINGS, ReportData } from '../data.ts';
 import { countText } from '../headline.ts';
 import {
@@ -15,7 +15,7 @@ import {
 } from '../selection.ts';
 import { NameShortener } from '../short-names.ts';
 import { button, el, section, type ElementChild } from './dom.ts';
-import { momentText, formatTrimmedDuration } from '../../text/time.ts';
+import { momentText } from '../../text/time.ts';
 
 const ROW_PX = 28;
 /** Extra height, so that a horizontal scroll bar does not hide the last row. */
@@ -125,7 +125,7 @@ const columnsOf = (data: ReportData): Column[] => {
     lines[items.line[item] ?? -1] || (causes[items.cause[item] ?? -1]?.text ?? '');
   const began = numberCells(items.start, (since) => momentText(data.from + since));
   const usage = [
-    { title: 'cpu time', key: 'cpu', text: formatTrimmedDuration },
+    { title: 'cpu time', key: 'cpu', text: durationText },
     {
       title: 'peak memory',
       key: 'memory',
@@ -148,7 +148,7 @@ const columnsOf = (data: ReportData): Column[] => {
     },
     ...valueColumns(data),
     column('exit', 'outcome', 'exit', indexedCells(items.outcome, outcomes)),
-    column('took', 'took', 'number', numberCells(items.took, formatTrimmedDuration)),
+    column('took', 'took', 'number', numberCells(items.took, durationText)),
     ...usage
       .filter(({ key }) => items[key].some((value) => value >= 0))
       .map(({ title, key, text }) =>

@@ -1,5 +1,5 @@
 /** Entry point of the report page: decompresses the embedded data and builds the sections. */
-import { plural } from '../../../base/strings/words.ts';
+import { durationText, plural } from '../../../base/strings/words.ts';
 import type { ReportData } from '../data.ts';
 import { hostsOf, spansOf, computeDurationStatistics, totalsOf, type Totals } from '../figures.ts';
 import { countText, headlineOf, hostsText } from '../headline.ts';
@@ -16,7 +16,7 @@ import {
 } from './dom.ts';
 import { ItemTableView } from './items.ts';
 import { TimeCharts } from './time-charts.ts';
-import { momentText, formatTrimmedDuration, zoneText } from '../../text/time.ts';
+import { momentText, zoneText } from '../../text/time.ts';
 import { timelineSection } from './timeline.ts';
 
 const unpackReport = async (packed: string): Promise<ReportData> => {
@@ -75,12 +75,12 @@ const header = (data: ReportData, totals: Totals): HTMLElement[] => {
         ? []
         : [
             figure(
-              formatTrimmedDuration(wallMs),
+              durationText(wallMs),
               pausedMs > 0
-                ? `wall time, including ${formatTrimmedDuration(pausedMs)} with no command running`
+                ? `wall time, including ${durationText(pausedMs)} with no command running`
                 : 'wall time',
             ),
-            figure(formatTrimmedDuration(commandMs), 'command time'),
+            figure(durationText(commandMs), 'command time'),
             figure(atOnce.toFixed(1), 'mean concurrency'),
           ]),
     ),
@@ -130,7 +130,7 @@ const hostsSection = (data: ReportData, items: ItemTableView): HTMLElement | nul
     countText(done),
     countText(failed),
     ...(hasRetried ? [countText(retried)] : []),
-    formatTrimmedDuration(commandMs),
+    durationText(commandMs),
   ]);
   const columns: TableColumn[] = [
     { title: 'host' },
@@ -144,21 +144,20 @@ const hostsSection = (data: ReportData, items: ItemTableView): HTMLElement | nul
 };
 
 /** A duration that does not wrap before its unit. */
-const unbroken = (ms: number): HTMLElement =>
-  el('span', { class: 'number' }, formatTrimmedDuration(ms));
+const unbroken = (ms: number): HTMLElement => el('span', { class: 'number' }, durationText(ms));
 
 const durationsSection = (data: ReportData, items: ItemTableView): HTMLElement | null => {
   const times = computeDurationStatistics(data);
   if (times.count === 0) return null;
   const most = Math.max(...times.bins.map(({ count }) => count));
   const bins = times.bins.map(({ fromMs, toMs, count }): ElementChild[] => [
-    `${formatTrimmedDuration(fromMs)} to ${formatTrimmedDuration(toMs)}`,
+    `${durationText(fromMs)} to ${durationText(toMs)}`,
     stackedBar([{ part: count / most, kind: 'busy' }]),
     countText(count),
   ]);
   const slowest = times.slowest.map((item): ElementChild[] => [
     button(data.items.names[item] ?? '', () => items.show(item)),
-    formatTrimmedDuration(data.items.took[item] ?? 0),
+    durationText(data.items.took[item] ?? 0),
     data.hosts[data.items.host[item] ?? -1] ?? '',
   ]);
   return section(

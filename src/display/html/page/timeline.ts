@@ -3,7 +3,7 @@
  * as membership changes.
  */
 import type uPlot from 'uplot';
-import { plural, printable } from '../../../base/strings/words.ts';
+import { durationText, plural, printable } from '../../../base/strings/words.ts';
 import type { JobEvent, ReportData } from '../data.ts';
 import { countText } from '../headline.ts';
 import type { Span } from '../figures.ts';
@@ -17,7 +17,7 @@ import {
   type TimeChart,
   type TimeCharts,
 } from './time-charts.ts';
-import { momentText, formatTrimmedDuration } from '../../text/time.ts';
+import { momentText } from '../../text/time.ts';
 
 /** The height that the lanes share. The limits below can make the chart shorter or taller. */
 const TARGET_HEIGHT_PX = 640;
@@ -199,8 +199,8 @@ const hostActivityRows = (hosts: readonly HostLanes[], wallMs: number): ElementC
       host,
       countText(lanes.length),
       countText(spans.length),
-      formatTrimmedDuration(first),
-      formatTrimmedDuration(last),
+      durationText(first),
+      durationText(last),
       `${Math.round(busyFraction * 100)} %`,
     ];
   });
@@ -251,7 +251,7 @@ const pointedAt = (plot: uPlot, data: ReportData, bands: readonly Band[]): Point
   const texts = near === undefined ? [] : [near.text];
   if (found !== null) {
     const { band, span } = found;
-    const took = formatTrimmedDuration(span.end - span.start);
+    const took = durationText(span.end - span.start);
     texts.push(`${data.items.names[span.item]} on ${band.host.host}: ${span.kind}, ${took}`);
   }
   return { span: found?.span ?? null, text: texts.join(' · ') };

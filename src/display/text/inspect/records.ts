@@ -49,7 +49,7 @@ import {
   type Description,
   type OptionalFact,
 } from '../../../base/records/inspection.ts';
-import { duration, plural } from '../../../base/strings/words.ts';
+import { durationText, plural } from '../../../base/strings/words.ts';
 import { withKind } from '../../../base/records/lock-kinds.ts';
 import { INPUT_LISTS } from '../../../base/records/generated/input-lists.ts';
 import { MEMBER_PROGRAM } from '../../../base/records/generated/member-program.ts';
@@ -597,7 +597,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
             `${plural(evidence.counts.visibilityChecks, 'data visibility check')}, ` +
             `${plural(evidence.counts.identityChecks, 'lock file identity check')}`,
         ),
-        fact('took', duration(evidence.elapsedMs / 1000)),
+        fact('took', durationText(evidence.elapsedMs)),
         ...evidence.members.map(({ rank, host, kernel, mount }) =>
           fact(`rank ${rank}`, `${host}, kernel ${kernel}, ${mount.type} mount of ${mount.source}`),
         ),
@@ -664,7 +664,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     facts: [
       fact('job', result.epoch),
       fact('token', String(result.token)),
-      fact('took', duration(result.durationMs / 1000)),
+      fact('took', durationText(result.durationMs)),
       fact(
         'output',
         `${plural(result.stdout.bytes, 'byte')} of stdout` +

@@ -15,7 +15,7 @@ import {
 import { openCoordinationForReading } from '../../../host/fs/open.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { jsonText } from '../../../display/text/format.ts';
-import { shellWords, duration, plural, printable } from '../../../base/strings/words.ts';
+import { durationText, shellWords, plural, printable } from '../../../base/strings/words.ts';
 import type { CompletionRecord } from '../../../runner/ledger/completions.ts';
 import { shardOf, type ShardState } from '../../../runner/ledger/rules/ledger.ts';
 import { isSelected } from '../../../runner/ledger/rules/selection.ts';
@@ -49,7 +49,6 @@ import type { FollowedEntry } from '../../../jobs/reader/logs/attempt-follower.t
 import { BUFFERING_HINT, ItemFollower } from './logs-follow.ts';
 import { readListing } from '../../../jobs/reader/results/results.ts';
 import { sha256OfFile } from '../../../host/fs/content.ts';
-import { outageDurationText } from '../../../base/strings/outage-text.ts';
 import { listSortedNames } from '../../../host/fs/read.ts';
 
 /** The log entry that ends an attempt, with the facts that `withLedgerFacts` adds. */
@@ -97,7 +96,7 @@ const epochOf = async (dir: string, wanted: string | undefined): Promise<string>
 };
 
 const describeOutcome = (end: AttemptEnd): string => {
-  const after = `after ${duration(end.at / 1000)}`;
+  const after = `after ${durationText(end.at)}`;
   if (end.startError !== null) return `could not be started: ${printable(end.startError)}`;
   if (end.cause === 'memory') return `ran out of memory ${after}`;
   if (end.timedOut) return `timed out ${after}`;
@@ -138,7 +137,7 @@ const leftoverProcessNotes = ({ leftoversKilled }: AttemptEnd): string[] =>
 const suspensionNotes = ({ suspendedMs }: AttemptEnd): string[] =>
   suspendedMs === undefined
     ? []
-    : [`--- the command was suspended for ${outageDurationText(suspendedMs)}\n`];
+    : [`--- the command was suspended for ${durationText(suspendedMs)}\n`];
 
 /**
  * The smallest expected size of a program's stdout buffer. If a killed command wrote some output,

@@ -14,7 +14,7 @@ import { openCoordinationDirectory, openCoordinationForReading } from '../../../
 import { becomeOwnerOf } from '../../../host/process/owner.ts';
 import type { JobDirs } from '../../../jobs/reader/locate.ts';
 import { layout } from '../../../base/records/layout.ts';
-import { duration, printable } from '../../../base/strings/words.ts';
+import { durationText, printable } from '../../../base/strings/words.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { noteStoredRequest, printNotice, printRecord } from '../../terminal/output.ts';
 
@@ -44,7 +44,7 @@ const withinAnswerTimeout = async <T>(
   const interrupt = (): void => controller.abort('before this command was interrupted');
   const timers = [
     setTimeout(
-      () => controller.abort(`within ${duration(timeoutMs / 1000)} (--answer-timeout)`),
+      () => controller.abort(`within ${durationText(timeoutMs)} (--answer-timeout)`),
       timeoutMs,
     ),
     setTimeout(() => void printNotice('waiting for the masters to answer'), NOTICE_MS),

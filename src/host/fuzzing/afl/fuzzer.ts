@@ -1,4 +1,5 @@
 /** Keeps one `afl-fuzz` instance running: starts or resumes it, and restarts it with backoff. */
+import { durationText } from '../../../base/strings/words.ts';
 import { rm } from 'node:fs/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { Child } from '../../process/child.ts';
@@ -6,7 +7,6 @@ import { exactEnvironment } from '../../process/raw-bytes.ts';
 import { withoutLauncher } from '../../workers/launcher-variables.ts';
 import type { HybridContext } from '../../../base/ports/hybrid.ts';
 import type { CoverageBuild } from '../../../runner/findings/options.ts';
-import { formatCompactDuration } from '../../../base/strings/error-text.ts';
 import { boundedText, FlockstepError, messageOf } from '../../../base/errors/errors.ts';
 import { bareDriverArgv, harnessOf, impliedVariables, type Harness } from '../coverage/harness.ts';
 import { returnMovedFiles, targetDirectory } from '../../workers/target-directory.ts';
@@ -172,7 +172,7 @@ export class Fuzzer {
       // master too.
       await clock.sleep(POLL_MS, this.#stop.signal);
       if (hasFuzzed && !this.#isStopped)
-        warn(`fuzzer ${name} exited (${end.why}); restarting in ${formatCompactDuration(pauseMs)}`);
+        warn(`fuzzer ${name} exited (${end.why}); restarting in ${durationText(pauseMs)}`);
       await clock.sleep(pauseMs - POLL_MS, this.#stop.signal);
     }
   }

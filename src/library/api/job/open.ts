@@ -11,7 +11,7 @@ import { contentDigest } from '../../../base/records/content.ts';
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import type { Steering } from '../../../base/records/generated/steering.ts';
 import { layout } from '../../../base/records/layout.ts';
-import { duration } from '../../../base/strings/words.ts';
+import { durationText } from '../../../base/strings/words.ts';
 import type { HostOptions } from '../../options/host-options.ts';
 import { readStatus } from '../status/status.ts';
 import { waitForOutcome } from '../status/job-outcome.ts';
@@ -47,7 +47,7 @@ const limitAnswerWait =
     signal?.addEventListener('abort', abort);
     void new RealClock()
       .sleep(timeoutMs, controller.signal)
-      .then(() => controller.abort(`within ${duration(timeoutMs / 1000)}`));
+      .then(() => controller.abort(`within ${durationText(timeoutMs)}`));
     try {
       return await wait(controller.signal);
     } finally {

@@ -4,6 +4,7 @@
  * The estimate is wrong if the last items take much longer than the earlier ones. Once they are
  * overdue, there is no estimate.
  */
+import { durationText } from '../../../base/strings/words.ts';
 import type { LedgerCounts } from '../../../base/records/items/item.ts';
 
 /** `done` includes items whose results are committed but not yet published. */
@@ -86,16 +87,17 @@ export class TimeLeft {
   }
 }
 
-const rounded = (value: number, step: number): number => step * Math.round(value / step);
+/** Longer estimates are rounded more coarsely, to avoid false precision. */
+const STEPS = [
+  { belowMinutes: 20, minutes: 1 },
+  { belowMinutes: 90, minutes: 5 },
+  { belowMinutes: 10 * 60, minutes: 30 },
+  { belowMinutes: 48 * 60, minutes: 60 },
+];
 
-/** Formats the remaining time for display. Longer times are rounded more coarsely. */
 export const formatTimeLeft = (ms: number): string => {
   const minutes = ms / 60_000;
   if (minutes < 1) return 'less than 1 min left';
-  if (minutes < 20) return `about ${Math.round(minutes)} min left`;
-  if (minutes < 90) return `about ${rounded(minutes, 5)} min left`;
-  const hours = minutes / 60;
-  return hours < 48
-    ? `about ${rounded(hours, hours < 10 ? 0.5 : 1)} h left`
-    : `about ${Math.round(hours / 24)} days left`;
+  const step = STEPS.find(({ belowMinutes }) => minutes < belowMinutes)?.minutes ?? 24 * 60;
+  return `about ${durationText(60_000 * step * Math.round(minutes / step))} left`;
 };
