@@ -52,13 +52,8 @@ export type {
 export type { Settlement } from './base/ports/workers.ts';
 export type { MasterCounters, RenewalCounters } from './coordinator/lifecycle/counters.ts';
 export type { MasterPorts } from './base/ports/master.ts';
-export {
-  qualificationOf,
-  qualificationText,
-  type Qualification,
-} from './display/text/qualification.ts';
-export { reportOf, type Report } from './jobs/reader/report-record.ts';
-export { textReport } from './display/text/report-text.ts';
+export type { Qualification } from './display/text/qualification.ts';
+export type { Report } from './jobs/reader/report-record.ts';
 export { isReport } from './base/records/generated/report.ts';
 export { silentLog, type Log } from './base/ports/log.ts';
 export type { LockKind } from './base/records/lock-kinds.ts';

@@ -1,5 +1,6 @@
 /** The exports of `flockstep/testing`. */
-export * from './sim/index.ts';
+export { Scheduler, simulate } from './sim/index.ts';
+export type * from './sim/index.ts';
 export { startCluster } from './cluster.ts';
 export type { ClusterOptions, TestCluster, TestMember } from './members.ts';
 export * from './faults/index.ts';

@@ -11,7 +11,7 @@ import type { MasterOutcome } from '../coordinator/members/events.ts';
 import type { MasterPorts } from '../base/ports/master.ts';
 import type { WorkerPool } from '../base/ports/workers.ts';
 import type { FaultBounds, FaultPlan, SimulatedWorld } from './sim/index.ts';
-import { masterOptionsOf, type AcceptedMasterOptions } from '../library/api/defaults.ts';
+import { masterOptionsOf } from '../library/api/defaults.ts';
 import type { AgentMessage } from '../coordinator/wire/messages.ts';
 import type { Procedures } from '../library/client/procedures.ts';
 import type { LineWatcher } from './deadlocks.ts';
@@ -27,7 +27,7 @@ export interface ClusterOptions<P = Procedures> {
   /** Inputs by name. */
   readonly inputs?: Readonly<Record<string, string | Uint8Array>>;
   /** Overrides of the master's options, such as memberTtlMs, maxAttempts or feedback. */
-  readonly options?: Partial<AcceptedMasterOptions>;
+  readonly options?: Partial<MasterOptions>;
   /**
    * Returns the procedures and event listeners of the member with this rank. The types of `call`
    * are inferred from the procedures.

@@ -22,9 +22,7 @@ const start = async (t: TestContext, masters: number) => {
   const all = <T>(part: (member: TestMember) => Promise<T>) =>
     Promise.all(cluster.members.map(part));
   const payloads = (): string[] =>
-    (files.pristineNames('shared/payloads') ?? [])
-      .filter((name) => !name.endsWith('.crc32'))
-      .map((name) => `shared/payloads/${name}`);
+    (files.pristineNames('shared/payloads') ?? []).map((name) => `shared/payloads/${name}`);
   const calls = t.mock.method(MemberCallService.prototype, 'call').mock;
   return { cluster, files, all, payloads, calls };
 };

@@ -4,7 +4,6 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { GroupClient } from '../../src/library/client/group-client.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { describeIteration } from '../../src/library/client/program.ts';
 import { UsedValueCheck } from '../../src/coordinator/group/iterate/used-values.ts';
@@ -173,22 +172,6 @@ test('members that start together may differ, and store the values of their firs
     trial.assertWhole([await trial.run(startedWith(second, ['share-1']))]);
     const record = trial.world.files.pristine(trial.files('.json').at(-1) ?? '');
     assert.ok(String(Buffer.from(record ?? [])).includes(hash('sha256', '["share-0"]')));
-  }));
-
-test('a newer member cannot join an iterate run of 0.2.0 members, which continue unaffected', () =>
-  withTrial({ masters: 1 }, async ({ cluster }) => {
-    const older = cluster.members[0] ?? assert.fail();
-    const send = older['group'].iterate.bind(older['group']);
-    older['group'].iterate = (report: Parameters<GroupClient['iterate']>[0]) =>
-      send(report.program ? { program: report.program } : report);
-    let isOver = false;
-    const options = { until: () => isOver };
-    const running = older.iterate('', addA, options);
-    const newer = await cluster.add();
-    const joining = newer.iterate('', addA, { until: () => assert.fail('it has taken part') });
-    await assert.rejects(joining, { code: 'E_IN_USE', message: /newer release/ });
-    isOver = true;
-    assert.match(await running, /^a+$/);
   }));
 
 test('iterate stores no variable in plain text, and detects one changed variable among hundreds', () => {

@@ -5,12 +5,12 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import {
-  NO_FAULTS,
   startCluster,
   type ClusterOptions,
   type TestCluster,
   type TestMember,
 } from '../../src/testing/index.ts';
+import { NO_FAULTS } from '../../src/testing/sim/index.ts';
 import { seeds } from '../support/long.ts';
 
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index);

@@ -6,7 +6,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Cluster, FlockstepError } from '../../src/index.ts';
 import { HEARTBEAT_MS } from '../../src/base/records/timing.ts';
-import { SeededRandom, startCluster, type TestCluster } from '../../src/testing/index.ts';
+import { startCluster, type TestCluster } from '../../src/testing/index.ts';
+import { SeededRandom } from '../../src/testing/sim/index.ts';
 import { seeds } from '../support/long.ts';
 
 const withCluster = async (

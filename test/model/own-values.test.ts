@@ -5,7 +5,6 @@
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { test } from 'node:test';
-import { Crc32Support } from '../../src/coordinator/group/crc32-support.ts';
 import { ValueStore } from '../../src/coordinator/group/value-store.ts';
 import { Unpacker } from '../../src/coordinator/wire/values/pack.ts';
 import { startCluster, type TestMember } from '../../src/testing/index.ts';
@@ -66,27 +65,24 @@ test('rank 0 stores a new iterate state with a SHA-256 checksum and does not rea
   assert.doesNotMatch(record, /crc32/);
 });
 
-for (const isAnnounced of [true, false])
-  test(`a transferred value is checked with ${isAnnounced ? 'a CRC-32 if all agents' : 'a SHA-256 unless all agents'} support CRC-32`, async (context) => {
-    const announce = context.mock.method(Crc32Support.prototype, 'announce');
-    if (!isAnnounced) announce.mock.mockImplementationOnce(() => undefined);
-    const cluster = await startCluster({ masters: 2 });
-    context.after(() => cluster.close());
-    await cluster.sleep(500);
-    const deliver = context.mock.method(ValueStore.prototype, 'deliver');
-    const run = async (member: TestMember): Promise<void> => {
-      assert.deepEqual(await member.broadcast(filled(1)), filled(1));
-      const last = await member.iterate(filled(0), () => filled(2), {
-        until: ([first]) => first === 2,
-      });
-      assert.deepEqual(last, filled(2));
-    };
-    await Promise.all(cluster.members.map(run));
-    const files = deliver.mock.calls
-      .map(({ arguments: [value] }) => value)
-      .filter((value) => 'file' in value);
-    assert.deepEqual(new Set(files.map((value) => 'crc32' in value)), new Set([isAnnounced]));
-  });
+test('a transferred value is checked with a CRC-32', async (context) => {
+  const cluster = await startCluster({ masters: 2 });
+  context.after(() => cluster.close());
+  await cluster.sleep(500);
+  const deliver = context.mock.method(ValueStore.prototype, 'deliver');
+  const run = async (member: TestMember): Promise<void> => {
+    assert.deepEqual(await member.broadcast(filled(1)), filled(1));
+    const last = await member.iterate(filled(0), () => filled(2), {
+      until: ([first]) => first === 2,
+    });
+    assert.deepEqual(last, filled(2));
+  };
+  await Promise.all(cluster.members.map(run));
+  const files = deliver.mock.calls
+    .map(({ arguments: [value] }) => value)
+    .filter((value) => 'file' in value);
+  assert.deepEqual(new Set(files.map((value) => 'crc32' in value)), new Set([true]));
+});
 
 for (const masters of [2, 3])
   test(`allreduce with ${masters} members is correct even if the program or the reducer mutates its arrays`, async (context) => {

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Cluster, JournalProcedure } from '../../src/group.ts';
-import { SeededRandom, startCluster, type TestCluster } from '../../src/testing/index.ts';
+import { startCluster, type TestCluster } from '../../src/testing/index.ts';
+import { SeededRandom } from '../../src/testing/sim/index.ts';
 import { seeds } from '../support/long.ts';
 
 const ELEMENTS = 24;

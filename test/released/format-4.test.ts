@@ -57,6 +57,20 @@ const RELEASES = [
       edges: 14,
       steered: ['55', '61', '62'],
     },
+    {
+      archive: 'state-f52312c.tgz',
+      steeredDone: 35,
+      explored: 10,
+      edges: 16,
+      steered: ['55', '61', '62'],
+    },
+    {
+      archive: 'state-c878ad8.tgz',
+      steeredDone: 11,
+      explored: 10,
+      edges: 14,
+      steered: ['55', '61', '62'],
+    },
   ),
 ] as const;
 const REQUESTS = 'state-7f1ba5e-requests.tgz';
@@ -250,17 +264,20 @@ describe('jobs stored by release 7f1ba5e and later', { concurrency: 3 }, () => {
   });
 
   it(
-    'a paused batch job from an older release waits for resume, then runs its original and added items',
+    'a submission of version 1 can be read and stopped, but gets no more batch jobs',
     { skip: namespacesMissing },
     async (context) => {
       const job = new Job(context, REQUESTS, 'queued');
       assert.equal((await job.status()).paused, true);
-      const batchJob = job.begin(1);
-      await job.resume(3);
-      const { status, stderr } = await batchJob.ended;
-      assert.equal(status, 0, stderr);
-      assert.deepEqual([job.lines('ran'), job.lines('queue')], [['a', 'b', 'c'], []]);
-      await job.print('wait out');
+      const submit = 'submit --output out --nodes 1 -- echo ::: a';
+      const refused = await job.start(submit).ended;
+      assert.match(refused.stderr, /from an incompatible release.*`flockstep stop`.*E_IN_USE/s);
+      const { stdout, stderr } = await job.begin(1).ended;
+      assert.match(stdout + stderr, /comes from an incompatible release/);
+      assert.deepEqual(job.lines('ran'), []);
+      await job.print('stop out');
+      const submitted = await job.start(submit).ended;
+      assert.equal(submitted.status, 0, submitted.stderr);
     },
   );
 
@@ -287,6 +304,7 @@ describe('jobs stored by release 7f1ba5e and later', { concurrency: 3 }, () => {
       ...inLongForm('steered', 'campaign', 'pipeline', 'python', 'shared', 'kept', 'group').map(
         (job) => [VERSION_0_2, job] as const,
       ),
+      ['state-c878ad8.tgz', 'suspended'],
       [REQUESTS, 'added'],
       [REQUESTS, 'queued'],
     ] as const) {

@@ -3,7 +3,7 @@
  * executor calls.
  */
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
@@ -13,7 +13,7 @@ import { linesIn } from '../support/fs.ts';
 import { inLongForm } from '../support/long.ts';
 import { cleanEnvironment, CLI } from '../support/processes.ts';
 import { missingCloudpickle, PACKAGE_PATH, PYTHON } from '../support/python.ts';
-import { contentIn, resultsIn, unpack } from './support.ts';
+import { contentIn, isPythonOfArchives, RECENT_ARCHIVES, resultsIn, unpack } from './support.ts';
 
 const RELEASES = [
   { archive: 'state-f8b0a56.tgz', unfinished: 19 },
@@ -21,6 +21,8 @@ const RELEASES = [
   ...inLongForm(
     { archive: 'state-399451b.tgz', unfinished: 9 },
     { archive: 'state-d545acc.tgz', unfinished: 21 },
+    { archive: 'state-f52312c.tgz', unfinished: 12 },
+    { archive: 'state-c878ad8.tgz', unfinished: 21 },
   ),
 ] as const;
 
@@ -36,12 +38,6 @@ const runScript = (cwd: string, ...words: string[]): { stdout: string; stderr: s
     env: { ...cleanEnvironment, FLOCKSTEP: CLI, PYTHONPATH: PACKAGE_PATH },
     encoding: 'utf8',
   });
-
-/**
- * Returns whether Python has the version that created the archives. A different version counts as a
- * code change.
- */
-const isPythonOfArchives = (): boolean => execFileSync(PYTHON, ['--version']).includes(' 3.11.');
 
 for (const { archive, unfinished } of RELEASES) {
   test(`a killed downstream step from ${archive} resumes with only its unfinished items`, async (context) => {
@@ -101,6 +97,18 @@ test(
   },
 );
 
+for (const archive of RECENT_ARCHIVES)
+  test(
+    `iterate resumes from the pickled state in ${archive}`,
+    { skip: missingCloudpickle },
+    (context) => {
+      const cwd = unpack(context, archive, 'pickled');
+      const { stdout, stderr } = runScript(cwd, 'rounds.py', '20');
+      assert.equal(stdout, 'Counter 210\n', stderr);
+      if (isPythonOfArchives()) assert.equal(linesIn(join(cwd, 'ran')).length, 8);
+    },
+  );
+
 const SHARED_STEPS = [
   {
     output: 'first',
@@ -144,7 +152,7 @@ const checkShared = async (context: TestContext, archive: string): Promise<void>
 
 for (const archive of [
   'state-eefef21.tgz',
-  ...inLongForm('state-399451b.tgz', 'state-d545acc.tgz'),
+  ...inLongForm('state-399451b.tgz', 'state-d545acc.tgz', 'state-f52312c.tgz', 'state-c878ad8.tgz'),
 ])
   test(`a finished pipeline from ${archive}, cleaned by gc --files, can be inspected and exported, and reruns nothing`, (context) =>
     checkShared(context, archive));

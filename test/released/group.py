@@ -3,7 +3,7 @@ import array
 import json
 import operator
 import sys
-import time
+import threading
 
 sys.dont_write_bytecode = True
 from flockstep import FlockstepError, Journal, Master  # noqa: E402
@@ -13,11 +13,18 @@ command, options = json.loads(sys.argv[1])
 RAMP = array.array("d", range(10_000))
 TICKETS = Journal(1, lambda state, _arguments, _source: (state, state + 1))
 said = {}
+one_has_left = threading.Event()
 
 
 def note(name, value):
     """JSON alone would hide a change of type, as from a tuple to a list."""
     said[name] = repr(value)
+
+
+def on_event(event):
+    """Since 0.7.0, `size` does not change when a member finishes."""
+    if event["type"] == "view" and event["size"] == 2:
+        one_has_left.set()
 
 
 def run_collectives(m):
@@ -46,8 +53,7 @@ def pass_messages(m, world):
 
 def survive(m, world):
     world.send(1, 3, "leave")
-    while m.size == 3:
-        time.sleep(0.02)
+    one_has_left.wait()
     try:
         m.barrier()
     except FlockstepError as error:
@@ -61,7 +67,7 @@ def survive(m, world):
     m.barrier()
 
 
-with Master(command=command, serve={"ticket": TICKETS}, **options) as m:
+with Master(command=command, serve={"ticket": TICKETS}, on_event=on_event, **options) as m:
     run_collectives(m)
     world = m.communicator()
     pass_messages(m, world)

@@ -8,9 +8,9 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { linesIn } from '../support/fs.ts';
-import { print, runMember, unpack } from './support.ts';
+import { print, RECENT_ARCHIVES, runMember, unpack } from './support.ts';
 
-const ARCHIVES = ['state-399451b.tgz', 'state-d545acc.tgz'];
+const ARCHIVES = ['state-399451b.tgz', 'state-d545acc.tgz', ...RECENT_ARCHIVES];
 
 for (const archive of ARCHIVES)
   test(`finished items from ${archive} stay current and rerun only if their --makes file is deleted`, async (context) => {

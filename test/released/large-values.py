@@ -1,11 +1,12 @@
-"""One of two members that exchange values in files. Either may use a released client."""
+"""One of two members that exchange values in files. Either may lack `readsCrc32`."""
 import glob
 import json
 import sys
 
 from flockstep import FlockstepError, Master
 
-command, options = json.loads(sys.argv[1])
+command, options, reads_crc32 = json.loads(sys.argv[1])
+Master._TRAITS = {**Master._TRAITS, "readsCrc32": reads_crc32}
 # The agent hashes a value of this size in several parts.
 VALUES = [bytes(range(rank, 251)) * 10_000 for rank in range(2)]
 

@@ -7,12 +7,9 @@ import { test } from 'node:test';
 import {
   defineProcedure,
   isFlockstepError,
-  isReport,
   join,
   openHost,
-  reportOf,
   runMaster,
-  textReport,
   type CallResult,
   type Calls,
   type Cluster,
@@ -28,7 +25,7 @@ import {
   joinOptions,
   masterOptions,
 } from './options.ts';
-import { resultsIn, samples, missingFields } from './support.ts';
+import { resultsIn } from './support.ts';
 
 test('the released library API runs a master inside the calling process', async (context) => {
   const fixture = makeFixture(context, 3);
@@ -44,10 +41,6 @@ test('the released library API runs a master inside the calling process', async 
   assert.deepEqual([items, done, failed, masters, resumed], [3, 3, 0, 1, false]);
   for (const kind of ['joined', 'qualified', 'imported', 'quiescent'])
     assert.ok(kinds.includes(kind), kind);
-  const report = reportOf(outcome, { run: 'released', elapsedMs: 1 });
-  assert.ok(isReport(report));
-  assert.deepEqual(missingFields({ ...(samples['run'] as object), failedItems: [] }, report), []);
-  assert.ok(textReport(report, { output: 'out', colour: false, logsOptions: [] }).length > 0);
 });
 
 type WorkerPool = NonNullable<Parameters<typeof openHost>[2]>;

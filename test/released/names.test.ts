@@ -41,6 +41,7 @@ test('the library still exports every name from previous releases', async () => 
   const packages: Record<string, object> = {
     '.': await import('flockstep'),
     './group': await import('flockstep/group'),
+    './lock': await import('flockstep/lock'),
     './testing': await import('flockstep/testing'),
   };
   const gone = rowsOf('exports.txt').filter(
@@ -54,8 +55,6 @@ test(
   'the Python package keeps the public names and parameters of previous releases',
   { skip: missingCloudpickle },
   () => {
-    // Pass the script on standard input. If run as a file, it would import the old client in its
-    // directory.
     const today = execFileSync(PYTHON, ['-B', '-'], {
       input: readFileSync(join(folder, 'names.py')),
       cwd: PACKAGE_PATH,

@@ -61,7 +61,6 @@ export const allMasterOptions = (size: number, rank: number): MasterOptions => (
   carrier: 'auto',
   watchIdleMs: null,
   snapshotEvery: 1024,
-  steal: true,
 });
 
 export const joiningMasterOptions: MasterOptions = {

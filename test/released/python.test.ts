@@ -1,19 +1,18 @@
 /**
- * Tests the copies of released Python clients in this directory against the current agent. Also
- * checks that the keys of executor calls are unchanged.
+ * Tests that released Python programs work with the current package, and that their stored states
+ * and the keys of executor calls are still valid.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { main } from '../process/agent-helpers.ts';
 import { makeFixture } from '../process/cli-helpers.ts';
-import { missingPrograms, start } from '../process/targets/support.ts';
+import { start } from '../process/targets/support.ts';
 import { temporaryDirectory } from '../support/fs.ts';
-import { inLongForm, skipUnlessLong } from '../support/long.ts';
 import { missingCloudpickle, PACKAGE_PATH, PYTHON } from '../support/python.ts';
-import { folder, resultsIn } from './support.ts';
+import { folder, isPythonOfArchives, resultsIn, unpack } from './support.ts';
 
 interface Said {
   readonly items: readonly (readonly [string, string])[];
@@ -22,22 +21,35 @@ interface Said {
   readonly [name: string]: unknown;
 }
 
-const skip = missingPrograms({ python3: 'python3' });
+/** A member that misses a message or a membership change would wait forever. */
+const OPTIONS = { skip: missingCloudpickle, timeout: 300_000 };
 
-const runTwoMembers = async (context: TestContext, client: string): Promise<void> => {
-  const fixture = makeFixture(context, 3);
-  const { path, input, output } = fixture;
-  copyFileSync(join(folder, client), join(path, 'flockstep.py'));
-  copyFileSync(join(folder, 'agent.py'), join(path, 'agent.py'));
+/** Runs a member's script, which gets the command of flockstep and `plan`, and returns its output. */
+const runScript = async (
+  context: TestContext,
+  script: string,
+  ...plan: unknown[]
+): Promise<string> => {
+  const words = [PYTHON, '-B', script, JSON.stringify([[process.execPath, main], ...plan])];
+  const { status, stdout, stderr } = await start(context, words, { PYTHONPATH: PACKAGE_PATH })
+    .ended;
+  assert.equal(status, 0, stderr);
+  return stdout;
+};
+
+const jobIn = (path: string): object => ({
+  dir: join(path, 'coordination'),
+  output: join(path, 'out'),
+  create: true,
+  renew_interval: 0,
+});
+
+test('a released program with items, calls and messages works', OPTIONS, async (context) => {
+  const { path, input, output } = makeFixture(context, 3);
   const said = await Promise.all(
     [0, 1].map(async (rank) => {
-      const options = { dir: join(path, 'coordination'), input, output, create: true };
-      const more = { size: 2, rank, renew_interval: 0, max_attempts: 2 };
-      const plan = [[process.execPath, main], { ...options, ...more }];
-      const words = ['python3', join(path, 'agent.py'), JSON.stringify(plan)];
-      const { status, stdout, stderr } = await start(context, words).ended;
-      assert.equal(status, 0, stderr);
-      return JSON.parse(stdout) as Said;
+      const options = { ...jobIn(path), input, output, size: 2, rank, max_attempts: 2 };
+      return JSON.parse(await runScript(context, join(folder, 'agent.py'), options)) as Said;
     }),
   );
   for (const [rank, { items: _items, failed: _failed, events, ...rest }] of said.entries()) {
@@ -68,20 +80,7 @@ const runTwoMembers = async (context: TestContext, client: string): Promise<void
     resultsIn(output).map(({ name, files }) => [name, files[0]?.name]),
     names.map((name) => [name, 'copy']),
   );
-};
-
-const GROUP_CLIENTS = ['flockstep-399451b.py', ...inLongForm('flockstep-d545acc.py')];
-
-for (const client of ['flockstep.py', 'flockstep-eefef21.py', ...GROUP_CLIENTS])
-  test(`two Python members using ${client} work with the current agent`, { skip }, (context) =>
-    runTwoMembers(context, client),
-  );
-
-/**
- * A timeout is needed because a member that misses a message or a membership change would wait
- * forever.
- */
-const GROUP_TIMEOUT_MS = 300_000;
+});
 
 const PRINTED_BY_ALL = {
   exchanged: '[(0, 1.0), (1, 1.0), (2, 1.0)]',
@@ -132,87 +131,57 @@ const PRINTED = [
   },
 ];
 
-/**
- * Runs group.py on three members. A client file in `path`, if any, takes precedence over the
- * package.
- */
-const runGroup = async (context: TestContext, python: string, path: string): Promise<void> => {
-  copyFileSync(join(folder, 'group.py'), join(path, 'group.py'));
-  const options = { dir: join(path, 'coordination'), output: join(path, 'out'), create: true };
-  const printed = await Promise.all(
-    PRINTED.map(async (_, rank) => {
-      const plan = [[process.execPath, main], { ...options, size: 3, rank, renew_interval: 0 }];
-      const words = [python, join(path, 'group.py'), JSON.stringify(plan)];
-      const member = start(context, words, { PYTHONPATH: PACKAGE_PATH });
-      const { status, stdout, stderr } = await member.ended;
-      assert.equal(status, 0, stderr);
-      return JSON.parse(stdout) as unknown;
-    }),
-  );
-  assert.deepEqual(printed, PRINTED);
-};
-
-for (const client of GROUP_CLIENTS)
-  test(
-    `three members using ${client} run collectives, exchange arrays and messages, and recover`,
-    { skip, timeout: GROUP_TIMEOUT_MS },
-    (context) => {
-      const path = temporaryDirectory(context);
-      copyFileSync(join(folder, client), join(path, 'flockstep.py'));
-      return runGroup(context, 'python3', path);
-    },
-  );
-
 test(
-  'the released three-member group program works with the current Python package',
-  { skip: skipUnlessLong || missingCloudpickle, timeout: GROUP_TIMEOUT_MS },
-  (context) => runGroup(context, PYTHON, temporaryDirectory(context)),
-);
-
-test(
-  'the current Python package resumes iterate from state saved by flockstep-d545acc.py',
-  { skip: missingCloudpickle, timeout: GROUP_TIMEOUT_MS },
+  'a released program with collectives, arrays and a recovery works',
+  OPTIONS,
   async (context) => {
-    const path = temporaryDirectory(context);
-    copyFileSync(join(folder, 'rounds.py'), join(path, 'rounds.py'));
-    const options = { dir: join(path, 'coordination'), output: join(path, 'out'), create: true };
-    const run = async (size: number, rank: number, last: number): Promise<unknown> => {
-      const plan = [[process.execPath, main], { ...options, size, rank, renew_interval: 0 }, last];
-      const words = [PYTHON, '-B', join(path, 'rounds.py'), JSON.stringify(plan)];
-      const member = start(context, words, { PYTHONPATH: PACKAGE_PATH });
-      const { status, stdout, stderr } = await member.ended;
-      assert.equal(status, 0, stderr);
-      return JSON.parse(stdout) as unknown;
-    };
-    const error = [0, true, 'ValueError', 'no'];
-    copyFileSync(join(folder, 'flockstep-d545acc.py'), join(path, 'flockstep.py'));
-    for (const printed of await Promise.all([run(2, 0, 2), run(2, 1, 2)]))
-      assert.deepEqual(printed, { ran: [0, 1], total: 4, error });
-    rmSync(join(path, 'flockstep.py'));
-    assert.deepEqual(await run(1, 0, 3), { ran: [2], total: 5, error });
+    const job = jobIn(temporaryDirectory(context));
+    const printed = await Promise.all(
+      PRINTED.map((_, rank) =>
+        runScript(context, join(folder, 'group.py'), { ...job, size: 3, rank }),
+      ),
+    );
+    assert.deepEqual(
+      printed.map((text): unknown => JSON.parse(text)),
+      PRINTED,
+    );
   },
 );
 
-for (const releasedRank of [0, 1])
+for (const release of ['d545acc', 'f7d93e7'])
   test(
-    `an older SHA-256-only client at rank ${releasedRank} exchanges large values with the current package`,
-    { skip: missingCloudpickle, timeout: GROUP_TIMEOUT_MS },
+    `iterate resumes from the state that the Python client of ${release} has stored`,
+    {
+      ...OPTIONS,
+      skip: missingCloudpickle || (!isPythonOfArchives() && 'the stored step needs Python 3.11'),
+    },
     async (context) => {
-      const path = temporaryDirectory(context);
-      const options = { dir: join(path, 'coordination'), output: join(path, 'out'), create: true };
-      const run = async (rank: number): Promise<void> => {
-        const own = temporaryDirectory(context);
-        copyFileSync(join(folder, 'large-values.py'), join(own, 'member.py'));
-        if (rank === releasedRank)
-          copyFileSync(join(folder, 'flockstep-f7d93e7.py'), join(own, 'flockstep.py'));
-        const plan = [[process.execPath, main], { ...options, size: 2, rank, renew_interval: 0 }];
-        const words = [PYTHON, '-B', join(own, 'member.py'), JSON.stringify(plan)];
-        const member = start(context, words, { PYTHONPATH: PACKAGE_PATH });
-        const { status, stdout, stderr } = await member.ended;
-        assert.equal(status, 0, stderr);
-        assert.equal(stdout, 'E_RECORD\n');
-      };
-      await Promise.all([run(0), run(1)]);
+      const path = unpack(context, 'state-python-rounds.tgz', release);
+      const printed = await runScript(
+        context,
+        join(path, 'rounds.py'),
+        { ...jobIn(path), size: 1 },
+        3,
+      );
+      assert.deepEqual(JSON.parse(printed), {
+        ran: [2],
+        total: 5,
+        error: [0, true, 'ValueError', 'no'],
+      });
+    },
+  );
+
+for (const shaOnlyRank of [0, 1])
+  test(
+    `a client without readsCrc32 at rank ${shaOnlyRank} exchanges large values, and detects damage`,
+    OPTIONS,
+    async (context) => {
+      const job = { ...jobIn(temporaryDirectory(context)), size: 2 };
+      const script = join(folder, 'large-values.py');
+      const printed = await Promise.all(
+        [0, 1].map((rank) => runScript(context, script, { ...job, rank }, rank !== shaOnlyRank)),
+      );
+      assert.deepEqual(printed, ['E_RECORD\n', 'E_RECORD\n']);
     },
   );
 
@@ -220,8 +189,6 @@ test(
   'Executor calls keep the same keys and names across releases',
   { skip: missingCloudpickle },
   (context) => {
-    // Pass the script on standard input. If run as a file, it would import the old client in its
-    // directory.
     const said = execFileSync(PYTHON, ['-B', '-'], {
       input: readFileSync(join(folder, 'calls.py')),
       cwd: temporaryDirectory(context),

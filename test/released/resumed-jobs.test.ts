@@ -59,6 +59,8 @@ const FORMAT_5 = { archive: 'state-f8b0a56.tgz', words: ofDirectory };
 const WITH_SOURCES = { archive: 'state-eefef21.tgz', words: ofDirectory };
 const WITH_KEPT_ITEMS = { archive: 'state-399451b.tgz', words: ofDirectory };
 const VERSION_0_2 = { archive: 'state-d545acc.tgz', words: ofDirectory };
+const VERSION_0_5 = { archive: 'state-f52312c.tgz', words: ofDirectory };
+const VERSION_0_6 = { archive: 'state-c878ad8.tgz', words: ofDirectory };
 
 const ofTable = ({ inputs }: Dirs): string[] => [
   ...['--table', `${inputs}runs.csv`, '--results', 'table'],
@@ -119,6 +121,18 @@ const JOBS: readonly StoredJob[] = [
     { ...VERSION_0_2, name: 'interrupted', finished: 14, done: 54, failed: 6 },
     { ...VERSION_0_2, name: 'table', words: ofTable, finished: 10, done: 60, failed: 0 },
     { ...VERSION_0_2, name: 'tree', words: ofTree, finished: 12, done: 63, failed: 0 },
+  ),
+  { ...VERSION_0_6, name: 'killed', finished: 15, done: 54, failed: 6 },
+  ...inLongForm(
+    { ...VERSION_0_6, name: 'finished', finished: 40, done: 36, failed: 4 },
+    { ...VERSION_0_6, name: 'interrupted', finished: 17, done: 54, failed: 6 },
+    { ...VERSION_0_6, name: 'table', words: ofTable, finished: 14, done: 60, failed: 0 },
+    { ...VERSION_0_6, name: 'tree', words: ofTree, finished: 10, done: 63, failed: 0 },
+    { ...VERSION_0_5, name: 'finished', finished: 40, done: 36, failed: 4 },
+    { ...VERSION_0_5, name: 'interrupted', finished: 31, done: 54, failed: 6 },
+    { ...VERSION_0_5, name: 'killed', finished: 18, done: 54, failed: 6 },
+    { ...VERSION_0_5, name: 'table', words: ofTable, finished: 20, done: 60, failed: 0 },
+    { ...VERSION_0_5, name: 'tree', words: ofTree, finished: 20, done: 63, failed: 0 },
   ),
 ];
 

@@ -190,7 +190,7 @@ test('run accepts a list on stdin together with every option from release 818a2a
     ...['--shards', '4', '--snapshot-every', '1024', '--member-ttl', '30', '--carrier', 'auto'],
     ...['--join-timeout', '60', '--cluster-timeout', '30', '--renew-interval', '60'],
     ...['--renew-jitter', '0.1', '--cluster-key', key, '--call-journal', 'state'],
-    ...['--shutdown-grace', '30', '--fail-fast', '--steal', '--max-item-bytes', '1k'],
+    ...['--shutdown-grace', '30', '--fail-fast', '--max-item-bytes', '1k'],
     ...['--json', '--quiet', '--progress', 'none', '--', 'sh', '-c', command, '{}', '{out}'],
   ];
   const stdin = `${filesBelow(fixture.input).join('\n')}\n`;

@@ -10,10 +10,15 @@ import { join, resolve } from 'node:path';
 import type { TestContext } from 'node:test';
 import { command } from '../support/command.ts';
 import { temporaryDirectory } from '../support/fs.ts';
+import { inLongForm } from '../support/long.ts';
 import { cleanEnvironment } from '../support/processes.ts';
+import { PYTHON } from '../support/python.ts';
 
 /** The source directory of these tests, which also contains their archives and other data files. */
 export const folder = resolve(import.meta.dirname, '../../../test/released');
+
+/** The archives of 0.5.0 and 0.6.0, which also have the kinds of job that earlier releases added. */
+export const RECENT_ARCHIVES = [...inLongForm('state-f52312c.tgz'), 'state-c878ad8.tgz'];
 
 /** Reads a list file from that directory, and splits each line into words. */
 export const rowsOf = (list: string): string[][] =>
@@ -48,6 +53,13 @@ export const runMember = (cwd: string, count: number): string => {
   assert.equal(status, 0, stderr);
   return stdout;
 };
+
+/**
+ * Returns whether Python has the version that created the archives. A different version counts as a
+ * code change.
+ */
+export const isPythonOfArchives = (): boolean =>
+  execFileSync(PYTHON, ['--version']).includes(' 3.11.');
 
 export const sha256 = (content: string | Uint8Array): string =>
   createHash('sha256').update(content).digest('hex');

@@ -4294,11 +4294,13 @@ class Master(Messages):
         Args:
             on: True keeps the job open, so that you can publish more items later. None restores the
                 default: the job may finish only while this member waits for an item. False lets the
-                job finish even while this member does something else. Any other value is ignored
-                with a `RuntimeWarning`.
+                job finish even while this member does something else.
+
+        Raises:
+            FlockstepError: `E_USAGE` for any other value.
         """
         if on is not None and not isinstance(on, bool):
-            _warn_of_ignored("hold", on, "True, False or None")
+            raise FlockstepError("E_USAGE", f"`on` must be True, False or None, not {on!r}")
         self._lines.say(None, type="hold", on=on)
 
     def leave(self) -> None:
@@ -4313,11 +4315,13 @@ class Master(Messages):
 
         Args:
             kind: With `"drain"`, the members may still complete the items that they hold. With
-                `"now"`, their claims are revoked. Any other value is ignored with a
-                `RuntimeWarning`.
+                `"now"`, their claims are revoked.
+
+        Raises:
+            FlockstepError: `E_USAGE` for any other value.
         """
         if kind not in ("drain", "now"):
-            _warn_of_ignored("stop", kind, "'drain' or 'now'")
+            raise FlockstepError("E_USAGE", f"`kind` must be 'drain' or 'now', not {kind!r}")
         self._lines.say(None, type="stop", kind=kind)
 
     def call(
@@ -4734,12 +4738,6 @@ def _watch_program() -> None:
     os.register_at_fork(after_in_child=after_fork)
     threading.excepthook = after_thread
     atexit.register(at_exit)
-
-
-def _warn_of_ignored(method: str, given: object, expected: str) -> None:
-    """An exception would end programs that run with 0.2.0."""
-    text = f"Master.{method}({given!r}) has no effect: the argument must be {expected}"
-    warnings.warn(text, RuntimeWarning, stacklevel=3)
 
 
 def _warn_of_open_master(directory: str) -> None:

@@ -1,15 +1,11 @@
 /** The types in which ports and events describe an exploration's findings and statistics. */
+import type { CrashCause, CrashFrame } from '../records/crash-causes.ts';
 import type { Coverage } from '../records/generated/coverage.ts';
 import type { Status } from '../records/generated/status.ts';
 
 /** A bug (a group of findings), as stored in the exploration's coverage log. */
 export type BugState = NonNullable<Coverage['bugs']>[number];
-export type CrashFrame = BugState['frames'][number];
-/**
- * The parts of a crash report that distinguish one bug from another. `frames` is the top of the
- * stack. `isCheck` is set if the program ended itself after a failed check, such as an assertion.
- */
-export type CrashCause = Pick<BugState, 'type' | 'frames' | 'isCheck'>;
+export type { CrashCause, CrashFrame };
 
 export interface CrashDiagnosis extends CrashCause {
   /** The whole report, in a file on this host. Absent if there is only a signal. */

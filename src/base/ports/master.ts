@@ -51,8 +51,6 @@ export interface ControlPorts {
   readonly reach?: (reach: Reach) => void;
   /** Ends helper processes that were started in advance and not used. The result is awaited. */
   readonly close?: () => unknown;
-  /** Ignored. Accepted so that programs written against version 0.1.0 still compile. */
-  readonly provers?: unknown;
   /** Whether a peer's state file can be reread without a round trip to a server. */
   readonly readsQuickly?: () => boolean;
   /** Returns a message if the coordination directory is nearly full, and '' otherwise. */

@@ -9,8 +9,6 @@ export interface Wakeup {
    * interval can grow.
    */
   wait(untilMs: number, attempt: number): Promise<void>;
-  /** Ignored. Accepted so that programs written against version 0.1.0 still compile. */
-  looks?(attempt: number): number;
   /**
    * Waits without polling until `untilMs`, a call of `nudge`, or a change notification from a local
    * file system. A notification does not end the wait until `calmMs` has passed.

@@ -9,13 +9,6 @@ export const PRINT_DIRECTORY = `${STAGE_DIRECTORY}/print`;
 export const SHARED_DIRECTORY = `${STAGE_DIRECTORY}/with`;
 
 /**
- * Whether an entry of STAGE_DIRECTORY is a legacy directory in which several stages share one
- * marker file. Only some builds of version 0.1.0 created these, and `gc` still removes them.
- */
-export const isLegacyStageGroup = (name: string): boolean =>
-  /^[0-9a-f]{12}-[0-9a-f]{16}$/.test(name);
-
-/**
  * The path of an empty marker file in `directory`. Only masters create it, so its absence reveals
  * that something else deleted and recreated the directory.
  */
@@ -127,19 +120,6 @@ export class StageLayout {
     return `${this.attempt(item, token)}/result.json`;
   }
 }
-
-/** The layouts of formats 1 to 4, and of format 5 up to version 0.3.0. */
-export const earlierStageLayouts = (epoch: string): StageLayout[] =>
-  ['', epoch].map((owner) => new StageLayout(owner, 2));
-
-/**
- * All layouts that a stage may have, oldest first. An upgrade only moves a stage to a later layout
- * in this list.
- */
-export const stageLayouts = (epoch: string): StageLayout[] => [
-  ...earlierStageLayouts(epoch),
-  new StageLayout(epoch),
-];
 
 /**
  * The file name for a long output stream of an attempt that has no result record. The file is moved

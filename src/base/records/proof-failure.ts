@@ -3,7 +3,7 @@
  * order to explain it. Stored records have only this text. A running master takes its decisions from
  * the typed causes of base/errors/failure-kinds.ts.
  */
-import type { FailureCause, FailureKind, ProofFailure } from '../errors/failure-kinds.ts';
+import type { FailureKind, ProofFailure } from '../errors/failure-kinds.ts';
 import { isFullDisk, serverErrnoIn } from '../errors/file-failure.ts';
 import { THREADS_OF_LOCK_PROCESS } from './limits.ts';
 import { KERNEL_KINDS } from './lock-kinds.ts';
@@ -76,24 +76,6 @@ export const decodeProofFailure = (text: string): DecodedFailure => {
     hasLikelyCause: text.includes(LOCK_TEXTS.likelyCause),
   };
 };
-
-/**
- * Whether a peer recovers `cause` from the text alone. Messages then omit the cause, because 0.5.0
- * rejects fields that it does not know.
- */
-export const impliesCause = (text: string, cause: FailureCause): boolean => {
-  const { kind, isFromLockProbe = false, hasTriedBothLocks = false } = cause;
-  const decoded = decodeProofFailure(text);
-  return (
-    decoded.kind === kind &&
-    decoded.isFromLockProbe === isFromLockProbe &&
-    decoded.hasTriedBothLocks === hasTriedBothLocks
-  );
-};
-
-/** The field of a message that states a failure's kind, unless the text implies it. */
-export const kindField = (text: string, kind: FailureKind): { failureKind?: FailureKind } =>
-  decodeProofFailure(text).kind === kind ? {} : { failureKind: kind };
 
 /**
  * The message that a master stores when it exits after a failed renewal. Do not reword it:

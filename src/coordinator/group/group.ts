@@ -17,7 +17,6 @@ import { Caller } from './caller.ts';
 import { Collectives } from './collectives.ts';
 import { defineRepeatableProcedure, type GroupContext, type AgentHooks } from './context.ts';
 import { Delivery } from './delivery.ts';
-import { Crc32Support } from './crc32-support.ts';
 import { Departures } from './departures.ts';
 import { IdleMembers } from './idle-members.ts';
 import { MessageInbox } from './inbox.ts';
@@ -62,9 +61,7 @@ export class Group implements GroupContext {
     this.link = link;
     this.clock = clock;
     this.rosters = new Rosters(id, view, new Departures(directory, clock), agent.showRanks);
-    const crc32Support = new Crc32Support(directory, this.rosters);
-    crc32Support.announce();
-    this.store = new ValueStore(link, agent, crc32Support);
+    this.store = new ValueStore(link, agent);
     this.locks = new NamedLocks(this);
     this.activity = new ProgramActivity(clock, agent.program, this.locks);
     const reductions = new Reductions(this);
@@ -152,13 +149,7 @@ export class Group implements GroupContext {
    */
   async close(how: { readonly isInterrupted: boolean }): Promise<void> {
     const { callee, inbox, store, stateFile } = this;
-    await Promise.all([
-      callee.close(),
-      inbox.discardAll(),
-      store.idle(),
-      store.crc32Support.withdraw(),
-      stateFile.close(how),
-    ]);
+    await Promise.all([callee.close(), inbox.discardAll(), store.idle(), stateFile.close(how)]);
   }
 
   private async perform(request: GroupOperation, wait: OperationWait): Promise<AgentMessage> {

@@ -68,8 +68,7 @@ export class IdleMembers {
 
   /**
    * Returns how long a member has been idle. A member whose query fails counts as idle, so that a
-   * receive cannot wait forever. This happens with agents before 0.2.0, which lack the
-   * `flockstep.idle` procedure.
+   * receive cannot wait forever.
    */
   private async queryIdleMs(id: string, isPollIdle: boolean): Promise<number> {
     try {

@@ -33,7 +33,7 @@ const TIMEOUT = { leastMs: 5_000, bytesPerMs: 10_000 };
 
 /**
  * Encodes the digest of the reduce function, which is sent as the second value of an allreduce
- * contribution. Agents before 0.2.0 ignore it.
+ * contribution.
  */
 export const reducerValue = (digest: string): Carried => ({ text: JSON.stringify(digest) });
 

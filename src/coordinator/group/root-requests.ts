@@ -103,10 +103,7 @@ export class RootRequests {
     }
   }
 
-  /**
-   * Returns false if the request cannot be posted. A root without a bulletin of its own predates
-   * 0.3.0, and does not read bulletins.
-   */
+  /** Returns false if the request cannot be posted, or root has no bulletin to answer in. */
   private post(root: string, request: RootRequest): boolean {
     const { bulletins, isClosed } = this.context.link.calls;
     return (

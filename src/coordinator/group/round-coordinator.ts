@@ -79,9 +79,8 @@ interface OwnSide {
 }
 
 /**
- * The contribution to a barrier without a payload. Agents before 0.2.0 read it as null, and never
- * send it. If all members send it, the outcome omits the contributions, so that its size does not
- * grow with the group.
+ * The contribution to a barrier without a payload. If all members send it, the outcome omits the
+ * contributions, so that its size does not grow with the group.
  */
 export const PLAIN_BARRIER: Part = { kind: 'barrier', root: null, values: [] };
 
@@ -108,7 +107,7 @@ export const isUnseenOutcome = ({ after, firstView }: Position, outcome: RoundOu
 const describeCollective = ({ kind, root }: Part): string =>
   root === null ? kind : `${kind} with root ${root}`;
 
-/** Client libraries of release 0.1.0 may omit the root rank. An omitted root matches any other. */
+/** The agent protocol lets a client omit the root rank. An omitted root matches any other. */
 const areAlike = (a: Part, b: Part): boolean =>
   a.kind === b.kind && (a.root ?? b.root) === (b.root ?? a.root);
 

@@ -57,11 +57,6 @@ export class SendQueue {
   private numbered: NumberedMessage[] = [];
   private lastSequence = 0;
   private isSending = false;
-  /**
-   * False once a batch has failed, as it does if the receiver is an agent before 0.2.0. Messages
-   * are then sent one by one.
-   */
-  private takesBatches = true;
 
   constructor(context: GroupContext, receiverId: string) {
     this.context = context;
@@ -82,7 +77,7 @@ export class SendQueue {
       await this.assignSequenceNumbers();
       this.dropUndeliverable();
       const batch = this.nextBatch();
-      const isDone = batch.length > 1 && this.takesBatches && (await this.sendBatch(batch));
+      const isDone = batch.length > 1 && (await this.sendBatch(batch));
       if (!isDone) await this.sendFirst();
     }
     this.isSending = false;
@@ -135,7 +130,6 @@ export class SendQueue {
     } catch (error) {
       // The receiver discards duplicates, so it is safe to resend the messages one by one.
       ignoreRequestFailure(error);
-      this.takesBatches = false;
       for (const each of batch) each.mayHaveArrived = true;
       return false;
     }

@@ -28,7 +28,6 @@ import type { AgentRequestOf } from '../wire/messages.ts';
 import { createVerifier } from '../wire/values/checksum.ts';
 import { parseHeader, survivesJson } from '../wire/values/pack.ts';
 import type { LineValue } from '../wire/values/transfer.ts';
-import type { Crc32Support } from './crc32-support.ts';
 import type { MemberLink } from './member-link.ts';
 
 export type { Carried };
@@ -47,10 +46,7 @@ export type ClientTraits = Pick<AgentRequestOf<'hello'>, 'readsPacked' | 'readsC
  * enough for the callee to cache it in case the call is retransmitted.
  */
 export const CARRIED_BYTES_MAX = 48 * 1024;
-/**
- * The largest file that the agent decodes on behalf of a client that is too old to read value
- * files.
- */
+/** The largest file that the agent decodes on behalf of a client that reads only JSON. */
 const UNPACKED_BYTES_MAX = 4 * 1024 * 1024;
 /**
  * The agent hashes a file in parts of this size and yields between them, so that a large file does
@@ -66,15 +62,14 @@ export const carriedBytes = (value: Carried): number => Buffer.byteLength(JSON.s
 
 const pathOf = (file: string): string => `${layout.payloads}/${file}`;
 
-const refuseOldClient = (what: string): never =>
+const refuseUnreadable = (what: string): never =>
   refuseUsage(
-    `received ${what}, but this client library is too old to read it; upgrade it to 0.2.0 or later`,
+    `received ${what}, but this client reads only JSON, because it did not set \`readsPacked\``,
   );
 
 export class ValueStore {
   /** The path prefix of the value files that the client writes. */
   readonly prefix: string;
-  readonly crc32Support: Crc32Support;
   private readonly directory: SharedDirectory;
   private readonly clock: Clock;
   private readonly id: string;
@@ -87,13 +82,11 @@ export class ValueStore {
   constructor(
     { id, directory }: MemberLink,
     { clock, client }: { clock: Clock; client: ClientTraits },
-    crc32Support: Crc32Support,
   ) {
     this.directory = directory;
     this.clock = clock;
     this.id = id;
     this.client = client;
-    this.crc32Support = crc32Support;
     this.prefix = directory.hostPath(pathOf(`${id}.`));
   }
 
@@ -102,10 +95,7 @@ export class ValueStore {
    * E_USAGE if the value refers to a file that is not the client's.
    */
   async carry({ json, packed }: LineValue, bytesMax = CARRIED_BYTES_MAX): Promise<Carried> {
-    if (packed !== undefined && 'path' in packed) {
-      const file = this.fileOf(packed);
-      return this.crc32Support.isUnanimous() ? file : this.withSha256(file);
-    }
+    if (packed !== undefined && 'path' in packed) return this.fileOf(packed);
     const carried = packed ?? { text: JSON.stringify(json ?? null) };
     if (carriedBytes(carried) <= bytesMax) return carried;
     const bytes =
@@ -126,7 +116,7 @@ export class ValueStore {
   async deliver(value: Carried, pathFor = pathOf): Promise<LineValue> {
     if ('text' in value || this.client.readsPacked !== true) {
       if ('file' in value && value.bytes > UNPACKED_BYTES_MAX)
-        refuseOldClient(`a value of ${value.bytes} bytes`);
+        refuseUnreadable(`a value of ${value.bytes} bytes`);
       return { json: await this.readJson(value, pathFor) };
     }
     if ('base64' in value) return { json: null, packed: value };
@@ -183,9 +173,9 @@ export class ValueStore {
         : Buffer.from(value.base64, 'base64');
     const header = parseHeader(bytes.subarray(0, bytes.indexOf(0x0a) + 1));
     if (header.marks.some((mark) => mark.bytes !== undefined))
-      refuseOldClient('a value with arrays');
+      refuseUnreadable('a value with arrays');
     if (!header.marks.every(survivesJson))
-      refuseOldClient('a value with NaN, an infinity or a large integer');
+      refuseUnreadable('a value with NaN, an infinity or a large integer');
     return header.value;
   }
 

@@ -347,7 +347,7 @@ const join = async (
       await entry.beforeFounding?.(latest);
     },
     roster: {
-      schema: 'flockstep-roster-v8',
+      schema: 'flockstep-roster-v9',
       run: options.run,
       incarnation: ports.incarnation,
       rank: options.rank,

@@ -44,8 +44,8 @@ const CALL_WAKEUP_GAP_MS_MIN = 5;
 const RPC_ONLY_MS = 100;
 /**
  * When a job runs out of items while its time limit is stopping it, root holds one last ballot (see
- * `isLastBallotDue`). This is how long root waits for the votes. A limit is needed because masters
- * of older releases (those without `--makes`) never vote while stopping.
+ * `isLastBallotDue`). This is how long root waits for the votes. A limit is needed because a
+ * stalled master must not delay the stop.
  */
 const LAST_BALLOT_MS = 2_000;
 

@@ -132,10 +132,9 @@ export class Candidates {
       if (memberOfView > 0 && memberOfView < this.view.view) this.removeRosterRecord(roster);
       return null;
     }
-    // `heard` lists the sequence numbers that the candidate echoes, one for each member. Releases
-    // up to 0.5.0 check the views too, but do not report `checkedView`.
+    // `heard` lists the sequence numbers that the candidate echoes, one for each member.
     const message: Record<string, unknown> = rendezvousMessageOf(frame) ?? {};
-    const { heard, client, checkedView = this.view.view } = message;
+    const { heard, client, checkedView } = message;
     const echoesChallenge = (answer: Record<string, unknown> | null): boolean =>
       answer?.['incarnation'] === this.own.current.incarnation &&
       typeof answer['sequence'] === 'number' &&

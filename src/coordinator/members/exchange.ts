@@ -23,7 +23,6 @@ import type { Peers } from './peers.ts';
 import type { OwnRegister } from './register.ts';
 import { prefetchRegisters } from './parallel-reads.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
-import { kindField } from '../../base/records/proof-failure.ts';
 import { kindOfCode, type FailureKind } from '../../base/errors/failure-kinds.ts';
 
 export interface ExchangeContext extends Pick<ControlPorts, 'directory' | 'clock' | 'wakeup'> {
@@ -180,7 +179,7 @@ const publishDecision = async (
         ]
       : [],
     error: isFailed ? boundedText(outcome.error) : '',
-    ...(isFailed && kindField(boundedText(outcome.error), outcome.failureKind ?? 'other')),
+    ...(isFailed && { failureKind: outcome.failureKind ?? 'other' }),
     records: isFailed ? [] : [...outcome.records],
   };
   if (own.fits({ decision })) own.update({ decision });

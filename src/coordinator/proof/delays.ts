@@ -1,7 +1,6 @@
 /**
  * Stores the delays measured during each lock proof: how long each client took to see a lock
- * holder's write [P-109]. Each proof's delays get a file of their own. They cannot be added to the
- * proof's main record (its evidence), because release 0.1.0 rejects unknown keys there.
+ * holder's write [P-109]. Each proof's delays get a file of their own.
  *
  * The files are best effort. Only `flockstep why` reads them, so a failed write is ignored.
  */

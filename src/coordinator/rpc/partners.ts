@@ -279,8 +279,8 @@ export class Partners {
    * The ranks that may be calling this member, according to two fields of root's latest frame:
    * - `calls` holds caller-callee pairs. Only the callers that are paired with this member count.
    * - `work.all.calling` lists callers without their callees, so all of them count. It holds the
-   *   callers for which root publishes no pair. If root does not use RPC itself or predates 0.2.0,
-   *   that is every caller.
+   *   callers for which root publishes no pair. If root does not use RPC itself, that is every
+   *   caller.
    */
   private listedCallerRanks(): readonly number[] {
     const { peers } = this;

@@ -37,11 +37,7 @@ export interface QualificationContext {
   readonly elapsedMs: number;
 }
 
-/**
- * Builds the record that `flockstep qualify --json` prints.
- *
- * @internal Intended for the CLI. Programs should read the `QualificationOutcome` instead.
- */
+/** Builds the record that `flockstep qualify --json` prints. */
 export const qualificationOf = (
   outcome: QualificationOutcome,
   context: QualificationContext,
@@ -153,8 +149,6 @@ const generationRow = ({ generations }: Qualification): string[] => {
 /**
  * The text that `flockstep qualify` prints. It ends with a newline. Unless `full` is set, it has
  * only the conclusion and any error.
- *
- * @internal Intended for the CLI. The wording may change.
  */
 export const qualificationText = (
   record: Qualification,

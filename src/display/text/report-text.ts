@@ -322,11 +322,7 @@ export const formatReportLine = (report: Report, context: TextContext): string =
 export const formatFailureReport = (report: Report, context: TextContext): string =>
   [headline(report, context), ...failedRows(report, context), ''].join('\n');
 
-/**
- * The text that `flockstep run` prints when it finishes. It ends with a newline.
- *
- * @internal Intended for the CLI. The wording may change.
- */
+/** The text that `flockstep run` prints when it finishes. It ends with a newline. */
 export const textReport = (report: Report, context: TextContext): string => {
   const isJoined = report.view !== null;
   const results = shellWords(['flockstep', 'results', context.output]);

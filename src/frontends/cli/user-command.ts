@@ -1,5 +1,5 @@
 /** Shared setup for the subcommands that run a user's command, such as `run` and `submit`. */
-import { resolveValueGroups } from '../../library/api/passed-groups.ts';
+import { refuseLiteralGroups } from '../../library/api/passed-groups.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import { placeholderWarnings } from '../../library/options/placeholders.ts';
 import { coordinationPathOf } from '../../library/options/settings.ts';
@@ -28,11 +28,10 @@ const PID_1_WARNING =
 
 type Start = (parsed: Parsed, warnings: readonly string[]) => Promise<number>;
 
-const resolveAndStart = async (typed: Parsed, start: Start): Promise<number> => {
-  const { parsed, warnings: valueGroupWarnings } = await resolveValueGroups(typed);
+const checkAndStart = async (parsed: Parsed, start: Start): Promise<number> => {
+  await refuseLiteralGroups(parsed);
   if (process.pid === 1 && startsRun(parsed)) printWarning(PID_1_WARNING);
   return start(parsed, [
-    ...valueGroupWarnings,
     ...findUnusedOptions(parsed),
     ...placeholderWarnings(parsed),
     ...workdirWarnings(parsed),
@@ -44,13 +43,13 @@ const resolveAndStart = async (typed: Parsed, start: Start): Promise<number> => 
  * for GNU parallel. Then calls `start` with the resulting command line and any warnings about it.
  */
 export const withUserCommand = (typed: Parsed, start: Start): Promise<number> => {
-  if (!startsRun(typed)) return resolveAndStart(typed, start);
+  if (!startsRun(typed)) return checkAndStart(typed, start);
   // Leave a mark on this host that the job is starting, so that later pipeline steps can see it.
   const dir = coordinationPathOf(typed.values, workingDirectory());
   const job = unlessFailing(() => realPathOf(dir)) ?? dir;
   return withStartMark(job, async () => {
     try {
-      const status = await resolveAndStart(typed, start);
+      const status = await checkAndStart(typed, start);
       noteExitStatus(job, status);
       return status;
     } catch (error) {

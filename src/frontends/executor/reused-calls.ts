@@ -56,8 +56,7 @@ export class ReusedCalls {
 
   /**
    * Adds a call to the batch. For a small job, returns false instead, and the caller must add the
-   * call individually. This keeps small jobs readable by older releases, which do not support the
-   * compact request.
+   * call individually. That is cheap there, and `results` shows the call as current at once.
    */
   tryAdd(item: string): boolean {
     this.selected.add(item);

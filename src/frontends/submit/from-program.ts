@@ -8,7 +8,7 @@ import {
 } from '../../library/api/job/inputs.ts';
 import { OPEN_OPTIONS, openJob } from '../../library/api/job/open.ts';
 import type { Job, SubmitOptions } from '../../library/api/job/types.ts';
-import { resolveValueGroups } from '../../library/api/passed-groups.ts';
+import { refuseLiteralGroups } from '../../library/api/passed-groups.ts';
 import { exactEnvironment, workingDirectory } from '../../host/process/raw-bytes.ts';
 import {
   FlockstepError,
@@ -87,12 +87,11 @@ export const submit = async (options: SubmitOptions): Promise<Job> => {
   const sources = parseJobInputs(options);
   const [directory, variables] = [workingDirectory(), exactEnvironment()];
   const output = resolve(options.output);
-  const { parsed, warnings } = await resolveValueGroups(
-    readSpec('submit', specOf(options, sources), variables),
-  );
+  const parsed = readSpec('submit', specOf(options, sources), variables);
+  await refuseLiteralGroups(parsed);
   if (parsed.values['dry-run'] === true)
     refuseUsage('submit() does not support dry runs; unset FLOCKSTEP_DRY_RUN');
-  const lines = [...warnings, ...findUnusedOptions(parsed)].map((text) => `warning: ${text}`);
+  const lines = findUnusedOptions(parsed).map((text) => `warning: ${text}`);
   const warn = (...message: string[]): void => void lines.push(...message);
   try {
     const submitter = { warn, standardInput: sources.list, directory, variables };

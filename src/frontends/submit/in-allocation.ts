@@ -75,13 +75,11 @@ const notify = (text: string): Promise<void> => printMessage(`flockstep: ${print
 interface OwnBatchJob {
   readonly submission: StoredSubmission;
   readonly slot: string;
-  /** Null if the submission uses format version 1, which has no tickets. */
-  readonly ticket: number | null;
+  readonly ticket: number;
 }
 
 const ALLOCATION_PATTERN =
   /^(?<identity>[0-9a-f]{32})\.(?<number>[1-9]\d{0,9})-(?<ticket>\d{1,15})$/;
-const ALLOCATION_V1_PATTERN = /^(?<number>[1-9]\d{0,9})\.(?<slot>[\w-]{1,64})$/;
 const POLL_INTERVAL_MS = 500;
 
 /**
@@ -102,18 +100,17 @@ const awaitSubmission = async (dir: string, number: number): Promise<StoredSubmi
  * that submission no longer exists, or a different one now has its number.
  */
 const findOwnBatchJob = async (dir: string, allocation: string): Promise<OwnBatchJob | null> => {
-  const { identity, number, ticket, slot } =
-    (ALLOCATION_PATTERN.exec(allocation) ?? ALLOCATION_V1_PATTERN.exec(allocation))?.groups ?? {};
+  const { identity, number, ticket } = ALLOCATION_PATTERN.exec(allocation)?.groups ?? {};
   if (number === undefined)
     refuseUsage(
-      "flockstep's batch script cannot be run or submitted directly; use `flockstep submit`",
+      'this batch script was started directly, or comes from an incompatible release of ' +
+        'flockstep; use `flockstep submit`',
     );
   // Ticket 0 marks a trial batch job, which `submit` queues only to test whether the batch system
   // accepts its options. It must do no work.
   if (Number(ticket) === 0) return null;
   const submission = await awaitSubmission(dir, Number(number));
   if (submission === null || submission.record.identity !== identity) return null;
-  if (slot !== undefined) return { submission, slot, ticket: null };
   const record = await submission.tickets.record(Number(ticket));
   return { submission, slot: `${record.slot}`, ticket: record.number };
 };
@@ -140,7 +137,7 @@ class Allocation {
   private hasLeftForPause = false;
 
   constructor({ submission, slot, ticket }: OwnBatchJob, values: FlagValues) {
-    this.ticket = new OwnTicket(submission, { ticket, slot, log: (text) => void notify(text) });
+    this.ticket = new OwnTicket(submission, { ticket, log: (text) => void notify(text) });
     this.submission = submission;
     this.values = values;
     this.id = submission.system.ownId(submission.record) ?? slot;

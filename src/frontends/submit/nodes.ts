@@ -21,7 +21,6 @@ import {
 } from '../../jobs/batch/rules/queue-plan.ts';
 import { isStopped, stopAllocations } from '../../jobs/batch/stop.ts';
 import type { StoredSubmission } from '../../jobs/batch/submission.ts';
-import { submitMissingNodes } from '../../jobs/batch/version-1.ts';
 import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { plural } from '../../base/strings/words.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
@@ -75,15 +74,18 @@ export const continuesSubmission = async (
   const isPaused = liveJobCount === 0 && (await last.isPaused());
   if ((liveJobCount === 0 && !isPaused) || last.isClosed) return false;
   const { work, nodes, user } = last.record;
-  // Only submissions in format version 1 lack a node count. Their digest is computed differently.
-  const isSameWork = work === (nodes === undefined ? order.workOfVersion1 : order.work);
-  if (isSameWork && user === order.jobs.user)
-    return nodes === undefined || isOnSameCluster(last, order);
+  // Only version 1 of the record lacks a node count.
+  const isCompatible = nodes !== undefined;
+  if (isCompatible && work === order.work && user === order.jobs.user)
+    return isOnSameCluster(last, order);
+  const origin = isCompatible
+    ? 'a submission with different inputs, options or command'
+    : 'an incompatible release of flockstep';
   const activeWorkText = isPaused ? 'a paused job' : plural(liveJobCount, 'batch job');
   throw new FlockstepError(
     'E_IN_USE',
     `nothing was submitted: the output directory '${order.settings.outputAsTyped}' already has ` +
-      `${activeWorkText} from a submission with different inputs, options or command. ` +
+      `${activeWorkText} from ${origin}. ` +
       (isPaused
         ? 'End that submission with `flockstep stop`, or use another directory'
         : 'Let that submission finish, end it with `flockstep stop`, or use another directory'),
@@ -122,7 +124,7 @@ export const storeWantedNodes = async (
   submission: StoredSubmission,
   wanted: Nodes,
 ): Promise<void> => {
-  const { nodes, options = [] } = (await submission.wanted()) ?? {};
+  const { nodes, options } = await submission.wanted();
   if (nodes !== wanted.nodes || batchOptionsDigest(options) !== batchOptionsDigest(wanted.options))
     await submission.storeWanted(wanted);
 };
@@ -187,14 +189,8 @@ export const changeNodes = async (
   submission: StoredSubmission,
   order: SubmitOrder,
 ): Promise<readonly string[]> => {
-  const { nodes, jobs, settings, inform } = order;
+  const { nodes, settings, inform } = order;
   const before = await submission.wanted();
-  // A submission in format version 1 stores no node count, so its queue can only be topped up.
-  if (before === null)
-    return submitMissingNodes(submission, {
-      nodes,
-      options: optionSetsToTry(order).at(-1) ?? jobs.options,
-    });
   if (order.step !== null)
     await registerWithUpstreamJobs(order.step, submission.directory, order.warn);
   const hasOtherOptions = !optionSetsToTry(order)

@@ -102,11 +102,6 @@ export interface SubmitOrder extends Pick<Submitter, 'warn'> {
    * excludes the node count and batch options, which a repeat may change.
    */
   readonly work: string;
-  /**
-   * The `work` digest as older releases computed it (submission format 1). It covers the content of
-   * standard input, but not that of other input lists.
-   */
-  readonly workOfVersion1: string;
 }
 
 const settingsOfNode = (parsed: Parsed, directory: string): Promise<Settings> => {
@@ -166,10 +161,7 @@ export const masterSpecOf = (parsed: Parsed): JobSpec => ({
 type Work = Pick<SubmitOrder, 'directory' | 'spec' | 'replacementsMax'>;
 
 /** The digest used to check whether a later `submit` describes the same work. */
-export const digestOfWork = (
-  { directory, spec, replacementsMax }: Work,
-  lists: string | Buffer,
-): string =>
+export const digestOfWork = ({ directory, spec, replacementsMax }: Work, lists: string): string =>
   createHash('sha256')
     .update(JSON.stringify([directory, flagArguments(spec.flags), spec.operands, replacementsMax]))
     .update(lists)
@@ -231,7 +223,6 @@ export const prepareOrder = async (
     logs,
     inputs,
     work: digestOfWork(work, inputs.map(({ sha256 }) => sha256).join()),
-    workOfVersion1: digestOfWork(work, inputs.find(({ name }) => name === '-')?.content ?? ''),
   };
 };
 

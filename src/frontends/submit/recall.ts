@@ -6,7 +6,6 @@
  */
 import { reconcile } from '../../jobs/batch/reconcile.ts';
 import type { StoredSubmission } from '../../jobs/batch/submission.ts';
-import { recallReleasedNodes } from '../../jobs/batch/version-1.ts';
 import { messageOf } from '../../base/errors/errors.ts';
 import { handledElsewhere, ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { hasBacklog, type ProgressEvent } from '../run/idle.ts';
@@ -64,12 +63,7 @@ export class Recall {
   private async recall(pending: number): Promise<void> {
     const { submission, options } = this;
     const recalls = Math.ceil(pending / options.workers);
-    const logSubmitted = (id: string): void =>
-      options.log(`submitted batch job ${id}, because items are waiting to run`);
     const wanted = await submission.wanted();
-    // A submission in format version 1 has neither a stored node count nor tickets.
-    if (wanted === null)
-      return (await recallReleasedNodes(submission, recalls)).forEach(logSubmitted);
     // Avoid querying the batch system if there is no node to request. The answer comes from the
     // tickets, the stored records that each authorize one batch job to run. A node can be requested
     // in two cases:
@@ -79,7 +73,8 @@ export class Recall {
     const { open, slots } = await submission.tickets.read();
     if (slots >= wanted.nodes && open.every(({ returns }) => returns === null)) return;
     const { submitted, trouble } = await reconcile(submission, { recalls });
-    submitted.forEach(logSubmitted);
+    for (const id of submitted)
+      options.log(`submitted batch job ${id}, because items are waiting to run`);
     if (trouble !== null) throw trouble;
   }
 }

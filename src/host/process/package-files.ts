@@ -9,8 +9,7 @@ import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /**
  * The files' paths, relative to the package root. Do not change them. They must stay valid across
- * an upgrade, because queued batch scripts and running masters from releases up to 0.2.0 refer to
- * them.
+ * an upgrade, because queued batch scripts and running masters refer to them.
  */
 export const PACKAGE_FILES = {
   manifest: 'package.json',

@@ -99,8 +99,7 @@ const HARMLESS_RANK_VARIABLES =
 
 /**
  * Returns the master's values for any rank variables that the command mentions, as in
- * `CUDA_VISIBLE_DEVICES=$SLURM_LOCALID`. Such a command explicitly wants the rank, and commands
- * written for version 0.1.0 depend on this.
+ * `CUDA_VISIBLE_DEVICES=$SLURM_LOCALID`. Such a command explicitly wants the rank.
  */
 export const ranksNamedBy = (
   command: readonly string[],

@@ -67,7 +67,7 @@ export interface AllocationPlan {
 
 /** The fields of a submission that identify its batch jobs, which are matched by user and name. */
 export type BatchJobSelector = Pick<Submission, 'name' | 'user' | 'options' | 'cluster'> &
-  Partial<Pick<Submission, 'schema' | 'identity'>>;
+  Partial<Pick<Submission, 'identity'>>;
 
 export interface BatchSubmitOptions {
   /**

@@ -31,7 +31,7 @@ export const createFollowUp = async (ended: StoredSubmission): Promise<StoredSub
   const { directory, record } = ended;
   // `continues` is the number of the original submission, whose script every follow-up uses.
   const { schema: _schema, digest: _digest, continues = record.number, ...kept } = record;
-  const { nodes = 0, options = [] } = (await ended.wanted()) ?? {};
+  const { nodes, options } = await ended.wanted();
   const number = record.number + 1;
   const name = regenerateBatchJobName(record.name);
   const fields = { ...kept, number, name, nodes, options, continues };

@@ -13,12 +13,8 @@ import { doublingPauses } from '../../base/async/waiting.ts';
 
 /** Describes the batch job that is exiting. */
 export interface LeavingBatchJob {
-  /**
-   * The number of this batch job's ticket. Null if the job was submitted in the oldest stored
-   * format (version 1), which has no tickets.
-   */
-  readonly ticket: number | null;
-  readonly slot: string;
+  /** The number of this batch job's ticket. */
+  readonly ticket: number;
   readonly log: (text: string) => void;
 }
 
@@ -43,11 +39,10 @@ const ATTEMPTS_AT_JOB_LIMIT_MAX = 5;
  * Whether the batch job may be requeued as it is. It may not if its ticket is revoked, the job is
  * paused, or the user has since changed the batch options.
  */
-const mayRequeue = async (submission: Reconcilable, ticket: number | null): Promise<boolean> => {
-  if (ticket === null) return true;
+const mayRequeue = async (submission: Reconcilable, ticket: number): Promise<boolean> => {
   const { tickets } = submission;
   if (tickets.isVoid(ticket) || (await submission.isPaused())) return false;
-  const { options = [] } = (await submission.wanted()) ?? {};
+  const { options } = await submission.wanted();
   return (await tickets.record(ticket)).options === batchOptionsDigest(options);
 };
 
@@ -104,7 +99,7 @@ export class Replacement {
         if (this.hasSubmitted || error.details.isRefusal === true) this.failedAttempts += 1;
         // Mark the node as needing a replacement, so that if this allocation ends before a retry
         // succeeds, the root master or the next `resume` submits the successor.
-        if (ticket !== null) await tickets.mark(ticket, 'due').catch(ignoreFailure);
+        await tickets.mark(ticket, 'due').catch(ignoreFailure);
         if (this.failedAttempts >= (await this.attemptLimitFor(error)) || clock.now() > untilMs) {
           await this.noteRefusal(error).catch(ignoreFailure);
           throw error;
@@ -138,7 +133,7 @@ export class Replacement {
     const { ticket } = this.leaving;
     const kind = this.refusalKindOf(error);
     if (kind === 'host-denied') return 0;
-    if (ticket === null || kind !== 'job-limit') return ATTEMPTS_MAX;
+    if (kind !== 'job-limit') return ATTEMPTS_MAX;
     const { last, open } = await submission.tickets.read();
     return open.length > 1 && (await latestTicketOfSlot(submission, ticket)) === last
       ? ATTEMPTS_AT_JOB_LIMIT_MAX
@@ -152,18 +147,14 @@ export class Replacement {
    */
   private async noteRefusal(error: FlockstepError): Promise<void> {
     const { submission } = this;
-    if (
-      this.leaving.ticket !== null &&
-      !this.hasSubmitted &&
-      this.refusalKindOf(error) === 'host-denied'
-    )
+    if (!this.hasSubmitted && this.refusalKindOf(error) === 'host-denied')
       await submission.noteRefusal?.((await submission.tickets.read()).last, error.message);
   }
 
   private async attempt(): Promise<number | null> {
     const { submission } = this;
-    const { system, record, tickets, script } = submission;
-    const { ticket, slot, log } = this.leaving;
+    const { system, record, tickets } = submission;
+    const { ticket, log } = this.leaving;
     this.hasSubmitted = false;
     // A file system that has failed on this node must not prevent the requeue.
     if (await mayRequeue(submission, ticket).catch(onFailure(true))) {
@@ -173,13 +164,6 @@ export class Replacement {
       // jobs, and may have skipped this one because it was still running, so cancel it now.
       if (requeue === 'requeued' && isKnownClosed(submission)) await reconcile(submission);
       if (requeue === 'requeued') return null;
-    }
-    if (ticket === null) {
-      // Do not retry: without a ticket, a duplicate batch job would also start working.
-      this.failedAttempts = ATTEMPTS_MAX;
-      const id = await system.submit(record, script, { ticket: slot, isReplacement: true });
-      log(`submitted batch job ${id}`);
-      return null;
     }
     await tickets.revoke(ticket, 'due');
     const leaving = await latestTicketOfSlot(submission, ticket);

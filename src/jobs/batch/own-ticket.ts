@@ -32,7 +32,7 @@ export class OwnTicket {
       await reconcile(submission);
       return false;
     }
-    if (ticket !== null) await submission.tickets.recordStart(ticket, id);
+    await submission.tickets.recordStart(ticket, id);
     if (this.isVoid) log('this batch job was replaced or is no longer needed; exiting');
     else if (await this.isPaused()) await this.leaveForPause();
     else return true;
@@ -40,8 +40,7 @@ export class OwnTicket {
   }
 
   get isVoid(): boolean {
-    const { ticket } = this.leaving;
-    return ticket !== null && this.submission.tickets.isVoid(ticket);
+    return this.submission.tickets.isVoid(this.leaving.ticket);
   }
 
   /** The reason why this batch job must exit, or null if it may continue. */
@@ -53,14 +52,8 @@ export class OwnTicket {
       : null;
   }
 
-  /**
-   * Whether the job is paused. Always false for a batch job from an old release that has no ticket,
-   * because `resume` could not request its node again.
-   */
-  async isPaused(): Promise<boolean> {
-    return (
-      this.leaving.ticket !== null && (await this.submission.isPaused().catch(onFailure(false)))
-    );
+  isPaused(): Promise<boolean> {
+    return this.submission.isPaused().catch(onFailure(false));
   }
 
   /**
@@ -69,8 +62,7 @@ export class OwnTicket {
    * decision.
    */
   async revoke(recallPolicy: RecallPolicy | null): Promise<void> {
-    const { ticket } = this.leaving;
-    if (ticket !== null && !this.isVoid) await this.submission.tickets.revoke(ticket, recallPolicy);
+    if (!this.isVoid) await this.submission.tickets.revoke(this.leaving.ticket, recallPolicy);
   }
 
   /**
@@ -78,9 +70,8 @@ export class OwnTicket {
    * the allocation ends before this process can.
    */
   async markDueIfValid(): Promise<void> {
-    const { ticket } = this.leaving;
-    if (ticket !== null && unlessFailing(() => this.isVoid) === false)
-      await this.submission.tickets.mark(ticket, 'due').catch(ignoreFailure);
+    if (unlessFailing(() => this.isVoid) === false)
+      await this.submission.tickets.mark(this.leaving.ticket, 'due').catch(ignoreFailure);
   }
 
   /**

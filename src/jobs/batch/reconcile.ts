@@ -45,11 +45,8 @@ export interface Reconcilable {
   readonly hasBegun: boolean;
   /** The environment for the submission's batch jobs. Defaults to that of this process. */
   readonly environment?: NodeJS.ProcessEnv | undefined;
-  /**
-   * The desired node count and batch options. Null for a submission in the oldest stored format
-   * (version 1), whose batch jobs have no tickets.
-   */
-  wanted(): Promise<Nodes | null>;
+  /** The desired node count and batch options. */
+  wanted(): Promise<Nodes>;
   isPaused(): Promise<boolean>;
   /** The upstream batch jobs to wait for. If omitted, there are none. */
   awaited?(): Promise<AwaitedJobs>;
@@ -192,14 +189,11 @@ class Reconciler implements ReconcileProgress {
     }
   }
 
-  /**
-   * Reads the desired state and the tickets. Resolves to null if the submission is closed, or is in
-   * a format without tickets.
-   */
+  /** Reads the desired state and the tickets. Resolves to null if the submission is closed. */
   private async readSituation(): Promise<(Situation & { readonly wanted: Nodes }) | null> {
     const { submission } = this;
-    const wanted = submission.isClosed ? null : await submission.wanted();
-    if (wanted === null) return null;
+    if (submission.isClosed) return null;
+    const wanted = await submission.wanted();
     const tickets = await submission.tickets.read();
     this.validTicketCount = validTicketsOf(tickets).length;
     if (this.awaited === undefined && submission.awaited) this.awaited = await submission.awaited();

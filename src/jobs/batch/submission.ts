@@ -290,12 +290,11 @@ export class StoredSubmission implements Reconcilable {
   }
 
   /**
-   * The node count and batch options that the user requested most recently. Null for a submission
-   * in the oldest stored format, which has no node count.
+   * The node count and batch options that the user requested most recently. A submission of version
+   * 1 wants no nodes, because its batch script cannot start a master of this release.
    */
-  async wanted(): Promise<Nodes | null> {
-    const { nodes, options } = this.record;
-    if (nodes === undefined) return null;
+  async wanted(): Promise<Nodes> {
+    const { nodes = 0, options } = this.record;
     const last = this.lastWantsNumber;
     if (last === 0) return { nodes, options };
     return readRecord(this, `${this.path('wants')}/${last}.json`, WANTED);

@@ -5,12 +5,8 @@
 import { join, posix } from 'node:path';
 import { readFileSync, realpathSync } from 'node:fs';
 import { withStoreError } from '../../base/errors/errors.ts';
-import {
-  outputLayout,
-  STAGE_DIRECTORY,
-  StageLayout,
-  stageLayouts,
-} from '../../base/records/output-layout.ts';
+import { outputLayout, STAGE_DIRECTORY, StageLayout } from '../../base/records/output-layout.ts';
+import { stageLayouts } from '../../base/records/legacy/stages.ts';
 import { inlineBytesOf, type Result } from '../../base/records/result.ts';
 import type { Attributes } from '../../base/ports/output-files.ts';
 import { exportDigestOf } from './guard.ts';

@@ -22,7 +22,6 @@ import { shardOf } from '../../runner/ledger/rules/ledger.ts';
 import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { layout } from '../../base/records/layout.ts';
 import {
-  isLegacyStageGroup,
   markerFileIn,
   parseStageName,
   PRINT_DIRECTORY,
@@ -30,6 +29,7 @@ import {
   STAGE_DIRECTORY,
   stageOwnerOf,
 } from '../../base/records/output-layout.ts';
+import { isLegacyStageGroup } from '../../base/records/legacy/stages.ts';
 import type { CollectionPlan } from './plan.ts';
 import { type Survey, endedMasters } from './survey.ts';
 

@@ -47,11 +47,7 @@ export interface ReportContext {
   readonly elapsedMs: number;
 }
 
-/**
- * Builds the record that `flockstep run --json` prints.
- *
- * @internal The command line uses it; a program reads the `MasterOutcome`.
- */
+/** Builds the record that `flockstep run --json` prints. */
 export const reportOf = (outcome: MasterOutcome, context: ReportContext): Report => {
   const summary = outcome.summary ?? emptySummary(context.run, context.elapsedMs);
   const { statistics, quiescence } = summary;

@@ -13,7 +13,8 @@ import { withResultSlot } from '../../host/fs/sync-slots.ts';
 import type { EndedItem } from '../../runner/ledger/shard/follower.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
-import { outputLayout, StageLayout, stageLayouts } from '../../base/records/output-layout.ts';
+import { outputLayout, StageLayout } from '../../base/records/output-layout.ts';
+import { stageLayouts } from '../../base/records/legacy/stages.ts';
 import {
   parseInlineResult,
   RESULT_BYTES_MAX,

@@ -10,20 +10,11 @@ import { memoryHere } from '../../jobs/site/memory.ts';
 /** A value of undefined is treated as omitted. */
 type Optional<T> = { readonly [Key in keyof T]?: T[Key] | undefined };
 
-/** The options of a master, plus obsolete options that the library accepts and ignores. */
-export type AcceptedMasterOptions = MasterOptions & {
-  /**
-   * Accepted for compatibility, and ignored. A master always releases claimed items that it cannot
-   * start soon, so that other masters can run them.
-   */
-  readonly steal?: boolean;
-};
-
 /**
  * The options of `openHost` and `runMaster`. Only `command` is required. The defaults are those of the
  * command line (docs/reference/cli.md#options), and `size` is 1.
  */
-export type GivenMasterOptions = Optional<AcceptedMasterOptions> & Pick<MasterOptions, 'command'>;
+export type GivenMasterOptions = Optional<MasterOptions> & Pick<MasterOptions, 'command'>;
 /** The options of `runQualification`. Every field is optional. */
 export type GivenQualificationOptions = Optional<QualificationOptions>;
 /**
@@ -37,10 +28,7 @@ const withoutUndefined = <T>(options: Optional<T>): Partial<T> =>
     Object.entries(options).filter(([, value]) => value !== undefined),
   ) as Partial<T>;
 
-export const masterOptionsOf = ({
-  steal: _steal,
-  ...options
-}: GivenMasterOptions): MasterOptions => ({
+export const masterOptionsOf = (options: GivenMasterOptions): MasterOptions => ({
   ...MASTER_DEFAULTS,
   workers: availableParallelism(),
   ...((options.memoryPerItemBytes?.length ?? 0) > 1 && {

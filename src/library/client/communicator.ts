@@ -30,10 +30,7 @@ export interface MessageFilter {
   readonly tag?: number;
 }
 
-/**
- * The wire format of message data. The wrapper lets version 0.1.0 clients distinguish bytes from
- * JSON.
- */
+/** The wire format of message data. The wrapper lets a client that reads only JSON receive bytes. */
 type Wrapped = { readonly json: unknown } | { readonly base64: string };
 
 /** Byte arrays up to this size are small enough to send inline as base64. */

@@ -515,10 +515,6 @@ const MASTERS = {
     'a master that writes no heartbeat for this long counts as lost, and the others run its items',
     { option: 'memberTtlMs', fallback: String(MASTER_DEFAULTS.memberTtlMs / 1000) },
   ),
-  steal: toggle('obsolete, and accepted only for compatibility; masters always share their work', {
-    notForAgent,
-    notForwarded,
-  }),
 };
 
 const FILE_SYSTEM = {

@@ -33,11 +33,6 @@ export interface Parsed extends JobSpec {
   readonly typed: ReadonlySet<FlagName>;
   /** Single-valued flags that were given several different values. The last value wins. */
   readonly repeated: ReadonlySet<FlagName>;
-  /**
-   * Set if `:::` and its values must be passed to the user's command as ordinary arguments, instead
-   * of being expanded into items, because an earlier run of this job treated them that way.
-   */
-  readonly leavesGroups?: true;
 }
 
 export type ParseOutcome = HelpOrVersion | { readonly kind: 'command'; readonly parsed: Parsed };

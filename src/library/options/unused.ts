@@ -96,11 +96,6 @@ const RULES: readonly Rule[] = [
       idleMs !== 0 && (failsFast === true || fuzzers > 0),
   },
   {
-    flags: ['steal'],
-    why: 'and can be omitted: idle masters always take over items that are waiting on busy ones',
-    isUnused: () => true,
-  },
-  {
     flags: ['progress'],
     why: 'with --quiet',
     // `submit` does not pass --quiet on to its masters, so --progress still applies to them.

@@ -20,12 +20,8 @@ import type {
 } from '../../base/ports/results.ts';
 import type { OutputFiles } from '../../base/ports/output-files.ts';
 import { contentDigest } from '../../base/records/content.ts';
-import {
-  isTableName,
-  outputLayout,
-  StageLayout,
-  stageLayouts,
-} from '../../base/records/output-layout.ts';
+import { isTableName, outputLayout, StageLayout } from '../../base/records/output-layout.ts';
+import { stageLayouts } from '../../base/records/legacy/stages.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import {
   linesOfTable,

@@ -10,12 +10,12 @@ import { isServerErrno } from '../../base/errors/file-failure.ts';
 import type { SpooledStreams } from '../../base/ports/results.ts';
 import type { ContentFacts, FilePath, OutputFiles } from '../../base/ports/output-files.ts';
 import {
-  earlierStageLayouts,
   failedStreamName,
   markerFileIn,
   parseStageName,
   type StageLayout,
 } from '../../base/records/output-layout.ts';
+import { earlierStagePaths, stageLayouts } from '../../base/records/legacy/stages.ts';
 import { stagedFilesOf, type Result } from '../../base/records/result.ts';
 import { Directories } from './directories.ts';
 import { HashedFiles } from './hashed-files.ts';
@@ -193,9 +193,7 @@ export class StagingArea {
   /** Durably moves a stage from the location used by an earlier release to the current one. */
   async upgrade(item: string, token: number): Promise<void> {
     const attempt = this.#layout.attempt(item, token);
-    const earlier = earlierStageLayouts(this.#layout.owner).map((each) =>
-      each.attempt(item, token),
-    );
+    const earlier = earlierStagePaths(this.#layout.owner, item, token);
     // The earlier layouts use the same parent directory, so these concurrent calls share one
     // listing.
     const listings = await Promise.all(earlier.map((path) => this.#listings.add(parentOf(path))));
@@ -324,7 +322,7 @@ export class StagingArea {
       // `owner` identifies the job. It is empty in the names of stages from earlier releases.
       return other !== null && other.token <= token && [owner, ''].includes(other.owner);
     };
-    const layouts = [this.#layout, ...earlierStageLayouts(owner)];
+    const layouts = stageLayouts(owner).toReversed();
     const stages: string[] = [];
     for (const parentDirectory of new Set(
       layouts.map((layout) => parentOf(layout.attempt(item, token))),

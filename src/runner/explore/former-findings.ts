@@ -1,6 +1,6 @@
 /** Chooses the stored findings that the root master re-examines at the start of a run. */
 import type { LocalFile } from '../../base/ports/children.ts';
-import { isCoarse } from '../findings/coarse-bugs.ts';
+import { isCoarse } from '../../base/records/legacy/coarse-bugs.ts';
 import type { CoverageEntry, KeptInput } from '../../base/ports/exploration.ts';
 import { plainFinding } from '../findings/features.ts';
 import type { CoverageBuild } from '../findings/options.ts';

@@ -9,18 +9,6 @@ import type { CrashCause, CrashFrame } from '../../base/ports/exploration.ts';
 export const FRAMES_MAX = 3;
 
 export const STACK_OVERFLOW = 'stack-overflow';
-export const FAILED_CHECK = 'failed-check';
-/**
- * The crash type of an uncaught exception. In stored records it is followed by a space and the
- * exception's class name, if known.
- */
-export const UNCAUGHT = 'uncaught-exception';
-
-/** Separates a stored crash type from the exception's class name, if it includes one. */
-export const splitType = (type: string): { type: string; exception?: string } =>
-  type.startsWith(`${UNCAUGHT} `)
-    ? { type: UNCAUGHT, exception: type.slice(UNCAUGHT.length + 1) }
-    : { type };
 
 /**
  * A grouping key made of the crash type and function names. It omits files and line numbers, so it

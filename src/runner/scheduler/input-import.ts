@@ -27,7 +27,6 @@ import {
 } from '../../base/ports/inputs.ts';
 import {
   TextsDigest,
-  listingDigest,
   rankOfRefusal,
   type ListingReport,
   type Share,
@@ -69,9 +68,7 @@ type Counts = Pick<ListingReport, 'found' | 'added'>;
 export const IMPORT_BATCH_SIZE = 1024;
 /**
  * If a list has at least this many values, later runs can select all its items in one operation,
- * without scanning it. That operation makes the job unreadable for releases without the
- * `kept-pending` format extension. Shorter lists therefore do not use it: they take at most about a
- * second to scan.
+ * without scanning it. Shorter lists take at most about a second to scan.
  */
 export const LONG_LIST_MIN = 10_000;
 const FROZEN_POLL_MS = 50;
@@ -237,7 +234,7 @@ export class InputImport {
   private async matchingListing({ rank, size }: Share): Promise<ListingReport | null> {
     const { ledger, clock, corpus } = this.context;
     const { signal } = this.scanAbort;
-    const digest = listingDigest();
+    const digest = new TextsDigest();
     // Select no input: this scan only lists the names, to compute their digest.
     const namesOnly = { rank: 1, size: 1, only: () => false, persist: this.persist };
     for await (const entry of corpus.scan({ ...namesOnly, signal, listed: digest.add }))
@@ -273,7 +270,7 @@ export class InputImport {
     const { signal } = this.scanAbort;
     const { persist } = this;
     const known = { count: ledger.selector.count, has: () => false };
-    const digest = listingDigest();
+    const digest = new TextsDigest();
     const all = { rank: 0, size: 1, signal, only, known, persist, listed: digest.add };
     for await (const entry of corpus.scan({ ...all, flush: this.flushForScan, overlaps: true })) {
       if (signal.aborted) return;
@@ -325,7 +322,7 @@ export class InputImport {
       if (beforeScan !== undefined) await beforeScan(signal);
       while (this.nextShare !== null && !signal.aborted) {
         const { rank, size } = this.nextShare;
-        const digest = listingDigest();
+        const digest = new TextsDigest();
         const scanOptions = {
           signal,
           known: knownInputsLookup(ledger.selector, ledger.addedInputs.before),

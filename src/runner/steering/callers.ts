@@ -1,10 +1,7 @@
-/**
- * The checks that a CLI command performs before it stores a request. The command must have the
- * right cluster key, and the masters' release must support stored requests.
- */
+/** The checks that a CLI command performs on the job's masters before it stores a request. */
 import type { ClusterKey } from '../../base/records/cluster-key.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
-import { ROSTER, type View } from '../../base/records/record-kinds.ts';
+import type { View } from '../../base/records/record-kinds.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { readMemberRoster } from '../../coordinator/members/stored-view.ts';
 import { keyFingerprint } from '../../coordinator/rpc/index.ts';
@@ -34,34 +31,18 @@ export const resolveClusterKey = (
 };
 
 /**
- * Waits until every member of `view` has exited or is presumed dead. Resolves to false if `signal`
- * aborts or `givesUp` returns true first.
+ * Resolves to true once a member of `view` writes a heartbeat, and to false if all have exited or
+ * are presumed dead, or if `signal` aborts first.
  */
-export const awaitMembersGone = async (
+export const hasLiveMembers = async (
   ports: WatchPorts,
   view: View,
   signal: AbortSignal,
-  givesUp?: (watch: MemberWatch) => boolean,
 ): Promise<boolean> => {
   const watch = new MemberWatch(ports);
-  while (!watch.isOver(view)) {
-    if (signal.aborted || givesUp?.(watch) === true) return false;
+  while (!watch.isOver(view) && !signal.aborted) {
+    if (watch.hasSeenHeartbeat) return true;
     await ports.clock.sleep(POLL_MS, signal);
   }
-  return true;
-};
-
-/**
- * True if the members of `view` run an old release (job formats 1 to 4) that does not read stored
- * requests. Returns false even for such members if they all turn out to have exited or died before
- * `signal` aborts.
- */
-export const hasLegacyMasters = async (
-  ports: WatchPorts,
-  view: View,
-  signal: AbortSignal,
-): Promise<boolean> => {
-  if ((readMemberRoster(ports.directory, view)?.schema ?? ROSTER.schema) === ROSTER.schema)
-    return false;
-  return !(await awaitMembersGone(ports, view, signal, (watch) => watch.hasSeenHeartbeat));
+  return false;
 };

@@ -1,4 +1,4 @@
-/** The simulation's exports, which are part of `flockstep/testing`. */
+/** The simulation's exports. `flockstep/testing` has their types, `Scheduler` and `simulate`. */
 export { SimulatedClock, NO_SKEW, type ClockSkew } from './clock.ts';
 export {
   SHARED_ROOT,

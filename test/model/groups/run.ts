@@ -2,13 +2,8 @@
  * Runs a random group scenario (scenario.ts) in the simulation, and returns its recorded history.
  */
 import type { ClusterEvent, MemberOptions } from '../../../src/index.ts';
-import {
-  NO_FAULTS,
-  SeededRandom,
-  startCluster,
-  type TestCluster,
-  type TestMember,
-} from '../../../src/testing/index.ts';
+import { startCluster, type TestCluster, type TestMember } from '../../../src/testing/index.ts';
+import { NO_FAULTS, SeededRandom } from '../../../src/testing/sim/index.ts';
 import { Errands, proceduresOf } from './errands.ts';
 import type { History, Operation } from './history.ts';
 import { Recorder } from './recorder.ts';

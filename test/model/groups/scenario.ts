@@ -2,7 +2,7 @@
  * Generates a random group test from a seed: the members' programs, and the faults and membership
  * changes that they encounter.
  */
-import { SeededRandom } from '../../../src/testing/index.ts';
+import { SeededRandom } from '../../../src/testing/sim/index.ts';
 import { KINDS, type Kind } from './history.ts';
 
 export const TTL_MS = 2_000;

@@ -30,7 +30,7 @@ test('a master cannot join a run of a different release, and that run continues 
   const [name = ''] = readdirSync(roster);
   const path = join(roster, name);
   const record = readFileSync(path);
-  for (const schema of ['flockstep-roster-v1', 'flockstep-roster-v2', 'flockstep-roster-v9']) {
+  for (const schema of ['flockstep-roster-v1', 'flockstep-roster-v8', 'flockstep-roster-v10']) {
     writeFileSync(path, resealed(record, { schema }));
     const late = ['one', 'two'].map((run) => masterHere(t, fixture, { ...job, run }));
     for (const refused of await Promise.all(late)) {

@@ -50,9 +50,9 @@ const LINES: Readonly<Record<string, readonly string[]>> = {
 
 /**
  * Flags that are expected to stay unread. `top` needs `--cluster-key` only when a key press sends a
- * request. `--steal` is ignored with a warning.
+ * request.
  */
-const UNREAD = { run: ['steal'], explore: ['steal'], master: ['steal'], top: ['cluster-key'] };
+const UNREAD = { top: ['cluster-key'] };
 
 /** `submit` need not read these flags, because its batch script passes them to the masters. */
 const OF_MASTERS = COMMANDS.find(({ name }) => name === 'master')?.flags ?? [];

@@ -8,9 +8,7 @@ import { makeFixture } from '../cli-helpers.ts';
 test("runMaster runs in the caller's process, installs no signal handlers and returns its outcome", async (t) => {
   // Import by package name, to exercise the `exports` map in package.json.
   const name: string = 'flockstep';
-  const { openHost, runMaster, reportOf, isReport, silentLog } = (await import(
-    name
-  )) as typeof Library;
+  const { openHost, runMaster, silentLog } = (await import(name)) as typeof Library;
   const fixture = makeFixture(t, 4);
   const handlers = process.listenerCount('SIGTERM') + process.listenerCount('SIGINT');
   const options: Library.MasterOptions = {
@@ -52,9 +50,7 @@ test("runMaster runs in the caller's process, installs no signal handlers and re
     onEvent: ({ kind }) => kinds.push(kind),
   });
   assert.deepEqual([outcome.exitCode, outcome.error], [0, null]);
-  const report = reportOf(outcome, { run: 'library', elapsedMs: 0 });
-  assert.ok(isReport(report));
-  assert.deepEqual([report.items, report.published], [4, 4]);
+  assert.deepEqual([outcome.summary?.items, outcome.summary?.done], [4, 4]);
   assert.deepEqual(
     kinds.filter((kind) => kind !== 'progress' && kind !== 'waiting'),
     ['joined', 'qualified', 'imported', 'quiescent'],

@@ -152,24 +152,18 @@ def interrupt(waits):
     raise AssertionError("the wait has ended by itself")
 
 
-def beside_release():
-    """Runs with the released single file too."""
-    with member(serve={"echo": lambda arguments, _: arguments}) as m:
-        other = 1 - m.rank
-        assert m.allreduce(1.0, operator.add) == 2
-        check([m.broadcast(m.rank, root) for root in (0, 1)], [0, 1])
-        gathered = m.gather((m.rank, {1: 2}))
-        check(json.dumps(gathered), ['[[0, {"1": 2}], [1, {"1": 2}]]', "null"][m.rank])
-        for data in (b"\0\xff", {"mean": 2.0}):
-            m.send(other, 0, data)
-            assert m.receive(other).data == data
-        assert m.call(other, "echo", {"x": 1.0})["result"] == {"x": 1}
-        check(m.broadcast(1700000000123456800, root=1), 1700000000123456800)
+def beside_json_client():
+    """Rank 0 imitates a client that reads no packed values."""
+    if json.loads(sys.argv[2])["rank"] == 0:
+        flockstep.Master._TRAITS = {**flockstep.Master._TRAITS, "readsPacked": False}
+    with member() as m:
+        large = ["x" * 100_000, m.rank]
+        assert [rank for _, rank in m.exchange(large)] == [0, 1]
         for unfit in (float("inf"), 2**60 + 1):
             if m.rank == 1:
                 m.send(0, 0, unfit)
             else:
-                assert "too old to read it; upgrade it to 0.2" in text_of_failure(m.receive)
+                assert "this client reads only JSON" in text_of_failure(m.receive)
         m.barrier()
 
 

@@ -133,14 +133,8 @@ def options():
         with open(f"{name}/{name}", "w") as file:
             file.write(name)
     with member(input=["a", "b"], timeout=[600, 900]) as m:
-        with warnings.catch_warnings(record=True) as caught:
-            m.stop("typo")
-            m.hold(1)
-            m.hold(None)
-        assert [(each.filename, str(each.message).partition(":")[0]) for each in caught] == [
-            (__file__, "Master.stop('typo') has no effect"),
-            (__file__, "Master.hold(1) has no effect"),
-        ]
+        assert failure_of(m.stop, "typo").code == failure_of(m.hold, 1).code == "E_USAGE"
+        m.hold(None)
         with warnings.catch_warnings(record=True) as caught:
             (batched,) = itertools.islice(m.items(), 1)
             for _, kept in enumerate(m.items()):

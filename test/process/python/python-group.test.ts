@@ -3,7 +3,7 @@
  * test/process/python/members.py.
  */
 import assert from 'node:assert/strict';
-import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test, type TestContext } from 'node:test';
 import { join as joinCluster } from 'flockstep';
@@ -14,7 +14,6 @@ import { repository, start } from '../targets/support.ts';
 
 const MEMBERS = join(repository, 'test/process/python/members.py');
 const SINGLE_FILE = join(repository, 'docs/examples/python');
-const RELEASED_FILE = join(repository, 'test/released/flockstep-eefef21.py');
 
 interface Launch {
   readonly options?: object;
@@ -112,14 +111,9 @@ describe('members in Python', SUITE, () => {
     );
   });
 
-  test('the released single-file client and the Python package can join the same group @gate', async (context) => {
-    const { root, run } = membersOf(context, 'beside_release');
-    copyFileSync(RELEASED_FILE, join(root, 'flockstep.py'));
-    await Promise.all(
-      [root, PACKAGE_PATH].map((PYTHONPATH, rank) =>
-        run({ options: { size: 2, rank }, environment: { PYTHONPATH } }),
-      ),
-    );
+  test('a client that reads only JSON gets large values as JSON, and an error for others @gate', async (context) => {
+    const { run } = membersOf(context, 'beside_json_client');
+    await Promise.all([0, 1].map((rank) => run({ options: { size: 2, rank } })));
   });
 
   test('status, why and gc track an iterate computation through failure, resume and replacement @gate', async (context) => {

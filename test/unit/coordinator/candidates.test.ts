@@ -46,13 +46,14 @@ class Scene {
   readonly failing = new Map<string, () => Uint8Array | null>();
   readonly reported: string[] = [];
   reads = 0;
-  checkedView: number | undefined;
+  checkedView: number;
   /** The view in which the joiner says that it is, or 0. */
   memberOfView = 0;
   private sequence = 0;
   readonly candidates: Candidates;
 
   constructor(view = 1) {
+    this.checkedView = view;
     const directory = {
       listFresh: () => {
         this.failing.get('list')?.();
@@ -145,10 +146,6 @@ test('P-193: a joiner counts as live only once it has checked every view, and ro
   assert.equal(scene.pass(3_000), false);
   scene.checkedView = 10_000;
   assert.equal(scene.pass(250), true);
-});
-
-test('a joiner of a release that does not report the views that it has checked is admitted', () => {
-  assert.equal(new Scene(4).pass(2_000), true);
 });
 
 test('P-171: a former member is never readmitted, and its roster record is removed', () => {

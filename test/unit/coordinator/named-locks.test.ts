@@ -26,13 +26,6 @@ const granted = (serial: number, token: number): LockReply => ({
   type: 'decided',
   decisions: [{ serial, state: 'granted', token }],
 });
-const NO_PROCEDURE: CallResult = {
-  kind: 'replied',
-  ok: false,
-  status: 'OP_ILLEGAL',
-  text: 'no such procedure',
-  result: null,
-};
 
 const viewOf = (view: number, ...ids: string[]): View =>
   ({
@@ -115,12 +108,11 @@ test("P-267: a member's report to a new root master includes locks granted just 
 
 test('P-267: a new root master retries failed lock queries and ignores members dropped in the meantime', async () => {
   const { rosters, answer, update } = memberOf('b');
-  rosters.enter(viewOf(2, 'b', 'c', 'old'));
+  rosters.enter(viewOf(2, 'b', 'c'));
   const reply = update('b', 1, { add: 1 });
   await answer('b', { kind: 'unknown', text: 'lost', known: null });
   await answer('c', replied({ type: 'reported', requests: [{ serial: 1, key: KEY, token: 5 }] }));
-  await answer('old', NO_PROCEDURE);
-  rosters.enter(viewOf(3, 'b', 'old'));
+  rosters.enter(viewOf(3, 'b'));
   await answer('b', replied({ type: 'reported', requests: [] }));
   assert.deepEqual(await reply, granted(1, 3 * TOKENS_PER_VIEW + 1));
 });
@@ -132,11 +124,4 @@ test('P-265: lock updates that are duplicated, stale or from a dropped member ar
   await update('b', 1, { add: 1 });
   await update('dropped', 1, { add: 1 });
   assert.deepEqual(await update('c', 1, { add: 1 }), granted(1, TOKENS_PER_VIEW + 2));
-});
-
-test('a lock request fails as unsupported if the root master lacks named locks', async () => {
-  const { requester, answer } = memberOf('c');
-  const request = requester.add('name', { mayWait: true });
-  await answer('a', NO_PROCEDURE);
-  assert.equal(await request.outcome.promise, 'unsupported');
 });

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { FlockstepError } from '../../../src/base/errors/errors.ts';
 import { lockFailure } from '../../../src/base/errors/failure-kinds.ts';
 import { TIMEOUT_TEXT_OF_PEER } from '../../../src/base/records/timeout-texts.ts';
-import { failedMessage, LOCK_FAILURES } from '../../../src/coordinator/proof/rules/messages.ts';
+import { LOCK_FAILURES } from '../../../src/coordinator/proof/rules/messages.ts';
 import { layout } from '../../../src/base/records/layout.ts';
 import { runProofCatchingErrors, observeHost } from '../../../src/coordinator/proof/observation.ts';
 import type { ProofInput } from '../../../src/coordinator/proof/prove.ts';
@@ -437,10 +437,4 @@ test('the kind of a failure reaches every master, whatever its message says', as
         );
       }
     }
-});
-
-test('a message has the fields of 0.5.0 as long as its text implies the kind', () => {
-  const granted = LOCK_FAILURES.granted(0);
-  assert.ok(!('failureKind' in failedMessage(1, granted, 'granted-twice')));
-  assert.equal(failedMessage(1, 'reworded', 'granted-twice').failureKind, 'granted-twice');
 });

@@ -321,10 +321,6 @@ test('Slurm commands target the recorded cluster regardless of environment varia
   await slurm.requeue({ ...JOBS, cluster: 'gpu' });
   spawnSync('bash', ['-c', `unset SBATCH_CLUSTERS; ${slurm.script.requeueLine(1)}`]);
   assert.deepEqual(calls(), ['scontrol requeue 7', 'scontrol requeue 7']);
-  const old = { ...JOBS, schema: 'flockstep-submission-v1' } as const;
-  await slurm.queue(old);
-  await slurm.queue({ ...old, options: ['-Mgpu'] });
-  assert.match(calls().join(), /--clusters=wrong.*--clusters=gpu/);
 });
 
 test('the same job ID on two clusters refers to two different batch jobs', async (context) => {

@@ -28,9 +28,8 @@ test('library options default to the same values as on the command line', () => 
 });
 
 test('library options override the defaults, and undefined counts as omitted', () => {
-  const options = masterOptionsOf({ command: ['cat'], size: 2, timeoutMs: undefined, steal: true });
+  const options = masterOptionsOf({ command: ['cat'], size: 2, timeoutMs: undefined });
   assert.deepEqual([options.size, options.timeoutMs], [2, 0]);
-  assert.ok(!('steal' in options), 'an ignored option reaches no master');
   const { size, memberTtlMs } = fromCommandLine();
   const qualification = qualificationOptionsOf({ renewals: 2 });
   assert.deepEqual(
@@ -87,7 +86,6 @@ test('each flag changes only its corresponding master option', () => {
     '--carrier both': { carrier: 'both' },
     '--shards 7': { shards: 7 },
     '--snapshot-every 7': { snapshotEvery: 7 },
-    '--steal': {},
     '--pin': {},
   };
   const plain = fromCommandLine();

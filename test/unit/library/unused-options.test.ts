@@ -42,7 +42,6 @@ const CASES = [
   ['--yes', 'report % -o -', 'report % -o page'],
   ['--unfinished', 'gc %', 'gc % --retire'],
   ['--table a', 'run % --table b -- c', 'run % --table a -- c'],
-  ['--steal', 'run % -- c', 'run -- c %'],
 ] as const;
 
 for (const [option, unused, used] of CASES)
@@ -54,10 +53,10 @@ for (const [option, unused, used] of CASES)
   });
 
 test('no unused-option warning is printed for environment variables, repeated options or under --quiet', () => {
-  const environment = { FLOCKSTEP_INCLUDE: 'a', FLOCKSTEP_NULL: '1', FLOCKSTEP_STEAL: '1' };
+  const environment = { FLOCKSTEP_INCLUDE: 'a', FLOCKSTEP_NULL: '1' };
   assert.deepEqual(warningsOf('run -- c ::: a', environment), []);
   assert.deepEqual(warningsOf('run --workers 1 --workers 2 -- c ::: a'), []);
-  assert.deepEqual(warningsOf('run --quiet --steal -- c ::: a'), []);
+  assert.deepEqual(warningsOf('run --quiet --null -- c ::: a'), []);
 });
 
 test('--help or --version before a subcommand takes effect instead of running it', () => {

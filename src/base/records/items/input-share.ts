@@ -69,20 +69,6 @@ export class TextsDigest {
 }
 
 /**
- * Creates the digest with which masters check that they have listed the same inputs. If their
- * digests differ, the inputs are scanned a second time, to add any that no master took [P-155].
- *
- * The digest starts with the name of the rule for dividing the inputs. Releases that predate
- * `--makes` divide them by name instead of by origin, so a run that mixes releases could miss some.
- * Including the rule ensures that such a run performs the second scan.
- */
-export const listingDigest = (): TextsDigest => {
-  const digest = new TextsDigest();
-  digest.add('by origin');
-  return digest;
-};
-
-/**
  * Totals the numbers of inputs that the masters have found and added. `reports` holds each master's
  * counts for its own share, indexed by rank. Only reports of the same listing as the root master's
  * are included. Returns undefined until there is one for every share.

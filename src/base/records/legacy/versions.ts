@@ -3,8 +3,8 @@
  *
  * A stored record is never rewritten, and its digest is verified over the stored bytes before any
  * upgrade. Most versions only add optional keys, so an old record is also a valid current one. The
- * other files in this directory convert the rest, except for version 1 of the record that `submit`
- * writes, which jobs/batch handles.
+ * other files in this directory convert the rest, except for the arguments of an early `submit`,
+ * which jobs/batch/arguments.ts reads from its script.
  *
  * Three behaviours of old jobs cannot be converted, because the stored data depends on them. The
  * code checks for them at run time instead:

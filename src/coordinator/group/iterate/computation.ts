@@ -293,21 +293,6 @@ export class Computation {
     return unlessFailing(() => readNewestRecords(directory, epoch, this.program.position)) ?? [];
   }
 
-  /**
-   * Refuses to join members of release 0.2.0, which would reject this member's status message and
-   * cannot read its pickled states.
-   */
-  private refuseIfOthersAreOlder({ ids }: Roster): void {
-    const { isFounder } = this.context.rosters;
-    if (isFounder || this.iterateCall.caller === undefined || this.state.round > 0) return;
-    const [newest] = this.records();
-    if (newest !== undefined && newest.caller === undefined && ids.includes(newest.incarnation))
-      this.leaveAsIncompatible(
-        'a newer release of flockstep',
-        'Install the same release for all members',
-      );
-  }
-
   /** The most recent record for this `iterate` call, if it holds this computation's final state. */
   private finishedRecord(): Iteration | null {
     const [newest] = this.records();
@@ -338,7 +323,6 @@ export class Computation {
         throw error;
       }
       const roster = collectives.agreedRoster;
-      this.refuseIfOthersAreOlder(roster);
       const own: IterationStatus = {
         type: 'standing',
         program: this.program,
@@ -440,8 +424,7 @@ export class Computation {
   }
 
   private checksumOf({ packed }: IterateReport): Checksum {
-    if (packed === undefined || !('crc32' in packed)) return {};
-    return this.context.store.crc32Support.isUnanimous() ? { crc32: packed.crc32 } : {};
+    return packed !== undefined && 'crc32' in packed ? { crc32: packed.crc32 } : {};
   }
 
   /**

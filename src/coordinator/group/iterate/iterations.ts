@@ -144,7 +144,7 @@ export class Iterations {
     const { first, step, version } = requestedProgram;
     const program = { position: count + 1, first, step, version, earlier };
     this.callCount += 1;
-    // Client libraries of release 0.2.0 send none of these fields.
+    // The agent protocol lets a client omit all of these fields.
     const caller =
       (compareCode ?? legacy ?? used) === undefined
         ? undefined

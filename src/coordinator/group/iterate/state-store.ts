@@ -146,14 +146,11 @@ export class StateStore {
     const { directory, id, view, call, program, caller } = this.context;
     const { state, isLast, members, at, used } = stored;
     const head = { schema: 'flockstep-iteration-v1', program, incarnation: id, view, call };
-    // Older releases do not know the fields `caller`, `used` and `failure`. Before the first record
-    // that has them, mark the directory as requiring the `described-states` capability.
-    const isDescribed = (caller ?? used ?? failure) !== undefined;
-    if (isDescribed && !this.hasMarkedCapability) {
+    if (!this.hasMarkedCapability) {
       await createMark(directory, capabilityMark('described-states'));
       this.hasMarkedCapability = true;
     }
-    const description = isDescribed && { requires: ['described-states'], caller, used, failure };
+    const description = { requires: ['described-states'], caller, used, failure };
     const bytes = sealRecord({ ...head, ...description, state, isLast, members, at });
     this.recordNumber += 1;
     const path = this.recordPath(this.recordNumber);

@@ -13,9 +13,6 @@ export const LOCK_BATCH_MAX = 24;
 
 export type LockCallOf<Type extends LockCall['type']> = Extract<LockCall, { type: Type }>;
 
-/** `unsupported` means that the callee runs release 0.4.0 or earlier, which has no named locks. */
-export type LockCallOutcome = LockReply | { readonly type: 'unsupported' };
-
 /**
  * Makes one lock RPC. A failure is returned as an `again` reply, which tells the caller to retry: a
  * call that may have taken effect must be repeated until it is answered or the callee is gone.
@@ -25,12 +22,9 @@ export const callLockProcedure = async (
   { link, rosters, clock }: GroupContext,
   member: string,
   call: LockCall,
-): Promise<LockCallOutcome> => {
+): Promise<LockReply> => {
   const answer = await link.calls.call(member, LOCK_PROCEDURE, call, { guarded: true });
-  if (answer.kind === 'replied') {
-    if (answer.ok && isLockReply(answer.result)) return answer.result;
-    if (!answer.ok && answer.status === 'OP_ILLEGAL') return { type: 'unsupported' };
-  }
+  if (answer.kind === 'replied' && answer.ok && isLockReply(answer.result)) return answer.result;
   if (link.calls.isClosed) return new Promise(() => {});
   if (rosters.has(member)) await clock.sleep(HEARTBEAT_MS);
   return { type: 'again' };

@@ -139,20 +139,14 @@ export class NamedLocks {
   }
 
   private refusalError(name: string, refusal: LockRefusal): FlockstepError {
-    const { current, rootId } = this.context.rosters;
     const lock = describeLock(name);
     if (refusal === 'busy') return groupFailure('deadline', `${lock} is already held`);
-    if (refusal === 'exhausted')
-      return new FlockstepError(
-        'E_BUDGET',
-        `${lock} was not acquired, because the group has reached its limit on lock ` +
-          'requests. Restart any member to reset the limit. If the error persists, use a ' +
-          'new directory, but note that fencing tokens start over there (see ' +
-          'docs/reference/groups.md#locks)',
-      );
     return new FlockstepError(
-      'E_USAGE',
-      `${lock}: ${describeRosterMember(current, rootId)} runs a release of flockstep without named locks; upgrade it`,
+      'E_BUDGET',
+      `${lock} was not acquired, because the group has reached its limit on lock ` +
+        'requests. Restart any member to reset the limit. If the error persists, use a ' +
+        'new directory, but note that fencing tokens start over there (see ' +
+        'docs/reference/groups.md#locks)',
     );
   }
 }

@@ -17,9 +17,8 @@ import type { LockDecision } from './rules/table.ts';
  * Why a request was refused:
  * - `busy`: the lock is held, and the request may not wait.
  * - `exhausted`: root has run out of fencing tokens.
- * - `unsupported`: root runs a release without named locks.
  */
-export type LockRefusal = 'busy' | 'exhausted' | 'unsupported';
+export type LockRefusal = 'busy' | 'exhausted';
 
 export interface NamedLockRequest {
   /** Identifies the request among those of this member. */
@@ -150,10 +149,6 @@ export class LockRequester {
     // Discard a reply from a previous root, because this member may already have reported its
     // requests to the new one.
     if (rosters.rootId !== root) return null;
-    if (reply.type === 'unsupported') {
-      for (const request of [...this.unanswered, ...this.queued]) this.refuse(request, reply.type);
-      return [];
-    }
     if (reply.type !== 'decided') return null;
     for (const decision of reply.decisions) this.apply(decision);
     return reply.decisions;

@@ -96,7 +96,6 @@ export class LockServer {
       const after = requests.at(-1)?.serial ?? 0;
       const call = { type: 'report', view: rosters.view, after } as const;
       const reply = await callLockProcedure(this.context, member, call);
-      if (reply.type === 'unsupported') break;
       if (reply.type !== 'reported') continue;
       requests.push(...reply.requests.map((request) => ({ ...request, member })));
       if (reply.requests.length < LOCK_BATCH_MAX) break;

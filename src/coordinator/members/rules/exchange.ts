@@ -9,7 +9,6 @@
  * written.
  */
 import type { FailureKind } from '../../../base/errors/failure-kinds.ts';
-import { decodeProofFailure } from '../../../base/records/proof-failure.ts';
 import type { Frame } from '../../../base/records/record-kinds.ts';
 
 export interface PhaseKey {
@@ -46,7 +45,7 @@ export const decisionOf = (
   if (decision?.token !== key.token) return null;
   if (decision.phase === key.phase) {
     if (decision.ok) return recordsOf(decision, size);
-    const { error, failureKind = decodeProofFailure(error).kind } = decision;
+    const { error, failureKind = 'other' } = decision;
     return { kind: 'failed', error, failureKind };
   }
   // If a later phase has failed, its decision repeats the previous one for slow readers.

@@ -11,7 +11,6 @@ import type { PayloadPhase } from '../../../base/records/generated/payload-phase
 import type { PayloadTranscript } from '../../../base/records/generated/payload-transcript.ts';
 import type { Hex256 } from '../../../base/records/ids.ts';
 import { boundedText } from '../../../base/strings/error-text.ts';
-import { impliesCause, kindField } from '../../../base/records/proof-failure.ts';
 import { LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
 
 /**
@@ -37,8 +36,7 @@ export const failedMessage = (
   failureKind: FailureKind = 'other',
 ): PayloadPhase => {
   check(error !== '', 'a failed lock proof must have an error message');
-  const text = boundedText(error);
-  return { ...passedMessage(rank), ok: false, error: text, ...kindField(text, failureKind) };
+  return { ...passedMessage(rank), ok: false, error: boundedText(error), failureKind };
 };
 
 /**
@@ -55,8 +53,7 @@ export const membershipMessage = (
   synthetic: member.synthetic,
   localProbeOk: failure === null,
   localError: boundedText(failure?.text ?? ''),
-  ...(failure &&
-    !impliesCause(boundedText(failure.text), failure.cause) && { cause: failure.cause }),
+  ...(failure && { cause: failure.cause }),
 });
 
 /** The message of the last phase, with the proof's digest, on which all masters must agree. */

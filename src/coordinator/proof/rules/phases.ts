@@ -34,7 +34,6 @@ import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import { phaseFailure } from '../../../base/records/lock-texts.ts';
 import { NAME_WON_TWICE } from './messages.ts';
 import type { Reach } from '../../../base/ports/reach.ts';
-import { decodeProofFailure } from '../../../base/records/proof-failure.ts';
 import {
   isUnanswered,
   OTHER_CAUSE,
@@ -325,7 +324,7 @@ export const evaluateMembership = (
   const members = records.map(({ rank, client, synthetic }) => ({ rank, client, synthetic }));
   const failed = records.find(({ localProbeOk }) => !localProbeOk);
   if (failed !== undefined) {
-    const { rank, localError, cause = decodeProofFailure(localError) } = failed;
+    const { rank, localError, cause = { kind: 'other' } } = failed;
     return { ...failureOfMaster(rank, 'local probe', localError, cause), members };
   }
   const topology = topologyOf(members);
@@ -339,9 +338,7 @@ export const evaluateMembership = (
   return { ok: true, progress: { topology, locks, ...initialProgress } };
 };
 
-const causeOf = ({ error, failureKind }: PayloadPhase): FailureCause => ({
-  kind: failureKind ?? decodeProofFailure(error).kind,
-});
+const causeOf = ({ failureKind = 'other' }: PayloadPhase): FailureCause => ({ kind: failureKind });
 
 /**
  * Evaluates a phase. A malformed message is reported first, then the lowest rank's failure.

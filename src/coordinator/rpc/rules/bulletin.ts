@@ -1,7 +1,6 @@
 /**
  * Encodes a bulletin: a value that a member posts in its state file for any peer to read [P-314].
- * It is formatted as an RPC message to an endpoint that does not exist, so masters before 0.3.0
- * ignore it.
+ * It is formatted as an RPC message to an endpoint that does not exist.
  */
 import type { ClusterKey } from '../../../base/records/cluster-key.ts';
 import { isBulletin, type Bulletin } from '../../../base/records/generated/bulletin.ts';

@@ -2,8 +2,7 @@
  * Encodes root's list of which members are calling which. A member uses it to decide whose state
  * file to poll for calls [P-305].
  *
- * The list is formatted as an RPC message to an endpoint that does not exist. Masters before 0.2.0
- * ignore such a message, whereas they would treat a state file with a new field as corrupt.
+ * The list is formatted as an RPC message to an endpoint that does not exist.
  */
 import {
   isMailAnnouncement,

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
-import { splitType } from '../../../runner/findings/bugs.ts';
+import { splitType } from '../../../base/records/crash-causes.ts';
 import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import { bugStateOf, type ListedBug } from '../../../display/text/findings.ts';
 import { withFormerVariables } from '../../../host/fuzzing/crashes/former-variables.ts';

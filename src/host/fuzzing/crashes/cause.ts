@@ -2,12 +2,8 @@
  * Determines the type and location of a crash from the sanitizer or debugger report and the
  * program's stderr. Both may contain arbitrary text.
  */
-import {
-  FAILED_CHECK,
-  groupingKeyOf,
-  STACK_OVERFLOW,
-  UNCAUGHT,
-} from '../../../runner/findings/bugs.ts';
+import { groupingKeyOf, STACK_OVERFLOW } from '../../../runner/findings/bugs.ts';
+import { FAILED_CHECK, UNCAUGHT } from '../../../base/records/crash-causes.ts';
 import type { CrashCause, CrashFrame } from '../../../base/ports/exploration.ts';
 import { parseAssertion, parseExceptionType, parseFailedCheck, parsePanic } from './messages.ts';
 import {

@@ -2,7 +2,7 @@
  * Hints for builds whose crash reports cannot distinguish different bugs, with the compiler options
  * that fix this.
  */
-import { FAILED_CHECK } from '../../../runner/findings/bugs.ts';
+import { FAILED_CHECK } from '../../../base/records/crash-causes.ts';
 import type { CrashCause } from '../../../base/ports/exploration.ts';
 import { isRethrown } from './cause.ts';
 import type { Trait } from './invocation.ts';

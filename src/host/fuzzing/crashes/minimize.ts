@@ -8,7 +8,7 @@ import { writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { bugTitleOf } from '../../../runner/findings/bugs.ts';
 import type { CrashCause } from '../../../base/ports/exploration.ts';
-import { isRefinedBy } from '../../../runner/findings/coarse-bugs.ts';
+import { isRefinedBy } from '../../../base/records/legacy/coarse-bugs.ts';
 import type { CoverageBuild } from '../../../runner/findings/options.ts';
 import { isSameBug } from '../../../runner/explore/rules/bug-table.ts';
 import { CrashExaminer } from './examine.ts';

@@ -4,7 +4,7 @@
 import { basename } from 'node:path';
 import { FRAMES_MAX } from '../../../runner/findings/bugs.ts';
 import type { CrashFrame } from '../../../base/ports/exploration.ts';
-import { isFatalHelper, isLogging } from '../../../runner/findings/reporting-frames.ts';
+import { isFatalHelper, isLogging } from '../../../base/records/crash-causes.ts';
 import { printable } from '../../../base/strings/words.ts';
 
 export interface StackFrame {

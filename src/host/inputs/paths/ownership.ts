@@ -11,6 +11,7 @@ import type {
   DeclaredOutput,
   ListedFile,
 } from '../../../base/records/generated/declared-output.ts';
+import { isWrittenByJob, wholePathOf } from '../../../base/records/legacy/declared-output.ts';
 import {
   changeBetween,
   keyAcrossRenames,
@@ -50,26 +51,21 @@ const matches = async (entry: ListedFile, path: string, status: BigIntStats): Pr
   return content === (await hashTreeEntry(path, status));
 };
 
-/**
- * Derives the list of the job's files from a record in the old format (version 1). That format has
- * a single digest for the whole path, so either all the files match or none does. `found` is
- * 'foreign' if the path also held a user's files, and `left` describes the path after the command.
- */
-const listOfVersion1 = async (
-  { found, left }: DeclaredOutput,
+/** Lists the job's files for a record that has only a digest of the whole path. */
+const listOfWholePath = async (
+  record: DeclaredOutput,
   { root, files, directories }: Tree,
   jobStartMs: number,
 ): Promise<ListedFile[]> => {
-  if (left === undefined || found === 'foreign') return [];
+  const left = wholePathOf(record);
+  if (left === undefined) return [];
   const file = files.get('.');
   const isSame =
     left.file === undefined
       ? fitsDigests([...directories, ...files], left.tree)
       : file?.isFile() === true && !(await fileDiffers(root, left.file, file));
-  // Exclude files older than the job. A version 1 record may cover a user's file that the command
-  // merely moved to this path.
   return [...(isSame ? files : [])]
-    .filter(([, status]) => fileTimesOf(status).modifiedMs >= jobStartMs)
+    .filter(([, status]) => isWrittenByJob(fileTimesOf(status), jobStartMs))
     .map(([name, status]) => entryOf(name, status));
 };
 
@@ -83,7 +79,7 @@ export const findJobFiles = async (
   jobStartMs: number,
 ): Promise<FileList> => {
   const listed =
-    record === null ? [] : (record.files ?? (await listOfVersion1(record, tree, jobStartMs)));
+    record === null ? [] : (record.files ?? (await listOfWholePath(record, tree, jobStartMs)));
   const own = new Map<string, ListedFile>();
   await forEachConcurrently(listed.values(), FILES_AT_ONCE, async (entry) => {
     const status = tree.files.get(entry.name);

@@ -22,9 +22,8 @@ export interface Start {
  * - `began`: the script has started a master.
  * - `worked`: at least one command ran to completion.
  * - `idle`: the master exited because it had nothing to do, or because the job was paused.
- * - `recalled`: a new batch job has replaced the idle one (only in submissions without tickets).
  */
-export type AllocationMark = 'began' | 'worked' | 'idle' | 'recalled';
+export type AllocationMark = 'began' | 'worked' | 'idle';
 
 /** The file name of a marker. The suffix `json` names the record of how the start ended. */
 export const markName = ({ slot, number }: Start, mark: AllocationMark | 'json'): string =>
@@ -35,15 +34,6 @@ const startsWithMark = (markerNames: readonly string[], mark: AllocationMark): S
     const [slot = '', number = '', kind] = name.split('.');
     return kind === mark ? [{ slot, number: Number(number) }] : [];
   });
-
-/** The starts that released their node as idle and have no successor. */
-export const releasedStarts = (markerNames: readonly string[]): Start[] => {
-  const known = new Set(markerNames);
-  const hasNoSuccessor = (start: Start): boolean =>
-    !known.has(markName(start, 'recalled')) &&
-    !known.has(markName({ ...start, number: start.number + 1 }, 'began'));
-  return startsWithMark(markerNames, 'idle').filter(hasNoSuccessor);
-};
 
 export interface SlotHistory {
   readonly starts: number;

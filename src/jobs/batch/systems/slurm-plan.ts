@@ -34,7 +34,7 @@ const CPU_OPTIONS = /^(cpus-per-|ntasks|mincpus|exclusive|oversubscribe)/;
  * Returns the clusters that sbatch would submit to, or undefined for the local one. As in sbatch,
  * --clusters overrides SLURM_CLUSTERS, which overrides SBATCH_CLUSTERS.
  */
-export const chosenCluster = (options: readonly string[]): string | undefined => {
+const chosenCluster = (options: readonly string[]): string | undefined => {
   const { SLURM_CLUSTERS: slurmClusters, SBATCH_CLUSTERS: sbatchClusters } = process.env;
   // Slurm keeps the names of clusters in lower case.
   return (

@@ -28,7 +28,7 @@ import { exceededResources } from './slurm-limits.ts';
 import { slurmResourcesOf } from './slurm-needs.ts';
 import { sbatchOptionValue, withoutOptions } from './slurm-options.ts';
 import { isSlurmJobCancelled, requeueSlurmJob, slurmJob } from './slurm-own-job.ts';
-import { chosenCluster, planSlurmAllocation } from './slurm-plan.ts';
+import { planSlurmAllocation } from './slurm-plan.ts';
 import { diagnosePendingJob, type PendingDiagnosis } from './slurm-reasons.ts';
 
 const OUTPUT_OPTION = '--output=';
@@ -50,18 +50,11 @@ interface JobAddress {
   readonly cluster: string | undefined;
 }
 
-/**
- * Returns the clusters to which the batch jobs were submitted. The oldest stored format (version 1)
- * has no field for this, so it is derived from the sbatch options or the user's variables.
- */
-const clusterOf = ({ schema, cluster, options }: BatchJobSelector): string | undefined =>
-  schema === 'flockstep-submission-v1' ? chosenCluster(options) : cluster;
-
 const idOf = (jobs: BatchJobSelector, { number, cluster }: JobAddress): string =>
-  isMultiCluster(clusterOf(jobs)) && cluster !== undefined ? `${number}.${cluster}` : number;
+  isMultiCluster(jobs.cluster) && cluster !== undefined ? `${number}.${cluster}` : number;
 
 const addressOf = (jobs: BatchJobSelector, id: string): JobAddress => {
-  const [, number = id, cluster = clusterOf(jobs)] = /^(\d+)\.(.+)$/.exec(id) ?? [];
+  const [, number = id, cluster = jobs.cluster] = /^(\d+)\.(.+)$/.exec(id) ?? [];
   return { number, cluster };
 };
 
@@ -95,7 +88,7 @@ const submitCommand = (
     'sbatch',
     '--parsable',
     `--job-name=${jobs.name}`,
-    ...onCluster(awaited?.[0] ?? clusterOf(jobs)),
+    ...onCluster(awaited?.[0] ?? jobs.cluster),
     ...(conditions
       ? [`--dependency=${conditions.join()}`, ...withoutOptions(kept, 'dependency')]
       : kept),
@@ -178,7 +171,7 @@ const runSqueue = async (
   jobs: BatchJobSelector,
   words: readonly string[],
 ): Promise<{ line: string; cluster: string | undefined }[]> => {
-  const chosen = clusterOf(jobs);
+  const chosen = jobs.cluster;
   // Without --all, jobs in hidden partitions are left out.
   const filter = ['--all', `--user=${jobs.user}`, ...onCluster(chosen), ...words];
   if (!isMultiCluster(chosen))
@@ -207,7 +200,7 @@ const checkCluster = async (
   jobs: BatchJobSelector,
   { number, cluster }: JobAddress,
 ): Promise<void> => {
-  const chosen = clusterOf(jobs);
+  const chosen = jobs.cluster;
   if (cluster === undefined || chosen === 'all' || chosen?.split(',').includes(cluster)) return;
   if (chosen === undefined) {
     const [own = cluster] =
@@ -281,7 +274,7 @@ const queue = async (jobs: BatchJobSelector): Promise<BatchJob[]> => {
   }
   const answered = new Set(rows.flatMap(({ cluster }) => cluster ?? []));
   if (found.length === 0)
-    await checkVisible(jobs, answered.size === 0 ? [clusterOf(jobs)] : [...answered]);
+    await checkVisible(jobs, answered.size === 0 ? [jobs.cluster] : [...answered]);
   return found;
 };
 

@@ -8,11 +8,8 @@ import { hashFile } from '../../../host/fs/content.ts';
 import { existsNow } from '../../../host/fs/file-stamp.ts';
 import { readFilePart } from '../../../host/fs/read.ts';
 import { layout } from '../../../base/records/layout.ts';
-import {
-  failedStreamName,
-  outputLayout,
-  stageLayouts,
-} from '../../../base/records/output-layout.ts';
+import { failedStreamName, outputLayout } from '../../../base/records/output-layout.ts';
+import { stageLayouts } from '../../../base/records/legacy/stages.ts';
 import { ResultRecords } from '../../store/records.ts';
 import type { LogEntry } from './log-reader.ts';
 

@@ -22,7 +22,7 @@ import {
   specOf,
 } from './queued.ts';
 import {
-  rejectLegacyMasters,
+  rejectOlderMasters,
   confirm,
   NO_MASTER,
   buildSteeringAnswer,
@@ -34,7 +34,6 @@ import type { HostOptions } from '../../options/host-options.ts';
 import { needsOfColumns } from '../../options/column-needs.ts';
 import { itemSourcesOf, readCurrentStep } from '../../../jobs/pipelines/step.ts';
 import { needColumnsOf } from '../../options/item-needs.ts';
-import { resolveValueGroups } from '../passed-groups.ts';
 import { splitOperands } from '../../options/groups.ts';
 import { existsNow } from '../../../host/fs/file-stamp.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
@@ -93,9 +92,7 @@ const checkFilesWithValues = async (
   { items }: InputsToAdd,
 ): Promise<void> => {
   const submission = await openActiveSubmission(directory);
-  const submittedCommand = submission && readSpec('master', specOf(submission), {});
-  const queued =
-    submittedCommand && (await resolveValueGroups(submittedCommand, directory.root)).parsed;
+  const queued = submission && readSpec('master', specOf(submission), {});
   const combinesFilesWithValues =
     queued === null
       ? existsNow(directory.hostPath(capabilityMark('file-values')))
@@ -164,7 +161,7 @@ export const addItems = async (
   inputOptions: HostOptions | null,
   retryFailed: boolean,
 ): Promise<SteeringAnswer> => {
-  await rejectLegacyMasters(steerable);
+  await rejectOlderMasters(steerable);
   const step = inputOptions && (await readCurrentStep(steerable.directory));
   if (itemSourcesOf(step).length > 0)
     refuseUsage(

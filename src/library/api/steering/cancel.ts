@@ -20,7 +20,7 @@ import { listingOf } from '../../../jobs/reader/results/listing.ts';
 import { rowsForQueries } from '../../../jobs/reader/named-items.ts';
 import { NO_MASTER_STARTED, findQueuedJob } from './queued.ts';
 import {
-  rejectLegacyMasters,
+  rejectOlderMasters,
   confirm,
   NO_MASTER,
   buildSteeringAnswer,
@@ -197,7 +197,7 @@ export const cancelItems = async (
   const { job, directory } = steerable;
   const acceptsRequests = job?.hasLedger() === true || (await findQueuedJob(directory)) !== null;
   const queued = acceptsRequests ? await QueuedJob.open(directory) : null;
-  await rejectLegacyMasters(steerable);
+  await rejectOlderMasters(steerable);
   const { record, confirmation, found } = await (queued === null
     ? cancelInJob(steerable, queries)
     : cancelInQueue(steerable, queued, queries));

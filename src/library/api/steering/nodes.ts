@@ -115,11 +115,9 @@ export const describeOversizedItem = async (
 ): Promise<string | null> => {
   const latestSubmission = await StoredSubmission.open(directory);
   if (latestSubmission === null || (await isStopped(latestSubmission))) return null;
-  const wanted = await latestSubmission.wanted();
-  if (latestSubmission.isClosed && (wanted === null || !(await mayBeContinued(latestSubmission))))
-    return null;
-  const batchJobResources =
-    latestSubmission.system.roomOf?.((wanted ?? latestSubmission.record).options) ?? {};
+  if (latestSubmission.isClosed && !(await mayBeContinued(latestSubmission))) return null;
+  const { options } = await latestSubmission.wanted();
+  const batchJobResources = latestSubmission.system.roomOf?.(options) ?? {};
   for (const { name, parameters = [] } of items) {
     const found = needs.of(parameters);
     const shortage =

@@ -3,7 +3,7 @@ import { storePause } from '../../../runner/steering/store.ts';
 import { requestNodesForWork, releaseNodesForPause } from './nodes.ts';
 import { NO_MASTER_STARTED, findQueuedJob } from './queued.ts';
 import {
-  rejectLegacyMasters,
+  rejectOlderMasters,
   confirm,
   NO_MASTER,
   buildSteeringAnswer,
@@ -51,7 +51,7 @@ export const setPaused = async (steerable: Steerable, paused: boolean): Promise<
   const queued = await findQueuedJob(steerable.directory);
   const epoch = steerable.job?.view.epoch ?? queued?.epoch;
   if (epoch === undefined) throw jobNotStartedError(steerable);
-  await rejectLegacyMasters(steerable);
+  await rejectOlderMasters(steerable);
   const { record, before } = await storePause(steerable.ports, epoch, paused);
   const confirmation = await confirm(steerable, record);
   const { isLive, unconfirmed, trouble } = confirmation;

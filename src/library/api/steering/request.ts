@@ -7,12 +7,13 @@ import type { ClusterKey } from '../../../base/records/cluster-key.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
 import { assertValid } from '../../../base/records/envelope.ts';
 import { STEERING, type Steering } from '../../../base/records/generated/steering.ts';
-import type { StoredRequest } from '../../../base/records/record-kinds.ts';
+import { ROSTER, type StoredRequest } from '../../../base/records/record-kinds.ts';
 import { printable } from '../../../base/strings/words.ts';
+import { readMemberRoster } from '../../../coordinator/members/stored-view.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import { RealCorpus } from '../../../host/inputs/corpus.ts';
 import { openCoordinationDirectory, openCoordinationForReading } from '../../../host/fs/open.ts';
-import { resolveClusterKey, hasLegacyMasters } from '../../../runner/steering/callers.ts';
+import { hasLiveMembers, resolveClusterKey } from '../../../runner/steering/callers.ts';
 import {
   confirmRequest,
   exitStatusOf,
@@ -77,20 +78,22 @@ export const jobNotStartedError = ({ dirs, directory }: Steerable): FlockstepErr
 };
 
 /**
- * Throws E_IN_USE if the job may have live masters from an older release, which do not read stored
- * requests.
+ * Throws E_IN_USE if the job has live masters of an earlier release, unless the schema of their
+ * roster records is among `accepted`.
  */
-export const rejectLegacyMasters = async ({
-  job,
-  withinAnswerTimeout,
-}: Steerable): Promise<void> => {
+export const rejectOlderMasters = async (
+  { job, withinAnswerTimeout }: Steerable,
+  accepted: readonly string[] = [],
+): Promise<void> => {
   if (job === null) return;
-  if (await withinAnswerTimeout((signal) => hasLegacyMasters(job.ports, job.view, signal)))
+  const { schema = ROSTER.schema } = readMemberRoster(job.directory, job.view) ?? {};
+  if (schema === ROSTER.schema || accepted.includes(schema)) return;
+  if (await withinAnswerTimeout((signal) => hasLiveMembers(job.ports, job.view, signal)))
     throw new FlockstepError(
       'E_IN_USE',
       'the request had no effect, because the job is running under an earlier release of ' +
-        'flockstep. Send the request with that release, or run `flockstep stop` and restart ' +
-        'the job with this release',
+        'flockstep. Send the request with that release, or stop the job and restart it with ' +
+        'this release',
       { details: { remedy: null } },
     );
 };

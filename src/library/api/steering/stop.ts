@@ -2,11 +2,9 @@
  * Implements `stop`. It stops the masters in the same way as sending a signal to `run`, and cancels
  * the batch jobs that `submit` created.
  */
-import { FlockstepError, messageOf } from '../../../base/errors/errors.ts';
+import { messageOf } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
-import { callRoot } from '../../../coordinator/rpc/index.ts';
-import { awaitMembersGone, hasLegacyMasters } from '../../../runner/steering/callers.ts';
 import type { Confirmation } from '../../../runner/steering/confirm.ts';
 import { storeStop } from '../../../runner/steering/store.ts';
 import { stopAllocations, stoppedText, type StoppedAllocations } from '../../../jobs/batch/stop.ts';
@@ -15,6 +13,7 @@ import {
   confirm,
   NO_MASTER,
   buildSteeringAnswer,
+  rejectOlderMasters,
   type SteeringAnswer,
   type Steerable,
 } from './request.ts';
@@ -39,30 +38,8 @@ const describeStop = (
     : ['the job is stopping: its masters are still terminating their commands'];
 };
 
-/**
- * Stops masters from older releases (storage formats 1 to 4), which do not read stored requests and
- * can be stopped only by a remote call.
- */
-const stopLegacyMasters = (
-  { job, key, withinAnswerTimeout }: Steerable,
-  now: boolean,
-): Promise<Confirmation | null> =>
-  withinAnswerTimeout(async (signal) => {
-    if (job === null || !(await hasLegacyMasters(job.ports, job.view, signal))) return null;
-    const { epoch, run } = job.view;
-    const args = { kind: now ? 'now' : 'drain' };
-    const call = { epoch, run: () => run, key, procedure: 'flockstep.stop', args, signal };
-    const answer = await callRoot(job.ports, call).catch(onFailure(null));
-    if (answer?.kind === 'replied' && answer.ok) {
-      const hasEnded = args.kind === 'now' && (await awaitMembersGone(job.ports, job.view, signal));
-      return { isLive: true, trouble: null, unconfirmed: 0, hasEnded };
-    }
-    const text =
-      'the job may still be running: its masters use an earlier release of flockstep and ' +
-      'did not confirm the stop. If `flockstep status` shows it running, stop it with ' +
-      'that release';
-    throw new FlockstepError('E_OUTCOME_UNKNOWN', text, { details: { remedy: null } });
-  });
+/** Earlier releases of format 5 read the same stop request, so a job can be stopped after an upgrade. */
+const STOPPABLE_ROSTERS = ['flockstep-roster-v8'];
 
 /**
  * Cancels the queued batch jobs, and also the running ones if `endsRunning` is set. An error is
@@ -96,6 +73,7 @@ const endRunningBatchJobs = async (
 /** Stops the job. With `now`, running commands are terminated instead of being left to finish. */
 export const stopJob = async (steerable: Steerable, now: boolean): Promise<SteeringAnswer> => {
   const { ports, job, directory } = steerable;
+  await rejectOlderMasters(steerable, STOPPABLE_ROSTERS);
   // Read the record of the current `submit` only once. If the job is submitted again while this
   // command waits, the new batch jobs must not be stopped.
   const submission = await StoredSubmission.open(directory);
@@ -107,8 +85,7 @@ export const stopJob = async (steerable: Steerable, now: boolean): Promise<Steer
   const laterStepLines =
     submissionDigest === undefined ? [] : await stopLaterSteps(directory).catch(onFailure([]));
   const queueCancellation = await endBatchJobs(submission, false);
-  const confirmation =
-    (await stopLegacyMasters(steerable, now)) ?? (await confirm(steerable, record));
+  const confirmation = await confirm(steerable, record);
   const allocations =
     queueCancellation !== null && now
       ? await endRunningBatchJobs(submission, queueCancellation)

@@ -71,16 +71,13 @@ def describe_logger(logger: logging.Logger, notices: Notices) -> Description | N
         return None
     # The first handler that takes a line writes it, so those that may hide secrets come first.
     handlers.sort(key=lambda each: (not may_rewrite(each), each.level))
-    described = [describe_handler(each, logger, notices) for each in handlers]
     return {
         "level": int(logger.level),
         "propagate": bool(logger.propagate),
         "disabled": bool(logger.disabled),
         "has_own_class": type(logger) not in (logging.Logger, logging.RootLogger),
         "filters": filters,
-        "handlers": described,
-        # Workers of 0.2.0 read only this one.
-        "handler": min(described, key=lambda each: int(each["level"]), default=None),
+        "handlers": [describe_handler(each, logger, notices) for each in handlers],
     }
 
 
@@ -173,7 +170,7 @@ def apply_to_logger(
         undo.callback(logger.removeFilter, added)
         logger.addFilter(added)
     # A record of 0.2.0 has only `handler`.
-    single = [] if described["handler"] is None else [described["handler"]]
+    single = [] if described.get("handler") is None else [described["handler"]]
     for of_handler in described.get("handlers", single):
         handler = ScriptHandler(logger, of_handler)
         undo.callback(logger.removeHandler, handler)

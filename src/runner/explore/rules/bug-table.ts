@@ -14,20 +14,20 @@
  * the number of stored inputs that still trigger it.
  */
 import {
-  FAILED_CHECK,
   groupingKeyOf,
   STACK_OVERFLOW,
   shortHash,
   failedCheckLineOf,
   bugTitleOf,
 } from '../../findings/bugs.ts';
+import { FAILED_CHECK } from '../../../base/records/crash-causes.ts';
 import type {
   BugState,
   CrashCause,
   CoverageTotals,
   Finding,
 } from '../../../base/ports/exploration.ts';
-import { isRefinedBy } from '../../findings/coarse-bugs.ts';
+import { isRefinedBy } from '../../../base/records/legacy/coarse-bugs.ts';
 
 /**
  * Whether two stack overflows count as the same runaway recursion. It is enough that their stacks

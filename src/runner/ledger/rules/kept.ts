@@ -68,15 +68,6 @@ export const coveredKeys = (items: ItemTable, keep: Pick<Keep, 'from' | 'share'>
   keysOf(items, finishedRows(items, keep));
 
 /**
- * Builds a `keep` without exceptions. `pending` is set only if there are pending items, because
- * that field is a format extension that older releases cannot read.
- */
-export const keepOfAll = (items: ItemTable, from: number): Keep => {
-  const [pending] = items.packed.where(FLAG.pending, coversRow({ from }));
-  return { kind: 'keep', from, ...(pending !== undefined && { pending: true }), except: [] };
-};
-
-/**
  * Moves the items that `keep` covers into `selection`, except those whose keys are in `skipped`.
  * Returns how many done and failed items were moved.
  */

@@ -71,7 +71,7 @@ export interface SelectorLedger extends Shards {
 const READS_AT_ONCE = 16;
 /**
  * Jobs with fewer items than this reselect them individually rather than in bulk. That takes only a
- * few kilobytes, and the job stays readable by releases without the `kept-items` format extension.
+ * few kilobytes, whereas the first `keep` of a job must wait for a capability's mark.
  */
 export const KEPT_ITEMS_MIN = 100;
 

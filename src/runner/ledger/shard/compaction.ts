@@ -31,7 +31,7 @@ const PACKED_BYTES = 100;
 const DONE_BYTES = 56;
 /**
  * With fewer items than this, snapshots use plain lines rather than compressed blocks. That is fast
- * enough, and the job stays readable by releases without the `packed-items` format extension.
+ * enough, and a small job needs no images.
  */
 const PACKED_ITEMS_MIN = 16_384;
 /**

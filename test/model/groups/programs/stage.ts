@@ -4,12 +4,8 @@
  */
 import { inspect, isDeepStrictEqual } from 'node:util';
 import type { Procedures, WaitOptions } from '../../../../src/index.ts';
-import {
-  SeededRandom,
-  startCluster,
-  type TestCluster,
-  type TestMember,
-} from '../../../../src/testing/index.ts';
+import { startCluster, type TestCluster, type TestMember } from '../../../../src/testing/index.ts';
+import { SeededRandom } from '../../../../src/testing/sim/index.ts';
 import { failureOf } from '../recorder.ts';
 
 /**

@@ -20,15 +20,7 @@ const GROUPS_OF_ITEMS = ['Inputs', 'Parameters', 'Pipelines', 'Exploration'];
  * Flags that are omitted for `Executor` because it ignores them, or because they affect only
  * explorations or the CLI's output and exit status.
  */
-const OF_COMMAND_LINE = [
-  'print',
-  'keep-order',
-  'tag',
-  'json',
-  'stopped-ok',
-  'steal',
-  'notify-bugs',
-];
+const OF_COMMAND_LINE = ['print', 'keep-order', 'tag', 'json', 'stopped-ok', 'notify-bugs'];
 const EXECUTOR_MEANINGS: Meanings = {
   results: `${FLAGS.results.help} (default: table)`,
   'retry-on':

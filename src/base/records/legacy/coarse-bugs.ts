@@ -4,9 +4,15 @@
  * yields a more precise cause, the bug is updated but keeps its ID.
  */
 import { basename } from 'node:path';
-import { FAILED_CHECK, splitType, UNCAUGHT } from './bugs.ts';
-import type { CrashCause, CrashFrame } from '../../base/ports/exploration.ts';
-import { isFatalHelper, isLogging } from './reporting-frames.ts';
+import {
+  FAILED_CHECK,
+  isFatalHelper,
+  isLogging,
+  splitType,
+  UNCAUGHT,
+  type CrashCause,
+  type CrashFrame,
+} from '../crash-causes.ts';
 
 /**
  * Detects a placeholder stack frame from version 0.1.0. For a crash without a stack trace, that

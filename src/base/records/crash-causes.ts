@@ -1,9 +1,31 @@
+/** The stored cause of a crash: its type, and the stack frames that distinguish it from others. */
+import type { Coverage } from './generated/coverage.ts';
+
+type BugState = NonNullable<Coverage['bugs']>[number];
+export type CrashFrame = BugState['frames'][number];
+/**
+ * The parts of a crash report that distinguish one bug from another. `frames` is the top of the
+ * stack. `isCheck` is set if the program ended itself after a failed check, such as an assertion.
+ */
+export type CrashCause = Pick<BugState, 'type' | 'frames' | 'isCheck'>;
+
+export const FAILED_CHECK = 'failed-check';
+/**
+ * The crash type of an uncaught exception. In stored records it is followed by a space and the
+ * exception's class name, if known.
+ */
+export const UNCAUGHT = 'uncaught-exception';
+
+/** Separates a stored crash type from the exception's class name, if it includes one. */
+export const splitType = (type: string): { type: string; exception?: string } =>
+  type.startsWith(`${UNCAUGHT} `)
+    ? { type: UNCAUGHT, exception: type.slice(UNCAUGHT.length + 1) }
+    : { type };
+
 /**
  * Functions that only report an error. They appear in the stack traces of many unrelated bugs, so
  * they are useless for distinguishing bugs.
  */
-import type { CrashFrame } from '../../base/ports/exploration.ts';
-
 const LOGGING = [
   /^google::(?:protobuf::internal::)?(?:LogMessage|LogFinisher|logging_fail|.*DumpStackTraceAndExit)/,
   /^absl::(?:\w+::)?(?:log|raw_log|raw_logging)_internal::/,
