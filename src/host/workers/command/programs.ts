@@ -93,6 +93,44 @@ export const coverageAsPrograms = ({ explore }: Places): Program[] => {
     : [];
 };
 
+/** A word that may name a program. See `resolveProgram` for the flags. */
+interface Candidate {
+  readonly word: string;
+  readonly isRun: boolean;
+  readonly isScript: boolean;
+}
+
+const candidatesIn = (words: readonly string[]): Candidate[] =>
+  words
+    .slice(0, WORDS_MAX)
+    .map((word, index) => ({ word, isRun: index === 0 }))
+    .filter(
+      ({ word }) =>
+        word !== '' && !word.startsWith('-') && Buffer.byteLength(word) <= WORD_BYTES_MAX,
+    )
+    .map((each, index, all) => ({
+      ...each,
+      isScript: INTERPRETER.test(basename(all[index - 1]?.word ?? '')),
+    }));
+
+/**
+ * Splits the arguments at any punctuation. This finds programs in text that is no shell script, such
+ * as `--filter=./f.py` or the code of `python -c`.
+ */
+const candidatesInArguments = (command: readonly string[]): Candidate[] => {
+  const scripts = scriptsIn(command);
+  const words = command.flatMap((argument, at) =>
+    // The `sh` that follows a script is only its $0, so the next argument is not a script.
+    scripts.some(({ index }) => index === at - 1) && isShell(argument)
+      ? []
+      : [...new Set([argument, ...argument.split(SEPARATORS)])],
+  );
+  return candidatesIn(words).map((each) => ({
+    ...each,
+    isRun: each.isRun || each.word.startsWith('./'),
+  }));
+};
+
 /** Maps each word that names a program in `environment` to its file, or to '' if it is missing. */
 const findProgramFiles = async (
   command: readonly string[],
@@ -100,41 +138,26 @@ const findProgramFiles = async (
   { workdir, makes = [], explore }: Places,
 ): Promise<Map<string, string>> => {
   const files = new Map<string, string>();
-  const scripts = scriptsIn(command);
-  const roughWords = command.flatMap((argument, at) =>
-    // The `sh` that follows a script is only its $0, so the next argument is not a script.
-    scripts.some(({ index }) => index === at - 1) && isShell(argument)
-      ? []
-      : [...new Set([argument, ...argument.split(SEPARATORS)])],
-  );
-  const add = async (words: readonly string[], isRoughSplit: boolean): Promise<void> => {
-    let followsInterpreter = false;
-    for (const [index, word] of words.slice(0, WORDS_MAX).entries()) {
-      if (word === '' || word.startsWith('-') || Buffer.byteLength(word) > WORD_BYTES_MAX) continue;
-      // With --workdir, a relative path refers to the item's directory, so it is tracked as a file
-      // of that item rather than as a program.
-      const isElsewhere = workdir !== undefined && word !== command[0] && !word.startsWith('/');
-      const role = {
-        isElsewhere,
-        isRun: index === 0 || (isRoughSplit && word.startsWith('./')),
-        isScript: followsInterpreter,
-      };
-      const file = files.get(word) ?? (await resolveProgram(word, environment['PATH'], role));
-      if (file !== null && files.size < PROGRAMS_MAX && !files.has(word)) {
-        // Open the file to refresh its cached attributes. Later checks only call stat, which could
-        // otherwise miss an edit made on another host.
-        await freshStatusAsync(bytesOfText(file));
-        files.set(word, file);
-      }
-      followsInterpreter = INTERPRETER.test(basename(word));
-    }
-  };
-  await add(roughWords, true);
-  const commands = [...scriptCommands(command, environment)].slice(0, WORDS_MAX);
-  for (const { words } of commands) await add(words, false);
+  const commands = [...scriptCommands(command, environment)];
+  const candidates = [
+    ...candidatesInArguments(command),
+    ...commands.slice(0, WORDS_MAX).flatMap(({ words }) => candidatesIn(words)),
+  ];
+  for (const { word, ...role } of candidates) {
+    if (files.has(word) || files.size >= PROGRAMS_MAX) continue;
+    // With --workdir, a relative path refers to the item's directory, so it is tracked as a file
+    // of that item rather than as a program.
+    const isElsewhere = workdir !== undefined && word !== command[0] && !word.startsWith('/');
+    const file = await resolveProgram(word, environment['PATH'], { ...role, isElsewhere });
+    if (file === null) continue;
+    // Open the file to refresh its cached attributes. Later checks only call stat, which could
+    // otherwise miss an edit made on another host.
+    await freshStatusAsync(bytesOfText(file));
+    files.set(word, file);
+  }
   // Record missing programs too. A pipeline such as `missing | sort` exits with status 0, and its
   // item must rerun once the program is installed.
-  for (const word of commandNames(command, environment))
+  for (const word of commandNames(commands))
     if (!files.has(word) && files.size < PROGRAMS_MAX) files.set(word, '');
   // The coverage build decides which children an execution keeps, so it is part of the command.
   for (const [name, file] of explore?.coverage

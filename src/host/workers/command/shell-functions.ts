@@ -7,7 +7,11 @@ import type { Environment } from '../../../base/records/environment.ts';
 import { ABSENT_PROGRAM, FUNCTION_PREFIX } from '../../../base/records/items/item.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
-import { commandNames, exportedFunction } from '../../../runner/template/shell/script-commands.ts';
+import {
+  commandNames,
+  scriptCommands,
+  exportedFunction,
+} from '../../../runner/template/shell/script-commands.ts';
 import { locateProgram } from '../../process/locate-program.ts';
 
 /**
@@ -48,7 +52,7 @@ export const functionsOf = (command: readonly string[], environment: Environment
       defined.add(word);
       commands.push(['bash', '-c', definition.slice('()'.length)]);
     }
-    for (const word of commandNames(words, environment))
+    for (const word of commandNames(scriptCommands(words, environment)))
       if (locateProgram(word, environment['PATH']).file === null) missing.add(word);
   }
   return [...new Set([...defined, ...missing])].slice(0, FUNCTIONS_MAX).map((word) => {

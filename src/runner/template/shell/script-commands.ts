@@ -192,8 +192,8 @@ export function* scriptCommands(
   }
 }
 
-/** The names that the scripts look up as programs or functions. */
-export const commandNames = (words: readonly string[], environment: Environment): string[] =>
-  Array.from(scriptCommands(words, environment), ({ words: [name = ''] }) => name).filter(
+/** The names that these commands look up as programs or functions. */
+export const commandNames = (commands: Iterable<ScriptCommand>): string[] =>
+  Array.from(commands, ({ words: [name = ''] }) => name).filter(
     (name) => PROGRAM_NAME.test(name) && !SHELL_COMMANDS.has(name),
   );
