@@ -1058,7 +1058,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'rerun-deletes-a-users-input-that-was-edited-in-place',
     file: 'host/inputs/paths/held-output.ts',
-    text: "origin === 'created' && ",
+    text: "creator === 'job' && ",
     replacement: '',
     tests: ['unit/host/held-output'],
   },

@@ -93,7 +93,7 @@ for (const isRetry of [true, false])
     enterNewDirectory(t);
     await attempt(writing({ old: '' }), { ending: 'failure' });
     const records = recordsOf('job');
-    const { stage: _, digest: __, ...record } = (await records.read('out/a'))!;
+    const { stage: _, digest: __, ...record } = (await records.read('out/a')).record!;
     const file = layout.declaredOutput('job', records.keyOf('out/a'));
     fs.writeFileSync(`.flockstep/${file}`, sealRecord(record));
     await attempt(writing({ new: '' }), { isRetry });

@@ -18,7 +18,7 @@ const TIMES_MS = {
   usersNotes: [10, 10],
 } as const;
 
-const replaced = (origin: OldOutput['origin'], { hasBirthTimes = true } = {}): string[] => {
+const replaced = (creator: OldOutput['creator'], { hasBirthTimes = true } = {}): string[] => {
   const files = Object.entries(TIMES_MS).map(([name, [bornMs, changedMs]]) => {
     const [birthtimeNs, ctimeNs] = [hasBirthTimes ? bornMs : 0, changedMs].map((ms) =>
       BigInt(ms * 1e6),
@@ -26,7 +26,7 @@ const replaced = (origin: OldOutput['origin'], { hasBirthTimes = true } = {}): s
     return [name, { birthtimeNs, ctimeNs, mtimeNs: ctimeNs, isFile: () => true }] as const;
   });
   const old = {
-    origin,
+    creator,
     tree: { files: new Map(files) },
     own: new Map([['finished', {}]]),
     record: { files: [{ name: 'finished' }, { name: 'overwritten' }] },
@@ -35,12 +35,12 @@ const replaced = (origin: OldOutput['origin'], { hasBirthTimes = true } = {}): s
 };
 
 test("P-352: the files that the dropped attempt wrote are replaced, but not the user's", () => {
-  assert.deepEqual(replaced('foreign'), ['overwritten', 'created']);
+  assert.deepEqual(replaced('user'), ['overwritten', 'created']);
 });
 
 test("P-352: without birth times, unrecorded files are replaced only in the job's own directory", () => {
-  assert.deepEqual(replaced('foreign', { hasBirthTimes: false }), ['overwritten']);
-  assert.deepEqual(replaced('created', { hasBirthTimes: false }), [
+  assert.deepEqual(replaced('user', { hasBirthTimes: false }), ['overwritten']);
+  assert.deepEqual(replaced('job', { hasBirthTimes: false }), [
     'overwritten',
     'created',
     'usersLog',

@@ -76,8 +76,7 @@ const locationOf = async (protectedPath: ProtectedPath): Promise<Location | null
 
 /**
  * Returns the paths in an item's command that `--clean` must leave alone, because they may be
- * inputs. `origin` says who created the old output. For each path, the first rule that applies
- * decides:
+ * inputs. For each path, the first rule that applies decides:
  *
  * 1. A path that the item certainly reads, such as one after `<`, is protected.
  * 2. If this job created the old output, no other path is protected.
@@ -86,13 +85,13 @@ const locationOf = async (protectedPath: ProtectedPath): Promise<Location | null
  * 4. Any other path is protected, unless it is a `--makes` path, the `--workdir`, or a file that
  *    the command's script writes.
  */
-const protectedPathsOf = ({ named, paths }: ItemPaths, { origin }: OldOutput): ProtectedPath[] =>
+const protectedPathsOf = ({ named, paths }: ItemPaths, { creator }: OldOutput): ProtectedPath[] =>
   named
     .filter(({ name, place, isRead = false, isValue = false, isWritten = false }) => {
-      if (isRead || origin === 'created') return isRead;
+      if (isRead || creator === 'job') return isRead;
       const isDeclared = paths.some(({ path }) => resolve(path) === resolve(name));
       return isValue
-        ? !(isDeclared && origin === 'unknown')
+        ? !(isDeclared && creator === 'unknown')
         : !(isDeclared || isWritten || place === 'workdir');
     })
     .flatMap(({ name, isRead = false, isValue = false }) => {
@@ -123,7 +122,7 @@ const findExcludedInput = async (
   { inputs }: Protected,
 ): Promise<string | null> => {
   const { path, tree } = old;
-  const mayBeCreated = old.origin === 'unknown';
+  const mayBeCreated = old.creator === 'unknown';
   if (inputs === undefined || (mayBeCreated && inputs.include.length === 0)) return null;
   for (const root of inputs.roots) {
     const realRoot = await realPathOrNull(root);
@@ -146,7 +145,7 @@ export const findCleanConflict = async (
   item: ItemPaths,
   protection: Protected,
 ): Promise<string | null> => {
-  const { template, path, tree, origin } = old;
+  const { template, path, tree, creator } = old;
   const place = await resolveParentLinks(path);
   if (place === null) return null;
   for (const protectedPath of [...protection.paths, ...protectedPathsOf(item, old)]) {
@@ -159,10 +158,10 @@ export const findCleanConflict = async (
   }
   if ([...tree.files.keys(), ...tree.directories.keys()].some((name) => marksJob(basename(name))))
     return `--clean would remove the job in ${path}`;
-  const isCreated = origin === 'created';
+  const isCreated = creator === 'job';
   // The remaining checks protect files that this job did not write, and there are none.
   if (isCreated && undeletableFilesIn(old).length === 0) return null;
-  if (old.lacksValues === true && origin === 'foreign')
+  if (old.lacksValues === true && creator === 'user')
     return `--clean: an empty value turns ${template} into ${path}, which this job did not create`;
   for (const absolute of new Set([resolve(path), place])) {
     const result = (await protection.earlierResultAt?.(absolute, !isCreated)) ?? null;

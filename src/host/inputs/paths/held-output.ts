@@ -26,8 +26,8 @@ export const HELD_PREFIX = '.flockstep-old-';
  * may be a checkpoint, and so may a single file. A directory that the job did not create may hold
  * inputs that the command edits in place.
  */
-export const filesToHold = ({ tree, own, origin, record }: OldOutput, item: string): string[] =>
-  (origin === 'created' && tree.directories.has('.') ? [...own.values()] : [])
+export const filesToHold = ({ tree, own, creator, record }: OldOutput, item: string): string[] =>
+  (creator === 'job' && tree.directories.has('.') ? [...own.values()] : [])
     .filter(({ name, finished }) => isDeletable(own, name) && (finished ?? record?.item !== item))
     .map(({ name }) => name);
 

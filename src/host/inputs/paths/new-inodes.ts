@@ -27,7 +27,7 @@ type Control = Pick<AttemptControl, 'isWanted' | 'warn'>;
  * are left alone, because a program of theirs that has one open would lose what it writes.
  */
 export const filesOfDroppedAttempt = (
-  { tree, own, record, origin }: OldOutput,
+  { tree, own, record, creator }: OldOutput,
   beganMs: number,
 ): string[] => {
   const recorded = new Set(record?.files?.map(({ name }) => name));
@@ -35,7 +35,7 @@ export const filesOfDroppedAttempt = (
   const isNew = (status: BigIntStats): boolean =>
     status.birthtimeNs > 0n
       ? Number(status.birthtimeNs) / 1e6 >= beganMs
-      : origin === 'created' && fileTimesOf(status).modifiedMs >= beganMs;
+      : creator === 'job' && fileTimesOf(status).modifiedMs >= beganMs;
   return [...tree.files]
     .filter(([, status]) => status.isFile())
     .filter(

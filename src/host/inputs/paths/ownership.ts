@@ -55,10 +55,10 @@ const matches = async (entry: ListedFile, path: string, status: BigIntStats): Pr
 const listOfWholePath = async (
   record: DeclaredOutput,
   { root, files, directories }: Tree,
-  jobStartMs: number,
+  jobStartMs: number | null,
 ): Promise<ListedFile[]> => {
   const left = wholePathOf(record);
-  if (left === undefined) return [];
+  if (left === undefined || jobStartMs === null) return [];
   const file = files.get('.');
   const isSame =
     left.file === undefined
@@ -71,12 +71,12 @@ const listOfWholePath = async (
 
 /**
  * Returns the files in `tree` that `record` lists and that have not changed since. `jobStartMs`
- * matters only for a record in the old format.
+ * matters only for a record of version 1, which lists no files without it.
  */
 export const findJobFiles = async (
   tree: Tree,
   record: DeclaredOutput | null,
-  jobStartMs: number,
+  jobStartMs: number | null,
 ): Promise<FileList> => {
   const listed =
     record === null ? [] : (record.files ?? (await listOfWholePath(record, tree, jobStartMs)));
