@@ -28,6 +28,7 @@ const MANUAL: readonly Entry[] = [
   ['process/docs/locks'],
   ['process/docs/coming-from'],
   ['process/docs/launch-scripts'],
+  ['process/docs/contributing'],
   ['process/docs/api-reference'],
   ['process/docs/python-reference'],
 ];

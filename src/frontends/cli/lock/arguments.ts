@@ -81,7 +81,7 @@ export const parseLockArguments = (
     name: Name,
     kind: { read: (text: string) => T | undefined; accepts: string },
   ) => {
-    const variable = `FLOCKSTEP_${name.toUpperCase()}`;
+    const variable = `FLOCKSTEP_${name.toUpperCase().replaceAll('-', '_')}`;
     const text = typed.get(name) ?? environment[variable];
     if (text === undefined) return undefined;
     const source = typed.has(name) ? `--${name}` : variable;
