@@ -21,7 +21,7 @@ import { tagIf } from '../support/tags.ts';
  * Together, these seeds reach every case in groups/cases.ts, and catch every mutant (deliberate
  * bug) that lists this test file.
  */
-const STORED_SEEDS = [3, 5, 10, 12, 13, 17, 18, 20, 26, 31, 32, 38, 60];
+const STORED_SEEDS = [3, 5, 10, 12, 13, 17, 18, 20, 26, 31, 32, 38, 60, 246];
 /** A case is considered unreachable if this many seeds all miss it. */
 const SEARCHED_SEEDS = 300;
 
