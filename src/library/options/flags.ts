@@ -707,7 +707,7 @@ const ALLOCATIONS = {
 /** Flags for the commands that do not run a job. */
 const OTHERS = {
   csv: toggle('print CSV, for spreadsheets and programs'),
-  raw: toggle('do not escape spreadsheet formulas in CSV or tab-separated output'),
+  raw: toggle('do not escape spreadsheet formulas'),
   jsonl: toggle('print JSON Lines, one object per item'),
   columns: flag(text('LIST'), 'print these columns, separated by commas'),
   fields: toggle('add a column for each JSON field in the last output line'),
