@@ -210,8 +210,8 @@ describe("flockstep's mpiexec compared with Open MPI's", { skip, concurrency: 2 
 });
 
 test("the manual lists exactly the tested differences from Open MPI's mpiexec, with their exit statuses", () => {
-  const manual = readFileSync(join(repository, 'docs/reference/mpi.md'), 'utf8');
-  const section = manual.split('\n## ').find((text) => text.startsWith('Differences from mpiexec'));
+  const manual = readFileSync(join(repository, 'docs/coming-from.md'), 'utf8');
+  const section = manual.split('\n## ').find((text) => text.startsWith('mpiexec\n'));
   const lines = section?.match(/^\|.*/gm)?.slice(2) ?? [];
   const rows = lines.map((line) => line.split(/\s*\|\s*/).slice(1));
   const situations = rows.map(([situation]) => situation);
