@@ -86,13 +86,17 @@ const findDependencies = async ({ directory, clock }: ReadPorts, job: Job): Prom
  * Records whether the job has dependencies, unless that is known. The root master calls this when
  * it starts a run. If another master creates the mark meanwhile, the mark takes precedence.
  */
-export const settleDependencies = async (ports: ReadPorts, job: Job): Promise<void> => {
+export const settleDependencies = async (
+  ports: ReadPorts,
+  job: Job,
+  { isNewJob }: { readonly isNewJob: boolean },
+): Promise<void> => {
   const { directory } = ports;
   const { epoch } = job;
   const marks = await listMarks(ports, epoch);
   if (marks.includes(layout.dependenciesMark(epoch))) return;
   if (marks.includes(layout.noDependencies(epoch))) return;
-  if (await withRetry(directory, () => findDependencies(ports, job)))
+  if (!isNewJob && (await withRetry(directory, () => findDependencies(ports, job))))
     await markDependencies(ports, epoch, 'dependencies');
   else await createEmptyFile(directory, layout.noDependencies(epoch));
 };

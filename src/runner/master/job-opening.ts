@@ -69,8 +69,9 @@ const startRun = async (membership: Membership, job: Job): Promise<Run> => {
   if (limits) await markLimits(ports, view.epoch, limits);
   const writer = { epoch: view.epoch, incarnation };
   const revision = await openRevision(ports, writer, request, options.scope);
-  await settleDependencies(ports, job);
-  await upgradeMarks(ports.directory, job, incarnation);
+  const isNewJob = job.incarnation === incarnation;
+  await settleDependencies(ports, job, { isNewJob });
+  await upgradeMarks(ports.directory, job, { isNewJob });
   return { revision, selection };
 };
 

@@ -61,16 +61,15 @@ const upgradeStoredMarks = async (directory: SharedDirectory, epoch: string): Pr
 };
 
 /**
- * Upgrades the marks once per job. The root master, `incarnation`, calls this after it has stored
- * the run's limits and revision, because `hasLostMarks` is false afterwards.
+ * Upgrades the marks once per job. The root master calls this after it has stored the run's limits
+ * and revision, because `hasLostMarks` is false afterwards.
  */
 export const upgradeMarks = async (
   directory: SharedDirectory,
   job: Job,
-  incarnation: string,
+  { isNewJob }: { readonly isNewJob: boolean },
 ): Promise<void> => {
   if (await keepsMarks(directory, job.epoch)) return;
-  const isNewJob = job.incarnation === incarnation;
   if (!isNewJob) await upgradeStoredMarks(directory, job.epoch);
   await createEmptyFile(directory, layout.marksKept(job.epoch));
 };
