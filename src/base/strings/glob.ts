@@ -4,13 +4,36 @@
  */
 export type Matcher = (name: string) => boolean;
 
-/** A run of stars, a bracket expression, or one character, which may be escaped. */
-const TOKEN = /\*+|\[[!^]?[^\]]+\]|\\?./gsu;
+/**
+ * A run of stars, a bracket expression, or one character, which may be escaped. The first member of
+ * a bracket expression may be a closing bracket.
+ */
+const TOKEN = /\*+|\[[!^]?(?:\\.|[^\\])(?:\\.|[^\\\]])*\]|\\?./gsu;
+
+/** `token` is one character, which may be escaped. */
+const literalOf = (token: string): string =>
+  String.raw`\u{${token
+    .replace(/^\\(?=.)/s, '')
+    .codePointAt(0)
+    ?.toString(16)}}`;
 
 const sourceOf = (token: string): string => {
   if (token === '?') return '.';
-  if (token.length > 2 && token.startsWith('[')) return token.replace(/^\[!/, '[^');
-  return token.replace(/^\\(?=.)/s, '').replace(/[\\^$.*+?()[\]{}|]/, String.raw`\$&`);
+  const [, negation, members] = /^\[([!^]?)(.+)\]$/su.exec(token) ?? [];
+  if (members === undefined) return literalOf(token);
+  return `[${negation === '' ? '' : '^'}${members.replaceAll(/\\.|[^-]/gsu, literalOf)}]`;
+};
+
+/** Splits a pattern at each separator that is neither escaped nor in brackets. */
+export const splitGlob = (glob: string, separator: string): string[] => {
+  const parts: string[] = [];
+  let start = 0;
+  for (const { 0: token, index } of glob.matchAll(TOKEN))
+    if (token === separator) {
+      parts.push(glob.slice(start, index));
+      start = index + 1;
+    }
+  return [...parts, glob.slice(start)];
 };
 
 /** The expressions for the text between the stars. The outer ones are anchored. */

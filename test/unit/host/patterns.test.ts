@@ -45,6 +45,12 @@ test('--include supports classes, alternatives and any number of directories', (
     ['**/x/**/*.c', 'x/a.c', 'xx/a.c'],
     ['{a/b,c}/*', 'a/b/d', 'a/c/d'],
     ['./a', 'a', 'x/a'],
+    ['*/', 'x/a', 'a'],
+    ['tmp*/**', 'tmp1/a', 'tmp_results.csv'],
+    ['x/[^/]*.csv', 'x/a.csv', 'x/y/a.csv'],
+    ['a[]1]', 'a]', 'a2'],
+    [String.raw`a[\!\]0-3]`, 'a]', 'a-'],
+    [String.raw`{a\,b,x}`, 'a,b', 'a'],
     ['run[1]/*', 'run[1]/a', 'run2/a'],
     ['scan (1)*', 'scan (1).tif', 'scan 1.tif'],
     [String.raw`*\(1\)\{a,b\}`, 'a(1){a,b}', 'a(1)a'],
@@ -54,6 +60,14 @@ test('--include supports classes, alternatives and any number of directories', (
       [true, false],
       pattern,
     );
+});
+
+test('--exclude drops no file by a pattern for directories', () => {
+  for (const pattern of ['tmp*/', 'tmp*/**']) {
+    const selection = new InputSelection({ include: [], exclude: [pattern] });
+    assert.equal(selection.admits('tmp1', true), false, pattern);
+    assert.equal(selection.admits('tmp_results.csv', false), true, pattern);
+  }
 });
 
 test('--include refuses syntax that it does not support, and oversized patterns', () => {

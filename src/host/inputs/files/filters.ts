@@ -9,7 +9,7 @@
 import { baseName } from '../../../base/strings/paths.ts';
 import { isBackupPath } from '../../../base/strings/yours.ts';
 import { abbreviateName } from './entry.ts';
-import { pathMatcher } from './path-patterns.ts';
+import { pathMatcher, type PathMatcher } from './path-patterns.ts';
 
 /** The options that select input files. They travel as one object from the settings to the scan. */
 export interface InputFilter {
@@ -30,7 +30,7 @@ export const inputFilterOf = ({
 interface Pattern {
   /** The option and its pattern, as shown in messages. */
   readonly flag: string;
-  readonly matches: (name: string) => boolean;
+  readonly matches: PathMatcher;
   hasMatched: boolean;
 }
 
@@ -39,12 +39,14 @@ const compilePattern = (typed: string, kind: 'include' | 'exclude'): Pattern => 
   const hasTrailingSlash = text.endsWith('/');
   const pattern =
     (hasTrailingSlash ? text.slice(0, -1) + (kind === 'include' ? '/**' : '') : text) || '**';
+  const isForDirectories = hasTrailingSlash && kind === 'exclude';
   const isPath = pattern.includes('/') || text !== typed;
   const flag = `--${kind} ${JSON.stringify(abbreviateName(typed))}`;
   const match = pathMatcher(pattern, flag);
   return {
     flag,
-    matches: (name) => match(isPath ? name : baseName(name)),
+    matches: (name, isDirectory) =>
+      (isDirectory || !isForDirectories) && match(isPath ? name : baseName(name), isDirectory),
     hasMatched: false,
   };
 };
@@ -71,9 +73,9 @@ export class InputSelection {
       return false;
     }
     if (!isDirectory) this.tested += 1;
-    if (matchesAny(this.exclude, name)) return false;
+    if (matchesAny(this.exclude, name, isDirectory)) return false;
     if (isDirectory) return true;
-    if (this.include.length > 0 && !matchesAny(this.include, name)) return false;
+    if (this.include.length > 0 && !matchesAny(this.include, name, false)) return false;
     this.accepted += 1;
     return true;
   }
@@ -99,10 +101,10 @@ export class InputSelection {
 }
 
 /** Tests every pattern, even after a match, so that unmatched patterns can be reported. */
-const matchesAny = (patterns: readonly Pattern[], name: string): boolean => {
+const matchesAny = (patterns: readonly Pattern[], name: string, isDirectory: boolean): boolean => {
   let isMatch = false;
   for (const pattern of patterns)
-    if (pattern.matches(name)) {
+    if (pattern.matches(name, isDirectory)) {
       pattern.hasMatched = true;
       isMatch = true;
     }

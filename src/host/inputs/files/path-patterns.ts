@@ -1,6 +1,6 @@
 /** Compiles the patterns of `--include` and `--exclude`: globs with `{a,b}` and `**`. */
 import { refuseUsage } from '../../../base/errors/errors.ts';
-import { globMatcher, type Matcher } from '../../../base/strings/glob.ts';
+import { globMatcher, splitGlob, type Matcher } from '../../../base/strings/glob.ts';
 
 const PATTERN_CHARACTERS_MAX = 4096;
 const ALTERNATIVES_MAX = 1024;
@@ -13,10 +13,11 @@ const expandBraces = (pattern: string, flag: string): string[] => {
   const patterns = new Set([pattern]);
   // The loop also visits the patterns that it adds.
   for (const each of patterns) {
-    const choices = ALTERNATIVES.exec(each)?.[1]?.split(',');
+    const choices = ALTERNATIVES.exec(each)?.[1];
     if (choices === undefined) continue;
     patterns.delete(each);
-    for (const choice of choices) patterns.add(each.replace(ALTERNATIVES, () => choice));
+    for (const choice of splitGlob(choices, ','))
+      patterns.add(each.replace(ALTERNATIVES, () => choice));
     if (patterns.size > ALTERNATIVES_MAX)
       refuseUsage(`${flag} expands to more than ${ALTERNATIVES_MAX} patterns`);
   }
@@ -40,8 +41,10 @@ const matchesComponents = (components: readonly Component[], names: readonly str
   return counts.at(-1) === names.length;
 };
 
+export type PathMatcher = (path: string, isDirectory: boolean) => boolean;
+
 /** Throws E_USAGE, with `flag` as the subject, if the pattern cannot be used. */
-export const pathMatcher = (pattern: string, flag: string): Matcher => {
+export const pathMatcher = (pattern: string, flag: string): PathMatcher => {
   if (pattern.length > PATTERN_CHARACTERS_MAX)
     refuseUsage(`${flag} is longer than ${PATTERN_CHARACTERS_MAX} characters`);
   const unsupported = UNSUPPORTED.exec(pattern)?.[0];
@@ -56,9 +59,16 @@ export const pathMatcher = (pattern: string, flag: string): Matcher => {
     // The brackets in the name of a real file or directory are no wildcard.
     return (name) => name === glob || matches(name);
   };
-  const alternatives = expandBraces(pattern, flag).map((each) => each.split('/').map(componentOf));
-  return (path) => {
+  const forDirectories = expandBraces(pattern, flag).map((each) =>
+    splitGlob(each, '/').map(componentOf),
+  );
+  // What precedes a final `**` is a directory, so a file needs one more component.
+  const forFiles = forDirectories.map((each) =>
+    each.at(-1) === null ? [...each, () => true] : each,
+  );
+  return (path, isDirectory) => {
     const names = path.split('/');
+    const alternatives = isDirectory ? forDirectories : forFiles;
     return path === pattern || alternatives.some((each) => matchesComponents(each, names));
   };
 };
