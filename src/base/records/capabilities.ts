@@ -9,6 +9,7 @@ import { layout } from './layout.ts';
 export const CAPABILITIES = [
   'announced-stops',
   'collected-history',
+  'compared-helpers',
   'compared-paths',
   'declared-paths',
   'deferred-ledger',

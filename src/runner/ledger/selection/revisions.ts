@@ -83,6 +83,8 @@ export const openRevision = async (
   for (;;) {
     const { last, isContinued } = await lastRevision(ports, epoch, request, scope);
     if (isContinued) return last;
+    // An older release would file its results under this revision, whatever their variables were.
+    await createMark(directory, capabilityMark('compared-helpers'));
     const revision = last + 1;
     const record = { schema: REVISION.schema, epoch, round: revision, ...request, incarnation };
     const { outcome } = await directory.createOnce(
