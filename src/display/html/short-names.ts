@@ -27,13 +27,19 @@ export class NameShortener {
     const order = [...parts.keys()].sort(
       (a, b) => countAt(b) - countAt(a) || distance(b) - distance(a),
     );
-    let text = name;
-    for (const at of order.slice(0, -1)) {
-      parts[at] = ELLIPSIS;
-      text = parts.join('').replaceAll(/…+/g, ELLIPSIS);
-      if (fits(text)) break;
+    const without = (count: number): string => {
+      const kept = [...parts];
+      for (const at of order.slice(0, count)) kept[at] = ELLIPSIS;
+      return kept.join('').replaceAll(/…+/g, ELLIPSIS);
+    };
+    // Bisect, because a name can have thousands of parts and each measurement is slow.
+    let [tooFew, enough] = [0, parts.length - 1];
+    while (enough - tooFew > 1) {
+      const count = (tooFew + enough) >> 1;
+      if (fits(without(count))) enough = count;
+      else tooFew = count;
     }
-    return text;
+    return without(enough);
   }
 
   /** The number of names in which each part occurs. */

@@ -438,6 +438,17 @@ test('a long name is shortened to the parts that other names lack', () => {
   );
 });
 
+test('a name of a thousand words is shortened with few measurements', () => {
+  const name = Array.from({ length: 1000 }, (_, index) => `word${index}`).join(' ');
+  let measurements = 0;
+  const fits = (text: string): boolean => {
+    measurements += 1;
+    return text.length <= 40;
+  };
+  assert.ok(new NameShortener([name]).shorten(name, fits).length <= 40);
+  assert.ok(measurements < 20, `${measurements}`);
+});
+
 test('an attempt that its master resumed does not count as run again', () => {
   const history = new AttemptHistory();
   const item = '1'.repeat(64);
