@@ -3,7 +3,8 @@
  * checked at load time. Poll intervals stay with the code that polls. No commit relies on a clock,
  * so a violation costs evictions, stalls or overlapping commands (docs/internals/protocol.md).
  *
- * In a range, `fallback` is the default of an option. TTL alone means the member TTL.
+ * In a range, `fallback` is the default of an option. TTL alone means the member TTL. The relations
+ * hold for the defaults; a TTL of a few seconds gives up some of their margins.
  */
 import { check } from '../errors/assert.ts';
 
@@ -114,6 +115,9 @@ check(CALL_DEADLINE_MS_MIN > OUTAGE_MS_MIN, 'a call that is merely slow kills no
 export const KILL_GRACE_MS = 2_000;
 /** The shortest silence after which a master whose process has disappeared is lost [P-172]. */
 export const MISSING_PROCESS_TIMEOUT_MS_MIN = 3_000;
+/** With slow heartbeats, that silence is this many of them, plus the margin. */
+export const MISSING_PROCESS_BEATS = 1.5;
+export const MISSING_PROCESS_MARGIN_MS = 1_000;
 /** How long an evicted master waits for the commands that it will not resume. */
 export const DISCARD_MS = 10_000;
 /** How long a stopping master waits for its workers. */
@@ -124,9 +128,15 @@ export const DISCONNECT_MARGIN_MS = 10_000;
 /** How long a leaving member waits for its locked blocks, which may never end [P-269]. */
 export const LEAVE_GRACE_MS = 5_000;
 
+// The silence counts from the last heartbeat, which can precede the death by a whole interval.
+const BEAT_MS = TTL_MS * BEAT_FRACTION;
 check(
-  KILL_GRACE_MS < MISSING_PROCESS_TIMEOUT_MS_MIN,
+  BEAT_MS + KILL_GRACE_MS < MISSING_PROCESS_BEATS * BEAT_MS + MISSING_PROCESS_MARGIN_MS,
   "a dead master's commands are killed before its items run again",
+);
+check(
+  HEARTBEAT_MS + KILL_GRACE_MS < MISSING_PROCESS_TIMEOUT_MS_MIN,
+  "a dead master's commands are killed in time under the shortest TTL",
 );
 check(KILL_GRACE_MS < DISCARD_MS, 'an evicted master outlives the commands that it discards');
 check(KILL_GRACE_MS < SHUTDOWN_GRACE_MS, 'a stopping master outlives its commands');

@@ -9,6 +9,8 @@ import {
   BEAT_FRACTION,
   BEAT_MS_MAX,
   HEARTBEAT_MS,
+  MISSING_PROCESS_BEATS,
+  MISSING_PROCESS_MARGIN_MS,
   MISSING_PROCESS_TIMEOUT_MS_MIN,
 } from '../../../base/records/timing.ts';
 
@@ -65,5 +67,6 @@ export const nextPollMs = (
 export const missingProcessTimeoutMs = (memberTtlMs: number): number =>
   Math.max(
     MISSING_PROCESS_TIMEOUT_MS_MIN,
-    1.5 * memberIntervalsFor(memberTtlMs, false).beatMs + 1_000,
+    MISSING_PROCESS_BEATS * memberIntervalsFor(memberTtlMs, false).beatMs +
+      MISSING_PROCESS_MARGIN_MS,
   );
