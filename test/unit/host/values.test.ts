@@ -176,6 +176,8 @@ test('columns that the command uses but the table lacks are reported', async (t)
   const { table } = fixture(t);
   const meant = table('Solver,x\na,1\n', ['p', '{solver}']);
   await assert.rejects(meant, goldenError(t, 'E_USAGE'));
+  const decomposed = table('Gro\u0308sse,x\na,1\n', ['p', '{Gr\u00f6sse}']);
+  await assert.rejects(decomposed, { code: 'E_USAGE', message: /accents/ });
   const hidden = table('out,x\na,1\n', ['p', '{out}']);
   await assert.rejects(hidden, goldenError(t, 'E_USAGE'));
   const { remarks } = await table('a,b\n1,2\n', ['{a}', '${c}', "awk '{print $1}'", '{d/.}{name}']);

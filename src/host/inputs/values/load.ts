@@ -93,7 +93,8 @@ export const NO_LOADED_VALUES: LoadedValues = {
 };
 
 const BINARY_LINES_MESSAGE =
-  'the file is binary; if its values are separated by NUL characters, pass --null';
+  'the file is binary, or UTF-16 without a byte order mark; convert it to UTF-8, ' +
+  'or pass --null if its values are separated by NUL characters';
 
 /**
  * The non-empty lines with their numbers. Trailing whitespace is dropped unless lines end with NUL.
@@ -176,7 +177,11 @@ const loadLines = async (
 };
 
 /** Normalizes a column name so that spellings such as `Sample ID` and `sample_id` are equal. */
-const normalizeName = (name: string): string => name.toLowerCase().replaceAll(/[\s_-]/g, '');
+const normalizeName = (name: string): string =>
+  name
+    .normalize()
+    .toLowerCase()
+    .replaceAll(/[\s_-]/g, '');
 
 /**
  * The placeholders of the command that name no column. Throws E_USAGE if a placeholder is
@@ -194,8 +199,12 @@ const findUnknownPlaceholders = (
   if (hasOtherColumns === true) return [];
   for (const placeholder of unknown) {
     const meant = columns.find((name) => normalizeName(name) === normalizeName(placeholder));
-    if (meant !== undefined)
-      refuseUsage(`the command uses {${placeholder}}, but the column's placeholder is {${meant}}`);
+    if (meant === undefined) continue;
+    const looksEqual = meant.normalize() === placeholder.normalize();
+    refuseUsage(
+      `the command uses {${placeholder}}, but the column's placeholder is {${meant}}` +
+        (looksEqual ? ', whose accents are encoded differently; copy it from this message' : ''),
+    );
   }
   return unknown;
 };
