@@ -38,3 +38,5 @@ export const tableText = (
   columns: Columns,
   terminal: Parameters<typeof tableFormat>[1],
 ): string[] => render(tableFormat(columns, terminal), rows);
+
+export const NOTHING_STORED = { recordOf: () => null, wholeLineOf: () => null };

@@ -18,6 +18,9 @@ const COLOUR = /\u001b(?:\[[\d;:]*[mK]|\(B)/g;
 
 export const withoutColours = (text: string): string => text.replaceAll(COLOUR, '');
 
+/** Whether `lastLine` may have cut this line. It drops one more character to keep a pair whole. */
+export const mayBeCut = (line: string): boolean => line.length >= LINE_CHARACTERS_MAX - 1;
+
 /** The last non-blank line without its colours, cut to 200 characters; '' if there is none. */
 export const lastLine = (text: string, charactersMax = LINE_CHARACTERS_MAX): string => {
   const whole = withoutColours(text).trimEnd();

@@ -5,7 +5,7 @@
  */
 import { pythonCallOf, valueTextIn } from '../../base/records/items/python-call.ts';
 import type { Result } from '../../base/records/result.ts';
-import { formatCompactDuration } from '../../base/strings/error-text.ts';
+import { formatCompactDuration, mayBeCut } from '../../base/strings/error-text.ts';
 import { durationText, sizeText } from '../../base/strings/words.ts';
 import type { ItemResult, ResultField } from '../../jobs/reader/results/item-result.ts';
 import { momentText } from './time.ts';
@@ -20,12 +20,17 @@ export type Cell = string | number | ResultField | null;
  */
 export type ColumnVisibility = 'always' | (() => (row: ItemResult) => boolean);
 
+/** Reads what a row does not hold. Each function returns null if that is unavailable. */
+export interface StoredData {
+  readonly recordOf: (row: ItemResult) => Result | null;
+  readonly wholeLineOf: (row: ItemResult) => string | null;
+}
+
 export interface BuiltInColumn {
   readonly name: string;
   /** The description in the help, shown in parentheses after the name. */
   readonly help?: string;
-  /** Returns the column's value for a row. `recordOf` reads the row's stored result record. */
-  readonly value: (row: ItemResult, recordOf: (row: ItemResult) => Result | null) => Cell;
+  readonly value: (row: ItemResult, stored: StoredData) => Cell;
   /** The text in the terminal table, if it differs from `value`. */
   readonly shown?: (row: ItemResult) => string;
   /**
@@ -120,6 +125,21 @@ export const LAST_BEFORE_FIELDS = 'origin';
 const lastColumnValue = (row: ItemResult): string =>
   row.status === 'done' && pythonCallOf(row) !== null ? valueTextIn(row.lastLine) : row.lastLine;
 
+/** Whether the row may hold only the beginning of the item's result. */
+export const hasCutValue = (row: ItemResult): boolean =>
+  row.status === 'done' &&
+  mayBeCut(row.lastLine) &&
+  (pythonCallOf(row) === null || lastColumnValue(row).endsWith('…'));
+
+/** A value that cannot be read in full ends with an ellipsis. */
+const wholeLastColumnValue = (row: ItemResult, { wholeLineOf }: StoredData): string => {
+  if (!hasCutValue(row)) return lastColumnValue(row);
+  const lastLine = wholeLineOf(row);
+  return lastLine === null
+    ? lastColumnValue(row).replace(/\u2026?$/, '…')
+    : lastColumnValue({ ...row, lastLine });
+};
+
 /**
  * Listed in output order. Add new columns at the end, so that existing columns keep their
  * positions.
@@ -177,7 +197,7 @@ export const BUILT_IN_COLUMNS: readonly BuiltInColumn[] = [
   {
     name: 'last',
     help: 'last line of stdout, or of stderr if the item failed; for a Python call, its return value',
-    value: lastColumnValue,
+    value: wholeLastColumnValue,
     shown: (row) => lastColumnValue(row) || row.reason,
     keepsName: true,
     inTable: 'always',
@@ -194,7 +214,7 @@ export const BUILT_IN_COLUMNS: readonly BuiltInColumn[] = [
   {
     name: 'out',
     help: 'the files left in {out}',
-    value: (row, recordOf) => (recordOf(row)?.files ?? []).map(({ name }) => name).join(' '),
+    value: (row, { recordOf }) => (recordOf(row)?.files ?? []).map(({ name }) => name).join(' '),
     keepsName: true,
     reads: 'record',
   },

@@ -22,7 +22,7 @@ const SCRIPTS: Readonly<Record<string, readonly [string, string | undefined]>> =
 };
 
 for (const form of ['files', 'table'])
-  test(`--results ${form}: JSON fields are read from long lines, truncated output and failed items`, async (t) => {
+  test(`--results ${form}: JSON fields and whole last lines are read from long lines, truncated output and failed items`, async (t) => {
     const { input, output } = makeFixture(t, 0);
     for (const [name, [script]] of Object.entries(SCRIPTS))
       writeFileSync(join(input, name), script);
@@ -38,6 +38,16 @@ for (const form of ['files', 'table'])
         .map(([name, [, value]]) => `${name},${value ?? ''}`)
         .toSorted(),
     );
+    const jsonl = await command(['results', output, '--jsonl', '--columns', 'input,last']);
+    const rows = jsonl.stdout
+      .trimEnd()
+      .split('\n')
+      .map((line) => JSON.parse(line) as Record<string, string>);
+    const lastOf = (name: string): string =>
+      rows.find(({ input }) => input === name)?.['last'] ?? '';
+    for (const name of ['long', 'in-file', 'after-cut'])
+      assert.match(lastOf(name), /^\{"pad":"0{300,}","v":1\.50\}$/, name);
+    assert.match(lastOf('itself-cut'), /0…$/);
     rmSync(join(output, '.flockstep'), { recursive: true });
     const values = new Map<string | null, string | undefined>();
     for await (const { name, fields } of readResults({ output, fields: true }))

@@ -9,7 +9,13 @@ import {
   duplicateNameNotices,
   dataNeededFor,
 } from '../../../src/frontends/cli/commands/results-columns.ts';
-import { csvText, jsonLines, linesText, tableText } from '../../support/results-text.ts';
+import {
+  NOTHING_STORED,
+  csvText,
+  jsonLines,
+  linesText,
+  tableText,
+} from '../../support/results-text.ts';
 import { fieldNamesOf, fieldsOf } from '../../../src/jobs/reader/results/fields.ts';
 import type { ItemResult } from '../../../src/jobs/reader/results/item-result.ts';
 import { NOT_MEASURED } from '../../../src/jobs/reader/results/measures.ts';
@@ -54,7 +60,7 @@ const columns = (results: readonly ItemResult[], wanted: string, hasAllFields = 
     wanted,
     hasAllFields,
     isForPeople: false,
-    recordOf: () => null,
+    stored: NOTHING_STORED,
     fieldNames: fieldNamesOf(results),
   });
 const REPORT = {
@@ -178,7 +184,7 @@ test('every output format gives each parameter and field a unique heading, even 
     const fields = spellings.map((each, at) => [each, `field${at}`] as const);
     const values = [...parameters.map(({ value }) => value), ...fields.map(([, text]) => text)];
     const rows = [result(JSON.stringify(Object.fromEntries(fields)), parameters)];
-    const request = { wanted: undefined, hasAllFields: true, recordOf: () => null };
+    const request = { wanted: undefined, hasAllFields: true, stored: NOTHING_STORED };
     const all = selectColumns(rows, {
       ...request,
       isForPeople: false,
@@ -205,7 +211,7 @@ test('every output format gives each parameter and field a unique heading, even 
 
 test('--columns prints a notice when a built-in column hides a parameter or field of the same name', () => {
   const rows = [result('{"status":"ok","cause":"x"}', [{ name: 'host', value: 'mouse' }])];
-  const request = { isForPeople: false, recordOf: () => null, fieldNames: fieldNamesOf(rows) };
+  const request = { isForPeople: false, stored: NOTHING_STORED, fieldNames: fieldNamesOf(rows) };
   const spellings = (wanted: string) =>
     duplicateNameNotices(rows, { ...request, wanted }).map((text) => text.split(' ').at(-1));
   assert.deepEqual(spellings('status,host,cause,exit'), ['.status', '{host}']);
@@ -215,7 +221,7 @@ test('--columns prints a notice when a built-in column hides a parameter or fiel
 test('the terminal table adds optional columns only if they are relevant to some row', () => {
   const headings = (...rows: Partial<ItemResult>[]): string => {
     const terminalRows = rows.map((row) => ({ ...result(''), ...row }));
-    const request = { wanted: undefined, isForPeople: true, recordOf: () => null, terminalRows };
+    const request = { wanted: undefined, isForPeople: true, stored: NOTHING_STORED, terminalRows };
     return selectColumns(terminalRows, request)
       .map(({ name }) => name)
       .join(' ');

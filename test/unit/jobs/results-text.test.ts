@@ -11,7 +11,13 @@ import { ExportNames, exportDirectoryName } from '../../../src/jobs/export/names
 import { selectColumns } from '../../../src/frontends/cli/commands/results-columns.ts';
 import { printRows } from '../../../src/frontends/cli/commands/results-rows.ts';
 import { fieldNamesOf, fieldsOf } from '../../../src/jobs/reader/results/fields.ts';
-import { csvText, jsonLines, linesText, tableText } from '../../support/results-text.ts';
+import {
+  NOTHING_STORED,
+  csvText,
+  jsonLines,
+  linesText,
+  tableText,
+} from '../../support/results-text.ts';
 import { listingOf } from '../../../src/jobs/reader/results/listing.ts';
 import { ExportTree } from '../../../src/jobs/export/tree.ts';
 import type { ItemResult } from '../../../src/jobs/reader/results/item-result.ts';
@@ -49,7 +55,7 @@ const result = (name: string, about: Partial<ItemResult> = {}): ItemResult => ({
   ...about,
 });
 const columns = (results: readonly ItemResult[], wanted?: string, isForPeople = false) =>
-  selectColumns(results, { wanted, isForPeople, recordOf: () => null });
+  selectColumns(results, { wanted, isForPeople, stored: NOTHING_STORED });
 
 const NAMES = [
   ...['plain', 'a,b', 'say "so"', 'two\nlines', ' blanks ', 'é 漢字', '-5', '-0.5e3', '-1,5'],
@@ -77,7 +83,7 @@ test('CSV output matches Papa Parse byte for byte', () => {
   const text = [...csvText(results, columns(results, 'input,exit,signal'), { isRaw: true })].join(
     '',
   );
-  assert.equal(text, `\ufeff${Papa.unparse(grid, { newline: '\r\n' })}\r\n`);
+  assert.equal(text, `${Papa.unparse(grid, { newline: '\r\n' })}\r\n`);
 });
 
 test('CSV output round-trips through a parser, with formulas escaped', () => {
@@ -120,7 +126,7 @@ test('a JSON row has its own fields and the named ones, but not those of other i
   const results = ['{"a":1,"exit":null}', '{"b":2}', 'text'].map((line) =>
     result('x', { fields: fieldsOf(line) }),
   );
-  const request = { isForPeople: false, recordOf: () => null, hasAllFields: true };
+  const request = { isForPeople: false, stored: NOTHING_STORED, hasAllFields: true };
   const fieldNames = fieldNamesOf(results);
   const chosen = selectColumns(results, { ...request, fieldNames, wanted: 'input,b,b' });
   assert.deepEqual(jsonLines(results, chosen), [

@@ -7,7 +7,6 @@
  * also accepts `(name)` for a built-in column, `{name}` for a parameter and `.name` for a field.
  */
 import { refuseUsage } from '../../../base/errors/errors.ts';
-import type { Result } from '../../../base/records/result.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { headingsOf } from '../../../display/text/headings.ts';
 import {
@@ -17,6 +16,7 @@ import {
   parameterOf,
   type BuiltInColumn,
   type Cell,
+  type StoredData,
   type ColumnVisibility,
 } from '../../../display/text/result-columns.ts';
 import type { ItemResult, ResultField } from '../../../jobs/reader/results/item-result.ts';
@@ -62,7 +62,7 @@ interface ColumnRequest {
   readonly isForPeople: boolean;
   /** All rows, if they are shown in a terminal. */
   readonly terminalRows?: Iterable<ItemResult>;
-  readonly recordOf: (result: ItemResult) => Result | null;
+  readonly stored: StoredData;
   /** The names of the JSON fields found in the items' last lines. */
   readonly fieldNames?: readonly string[];
   /** Whether to append all fields that are not already selected. */
@@ -101,7 +101,7 @@ const fieldColumns = (headings: ReadonlyMap<string, string>): Map<string, Result
 
 const availableColumnsOf = (
   samples: readonly ItemResult[],
-  { recordOf, fieldNames = [] }: ColumnRequest,
+  { stored, fieldNames = [] }: ColumnRequest,
 ): AvailableColumns => {
   const parameters = new Set(samples.flatMap((row) => row.parameters.map(({ name }) => name)));
   parameters.delete('#');
@@ -109,7 +109,7 @@ const availableColumnsOf = (
     BUILT_IN_COLUMNS.map((column): [string, ResultColumn] => {
       const { name, keepsName = false } = column;
       const isRenamed = !keepsName && (parameters.has(name) || fieldNames.includes(name));
-      const value = (row: ItemResult): Cell => column.value(row, recordOf);
+      const value = (row: ItemResult): Cell => column.value(row, stored);
       return [name, { ...column, name: isRenamed ? `(${name})` : name, value }];
     }),
   );

@@ -101,9 +101,9 @@ const LATER_PART = /(?<=[;\t\r\n])[^;\t\r\n]+/g;
 const quoted = (text: string): string => `"${text.replaceAll('"', '""')}"`;
 
 /**
- * Formats rows as CSV. Prefixes formula-like cells with an apostrophe, unless `isRaw`. Adds a byte
- * order mark only if there is non-ASCII text, because programs other than spreadsheets may read the
- * mark as part of the first heading.
+ * Formats rows as CSV. Unless `isRaw`, prefixes formula-like cells with an apostrophe, and adds a
+ * byte order mark if there is non-ASCII text. Programs other than spreadsheets may read the mark as
+ * part of the first heading.
  */
 export const csvFormat = <Row extends PrintableRow>(
   columns: readonly ResultColumn<Row>[],
@@ -125,7 +125,7 @@ export const csvFormat = <Row extends PrintableRow>(
     }
     return `${line ?? ''}\r\n`;
   };
-  if (isTerminal) return { header: () => head, line: lineOf };
+  if (isTerminal || isRaw) return { header: () => head, line: lineOf };
   let isAscii = !NOT_ASCII.test(head);
   return {
     scan: (result) => (isAscii &&= !NOT_ASCII.test(lineOf(result))),

@@ -4,9 +4,11 @@
  */
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import { listFirstNames, plural } from '../../../base/strings/words.ts';
+import { hasCutValue, type StoredData } from '../../../display/text/result-columns.ts';
 import { openResults } from '../../../jobs/batch/queued-job.ts';
 import { unfinishedItemsOfExport } from '../../../jobs/export/rivals.ts';
 import { locateResults, type ResultsDirs } from '../../../jobs/reader/locate.ts';
+import { LastLines } from '../../../jobs/reader/logs/last-lines.ts';
 import { fieldNamesOf, hasUnreadFields } from '../../../jobs/reader/results/fields.ts';
 import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
 import type { ListOptions } from '../../../jobs/reader/results/job-listing.ts';
@@ -188,6 +190,17 @@ const exportSelected = async (
   return conclude(exportError ?? omittedResultsError(shown), await verdictOfData(shown, 'output'));
 };
 
+const storedDataOf = (records: ResultRecords, output: string): StoredData => {
+  const lastLines = new LastLines(output);
+  return {
+    recordOf: (row) => records.of(row),
+    wholeLineOf: (row) => {
+      const record = records.of(row);
+      return record === null ? null : lastLines.fullLastLineOf(record);
+    },
+  };
+};
+
 const printListing = async (
   { listing, chosen: found, parsed }: Shown,
   output: string,
@@ -201,7 +214,7 @@ const printListing = async (
     wanted,
     isForPeople: !csv && !jsonl,
     ...(streams.stdout.isTTY && { terminalRows: withProgress('sorting', found.rows) }),
-    recordOf: (result: ItemResult) => records.of(result),
+    stored: storedDataOf(records, output),
     fieldNames,
     hasAllFields: fields,
   };
@@ -212,8 +225,12 @@ const printListing = async (
   // from each item's result file, so if there is such a column, pass no samples, which makes
   // `printRows` check every row.
   const readsRecords = columns.some(({ reads }) => reads === 'record');
-  const prefetch = (rows: readonly ItemResult[]): Promise<void> => records.prefetchRows(rows);
-  await printRows(readsRecords ? { rows: found.rows, prefetch } : found, columns, values);
+  const readsLastLines = columns.some(({ reads }) => reads === 'last-line');
+  const prefetch = (rows: readonly ItemResult[]): Promise<void> =>
+    records.prefetchRows(
+      rows.filter((row) => readsRecords || (readsLastLines && hasCutValue(row))),
+    );
+  await printRows({ ...(readsRecords ? { rows: found.rows } : found), prefetch }, columns, values);
 };
 
 const inOrderOfLastRun = async ({ chosen, job }: Shown): Promise<SelectedRows> => {

@@ -164,7 +164,7 @@ export class LastLines {
   }
 
   /** The complete last line of standard output; null if it is not available. */
-  private fullLastLineOf(result: Result): string | null {
+  fullLastLineOf(result: Result): string | null {
     const { file } = result.stdout;
     const isGone = file !== undefined && !this.isFileIntact(result, file);
     return isGone ? this.retainedLineOf(result)[1] : wholeLastLine(this.readEnd, result);
