@@ -168,5 +168,5 @@ for (const [index, kind] of KINDS.filter(({ isMomentary }) => isMomentary !== tr
       assertPublished(texts, kind.name);
       if (kind.isDispensable === true && struck?.exitCode === 0) return;
       assert.deepEqual([struck?.exitCode, struck?.error?.code], [69, 'E_STORE']);
-      assert.match(struck?.error?.message ?? '', /EIO.*; retried for [23]\.\d s/);
+      assert.match(struck?.error?.message ?? '', /EIO.*; retried for [23](\.\d)? s/);
     });

@@ -24,6 +24,7 @@ import {
   messageOf,
   outageOf,
 } from '../errors/errors.ts';
+import { durationText } from '../strings/words.ts';
 import { isServerErrno, mayBeTransient } from '../errors/file-failure.ts';
 import { decideRetry } from './retry-decision.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -60,10 +61,13 @@ const storeErrno = (error: unknown): string | null =>
 /** Whether the error is a failed file operation that a retry may cure. */
 export const isTransientStoreError = (error: unknown): boolean => mayBeTransient(storeErrno(error));
 
-/** Adds to the error's message how long the operation was retried. */
+const RETRY_TIME = '; retried for ';
+
+/** States in the error's message how long the operation was retried, including any inner retries. */
 export const withRetryTime = (error: unknown, lastedMs: number): unknown => {
   if (!isFlockstepError(error) || lastedMs < DELAY_MS) return error;
-  const text = `${error.message}; retried for ${(lastedMs / 1000).toFixed(1)} s`;
+  const [failure] = error.message.split(RETRY_TIME);
+  const text = `${failure}${RETRY_TIME}${durationText(lastedMs)}`;
   return new FlockstepError(error.code, boundedText(text), {
     details: { ...error.details },
     cause: error,
