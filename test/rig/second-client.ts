@@ -78,7 +78,7 @@ const readRunningJob = async (b: User): Promise<void> => {
   await b.expect('flockstep top out', 0, /running/);
   await b.expect(WHY, 0, /4 left|^The file system is slow/);
   await b.expect('flockstep leases list out', 0, /doomed/);
-  await b.expect('flockstep results out --all --csv --columns input,status', 0, /first,running/);
+  await b.expect('flockstep results out --all --csv --columns input,status', 1, /first,running/);
 };
 
 const steer = async (a: User, b: User): Promise<void> => {
