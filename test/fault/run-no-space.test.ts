@@ -35,6 +35,7 @@ import {
   type Ended,
   type Fixture,
 } from '../process/cli-helpers.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 import { mountSmall, remount } from '../support/mounts.ts';
 import { command as runCommand } from '../support/command.ts';
 import { whyOf } from '../support/why-jobs.ts';
@@ -133,8 +134,11 @@ test('a run stops when unrelated files fill the disk, and resumes once they are 
   const [dir, output] = [join(mount, 'dir'), join(mount, 'out')];
   for (const path of [dir, output]) mkdirSync(path);
   const filler = join(mount, 'filler');
-  const script = `cat "$1"; [ -e "$2/go" ] || { head -c 8000000 /dev/zero >"$2/filler"; touch "$2/go"; } 2>/dev/null; true`;
-  const words = { size: 2, dir, output, command: ['sh', '-c', script, 'sh', '{}', mount] };
+  // The command line must not name the mount, or removing the filler would outdate the results.
+  const script = join(temporaryDirectory(t), 'script');
+  const fill = 'head -c 8000000 /dev/zero >filler; touch go';
+  writeFileSync(script, `cat "$1"; cd '${mount}'; [ -e go ] || { ${fill}; } 2>/dev/null; true`);
+  const words = { size: 2, dir, output, command: ['sh', script, '{}'] };
   assertNoSpace(await allEnded(masters(t, fixture, words)));
   rmSync(filler);
   writeFileSync(join(mount, 'go'), '');

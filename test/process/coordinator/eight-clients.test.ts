@@ -115,8 +115,11 @@ const begun = (root: string): { rank: number; name: string }[] =>
       return { rank: Number(rank), name };
     });
 
-/** Every command waits for the file `go`. The item `long` then also waits for the file `open`. */
-const COMMAND = [
+/**
+ * Every command waits for the file `go`. The item `long` then also waits for the file `open`. This
+ * is stored as a file, because the variables of an `sh -c` script must be equal on all masters.
+ */
+const SCRIPT = [
   'echo "$RANK ${2##*/}" >>"$1/witness"',
   'until [ -e "$1/go" ]; do sleep 0.2; done',
   'case $2 in */long) until [ -e "$1/open" ]; do sleep 0.2; done;; *) sleep 0.2;; esac',
@@ -134,7 +137,7 @@ const startMaster = (context: TestContext, { root, mounts }: Fixture, rank: numb
     ...(isLong ? [] : ['--carrier', 'in-place']),
     ...['--input', join(point, 'in'), '--output', join(point, 'out')],
   ];
-  const words = cliArgv([...options, '--', 'sh', '-c', COMMAND, 'sh', root, '{}']);
+  const words = cliArgv([...options, '--', 'sh', join(root, 'script'), root, '{}']);
   return start(context, words, { RANK: `${rank}` });
 };
 
@@ -178,6 +181,7 @@ const story = async (context: TestContext, fixture: Fixture, size: number): Prom
   mkdirSync(join(root, 'files/in'), { recursive: true });
   for (const name of ['long', ...Array.from({ length: quick }, (_, index) => `${index}`)])
     writeFileSync(join(root, 'files/in', name), `${name}\n`);
+  writeFileSync(join(root, 'script'), SCRIPT);
   for (let rank = 0; rank < size; rank += 1) {
     const mount = await openCountingMount(join(root, 'files'), join(root, `client-${rank}`));
     if (typeof mount === 'string') throw new Error(mount);

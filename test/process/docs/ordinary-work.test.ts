@@ -13,13 +13,14 @@ import { PROJECTS, type Project } from './ordinary-projects.ts';
 
 const WAIT_MS = 120_000;
 
+/** Whether a run reports its progress depends on the speed of the machine. */
+const PROGRESS = /^flockstep: (\[[#-]+\] )?\d+\/\d+ /;
 const ROUTINE = [
   /^flockstep: \d+ inputs? found, [1-9]\d* new$/,
   /^flockstep: columns of samples.csv: /,
   /^flockstep: rerunning because /,
   /^flockstep: \d+ results? written to final$/,
   /^flockstep: (all )?\d+ items? done.* exit 0\)$/,
-  /^flockstep: \d+\/\d+ /,
   /^(results|export files): +flockstep results /,
 ];
 const ROUTINE_OF_PREVIEW = [
@@ -123,7 +124,10 @@ const checkMessages = (
   routine: readonly RegExp[],
   expected: readonly Message[],
 ): string[] => {
-  const lines = stderr.split('\n').slice(0, -1);
+  const lines = stderr
+    .split('\n')
+    .slice(0, -1)
+    .filter((line) => !PROGRESS.test(line));
   const nameOf = (line: string): string =>
     Object.entries(MESSAGES).find(([, pattern]) => pattern.test(line))?.[0] ?? line;
   const others = lines.filter((line) => !routine.some((pattern) => pattern.test(line)));

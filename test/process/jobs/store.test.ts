@@ -150,9 +150,9 @@ test('a committed but unpublished result can be exported, and verify and gc sugg
   sh('mkdir o; echo in the way >o/results');
   await expect(69, 'run --output o SCRIPT ::: ann', 'echo {} >{out}/f');
   sh('rm o/results');
-  const item = (await expect(0, 'results o --columns item --csv')).stdout.trim().slice(-64);
+  const item = (await expect(1, 'results o --columns item --csv')).stdout.trim().slice(-64);
   sh(`mkdir -p o/results/${item.slice(0, 2)}; : >o/results/${item.slice(0, 2)}/${item}.json`);
-  await expect(0, 'results o --export e');
+  await expect(1, 'results o --export e');
   assert.equal(sh('cat e/ann/f'), 'ann');
   const verified = await expect(1, 'verify o --contents');
   assert.match(verified.stdout, /json: empty; .* the next run/);
