@@ -193,7 +193,7 @@ const csvOf = (rows: ItemResult[], samples: ItemResult[]): string => {
   const columns = selectColumns(samples, {
     wanted: undefined,
     isForPeople: false,
-    recordOf: () => null,
+    stored: { recordOf: () => null, wholeLineOf: () => null },
   });
   return [...csvText(rows, columns, { samples })].join('');
 };
