@@ -336,6 +336,19 @@ test('a run fails for stale undeclared output, and adding --makes also remakes m
   assert.equal(treeOf(shell, 'made')['restored'], 'first');
 });
 
+test('adding --makes remakes a file that was written, unnamed, for another version of the input @mutants', async (context) => {
+  const shell = new Shell(context);
+  const [line, script] = ['run --input in --rerun changed', 'cp -v {} made'];
+  shell.write('made/other', '');
+  for (const content of ['first', 'second']) {
+    shell.write('in/a', content);
+    await shell.expect(0, line, script);
+  }
+  shell.write('in/a', 'first');
+  await shell.expect(0, `${line} --makes made/{/}`, script);
+  assert.equal(treeOf(shell, 'made')['a'], 'first');
+});
+
 test('each combination of file and value has its own --makes path, which is recreated if lost', async (context) => {
   const shell = new Shell(context);
   shell.write('in/a.txt', 'one');
