@@ -106,6 +106,25 @@ for (const shell of ['dash', 'bash'] as const) {
   });
 }
 
+test(
+  'an apostrophe survives in an array element within a command substitution',
+  { skip: ['dash', 'bash'].some(isMissing) && 'dash or bash is missing' },
+  (t) => {
+    const texts = ['a=({})', "a=('{}')", 'declare -a a=([2]="{}")'].flatMap((assignment) => {
+      const commands = `${assignment}; printf '<%s>' "\${a[@]}"`;
+      return [`printf %s "$( ${commands})"`, `cat <( ${commands})`];
+    });
+    const trials = texts.flatMap((text) =>
+      ["it's", "it's $5", "');:>ran;b=('"].map((name) => ({
+        script: { text, prints: `<${NAME}>`, takes: TAKES.all },
+        name,
+        needs: TAKES.all,
+      })),
+    );
+    check(t, 'bash', trials);
+  },
+);
+
 test('a file name that bash would alter in backquotes is refused', () => {
   const isRefused = (script: string, path: string): boolean =>
     !('argv' in commandExpander({ command: ['bash', '-c', script] })({ path, id: '', out: null }));

@@ -26,6 +26,7 @@ export interface Site extends ShellContext {
    * plain text.
    */
   isRecognised: boolean;
+  forbidsEscapedQuote?: boolean;
 }
 
 export interface Word {

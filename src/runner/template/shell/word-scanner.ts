@@ -281,6 +281,9 @@ export abstract class WordScanner {
     const own = this.commands.slice(first).filter((command) => !this.substituted.has(command));
     for (const command of own) this.substituted.add(command);
     this.current.commands.push(...own);
+    if (closer === null) return;
+    const elements = own.flatMap(({ words }) => words).flatMap((word) => word.elements);
+    for (const site of elements.flatMap(({ sites }) => sites)) site.forbidsEscapedQuote = true;
   }
 
   private scanBackquotes(isQuoted: boolean): void {
