@@ -16,7 +16,10 @@ import { Trials, Workshop } from './trials.ts';
 const ALWAYS_TRIED: Readonly<Record<string, readonly string[]>> = {
   'first-makes': ['single drop EDQUOT write ./res/p 1'],
   'edited-script': ['lasting fail EIO read ./tool.sh 1'],
-  executor: ['lasting fail EIO stat ./factor 1'],
+  executor: [
+    'lasting fail EIO stat ./factor 1',
+    'lasting fail EIO open ./job/python/environment.json 1',
+  ],
   report: ['single fail EIO stat ./report.html 2'],
   gc: ['lasting fail ESTALE read ./job/results/#/#.json 1'],
 };

@@ -177,6 +177,9 @@ class Worker:
         os._exit(code if isinstance(code, int) else 1)
 
     def report(self, error: BaseException) -> dict[str, object]:
+        # An error about any other file is the function's own, and keeps its type.
+        if isinstance(error, OSError) and str(error.filename).startswith(self.store.folder):
+            error = with_code(error)
         frames = error.__traceback__.tb_next if error.__traceback__ else None
         trace = "".join(traceback.format_exception(type(error), error, frames))
         with contextlib.suppress(Exception):

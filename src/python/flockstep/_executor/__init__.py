@@ -374,9 +374,9 @@ class Executor(concurrent.futures.Executor):
     def _leaving_on_error(self) -> Iterator[None]:
         try:
             yield
-        except BaseException:
+        except BaseException as error:
             self._leave()
-            raise
+            raise with_code(error)
 
     def _await_end(self) -> None:
         # A callback of a future runs in the reader.
@@ -430,7 +430,11 @@ class Executor(concurrent.futures.Executor):
         with self._lock:
             if number not in self._open or self._open[number].running():
                 return False
-            if not self._starts.prevent(self._identities[number]):
+            try:
+                is_prevented = self._starts.prevent(self._identities[number])
+            except OSError as error:
+                raise with_code(error)
+            if not is_prevented:
                 self._start(number)
                 return False
             self._connection.send(type="cancel", ids=[number])
