@@ -23,6 +23,8 @@ const descriptors = new Set<unknown>();
 const seen = new Set<string>();
 let isArmed = process.argv[1]?.endsWith('main.js') !== true;
 let outUntilMs = 0;
+/** On a busy machine, the outage would otherwise end before the failed call has probed it. */
+let awaitsProbe = false;
 
 const isBelow = (word: unknown): boolean =>
   typeof word === 'string' || Buffer.isBuffer(word)
@@ -70,10 +72,13 @@ const failureOf = (syscall: string, path: unknown): Error | null => {
     seen.add(site);
     writeSync(notes, `${site}\n`);
     outUntilMs = performance.now() + OUTAGE_MS;
+    awaitsProbe = true;
   }
+  const isFirstProbe = caller === null && awaitsProbe;
+  if (isFirstProbe) awaitsProbe = false;
   const error = new Error(`EIO: i/o error, ${syscall}`);
   Object.assign(error, { code: 'EIO', errno: -5, syscall, path });
-  return nowMs < outUntilMs ? error : null;
+  return nowMs < outUntilMs || isFirstProbe ? error : null;
 };
 
 const track = (name: string, [path]: readonly unknown[], result: unknown): void => {
