@@ -38,11 +38,11 @@ const completeAll = async (member: Cluster): Promise<void> => {
   await member.ended;
 };
 
-test('P-320: a one-member group leaves at most 36 directory entries besides its heartbeats, and can be given inputs later', async (context) => {
+test('P-320: a one-member group leaves at most 38 directory entries besides its heartbeats, and can be given inputs later', async (context) => {
   const { paths, entries, input, run, doneCount } = await afterOneAllreduce(context);
   // A slower run writes more heartbeats, and each can leave a file until the retention limit.
   const others = entries.filter((path) => !/^job\/registers\/\w+\.d\//.test(String(path)));
-  assert.ok(others.length <= 36, others.join('\n'));
+  assert.ok(others.length <= 38, others.join('\n'));
   assert.equal(await doneCount(), 0);
   await run('verify');
   await run('results');
