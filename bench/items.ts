@@ -1,7 +1,8 @@
 /**
  * Measures the overhead per item by running `flockstep run`, `xargs` and other tools in turn on the
  * same files. Startup and shutdown would distort the figures, so they are measured with a run of a
- * few items and subtracted.
+ * few items and subtracted. A longer run separates the remaining fixed cost, such as the warm-up
+ * of a compiler, from the marginal cost of an item.
  *
  * Syncs, files and requests are counted in separate runs, because counting slows a run down.
  */
@@ -24,6 +25,8 @@ export const COMMANDS = [
  * command.
  */
 export const FEW = 10;
+/** The first command also runs on this many times its usual number of items. */
+const LONG_RUN_FACTOR = 4;
 const COUNTED = 1000;
 const ROUNDS = 3;
 const RUN_SECONDS_MAX = '600';
@@ -34,10 +37,17 @@ export interface Cost {
   readonly processorMs: number;
 }
 
+/** The straight line through the CPU times of two runs of the first command. */
+export interface LinearCost {
+  readonly fixedSeconds: number;
+  readonly marginalMs: number;
+}
+
 export interface ItemsRow {
   readonly runBy: string;
   /** One for each of COMMANDS. */
   readonly costs: readonly Cost[];
+  readonly linear: LinearCost;
   readonly fewSeconds: number;
   /** Counts per item, or null if they cannot be measured on this machine. */
   readonly syncs: number | null;
@@ -48,6 +58,8 @@ export interface ItemsRow {
 export interface ItemsPart {
   /** The number of times that each timing was measured. */
   readonly rounds: number;
+  /** The numbers of items in the two runs that each linear cost is based on. */
+  readonly linearSizes: readonly [number, number];
   readonly rows: readonly ItemsRow[];
   /** What could not be measured here, each with its reason. */
   readonly skipped: readonly string[];
@@ -260,13 +272,14 @@ interface Times {
   readonly few: Run[];
   /** One list for each command. */
   readonly many: readonly Run[][];
+  readonly long: Run[];
 }
 
 const medianOf = (runs: readonly Run[], key: keyof Run): number =>
   median(runs.map((each) => each[key]));
 
 /** The cost per item, after subtracting the run's startup and shutdown. */
-const costsOf = ({ few, many }: Times, counts: readonly number[]): Cost[] => {
+const costsOf = ({ few, many }: Omit<Times, 'long'>, counts: readonly number[]): Cost[] => {
   // Use the fastest startup, because other load on the machine can only slow it down.
   const startOf = (key: keyof Run): number => {
     const least = Math.min(...few.map((each) => each[key]));
@@ -285,20 +298,33 @@ const costsOf = ({ few, many }: Times, counts: readonly number[]): Cost[] => {
   });
 };
 
+const linearCostOf = (
+  usual: readonly Run[],
+  long: readonly Run[],
+  [usualItems, longItems]: ItemsPart['linearSizes'],
+): LinearCost => {
+  const usualMs = medianOf(usual, 'processorMs');
+  const marginalMs = (medianOf(long, 'processorMs') - usualMs) / (longItems - usualItems);
+  return { fixedSeconds: Math.max(0, usualMs - usualItems * marginalMs) / 1000, marginalMs };
+};
+
 /** In each round, every tool runs every command once. */
 const takeTurns = (
   fixture: Fixture,
   contestants: readonly Contestant[],
   counts: readonly number[],
+  longItems: number,
   rounds: number,
 ): Times[] => {
-  const all = contestants.map((): Times => ({ few: [], many: COMMANDS.map(() => []) }));
+  const all = contestants.map((): Times => ({ few: [], many: COMMANDS.map(() => []), long: [] }));
   for (let round = 0; round < rounds; round += 1) {
     for (const [index, each] of contestants.entries())
       all[index]?.few.push(run(fixture, each, FEW));
     for (const [which, { words: command }] of COMMANDS.entries())
       for (const [index, each] of contestants.entries())
         all[index]?.many[which]?.push(run(fixture, each, counts[which] ?? 0, { command }));
+    for (const [index, each] of contestants.entries())
+      all[index]?.long.push(run(fixture, each, longItems));
   }
   return all;
 };
@@ -322,27 +348,31 @@ export const benchItems = async (options: { short: boolean }): Promise<ItemsPart
   }));
   const contestants = all.filter(({ why }) => why === '');
   const counts = COMMANDS.map(({ items, fewest }) => (options.short ? fewest : items));
-  const counted = options.short ? (counts[0] ?? 0) : COUNTED;
+  const usualItems = counts[0] ?? 0;
+  const longItems = LONG_RUN_FACTOR * usualItems;
+  const linearSizes = [usualItems, longItems] as const;
+  const counted = options.short ? usualItems : COUNTED;
   const scratch = mkdtempSync(join(tmpdir(), 'flockstep-bench-'));
   const files = join(scratch, 'files');
   const fixture = { scratch, files, seen: files };
   try {
     mkdirSync(files);
-    for (const items of new Set([FEW, counted, ...counts])) makeInput(fixture, items);
+    for (const items of new Set([FEW, counted, longItems, ...counts])) makeInput(fixture, items);
     const rounds = options.short ? 1 : ROUNDS;
-    const times = takeTurns(fixture, contestants, counts, rounds);
+    const times = takeTurns(fixture, contestants, counts, longItems, rounds);
     const requests = await countRequests(fixture, contestants, counted);
     const rows = contestants.map((contestant, index): ItemsRow => {
-      const { few = [], many = [] } = times[index] ?? {};
+      const { few = [], many = [], long = [] } = times[index] ?? {};
       return {
         runBy: contestant.name,
         costs: costsOf({ few, many }, counts),
+        linear: linearCostOf(many[0] ?? [], long, linearSizes),
         fewSeconds: medianOf(few, 'seconds'),
         syncs:
           noTrace === '' && contestant.usesSockets !== true
             ? forItem(counted, (items) => countSyncs(fixture, contestant, items))
             : null,
-        files: forItem(counts[0] ?? 0, (items) =>
+        files: forItem(usualItems, (items) =>
           medianOf(items === FEW ? few : (many[0] ?? []), 'left'),
         ),
         requests: typeof requests === 'string' ? null : (requests[index] ?? null),
@@ -353,7 +383,7 @@ export const benchItems = async (options: { short: boolean }): Promise<ItemsPart
       ...(noTrace === '' ? [] : [`syncs: ${noTrace}`]),
       ...(typeof requests === 'string' ? [`requests: ${requests}`] : []),
     ];
-    return { rounds, rows, skipped };
+    return { rounds, linearSizes, rows, skipped };
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }

@@ -53,6 +53,8 @@ const figure = (value: number | null): string =>
       ? value.toFixed(0)
       : String(Number(value.toPrecision(value < 0.1 ? 1 : value < 10 ? 2 : 3)));
 
+const sizeOf = (items: number): string => items.toLocaleString('en').replaceAll(',', ' ');
+
 export const table = (headings: readonly string[], rows: readonly (readonly string[])[]): string =>
   [headings, headings.map((_, column) => (column === 0 ? '---' : '---:')), ...rows]
     .map((cells) => `| ${cells.join(' | ')} |`)
@@ -64,6 +66,19 @@ const whereText = (where: Where): string =>
 
 const skippedText = ({ skipped }: { readonly skipped: readonly string[] }): string[] =>
   skipped.map((text) => `Skipped: ${text}.`);
+
+const linearCostText = ({ linearSizes, rows }: ItemsPart): string[] => [
+  `Fixed and marginal CPU time, from runs of ${linearSizes.map(sizeOf).join(' and ')} ` +
+    `${COMMANDS[0].name} items:`,
+  table(
+    ['tool', 'fixed: CPU s', 'each further item: CPU ms'],
+    rows.map(({ runBy, linear }) => [
+      runBy,
+      linear.fixedSeconds.toFixed(1),
+      figure(linear.marginalMs),
+    ]),
+  ),
+];
 
 export const itemsText = (part: ItemsPart & Where): string =>
   [
@@ -83,6 +98,7 @@ export const itemsText = (part: ItemsPart & Where): string =>
         ...[row.syncs, row.files, row.requests, row.fewSeconds].map(figure),
       ]),
     ),
+    ...linearCostText(part),
     ...skippedText(part),
   ].join('\n\n');
 
@@ -135,8 +151,6 @@ export const readersText = (part: ReadersPart & Where): string => {
     ...skippedText(part),
   ].join('\n\n');
 };
-
-const sizeOf = (items: number): string => items.toLocaleString('en').replaceAll(',', ' ');
 
 export const unchangedText = (part: UnchangedPart & Where): string => {
   const rows = part.rows.map(({ name, processorSeconds, megabytes, writtenKilobytes }) => [

@@ -28,11 +28,13 @@ test('with --short, the items benchmark fills every table cell or reports what i
       (name) => !name.includes('parallel') || !isSkipped(name),
     ),
   );
-  for (const { runBy, costs, fewSeconds, files, ...counted } of rows) {
+  for (const { runBy, costs, linear, fewSeconds, files, ...counted } of rows) {
     assert.equal(costs.length, 3, runBy);
     const times = costs.flatMap(({ perSecond, processorMs }) => [perSecond, processorMs]);
     for (const time of [...times, fewSeconds])
       assert.ok(Number.isFinite(time) && time > 0, `${runBy}: ${time}`);
+    // Noise can make the slope between two short runs negative.
+    assert.ok(linear.fixedSeconds >= 0 && Number.isFinite(linear.marginalMs), runBy);
     assert.ok(files !== null && files >= 0, runBy);
     for (const [what, count] of Object.entries(counted))
       assert.ok(count === null ? isSkipped(what) : count >= 0, `${runBy}: ${what} ${count}`);
@@ -45,7 +47,8 @@ test('with --short, the items benchmark fills every table cell or reports what i
     ['flockstep, 1 × 2'],
     'only flockstep leaves files',
   );
-  assert.equal(stdout.split('\n').filter((line) => /^\| .* \d/.test(line)).length, rows.length + 1);
+  for (const { runBy } of rows)
+    assert.equal(stdout.split(`\n| ${runBy} `).length - 1, 2, `${runBy} is in both tables`);
 });
 
 test(
