@@ -58,7 +58,9 @@ export interface BusyPart {
   readonly skipped: readonly string[];
 }
 
-const startsFile = (root: string, rank: number): string => join(root, `starts-${rank}`);
+const mountPointOf = (root: string, rank: number): string => join(root, `client-${rank}`);
+
+const startsFile = (root: string, rank: number): string => `${mountPointOf(root, rank)}.starts`;
 
 const startsOf = (root: string, rank: number): number[] =>
   readFileSync(startsFile(root, rank), 'utf8').split('\n').filter(Boolean).map(Number);
@@ -76,12 +78,13 @@ const startMaster = (
     ...['--run-id', 'bench', ...scenario.options],
   ];
   writeFileSync(startsFile(root, rank), '');
-  const script = `date +%s%3N >>"$STARTS"; exec sleep ${ITEM_SECONDS}`;
+  // A variable with a different value on each host would make the results outdated.
+  const script = `date +%s%3N >>"$PWD.starts"; exec sleep ${ITEM_SECONDS}`;
   const command = ['--', 'sh', '-c', script, '{}'];
   const errors = openSync(join(root, 'errors'), 'a');
   const child = spawn(program, [...words, ...options, ...command], {
     cwd: point,
-    env: { ...environment(), STARTS: startsFile(root, rank) },
+    env: environment(),
     stdio: ['ignore', 'ignore', errors],
     timeout: RUN_MS_MAX,
     killSignal: 'SIGKILL',
@@ -134,7 +137,7 @@ const run = async (scenario: Scenario): Promise<BusyPart['rows'][number] | strin
     const lines = Array.from({ length: scenario.items }, (_, index) => `${index}\n`);
     writeFileSync(join(files, 'list'), lines.join(''));
     for (let rank = 0; rank < HOSTS; rank += 1) {
-      const mount = await openCountingMount(files, join(root, `client-${rank}`), false);
+      const mount = await openCountingMount(files, mountPointOf(root, rank), false);
       if (typeof mount === 'string') return mount;
       mounts.push(mount);
     }
