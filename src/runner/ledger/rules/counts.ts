@@ -49,10 +49,8 @@ export const countsOf = (states: readonly ShardState[]): LedgerCounts => {
 };
 
 /** Whether the shard has failed items. They are set aside until a run has selected them again. */
-export const hasFailures = ({ failed, setAside, items }: ShardState): boolean => {
-  for (const item of setAside) if (items.get(item)?.phase === 'failed') return true;
-  return failed.size > 0;
-};
+export const hasFailures = ({ items }: ShardState): boolean =>
+  items.failures().next().done !== true;
 
 /** The lowest input position among the unfinished items, or Infinity. */
 export const firstUnfinishedPosition = (states: readonly ShardState[]): number => {
