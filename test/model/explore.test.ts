@@ -19,6 +19,7 @@ import { parseFeatures } from '../../src/runner/findings/features.ts';
 import type { ExploreOptions } from '../../src/runner/findings/options.ts';
 import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import type { SimulatedCommand } from '../../src/testing/sim/workers.ts';
+import { drawFitFaults } from '../support/fit-faults.ts';
 import { amount } from '../support/long.ts';
 import { overriding } from '../support/overriding.ts';
 import { outcomeOf, startMaster, type Started } from './cluster.ts';
@@ -217,7 +218,7 @@ const NEVER = new Promise<void>(() => {});
 test('P-251: only one child is kept when several masters find the same coverage concurrently', async () => {
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++)
     await simulate(
-      { seed, clients: 3, faults: { drawn: { visibilityMsMax: 300 } } },
+      { seed, clients: 3, faults: drawFitFaults(seed, { visibilityMsMax: 300 }) },
       async (world) => {
         const campaign = new Campaign(world, 31);
         const masters = [0, 1, 2].map((rank) =>

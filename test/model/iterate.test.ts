@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Cluster, IterationError } from '../../src/group.ts';
 import { decideAfterMeeting } from '../../src/coordinator/group/iterate/meeting.ts';
+import { drawFitFaults } from '../support/fit-faults.ts';
 import { seeds } from '../support/long.ts';
 import { ROUNDS, withTrial, type Outcome, type State, type Trial } from './iterate/program.ts';
 
@@ -337,7 +338,7 @@ test('a map that follows iterate is recomputed if the final state has changed', 
 
 for (const seed of seeds(2, 300))
   test(`iterate completes while members join and die under random faults, seed ${seed}`, () => {
-    const faults = { drawn: { visibilityMsMax: 200, budget: 5 } };
+    const faults = drawFitFaults(seed, { visibilityMsMax: 200, budget: 5 });
     const settings = { masters: 2, seed, faults, bytes: (seed % 2) * FILE, options: upTo(10) };
     return withTrial(settings, async (trial) => {
       const { cluster, world } = trial;

@@ -8,6 +8,7 @@ import type { Cluster, FlockstepError } from '../../src/index.ts';
 import { HEARTBEAT_MS } from '../../src/base/records/timing.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { SeededRandom } from '../../src/testing/sim/index.ts';
+import { drawFitFaults } from '../support/fit-faults.ts';
 import { seeds } from '../support/long.ts';
 
 const withCluster = async (
@@ -274,7 +275,12 @@ const talk = async (seed: number): Promise<Map<number, Sent[]>> => {
   const count = 6;
   const received = new Map<number, Sent[]>();
   await withCluster(
-    { masters, clients: masters, seed, faults: { drawn: { visibilityMsMax: 80, budget: 6 } } },
+    {
+      masters,
+      clients: masters,
+      seed,
+      faults: drawFitFaults(seed, { visibilityMsMax: 80, budget: 6 }),
+    },
     async (cluster) => {
       await each(cluster, async (member) => {
         const random = new SeededRandom(`${seed} ${member.rank}`);
