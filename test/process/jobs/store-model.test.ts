@@ -120,7 +120,11 @@ const history = async (seed: number): Promise<void> => {
     },
     replaced: () => gc('replaced'),
     files: () => gc('files'),
-    stall: () => stallBesideRun(world, pick(['replaced', 'files']), pick(CALLS)),
+    stall: async () => {
+      const option = pick(['replaced', 'files']);
+      const hasRun = await stallBesideRun(world, option, pick(CALLS));
+      mayBeFreed ||= option === 'files' && !hasRun;
+    },
     mend: () => followAdvice(world),
   };
   await world.run();
