@@ -12,11 +12,13 @@ import {
   isFlockstepError,
   isProgrammingError,
   outageOf,
+  refuseUsage,
   storeErrnoOf,
   storeError,
 } from '../../base/errors/errors.ts';
 import { isServerErrno, UNREACHABLE_ERRNOS } from '../../base/errors/file-failure.ts';
-import { textOfBytes } from '../../base/strings/bytes.ts';
+import { HOST_PATH_BYTES_MAX } from '../../base/records/limits.ts';
+import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
 
 type Path = string | Buffer;
 
@@ -41,6 +43,15 @@ export const nullIfUnreachable =
     if (UNREACHABLE_ERRNOS.has(errno ?? '') && outageOf(error) === undefined) return null;
     throw storeError(operation, typeof path === 'string' ? path : textOfBytes(path), error);
   };
+
+/**
+ * Throws E_USAGE if a path that was listed below `root` is too long to examine. It would pass for
+ * unreachable, but a command can still reach it with `cd`.
+ */
+export const throwIfTooLong = (root: string, path: string): void => {
+  if (bytesOfText(path).length > HOST_PATH_BYTES_MAX)
+    refuseUsage(`cannot compare ${root}: it has a path of more than ${HOST_PATH_BYTES_MAX} bytes`);
+};
 
 /**
  * Briefly retries a read after a transient error, so that an input is not rejected merely because

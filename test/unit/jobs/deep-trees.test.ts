@@ -1,8 +1,10 @@
-/** Tests `--with` directories that are deeper than ordinary trees. */
+/** Tests directories that are deeper than ordinary trees, under `--with` or named by a command. */
 import assert from 'node:assert/strict';
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { freshStatusAsync } from '../../../src/host/fs/file-stamp.ts';
+import { readPathState } from '../../../src/host/inputs/paths/path-states.ts';
 import { listFiles } from '../../../src/jobs/pipelines/shared/files.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
@@ -16,10 +18,13 @@ test('a deep directory is listed completely, or refused if a path is too long', 
     (await listFiles(inner)).map(({ name }) => name),
     [`${chain}f`],
   );
+  assert.ok((await readPathState(inner, freshStatusAsync))?.listing?.has(`${chain}f`));
   const nested = join(outer, chain, 'inner');
   renameSync(inner, nested);
   try {
-    await assert.rejects(listFiles(outer), { code: 'E_USAGE' });
+    const refusal = { code: 'E_USAGE', message: /outer.* 4095 bytes/ };
+    await assert.rejects(listFiles(outer), refusal);
+    await assert.rejects(readPathState(outer, freshStatusAsync), refusal);
   } finally {
     // Node cannot remove a tree with such paths.
     renameSync(nested, inner);

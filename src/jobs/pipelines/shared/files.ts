@@ -18,11 +18,14 @@ import { listEntryNames, yieldIfDue } from '../../../host/fs/listing.ts';
 import { readConcurrently } from '../../../host/inputs/files/overlapping-reads.ts';
 import { IGNORED, isCheckpoint } from '../../../host/inputs/paths/path-states.ts';
 import { matchesStamp, type Stamp } from '../../../base/records/items/stamp.ts';
-import { HASHED_BYTES_MAX, HOST_PATH_BYTES_MAX } from '../../../base/records/limits.ts';
-import { refuseUsage } from '../../../base/errors/errors.ts';
+import { HASHED_BYTES_MAX } from '../../../base/records/limits.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { traverse } from '../../../host/fs/traverse.ts';
-import { nullIfUnreachable, unlessUnreachableSync } from '../../../host/fs/presence.ts';
+import {
+  nullIfUnreachable,
+  throwIfTooLong,
+  unlessUnreachableSync,
+} from '../../../host/fs/presence.ts';
 
 export interface SharedFile {
   /** The path relative to the `--with` path, or "." for that path itself. */
@@ -66,9 +69,7 @@ export const listFiles = async (root: string): Promise<SharedFile[]> => {
     {
       read: async ({ name, above }) => {
         const path = join(root, name);
-        // Such a path looks unreadable, but a command can still reach it with `cd`.
-        if (bytesOfText(path).length > HOST_PATH_BYTES_MAX)
-          refuseUsage(`--with: ${root} contains a path of more than ${HOST_PATH_BYTES_MAX} bytes`);
+        throwIfTooLong(root, path);
         const status = await statusAt(path, renewedStatAsync);
         const shouldDescend =
           status?.isDirectory() === true && !above.includes(identityKey(status));
