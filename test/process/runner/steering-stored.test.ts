@@ -143,28 +143,23 @@ test(
   },
 );
 
-test('masters of an earlier release get no request, except a stop if they can read it', async (t) => {
+test('masters of an earlier release get no request', async (t) => {
   const job = steeredJob(t, 2);
   const master = job.work(`${MASTER} --input in`);
   await job.untilBegun(1);
   const rosters = join(recordsOf(job), 'roster');
-  const imitateRelease = (schema: string): void => {
-    for (const name of readdirSync(rosters, { recursive: true, encoding: 'utf8' }))
-      if (name.endsWith('.json'))
-        writeFileSync(join(rosters, name), resealed(readFileSync(join(rosters, name)), { schema }));
-  };
+  const schema = 'flockstep-roster-v8';
+  for (const name of readdirSync(rosters, { recursive: true, encoding: 'utf8' }))
+    if (name.endsWith('.json'))
+      writeFileSync(join(rosters, name), resealed(readFileSync(join(rosters, name)), { schema }));
   const stored = requestsOf(job);
   const refusal = /earlier release.*\[E_IN_USE\]/;
-  imitateRelease('flockstep-roster-v7');
-  assert.match(await job.ask('stop', 69), refusal);
-  imitateRelease('flockstep-roster-v8');
-  const lines = ['pause', 'resume', 'cancel 0.txt', 'add ::: x', 'add --retry-failed'];
+  const lines = ['stop', 'pause', 'resume', 'cancel 0.txt', 'add ::: x', 'add --retry-failed'];
   for (const said of await Promise.all(lines.map((line) => job.ask(line, 69))))
     assert.match(said, refusal);
   assert.deepEqual(requestsOf(job), stored);
-  await job.ask('stop');
   job.allow();
-  assert.equal((await master.ended).status, 75);
+  assert.equal((await master.ended).status, 0);
   await job.ask('pause');
 });
 

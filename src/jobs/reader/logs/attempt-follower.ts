@@ -14,10 +14,10 @@ import { entryOf, executionEntryOf, incarnationOf, listLogs, type LogEntry } fro
 import { LogTail } from './log-tail.ts';
 
 /**
- * How long logged output may take to reach the file server. Masters of older releases keep the log
- * open, so their output may stay in the page cache for up to 35 s, until Linux writes it back.
+ * How long to wait for a live master to log more of an attempt that is over. A cancelled command
+ * may be silent during its grace period, and then print its last lines.
  */
-const WRITE_BACK_MS = 45_000;
+const LIVE_MASTER_WAIT_MS = 45_000;
 /**
  * The minimum time to wait for an attempt's log records. A master buffers them for up to 1.25 s
  * before writing them.
@@ -192,7 +192,7 @@ export class AttemptFollower {
       this.logFiles.includes(file) && (hasRun || (isAlive && started !== undefined));
     const timeoutMs = isExpected
       ? isAlive
-        ? WRITE_BACK_MS
+        ? LIVE_MASTER_WAIT_MS
         : VISIBILITY_TIMEOUT_MS
       : LOG_WAIT_MS_MIN;
     return nowMs - attempt.overAtMs >= timeoutMs;

@@ -77,23 +77,20 @@ export const jobNotStartedError = ({ dirs, directory }: Steerable): FlockstepErr
   return new FlockstepError('E_UNANSWERED', text, { details: { remedy: null } });
 };
 
-/**
- * Throws E_IN_USE if the job has live masters of an earlier release, unless the schema of their
- * roster records is among `accepted`.
- */
-export const rejectOlderMasters = async (
-  { job, withinAnswerTimeout }: Steerable,
-  accepted: readonly string[] = [],
-): Promise<void> => {
+/** Throws E_IN_USE if the job has live masters of an earlier release. */
+export const rejectOlderMasters = async ({
+  job,
+  withinAnswerTimeout,
+}: Steerable): Promise<void> => {
   if (job === null) return;
   const { schema = ROSTER.schema } = readMemberRoster(job.directory, job.view) ?? {};
-  if (schema === ROSTER.schema || accepted.includes(schema)) return;
+  if (schema === ROSTER.schema) return;
   if (await withinAnswerTimeout((signal) => hasLiveMembers(job.ports, job.view, signal)))
     throw new FlockstepError(
       'E_IN_USE',
       'the request had no effect, because the job is running under an earlier release of ' +
-        'flockstep. Send the request with that release, or stop the job and restart it with ' +
-        'this release',
+        'flockstep. Send the request with that release, or end the job with Ctrl-C, TERM or the ' +
+        'batch system and restart it with this release',
       { details: { remedy: null } },
     );
 };

@@ -38,9 +38,6 @@ const describeStop = (
     : ['the job is stopping: its masters are still terminating their commands'];
 };
 
-/** Earlier releases of format 5 read the same stop request, so a job can be stopped after an upgrade. */
-const STOPPABLE_ROSTERS = ['flockstep-roster-v8'];
-
 /**
  * Cancels the queued batch jobs, and also the running ones if `endsRunning` is set. An error is
  * returned in `trouble` rather than thrown, because the stop request is already stored and still
@@ -73,7 +70,7 @@ const endRunningBatchJobs = async (
 /** Stops the job. With `now`, running commands are terminated instead of being left to finish. */
 export const stopJob = async (steerable: Steerable, now: boolean): Promise<SteeringAnswer> => {
   const { ports, job, directory } = steerable;
-  await rejectOlderMasters(steerable, STOPPABLE_ROSTERS);
+  await rejectOlderMasters(steerable);
   // Read the record of the current `submit` only once. If the job is submitted again while this
   // command waits, the new batch jobs must not be stopped.
   const submission = await StoredSubmission.open(directory);
