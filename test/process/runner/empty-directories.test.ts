@@ -1,7 +1,7 @@
 /** Tests jobs that have lost their empty directories, as in a Git clone or after `rsync -m`. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { command } from '../../support/command.ts';
@@ -124,6 +124,15 @@ test('a run leaves no mark empty, including those of an earlier release @gate', 
   assert.notDeepEqual(project.emptyMarkNames(), []);
   await project.run(`run ${CAT}`);
   assert.deepEqual(project.emptyMarkNames(), []);
+});
+
+test('a run that only continues a job also makes older releases refuse it', async (t) => {
+  const project = new Project(t);
+  const mark = join(project.path, 'job/.flockstep/requires.compared-helpers');
+  await project.run('run --output job -- echo {} ::: a');
+  rmSync(mark, { recursive: true });
+  await project.run('run --output job -- echo {} ::: a b');
+  assert.ok(existsSync(mark));
 });
 
 test('a run restores the mark for dependencies, and states if a job has none', async (t) => {

@@ -80,11 +80,11 @@ export const openRevision = async (
   const { directory } = ports;
   await directory.makeContainers([layout.revisions(epoch)]);
   if (request.declared !== undefined) await createMark(directory, capabilityMark('declared-paths'));
+  // An older release would add results without their helpers, matches and variables.
+  await createMark(directory, capabilityMark('compared-helpers'));
   for (;;) {
     const { last, isContinued } = await lastRevision(ports, epoch, request, scope);
     if (isContinued) return last;
-    // An older release would file its results under this revision, whatever their variables were.
-    await createMark(directory, capabilityMark('compared-helpers'));
     const revision = last + 1;
     const record = { schema: REVISION.schema, epoch, round: revision, ...request, incarnation };
     const { outcome } = await directory.createOnce(
