@@ -89,6 +89,17 @@ describe('a file whose state is unknown', { skip: shimMissing, concurrency: 2 },
     assert.deepEqual(shell.lines('res/ann'), ['ann']);
   });
 
+  it('a script that reports an exceeded quota under {out} is not done either', async (context) => {
+    const shell = new Shell(context);
+    const script = 'echo {} | LC_ALL=C dd of={out}/data; true';
+    const line = ['run --output job --export final', script, ':::', 'ann'] as const;
+    failCalls(shell, 'write fail EDQUOT * /out/data$');
+    await shell.expect(75, ...line);
+    shell.before = undefined;
+    await shell.expect(0, ...line);
+    assert.deepEqual(shell.lines('final/ann/data'), ['ann']);
+  });
+
   it('a script may report that another disk is full', async (context) => {
     const script = 'LC_ALL=C /bin/echo >/dev/full; echo {} >res/{}';
     await new Shell(context).expect(0, MAKES, script, ':::', 'ann');
