@@ -119,6 +119,7 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'suggested commands': ['process/runner/remedies'],
   'helpers, wildcards, prefixes and variables': ['process/runner/changed-files', '@gate'],
   'paths that are not compared': ['process/runner/path-class-property'],
+  'recorded paths that may not be read': ['process/runner/denied-paths'],
   'a job without its empty directories': ['process/runner/empty-directories', '@gate'],
   'edited inputs and functions': ['process/jobs/edited-inputs'],
   'watched inputs': ['process/runner/watch', '@gate'],

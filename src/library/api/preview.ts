@@ -68,7 +68,7 @@ import { readHeldCancels } from '../../runner/steering/held-cancels.ts';
 import { readLogEnd, type LogEnd } from '../../runner/steering/log.ts';
 import { CorrectedInputs } from '../../runner/ledger/selection/corrected-inputs.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
-import { checkVariablesAreSet, previewRevision } from '../../runner/ledger/selection/revisions.ts';
+import { checkRepeatedCommand, previewRevision } from '../../runner/ledger/selection/revisions.ts';
 import { PathComparison } from '../../host/inputs/paths/path-comparison.ts';
 import {
   checkCanContinue,
@@ -93,7 +93,8 @@ import { realStore } from '../../jobs/store/store-port.ts';
 import { declarationsOf } from '../../runner/template/declared-paths.ts';
 import type { RealCorpus } from '../../host/inputs/corpus.ts';
 import { PlannedActions } from '../../host/inputs/paths/planned-actions.ts';
-import { checkDeclaredPath } from '../../host/inputs/paths/made-paths.ts';
+import { throwDenied, throwIfDenied } from '../../host/inputs/paths/denied-paths.ts';
+import { declaredPathChecker } from '../../host/inputs/paths/made-paths.ts';
 import { DeclaredOwners } from '../../runner/changes/declared-owners.ts';
 import { evaluateResults, type ResultsEvaluation } from '../../runner/changes/evaluation.ts';
 import type { JobPaths } from '../../runner/changes/rules/job-paths.ts';
@@ -386,20 +387,20 @@ export const evaluateJob = async (
     rerun,
     declarationsOf(options),
   );
-  await checkVariablesAreSet(ports, epoch, request);
+  await checkRepeatedCommand(ports, epoch, request, throwIfDenied);
   const judgement = await evaluateResults(ports, states, {
     epoch,
     revisions: (await previewRevision(ports, epoch, request, options.scope)).revisions,
     files: new PathComparison(undefined, host).port,
     store: realStore(ports, resolve(host.output), { streamBytesMax: streamLimitOf(options) }),
-    faultOfMade: checkDeclaredPath,
+    faultOfMade: declaredPathChecker(throwDenied),
     limits: commandLimitsOf(options),
     listTools: async () => installedToolsIn(await programFiles(command, undefined, options)),
   });
   const context = {
     ports,
     revisions: judgement.revisions,
-    faultOfMade: checkDeclaredPath,
+    faultOfMade: declaredPathChecker(throwDenied),
     absolute: resolve,
   };
   const owners = new DeclaredOwners({ ...context, readStates: async () => states });

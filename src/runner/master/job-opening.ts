@@ -12,7 +12,7 @@ import type { Membership } from './membership.ts';
 import type { Steering } from './steering.ts';
 import { markLimits } from '../changes/limit-marks.ts';
 import { commandLimitsOf } from '../scheduler/attempt-limits.ts';
-import { checkVariablesAreSet, openRevision } from '../ledger/selection/revisions.ts';
+import { checkRepeatedCommand, openRevision } from '../ledger/selection/revisions.ts';
 import {
   createSelectionMarker,
   checkCanContinue,
@@ -63,7 +63,7 @@ const startRun = async (membership: Membership, job: Job): Promise<Run> => {
     options.rerun ?? null,
     declarationsOf(options),
   );
-  await checkVariablesAreSet(ports, view.epoch, request);
+  await checkRepeatedCommand(ports, view.epoch, request, ports.versions?.throwIfDenied);
   const selection = await openSelection(membership);
   const limits = ports.versions && commandLimitsOf(options);
   if (limits) await markLimits(ports, view.epoch, limits);

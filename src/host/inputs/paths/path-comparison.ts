@@ -6,6 +6,7 @@ import type { PathComparisonPort } from '../../../base/ports/inputs.ts';
 import type { ComparedPath } from '../../../base/records/items/item.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { hasWildcard, patternMatcher } from '../../../runner/template/wildcards.ts';
+import { isDenied, throwDenied, type OnDenied } from './denied-paths.ts';
 import { MatchReader } from './matches.ts';
 import { followMoves, type InputPlaces } from './moved-paths.ts';
 import {
@@ -43,6 +44,7 @@ const individualFilesOf = ({ name, place }: ComparedPath, all: readonly Compared
 export class PathComparison {
   private readonly pathOf: (name: string) => string;
   private readonly places: InputPlaces | undefined;
+  private readonly onDenied: OnDenied;
   private readonly matches: MatchReader;
   /** A cache, because many items may name the same file. */
   private readonly states = new BoundedMap<Promise<PathState | null>>(NAMES_REMEMBERED);
@@ -50,9 +52,14 @@ export class PathComparison {
   private readonly matchesByListing = new WeakMap<StatusListing, Map<string, boolean>>();
 
   /** Without `places`, the paths beside an input are not followed when its directory moves. */
-  constructor(pathOf: (name: string) => string = (name) => name, places?: InputPlaces) {
+  constructor(
+    pathOf: (name: string) => string = (name) => name,
+    places?: InputPlaces,
+    onDenied: OnDenied = throwDenied,
+  ) {
     this.pathOf = pathOf;
     this.places = places;
+    this.onDenied = onDenied;
     this.matches = new MatchReader(freshStatusAsync, { pathOf, searchesLarge: true });
   }
 
@@ -90,6 +97,7 @@ export class PathComparison {
         // Deleting a path that the command names causes no rerun, since the rerun could only fail.
         // Deleting a file inside a per-item directory does count as a change.
         if (isListed && during === undefined && file !== undefined) found.push(path);
+        else if ((file ?? directory) !== undefined) await this.reportIfDenied(name);
       } else if (file !== undefined) {
         const differs = now.isFile() && (await fileDiffers(this.pathOf(name), file, now));
         if (differs || now.isDirectory()) found.push(path);
@@ -98,6 +106,11 @@ export class PathComparison {
     }
     return found;
   };
+
+  /** A path in a directory that this user may not search only seems to be deleted. */
+  private async reportIfDenied(name: string): Promise<void> {
+    if (await isDenied(this.pathOf(name))) this.onDenied(name);
+  }
 
   private stateOf(path: ComparedPath, all: readonly ComparedPath[]): Promise<PathState | null> {
     const { name, directory } = path;
@@ -145,8 +158,11 @@ export class PathComparison {
     const { name, directory = {} } = path;
     const matches = await this.matches.read(name);
     if (matches === null) return [path];
-    // If all the matches were deleted, a rerun could only fail.
-    if (matches.size === 0) return [];
+    if (matches.size === 0) {
+      await this.reportIfDenied(name);
+      // If all the matches were deleted, a rerun could only fail.
+      return [];
+    }
     const fits = patternMatcher(name);
     const files = all.filter((each) => each.directory === undefined && fits(each.name));
     if (directory.digest !== undefined) {

@@ -3,7 +3,8 @@
  * runner/plan), without joining the job. A "retained" result is the previous result of an item
  * whose rerun has not started.
  */
-import { checkDeclaredPath } from '../../../host/inputs/paths/made-paths.ts';
+import type { CheckDeclaredPath } from '../../../base/ports/inputs.ts';
+import { declaredPathChecker } from '../../../host/inputs/paths/made-paths.ts';
 import { PathComparison } from '../../../host/inputs/paths/path-comparison.ts';
 import { readAllRevisions } from '../../../runner/ledger/selection/revisions.ts';
 import {
@@ -50,8 +51,15 @@ export interface ComparedJob {
   readonly unlisted: number;
   /** False if an input file was skipped because of `inputBytesMax`. */
   readonly isComplete: boolean;
-  /** The input files that this user may not read. */
-  readonly deniedInputs: readonly string[];
+  /** The inputs, compared paths and declared paths that this user may not read. */
+  readonly deniedPaths: readonly string[];
+}
+
+interface SearchOptions {
+  readonly pathOf: PathOf;
+  readonly extendsIndex?: boolean;
+  /** Collects the paths that this user may not read. */
+  readonly denied?: Set<string>;
 }
 
 /** Builds the options for finding the job's lost results. */
@@ -59,21 +67,24 @@ const lossSearchOf = (
   job: JobReader,
   output: string | null,
   revisions: LossSearch['revisions'],
-  { pathOf, extendsIndex = false }: { pathOf: PathOf; extendsIndex?: boolean },
+  { pathOf, extendsIndex = false, denied = new Set() }: SearchOptions,
 ): LossSearch => {
   // Check `--makes` paths only if the job's working directory is known. With a wrong guess, they
   // would all appear to be missing.
   const checksDeclaredOutputs =
     revisions.at(-1)?.declared !== undefined && workingDirectoryOfJob(job) !== null;
   const places = output === null ? undefined : { output, input: null };
+  const onDenied = (path: string): void => void denied.add(path);
+  const checkMade: CheckDeclaredPath = (made, since) => {
+    const check = declaredPathChecker(() => onDenied(made.name));
+    return check({ ...made, name: pathOf(made.name) }, since);
+  };
   return {
     epoch: job.view.epoch,
     revisions,
-    files: new PathComparison(pathOf, places).port,
+    files: new PathComparison(pathOf, places, onDenied).port,
     store: output === null ? undefined : realStore(job.ports, output, { extendsIndex }),
-    faultOfMade: checksDeclaredOutputs
-      ? (made, since) => checkDeclaredPath({ ...made, name: pathOf(made.name) }, since)
-      : undefined,
+    faultOfMade: checksDeclaredOutputs ? checkMade : undefined,
   };
 };
 
@@ -131,7 +142,8 @@ export const readJobFacts = async (
   const restored = restoreRetained(states);
   const pathOf = jobPathResolver(job, workingDirectory);
   const revisions = await revisionsNow(job, pathOf, shell);
-  const search = lossSearchOf(job, output, revisions, { pathOf, extendsIndex });
+  const denied = new Set<string>();
+  const search = lossSearchOf(job, output, revisions, { pathOf, extendsIndex, denied });
   const compared = await evaluateResults(job.ports, states, search);
   for (const call of await findOutdatedCalls(output, states)) compared.verdicts.set(...call);
   const predecessors = await findPredecessors(job.ports, states);
@@ -149,6 +161,6 @@ export const readJobFacts = async (
     otherLists: rows.hasOtherEdits ? lists.names : [],
     unlisted: rows.added,
     isComplete: files.isComplete,
-    deniedInputs: [...files.denied],
+    deniedPaths: [...files.denied, ...denied],
   };
 };

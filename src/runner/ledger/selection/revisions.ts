@@ -3,7 +3,6 @@
  * (runner/ledger/rules/revisions.ts). The root master writes them, and every master reads them.
  */
 import { refuseUsage } from '../../../base/errors/errors.ts';
-import { UNSET_VARIABLE } from '../../../base/records/items/item.ts';
 import { droppedVariables } from '../rules/programs.ts';
 import { sealRecord } from '../../../base/records/envelope.ts';
 import { layout } from '../../../base/records/layout.ts';
@@ -131,24 +130,33 @@ export const readAllRevisions = (ports: ReadPorts, epoch: string): Promise<Revis
   readRevisions(ports, epoch, lastRevisionNumber(ports, epoch));
 
 /**
- * Throws E_USAGE if the last command is repeated without a variable that it had. That happens when a
- * suggested command is pasted into a shell, while the variable is exported by the user's script.
+ * Checks that a run that repeats the last command can still compare what that command had:
+ *
+ * - Throws E_USAGE if a variable is no longer set. That happens when a suggested command is pasted
+ *   into a shell, while the variable is exported by the user's script.
+ * - Calls `throwIfDenied` for each program that the request lacks, which would otherwise count as
+ *   unchanged.
  */
-export const checkVariablesAreSet = async (
+export const checkRepeatedCommand = async (
   ports: ReadPorts,
   epoch: string,
   { sha256, programs = [], rerun }: RevisionRequest,
+  throwIfDenied?: (path: string) => Promise<void>,
 ): Promise<void> => {
-  if (rerun === 'all' || !programs.some((each) => each.sha256 === UNSET_VARIABLE)) return;
+  if (rerun === 'all') return;
   const last = lastRevisionIn(await listWithRetry(ports.directory, layout.revisions(epoch)));
-  const record =
-    last === 0 ? null : await readRecord(ports, layout.revision(epoch, last), REVISION);
-  const [name] = record?.sha256 === sha256 ? droppedVariables(record.programs ?? [], programs) : [];
-  if (name !== undefined)
+  if (last === 0) return;
+  const record = await readRecord(ports, layout.revision(epoch, last), REVISION);
+  if (record.sha256 !== sha256) return;
+  const recorded = record.programs ?? [];
+  const [variable] = droppedVariables(recorded, programs);
+  if (variable !== undefined)
     refuseUsage(
-      `the command reads ${name}, which was set in the job's last run but is not set now; ` +
+      `the command reads ${variable}, which was set in the job's last run but is not set now; ` +
         'export it, or pass --rerun all to recompute the results without it',
     );
+  for (const { name } of recorded)
+    if (!programs.some((each) => each.name === name)) await throwIfDenied?.(name);
 };
 
 /** The latest revision's command, for display. */

@@ -1,0 +1,39 @@
+/** A file that the job has recorded does not count as unchanged once the user may not read it. */
+import assert from 'node:assert/strict';
+import { chmodSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { Shell } from '../pipeline-helpers.ts';
+
+const SCRIPT = 'sh tool.sh; sh bin/tool.sh; cat ref/genome lanes/*.fq >res/{}';
+const RUN = ['run --output job --makes res/{}', SCRIPT, ':::', 'ann'] as const;
+/** Without these capabilities, root obeys the mode of a file. */
+const OBEY_MODES = 'exec setpriv --bounding-set=-dac_override,-dac_read_search "$@"';
+
+/** What is closed, and the recorded path that can then not be compared. */
+const CLOSED_PATHS = {
+  'tool.sh': 'tool.sh',
+  bin: 'bin/tool.sh',
+  ref: 'ref/genome',
+  lanes: 'lanes/*.fq',
+  res: 'res/ann',
+};
+
+test('a run fails if it may not read a recorded file, and status names that file', async (t) => {
+  const shell = new Shell(t);
+  if (process.getuid?.() === 0) shell.before = OBEY_MODES;
+  for (const name of ['tool.sh', 'bin/tool.sh', 'ref/genome', 'lanes/1.fq']) shell.write(name, ':');
+  await shell.expect(0, ...RUN);
+  for (const [closed, recorded] of Object.entries(CLOSED_PATHS)) {
+    chmodSync(join(shell.path, closed), 0);
+    try {
+      const { stdout } = await shell.expect(0, 'status job');
+      assert.ok(stdout.includes(`not checked (no permission): ${recorded}`), stdout);
+      const { stderr } = await shell.expect(69, ...RUN);
+      assert.ok(stderr.includes(`${recorded}: EACCES`), stderr);
+    } finally {
+      chmodSync(join(shell.path, closed), 0o755);
+    }
+    assert.match((await shell.expect(0, ...RUN)).stderr, /1 item done already/);
+  }
+});
