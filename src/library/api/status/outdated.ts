@@ -74,7 +74,7 @@ const remarksOn = (plan: JobPlan): string[] => {
       : []),
     ...(plan.hasAllResults || reusesResults(plan)
       ? [
-          'The inputs have changed, and results for the new inputs exist from an earlier run. ' +
+          'An earlier step or an input has changed, but the job already has the results for it. ' +
             'Later steps will not use them until you run the job again.',
         ]
       : []),
