@@ -82,7 +82,9 @@ export const commandLine = (context: TestContext): Product => ({
     const words = ['results', '--jsonl', '--all', output];
     const { status, stdout, stderr } = await inProcess(words, { cwd });
     const rows = linesOf(stdout).map((line) => JSON.parse(line) as ListedRow);
-    const isComplete = rows.every((row) => isFinished(row) && row.state !== 'outdated');
+    // An unfinished item that the inputs no longer include is not missing from the results.
+    const isMissing = (row: ListedRow): boolean => row.current === 'yes' && !isFinished(row);
+    const isComplete = rows.every((row) => !isMissing(row) && row.state !== 'outdated');
     if (status === 0) assert.ok(isComplete, stdout);
     else assert.match(stderr, /\[E_(OUTDATED|INCOMPLETE)\]/);
     return rows.filter(isFinished).map((row): Row => ({
