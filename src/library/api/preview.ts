@@ -536,7 +536,7 @@ const previewInJob = async (
     reopened,
     (item, state) => scope !== undefined && isOutdated(item, state),
   );
-  if (continued !== null && retryFailed) await selector.retryFailed();
+  if (continued !== null) await (retryFailed ? selector.retryFailed() : selector.retryChanged());
   if (continued === null) await warnOfAbandonedRerun(evaluated);
   if (onOpen !== undefined) reportUnfinished(states, onOpen, scope);
   const items = countSelected(states);

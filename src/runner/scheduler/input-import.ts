@@ -314,12 +314,14 @@ export class InputImport {
   private async runScans(): Promise<boolean> {
     const { signal } = this.scanAbort;
     this.step({ kind: 'scan-began' });
-    const { ledger } = this.context;
+    const { ledger, corpus } = this.context;
     if (this.nextShare !== null && this.nextShare.rank < this.nextShare.size)
       await ledger.recoverSkippedShards();
     try {
       const beforeScan = this.context.dependencies?.beforeScan;
       if (beforeScan !== undefined) await beforeScan(signal);
+      if (this.nextShare?.rank === 0 && corpus.namesInputs?.() === false && !signal.aborted)
+        await ledger.selector.retryChanged();
       while (this.nextShare !== null && !signal.aborted) {
         const { rank, size } = this.nextShare;
         const digest = new TextsDigest();

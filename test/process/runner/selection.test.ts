@@ -1,6 +1,6 @@
 /** Tests that a second run executes only the items that its own command line selects. */
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
+import { appendFileSync, readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { golden } from '../../support/golden.ts';
 import { reportIn } from '../cli-helpers.ts';
@@ -129,6 +129,15 @@ test('a command line without inputs continues the last selection', async (t) => 
   assert.equal(continued.status, 1, continued.stderr);
   assert.deepEqual(await project.results(), ['a done yes', 'b failed yes']);
   assert.deepEqual(outcomeOf(await project.run('--retry-failed')), [1, 'in/b']);
+});
+
+test('a command line without inputs retries a failed item once if its script has changed', async (t) => {
+  const project = new Project(t, { 'in/b': 'bad' });
+  await project.run('--input in --max-attempts 1');
+  appendFileSync(project.at('work.sh'), 'exit 3\n');
+  assert.match((await project.run('--dry-run')).stderr, /\b1 would run/);
+  assert.deepEqual(outcomeOf(await project.run('--max-attempts 1')), [1, 'in/b']);
+  assert.deepEqual(outcomeOf(await project.run('--max-attempts 1')), [1]);
 });
 
 test('a run stopped while listing inputs reports "at least" counts and needs input options to resume', async (t) => {

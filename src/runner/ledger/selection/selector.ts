@@ -237,11 +237,24 @@ export class Selector {
   }
 
   /** Makes every selected failed item pending again, and resets its attempt count. */
-  async retryFailed(): Promise<void> {
+  async retryFailed(isDue: RerunRule['hasChanged'] = () => true): Promise<void> {
     const items = this.states
       .flatMap(({ failed }) => [...failed])
-      .filter((item) => isInScope(this.options.scope, this.stateOf(item)));
+      .filter((item) => {
+        const state = this.stateOf(item);
+        return state !== undefined && isInScope(this.options.scope, state) && isDue(item, state);
+      });
     await Promise.all(items.map((item) => this.submit({ kind: 'retry', item })));
+  }
+
+  /**
+   * Retries the failed items whose command or files have changed. `add` does that for the inputs
+   * that a scan finds, so only a run without input options needs this [P-161].
+   */
+  async retryChanged(): Promise<void> {
+    const { hasChanged, mayHaveChanged } = this.options;
+    if (hasChanged !== undefined && mayHaveChanged?.() !== false)
+      await this.retryFailed(hasChanged);
   }
 
   /**
