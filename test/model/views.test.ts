@@ -144,7 +144,14 @@ const run = async (seed: number, spare: 'first' | 'last'): Promise<MasterOutcome
     }
     for (const outcome of outcomes)
       assert.ok(isHonest(outcome), `exit ${outcome.exitCode}: ${outcome.error?.message}`);
-    assert.notEqual(outcomes[0]?.exitCode, 75, 'the master that no fault strikes stays in the job');
+    // A master that is stopped before the first view has formed calls off the start for all.
+    const isCalledOff = executions.length === 0 && outcomes[0]?.error?.code === 'E_INTERRUPTED';
+    if (!isCalledOff)
+      assert.notEqual(
+        outcomes[0]?.exitCode,
+        75,
+        'the master that no fault strikes stays in the job',
+      );
     assertTokensGrow(executions);
     if (outcomes[0]?.exitCode === 0) assert.equal(published(world).length, ITEMS);
     return outcomes;
