@@ -39,9 +39,12 @@ const GATHER =
   'flockstep run --rerun changed --from first --gather --output job --export final -- ' +
   `sh -ec 'cd {}; cat */v >{out}/sum; cat */stdout'`;
 
-/** The script is outside the project, because Python's own reading of it is not under test. */
+/**
+ * The script is outside the project, because Python's own reading of it is not under test. Its
+ * function raises EOFError, so that an OSError from flockstep still shows as a stack trace.
+ */
 const EXECUTOR = `cat >../scale.py <<'END'
-import sys, flockstep
+import errno, sys, flockstep
 def scale(n):
     for _ in range(3):
         try:
@@ -49,11 +52,11 @@ def scale(n):
                 return [int(file.read()) * n] * 40000
         except OSError as error:
             failure = error
-    raise failure
+    raise EOFError(f"read factor: {errno.errorcode[failure.errno]}")
 try:
     with flockstep.Executor("job", workers=1, retry_failed=True) as pool:
         print([sum(values) for values in pool.map(scale, map(int, sys.argv[1:]))])
-except flockstep.FlockstepError as error:
+except (flockstep.FlockstepError, EOFError) as error:
     print(error, file=sys.stderr)
     sys.exit(69)
 END`;
