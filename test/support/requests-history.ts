@@ -22,6 +22,8 @@ export interface Command {
 
 export interface Master {
   readonly name: string;
+  /** Equal for the masters that must meet to form their first view. */
+  readonly start: string;
   readonly retriesFailed: boolean;
   readonly incarnations: Set<string>;
   /**

@@ -169,8 +169,11 @@ const assertHonestEnd = (history: History, master: Master, { visibilityMs }: Bou
   assert.ok(end !== null, `${name} has ended`);
   if (end.outcome === 'killed' || end.outcome.error === null) return;
   const { code, message } = end.outcome.error;
+  // A stop that reaches one master before the first view also calls off the start of its peers.
+  const peers = history.masters.filter((each) => each.start === master.start);
+  const firstStartMs = Math.min(...peers.map((each) => each.beganAtMs));
   const isStopped = history.log.some(
-    ({ kind, atMs }) => kind === 'stop' && atMs > beganAtMs - visibilityMs && atMs < end.atMs,
+    ({ kind, atMs }) => kind === 'stop' && atMs > firstStartMs - visibilityMs && atMs < end.atMs,
   );
   const wasFull = history.fullDisks.some((atMs) => atMs < end.atMs);
   assert.ok(

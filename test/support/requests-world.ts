@@ -111,7 +111,15 @@ export class SteeredJob {
     const { name } = started.master;
     const retriesFailed = options.retryFailed === true;
     const incarnations = new Set([started.master.ports.incarnation]);
-    const master: Master = { name, retriesFailed, incarnations, beganAtMs: Infinity, end: null };
+    const start = (options.size ?? 1) > 1 ? `ranks at ${world.now}` : name;
+    const master: Master = {
+      name,
+      start,
+      retriesFailed,
+      incarnations,
+      beganAtMs: Infinity,
+      end: null,
+    };
     history.masters.push(master);
     const ended = started.exit.then((exit) => {
       if (exit.kind === 'threw') throw exit.error;
