@@ -15,7 +15,7 @@
 import assert from 'node:assert/strict';
 import { execSync } from 'node:child_process';
 import { hash } from 'node:crypto';
-import { readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -182,11 +182,12 @@ class Pipeline {
     const { shell } = this;
     if (kind === 'lose' || kind === 'damage') {
       const files = join(shell.path, step, 'files');
-      const names = readdirSync(files, { recursive: true, encoding: 'utf8' });
-      const path = join(
-        files,
-        this.pick(names.filter((name) => /\/\w{64}$/.test(name)).toSorted()),
-      );
+      const names = (
+        existsSync(files) ? readdirSync(files, { recursive: true, encoding: 'utf8' }) : []
+      ).filter((name) => /\/\w{64}$/.test(name));
+      // A late step has no result yet if every run so far was cut short before it.
+      if (names.length === 0) return true;
+      const path = join(files, this.pick(names.toSorted()));
       rmSync(path);
       if (kind === 'damage') writeFileSync(path, 'damaged');
       if (kind === 'damage') await shell.start(`verify --contents ${step}`).ended;
