@@ -19,6 +19,7 @@ import { killAllWith } from '../process/workers-helpers.ts';
 import { linesIn } from '../support/fs.ts';
 import { lyingMissing, type LyingSettings } from '../support/lying-mounts.ts';
 import { capture, cleanEnvironment, CLI } from '../support/processes.ts';
+import { removeTree } from '../support/remove-tree.ts';
 import { projectRoot } from '../tidy/files.ts';
 
 const WAIT = 'echo "$1" >>"$LOCAL/starts"; until [ -e "$LOCAL/go" ]; do sleep 0.2; done';
@@ -233,7 +234,7 @@ describe('a mount that is lost', { skip: lyingMissing, concurrency: 3 }, () => {
     const site = await setUp(t);
     const run = site.run(['-j', '2'], WAIT);
     await site.atWork(2);
-    rmSync(join(site.backing, 'project'), { recursive: true, maxRetries: 20 });
+    removeTree(join(site.backing, 'project'));
     site.release();
     const { status, stderr } = await run.ended;
     assert.notEqual(status, 0);
