@@ -63,6 +63,22 @@ const run = async (context: TestContext, invocation: Invocation): Promise<Observ
   return { started: started(), status, wasInterrupted, said: stderr };
 };
 
+const listResults = async ({ cwd, output }: Invocation, options: string[]): Promise<Row[]> => {
+  const words = ['results', '--jsonl', ...options, output];
+  const { status, stdout, stderr } = await inProcess(words, { cwd });
+  const rows = linesOf(stdout).map((line) => JSON.parse(line) as ListedRow);
+  // An unfinished item that the inputs no longer include is not missing from the results.
+  const isMissing = (row: ListedRow): boolean => row.current === 'yes' && !isFinished(row);
+  const isComplete = rows.every((row) => !isMissing(row) && row.state !== 'outdated');
+  if (status === 0) assert.ok(isComplete, stdout);
+  else assert.match(stderr, /\[E_(OUTDATED|INCOMPLETE)\]/);
+  return rows.filter(isFinished).map((row): Row => ({
+    status: row.status,
+    output: row.last,
+    current: row.current === 'yes',
+  }));
+};
+
 export const commandLine = (context: TestContext): Product => ({
   dryRun: async ({ cwd, options, command }) => {
     const words = ['run', '--dry-run', '--verbose', ...options, '--', ...command];
@@ -78,19 +94,10 @@ export const commandLine = (context: TestContext): Product => ({
     };
   },
   run: (invocation) => run(context, invocation),
-  results: async ({ cwd, output }) => {
-    const words = ['results', '--jsonl', '--all', output];
-    const { status, stdout, stderr } = await inProcess(words, { cwd });
-    const rows = linesOf(stdout).map((line) => JSON.parse(line) as ListedRow);
-    // An unfinished item that the inputs no longer include is not missing from the results.
-    const isMissing = (row: ListedRow): boolean => row.current === 'yes' && !isFinished(row);
-    const isComplete = rows.every((row) => !isMissing(row) && row.state !== 'outdated');
-    if (status === 0) assert.ok(isComplete, stdout);
-    else assert.match(stderr, /\[E_(OUTDATED|INCOMPLETE)\]/);
-    return rows.filter(isFinished).map((row): Row => ({
-      status: row.status,
-      output: row.last,
-      current: row.current === 'yes',
-    }));
+  results: async (invocation) => {
+    // Only the plain listing has the old result of an item that waits. `--all` has the item instead.
+    const selected = await listResults(invocation, []);
+    const others = (await listResults(invocation, ['--all'])).filter(({ current }) => !current);
+    return [...selected, ...others];
   },
 });
