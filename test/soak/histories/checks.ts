@@ -6,20 +6,34 @@ const isFault = (entry: Entry, ...kinds: string[]): boolean =>
   entry.event === 'fault-begins' && kinds.includes(entry.words[0] ?? '');
 
 /**
- * A command may be cut short only if its host dies, the user stops the job, or another host starts
- * the same item.
+ * Whether another master took the item of `start`, given the entries after it. A master may release
+ * an item without starting it, and then only a gap between the tokens shows its lease.
+ */
+const wasTakenOver = (start: Entry, later: readonly Entry[]): boolean => {
+  const tokenOf = ({ words }: Entry): number => Number(words[2]);
+  const restarts = later.filter(
+    ({ event, words: [item] }) => event === 'start' && item === start.words[0],
+  );
+  const [next = start] = restarts;
+  return restarts.some(({ host }) => host !== start.host) || tokenOf(next) > tokenOf(start) + 1;
+};
+
+/**
+ * A command may be cut short only if its host dies, the user stops the job, or another master takes
+ * its item.
  */
 export const findNeedlessKills = (entries: readonly Entry[]): string[] =>
-  entries.flatMap(({ host, event, words: [item, attempt] }, at) => {
-    if (event !== 'start') return [];
-    const later = entries.slice(at);
-    const isExplained = later.some((each) =>
-      each.host === host
-        ? (each.event === 'end' && each.words[1] === attempt) ||
-          isFault(each, 'kill') ||
-          each.event === 'stop'
-        : each.event === 'start' && each.words[0] === item,
-    );
+  entries.flatMap((entry, at) => {
+    if (entry.event !== 'start') return [];
+    const [item, attempt] = entry.words;
+    const later = entries.slice(at + 1);
+    const explains = (each: Entry): boolean =>
+      (each.event === 'end' && each.words[1] === attempt) ||
+      isFault(each, 'kill') ||
+      each.event === 'stop';
+    const isExplained =
+      later.some((each) => each.host === entry.host && explains(each)) ||
+      wasTakenOver(entry, later);
     return isExplained ? [] : [`attempt ${attempt} at item ${item} was killed without cause`];
   });
 

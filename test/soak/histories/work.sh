@@ -18,7 +18,7 @@ persist() {
 create() { exec 3>"$file"; }
 write() { if ((item % 2)); then echo "$1" >&3; else echo "$1" >>"$file"; fi; }
 
-echo "$HOSTNAME start $item $attempt" >>"$WITNESS"
+echo "$HOSTNAME start $item $attempt $FLOCKSTEP_TOKEN" >>"$WITNESS"
 {
   [ -e "$WITNESS.calm" ] || sleep $((rows / 4))
   seq 20000
