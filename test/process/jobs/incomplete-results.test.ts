@@ -30,6 +30,25 @@ test('a failed item is complete as a row, but not as output', async (context) =>
   }
 });
 
+test('the row of a failed item is incomplete once a change makes the next run retry it', async (context) => {
+  const shell = new Shell(context);
+  shell.write('tool', 'grep -q good "$1"');
+  shell.write('in/a', 'bad');
+  await shell.expect(1, 'run --max-attempts 1 --input in -- sh tool');
+  for (const [file, text, status] of [
+    ['tool', 'grep -q better "$1"', 1],
+    ['in/a', 'better', 0],
+  ] as const) {
+    shell.write(file, text);
+    for (const part of ['--done', '--failed']) await shell.expect(0, `results --csv ${part}`);
+    await shell.expect(1, 'results --jsonl');
+    const { stdout, stderr } = await shell.expect(1, 'results --csv');
+    assert.match(stdout, /^a,failed,/m);
+    await shell.expect(status, adviceIn(stderr, 'to retry it'));
+    await shell.expect(0, 'results --csv');
+  }
+});
+
 test('results writes outdated data, but fails', async (context) => {
   const shell = new Shell(context);
   const run = (options: string, ...values: string[]) =>

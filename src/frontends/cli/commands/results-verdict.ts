@@ -197,6 +197,21 @@ const failedItemsError = ({ listing, job, parsed }: Shown): FlockstepError | nul
   ]);
 };
 
+/** The row of a failed item is no longer its outcome once a change has made a plain run retry it. */
+const outdatedFailuresError = ({ listing, plan, parsed }: Shown): FlockstepError | null => {
+  if (plan === null || asksForPart(parsed)) return null;
+  const { rows, samples } = selectRows(listing, { failed: true });
+  let count = 0;
+  for (const { item } of samples.length > 0 ? rows : [])
+    if (itemPlanIn(plan, item)?.remedies.includes('run') === true) count += 1;
+  if (count === 0) return null;
+  const them = count === 1 ? 'it' : 'them';
+  return incomplete(`${plural(count, 'failed item')} must run again after a change`, [
+    `to retry ${them}: ${runCommandOf(plan.job, [])}`,
+    `to leave ${them} out: ${commandWith(parsed, '--done')}`,
+  ]);
+};
+
 /** Covers the rows that the job's verdict does not: old results, and those outside the selection. */
 const staleRowsError = ({ chosen, job, parsed }: Shown): FlockstepError | null => {
   const count = countOf(chosen, hasStaleState);
@@ -237,7 +252,7 @@ export const verdictOfData = async (
     return upstreamError(upstream, plan.job, parsed);
   return (
     (await unfinishedError(shown)) ??
-    (holds === 'output' ? failedItemsError(shown) : null) ??
+    (holds === 'output' ? failedItemsError(shown) : outdatedFailuresError(shown)) ??
     staleRowsError(shown)
   );
 };
