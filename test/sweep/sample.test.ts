@@ -22,6 +22,7 @@ const ALWAYS_TRIED: Readonly<Record<string, readonly string[]>> = {
   ],
   report: ['single fail EIO stat ./report.html 2'],
   gc: ['lasting fail ESTALE read ./job/results/#/#.json 1'],
+  lock: ['lasting fail ESTALE list ./shelf 1'],
 };
 
 /** Ranks by a digest, so that a new call elsewhere in the command rarely changes the choice. */

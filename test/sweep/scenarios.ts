@@ -178,10 +178,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     command: 'flockstep gc --yes --replaced job >&2',
     shows: ['stored/p/omega: omega', 'stored/q/beta: beta'],
   },
-  // The inner command finds the lock held, whatever its own calls return.
+  // The inner command finds the lock held, whatever its own calls return. Without a deadline, the
+  // outer one would wait through a lasting fault for half an hour.
   lock: {
     setup: 'flockstep lock shelf -- true',
-    command: `flockstep lock shelf -- sh -c 'flockstep lock --deadline 0 shelf -- touch overlap 2>/dev/null; echo held'`,
+    command: `flockstep lock --deadline 20 shelf -- sh -c 'flockstep lock --deadline 0 shelf -- touch overlap 2>/dev/null; echo held'`,
     shows: ['held'],
   },
 };

@@ -83,6 +83,8 @@ export class LockDirectory {
   /** The device number of the lock's mount, once `checkMount` has found it. */
   device: string;
   isLocal = false;
+  /** The last ESTALE that was taken for a missing file. A failing server reports that too. */
+  staleError: unknown = null;
 
   /** `..` is left for the kernel to resolve, because it may follow a symbolic link. */
   constructor(path: string, device = '') {
@@ -112,7 +114,7 @@ export class LockDirectory {
   /** A missing directory counts as empty. If it has existed, its mount must confirm the deletion. */
   async list(hasExisted = false): Promise<State[] | NoState> {
     for (let count = 1; ; count += 1) {
-      const names = await fs.readdir(this.path).catch(unlessMissing);
+      const names = await fs.readdir(this.path).catch(this.nullIfMissing);
       const found = readListing(names ?? []);
       if (typeof found !== 'string' || count === LISTINGS_MAX) return found;
       if (names !== null) continue;
@@ -138,11 +140,11 @@ export class LockDirectory {
 
   /** False if `from` does not exist. After that or an error, the rename may still have happened. */
   async swap(from: State, to: State): Promise<boolean> {
-    return (await fs.rename(this.fileOf(from), this.fileOf(to)).catch(unlessMissing)) !== null;
+    return (await fs.rename(this.fileOf(from), this.fileOf(to)).catch(this.nullIfMissing)) !== null;
   }
 
   async remove(state: State): Promise<void> {
-    await fs.unlink(this.fileOf(state)).catch(unlessMissing);
+    await fs.unlink(this.fileOf(state)).catch(this.nullIfMissing);
   }
 
   /** Keeps cleaners away, which go by times that a rename does not change. */
@@ -187,8 +189,8 @@ export class LockDirectory {
       return true;
     } catch (error) {
       await discard(draft, formatName(first)).catch(ignoreFailure);
-      if (isMissing(error) || isOccupied(error)) return false;
-      throw error;
+      if (!isOccupied(error)) this.nullIfMissing(error);
+      return false;
     }
   }
 
@@ -206,6 +208,12 @@ export class LockDirectory {
     await fs.unlink(probe).catch(unlessMissing);
     return status?.ctimeMs ?? Infinity;
   }
+
+  /** Like `unlessMissing`, for the calls that a waiter repeats until they find their file. */
+  private readonly nullIfMissing = (error: unknown): null => {
+    if (errnoOf(error) === 'ESTALE') this.staleError = error;
+    return unlessMissing(error);
+  };
 
   private fileOf(state: State): string {
     return `${this.path}/${formatName(state)}`;

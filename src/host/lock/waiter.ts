@@ -14,6 +14,8 @@ import { Tenure } from './tenure.ts';
 const POLL_MS = { first: 2, growth: 1.5, most: 250 };
 /** A listing that takes longer than this is reported as the reason for the wait. */
 const UNANSWERED_MS = 2_500;
+/** So many attempts in a row take a few seconds, which outlasts a race with another process. */
+const STALE_ATTEMPTS_MAX = 30;
 
 export interface WaitPlan {
   /** 0 for a single try, and Infinity for no limit. */
@@ -34,6 +36,8 @@ export class Waiter {
   private listedAtMs = Number.NEGATIVE_INFINITY;
   /** Whether a call has failed since the last listing. */
   private hasFailed = false;
+  /** How many attempts in a row have met ESTALE. */
+  private staleAttempts = 0;
   private refreshedAtMs = Number.NEGATIVE_INFINITY;
   /** The last claim that did not report success. It may have succeeded all the same. */
   private doubtful: Held | null = null;
@@ -121,9 +125,18 @@ export class Waiter {
     const failure = isDue ? await this.refresh().catch((error: Error) => error) : undefined;
     if (failure) this.hasFailed = true;
     const outcome = await this.act(await this.look());
-    if (failure && outcome === 'wait') throw failure;
+    const lastingError = this.takeLastingStaleError();
+    if (outcome === 'wait' && (failure ?? lastingError)) throw failure ?? lastingError;
     this.outage = null;
     return outcome;
+  }
+
+  /** Counts an attempt. Returns its ESTALE if a deleted file can no longer explain that. */
+  private takeLastingStaleError(): unknown {
+    const error = this.directory.staleError;
+    this.directory.staleError = null;
+    this.staleAttempts = error === null ? 0 : this.staleAttempts + 1;
+    return this.staleAttempts >= STALE_ATTEMPTS_MAX ? error : null;
   }
 
   /** Lists the directory. Null if the lock does not exist. */

@@ -236,6 +236,16 @@ flockstep.Lock({self.path!r}, ttl=1).acquire()"""
             with mock.patch.multiple("os", rename=stale, listdir=stale, statvfs=stale):
                 self.assertFalse(held.wait_lost(0.6))
 
+    def test_a_single_try_ends_if_every_rename_reports_a_stale_handle(self):
+        stale = mock.Mock(side_effect=OSError(errno.ESTALE, "outage"))
+        for _ in ("the lock is new", "the lock is free"):
+            with mock.patch("os.rename", stale), mock.patch("flockstep._lock.waiter.POLL_GROWTH", 1):
+                with self.assertRaisesRegex(FlockstepError, "reports ESTALE"):
+                    with Lock(self.path, deadline=0):
+                        pass
+            with Lock(self.path, deadline=60):
+                pass
+
     def test_an_emptied_lock_works_where_rename_never_replaces_a_directory(self):
         def rename(old, new):
             if os.path.isdir(new):

@@ -90,6 +90,8 @@ class LockDirectory:
         # The device number of the lock's mount, once `check_mount` has found it.
         self.device = device
         self.is_local = False
+        # The last ESTALE that was taken for a missing file. A failing server reports that too.
+        self.stale_error: OSError | None = None
 
     def check_mount(self) -> None:
         """Raises unless the lock, or else its parent, is on a safe mount."""
@@ -110,7 +112,7 @@ class LockDirectory:
     def listing(self, has_existed: bool = False) -> list[State] | str:
         """A missing directory counts as empty. If it has existed, its mount must confirm that."""
         for _ in range(LISTINGS_MAX):
-            names = _unless_missing(os.listdir, self.path)
+            names = self._false_if_missing(os.listdir, self.path)
             found = read_listing(names or [])
             if isinstance(found, list) or (names is False and not has_existed):
                 break
@@ -134,10 +136,10 @@ class LockDirectory:
 
     def swap(self, old: State, new: State) -> bool:
         """False if `old` is missing. After that or an error, the rename may still have happened."""
-        return _unless_missing(os.rename, self._file_of(old), self._file_of(new)) is not False
+        return self._false_if_missing(os.rename, *map(self._file_of, (old, new))) is not False
 
     def remove(self, state: State) -> None:
-        _unless_missing(os.unlink, self._file_of(state))
+        self._false_if_missing(os.unlink, self._file_of(state))
 
     def touch(self, state: State) -> None:
         """Keeps cleaners away, which go by times that a rename does not change."""
@@ -182,6 +184,7 @@ class LockDirectory:
         except OSError as error:
             with suppress(OSError):
                 _discard(draft, format_name(first))
+            self._note_if_stale(error)
             if error.errno in (*MISSING, *OCCUPIED):
                 return False
             raise
@@ -203,6 +206,20 @@ class LockDirectory:
                 raise
         _unless_missing(os.unlink, probe)
         return server_time
+
+    def _note_if_stale(self, error: OSError) -> None:
+        if error.errno == errno.ESTALE:
+            self.stale_error = error
+
+    def _false_if_missing(self, call: Callable[..., Any], *arguments: Any) -> Any:
+        """Like `_unless_missing`, for the calls that a waiter repeats until they succeed."""
+        try:
+            return call(*arguments)
+        except OSError as error:
+            self._note_if_stale(error)
+            if error.errno in MISSING:
+                return False
+            raise
 
     def _file_of(self, state: State) -> str:
         return f"{self.path}/{format_name(state)}"

@@ -20,6 +20,8 @@ from .tenure import Tenure
 POLL_SECONDS_FIRST, POLL_GROWTH, POLL_SECONDS_MOST = 0.002, 1.5, 0.25
 # A listing that takes longer than this is reported as the reason for the wait.
 UNANSWERED_SECONDS = 2.5
+# So many attempts in a row take a few seconds, which outlasts a race with another process.
+STALE_ATTEMPTS_MAX = 30
 # Lists the nonces of the `flockstep lock` commands under which this process runs.
 HELD_VARIABLE = "FLOCKSTEP_LOCKS_HELD"
 
@@ -46,6 +48,8 @@ class Waiter:
         self._listed_at = self._refreshed_at = -math.inf
         # Whether a call has failed since the last listing.
         self._has_failed = False
+        # How many attempts in a row have met ESTALE.
+        self._stale_attempts = 0
         # The last claim that did not report success. It may have succeeded all the same.
         self._doubtful: State | None = None
         # That claim, if the wait has ended without being able to withdraw it.
@@ -136,10 +140,17 @@ class Waiter:
             except OSError as error:
                 failure, self._has_failed = error, True
         outcome = self._act(self._look())
-        if failure is not None and outcome == "wait":
-            raise failure
+        lasting_error = self._take_lasting_stale_error()
+        if outcome == "wait" and (cause := failure or lasting_error):
+            raise cause
         self._outage = None
         return outcome
+
+    def _take_lasting_stale_error(self) -> OSError | None:
+        """Counts an attempt. Returns its ESTALE if a deleted file can no longer explain that."""
+        error, self.directory.stale_error = self.directory.stale_error, None
+        self._stale_attempts = 0 if error is None else self._stale_attempts + 1
+        return error if self._stale_attempts >= STALE_ATTEMPTS_MAX else None
 
     def _look(self) -> rules.Watch | None:
         """Lists the directory. None if the lock does not exist."""
