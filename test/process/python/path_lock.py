@@ -238,8 +238,9 @@ flockstep.Lock({self.path!r}, ttl=1).acquire()"""
 
     def test_a_single_try_ends_if_every_rename_reports_a_stale_handle(self):
         stale = mock.Mock(side_effect=OSError(errno.ESTALE, "outage"))
+        quick_polls = mock.patch("flockstep._lock.waiter.POLL_GROWTH", 1)
         for _ in ("the lock is new", "the lock is free"):
-            with mock.patch("os.rename", stale), mock.patch("flockstep._lock.waiter.POLL_GROWTH", 1):
+            with mock.patch("os.rename", stale), quick_polls:
                 with self.assertRaisesRegex(FlockstepError, "reports ESTALE"):
                     with Lock(self.path, deadline=0):
                         pass
