@@ -102,9 +102,13 @@ const outputsOf = (shell: string, scripts: readonly string[], cwd: string): stri
   return textOfBytes(stdout).split('\0');
 };
 
+/** `{rel}` strips the leading directories of some paths, so it cannot stand for every text. */
+const kindsFor = (text: string) =>
+  Object.entries(KINDS).filter(([placeholder]) => placeholder !== '{rel}' || !text.includes('/'));
+
 /** The scripts that print `text` through each kind of placeholder, unless it is refused there. */
 const scriptsPrinting = (text: string, shell: string): string[] =>
-  Object.entries(KINDS).flatMap(([placeholder, valuesFor]) =>
+  kindsFor(text).flatMap(([placeholder, valuesFor]) =>
     [...QUOTABLE, ...LIMITED].flatMap((script) => {
       const command = [...shell.split(' '), '-c', script.replaceAll('{}', placeholder)];
       const values = { path: 'other', id: 'f00d', out: text, scratch: text, ...valuesFor(text) };
