@@ -62,6 +62,7 @@ export const batchScript = (parts: ScriptParts): string => {
 # For each node, flockstep submit runs:
 #   ${shellWords(parts.submitCommand)}
 ${logs === null ? '' : `exec >>${shellWord(logs)}/"${id}.log" 2>&1\n`}cd ${shellWord(parts.directory)} || exit 69
+warned=
 ${system.script.preamble ?? ''}program=(${shellWords(program)})
 [ -x "\${program[0]}" ] && [ -r "\${program[2]}" ] || program=(flockstep)
 ${[SIZE_POOL_IN_SHELL, ...(parts.exports ?? [])].join('\n')}
@@ -71,7 +72,6 @@ master=$!
 
 # This script forwards TERM and USR2 to the master as USR2, which tells the master to stop.
 # That is harmless if the master has already received the signal itself.
-warned=
 trap 'warned=yes; sleep 1; kill -USR2 "$master" 2>/dev/null' TERM USR2
 trap : USR1
 while kill -0 "$master" 2>/dev/null; do wait "$master"; done
