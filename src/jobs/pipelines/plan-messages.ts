@@ -104,13 +104,16 @@ const ownMessages = async (
     unseen: plan.isComplete ? 'new-inputs' : 'changed-inputs',
   });
   const isRunning = notices.length > 0 && (await isAnyMasterAlive(job));
-  const messageOf = ({ state, count, text, subject, advice }: PlanNotice): PlanMessage => ({
-    kind: kindOf(state),
-    text,
-    subject,
-    remedies: isRunning
-      ? []
-      : advice.map((each) => `${purposeText(each, count)}: ${commands.commandFor(each)}`),
+  const remediesOf = ({ count, advice }: PlanNotice): string[] =>
+    // An inherited change has no advice of its own, but the later steps cannot run before this one.
+    isEarlier && advice.length === 0
+      ? [`to update that step: ${commands.commandFor(updateOf(name))}`]
+      : advice.map((each) => `${purposeText(each, count)}: ${commands.commandFor(each)}`);
+  const messageOf = (notice: PlanNotice): PlanMessage => ({
+    kind: kindOf(notice.state),
+    text: notice.text,
+    subject: notice.subject,
+    remedies: isRunning ? [] : remediesOf(notice),
   });
   const shown = notices
     .filter(({ reasons }) => !(isEarlier && hasReason(reasons, 'earlier-step')))

@@ -402,6 +402,19 @@ test('run, wait and why print the commands that complete a pipeline', async (con
   assert.match((await shell.expect(1, 'why part')).stdout, rest);
 });
 
+test('the advice for a last step starts with the step that has not read its input', async (context) => {
+  const shell = new Shell(context);
+  await shell.expect(0, 'run --output one', 'echo old {}', ':::', 'ann');
+  await shell.expect(0, 'run --output two --from one', 'echo {1}; cat {}/stdout', ':::', 'x');
+  await shell.expect(0, 'run --output three --from two --gather', 'true');
+  await shell.expect(0, 'run --rerun changed --output one', 'echo new {}', ':::', 'ann');
+  const { stderr } = await shell.expect(1, 'results three --csv');
+  assert.match(
+    stderr,
+    /E_OUTDATED.*\n {2}to update that step: .*--output two .*\n {2}then, .*--output three /,
+  );
+});
+
 test('a command that removes its directory spares the backups of paths that it no longer declares', async (context) => {
   const shell = new Shell(context);
   const run = (makes: string): Promise<unknown> =>
