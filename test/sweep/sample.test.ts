@@ -18,6 +18,7 @@ const ALWAYS_TRIED: Readonly<Record<string, readonly string[]>> = {
   'edited-script': ['lasting fail EIO read ./tool.sh 1'],
   executor: [
     'lasting fail EIO stat ./factor 1',
+    'lasting fail ESTALE close ./factor 2',
     'lasting fail EIO open ./job/python/environment.json 1',
   ],
   report: ['single fail EIO stat ./report.html 2'],

@@ -1,14 +1,16 @@
 """The files that a call's outcome lists: its own, and those whose content its worker holds."""
 from __future__ import annotations
 
-import contextlib
 import functools
 import json
 import os
 from typing import NamedTuple
 
 from .._constants import ROWS_BYTES_MAX
-from .._file_stamp import ABSENT, FILES_MAX, UsedFile, fresh_status, is_safe_to_open, stamp_of
+from .._file_stamp import (
+    ABSENT, FILES_MAX, UsedFile, fresh_status, is_safe_to_open, stamp_of, unless_unreachable,
+)
+from .._outages import through_outages
 from .._store import name_of
 from .._user_code import IMPORTING
 from .directories import DIRECTORY_ENDING
@@ -34,11 +36,14 @@ class Reach(NamedTuple):
 
 @functools.lru_cache(maxsize=4 * FILES_MAX)
 def digest_of(path: str, stamp: str) -> str | None:
-    """Lets a later run accept a file that was written again with the same content."""
-    with contextlib.suppress(OSError):
+    """Lets a later run compare a file by its content. Raises OSError if that is unknown."""
+    def read() -> bytes:
+        with open(path, "rb") as file:
+            return file.read()
+
+    with unless_unreachable():
         if stamp_of(path) == stamp and is_safe_to_open(path, fresh_status(path)):
-            with open(path, "rb") as file:
-                digest = name_of(file.read())
+            digest = name_of(through_outages(path, read))
             return digest if stamp_of(path) == stamp else None
     return None
 
