@@ -185,16 +185,20 @@ const upstreamError = async (
   ]);
 };
 
+const adviceForFailed = (count: number, retry: string, parsed: Parsed): string[] => {
+  const them = count === 1 ? 'it' : 'them';
+  return [`to retry ${them}: ${retry}`, `to leave ${them} out: ${commandWith(parsed, '--done')}`];
+};
+
 /** Output has no status column that would reveal a failed item. */
 const failedItemsError = ({ listing, job, parsed }: Shown): FlockstepError | null => {
   if (asksForPart(parsed)) return null;
   const count = countOf(selectRows(listing, {}), ({ status }) => status === 'failed');
   if (count === 0) return null;
-  const them = count === 1 ? 'it' : 'them';
-  return incomplete(`the output of ${plural(count, 'failed item')} is missing or incomplete`, [
-    `to retry ${them}: ${runCommandOf(job, ['--retry-failed'])}`,
-    `to leave ${them} out: ${commandWith(parsed, '--done')}`,
-  ]);
+  return incomplete(
+    `the output of ${plural(count, 'failed item')} is missing or incomplete`,
+    adviceForFailed(count, runCommandOf(job, ['--retry-failed']), parsed),
+  );
 };
 
 /** The row of a failed item is no longer its outcome once a change has made a plain run retry it. */
@@ -205,11 +209,10 @@ const outdatedFailuresError = ({ listing, plan, parsed }: Shown): FlockstepError
   for (const { item } of samples.length > 0 ? rows : [])
     if (itemPlanIn(plan, item)?.remedies.includes('run') === true) count += 1;
   if (count === 0) return null;
-  const them = count === 1 ? 'it' : 'them';
-  return incomplete(`${plural(count, 'failed item')} must run again after a change`, [
-    `to retry ${them}: ${runCommandOf(plan.job, [])}`,
-    `to leave ${them} out: ${commandWith(parsed, '--done')}`,
-  ]);
+  return incomplete(
+    `${plural(count, 'failed item')} must run again after a change`,
+    adviceForFailed(count, runCommandOf(plan.job, []), parsed),
+  );
 };
 
 /** Covers the rows that the job's verdict does not: old results, and those outside the selection. */
