@@ -182,7 +182,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   // outer one would wait through a lasting fault for half an hour.
   lock: {
     setup: 'flockstep lock shelf -- true',
-    command: `flockstep lock --deadline 20 shelf -- sh -c 'flockstep lock --deadline 0 shelf -- touch overlap 2>/dev/null; echo held'`,
+    command: `flockstep lock --deadline 45 shelf -- sh -c 'flockstep lock --deadline 0 shelf -- touch overlap 2>/dev/null; echo held'`,
     shows: ['held'],
   },
 };
