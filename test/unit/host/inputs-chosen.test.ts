@@ -73,7 +73,7 @@ test('a pattern without matches is reported, and a job left without inputs does 
   const none = corpus(undefined, { filter: { include: ['*.cfn'], exclude: [] } });
   await assert.rejects(scan(none), goldenError(t, 'E_USAGE'));
   const known = { count: 4, has: () => true };
-  assert.deepEqual(await scan(none, { ...ALL, known }), [], 'what the job has goes on');
+  await assert.rejects(scan(none, { ...ALL, known }), { code: 'E_USAGE' }, 'an existing job');
 });
 
 test('--include and --exclude also apply to watched files', async (t) => {

@@ -326,7 +326,7 @@ export class Inputs {
     const { entries, inputs, hidden, jobDirectories, selection } = await this.listDirectories();
     this.firstListing ??= new FirstListing(inputs);
     if (share.rank === 0 && share.only === undefined) {
-      if (selection.rejectsAll && sources.length === this.directories.length && !share.known?.count)
+      if (selection.rejectsAll && sources.length === this.directories.length)
         refuseUsage(selection.rejectsAllMessage);
       // The scan skips `--makes` outputs and `NAME.yours` files, which are flockstep's backups of
       // the user's files. For a new job, tell the user about both. A resumed job is expected to
