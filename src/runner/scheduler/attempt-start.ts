@@ -101,7 +101,8 @@ export class AttemptStart {
     if (prepared === null) return this.cancelStart(worker, lease, out !== null);
     const input = { ...found, ...prepared };
     const { findDamage, edited } = laidOut && 'findDamage' in laidOut ? laidOut : {};
-    const { findMade, recordEnd } = prepared && !('refusal' in prepared) ? prepared : {};
+    const { declaredPaths, findMade, recordEnd } =
+      prepared && !('refusal' in prepared) ? prepared : {};
     this.parts.contents.prefetch(this.parts.queue.leases.slice(0, pool.size));
     // A command must not start if this master may have been evicted, and so lost the lease. Any
     // file call can hang for long enough to cause that, so `awaitMayStart` runs both before and
@@ -138,6 +139,7 @@ export class AttemptStart {
       assignment,
       dependenciesAtEnd,
       findDamage,
+      declaredPaths,
       findMade,
       recordEnd,
     });

@@ -702,7 +702,7 @@ export class Scheduler {
 
   private store(attempt: EndedAttempt, evaluated?: Promise<CommandResult>): void {
     const { running, result, versions, recorded } = attempt;
-    const { lease, assignment, findDamage, findMade } = running;
+    const { lease, assignment } = running;
     const finish = async (): Promise<void> => {
       // Wait for `recordEnd`, which records the state of the `--makes` paths after the command. The
       // item's next attempt reads that record, and may start on another host as soon as this one is
@@ -713,7 +713,7 @@ export class Scheduler {
       await this.context.workload.submit(lease, ended, async () => {
         const resultWithVersions =
           versions === undefined ? ended : merged(ended, { versions: await versions });
-        await this.outcome.finish(lease, resultWithVersions, { findDamage, findMade });
+        await this.outcome.finish(lease, resultWithVersions, running);
       });
     };
     // An assignment that was returned unstarted bypasses the backlog, because releasing it needs no

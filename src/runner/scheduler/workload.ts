@@ -23,6 +23,7 @@ export interface RunningAttempt {
    * a description of the damage, or null if there is none.
    */
   readonly findDamage?: (() => Promise<string | null>) | undefined;
+  readonly declaredPaths?: readonly string[] | undefined;
   /** Inspects the `--makes` paths after the command has ended. */
   readonly findMade?: FindMade | undefined;
   /**

@@ -108,10 +108,15 @@ test("a command's disk-full error is attributed to the output disk unless its pa
     ["sort: write failed: '/tmp/sortAb': No space left on device", false],
     ['OSError: [Errno 28] No space left on device', false, 1e12],
     ['no such file', false],
+    ["cp: error writing '/home/ann/res/x': Disk quota exceeded", true, 1e12],
+    ["cp: error writing '/scratch/x.bam': Disk quota exceeded", true, 1e12],
+    ["cp: error writing '/home/ann/x': Disk quota exceeded", false],
+    ['cache /home/ann/.cache: Disk quota exceeded\ndd: Disk quota exceeded', true, 1e12],
   ] as const) {
     const stderrBase64 = Buffer.from(text).toString('base64');
     const result = { ...noResult({ item: 'a', token: 1 }, 1), stderrBase64 };
     const lacksRoom = async (wanted = 0): Promise<string> => (freeBytes < wanted ? 'full' : '');
-    assert.equal((await fullDiskLineOf(result, { lacksRoom })) !== null, counts, text);
+    const line = await fullDiskLineOf(result, ['res/x', '/scratch/x.bam'], { lacksRoom });
+    assert.equal(line !== null, counts, text);
   }
 });
