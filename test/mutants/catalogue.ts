@@ -1128,7 +1128,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'narrowed-declaration-hides-an-edit',
     file: 'runner/changes/declared-losses.ts',
-    text: 'isNarrowed ? await this.job.faultOf(made) : null',
+    text: 'isNarrowed ? await this.checkerFor(completion)(made) : null',
     replacement: 'null',
     tests: ['process/runner/declared-paths'],
     tag: '@mutants',

@@ -581,6 +581,14 @@ export const storeError = (operation: string, path: string, error: unknown): Flo
   );
 };
 
+/** The error for a recorded path that this user may not read. */
+export const deniedError = (path: string): FlockstepError =>
+  storeError(
+    'cannot examine',
+    path,
+    Object.assign(new Error('permission denied'), { code: 'EACCES' }),
+  );
+
 /** Like `storeError`, but the message of a failed file operation is a sentence that ends in advice. */
 export const storeErrorWithAdvice = (
   operation: string,

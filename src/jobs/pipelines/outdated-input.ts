@@ -2,10 +2,12 @@
  * Keeps a step from running items on the outdated results of its earlier steps. An item that is
  * already done stays selected, so that the reading commands can still show it as outdated.
  */
+import type { FlockstepError } from '../../base/errors/errors.ts';
 import type { FoundInput, ScanEntry } from '../../base/ports/inputs.ts';
 import { FOR_PEOPLE } from '../../base/ports/log.ts';
 import { isInScope } from '../../runner/ledger/rules/scope.ts';
 import type { PlanWarning } from '../../runner/plan/advice.ts';
+import { findDenials } from '../reader/states/denied.ts';
 import type { Problem } from '../reader/step-record.ts';
 import { isJobActive, readActivity } from './activity.ts';
 import { createOutdatedExplainer, type OutdatedExplainer } from './affected-items.ts';
@@ -18,7 +20,7 @@ import {
   unreadableText,
   type JobPlan,
 } from './job-plan.ts';
-import { reviewOfEarlierSteps } from './plan-messages.ts';
+import { inStepOrder, reviewOfEarlierSteps } from './plan-messages.ts';
 import { problem } from './problems.ts';
 import { jobsOf, type EarlierJob } from './step.ts';
 
@@ -26,6 +28,8 @@ interface Review {
   readonly warnings: readonly PlanWarning[];
   /** Why the earlier steps are not up to date, or null. If it is set, it is one of `warnings`. */
   readonly failure: PlanWarning | null;
+  /** Set if this user may not read a file of an earlier step of their own. */
+  readonly denial: FlockstepError | null;
   /** Each tells whether an item reads outdated results of one earlier step. */
   readonly explainers: readonly OutdatedExplainer[];
   /** The state of the earlier steps when they were reviewed. Null if one of them was active. */
@@ -98,6 +102,7 @@ export class OutdatedInput {
     const position = await persist(() => positionOf(this.jobs));
     if (position === null || this.review?.position !== position)
       this.review = { ...(await persist(() => this.readReview())), position };
+    if (this.review.denial !== null) throw this.review.denial;
     return this.review;
   }
 
@@ -112,9 +117,16 @@ export class OutdatedInput {
       const hasOnly = this.context.scope !== undefined;
       const { warnings, failure } = await reviewOfEarlierSteps([...plans.values()], hasOnly);
       const explainers = failure === null ? [] : await this.explainersOf(plans);
-      return { warnings, failure, explainers };
+      const { notice, error: denial } = await findDenials(inStepOrder([...plans.values()]));
+      if (notice !== null) warnings.push({ text: notice });
+      return { warnings, failure, denial, explainers };
     } catch (error) {
-      return { warnings: [{ text: unreadableText(error) }], failure: null, explainers: [] };
+      return {
+        warnings: [{ text: unreadableText(error) }],
+        failure: null,
+        denial: null,
+        explainers: [],
+      };
     }
   }
 

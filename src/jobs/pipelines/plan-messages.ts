@@ -157,7 +157,7 @@ const doubtMessages = ({ job, name, facts }: JobPlan, prefix = ''): PlanMessage[
   );
 
 /** Returns the plans in dependency order, without duplicates. */
-const inStepOrder = (plans: readonly JobPlan[]): JobPlan[] => [
+export const inStepOrder = (plans: readonly JobPlan[]): JobPlan[] => [
   ...new Set(plans.flatMap((plan) => [...inStepOrder(plan.earlier), plan])),
 ];
 

@@ -95,6 +95,7 @@ import type { RealCorpus } from '../../host/inputs/corpus.ts';
 import { PlannedActions } from '../../host/inputs/paths/planned-actions.ts';
 import { throwDenied, throwIfDenied } from '../../host/inputs/paths/denied-paths.ts';
 import { declaredPathChecker } from '../../host/inputs/paths/made-paths.ts';
+import { DeniedResults } from '../../runner/changes/rules/denied-results.ts';
 import { DeclaredOwners } from '../../runner/changes/declared-owners.ts';
 import { evaluateResults, type ResultsEvaluation } from '../../runner/changes/evaluation.ts';
 import type { JobPaths } from '../../runner/changes/rules/job-paths.ts';
@@ -270,7 +271,7 @@ const firstPending = (
  * checked.
  */
 const describePending = async (
-  { states, owners }: EvaluatedJob,
+  { states, owners, denied }: EvaluatedJob,
   {
     corpus,
     facts,
@@ -279,6 +280,7 @@ const describePending = async (
   { inputs: { output, outputs }, options }: PreviewedRun,
   count: number,
 ): Promise<Pick<RunPreview, 'first' | 'planned' | 'toRun'>> => {
+  denied.throwIfCurrent(states);
   const first: RunPreview['first'][number][] = [];
   const planned = new PlannedActions(corpus);
   const pending = firstPending(
@@ -365,11 +367,12 @@ export interface EvaluatedJob {
   readonly judgement: ResultsEvaluation;
   /** Finds conflicts between items over the paths declared with `--makes`. */
   readonly owners: DeclaredOwners;
+  readonly denied: DeniedResults;
 }
 
 /** Finds the results that are outdated or lost. */
 export const evaluateJob = async (
-  { ports, epoch, states }: Omit<EvaluatedJob, 'judgement' | 'owners'>,
+  { ports, epoch, states }: Omit<EvaluatedJob, 'judgement' | 'owners' | 'denied'>,
   host: HostOptions,
   options: MasterOptions,
 ): Promise<EvaluatedJob> => {
@@ -388,8 +391,10 @@ export const evaluateJob = async (
     declarationsOf(options),
   );
   await checkRepeatedCommand(ports, epoch, request, throwIfDenied);
+  const denied = new DeniedResults();
   const judgement = await evaluateResults(ports, states, {
     epoch,
+    denied,
     revisions: (await previewRevision(ports, epoch, request, options.scope)).revisions,
     files: new PathComparison(undefined, host).port,
     store: realStore(ports, resolve(host.output), { streamBytesMax: streamLimitOf(options) }),
@@ -404,7 +409,7 @@ export const evaluateJob = async (
     absolute: resolve,
   };
   const owners = new DeclaredOwners({ ...context, readStates: async () => states });
-  return { ports, epoch, states, judgement, owners };
+  return { ports, epoch, states, judgement, owners, denied };
 };
 
 const warnOfAbandonedRerun = async (job: EvaluatedJob): Promise<void> => {

@@ -18,6 +18,7 @@ import type { FoundCompletion } from '../ledger/finished-items.ts';
 import type { CompletionRecord } from '../ledger/completions.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import type { RevisionRequest } from '../ledger/rules/revisions.ts';
+import type { DeniedResults } from './rules/denied-results.ts';
 import { OutputWriters, type WriterSources } from './output-writers.ts';
 import { visitCompletions } from './rerun-decisions.ts';
 import type { CheckDeclaredPath } from '../../base/ports/inputs.ts';
@@ -32,6 +33,7 @@ type Ports = Parameters<typeof visitCompletions>[0];
 
 interface CheckerContext extends WriterSources {
   readonly faultOf: CheckDeclaredPath;
+  readonly denied: DeniedResults;
   /**
    * Whether the `--makes` templates can be expanded for an item. That requires an earlier or
    * current run that had both `--makes` and input options.
@@ -91,7 +93,8 @@ class DeclaredPathChecker {
     template: string,
   ): Promise<Loss | null> {
     const { item, result } = completion;
-    const { declaredBy, faultOf, isExpandable } = this.job;
+    const { declaredBy, isExpandable } = this.job;
+    const faultOf = this.checkerFor(completion);
     // `made` is the attempt's record of the path. It is undefined if the attempt did not record
     // one.
     const made = result.made?.find((each) => each.template === template);
@@ -143,11 +146,16 @@ class DeclaredPathChecker {
       const isNarrowed = this.job
         .declaredBy(result, item)
         .some(({ path }) => path.startsWith(`${made.name}/`));
-      const problem = isNarrowed ? await this.job.faultOf(made) : null;
+      const problem = isNarrowed ? await this.checkerFor(completion)(made) : null;
       if (problem === 'missing' && made.deleted === true) continue;
       if (problem !== null) return this.diagnoseLoss(made.name, problem, completion);
     }
     return null;
+  }
+
+  private checkerFor(completion: CompletionRecord): CheckDeclaredPath {
+    const onDenied = this.job.denied.recorderFor(completion);
+    return (made, since) => this.job.faultOf(made, since, () => onDenied(made.name));
   }
 
   private async diagnoseLoss(
@@ -168,6 +176,7 @@ export interface DeclaredSearch {
   /** All revisions of the job. The last one has the current declarations. */
   readonly revisions: readonly RevisionRequest[];
   readonly faultOf: CheckDeclaredPath;
+  readonly denied: DeniedResults;
   /** Resolves a path from the directory in which the job runs. */
   readonly absolute: (name: string) => string;
   /**
@@ -188,6 +197,7 @@ export const withDeclaredLosses = async (
     epoch,
     revisions,
     faultOf,
+    denied,
     absolute,
     until = states.map(({ number }) => number),
   }: DeclaredSearch,
@@ -203,6 +213,7 @@ export const withDeclaredLosses = async (
     visit,
     declaredBy,
     faultOf,
+    denied,
     recordedWriter: async (path) => {
       const file = layout.declaredOutput(epoch, outputKey(epoch, absolute(path), absolute('.')));
       const opened = await withRetry(ports.directory, () =>

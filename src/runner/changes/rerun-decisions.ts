@@ -16,6 +16,7 @@ import { isAtOrBelow } from '../../base/strings/paths.ts';
 import { visitFinishedItems, type FoundCompletion } from '../ledger/finished-items.ts';
 import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
 import type { RevisionRequest } from '../ledger/rules/revisions.ts';
+import type { DeniedResults } from './rules/denied-results.ts';
 import { pathsExemptedBy, PathRule, withDeclared } from './rules/path-rule.ts';
 import type { RerunDecision } from './rules/rerun-decision.ts';
 import { editedPrograms, hasSetup, isFromSetup } from '../ledger/rules/programs.ts';
@@ -44,6 +45,8 @@ export interface Comparison extends PathComparisonPort {
    * last one read.
    */
   readonly until?: readonly number[];
+  /** Collects the results with a path that this user may not read. */
+  readonly denied: DeniedResults;
   /** Whether to disregard that the input of this attempt changed while its command ran. */
   readonly excusesInput?: (item: string, token: number) => boolean;
 }
@@ -175,7 +178,8 @@ class OtherCommandEdits {
       now.absolute,
     );
     const read = paths.filter(({ during }) => during === undefined);
-    const edited = (await now.differing(read)).map(({ name }) => name);
+    // The result is outdated anyway, so a path that may not be read is no obstacle.
+    const edited = (await now.differing(read, () => undefined)).map(({ name }) => name);
     const { item, token } = found.ending;
     if (edited.length > 0) this.differing.set(item, { token, edited });
   }
@@ -278,7 +282,7 @@ export const readRerunDecisions = async (
     const declared = exemptPathsOf(found, recorded, declaredBy, now);
     compared.paths.noteUndeclared(noLongerDeclared(result, declared, now));
     const paths = withDeclared(recorded, declared, now.absolute);
-    const differing = (await now.differing(paths)).filter(
+    const differing = (await now.differing(paths, now.denied.recorderFor(found.ending))).filter(
       ({ name }) => !declared.some((path) => isAtOrBelow(now.absolute(name), path)),
     );
     // `round` is the ledger's name for the item's revision.

@@ -31,9 +31,42 @@ test('a run fails if it may not read a recorded file, and status names that file
       assert.ok(stdout.includes(`not checked (no permission): ${recorded}`), stdout);
       const { stderr } = await shell.expect(69, ...RUN);
       assert.ok(stderr.includes(`${recorded}: EACCES`), stderr);
+      await shell.expect(69, 'results job --csv');
+      const later = await shell.expect(69, 'run --from job --output later -- true');
+      assert.ok(later.stderr.includes(`${recorded}: EACCES`), later.stderr);
     } finally {
       chmodSync(join(shell.path, closed), 0o755);
     }
     assert.match((await shell.expect(0, ...RUN)).stderr, /1 item done already/);
+  }
+});
+
+test('a closed path is no obstacle once the job does not use it any more', async (t) => {
+  const shell = new Shell(t);
+  if (process.getuid?.() === 0) shell.before = OBEY_MODES;
+  for (const name of ['ann/reads', 'bob/reads', 'old/ref', 'new/ref'])
+    shell.write(name, `${name}\n`);
+  const run = (status: number, options: string, reference: string, ...samples: string[]) =>
+    shell.expect(
+      status,
+      `run --output job --makes {}/result ${options}`,
+      `cat ${reference} {}/reads >{}/result`,
+      ':::',
+      ...samples,
+    );
+  await run(0, '--quiet', 'old/ref', 'ann', 'bob');
+  const setMode = (name: string, mode: number) => chmodSync(join(shell.path, name), mode);
+  try {
+    setMode('bob', 0);
+    await run(69, '--dry-run', 'old/ref', 'ann', 'bob');
+    await run(0, '--dry-run', 'old/ref', 'ann');
+    await run(0, '--quiet', 'old/ref', 'ann');
+    await shell.expect(0, 'results job --csv');
+    setMode('old', 0);
+    await run(69, '--rerun changed', 'old/ref', 'ann');
+    await run(0, '--rerun changed', 'new/ref', 'ann');
+    assert.deepEqual(shell.lines('ann/result'), ['ann/reads', 'new/ref']);
+  } finally {
+    for (const name of ['bob', 'old']) setMode(name, 0o755);
   }
 });

@@ -3,26 +3,24 @@
  * it is not, whereas the table for people only gets warnings.
  */
 import { FlockstepError } from '../../../base/errors/errors.ts';
-import { onDefiniteFailure } from '../../../base/errors/expected-failures.ts';
 import { listFirstNames, plural, shellWords } from '../../../base/strings/words.ts';
 import type { OpenedResults } from '../../../jobs/batch/queued-job.ts';
 import { hasUnlistedInputs, whyItemsAreMissing } from '../../../jobs/export/leftovers.ts';
-import { itemPlanIn, type JobPlan } from '../../../jobs/pipelines/job-plan.ts';
+import { itemPlanIn } from '../../../jobs/pipelines/job-plan.ts';
 import { readNextCommands } from '../../../jobs/pipelines/next-commands.ts';
 import {
+  inStepOrder,
   messageLines,
   messagesOfPlan,
   type PlanMessage,
 } from '../../../jobs/pipelines/plan-messages.ts';
-import { readUpstreamProblems } from '../../../jobs/pipelines/problems.ts';
-import { describeDenied } from '../../../jobs/reader/states/denied.ts';
-import { verdictOfJob } from '../../../jobs/pipelines/verdict.ts';
+import { findDenials } from '../../../jobs/reader/states/denied.ts';
+import { upstreamProblemsOf, verdictOfJob } from '../../../jobs/pipelines/verdict.ts';
 import type { JobReader } from '../../../jobs/reader/open.ts';
 import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
 import type { ResultListing } from '../../../jobs/reader/results/listing.ts';
 import { isAnyMasterAlive } from '../../../jobs/reader/states/job-facts.ts';
 import { SuggestedCommands } from '../../../jobs/reader/states/suggested-commands.ts';
-import { mayBeStep } from '../../../jobs/reader/step-record.ts';
 import type { PlannedListing } from '../../../library/api/planned-listing.ts';
 import { NO_MASTER_STARTED } from '../../../library/api/steering/queued.ts';
 import { flagNamesOf, textsOf } from '../../../library/options/job-spec.ts';
@@ -80,15 +78,6 @@ const describeUnplanned = ({ chosen, listing, plan }: Shown): string | null => {
   return (
     `${countedResults(names.length, state)}: ${listFirstNames(names)}; ` +
     `${run} to remake ${names.length === 1 ? 'it' : 'them'}${caveat}`
-  );
-};
-
-const upstreamProblemsOf = async (plan: JobPlan | null): Promise<string[]> => {
-  if (plan === null) return [];
-  const { job, hasAllResults, unreadable } = plan;
-  if (!mayBeStep(job.directory) || hasAllResults || unreadable.length > 0) return [];
-  return (await readUpstreamProblems(job.directory).catch(onDefiniteFailure([]))).map(
-    ({ text }) => `these results are outdated or incomplete because of an earlier step: ${text}`,
   );
 };
 
@@ -247,9 +236,10 @@ export const verdictOfData = async (
   if (wantsOnlyFailed(parsed.values)) return unfinishedError(shown);
   const { error = null, warnings = [] } = plan === null ? {} : await verdictOfJob(plan);
   await printMessages(warnings);
-  const notChecked = plan && (await describeDenied(plan));
-  if (notChecked !== null) await printNotice(notChecked);
+  const denials = await findDenials(plan === null ? [] : inStepOrder([plan]));
+  if (denials.notice !== null) await printNotice(denials.notice);
   if (error !== null) return error;
+  if (denials.error !== null) return denials.error;
   const [upstream] = await upstreamProblemsOf(plan);
   if (plan !== null && upstream !== undefined && !asksForPart(parsed))
     return upstreamError(upstream, plan.job, parsed);

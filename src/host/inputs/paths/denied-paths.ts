@@ -3,10 +3,9 @@
  * A reading command, which a colleague may use, only names it as not checked.
  */
 import { access, constants } from 'node:fs/promises';
-import { errnoOf, storeError } from '../../../base/errors/errors.ts';
+import { deniedError, errnoOf } from '../../../base/errors/errors.ts';
+import type { OnDenied } from '../../../base/ports/inputs.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
-
-export type OnDenied = (path: string) => void;
 
 export const isDenied = (path: string): Promise<boolean> =>
   access(bytesOfText(path), constants.R_OK).then(
@@ -15,8 +14,7 @@ export const isDenied = (path: string): Promise<boolean> =>
   );
 
 export const throwDenied: OnDenied = (path) => {
-  const error = Object.assign(new Error('permission denied'), { code: 'EACCES' });
-  throw storeError('cannot examine', path, error);
+  throw deniedError(path);
 };
 
 export const throwIfDenied = async (path: string): Promise<void> => {

@@ -2,11 +2,11 @@
 import type { BigIntStats } from 'node:fs';
 import { resolve } from 'node:path';
 import { BoundedMap } from '../../../base/async/bounded-map.ts';
-import type { PathComparisonPort } from '../../../base/ports/inputs.ts';
+import type { OnDenied, PathComparisonPort } from '../../../base/ports/inputs.ts';
 import type { ComparedPath } from '../../../base/records/items/item.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { hasWildcard, patternMatcher } from '../../../runner/template/wildcards.ts';
-import { isDenied, throwDenied, type OnDenied } from './denied-paths.ts';
+import { isDenied, throwDenied } from './denied-paths.ts';
 import { MatchReader } from './matches.ts';
 import { followMoves, type InputPlaces } from './moved-paths.ts';
 import {
@@ -44,7 +44,6 @@ const individualFilesOf = ({ name, place }: ComparedPath, all: readonly Compared
 export class PathComparison {
   private readonly pathOf: (name: string) => string;
   private readonly places: InputPlaces | undefined;
-  private readonly onDenied: OnDenied;
   private readonly matches: MatchReader;
   /** A cache, because many items may name the same file. */
   private readonly states = new BoundedMap<Promise<PathState | null>>(NAMES_REMEMBERED);
@@ -52,14 +51,9 @@ export class PathComparison {
   private readonly matchesByListing = new WeakMap<StatusListing, Map<string, boolean>>();
 
   /** Without `places`, the paths beside an input are not followed when its directory moves. */
-  constructor(
-    pathOf: (name: string) => string = (name) => name,
-    places?: InputPlaces,
-    onDenied: OnDenied = throwDenied,
-  ) {
+  constructor(pathOf: (name: string) => string = (name) => name, places?: InputPlaces) {
     this.pathOf = pathOf;
     this.places = places;
-    this.onDenied = onDenied;
     this.matches = new MatchReader(freshStatusAsync, { pathOf, searchesLarge: true });
   }
 
@@ -76,7 +70,10 @@ export class PathComparison {
    * Returns the recorded paths that differ from the current files. The result may also include
    * files that have been added to a recorded directory or pattern, as entries without a state.
    */
-  readonly differing = async (paths: readonly ComparedPath[]): Promise<ComparedPath[]> => {
+  readonly differing = async (
+    paths: readonly ComparedPath[],
+    onDenied: OnDenied = throwDenied,
+  ): Promise<ComparedPath[]> => {
     const found: ComparedPath[] = [];
     const listed = new Map<string, BigIntStats | null>();
     for (const path of paths) {
@@ -92,12 +89,12 @@ export class PathComparison {
       if (directory !== undefined && state?.listing !== undefined)
         found.push(...this.compareDirectory(path, state.listing, paths, listed));
       else if (directory !== undefined && state === null && hasWildcard(name))
-        found.push(...(await this.compareMatches(path, paths, listed)));
+        found.push(...(await this.compareMatches(path, paths, listed, onDenied)));
       else if (now === undefined) {
         // Deleting a path that the command names causes no rerun, since the rerun could only fail.
         // Deleting a file inside a per-item directory does count as a change.
         if (isListed && during === undefined && file !== undefined) found.push(path);
-        else if ((file ?? directory) !== undefined) await this.reportIfDenied(name);
+        else if ((file ?? directory) !== undefined) await this.reportIfDenied(name, onDenied);
       } else if (file !== undefined) {
         const differs = now.isFile() && (await fileDiffers(this.pathOf(name), file, now));
         if (differs || now.isDirectory()) found.push(path);
@@ -108,8 +105,8 @@ export class PathComparison {
   };
 
   /** A path in a directory that this user may not search only seems to be deleted. */
-  private async reportIfDenied(name: string): Promise<void> {
-    if (await isDenied(this.pathOf(name))) this.onDenied(name);
+  private async reportIfDenied(name: string, onDenied: OnDenied): Promise<void> {
+    if (await isDenied(this.pathOf(name))) onDenied(name);
   }
 
   private stateOf(path: ComparedPath, all: readonly ComparedPath[]): Promise<PathState | null> {
@@ -154,12 +151,13 @@ export class PathComparison {
     path: ComparedPath,
     all: readonly ComparedPath[],
     listed: Map<string, BigIntStats | null>,
+    onDenied: OnDenied,
   ): Promise<ComparedPath[]> {
     const { name, directory = {} } = path;
     const matches = await this.matches.read(name);
     if (matches === null) return [path];
     if (matches.size === 0) {
-      await this.reportIfDenied(name);
+      await this.reportIfDenied(name, onDenied);
       // If all the matches were deleted, a rerun could only fail.
       return [];
     }

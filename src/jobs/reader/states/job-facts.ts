@@ -4,7 +4,7 @@
  * whose rerun has not started.
  */
 import type { CheckDeclaredPath } from '../../../base/ports/inputs.ts';
-import { declaredPathChecker } from '../../../host/inputs/paths/made-paths.ts';
+import { checkDeclaredPath } from '../../../host/inputs/paths/made-paths.ts';
 import { PathComparison } from '../../../host/inputs/paths/path-comparison.ts';
 import { readAllRevisions } from '../../../runner/ledger/selection/revisions.ts';
 import {
@@ -12,6 +12,7 @@ import {
   evaluateResults,
   type LossSearch,
 } from '../../../runner/changes/evaluation.ts';
+import { DeniedResults } from '../../../runner/changes/rules/denied-results.ts';
 import type { InputChange, PlanFacts } from '../../../runner/plan/plan.ts';
 import { findPredecessors } from '../../../runner/plan/versions.ts';
 import type { JobReader } from '../open.ts';
@@ -58,8 +59,6 @@ export interface ComparedJob {
 interface SearchOptions {
   readonly pathOf: PathOf;
   readonly extendsIndex?: boolean;
-  /** Collects the paths that this user may not read. */
-  readonly denied?: Set<string>;
 }
 
 /** Builds the options for finding the job's lost results. */
@@ -67,22 +66,20 @@ const lossSearchOf = (
   job: JobReader,
   output: string | null,
   revisions: LossSearch['revisions'],
-  { pathOf, extendsIndex = false, denied = new Set() }: SearchOptions,
+  { pathOf, extendsIndex = false }: SearchOptions,
 ): LossSearch => {
   // Check `--makes` paths only if the job's working directory is known. With a wrong guess, they
   // would all appear to be missing.
   const checksDeclaredOutputs =
     revisions.at(-1)?.declared !== undefined && workingDirectoryOfJob(job) !== null;
   const places = output === null ? undefined : { output, input: null };
-  const onDenied = (path: string): void => void denied.add(path);
-  const checkMade: CheckDeclaredPath = (made, since) => {
-    const check = declaredPathChecker(() => onDenied(made.name));
-    return check({ ...made, name: pathOf(made.name) }, since);
-  };
+  const checkMade: CheckDeclaredPath = (made, since, onDenied) =>
+    checkDeclaredPath({ ...made, name: pathOf(made.name) }, since, onDenied);
   return {
     epoch: job.view.epoch,
     revisions,
-    files: new PathComparison(pathOf, places, onDenied).port,
+    files: new PathComparison(pathOf, places).port,
+    denied: new DeniedResults(),
     store: output === null ? undefined : realStore(job.ports, output, { extendsIndex }),
     faultOfMade: checksDeclaredOutputs ? checkMade : undefined,
   };
@@ -142,8 +139,7 @@ export const readJobFacts = async (
   const restored = restoreRetained(states);
   const pathOf = jobPathResolver(job, workingDirectory);
   const revisions = await revisionsNow(job, pathOf, shell);
-  const denied = new Set<string>();
-  const search = lossSearchOf(job, output, revisions, { pathOf, extendsIndex, denied });
+  const search = lossSearchOf(job, output, revisions, { pathOf, extendsIndex });
   const compared = await evaluateResults(job.ports, states, search);
   for (const call of await findOutdatedCalls(output, states)) compared.verdicts.set(...call);
   const predecessors = await findPredecessors(job.ports, states);
@@ -161,6 +157,6 @@ export const readJobFacts = async (
     otherLists: rows.hasOtherEdits ? lists.names : [],
     unlisted: rows.added,
     isComplete: files.isComplete,
-    deniedPaths: [...files.denied, ...denied],
+    deniedPaths: [...files.denied, ...search.denied.currentPaths(states)],
   };
 };

@@ -7,6 +7,7 @@ import { QUICK_PLAN_LIMITS } from '../../../jobs/pipelines/overview.ts';
 import { verdictOfJob } from '../../../jobs/pipelines/verdict.ts';
 import type { Status } from '../../../base/records/generated/status.ts';
 import {
+  inStepOrder,
   messageLines,
   messagesOfPlan,
   reusesResults,
@@ -17,7 +18,7 @@ import type { Why } from '../../../base/records/generated/why.ts';
 import { ADOPTED } from '../../../base/records/items/item.ts';
 import { compareNames } from '../../../base/strings/name-order.ts';
 import { listFirstNames, plural, printable } from '../../../base/strings/words.ts';
-import { describeDenied } from '../../../jobs/reader/states/denied.ts';
+import { findDenials } from '../../../jobs/reader/states/denied.ts';
 import { readStoredLine } from '../../../jobs/reader/stored-line.ts';
 import { fetchFinishedItems } from '../../../runner/ledger/finished-items.ts';
 import { hasResult, isSelected } from '../../../runner/ledger/rules/selection.ts';
@@ -131,7 +132,7 @@ export const statusWithVerdict = async (
 ): Promise<Status> => {
   const plan = await new PlanReader(QUICK_PLAN_LIMITS).read(job, output);
   const { error, messages } = await verdictOfJob(plan);
-  const notChecked = await describeDenied(plan);
+  const { notice: notChecked } = await findDenials(inStepOrder([plan]));
   const outdated = problemsAmong(messages).map(textOf);
   return {
     ...status,
