@@ -59,6 +59,11 @@ export const inUseError = (
 export const stillNeededError = (text: string): FlockstepError =>
   new FlockstepError('E_IN_USE', text, { details: { remedy: null } });
 
+export const notRetiredError = (reason: string): FlockstepError =>
+  stillNeededError(
+    `the job was not retired, because ${reason}; pass --unfinished to retire the job anyway`,
+  );
+
 export const checkNoneLive = (root: string, { live }: Survey): void => {
   if (live.length > 0)
     throw inUseError(
@@ -87,10 +92,7 @@ const checkRetirable = (directory: SharedDirectory, found: Survey, isForced: boo
   const { pending, leased, committing } = countsOf(states);
   const setAsideCount = open - pending - leased - committing;
   const refuseUnlessForced = (reason: string): void => {
-    if (!isForced)
-      throw stillNeededError(
-        `the job was not retired, because ${reason}; pass --unfinished to retire the job anyway`,
-      );
+    if (!isForced) throw notRetiredError(reason);
   };
   const setAside = setAsideCount > 0 ? ` (including ${setAsideCount} set aside)` : '';
   const left = `${plural(open, 'item')} left${setAside}`;

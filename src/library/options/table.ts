@@ -1015,7 +1015,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       retire:
         'also remove the ledger and logs; result files are kept, but the next run starts from ' +
         'scratch',
-      unfinished: 'allow --retire even if the job has unfinished items',
+      unfinished: 'allow --retire even if the job is unfinished or outdated',
       'max-files': 'remove at most N files and directories',
       'max-seconds': 'stop removing after this time',
     },

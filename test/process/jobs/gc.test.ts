@@ -18,6 +18,7 @@ import {
   type Ended,
   type Fixture,
 } from '../cli-helpers.ts';
+import { Shell } from '../pipeline-helpers.ts';
 import { command } from '../../support/command.ts';
 import { shimForSuite, shimMissing } from '../../fault/shim.ts';
 import { skippingClock } from '../../support/observer-wait.ts';
@@ -149,6 +150,17 @@ test('a master that stalls past its TTL during gc reruns the item and produces a
   await command(['results', fixture.output, '--export', exported]);
   const files = treeOf(exported).map((path) => basename(path));
   assert.ok(files.includes('first') && files.includes('second'), files.join());
+});
+
+test('gc --retire needs --unfinished if results are outdated or an earlier step has failed @gate', async (t) => {
+  const shell = new Shell(t);
+  shell.write('check.sh', 'test "$1" = ann');
+  await shell.expect(1, 'run --output first -- sh check.sh ::: ann bob');
+  await shell.expect(1, 'run --output second --from first -- echo');
+  assert.match((await shell.expect(69, 'gc second --retire --yes')).stderr, /earlier step/);
+  shell.write('check.sh', 'true');
+  assert.match((await shell.expect(69, 'gc first --retire --yes')).stderr, /check\.sh/);
+  await shell.expect(0, 'gc first --retire --yes --unfinished');
 });
 
 test('register files left by a run with --carrier fresh-name are removed by the next run and by gc --retire (P-146)', async (t) => {

@@ -98,6 +98,10 @@ export const gc = async (parsed: Parsed): Promise<number> => {
     durationMsMax: values['max-seconds'],
     ...(output !== null && { store: new StoreCollection({ ...ports, output }, storeOptions) }),
   };
+  if (retire && !options.unfinished) {
+    const { checkResultsAreFinal } = await import('../../../jobs/gc/final-results.ts');
+    await checkResultsAreFinal(directory);
+  }
   const collectOnce = (): Promise<Collection> => collectGarbage(ports, options);
   const record = isDry
     ? await collectOnce()
