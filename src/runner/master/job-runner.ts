@@ -206,6 +206,7 @@ export class JobRunner implements MemberWork {
     );
     const allStatistics = kind === 'left' ? null : await exchange(ownStatistics);
     if (allStatistics !== null) await ledger?.readFailed(FAILED_ITEMS_LISTED);
+    else if (kind === 'quiescent' && rank !== 0) await this.job.concludeAlone();
     if (kind === 'quiescent' && this.membership.options.scope !== undefined)
       await ledger?.catchUp();
     this.statistics = allStatistics ?? [ownStatistics];
@@ -261,7 +262,8 @@ export class JobRunner implements MemberWork {
   /** Null if all results are up to date. The other masters learn root's verdict from its statistics. */
   private outdatedStatus(): ExitStatus | null {
     const { verdict } = this.job;
-    const stale = this.statistics?.find((each) => each.stale !== undefined)?.stale;
+    const stale =
+      verdict?.count ?? this.statistics?.find((each) => each.stale !== undefined)?.stale;
     if (stale === undefined) return null;
     const message = verdict?.text ?? countedResults(stale, 'outdated');
     return {

@@ -717,6 +717,15 @@ export class JobWork {
   }
 
   /**
+   * Checks the results on a master that has not heard the root master's verdict. The root master may
+   * have failed or died while it was checking them.
+   */
+  async concludeAlone(): Promise<void> {
+    if (this.firstMembership.control.touch === undefined)
+      this.verdict = (await this.changes?.concludeAlone(this.parts.ledger)) ?? null;
+  }
+
+  /**
    * Runs `task` after all earlier ones. A failure is fatal. This does not use `SerialQueue`,
    * because no task may run after one has failed.
    */

@@ -41,6 +41,22 @@ test('a run fails if it may not read a recorded file, and status names that file
   }
 });
 
+test('a run fails too if only the other masters reach its end', async (t) => {
+  const shell = new Shell(t);
+  if (process.getuid?.() === 0) shell.before = OBEY_MODES;
+  const run = ['run --masters 2 --output job --makes res/{}', 'cat ref/genome >res/{}'] as const;
+  shell.write('ref/genome', 'ACGT');
+  await shell.expect(0, ...run, ':::', 'ann');
+  for (const closed of ['ref', 'res']) {
+    chmodSync(join(shell.path, closed), 0);
+    try {
+      await shell.expect(69, ...run, ':::', 'ann');
+    } finally {
+      chmodSync(join(shell.path, closed), 0o755);
+    }
+  }
+});
+
 test('a closed path is no obstacle once the job does not use it any more', async (t) => {
   const shell = new Shell(t);
   if (process.getuid?.() === 0) shell.before = OBEY_MODES;
