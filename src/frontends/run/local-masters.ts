@@ -275,7 +275,7 @@ export const runLocalMasters = async (
 
 /**
  * Builds the report for the whole run. It is based on rank 0's report, unless that master produced
- * none, or left before the others finished the job.
+ * none, or left or failed before the others finished the job.
  */
 export const combinedReport = (run: LocalRun): Report | null => {
   const reports = run.ends.flatMap((end) => (end.report === null ? [] : [end.report]));
@@ -285,12 +285,10 @@ export const combinedReport = (run: LocalRun): Report | null => {
     .filter(({ exitCode, quiescence }) => exitCode === run.exitCode && quiescence !== null)
     .filter(({ exitCode }) => exitCode <= 1)
     .toSorted((a, b) => b.perMaster.length - a.perMaster.length)[0];
-  // Whether root stopped without a fault of its own, but did not see the job finish.
-  const hasRootLeftEarly =
-    root !== null && root.quiescence === null && [0, 1, 75].includes(root.exitCode);
+  const hasRootFinished = root !== null && root.quiescence !== null && root.exitCode <= 1;
   const chosen =
-    (hasRootLeftEarly ? (completedReport ?? root) : root) ??
-    completedReport ??
+    (hasRootFinished ? root : completedReport) ??
+    root ??
     reports.find((report) => report.view !== null) ??
     reports[0];
   if (chosen === undefined) return null;

@@ -11,6 +11,7 @@ import {
   type MasterEnd,
 } from '../../../src/frontends/run/local-masters.ts';
 import { reportOf } from '../../../src/jobs/reader/report-record.ts';
+import { hasJobEnded } from '../../../src/frontends/run/final-export.ts';
 import type { ErrorCode } from '../../../src/base/errors/errors.ts';
 import type { Report } from '../../../src/base/records/generated/report.ts';
 
@@ -51,6 +52,15 @@ test("the combined report uses the run's exit status and the error of the master
   const combined = combinedReport(run);
   assert.deepEqual([combined?.exitCode, combined?.error?.code], [70, 'E_CONTROL']);
   assert.deepEqual(combined?.error?.message, 'broken');
+});
+
+test('if the others finish after a file error of the root master, the job ends and is exported', () => {
+  const quiescence = {} as Report['quiescence'];
+  const finished = { ...ended(0, null), report: { ...report(0, null), quiescence } };
+  const run = { ...runOf(ended(69, 'E_STORE', 'no access'), finished), exitCode: 0 };
+  const combined = combinedReport(run)!;
+  assert.ok(hasJobEnded(combined));
+  assert.deepEqual(describeUnreportedFailures(run, combined), ['[master 0] no access [E_STORE]']);
 });
 
 test('a master killed at the very end is reported, and the run exits with status 75', () => {
