@@ -19,7 +19,8 @@ import { WORKLOADS } from './histories/workloads.ts';
 const findViolations = async (history: History, plan: Plan): Promise<string[]> => {
   const hasCommands = plan.workload === 'job' || plan.workload === 'pipeline';
   // A command that was already running can end in its host's turns although the job is stuck.
-  const signs = plan.faults.some(({ kind }) => kind === 'turns') ? ['start'] : ['start', 'end'];
+  const takesTurns = plan.faults.some(({ kind }) => kind === 'turns');
+  const signs = ['start', 'copy', ...(takesTurns ? [] : ['end'])];
   const findStalls = (entries = history.witness.read()): string[] => [
     ...(hasCommands ? findStandstill(entries, idleMsMax(plan), signs) : []),
     ...findIgnoredStops(entries),

@@ -18,8 +18,11 @@ const RESTART_MS = 2_000;
 const RECOVERY_MS = 15_000;
 /** Long enough for a master to notice that it was stalled. */
 const FIRST_SUSPENSION_MS = 15_000;
-/** After an outage, the survivors wait 150 s for a master that may merely be late to reconnect. */
-const ENDING_MS = 420_000;
+/**
+ * After an outage, the survivors wait 150 s for a master that may merely be late to reconnect. On a
+ * loaded machine, a second step takes minutes more, because the mounts cache nothing.
+ */
+const ENDING_MS = 600_000;
 
 export class History {
   readonly backing: string;

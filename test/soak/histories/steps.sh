@@ -11,4 +11,4 @@ set -- "$@" --rerun changed
 until cd "$PWD"; do sleep 0.5; done
 # shellcheck disable=SC2016
 "$@" --output second --from first --makes 'copies/{/}' \
-  -- sh -c 'until cp "rows/$0" "copies/$0"; do sleep 0.5; done' '{/}'
+  -- sh -c 'echo "- copy $0" >>"$WITNESS"; until cp "rows/$0" "copies/$0"; do sleep 0.5; done' '{/}'
