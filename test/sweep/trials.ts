@@ -1,7 +1,7 @@
 /**
  * Runs a scenario's command with one fault, in a copy of its project, and judges what a user would
  * see. Only two answers are right: the outcome of a run without the fault, or an error that names
- * the fault, after which the same command gives that outcome.
+ * the fault, after which the same command, or the one that it advises, gives that outcome.
  */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
@@ -229,6 +229,9 @@ export class Trials {
     const [, seconds] = /try again in (\d+) s/.exec(again.stderr) ?? [];
     if (seconds !== undefined)
       again = await this.#workshop.shell(`sleep ${seconds}; sleep 1; ${advised}`, project);
+    // A failed item may have left its output, which this command then skips.
+    if (advised !== script && again.stderr.includes('pass --clean'))
+      again = await this.#workshop.shell(advised.replace('flockstep run', '$& --clean'), project);
     if (again.status !== status)
       return [{ kind: 'stuck', detail: `exit status ${again.status}: ${again.stderr}` }];
     const seen = await this.#outcome(project, again);
