@@ -192,8 +192,11 @@ const lockInodes = ({ directory }: Fixture): Set<string> => {
   const epochs = join(directory, 'epochs');
   for (const epoch of existsSync(epochs) ? readdirSync(epochs) : []) {
     const folder = join(epochs, epoch, 'locks');
-    for (const name of existsSync(folder) ? readdirSync(folder) : [])
-      inodes.add(String(statSync(join(folder, name)).ino));
+    for (const name of existsSync(folder) ? readdirSync(folder) : []) {
+      // The masters remove superseded lock files at any time.
+      const status = statSync(join(folder, name), { throwIfNoEntry: false });
+      if (status !== undefined) inodes.add(String(status.ino));
+    }
   }
   return inodes;
 };
