@@ -213,7 +213,7 @@ export class Trials {
       ([70, 137].includes(status!) && /\[E_(LOCK|CONTROL)\]/.test(stderr)) ||
       (status === 1 && (fault === 'lasting' || stderr.includes('[E_EXPORT]')));
     const names = errno === 'EDQUOT' ? /EDQUOT|E_NO_SPACE/ : RegExp(errno);
-    const line = stderr.split('\n').find((text) => names.test(text) && /[\w.]\/|\w: /.test(text));
+    const line = stderr.split('\n').find((text) => names.test(text) && /[\w.](\/|: )/.test(text));
     return isDocumented && line !== undefined
       ? []
       : [{ kind: 'unclear', detail: `exit status ${status}` }];
