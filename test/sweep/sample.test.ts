@@ -15,7 +15,10 @@ import { Trials, Workshop } from './trials.ts';
 /** The faults that would do the most harm if they were taken for an answer. */
 const ALWAYS_TRIED: Readonly<Record<string, readonly string[]>> = {
   'first-makes': ['single drop EDQUOT write ./res/p 1'],
-  'edited-script': ['lasting fail EIO read ./tool.sh 1'],
+  'edited-script': [
+    'lasting fail EIO read ./tool.sh 1',
+    'lasting fail ESTALE link ./job/.flockstep/epochs/#/evidence/#.#.json 1',
+  ],
   executor: [
     'lasting fail EIO stat ./factor 1',
     'lasting fail ESTALE close ./factor 2',

@@ -372,20 +372,28 @@ export class Prover {
       return;
     }
     if (rank !== 0) return;
-    // Choose the time limit for storing the record. It is the outage timeout, if one is set.
-    // Otherwise, a renewal's record gets the time limit of a renewal, and the first proof's record
-    // gets the cluster timeout, in case the disk syncs slowly. That extra time is safe, because no
-    // work starts until the first record is stored.
-    const { options } = this.context.membership;
-    const storeMs =
-      outageTimeoutOf(options) ??
-      (result.generation === 0n ? options.clusterTimeoutMs : this.renewalTimeoutMs);
+    const storeMs = this.evidenceTimeoutMs(result);
     const bounded = boundedBy(ports.clock, ports.clock.now() + storeMs);
     const what =
       'could not save the result of the lock proof within ' +
       `${(storeMs / 1000).toFixed(1)} s, because a write to the coordination ` +
       'directory';
     await bounded(what, () => evidence.store(result, visibility));
+  }
+
+  /**
+   * The time limit for storing the record of a successful proof. A failing write is retried for
+   * about one TTL, and a short outage timeout must leave it time to report its own error.
+   *
+   * Without an outage timeout, the first record gets the cluster timeout, in case the disk syncs
+   * slowly. That extra time is safe, because no work starts until the first record is stored.
+   */
+  private evidenceTimeoutMs({ generation }: ProofResult): number {
+    const { options } = this.context.membership;
+    const { memberTtlMs, clusterTimeoutMs } = options;
+    const outageTimeoutMs = outageTimeoutOf(options);
+    if (outageTimeoutMs !== null) return Math.max(outageTimeoutMs, memberTtlMs + clusterTimeoutMs);
+    return generation === 0n ? clusterTimeoutMs : this.renewalTimeoutMs;
   }
 
   /**
