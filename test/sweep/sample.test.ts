@@ -24,7 +24,7 @@ const ALWAYS_TRIED: Readonly<Record<string, readonly string[]>> = {
     'lasting fail ESTALE close ./factor 2',
     'lasting fail EIO open ./job/python/environment.json 1',
   ],
-  report: ['single fail EIO stat ./report.html 2'],
+  report: ['single fail EIO stat ./report.html 2', 'lasting fail EIO open ./job 1'],
   gc: ['lasting fail ESTALE read ./job/results/#/#.json 1'],
   lock: ['lasting fail ESTALE list ./shelf 1'],
 };

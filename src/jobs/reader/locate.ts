@@ -8,12 +8,7 @@
 import { lstatSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { existsNow, freshStatus } from '../../host/fs/file-stamp.ts';
-import {
-  errnoOf,
-  FlockstepError,
-  isFlockstepError,
-  refuseUsage,
-} from '../../base/errors/errors.ts';
+import { errnoOf, FlockstepError, hasCode, refuseUsage } from '../../base/errors/errors.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import { isOutageErrno } from '../../base/errors/file-failure.ts';
 import { outageText } from '../../base/strings/outage-text.ts';
@@ -63,14 +58,12 @@ export const hasResults = (output: string): boolean =>
     existsNow(join(output, subdirectory)),
   );
 
-/**
- * Returns the path unchanged if it cannot be resolved. The error is reported later, when it is
- * opened.
- */
-const realPathOf = (path: string): string => unlessFailing(() => realpathSync(path)) ?? path;
+/** A path that is absent or out of reach is returned unchanged, and reported when it is opened. */
+const realPathOf = (path: string): string =>
+  unlessUnreachableSync(path, () => realpathSync(path)) ?? path;
 
 const isLink = (path: string): boolean =>
-  unlessFailing(() => lstatSync(path))?.isSymbolicLink() === true;
+  unlessUnreachableSync(path, () => lstatSync(path))?.isSymbolicLink() === true;
 
 /**
  * Makes the path absolute, and resolves it if its last component is a symbolic link. Otherwise,
@@ -287,7 +280,8 @@ export const locateResults = (typed: string | undefined, named: NamedDirs): Resu
     const { dir, output } = locateJob(typed, named);
     if (output !== null) return { dir, output };
   } catch (error) {
-    if (!isFlockstepError(error) || named.dir !== undefined) throw error;
+    // After a file error, the records may still exist and show that the results are outdated.
+    if (!hasCode(error, 'E_DIRECTORY') || named.dir !== undefined) throw error;
     const isInherited = named.inherited?.includes('output') === true;
     const asked = isInherited ? (typed ?? named.output) : (named.output ?? typed);
     const remainingOutput = (asked === undefined ? ['.', OUTPUT_DEFAULT] : [asked]).find(
