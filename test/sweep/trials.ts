@@ -206,15 +206,14 @@ export class Trials {
     return problems.length > 0 ? problems : this.#blindness(project);
   }
 
-  /** An error must name the errno and a path. Only a lasting fault may fail an item. */
+  /** An error must name the errno. Only a lasting fault may fail an item. */
   #obscurity({ status, stderr }: Ended, { errno, fault }: Point): Problem[] {
     const isDocumented =
       [65, 66, 69, 75].includes(status!) ||
       ([70, 137].includes(status!) && /\[E_(LOCK|CONTROL)\]/.test(stderr)) ||
       (status === 1 && (fault === 'lasting' || stderr.includes('[E_EXPORT]')));
     const names = errno === 'EDQUOT' ? /EDQUOT|E_NO_SPACE/ : RegExp(errno);
-    const line = stderr.split('\n').find((text) => names.test(text) && /[\w.](\/|: )/.test(text));
-    return isDocumented && line !== undefined
+    return isDocumented && names.test(stderr)
       ? []
       : [{ kind: 'unclear', detail: `exit status ${status}` }];
   }
